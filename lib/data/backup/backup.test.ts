@@ -6,7 +6,7 @@ import { DAY, HOUR, MIB, MINUTE, SECOND } from "../../base/mod.ts";
 import { eachAtTime, eachInFolder, eachOnSteadyClock, inLongRun, rejection } from "../../base/testing/mod.ts";
 import { openCapture } from "../capture/mod.ts";
 import { BackupKey } from "./backup_key.ts";
-import { Backup, readBackup, replayFrames, Repository } from "./mod.ts";
+import { Backup, describeState, readBackup, replayFrames, Repository } from "./mod.ts";
 import { MemoryStorage } from "./testing/memory_storage.ts";
 
 const test = anyTest.skipIf(process.platform !== "linux");
@@ -29,10 +29,16 @@ function owner({ node = "ann", dataId = "shop", epoch = 1, key = KEY } = {}) {
   const folder = join(root, node);
   mkdirSync(folder, { recursive: true });
   const capture = opened.use(openCapture(folder, { exclude: () => [], onChange: () => {} }));
+  const unprotected: string[] = [];
   const source = {
     dataId,
     epoch,
-    capture,
+    capture: {
+      reader: capture.reader.bind(capture),
+      get unprotected() {
+        return unprotected.map((path) => ({ path, reason: "it is open" }));
+      },
+    },
     ended: new AbortController().signal,
     keepMs: () => 3 * DAY,
     mayPrune: () => true,
@@ -47,7 +53,7 @@ function owner({ node = "ann", dataId = "shop", epoch = 1, key = KEY } = {}) {
   const live = async (ms: number): Promise<void> => {
     for (const step of [ms, SECOND, SECOND]) await (pass(step), backup.tick());
   };
-  return { folder, source, backup, write, live };
+  return { folder, source, backup, write, live, unprotected };
 }
 
 async function restored(atMs?: number, name = "word"): Promise<string> {
@@ -246,4 +252,96 @@ test("an expired state stays while a command may read it", async () => {
   source.mayPrune = () => true;
   await live(MINUTE);
   await expect(restored(timeMs)).rejects.toThrow("reaches back only");
+});
+
+test("each state records the files that it lacks, and the backup is not complete meanwhile", async () => {
+  const { backup, write, live, unprotected } = owner();
+  const lackingAt = async (atMs?: number) => (await describeState(repository, atMs)).lacking?.paths;
+  const completeMs = await write("one");
+  unprotected.push("table");
+  await live(MINUTE);
+  await live(MINUTE);
+  expect([backup.completeAtMs, backup.lacking?.paths, await lackingAt()]).toEqual([completeMs, ["table"], ["table"]]);
+  const lackingMs = await write("two");
+  unprotected.pop();
+  storage.beforePut = (name) => !name.includes("lacking") && away();
+  await write("three");
+  expect([await restored(), await lackingAt()]).toEqual(["two", ["table"]]);
+  storage.beforePut = () => {};
+  expect(await write("four")).toBe(backup.completeAtMs!);
+  expect([await lackingAt(completeMs), await lackingAt(lackingMs), await lackingAt()]).toEqual([[], ["table"], []]);
+  storage.objects.get(storage.names("segments").findLast((name) => name.includes("lacking"))!)!.bytes[30]! ^= 1;
+  expect([await restored(), await lackingAt()]).toEqual(["four", undefined]);
+});
+
+test("snapshots that lack files do not replace the last complete one", async () => {
+  const completeMs = await owner().write("one");
+  for (const epoch of [2, 3, 4]) {
+    pass(10 * DAY);
+    const { write, live, unprotected } = owner({ epoch });
+    unprotected.push(...Array.from({ length: 101 }, (_, index) => `table ${index}`));
+    await write(`epoch ${epoch}`);
+    await live(MINUTE);
+  }
+  expect((await repository.generations()).map(({ epoch }) => epoch)).toEqual([1, 3, 4]);
+  const { lacking } = await describeState(repository);
+  expect([lacking?.count, lacking?.paths.length, await restored(completeMs)]).toEqual([101, 100, "one"]);
+});
+
+test.each([
+  ["is lost with a write", "three", false, true],
+  ["is lost at rest", "two", false, false],
+  ["ends in order", "three", true, false],
+])("whether the backup has a gap after an owner that %s", async (_, word, ends, hasGap) => {
+  const { backup, write, live } = owner();
+  await write("one");
+  const fromMs = await write("two");
+  await live(MINUTE);
+  if (ends) await backup.recordEnd();
+  const toMs = await owner({ epoch: 2 }).write(word);
+  const states = await Promise.all([fromMs - 1, fromMs + 1, toMs].map((atMs) => describeState(repository, atMs)));
+  const gap = hasGap ? { from: new Date(fromMs), to: new Date(toMs) } : null;
+  expect(states.map((state) => state.gap)).toEqual([null, gap, null]);
+});
+
+test("owners download each object once, and then a daily share, which finds later damage", async () => {
+  const downloads = (): string[] => storage.downloads.splice(0).filter((name) => /^(chunks|segments)/.test(name));
+  const first = owner();
+  await first.write("one");
+  await first.live(MINUTE);
+  for (const word of ["two", "three"]) await first.write(word);
+  for (const epoch of [2, 3]) await owner({ epoch }).live(MINUTE);
+  const { backup, live } = owner({ epoch: 4 });
+  await live(MINUTE);
+  expect(downloads().sort()).toEqual([...storage.names("chunks"), ...storage.names("segments")].sort());
+  await live(DAY);
+  expect(downloads()).toHaveLength(1);
+  storage.objects.get(storage.names("chunks").at(-1)!)!.bytes[30]! ^= 1;
+  await live(DAY);
+  expect([backup.problem, await restored()]).toEqual([expect.stringContaining("did not open"), "three"]);
+});
+
+test("a snapshot that is newer than the verified one lets nothing expire", async () => {
+  const timeMs = await owner().write("one");
+  const { backup, source, write, live } = owner({ epoch: 2 });
+  source.mayPrune = () => false;
+  source.keepMs = () => HOUR;
+  await write("two");
+  await live(2 * HOUR);
+  await write("three");
+  await live(MINUTE);
+  source.mayPrune = () => true;
+  await live(MINUTE);
+  expect([storage.names("generations").length, await restored(timeMs)]).toEqual([3, "one"]);
+  await live(DAY);
+  expect([storage.names("generations").length, backup.problem]).toEqual([2, undefined]);
+});
+
+test("a probe fails at a place that is taken or read-only", async () => {
+  const { source, write } = owner();
+  await write("one");
+  await repository.probe(source);
+  await expect(repository.probe({ dataId: "new", epoch: 1 })).rejects.toThrow("other data");
+  storage.beforePut = away;
+  await expect(repository.probe(source)).rejects.toThrow("away");
 });

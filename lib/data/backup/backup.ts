@@ -1,12 +1,12 @@
-import { CellError, DAY, HOUR, MIB, MINUTE, SECOND } from "../../base/mod.ts";
+import { DAY, HOUR, MIB, MINUTE, SECOND } from "../../base/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import { FileTable } from "../changes/mod.ts";
-import { replayFrames } from "./frames.ts";
 import { Job } from "./job.ts";
+import type { LackingFiles } from "./lacking_files.ts";
 import { prune } from "./prune.ts";
-import { readBackup } from "./read_backup.ts";
-import { type Author, ignoreDamage, type Repository } from "./repository.ts";
+import { type Author, type Generation, ignoreDamage, type Repository } from "./repository.ts";
 import { SegmentWriter } from "./segment_writer.ts";
+import { verifyBackup } from "./verify_backup.ts";
 import { writeSnapshot } from "./write_snapshot.ts";
 
 /**
@@ -19,33 +19,35 @@ const UPLOAD_MS = 4.5 * SECOND;
  * four times that snapshot's size. This bounds what a restore replays.
  */
 const GENERATION_BYTES = 256 * MIB;
-/**
- * For snapshots above this size, the first test restore that verifies the backup is delayed, so that repeated restarts
- * do not download the snapshot each time.
- */
-const SMALL_BYTES = 64 * MIB;
-const FIRST_TRIAL_MS = 10 * MINUTE;
 const CLOCK_STEP_MS = 5 * SECOND;
 
 /** The data that is backed up. */
 export interface BackupSource extends Author {
-  readonly capture: Pick<Capture, "reader">;
+  readonly capture: Pick<Capture, "reader" | "unprotected">;
   /** Aborts when the folder must no longer be read. Changes that were already read can still be stored. */
   readonly ended: AbortSignal;
   keepMs(): number;
   /** Whether old generations may be deleted. False while a command may be reading an old state. */
   mayPrune(): boolean;
+  /** Logs a fault that costs only downloads. */
+  warn?(line: string): void;
 }
 
 /**
- * Continuously backs up a service's data folder from the node that owns it to one destination. No method throws;
+ * Continuously backs up a service's data folder from the node that owns it to one destination. Only `recordEnd` throws;
  * `problem` reports failures.
  */
 export class Backup implements Disposable {
   /** The backup has all writes from before this time. */
   completeAtMs: number | undefined;
-  /** When a test restore last verified the backup. */
+  /** The backup has all writes from before this time, except those to the `lacking` files. */
+  storedAtMs: number | undefined;
+  /** The files that the newest stored state lacks, if any. */
+  lacking: LackingFiles | undefined;
+  /** When a verification last found the newest state intact. */
   verifiedAtMs: number | undefined;
+  /** The generation that the last verification found intact. Nothing is pruned without one. */
+  #verified: Generation | undefined;
   #writer: SegmentWriter | undefined;
   /** When the writer's last complete read of the folder began. */
   #readAtMs = 0;
@@ -58,7 +60,7 @@ export class Backup implements Disposable {
     upload: new Job(UPLOAD_MS, 10 * SECOND, () => this.#upload()),
     read: new Job(0, SECOND, () => this.#read()),
     check: new Job(MINUTE, 30 * SECOND, () => this.#checkPlace()),
-    trial: new Job(DAY, HOUR, () => this.#tryRestore()),
+    trial: new Job(DAY, HOUR, () => this.#verify()),
     prune: new Job(0, HOUR, () => this.#prune()),
   };
 
@@ -103,9 +105,17 @@ export class Backup implements Disposable {
       writer = this.#writer;
       await read.running;
       if (writer?.isFull) await upload.runNow();
+      const hadUnprotected = this.source.capture.unprotected.length > 0;
       await read.runNow();
+      // A file that has become protected during a batch counts as stored only with the next; see `watchLacking`.
+      if (hadUnprotected) await read.runNow();
       await upload.runNow();
     }
+  }
+
+  /** Records up to when this owner has stored the writes, so that a quiet time before its end does not pass for a gap. */
+  async recordEnd(): Promise<void> {
+    if (this.#jobs.upload.error === undefined) await this.#writer?.end(this.storedAtMs!);
   }
 
   [Symbol.dispose](): void {
@@ -141,13 +151,14 @@ export class Backup implements Disposable {
     signal.throwIfAborted();
     unused.move();
     this.#drop(this.#writer);
-    this.#writer = new SegmentWriter(this.repository, reader, snapshot);
+    this.#writer = new SegmentWriter(this.repository, this.source.capture, reader, snapshot);
     if (damage !== undefined) damage.isRepaired = true;
-    if (this.completeAtMs === undefined || this.#jobs.trial.error !== undefined) {
+    if (this.storedAtMs === undefined || this.#jobs.trial.error !== undefined) {
       this.#jobs.trial.error = undefined;
-      this.#jobs.trial.dueMs = snapshot.bytes > SMALL_BYTES ? performance.now() + FIRST_TRIAL_MS : 0;
+      this.#jobs.trial.dueMs = 0;
     }
-    this.completeAtMs = this.#readAtMs = Math.max(startMs, Math.min(this.completeAtMs ?? 0, snapshot.timeMs));
+    this.#readAtMs = Math.max(startMs, Math.min(this.storedAtMs ?? 0, snapshot.timeMs));
+    this.#onStored(this.#writer, this.#readAtMs);
     this.#clockOffsetMs = Date.now() - performance.now();
   }
 
@@ -162,7 +173,7 @@ export class Backup implements Disposable {
     });
     if (writer !== this.#writer) return;
     this.#readAtMs = startMs;
-    if (!writer.hasUnstored) this.completeAtMs = startMs;
+    if (!writer.hasUnstored) this.#onStored(writer, startMs);
   }
 
   async #upload(): Promise<void> {
@@ -171,7 +182,13 @@ export class Backup implements Disposable {
     // After a failed upload, check the destination first, since another disk may be mounted there by now.
     if (this.#jobs.upload.error !== undefined) await this.#checkPlace();
     await writer.store();
-    if (writer === this.#writer) this.completeAtMs = readAtMs;
+    if (writer === this.#writer) this.#onStored(writer, readAtMs);
+  }
+
+  #onStored({ storedLacking: { count, paths } }: SegmentWriter, timeMs: number): void {
+    this.storedAtMs = timeMs;
+    this.lacking = count > 0 ? { count, paths } : undefined;
+    if (count === 0) this.completeAtMs = timeMs;
   }
 
   /**
@@ -184,28 +201,39 @@ export class Backup implements Disposable {
     if (newest?.id !== writer?.snapshot.id && this.#jobs.snapshot.running === undefined) this.#drop(writer);
   }
 
-  async #tryRestore(): Promise<void> {
-    const { storedMs = 0, snapshot } = this.#writer ?? {};
-    if (snapshot === undefined) {
-      const newest = (await this.repository.generations()).at(-1);
-      if (newest === undefined || !this.repository.continues(newest, this.source)) return;
-    }
+  async #verify(): Promise<void> {
+    const appended = this.#writer && { id: this.#writer.snapshot.id, names: [...this.#writer.storedNames] };
+    this.#verified = undefined;
+    const generations = await this.repository.generations();
+    const newest = generations.at(-1);
+    if (newest === undefined && appended !== undefined) return this.#onDamage("the place has no backup", false);
+    if (newest === undefined || !this.repository.continues(newest, this.source)) return;
     try {
-      const { time } = await replayFrames(readBackup(this.repository), undefined, this.#closed.signal);
-      if (time.getTime() < storedMs && (await this.repository.generations()).at(-1)?.id === snapshot?.id) {
-        throw new CellError("DATA_LOSS", "the backup's last objects are missing");
-      }
-      [this.verifiedAtMs, this.#jobs.prune.dueMs] = [Date.now(), 0];
+      const { earlierDamage, saveError } = await verifyBackup(
+        this.repository,
+        generations,
+        appended,
+        this.#closed.signal,
+      );
+      [this.verifiedAtMs, this.#verified, this.#jobs.prune.dueMs] = [Date.now(), newest, 0];
+      if (earlierDamage !== undefined && !this.#isDamaged) this.#onDamage(earlierDamage, true);
+      if (saveError !== undefined) this.source.warn?.(`its backup's verification is not recorded: ${saveError}`);
     } catch (error) {
       ignoreDamage(error);
-      this.#damage = { message: (error as Error).message, isRepaired: false, untilMs: performance.now() + DAY };
-      this.#jobs.trial.dueMs = performance.now() + HOUR;
+      this.#onDamage((error as Error).message, false);
     }
   }
 
-  /** Prunes old generations, once after each successful trial restore. */
+  #onDamage(message: string, isRepaired: boolean): void {
+    this.#damage = { message, isRepaired, untilMs: performance.now() + DAY };
+    if (!isRepaired) this.#jobs.trial.dueMs = performance.now() + HOUR;
+  }
+
+  /** Prunes old generations, once after each successful verification. */
   async #prune(): Promise<void> {
-    await prune(this.repository, this.source, this.source.keepMs(), this.#closed.signal);
+    if (this.#verified !== undefined) {
+      await prune(this.repository, this.source, this.#verified, this.source.keepMs(), this.#closed.signal);
+    }
     this.#jobs.prune.dueMs = Infinity;
   }
 

@@ -1,20 +1,24 @@
 import { dirname } from "node:path";
 import { mapAhead } from "./map_ahead.ts";
-import { type Author, ignoreDamage, type Repository, segmentFolder } from "./repository.ts";
+import { type Author, type Generation, ignoreDamage, type Repository, segmentFolder } from "./repository.ts";
 
 /**
  * Matches the names of Cell's own objects, which are the only ones pruned. Captures the number of the generation that
  * wrote the object.
  */
 const PRUNED_NAME = /^(?:chunks\/(\d+)\/[0-9a-f]{32}|segments\/(\d+)\/\d+-\d+-[0-9a-f]{32}-)/;
+/** Matches the objects that no restore reads. Captures the number of the generation that was verified or the newest at the time. */
+const RECORD_NAME = /^(?:verified|probes)\/(\d+)-\d+$/;
 
 /**
- * Deletes the generations that ended at least `keepMs` before the newest one began, by both the owners' clocks and the
- * storage's clock. Then deletes the objects that no generation needs. It is safe to interrupt at any point.
+ * Deletes the generations that ended at least `keepMs` before the `verified` one began, by both the owners' clocks and
+ * the storage's clock. The last snapshot up to that one that lacks no file stays. Then deletes the objects that no
+ * generation needs. It is safe to interrupt at any point.
  */
 export async function prune(
   repository: Repository,
   author: Author,
+  verified: Generation,
   keepMs: number,
   signal: AbortSignal,
 ): Promise<void> {
@@ -22,30 +26,41 @@ export async function prune(
   const generations = await repository.generations();
   const newest = generations.at(-1);
   if (newest === undefined || !repository.continues(newest, author)) return;
+  const verifiedIndex = generations.findIndex(({ id }) => id === verified.id);
+  if (verifiedIndex === -1) return;
   const ownData = [
     newest.dataHash,
     ...await Array.fromAsync(storage.list("adoptions"), ({ name }) => name.split("/")[1]),
   ];
   const needed = new Set<string>();
-  let unreadableNumber = 0;
-  for (const [index, generation] of generations.entries()) {
+  let [unreadableNumber, unexpiredNumber, hasComplete] = [0, newest.number, false];
+  const expired: Generation[] = [];
+  for (const [index, generation] of [...generations.entries()].reverse()) {
     signal.throwIfAborted();
-    const isExpired = [generation, generations[index + 1] ?? newest]
-      .every(({ timeMs, storedAtMs }) => timeMs < newest.timeMs - keepMs && storedAtMs < newest.storedAtMs - keepMs);
-    if (isExpired && ownData.includes(generation.dataHash)) {
-      await storage.remove(`generations/${generation.id}`);
+    const isExpired = index < verifiedIndex && ownData.includes(generation.dataHash) &&
+      [generation, generations[index + 1]!].every(({ timeMs, storedAtMs }) =>
+        timeMs < verified.timeMs - keepMs && storedAtMs < verified.storedAtMs - keepMs
+      );
+    const snapshot = await repository.snapshot(generation).catch(ignoreDamage);
+    const isComplete = index <= verifiedIndex && snapshot !== undefined && !snapshot.lacking?.count;
+    if (isExpired && (hasComplete || !isComplete)) {
+      expired.unshift(generation);
       continue;
     }
-    const snapshot = await repository.snapshot(generation).catch(ignoreDamage);
-    if (snapshot === undefined) unreadableNumber = generation.number;
+    hasComplete ||= isComplete;
+    if (!isExpired) unexpiredNumber = generation.number;
+    if (snapshot === undefined) unreadableNumber ||= generation.number;
     for (const name of [segmentFolder(generation.id), ...snapshot?.chunks ?? []]) needed.add(name);
   }
+  for (const { id } of expired) await storage.remove(`generations/${id}`);
   const removeIfUnused = async ({ name }: { name: string }): Promise<void> => {
+    // A probe from before the first generation has the number 0, and stays as long as that generation.
+    if (Number(RECORD_NAME.exec(name)?.[1]) < unexpiredNumber - 1) return await storage.remove(name);
     const [, ofChunk, ofSegment] = PRUNED_NAME.exec(name) ?? [];
     const isUnused = ofChunk ? Number(ofChunk) > unreadableNumber && !needed.has(name) : !needed.has(dirname(name));
     if (isUnused && Number(ofChunk ?? ofSegment) < newest.number) await storage.remove(name);
   };
-  for (const folder of ["segments", "chunks"]) {
+  for (const folder of ["segments", "chunks", "verified", "probes"]) {
     for await (const _ of mapAhead(storage.list(folder), removeIfUnused)) signal.throwIfAborted();
   }
 }

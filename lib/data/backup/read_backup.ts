@@ -1,14 +1,8 @@
 import { CellError, DAY } from "../../base/mod.ts";
 import { decodeFrames, type Frame } from "./frames.ts";
 import { mapAhead } from "./map_ahead.ts";
-import { type Generation, ignoreDamage, type Repository, segmentFolder } from "./repository.ts";
-
-interface Segment {
-  readonly name: string;
-  readonly index: number;
-  /** The time at which the segment's first batch of changes ends, or NaN if no batch ends in the segment. */
-  readonly firstMarkMs: number;
-}
+import { type Generation, ignoreDamage, type Repository } from "./repository.ts";
+import { listSegments, missingSegment } from "./segment_listing.ts";
 
 /** A generation, with the time of its last state at or before the requested time. */
 interface Candidate {
@@ -24,13 +18,8 @@ interface Candidate {
  */
 export async function* readBackup(repository: Repository, atMs = Infinity): AsyncGenerator<Frame, void, void> {
   const generations = await repository.generations();
-  if (generations.length === 0) throw new CellError("NOT_FOUND", "the place has no backup");
-  const byTime = generations.toSorted((one, other) => one.timeMs - other.timeMs);
-  const generation = atMs === Infinity ? generations.at(-1) : await generationAt(repository, byTime, atMs);
-  if (generation === undefined) {
-    throw new CellError("NOT_FOUND", `the backup reaches back only to ${isoTime(byTime[0]!.timeMs)}`);
-  }
-  let earlierMs = generation === byTime[0] ? undefined : generation.timeMs - 1;
+  const generation = await chooseGeneration(repository, generations, atMs);
+  let earlierMs = generations.some(({ timeMs }) => timeMs < generation.timeMs) ? generation.timeMs - 1 : undefined;
   try {
     const lostMs = await lostSuccessorMs(repository, generations, generation);
     if (lostMs !== undefined && lostMs <= atMs) {
@@ -48,6 +37,19 @@ export async function* readBackup(repository: Repository, atMs = Infinity): Asyn
   }
 }
 
+/** Returns the generation that a restore to `atMs` reads. Throws NOT_FOUND if the backup has no such state. */
+export async function chooseGeneration(
+  repository: Repository,
+  generations: readonly Generation[],
+  atMs: number,
+): Promise<Generation> {
+  if (generations.length === 0) throw new CellError("NOT_FOUND", "the place has no backup");
+  const byTime = generations.toSorted((one, other) => one.timeMs - other.timeMs);
+  const generation = atMs === Infinity ? generations.at(-1) : await generationAt(repository, byTime, atMs);
+  if (generation !== undefined) return generation;
+  throw new CellError("NOT_FOUND", `the backup reaches back only to ${isoTime(byTime[0]!.timeMs)}`);
+}
+
 /**
  * Returns the generation (a snapshot and its later changes) that has the last state at or before `atMs`. That is
  * usually the last one that had begun by then. But after a clock was set back, generations overlap, and one that seems
@@ -62,7 +64,7 @@ async function generationAt(
   let best: Candidate | undefined;
   for (const generation of begun) {
     if (best !== undefined && generation.timeMs < best.stateMs - DAY) break;
-    const times = (await listSegments(repository, generation)).map(({ firstMarkMs }) => firstMarkMs);
+    const times = (await listSegments(repository, generation)).segments.map(({ firstMarkMs }) => firstMarkMs);
     const stateMs = times.findLast((timeMs) => timeMs <= atMs) ?? generation.timeMs;
     // Whatever the clocks say, the end of a generation is older than any state of a generation with a higher number.
     const found = { generation, stateMs, hasEnded: !times.some((timeMs) => timeMs > atMs) };
@@ -77,10 +79,10 @@ async function generationAt(
 
 async function* readGeneration(repository: Repository, generation: Generation, atMs: number): AsyncGenerator<Frame> {
   const { chunks, checksum } = await repository.snapshot(generation);
-  const segments = await listSegments(repository, generation);
+  const listing = await listSegments(repository, generation);
   for await (const changes of mapAhead(chunks, (name) => repository.read(name))) yield { changes, mark: null };
   yield { changes: new Uint8Array(), mark: { timeMs: generation.timeMs, checksum } };
-  const intact = segments.filter(({ index }, position) => index === position);
+  const { segments, intact } = listing;
   const needed = intact.slice(0, intact.findLastIndex(({ firstMarkMs }) => firstMarkMs <= atMs) + 1);
   let [left, seenMs] = [needed.length, generation.timeMs];
   for await (const content of mapAhead(needed, ({ name }) => repository.read(name))) {
@@ -89,27 +91,15 @@ async function* readGeneration(repository: Repository, generation: Generation, a
     yield* --left > 0 ? frames : frames.slice(0, frames.findLastIndex(({ mark }) => mark && mark.timeMs <= atMs) + 1);
   }
   if (intact.length < segments.length && seenMs < atMs && !intact.some(({ firstMarkMs }) => firstMarkMs > atMs)) {
-    throw new CellError(
-      "DATA_LOSS",
-      `the backup's object ${intact.length} of ${segmentFolder(generation.id)} is missing`,
-    );
+    throw missingSegment(generation, listing);
   }
-}
-
-async function listSegments({ storage }: Repository, { id }: Generation): Promise<Segment[]> {
-  const segments: Segment[] = [];
-  for await (const { name } of storage.list(segmentFolder(id))) {
-    const [, index, time] = /\/(\d+)-(\d+|part)$/.exec(name) ?? [];
-    if (index !== undefined) segments.push({ name, index: Number(index), firstMarkMs: Number(time) });
-  }
-  return segments.sort((one, other) => one.index - other.index);
 }
 
 /**
  * Detects that the backup generation after the given one is lost: its segments of changes exist, but its entry in
  * `generations/` does not. Returns its start time in that case.
  */
-async function lostSuccessorMs(
+export async function lostSuccessorMs(
   { storage }: Repository,
   all: readonly Generation[],
   { number }: Generation,

@@ -2,9 +2,12 @@ import { CellError, compareText, MalformedError, orElse } from "../../base/mod.t
 import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
 import { BackupKey, KEY_LENGTH_MIN } from "./backup_key.ts";
 import { FolderStorage } from "./folder_storage.ts";
-import { S3Storage, type Variables } from "./s3_storage.ts";
+import { type LackingFiles, parseLackingFiles } from "./lacking_files.ts";
+import { S3Storage } from "./s3_storage.ts";
 import type { Storage } from "./storage.ts";
+import { REMEDIES, type SettingsSource, type Variables } from "./variables.ts";
 
+const NOTE_VERSION = 1;
 const CHUNK_NAME = /^chunks\/\d+\/[0-9a-f]{32}$/;
 const GENERATION_NAME = /^generations\/((\d+)-(\d+)-(\d{1,15})-([0-9a-f]{32})-([0-9a-f]{8})-[0-9a-f]{8})$/;
 
@@ -34,6 +37,8 @@ export interface Snapshot {
   /** The names of the objects that hold the snapshot's changes, in order. */
   readonly chunks: readonly string[];
   readonly checksum: string;
+  /** Undefined in a snapshot of cfcee229. */
+  readonly lacking?: LackingFiles | undefined;
 }
 
 /** The encrypted objects of one backup. */
@@ -41,21 +46,25 @@ export class Repository {
   /** The id of the key of the newest generation that was listed or written. It differs from `key.id` if `key` is wrong. */
   newestKeyId: string | undefined;
 
-  constructor(readonly storage: Storage, readonly key: BackupKey) {}
+  constructor(
+    readonly storage: Storage,
+    readonly key: BackupKey,
+    private readonly source: SettingsSource = "service",
+  ) {}
 
   /**
    * Opens a backup without making any request. Throws FAILED_PRECONDITION if the key or the credentials are missing.
    */
-  static async open(place: string, variables: Variables): Promise<Repository> {
+  static async open(place: string, variables: Variables, source: SettingsSource = "service"): Promise<Repository> {
     const secret = variables[BACKUP_KEY_SECRET] ?? "";
     if (secret.trim().length < KEY_LENGTH_MIN) {
       throw new CellError(
         "FAILED_PRECONDITION",
-        `it needs a key of at least ${KEY_LENGTH_MIN} characters. Set ${BACKUP_KEY_SECRET} with cell secret set`,
+        `it needs a key of at least ${KEY_LENGTH_MIN} characters. Set ${BACKUP_KEY_SECRET} ${REMEDIES[source].set}`,
       );
     }
-    const storage = place.startsWith("s3://") ? new S3Storage(place, variables) : new FolderStorage(place);
-    return new Repository(storage, await BackupKey.derive(secret));
+    const storage = place.startsWith("s3://") ? new S3Storage(place, variables, source) : new FolderStorage(place);
+    return new Repository(storage, await BackupKey.derive(secret), source);
   }
 
   async write(name: string, content: Uint8Array): Promise<void> {
@@ -70,6 +79,25 @@ export class Repository {
       throw new CellError("DATA_LOSS", `the backup's object ${name} is ${sealed ? "damaged" : "missing"}`);
     }
     return content;
+  }
+
+  /** Stores a note: an object of JSON that describes the backup, and without which its states still restore. */
+  writeNote(name: string, fields: Readonly<Record<string, unknown>>): Promise<void> {
+    return this.write(name, Buffer.from(JSON.stringify({ version: NOTE_VERSION, ...fields })));
+  }
+
+  /** Returns the fields of a note, or none if it is missing, damaged or of a later version. */
+  async readNote(name: string): Promise<Record<string, unknown>> {
+    const fields = await this.#readJson(name).catch(ignoreDamage);
+    return fields?.["version"] === NOTE_VERSION ? fields : {};
+  }
+
+  /** Throws unless `author` may continue this backup, and the storage accepts an object and returns it. */
+  async probe(author: Author): Promise<void> {
+    // Pruning deletes the object later. A storage with a retention period may refuse that now.
+    const name = `probes/${(await this.newestFor(author))?.number ?? 0}-${Date.now()}`;
+    await this.write(name, new Uint8Array());
+    await this.read(name);
   }
 
   /** Lists the generations, oldest first. Throws FAILED_PRECONDITION if the newest was written with another key. */
@@ -92,9 +120,10 @@ export class Repository {
     all.sort((one, other) => one.number - other.number || one.epoch - other.epoch || compareText(one.id, other.id));
     this.newestKeyId = all.at(-1)?.keyId;
     if (all.length === 0 || this.newestKeyId === this.key.id) return all;
+    const { set, otherPlace } = REMEDIES[this.source];
     throw new CellError(
       "FAILED_PRECONDITION",
-      `the backup was made with another key. Set ${BACKUP_KEY_SECRET} to that key with cell secret set, or name another place in cell.toml`,
+      `the backup was made with another key. Set ${BACKUP_KEY_SECRET} to that key ${set}, or ${otherPlace}`,
     );
   }
 
@@ -108,11 +137,10 @@ export class Repository {
 
   /** Reads a generation's snapshot. Throws DATA_LOSS if it is missing or damaged. */
   async snapshot({ id }: Generation): Promise<Snapshot> {
-    const text = new TextDecoder().decode(await this.read(`generations/${id}`));
-    const { chunks, checksum }: Record<string, unknown> = Object(orElse(() => JSON.parse(text), null));
+    const { chunks, checksum, lacking } = await this.#readJson(`generations/${id}`);
     const hasChunks = Array.isArray(chunks) &&
       chunks.every((name) => typeof name === "string" && CHUNK_NAME.test(name));
-    if (hasChunks && typeof checksum === "string") return { chunks, checksum };
+    if (hasChunks && typeof checksum === "string") return { chunks, checksum, lacking: parseLackingFiles(lacking) };
     throw new CellError("DATA_LOSS", `the backup's object generations/${id} is damaged`);
   }
 
@@ -152,6 +180,11 @@ export class Repository {
    */
   continues({ dataHash, epoch }: Generation, author: Author): boolean {
     return dataHash === this.key.hash(author.dataId) && epoch <= author.epoch;
+  }
+
+  async #readJson(name: string): Promise<Record<string, unknown>> {
+    const text = new TextDecoder().decode(await this.read(name));
+    return Object(orElse(() => JSON.parse(text), null));
   }
 
   #adoption({ id, dataHash }: Generation, { dataId }: Author): string {

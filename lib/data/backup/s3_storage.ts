@@ -11,7 +11,9 @@ import {
   succeeds,
   toCellError,
 } from "../../base/mod.ts";
+import { askRegion, putObject, type S3Signer } from "./s3_request.ts";
 import type { Storage, StoredObject } from "./storage.ts";
+import { REMEDIES, type SettingsSource, type Variables } from "./variables.ts";
 
 const ATTEMPTS_MAX = 4;
 /**
@@ -22,7 +24,20 @@ const DOWNLOAD_ATTEMPTS_MAX = 13;
 const ANSWER_MS_MAX = 20 * SECOND;
 /** The slowest expected transfer rate. A request's timeout grows with its size at this rate. */
 const SLOWEST_BYTES_PER_MS = 16 * KIB / SECOND;
-const LASTING_ERRORS = ["AccessDenied", "InvalidAccessKeyId", "SignatureDoesNotMatch", "NoSuchBucket"];
+/** The errors for a bucket in another region. Bun reports Amazon's redirect without a location as the last one. */
+const REGION_ERRORS = [
+  "PermanentRedirect",
+  "AuthorizationHeaderMalformed",
+  "IllegalLocationConstraintException",
+  "UnexpectedRedirect",
+];
+const LASTING_ERRORS = [
+  ...REGION_ERRORS,
+  "AccessDenied",
+  "InvalidAccessKeyId",
+  "SignatureDoesNotMatch",
+  "NoSuchBucket",
+];
 /** Advice for the errors that a wrong endpoint causes, whose own messages do not point to it. */
 const ADVICE: Readonly<Record<string, string>> = {
   TLSHandshakeFailed: "If the server has no TLS, begin S3_ENDPOINT with http://",
@@ -30,16 +45,13 @@ const ADVICE: Readonly<Record<string, string>> = {
   NoSuchKey: "S3_ENDPOINT must not name the bucket",
 };
 
-/** The variables and secrets of a service. */
-export type Variables = Readonly<Record<string, string | undefined>>;
-
 /**
  * Returns the S3 client's settings from a service's variables. All are set, because Bun would fill in a missing one
  * from the agent's environment.
  */
 export function s3Settings(
   variables: Variables,
-): Record<"accessKeyId" | "secretAccessKey" | "sessionToken" | "region" | "endpoint", string> {
+): S3Signer & { readonly endpoint: string } {
   const first = (...names: string[]): string => names.map((name) => variables[name]?.trim()).find(Boolean) ?? "";
   // Take all credentials from either the S3_ or the AWS_ variables, never a mix.
   const family = first("S3_ACCESS_KEY_ID") ? "S3" : "AWS";
@@ -57,16 +69,17 @@ export function s3Settings(
 /** A backup below `s3://bucket/prefix`. */
 export class S3Storage implements Storage {
   readonly #client: Bun.S3Client;
+  readonly #signer: S3Signer;
   readonly #prefix: string;
 
   /** Makes no request. Throws FAILED_PRECONDITION without credentials, or for a malformed endpoint. */
-  constructor(place: string, variables: Variables) {
+  constructor(place: string, variables: Variables, private readonly source: SettingsSource = "service") {
     const [bucket, ...folders] = place.slice("s3://".length).split("/").filter(Boolean);
-    const settings = s3Settings(variables);
+    const settings = this.#signer = s3Settings(variables);
     if (!settings.accessKeyId || !settings.secretAccessKey) {
       throw new CellError(
         "FAILED_PRECONDITION",
-        "it has no credentials. Set S3_ACCESS_KEY_ID and S3_SECRET_ACCESS_KEY with cell secret set",
+        `it has no credentials. Set S3_ACCESS_KEY_ID and S3_SECRET_ACCESS_KEY ${REMEDIES[source].set}`,
       );
     }
     if (!succeeds(() => new Bun.S3Client({ endpoint: settings.endpoint }))) {
@@ -79,15 +92,12 @@ export class S3Storage implements Storage {
     this.#client = new Bun.S3Client({ ...settings, bucket: bucket!, retry: 0 });
     // Bun's client cannot be told to use no session token.
     if (!settings.sessionToken && this.#client.presign("probe").includes("X-Amz-Security-Token")) {
-      throw new CellError(
-        "FAILED_PRECONDITION",
-        "the agent's own AWS_SESSION_TOKEN or S3_SESSION_TOKEN would be sent. Start the agent without it",
-      );
+      throw new CellError("FAILED_PRECONDITION", REMEDIES[source].strayToken);
     }
   }
 
   async put(name: string, bytes: Uint8Array): Promise<void> {
-    await request(bytes.length, () => this.#client.write(this.#prefix + name, bytes));
+    await this.#request(bytes.length, (signal) => putObject(this.#signer, this.#url(name), bytes, signal));
   }
 
   get(name: string): Promise<Uint8Array | undefined> {
@@ -95,12 +105,12 @@ export class S3Storage implements Storage {
     // A proxy may answer 404 while the storage is down. So an object counts as missing only if a listing has just
     // succeeded.
     const confirmMissing = () => this.#listPage({ prefix: this.#prefix + name }).then(download);
-    return request(2 * MIB, async () => await download() ?? await confirmMissing(), DOWNLOAD_ATTEMPTS_MAX);
+    return this.#request(2 * MIB, async () => await download() ?? await confirmMissing(), DOWNLOAD_ATTEMPTS_MAX);
   }
 
   async *list(folder: string): AsyncGenerator<StoredObject> {
     for (const query: Bun.S3ListObjectsOptions = { prefix: `${this.#prefix}${folder}/` };;) {
-      const page = await request(0, () => this.#listPage(query));
+      const page = await this.#request(0, () => this.#listPage(query));
       for (const { key, lastModified = "" } of page.contents ?? []) {
         yield { name: key.slice(this.#prefix.length), storedAtMs: Date.parse(lastModified) };
       }
@@ -110,7 +120,7 @@ export class S3Storage implements Storage {
   }
 
   async remove(name: string): Promise<void> {
-    await request(0, () => this.#client.delete(this.#prefix + name).catch(ignoreMissing));
+    await this.#request(0, () => this.#client.delete(this.#prefix + name).catch(ignoreMissing));
   }
 
   async #listPage(query: Bun.S3ListObjectsOptions): Promise<Bun.S3ListObjectsResponse> {
@@ -119,26 +129,44 @@ export class S3Storage implements Storage {
     if (answer.isTruncated === false || answer.nextContinuationToken) return answer;
     throw new Error("its answer is not a bucket listing");
   }
-}
 
-async function request<T>(bytes: number, send: () => Promise<T>, attemptsMax = ATTEMPTS_MAX): Promise<T> {
-  for (let attempt = 1;; attempt++) {
-    try {
-      return await answerWithin(send(), ANSWER_MS_MAX + bytes / SLOWEST_BYTES_PER_MS, () => {
-        throw new CellError("UNAVAILABLE", "S3 does not answer");
-      });
-    } catch (error) {
-      // Retry a timeout of the first attempt, because its connection may have died silently. Give up if a later attempt
-      // times out.
-      if (error instanceof CellError && attempt > 1) throw error;
-      const code = errorCode(error) ?? "an error";
-      if (attempt === attemptsMax || LASTING_ERRORS.includes(code)) {
-        const why = shortened(toCellError(error).message, 200);
-        const advice = Object.hasOwn(ADVICE, code) ? ` (${ADVICE[code]})` : "";
-        throw new CellError("UNAVAILABLE", `S3 fails with ${code}: ${why}${advice}`);
+  #url(name: string): URL {
+    return new URL(this.#client.presign(this.#prefix + name).split("?")[0]!);
+  }
+
+  async #request<T>(bytes: number, send: (signal: AbortSignal) => Promise<T>, attemptsMax = ATTEMPTS_MAX): Promise<T> {
+    for (let attempt = 1;; attempt++) {
+      const overdue = new AbortController();
+      try {
+        return await answerWithin(send(overdue.signal), ANSWER_MS_MAX + bytes / SLOWEST_BYTES_PER_MS, () => {
+          throw new CellError("UNAVAILABLE", "S3 does not answer");
+        });
+      } catch (error) {
+        overdue.abort();
+        // Retry a timeout of the first attempt, because its connection may have died silently. Give up if a later attempt
+        // times out.
+        if (error instanceof CellError && attempt > 1) throw error;
+        const code = errorCode(error) ?? "an error";
+        if (attempt === attemptsMax || LASTING_ERRORS.includes(code)) {
+          const why = shortened(toCellError(error).message, 200);
+          const advice = await this.#adviceFor(code);
+          throw new CellError(
+            "UNAVAILABLE",
+            `S3 fails with ${code}: ${why}${advice === undefined ? "" : ` (${advice})`}`,
+          );
+        }
+        await Bun.sleep(backoffMs(attempt, 100 * MS, 10 * SECOND));
       }
-      await Bun.sleep(backoffMs(attempt, 100 * MS, 10 * SECOND));
     }
+  }
+
+  async #adviceFor(code: string): Promise<string | undefined> {
+    if (!REGION_ERRORS.includes(code)) return Object.hasOwn(ADVICE, code) ? ADVICE[code] : undefined;
+    // If this request fails too, the advice only lacks the region's name.
+    const region = await askRegion(this.#signer, this.#url("generations"), AbortSignal.timeout(ANSWER_MS_MAX))
+      .catch(() => undefined);
+    if (region === this.#signer.region) return `S3_ENDPOINT must be that of the region ${region}`;
+    return `Set S3_REGION to ${region ?? "the bucket's region"} ${REMEDIES[this.source].set}`;
   }
 }
 

@@ -1,10 +1,14 @@
 import { MIB } from "../../base/mod.ts";
-import type { ChangeReader } from "../capture/mod.ts";
-import { encodeFrames, type Frame, readFrames } from "./frames.ts";
+import type { Capture, ChangeReader } from "../capture/mod.ts";
+import { encodeFrames, type Frame, type Mark, readFrames } from "./frames.ts";
+import { type LackingFiles, type LackingSince, watchLacking } from "./lacking_files.ts";
 import { type Repository, segmentFolder } from "./repository.ts";
 import type { WrittenSnapshot } from "./write_snapshot.ts";
 
 const SEGMENT_BYTES = 2 * MIB;
+
+/** A frame. Its mark has `lacking` if the lacking files differ from those at the mark before. */
+type NotedFrame = Frame & { readonly lacking?: LackingSince };
 
 /**
  * Appends batches of changes to a backup, after its latest snapshot. The batches are grouped into objects called
@@ -16,20 +20,27 @@ export class SegmentWriter implements Disposable {
   /** The end time of the last batch that was read from the folder, and of the last batch that was uploaded. */
   markedMs: number;
   storedMs: number;
-  #frames: Frame[] = [];
+  /** The files that the last uploaded state lacks. */
+  storedLacking: LackingFiles;
+  /** The objects that were uploaded since the snapshot. */
+  readonly storedNames: string[] = [];
+  #lacking: LackingFiles;
+  #frames: NotedFrame[] = [];
   #frameBytes = 0;
   #count = 0;
   /** The segment being uploaded. A failed request may still arrive, so a retry must send the same content. */
-  #closed: readonly Frame[] | undefined;
+  #closed: readonly NotedFrame[] | undefined;
   #upload: Promise<void> | undefined;
 
   /** Takes ownership of the reader that produced the snapshot. */
   constructor(
     private readonly repository: Repository,
+    private readonly capture: Pick<Capture, "unprotected">,
     private readonly reader: ChangeReader,
     readonly snapshot: WrittenSnapshot,
   ) {
     this.markedMs = this.storedMs = snapshot.timeMs;
+    this.#lacking = this.storedLacking = snapshot.lacking;
   }
 
   get isFull(): boolean {
@@ -42,15 +53,14 @@ export class SegmentWriter implements Disposable {
 
   /** Reads one batch. It waits for uploads only if the batch is large. After a failure, the writer cannot be reused. */
   async read(signal: AbortSignal): Promise<void> {
-    const bytesBefore = this.bytes;
-    for await (const { changes, mark } of readFrames(this.reader)) {
+    const [bytesBefore, lacking] = [this.bytes, watchLacking(this.capture)];
+    for await (const frame of readFrames(this.reader)) {
       signal.throwIfAborted();
-      if (mark !== null && this.bytes === bytesBefore) return;
-      while (mark === null && this.isFull) await this.#uploadNext();
-      if (mark !== null) this.markedMs = Math.max(this.markedMs + 1, mark.timeMs);
-      this.#frames.push({ changes, mark: mark && { ...mark, timeMs: this.markedMs } });
-      this.#frameBytes += changes.length;
-      this.bytes += changes.length;
+      if (frame.mark !== null) return this.#endBatch(frame.mark, lacking(), this.bytes > bytesBefore);
+      while (this.isFull) await this.#uploadNext();
+      this.#frames.push(frame);
+      this.#frameBytes += frame.changes.length;
+      this.bytes += frame.changes.length;
     }
   }
 
@@ -59,8 +69,23 @@ export class SegmentWriter implements Disposable {
     for (const untilMs = this.markedMs; this.storedMs < untilMs;) await this.#uploadNext();
   }
 
+  /** Records that the stored batches have all writes from before `timeMs`, and that no more follow. */
+  end(timeMs: number): Promise<void> {
+    return this.repository.write(`${segmentFolder(this.snapshot.id)}/ended-${timeMs}`, new Uint8Array());
+  }
+
   [Symbol.dispose](): void {
     this.reader[Symbol.dispose]();
+  }
+
+  #endBatch(mark: Mark, lacking: LackingFiles, hasChanges: boolean): void {
+    const lacksOthers = !Bun.deepEquals(lacking, this.#lacking);
+    if (!hasChanges && !lacksOthers) return;
+    const timeMs = this.markedMs = Math.max(this.markedMs + 1, mark.timeMs);
+    const frame = { changes: new Uint8Array(), mark: { ...mark, timeMs } };
+    this.#frames.push(lacksOthers ? { ...frame, lacking: { ...lacking, timeMs } } : frame);
+    if (lacksOthers) this.#frameBytes += JSON.stringify(lacking).length;
+    this.#lacking = lacking;
   }
 
   #uploadNext(): Promise<void> {
@@ -70,10 +95,14 @@ export class SegmentWriter implements Disposable {
   async #writeSegment(): Promise<void> {
     if (this.#closed === undefined) [this.#closed, this.#frames, this.#frameBytes] = [this.#frames, [], 0];
     const times = this.#closed.flatMap(({ mark }) => mark?.timeMs ?? []);
-    await this.repository.write(
-      `${segmentFolder(this.snapshot.id)}/${this.#count}-${times[0] ?? "part"}`,
-      encodeFrames(this.#closed),
-    );
+    const changes = this.#closed.flatMap(({ lacking }) => lacking ?? []);
+    const folder = segmentFolder(this.snapshot.id);
+    const [note, segment] = [`${folder}/lacking-${this.#count}`, `${folder}/${this.#count}-${times[0] ?? "part"}`];
+    // The note comes first, so that no state passes for complete after a crash in between.
+    if (changes.length > 0) await this.repository.writeNote(note, { changes });
+    await this.repository.write(segment, encodeFrames(this.#closed));
+    this.storedNames.push(...changes.length > 0 ? [note, segment] : [segment]);
+    this.storedLacking = changes.at(-1) ?? this.storedLacking;
     [this.#closed, this.storedMs] = [undefined, times.at(-1) ?? this.storedMs];
     this.#count++;
   }

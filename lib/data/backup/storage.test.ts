@@ -52,3 +52,26 @@ test("without a whole set of credentials there is no client", () => {
     "no credentials",
   );
 });
+
+test("an upload has the signed checksum that Object Lock needs, and a wrong region is named", async () => {
+  using server = Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    fetch({ headers }) {
+      const refusal = (status: number, code: string): Response =>
+        new Response(`<Error><Code>${code}</Code></Error>`, {
+          status,
+          headers: { "x-amz-bucket-region": "eu-west-3" },
+        });
+      if (!headers.get("authorization")?.includes("/eu-west-3/")) return refusal(301, "PermanentRedirect");
+      const hasChecksum = headers.get("content-md5") === "kAFQmDzST7DWlj99KOF/cg==" &&
+        headers.get("authorization")!.includes("content-md5;");
+      return hasChecksum ? new Response() : refusal(403, "AccessDenied");
+    },
+  });
+  const variables = { S3_ENDPOINT: server.url.origin, S3_ACCESS_KEY_ID: "a", S3_SECRET_ACCESS_KEY: "b" };
+  const storage = (S3_REGION?: string): S3Storage => new S3Storage("s3://bucket", { ...variables, S3_REGION });
+  await storage("eu-west-3").put("a", Buffer.from("abc"));
+  await expect(storage("eu-west-3").put("a", Buffer.from("other"))).rejects.toThrow("S3 fails with AccessDenied");
+  await expect(Array.fromAsync(storage().list("a"))).rejects.toThrow("Set S3_REGION to eu-west-3");
+});

@@ -1,7 +1,8 @@
 import { basename } from "node:path";
 import { CellError, hashText, KIB, MIB } from "../../base/mod.ts";
-import type { ChangeReader } from "../capture/mod.ts";
-import { countGarbage, encodeChanges } from "../changes/mod.ts";
+import type { Capture, ChangeReader } from "../capture/mod.ts";
+import { countGarbage, decodeChanges, encodeChanges, FileTable } from "../changes/mod.ts";
+import { type LackingFiles, lackingFilesOf, watchLacking } from "./lacking_files.ts";
 import { mapAhead } from "./map_ahead.ts";
 import { type Author, type Generation, ignoreDamage, type Repository } from "./repository.ts";
 
@@ -14,6 +15,7 @@ export interface WrittenSnapshot {
   readonly timeMs: number;
   /** The snapshot's size before compression, including reused chunks. */
   readonly bytes: number;
+  readonly lacking: LackingFiles;
 }
 
 /**
@@ -22,17 +24,20 @@ export interface WrittenSnapshot {
  */
 export async function writeSnapshot(
   repository: Repository,
-  author: Author,
+  author: Author & { readonly capture: Pick<Capture, "unprotected"> },
   reader: ChangeReader,
   { reusesChunks, signal }: { reusesChunks: boolean; signal: AbortSignal },
 ): Promise<WrittenSnapshot> {
   const before = await repository.newestFor(author);
   const number = (before?.number ?? 0) + 1;
   const stored = reusesChunks ? await reusableChunks(repository, before, number) : undefined;
-  let [bytes, timeMs] = [0, 0];
+  let [bytes, timeMs, lacking] = [0, 0, lackingFilesOf([])];
+  // Replay the chunks as a restore does. A verification then only has to show that the storage returns each of them.
+  const replayed = new FileTable();
   const store = async (content: Uint8Array): Promise<string> => {
     signal.throwIfAborted();
     bytes += content.length;
+    for (const change of decodeChanges(content)) replayed.apply(change);
     countGarbage(content);
     const hash = repository.key.hash(content);
     const name = stored?.get(hash) ?? `chunks/${number}/${hash}`;
@@ -41,19 +46,23 @@ export async function writeSnapshot(
   };
   async function* contents(): AsyncGenerator<Uint8Array> {
     yield* readChunks(reader);
+    const lackingNow = watchLacking(author.capture);
     // The first batch may have taken hours. The second has what was written meanwhile.
     yield* readChunks(reader);
-    timeMs = Date.now();
+    [timeMs, lacking] = [Date.now(), lackingNow()];
   }
   const chunks = await Array.fromAsync(mapAhead(contents(), store));
+  const { checksum } = reader.table;
+  if (replayed.checksum !== checksum) throw new CellError("DATA_LOSS", "the snapshot does not match its checksum");
   if ((await repository.newestFor(author))?.id !== before?.id) {
     throw new CellError("ABORTED", "another node has written to it meanwhile");
   }
   signal.throwIfAborted();
   return {
-    id: await repository.addGeneration(number, author, timeMs, { chunks, checksum: reader.table.checksum }),
+    id: await repository.addGeneration(number, author, timeMs, { chunks, checksum, lacking }),
     timeMs,
     bytes,
+    lacking,
   };
 }
 

@@ -4,6 +4,8 @@ import type { Storage, StoredObject } from "../storage.ts";
 export class MemoryStorage implements Storage {
   readonly objects = new Map<string, { bytes: Uint8Array; storedAtMs: number }>();
   putBytes = 0;
+  /** The name of each object that was asked for. */
+  readonly downloads: string[] = [];
   /** It may throw, or wait. */
   beforePut: (name: string) => unknown = () => {};
 
@@ -18,6 +20,7 @@ export class MemoryStorage implements Storage {
   }
 
   get(name: string): Promise<Uint8Array | undefined> {
+    this.downloads.push(name);
     return Promise.resolve(this.objects.get(name)?.bytes);
   }
 

@@ -1,0 +1,129 @@
+import { CellError, DAY, GIB, KIB, MIB, toCellError } from "../../base/mod.ts";
+import { countGarbage } from "../changes/mod.ts";
+import { mapAhead } from "./map_ahead.ts";
+import { lostSuccessorMs } from "./read_backup.ts";
+import { type Generation, ignoreDamage, type Repository } from "./repository.ts";
+import { listSegments, missingSegment } from "./segment_listing.ts";
+import { VerifiedObjects } from "./verified_objects.ts";
+
+/** The share of the verified objects that is downloaded again each day, rounded up. */
+const DAILY_SHARE = 0.01;
+/** A request counts like a download of this size. */
+const REQUEST_BYTES = 64 * KIB;
+/** The downloads that are worth a new record, and those that a crash may cause to be repeated. */
+const [UNSAVED_BYTES_MIN, UNSAVED_BYTES_MAX] = [MIB, GIB];
+
+/** The objects that an owner has appended to the generation `id`. A listing cannot show that the last ones are lost. */
+export interface Appended {
+  readonly id: string;
+  readonly names: readonly string[];
+}
+
+/** The side results of a verification that has found the newest generation intact. */
+export interface Verdict {
+  /** The damage of an earlier generation. */
+  earlierDamage?: string;
+  /** Why the record was not stored. That is no failure, because a full destination still has to be pruned. */
+  saveError?: string;
+}
+
+/**
+ * Checks that every object of the newest of `generations` exists, and was once downloaded and authenticated. Downloads
+ * the objects that are new since the last verification, and once a day a share of the others. Throws DATA_LOSS if the
+ * newest generation is damaged.
+ */
+export async function verifyBackup(
+  repository: Repository,
+  generations: readonly Generation[],
+  appended: Appended | undefined,
+  signal: AbortSignal,
+): Promise<Verdict> {
+  if (await lostSuccessorMs(repository, generations, generations.at(-1)!) !== undefined) {
+    throw new CellError("DATA_LOSS", "the backup's newest snapshot is missing");
+  }
+  const record = await VerifiedObjects.load(repository, generations);
+  const chunks = new Set(await Array.fromAsync(repository.storage.list("chunks"), ({ name }) => name));
+  return await new Verification(repository, record, chunks, appended, signal).run(generations);
+}
+
+class Verification {
+  readonly #verdict: Verdict = {};
+  #unsavedBytes = 0;
+
+  constructor(
+    private readonly repository: Repository,
+    private readonly record: VerifiedObjects,
+    private readonly listedChunks: ReadonlySet<string>,
+    private readonly appended: Appended | undefined,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  async run(generations: readonly Generation[]): Promise<Verdict> {
+    const [{ record }, newest, today] = [this, generations.at(-1)!, Math.floor(Date.now() / DAY)];
+    const isNew = record.from !== newest || record.names.size === 0;
+    try {
+      const names = await this.#objectsOf(newest);
+      if (record.sampledDay !== today) await this.#sample(names.filter((name) => record.names.has(name)), today);
+      await this.#verifyNew(names);
+      for (const earlier of generations.slice(generations.indexOf(record.from), -1)) await this.#verifyEarlier(earlier);
+      [record.from, record.names] = [newest, new Set(names)];
+    } catch (error) {
+      if (this.#unsavedBytes > 0 || toCellError(error).code === "DATA_LOSS") await this.#save();
+      throw error;
+    }
+    if (isNew || this.#unsavedBytes >= UNSAVED_BYTES_MIN) await this.#save();
+    return this.#verdict;
+  }
+
+  /** Returns the names of a generation's objects. Throws DATA_LOSS if the listings lack one. */
+  async #objectsOf(generation: Generation): Promise<string[]> {
+    const { chunks } = await this.repository.snapshot(generation);
+    const listing = await listSegments(this.repository, generation);
+    if (listing.intact.length < listing.segments.length) throw missingSegment(generation, listing);
+    const listed = new Set([...listing.segments, ...listing.notes].map(({ name }) => name));
+    const expected = [...chunks, ...generation.id === this.appended?.id ? this.appended.names : []];
+    const missing = expected.find((name) => !listed.has(name) && !this.listedChunks.has(name));
+    if (missing !== undefined) throw new CellError("DATA_LOSS", `the backup's object ${missing} is missing`);
+    return [...new Set(chunks), ...listed];
+  }
+
+  async #verifyEarlier(generation: Generation): Promise<void> {
+    try {
+      await this.#verifyNew(await this.#objectsOf(generation));
+    } catch (error) {
+      ignoreDamage(error);
+      this.#verdict.earlierDamage = toCellError(error).message;
+    }
+  }
+
+  async #verifyNew(names: readonly string[]): Promise<void> {
+    const unverified = names.filter((name) => !this.record.names.has(name));
+    for await (const bytes of mapAhead(unverified, (name) => this.#download(name))) {
+      this.#unsavedBytes += REQUEST_BYTES + bytes;
+      if (this.#unsavedBytes >= UNSAVED_BYTES_MAX) await this.#save();
+    }
+  }
+
+  /** Verifies the share of one day again. The shares of consecutive days adjoin. */
+  async #sample(names: readonly string[], day: number): Promise<void> {
+    const length = Math.ceil(DAILY_SHARE * names.length);
+    const share = Array.from({ length }, (_, index) => names.at((day * length + index) % names.length)!);
+    await Array.fromAsync(mapAhead(share, (name) => this.#download(name)));
+    this.record.sampledDay = day;
+  }
+
+  /** Returns the object's size. After a failure, the object no longer counts as verified. */
+  async #download(name: string): Promise<number> {
+    this.signal.throwIfAborted();
+    this.record.names.delete(name);
+    const content = await this.repository.read(name);
+    countGarbage(content);
+    this.record.names.add(name);
+    return content.length;
+  }
+
+  async #save(): Promise<void> {
+    this.#unsavedBytes = 0;
+    await this.record.save().catch((error: unknown) => this.#verdict.saveError = toCellError(error).message);
+  }
+}
