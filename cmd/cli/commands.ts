@@ -4,6 +4,7 @@ import {
   FOREGROUND,
   type Placement,
   placeOfCall,
+  placeOfData,
   placeOfMeasurement,
   placeOfRole,
   REPLACES_STATE,
@@ -226,7 +227,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "data [ACTION] SERVICE",
     summary: "show, fetch and restore a service's files",
     operands: ["action"],
-    remote: "client",
+    remote: placeOfData,
     load: () => import("../data/data.ts"),
   },
   {

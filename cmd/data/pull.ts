@@ -1,18 +1,32 @@
-import { mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { CellError, nameList, toCellError, tolerating } from "../../lib/base/mod.ts";
-import { type Frame, type Replayed, replayFrames } from "../../lib/data/backup/mod.ts";
+import { CellError, nameList, toCellError, tolerating, UsageError } from "../../lib/base/mod.ts";
+import {
+  describeState,
+  type Frame,
+  readBackup,
+  type Replayed,
+  replayFrames,
+  Repository,
+} from "../../lib/data/backup/mod.ts";
 import { syncPath } from "../../lib/host/sys/mod.ts";
 import { connectToOwner } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { isBackupPlace } from "../remote/placement.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
+import { askBackupState, ignoreUnreadable, stateWarnings } from "./backup_state.ts";
 import { stateText } from "./restore_report.ts";
 import { parsePastTime, TIME_FORMS } from "./restore_time.ts";
 
 const ENDING_SIGNALS = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
+
+interface Pulled {
+  readonly state: Replayed;
+  readonly warnings: readonly string[];
+}
 
 /** `cell data pull` */
 export function pullCommand(): AnyCommand {
@@ -21,23 +35,58 @@ export function pullCommand(): AnyCommand {
     examples: [["cell data pull orders ./here", "as it is now"], [
       "cell data pull orders ./then --at 5m",
       "from the backup",
-    ]],
+    ], ["cell data pull s3://bucket/shop ./here", "without a cluster"]],
+    notes: "A backup's place needs CELL_BACKUP_KEY and the S3_ variables in the environment.",
   })
-    .argument("<service>", "a service with [cell.data]", parseDeployedName)
+    .argument("<service>", "a service with [cell.data], or its backup's place", parseSource)
     .argument("<folder>", "a new or empty folder")
     .option("--at <time>", TIME_FORMS)
     .option("--json", "print { service, folder, time, fileCount, bytes }")
-    .action(async (service, given, options, command) => {
+    .action(async (source, given, options, command) => {
       const [folder, at] = [resolve(given), options.at === undefined ? undefined : parsePastTime(options.at)];
-      await using agent = await connectToOwner(service);
-      const state = await fill(folder, () => agent.pullData(service, at)).catch((error: unknown) => {
+      const [pull, origin] = isBackupPlace(source)
+        ? [pullFromPlace, { service: null, place: source }]
+        : [pullFromOwner, { service: source }];
+      const { state, warnings } = await pull(source, folder, at).catch((error: unknown) => {
         throw toCellError(error, "FAILED_PRECONDITION");
       });
-      if ("json" in command.optsWithGlobals()) await printJson({ service, folder, ...state });
+      if ("json" in command.optsWithGlobals()) {
+        await printJson({ ...origin, folder, ...state, ...warnings.length > 0 && { warnings } });
+      }
       say(`${given} has ${stateText(state)}`);
-      const left = at === undefined ? (await agent.dataStatus(service)).owned?.unprotected ?? [] : [];
-      if (left.length > 0) warn([`not protected, and so left out: ${nameList(left.map(({ path }) => path))}`]);
+      warn(warnings);
     });
+}
+
+function parseSource(word: string): string {
+  if (!isBackupPlace(word)) return parseDeployedName(word);
+  if (/^s3:\/\/\w[\w./-]*$/.test(word)) return word;
+  if (existsSync(word)) return resolve(word);
+  throw new UsageError(`expected a service, s3://BUCKET/PREFIX or the existing folder of a backup, found "${word}"`);
+}
+
+async function pullFromOwner(service: string, folder: string, at: Date | undefined): Promise<Pulled> {
+  await using agent = await connectToOwner(service);
+  const described = at && await askBackupState(agent, service, at);
+  const state = await fill(folder, () => agent.pullData(service, at));
+  const { backup, unprotected = [] } = (await agent.dataStatus(service)).owned ?? {};
+  if (described !== undefined) {
+    const problems = backup?.problem && !backup.lacking?.isOnlyProblem ? [`its backup ${backup.problem}`] : [];
+    return { state, warnings: [...stateWarnings(described), ...problems] };
+  }
+  const left = unprotected.map(({ path }) => path);
+  return { state, warnings: left.length > 0 ? [`not protected, and so left out: ${nameList(left)}`] : [] };
+}
+
+/** Reads a backup without an agent, and writes nothing to it. */
+async function pullFromPlace(place: string, folder: string, at: Date | undefined): Promise<Pulled> {
+  const repository = await Repository.open(place, process.env, "command").catch((error: unknown) => {
+    throw new CellError("FAILED_PRECONDITION", `reading the backup in ${place}: ${toCellError(error).message}`);
+  });
+  const described = await describeState(repository, at?.getTime()).catch(ignoreUnreadable);
+  const state = await fill(folder, () => readBackup(repository, at?.getTime()));
+  const unknown = described.lacking ? [] : ["this state has no record of whether it lacks files that were kept open"];
+  return { state, warnings: [...stateWarnings(described), ...unknown] };
 }
 
 /** Writes the data into an empty folder. The files are moved into place only when all are complete. */

@@ -5,6 +5,7 @@ import { parseDeployedName } from "../options/service_name.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
+import { askBackupState, stateWarnings } from "./backup_state.ts";
 import { reportReplacement } from "./restore_report.ts";
 import { localTime, parsePastTime, TIME_FORMS } from "./restore_time.ts";
 
@@ -22,7 +23,7 @@ export function restoreCommand(): AnyCommand {
   })
     .argument("<service>", "a service with a backup in [cell.data]", parseDeployedName)
     .option("--at <time>", TIME_FORMS)
-    .option("--yes", "do not ask, even if the backup is behind or is another service's")
+    .option("--yes", "do not ask, even if the backup lacks files, is behind or is another service's")
     .option("--json", "print { service, node, time, replaced, isAdopted, ... }")
     .action(async (service, options, command) => {
       const at = options.at === undefined ? undefined : parsePastTime(options.at);
@@ -33,6 +34,15 @@ export function restoreCommand(): AnyCommand {
           `The backup of ${service} ${before}.\n` +
             "The restored state may be older than you expect. If another service writes this backup, it can no longer do so.\n" +
             `To only look at the backup: cell data pull ${service} FOLDER --at 1s`,
+          options.yes,
+        );
+      }
+      const state = await askBackupState(agent, service, at);
+      warn(stateWarnings(state));
+      if (state.lacking?.count) {
+        await confirm(
+          `After the restore, these files will be missing or outdated, and ${service} may be unable to start.\n` +
+            "Its present files will be kept aside.",
           options.yes,
         );
       }
@@ -48,15 +58,20 @@ export function restoreCommand(): AnyCommand {
  * error message, or null. The wait is bounded, because the owner reports a slow snapshot as an error.
  */
 async function backupProblem(agent: AgentClient, service: string): Promise<string | null> {
-  const read = async (): Promise<{ problem: string | null; isComplete: boolean }> => {
+  const read = async (): Promise<{ problem: string | null; hasSnapshot: boolean }> => {
     const { node, owned } = await agent.dataStatus(service);
     if (owned === null) throw new CellError("ABORTED", `${node} no longer owns the data of ${service}. Try again`);
     if (owned.backup === null) {
       throw new CellError("FAILED_PRECONDITION", `the running release of ${service} names no backup in [cell.data]`);
     }
-    return { problem: owned.backup.problem, isComplete: owned.backup.completeAt !== null };
+    const { problem, completeAt, lacking } = owned.backup;
+    // Lacking files matter only if the state that is restored lacks them.
+    return {
+      problem: lacking?.isOnlyProblem ? null : problem,
+      hasSnapshot: completeAt !== null || lacking !== undefined,
+    };
   };
-  const last = await pollWithin(Infinity, read, (backup) => backup.problem !== null || backup.isComplete, {
+  const last = await pollWithin(Infinity, read, (backup) => backup.problem !== null || backup.hasSnapshot, {
     intervalMs: POLL_MS,
   });
   return last.problem;

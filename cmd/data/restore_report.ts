@@ -38,8 +38,12 @@ export async function reportReplacement(
 /** Formats the backup's status for `cell data`. */
 export function backupLines(backup: BackupStatus | null): string[] {
   if (backup === null) return ["no backup: [cell.data] backup names a place for one"];
-  const { place, completeAt, verifiedAt } = backup;
-  const state = completeAt === null ? "nothing from this owner yet" : `complete up to ${localTime(completeAt)}`;
+  const { place, completeAt, verifiedAt, lacking } = backup;
+  const state = lacking
+    ? `lacks ${counted(lacking.count, "file")}, and has the others up to ${localTime(lacking.othersAt)}`
+    : completeAt === null
+    ? "nothing from this owner yet"
+    : `complete up to ${localTime(completeAt)}`;
   return [
     `backup in ${place}: ${state}`,
     ...verifiedAt === null ? [] : [`last trial restore: ${localTime(verifiedAt)}`],

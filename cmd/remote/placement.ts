@@ -44,6 +44,19 @@ export function placeOfMeasurement(args: readonly string[]): Place {
   };
 }
 
+/** Whether the first operand of `cell data pull` names a bucket or a folder instead of a service. */
+export function isBackupPlace(operand: string): boolean {
+  return operand.includes("/");
+}
+
+/** Returns where `cell data` runs. A pull from a backup's place needs no server, which may be lost. */
+export function placeOfData(args: readonly string[]): Place {
+  const [action, source = ""] = args.filter((word, index) =>
+    !word.startsWith("-") && !["--at", "--stage"].includes(args[index - 1] ?? "")
+  );
+  return action === "pull" && isBackupPlace(source) ? "local" : "client";
+}
+
 /** Returns where `cell ROLE` and its subcommands run. */
 export function placeOfRole(role: string, args: readonly string[]): Place {
   const [action] = args;

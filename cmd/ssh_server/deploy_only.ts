@@ -20,7 +20,7 @@ const QUERIES: readonly AgentMethod[] = [
   "follow", "followKept", "gap", "endsForPort", "portNews", "logs", "readings", "dataStatus", "schemaChanges",
   "sites", "publicNode", "renewCertificate", "eventParties", "eventsStatus", "delayedStatus", "schedules",
   "nodeExposures", "appMembers", "packagedApps", "serviceImports", "lockApp", "packageFiles", "latestPackage",
-  "waitingApp", "resolveImage", "downloadImage", "pullImage", "blobOffset", "storeBlob", "imageNodes",
+  "waitingApp", "tryBackup", "resolveImage", "downloadImage", "pullImage", "blobOffset", "storeBlob", "imageNodes",
 ];
 
 /**

@@ -1,5 +1,12 @@
 import { answerWithin, CellError, MS, repeatAligned, SECOND, toCellError } from "../../base/mod.ts";
-import { Backup, Repository, s3Settings, type Variables } from "../../data/backup/mod.ts";
+import {
+  Backup,
+  type LackingFiles,
+  lackingText,
+  Repository,
+  s3Settings,
+  type Variables,
+} from "../../data/backup/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
 import type { BackupStatus } from "../../service/agent_api/mod.ts";
 import type { OwnedData } from "./data_node.ts";
@@ -11,6 +18,12 @@ const BEHIND_MS_MAX = 10 * SECOND;
  */
 const END_MS_MAX = 200 * MS;
 const FLUSH_MS_MAX = 5 * SECOND;
+const NAMED_FILES_MAX = 3;
+
+/** Says that a backup lacks files, as a phrase that follows "its backup". */
+export function lackingProblem(lacking: LackingFiles): string {
+  return `lacks ${lackingText(lacking, NAMED_FILES_MAX)}, so the service may not work after a restore`;
+}
 
 /** Backs up a service's data while this node owns it. It uses the settings and secrets of the newest release. */
 export class OwnedBackup {
@@ -34,17 +47,20 @@ export class OwnedBackup {
   get status(): BackupStatus | null {
     const place = this.owned.settings().backup;
     if (place === undefined) return null;
-    const { completeAtMs, verifiedAtMs, problem = this.#error } = this.#backup ?? {};
+    const { completeAtMs, storedAtMs, lacking, verifiedAtMs, problem = this.#error } = this.#backup ?? {};
     const keyId = this.#backup?.repository.newestKeyId;
-    const behindMs = Date.now() - (completeAtMs ?? this.#opened?.atMs ?? Infinity);
-    const lag = completeAtMs === undefined
+    const behindMs = Date.now() - (storedAtMs ?? this.#opened?.atMs ?? Infinity);
+    const lag = storedAtMs === undefined
       ? "is behind: a snapshot is being written"
       : `is ${Math.round(behindMs / SECOND)} s behind`;
+    const failure = problem ?? (behindMs > BEHIND_MS_MAX ? lag : null);
     return {
       place,
       completeAt: completeAtMs === undefined ? null : new Date(completeAtMs),
       verifiedAt: verifiedAtMs === undefined ? null : new Date(verifiedAtMs),
-      problem: problem ?? (behindMs > BEHIND_MS_MAX ? lag : null),
+      // The commands of cfcee229 know only `problem`, and have to ask before a restore too.
+      problem: failure ?? (lacking ? lackingProblem(lacking) : null),
+      ...lacking && { lacking: { ...lacking, othersAt: new Date(storedAtMs!), isOnlyProblem: failure === null } },
       ...keyId !== undefined && { keyId },
     };
   }
@@ -68,7 +84,11 @@ export class OwnedBackup {
   /** Uploads the last writes and stops the backup. Await it before the `OwnedData` ends. */
   async end(): Promise<void> {
     this.#ending.abort();
-    this.lastUpload = this.flushed().then(() => this.#close(), () => this.#close());
+    // After a failure, the backup has no record of this end, and a restore names the gap.
+    this.lastUpload = this.flushed().then(() => answerWithin(this.#backup!.recordEnd(), SECOND)).then(
+      () => this.#close(),
+      () => this.#close(),
+    );
     await answerWithin(this.lastUpload, END_MS_MAX);
   }
 
@@ -96,7 +116,11 @@ export class OwnedBackup {
     this.#close();
     const backup: Promise<Backup> = Repository.open(place, variables).then((repository) => {
       if (this.#opened?.backup !== backup) throw new CellError("ABORTED", "its settings have just changed");
-      return this.#backup = new Backup(repository, { ...owned, keepMs: () => owned.settings().backupKeepMs });
+      return this.#backup = new Backup(repository, {
+        ...owned,
+        keepMs: () => owned.settings().backupKeepMs,
+        warn: (line) => this.log(`warn: ${owned.service}: ${line}`),
+      });
     });
     this.#opened = { settings, atMs: Date.now(), backup };
     return backup;

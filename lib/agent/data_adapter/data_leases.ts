@@ -89,6 +89,11 @@ export class DataLeases extends Ownership {
     return this.manager.assertPossible(service);
   }
 
+  /** See `TaskLeases.restorePoint`. */
+  async restorePoint(service: string): Promise<Date | undefined> {
+    return await this.node?.transfers.restorePoint(service);
+  }
+
   askIsFree(service: string, done: (isFree: boolean) => void): void {
     void outsideCalls(() => this.load().then((node) => node.isLeaseFree(service)).then(done, () => done(false)));
   }

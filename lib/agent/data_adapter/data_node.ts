@@ -137,6 +137,14 @@ export class DataNode implements DataApi {
     return holdData(this.#required(service), this.ownership, this.transfers, currentCall()!.signal);
   }
 
+  async tryBackup(service: string): Promise<string | null> {
+    const { disk, settings } = this.#required(service);
+    const place = settings()?.backup;
+    // The next owner of a stopped service's data gets a later epoch than any before it.
+    const copy = { dataId: disk.state?.dataId ?? "", epoch: Infinity };
+    return place === undefined ? null : await this.transfers.tryBackup(service, place, copy);
+  }
+
   async copyReceivedAt(service: string): Promise<Date | null> {
     return await this.#required(service).disk.receivedAt() ?? null;
   }

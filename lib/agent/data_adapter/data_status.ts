@@ -13,6 +13,7 @@ import type {
   OwnedDataStatus,
 } from "../../service/agent_api/mod.ts";
 import { ANY_NODE, type FindingCode, type KnownFinding } from "../../service/findings/mod.ts";
+import { lackingProblem } from "./backups.ts";
 
 const LISTED_FILES_MAX = 1000;
 const NAMED_FILES_MAX = 3;
@@ -134,11 +135,14 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
     const files = counted(owner.capture.unprotected.length, "file is", "files are");
     add(
       "files-unprotected",
-      `${files} not protected, so it does not fail over by itself: ${named}. List what it can lose in [cell.data] exclude`,
+      `${files} not protected, so it does not fail over by itself: ${named}. For the remedies: cell help guide data`,
     );
   }
   const backup = copy.backup();
-  if (backup?.problem) add("backup-failing", `its backup in ${backup.place} ${backup.problem}`);
+  if (backup?.problem && !backup.lacking?.isOnlyProblem) {
+    add("backup-failing", `its backup in ${backup.place} ${backup.problem}`);
+  }
+  if (backup?.lacking) add("backup-incomplete", `its backup in ${backup.place} ${lackingProblem(backup.lacking)}`);
   return findings;
 }
 

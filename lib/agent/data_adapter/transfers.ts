@@ -1,20 +1,25 @@
 import { rmSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { CellError, isDiskFull, succeeds, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, isDiskFull, orElse, SECOND, succeeds, toCellError } from "../../base/mod.ts";
 import {
+  type Author,
+  describeState,
   noteReleaseStart,
   readBackup,
   readFrames,
   replaceFolder,
   replayFrames,
+  Repository,
   schemaChangesSince,
   type Variables,
 } from "../../data/backup/mod.ts";
 import { FileTable } from "../../data/changes/mod.ts";
 import { copiesFolder } from "../../host/home/mod.ts";
+import { dataSettings, packageManifest } from "../../project/package/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type {
+  BackupState,
   BackupStatus,
   DataFrame,
   DataTransferApi,
@@ -24,8 +29,11 @@ import type {
 import { OwnedBackup } from "./backups.ts";
 import type { DataOptions } from "./data_leases.ts";
 import type { OwnedData } from "./data_node.ts";
+import { migrationStart } from "./migration_start.ts";
 
 const STAGED = "staged";
+/** How long a deploy waits for the backup to store the present files, and for a probe of its place. */
+const [STORE_MS_MAX, PROBE_MS_MAX] = [3 * SECOND, 7 * SECOND];
 
 interface Entry extends OwnedData {
   readonly metaFolder: string;
@@ -80,6 +88,42 @@ export class Transfers implements DataTransferApi {
 
   backupStatus(service: string): BackupStatus | null {
     return this.#entries.get(service)?.backup.status ?? null;
+  }
+
+  /** See `DataApi.tryBackup`. `copy` stands for the owner while the data has none. */
+  async tryBackup(service: string, place: string, copy: Author): Promise<string | null> {
+    // The first snapshot takes the place, so that the next service of the same deploy finds it taken.
+    await answerWithin(this.backedUp(service), STORE_MS_MAX);
+    try {
+      const repository = await Repository.open(place, this.#variablesOf(service)());
+      const probed = repository.probe(this.#entries.get(service) ?? copy).then(() => true);
+      if (await answerWithin(probed, PROBE_MS_MAX)) return null;
+      return `may fail: the storage has not answered within ${PROBE_MS_MAX / SECOND} s. See cell data ${service}`;
+    } catch (error) {
+      return `fails: ${toCellError(error).message}`;
+    }
+  }
+
+  /** See `TaskLeases.restorePoint`. */
+  async restorePoint(service: string): Promise<Date | undefined> {
+    const entry = this.#entries.get(service);
+    const releases = this.options.local.supervisor.deployed.get(service)?.releases ?? [];
+    const place = entry?.settings().backup;
+    if (entry === undefined || place === undefined || releases.length === 0) return undefined;
+    // After a failure, a restore reads the place of the release that goes on running.
+    const active = releases.find(({ role }) => role === "active");
+    if (active && orElse(() => dataSettings(packageManifest(active.package))?.backup, place) !== place) {
+      return undefined;
+    }
+    await answerWithin(entry.backup.flush(), STORE_MS_MAX);
+    // A first release that fails is removed, and a backup without a state of this owner may be that of other data.
+    const status = entry.backup.status;
+    if (releases.at(-1)!.marks.kept?.number === 1 || !(status?.completeAt ?? status?.lacking)) return undefined;
+    return migrationStart(entry.metaFolder, releases.at(-1)!.createdAt);
+  }
+
+  async *backupState(service: string, at?: Date): AsyncGenerator<BackupState, void, void> {
+    yield await describeState(await this.#required(service).backup.flushed(), at?.getTime());
   }
 
   async *pullData(service: string, at?: Date): AsyncGenerator<DataFrame, void, void> {

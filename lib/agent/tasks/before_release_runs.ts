@@ -69,6 +69,8 @@ export class BeforeReleaseRuns {
   /** Runs one `before_release` command and stores its result. Never throws. */
   async #run(service: string, release: StoredRelease): Promise<void> {
     const { host } = this;
+    const restoreAt = await this.tasks.restorePoint(service);
+    if (!isSame(this.#dueOf(service), release)) return;
     const output = { tail: "" };
     let started: StartedTask | undefined;
     const failure = await Promise.try(async () => {
@@ -92,9 +94,12 @@ export class BeforeReleaseRuns {
     if (failure !== undefined && isCut) return host.tell(service, "info", `before_release ${INTERRUPTED}`);
     const headline = failure && `before_release has failed: ${failure}`;
     host.tell(service, headline ? "error" : "info", headline ?? "before_release has succeeded");
+    const advice = failure !== undefined && started !== undefined ? changedDataAdvice(service, restoreAt) : undefined;
+    if (advice !== undefined) host.tell(service, "info", advice);
+    const details = lastLines(output.tail) + (advice === undefined ? "" : `\n${advice}`);
     const store = async (): Promise<void> => {
       const current = this.deployed.get(service)?.releases.find((one) => isSame(one, release));
-      if (current !== undefined) host.settle(service, current, headline && headline + lastLines(output.tail));
+      if (current !== undefined) host.settle(service, current, headline && headline + details);
     };
     await retryWithin(Infinity, store, (error) => {
       host.tell(service, "error", `storing the outcome of before_release: ${toCellError(error).message}`);
@@ -122,6 +127,13 @@ async function follow(started: Task, timeoutMs: number, output: { tail: string }
     clearTimeout(timer);
     log.close();
   }
+}
+
+function changedDataAdvice(service: string, restoreAt: Date | undefined): string {
+  const changed = "The data may have changed: the command's writes are not undone";
+  if (restoreAt === undefined) return changed;
+  return `${changed}. To rewind the data to the moment before it, and lose all later writes: ` +
+    `cell data restore ${service} --at ${restoreAt.toISOString()}`;
 }
 
 function lastLines(tail: string): string {

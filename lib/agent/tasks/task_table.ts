@@ -19,6 +19,11 @@ const COPY_MS_MAX = 1 * MINUTE;
 export interface TaskLeases {
   fenceOf(service: string): number | undefined;
   sync(service: string, fence: number): Promise<void>;
+  /**
+   * Backs up the service's data before its newest release's `before_release`, within seconds. Returns the time to which
+   * a restore would undo that command; undefined if there is no such backup.
+   */
+  restorePoint(service: string): Promise<Date | undefined>;
 }
 
 /** The dependencies of `Tasks`. */
@@ -54,6 +59,11 @@ export class Tasks {
    */
   fenceOf(service: string): number | undefined {
     return this.options.leases()?.fenceOf(service);
+  }
+
+  /** See `TaskLeases.restorePoint`. */
+  async restorePoint(service: string): Promise<Date | undefined> {
+    return await this.options.leases()?.restorePoint(service);
   }
 
   /**

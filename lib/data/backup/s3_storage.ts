@@ -24,12 +24,11 @@ const DOWNLOAD_ATTEMPTS_MAX = 13;
 const ANSWER_MS_MAX = 20 * SECOND;
 /** The slowest expected transfer rate. A request's timeout grows with its size at this rate. */
 const SLOWEST_BYTES_PER_MS = 16 * KIB / SECOND;
-/** The errors for a bucket in another region. Bun reports Amazon's redirect without a location as the last one. */
+/** The errors for a bucket in another region. */
 const REGION_ERRORS = [
   "PermanentRedirect",
   "AuthorizationHeaderMalformed",
   "IllegalLocationConstraintException",
-  "UnexpectedRedirect",
 ];
 const LASTING_ERRORS = [
   ...REGION_ERRORS,

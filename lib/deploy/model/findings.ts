@@ -78,6 +78,7 @@ export const FINDING_LEVELS = {
   "stage-writes-outside": "warning",
 
   // The roll-out
+  "backup-failing": "warning",
   "data-not-rewound": "note",
   "detached": "note",
   "file-problem": "warning",

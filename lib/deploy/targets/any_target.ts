@@ -1,3 +1,5 @@
+import { dataSettings } from "../../project/package/mod.ts";
+import { warnOfBackup } from "../consequences/mod.ts";
 import type { DeployContext, DeployOptions, Prepared, PreviewedRelease, Target } from "../model/mod.ts";
 import { withBackupKey } from "./backup_key.ts";
 import { previewInCluster, releaseInCluster } from "./cluster_target.ts";
@@ -40,6 +42,17 @@ export function applyRelease(context: DeployContext, release: PreviewedRelease, 
     case "spread":
       return releaseSpread(context, release.placement, release, options);
     case "cluster":
-      return withBackupKey(context, release.built, options, () => releaseInCluster(context, release, options));
+      return releaseWithBackup(context, release, options);
   }
+}
+
+async function releaseWithBackup(
+  context: DeployContext,
+  release: PreviewedRelease,
+  options: DeployOptions,
+): Promise<void> {
+  const { built } = release;
+  await withBackupKey(context, built, options, () => releaseInCluster(context, release, options));
+  const place = dataSettings(built.config)?.backup;
+  if (place !== undefined && !options.detach) await warnOfBackup(context, built.service, place);
 }

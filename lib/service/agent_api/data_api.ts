@@ -57,6 +57,11 @@ export interface NodeDataStatus {
 /** The agent's methods about data copies. All throw NOT_FOUND for a service without `[cell.data]`. */
 export interface DataApi {
   dataStatus(service: string): Promise<NodeDataStatus>; // @remote @idempotent
+  /**
+   * Lists, writes and reads at the place of the service's backup, even if the service is stopped. Returns within 10 s:
+   * the problem as a phrase that follows "its backup", or null.
+   */
+  tryBackup(service: string): Promise<string | null>; // @remote @idempotent
   /** Returns when this node's copy last received changes from an owner; null if that is not known. */
   copyReceivedAt(service: string): Promise<Date | null>; // @remote @idempotent
   /**

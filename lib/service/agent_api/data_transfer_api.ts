@@ -11,14 +11,27 @@ export interface DataFrame {
 /** The state of a service's data backup, as seen by the node that owns the data. */
 export interface BackupStatus {
   place: string;
-  /** The backup has all writes from before this time. Null until this owner has stored a snapshot. */
+  /** The backup has all writes from before this time. Null until this owner has stored a state with all files. */
   completeAt: Date | null;
-  /** When this owner last completed a test restore. */
+  /** When this owner last verified the newest state. */
   verifiedAt: Date | null;
   /** The backup's problem, as a phrase that follows "its backup". */
   problem: string | null;
   /** The id of the key that opens the backup's newest snapshot. Absent until this owner has seen a snapshot. */
   keyId?: string;
+  /**
+   * The files that the newest state lacks, if any. It has all writes to the other files from before `othersAt`. With
+   * `isOnlyProblem`, `problem` is about these files.
+   */
+  lacking?: { count: number; paths: string[]; othersAt: Date; isOnlyProblem: boolean };
+}
+
+/** The ways in which a state of a backup may differ from the data at the requested time. */
+export interface BackupState {
+  /** The files that are absent or outdated, with at most 100 paths. Null if the backup does not tell. */
+  lacking: { count: number; paths: string[] } | null;
+  /** A period around the requested time in which the data changed, and of which the backup has no state. */
+  gap: { from: Date; to: Date } | null;
 }
 
 /** The result of replacing a service's data with uploaded files or from its backup. */
@@ -50,6 +63,8 @@ export interface DataTransferApi {
   pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void>; // @remote
   /** Restores the data from the backup as of `at`, or else to its newest state. */
   restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void>; // @remote
+  /** Describes the state that `restoreData` would restore. */
+  backupState(service: string, at?: Date): AsyncGenerator<BackupState, void, void>; // @remote
   /** Returns the databases whose schema has changed since `release` ended; null if it did not end on this node. */
   schemaChanges(service: string, release: number): Promise<SchemaChanges | null>; // @remote @idempotent
 }

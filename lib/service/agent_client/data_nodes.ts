@@ -51,8 +51,7 @@ export async function surveyData(service: string): Promise<DataSurvey> {
 export async function connectToOwner(service: string): Promise<AgentClient> {
   const { kept, nodes, silent } = await surveyData(service);
   const owner = kept.isStopped ? undefined : nodes.find(({ role }) => role === "owner");
-  const placed = kept.holders.filter(({ wanted, state }) => wanted > 0 && state !== "missing");
-  const chosen = owner ?? placed.find(({ state }) => state !== "failed") ?? placed[0];
+  const chosen = owner ?? placedOwner(kept);
   if (chosen === undefined) throw new CellError("FAILED_PRECONDITION", noOwnerText(kept, silent));
   const agent = await connectToAgent({ node: chosen.nodeId });
   try {
@@ -62,6 +61,12 @@ export async function connectToOwner(service: string): Promise<AgentClient> {
     await agent.close();
     throw error;
   }
+}
+
+/** Returns the node that is to own a service's data, also while the service is stopped. */
+export function placedOwner({ holders }: KeptService): KeptService["holders"][number] | undefined {
+  const placed = holders.filter(({ wanted, state }) => wanted > 0 && state !== "missing");
+  return placed.find(({ state }) => state !== "failed") ?? placed[0];
 }
 
 /** Returns a message that explains why no owner was found. One of the `silent` nodes may be the owner. */

@@ -290,13 +290,23 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     meaning: "Cell cannot copy some files of a service, so the service does not fail over by itself.",
-    advice: "List the files that it may lose in `[cell.data] exclude`.",
+    advice:
+      "Have a database write regular dumps into the data folder. `cell help guide data` has the remedies for other files.",
   },
   "backup-failing": {
     group: "node",
     severity: "warning",
     meaning: "The continuous backup of a service's data does not work.",
     advice: "`cell data SERVICE` gives the error. Check the backup's place and its credentials.",
+  },
+  "backup-incomplete": {
+    group: "node",
+    severity: "warning",
+    fails: "cluster",
+    meaning:
+      "The newest state of a service's backup lacks files that Cell cannot copy, or has only older versions of them.",
+    advice:
+      "`cell data SERVICE` says why the files are not protected. Have a database write regular dumps into the data folder.",
   },
   "dead-letters": {
     group: "node",

@@ -1,0 +1,22 @@
+import { SECOND } from "../../base/mod.ts";
+import { connectToAgent, findKept, ignoreOlderServer, placedOwner } from "../../service/agent_client/mod.ts";
+import { type Context, queryAdvice, report } from "../model/mod.ts";
+
+/** Longer than `DataApi.tryBackup` takes. */
+const ANSWER_MS_MAX = 20 * SECOND;
+
+/** Has the node that writes a service's backup try its place, and warns if that fails. Never throws. */
+export async function warnOfBackup(context: Context, service: string, place: string): Promise<void> {
+  const question = `whether the backup of ${service} works`;
+  const problem = await queryAdvice(context, service, question, backupProblem(context, service));
+  if (problem !== null) report(context, "backup-failing", service, `${service}: its backup in ${place} ${problem}`);
+}
+
+async function backupProblem({ agent }: Context, service: string): Promise<string | null> {
+  const kept = await findKept(agent, service);
+  const owner = kept && placedOwner(kept);
+  if (!owner) return "was not tried, because no node has the service";
+  await using other = await connectToAgent({ node: owner.nodeId, timeoutMs: ANSWER_MS_MAX });
+  const problem = await other.tryBackup(service).catch(ignoreOlderServer);
+  return problem === undefined ? (await other.dataStatus(service)).owned?.backup?.problem ?? null : problem;
+}
