@@ -1,10 +1,14 @@
 /** The backup in S3. */
+import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, expect, test } from "bun:test";
+import { closeSync, openSync, writeSync } from "node:fs";
+import { join } from "node:path";
 import { expectStorageContract, S3Storage } from "../../lib/data/backup/testing/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { lacksSeaweed, Seaweed } from "./fixtures/seaweed.ts";
 import { SQL_SERVICE } from "./fixtures/sql_service.ts";
 
+const DATA_TABLE = '[cell.data]\ncopies = 1\nbackup = "s3://bucket/shop"\n';
 const isSkipped = process.platform !== "linux" || lacksSeaweed();
 const story = test.skipIf(isSkipped);
 let s3: Seaweed;
@@ -58,7 +62,7 @@ story("a dropped table comes back by cell data restore --at, on a new cluster", 
   await using homes = TestCluster.ofHomes({ lost: {}, fresh: {} });
   const [lost, fresh] = homes.nodes as [ClusterNode, ClusterNode];
   const key = "the key of the lost cluster";
-  await deploy(lost, key);
+  expect(await deploy(lost, key)).not.toContain("its backup");
   await lost.call("orders", "sql", "CREATE TABLE orders AS SELECT 'tea' AS item");
   await untilBackedUp(lost);
   const at = new Date().toISOString();
@@ -66,7 +70,8 @@ story("a dropped table comes back by cell data restore --at, on a new cluster", 
   await untilBackedUp(lost);
   await lost.kill();
 
-  await deploy(fresh, "the key of another backup");
+  await expectPullWithoutAgent(fresh, key, at);
+  expect(await deploy(fresh, "the key of another backup")).toMatch(/warning: .*its backup .* another key/);
   const withVariable = await fresh.cell(["deploy", "orders/orders.ts", "--env", "CELL_BACKUP_KEY=sixteen-characters"]);
   expect(withVariable.stderr).toContain("is a secret, not a variable");
   expect((await fresh.cell(["data", "restore", "orders", "--yes"])).stderr).toContain("made with another key");
@@ -81,19 +86,62 @@ story("a dropped table comes back by cell data restore --at, on a new cluster", 
   );
   expect(await fresh.call<string>("orders", "sql", "SELECT item FROM orders")).toBe("tea");
   await untilBackedUp(fresh);
+
+  await expectFailedMigrationUndone(fresh);
+  await expectLackingFileNamed(fresh);
+  await fresh.ok(["secret", "set", "second", "--new", "--env-file", "s3.env"]);
+  await fresh.ok(["secret", "set", "second", "CELL_BACKUP_KEY", "--new"], { stdin: key });
+  const stopped = await fresh.ok(["deploy", "orders/orders.ts", "--name", "second", "--instances", "0"]);
+  expect(stopped.stderr).toMatch(/warning: second: its backup .* other data/);
 });
 
-async function deploy(node: ClusterNode, key: string): Promise<void> {
+async function expectPullWithoutAgent(laptop: ClusterNode, key: string, at: string): Promise<void> {
+  const pull = ["data", "pull", "--at", at, "s3://bucket/shop", "then"];
+  expect((await laptop.cell(pull)).stderr).toContain("Set CELL_BACKUP_KEY in the environment");
+  await laptop.ok(pull, { env: { ...s3.variables, CELL_BACKUP_KEY: key } });
+  using pulled = new Database(join(laptop.folder, "then/orders.db"));
+  expect(pulled.query("SELECT item FROM orders").values()).toEqual([["tea"]]);
+}
+
+async function expectFailedMigrationUndone(node: ClusterNode): Promise<void> {
+  node.write(
+    "orders/migrate.ts",
+    'import { Database } from "bun:sqlite"; new Database("orders.db").run("DROP TABLE orders"); process.exit(1);',
+  );
+  node.write("orders/cell.toml", `[cell]\nbefore_release = ["./migrate.ts"]\n${DATA_TABLE}`);
+  await node.call("orders", "sql", "INSERT INTO orders VALUES ('cake')");
+  const { stderr } = await node.cell(["deploy", "orders/orders.ts"]);
+  expect(stderr).toMatch(/The data may have changed.*cell data restore/);
+  await node.ok([.../cell (data restore \S+ --at \S+)/.exec(stderr)![1]!.split(" "), "--yes"]);
+  expect(await node.call<string>("orders", "sql", "SELECT item FROM orders")).toBe("tea,cake");
+  node.write("orders/cell.toml", DATA_TABLE);
+}
+
+async function expectLackingFileNamed(node: ClusterNode): Promise<void> {
+  using opened = new DisposableStack();
+  const fd = opened.adopt(openSync(join(node.home, "data/orders/pages"), "w+"), closeSync);
+  await until(async () => {
+    writeSync(fd, crypto.randomUUID(), 0);
+    return (await node.ok(["data", "orders"])).stdout.includes("lacks 1 file");
+  }, "the backup to lack the file");
+  await expect(node.ok(["health", "--all"])).rejects.toThrow("lacks pages");
+  await expect(node.ok(["data", "restore", "orders"])).rejects.toThrow(/could not copy: pages.*add --yes/s);
+  const { stderr } = await node.ok(["data", "pull", "orders", "lacking", "--at", new Date().toISOString()]);
+  expect(stderr).toContain("could not copy: pages");
+  await node.ok(["data", "restore", "orders", "--yes"]);
+}
+
+async function deploy(node: ClusterNode, key: string): Promise<string> {
   await node.up();
   await node.token();
   node.write("orders/orders.ts", SQL_SERVICE);
-  node.write("orders/cell.toml", '[cell.data]\ncopies = 1\nbackup = "s3://bucket/shop"\n');
+  node.write("orders/cell.toml", DATA_TABLE);
   node.write(
     "s3.env",
     Object.entries({ ...s3.variables, CELL_BACKUP_KEY: key }).map((pair) => pair.join("=")).join("\n"),
   );
   await node.ok(["secret", "set", "orders", "--new", "--env-file", "s3.env"]);
-  await node.ok(["deploy", "orders/orders.ts"]);
+  return (await node.ok(["deploy", "orders/orders.ts"])).stderr;
 }
 
 async function untilBackedUp(node: ClusterNode): Promise<void> {
