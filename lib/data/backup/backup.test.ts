@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { DAY, HOUR, MIB, MINUTE, SECOND } from "../../base/mod.ts";
 import { eachAtTime, eachInFolder, eachOnSteadyClock, inLongRun, rejection } from "../../base/testing/mod.ts";
 import { openCapture } from "../capture/mod.ts";
+import type { FileTable } from "../changes/mod.ts";
 import { BackupKey } from "./backup_key.ts";
 import { Backup, describeState, readBackup, replayFrames, Repository } from "./mod.ts";
 import { MemoryStorage } from "./testing/memory_storage.ts";
@@ -34,10 +35,11 @@ function owner({ node = "ann", dataId = "shop", epoch = 1, key = KEY } = {}) {
     dataId,
     epoch,
     capture: {
-      reader: capture.reader.bind(capture),
-      get unprotected() {
-        return unprotected.map((path) => ({ path, reason: "it is open" }));
-      },
+      reader: (table: FileTable) =>
+        Object.defineProperty(capture.reader(table), "lacking", {
+          get: () => unprotected.map((path) => ({ path, reason: "it is open" })),
+          set: () => {},
+        }),
     },
     ended: new AbortController().signal,
     keepMs: () => 3 * DAY,

@@ -23,7 +23,7 @@ const CLOCK_STEP_MS = 5 * SECOND;
 
 /** The data that is backed up. */
 export interface BackupSource extends Author {
-  readonly capture: Pick<Capture, "reader" | "unprotected">;
+  readonly capture: Pick<Capture, "reader">;
   /** Aborts when the folder must no longer be read. Changes that were already read can still be stored. */
   readonly ended: AbortSignal;
   keepMs(): number;
@@ -105,10 +105,7 @@ export class Backup implements Disposable {
       writer = this.#writer;
       await read.running;
       if (writer?.isFull) await upload.runNow();
-      const hadUnprotected = this.source.capture.unprotected.length > 0;
       await read.runNow();
-      // A file that has become protected during a batch counts as stored only with the next; see `watchLacking`.
-      if (hadUnprotected) await read.runNow();
       await upload.runNow();
     }
   }
@@ -151,7 +148,7 @@ export class Backup implements Disposable {
     signal.throwIfAborted();
     unused.move();
     this.#drop(this.#writer);
-    this.#writer = new SegmentWriter(this.repository, this.source.capture, reader, snapshot);
+    this.#writer = new SegmentWriter(this.repository, reader, snapshot);
     if (damage !== undefined) damage.isRepaired = true;
     if (this.storedAtMs === undefined || this.#jobs.trial.error !== undefined) {
       this.#jobs.trial.error = undefined;

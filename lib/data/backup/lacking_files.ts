@@ -14,18 +14,9 @@ export interface LackingSince extends LackingFiles {
   readonly timeMs: number;
 }
 
-/**
- * Call it before a batch is read, and its result afterwards for the files that the batch lacks. A file that became
- * protected in between counts too, because the batch may have skipped it by then.
- */
-export function watchLacking(capture: { readonly unprotected: readonly UnprotectedFile[] }): () => LackingFiles {
-  const before = capture.unprotected;
-  return () => lackingFilesOf([...before, ...capture.unprotected]);
-}
-
-/** Counts the distinct paths of unprotected files, and keeps a bounded number of them. */
+/** Counts the files, and keeps a bounded number of their paths. */
 export function lackingFilesOf(files: readonly UnprotectedFile[]): LackingFiles {
-  const paths = [...new Set(files.map(({ path }) => path))].sort();
+  const paths = files.map(({ path }) => path.toWellFormed()).sort();
   return { count: paths.length, paths: paths.slice(0, RECORDED_PATHS_MAX) };
 }
 

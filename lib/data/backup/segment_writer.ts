@@ -1,7 +1,7 @@
 import { MIB } from "../../base/mod.ts";
-import type { Capture, ChangeReader } from "../capture/mod.ts";
+import type { ChangeReader } from "../capture/mod.ts";
 import { encodeFrames, type Frame, type Mark, readFrames } from "./frames.ts";
-import { type LackingFiles, type LackingSince, watchLacking } from "./lacking_files.ts";
+import { type LackingFiles, lackingFilesOf, type LackingSince } from "./lacking_files.ts";
 import { type Repository, segmentFolder } from "./repository.ts";
 import type { WrittenSnapshot } from "./write_snapshot.ts";
 
@@ -35,7 +35,6 @@ export class SegmentWriter implements Disposable {
   /** Takes ownership of the reader that produced the snapshot. */
   constructor(
     private readonly repository: Repository,
-    private readonly capture: Pick<Capture, "unprotected">,
     private readonly reader: ChangeReader,
     readonly snapshot: WrittenSnapshot,
   ) {
@@ -53,10 +52,10 @@ export class SegmentWriter implements Disposable {
 
   /** Reads one batch. It waits for uploads only if the batch is large. After a failure, the writer cannot be reused. */
   async read(signal: AbortSignal): Promise<void> {
-    const [bytesBefore, lacking] = [this.bytes, watchLacking(this.capture)];
+    const bytesBefore = this.bytes;
     for await (const frame of readFrames(this.reader)) {
       signal.throwIfAborted();
-      if (frame.mark !== null) return this.#endBatch(frame.mark, lacking(), this.bytes > bytesBefore);
+      if (frame.mark !== null) return this.#endBatch(frame.mark, this.bytes > bytesBefore);
       while (this.isFull) await this.#uploadNext();
       this.#frames.push(frame);
       this.#frameBytes += frame.changes.length;
@@ -78,7 +77,8 @@ export class SegmentWriter implements Disposable {
     this.reader[Symbol.dispose]();
   }
 
-  #endBatch(mark: Mark, lacking: LackingFiles, hasChanges: boolean): void {
+  #endBatch(mark: Mark, hasChanges: boolean): void {
+    const lacking = lackingFilesOf(this.reader.lacking);
     const lacksOthers = !Bun.deepEquals(lacking, this.#lacking);
     if (!hasChanges && !lacksOthers) return;
     const timeMs = this.markedMs = Math.max(this.markedMs + 1, mark.timeMs);

@@ -1,8 +1,8 @@
 import { basename } from "node:path";
 import { CellError, hashText, KIB, MIB } from "../../base/mod.ts";
-import type { Capture, ChangeReader } from "../capture/mod.ts";
+import type { ChangeReader } from "../capture/mod.ts";
 import { countGarbage, decodeChanges, encodeChanges, FileTable } from "../changes/mod.ts";
-import { type LackingFiles, lackingFilesOf, watchLacking } from "./lacking_files.ts";
+import { type LackingFiles, lackingFilesOf } from "./lacking_files.ts";
 import { mapAhead } from "./map_ahead.ts";
 import { type Author, type Generation, ignoreDamage, type Repository } from "./repository.ts";
 
@@ -24,14 +24,14 @@ export interface WrittenSnapshot {
  */
 export async function writeSnapshot(
   repository: Repository,
-  author: Author & { readonly capture: Pick<Capture, "unprotected"> },
+  author: Author,
   reader: ChangeReader,
   { reusesChunks, signal }: { reusesChunks: boolean; signal: AbortSignal },
 ): Promise<WrittenSnapshot> {
   const before = await repository.newestFor(author);
   const number = (before?.number ?? 0) + 1;
   const stored = reusesChunks ? await reusableChunks(repository, before, number) : undefined;
-  let [bytes, timeMs, lacking] = [0, 0, lackingFilesOf([])];
+  let [bytes, timeMs] = [0, 0];
   // Replay the chunks as a restore does. A verification then only has to show that the storage returns each of them.
   const replayed = new FileTable();
   const store = async (content: Uint8Array): Promise<string> => {
@@ -46,13 +46,12 @@ export async function writeSnapshot(
   };
   async function* contents(): AsyncGenerator<Uint8Array> {
     yield* readChunks(reader);
-    const lackingNow = watchLacking(author.capture);
     // The first batch may have taken hours. The second has what was written meanwhile.
     yield* readChunks(reader);
-    [timeMs, lacking] = [Date.now(), lackingNow()];
+    timeMs = Date.now();
   }
   const chunks = await Array.fromAsync(mapAhead(contents(), store));
-  const { checksum } = reader.table;
+  const [{ checksum }, lacking] = [reader.table, lackingFilesOf(reader.lacking)];
   if (replayed.checksum !== checksum) throw new CellError("DATA_LOSS", "the snapshot does not match its checksum");
   if ((await repository.newestFor(author))?.id !== before?.id) {
     throw new CellError("ABORTED", "another node has written to it meanwhile");
