@@ -87,8 +87,8 @@ export const newCopy: Case = {
   },
 };
 
-/** Throws if a call fails. */
-async function longestCallMs(caller: LoadClient, work: () => Promise<void>): Promise<number> {
+/** Returns the time of the longest call during `work`. Throws if a call fails. */
+export async function longestCallMs(caller: LoadClient, work: () => Promise<void>): Promise<number> {
   let [isDone, micros] = [false, 0];
   const call = async (): Promise<void> => {
     while (!isDone) micros = Math.max(micros, ...await caller.timeEach(20, 5));

@@ -1,0 +1,74 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { SECOND } from "../../../lib/base/mod.ts";
+import { killHomeProcesses } from "../../../test/harness/mod.ts";
+import type { Case, ClusterHome, Measurement } from "../../harness/mod.ts";
+import { until } from "../consensus/mod.ts";
+import { DataCluster, NORMAL, rowsSource, startCaller } from "./data_cluster.ts";
+import { longestCallMs } from "./moves.ts";
+
+const FILES_PER_FOLDER = 1000;
+const SOURCE = `${rowsSource(NORMAL)}
+import { mkdirSync, writeFileSync } from "node:fs";
+export function addFolder(folder: number): void {
+  mkdirSync(String(folder));
+  for (let file = 0; file < ${FILES_PER_FOLDER}; file++) writeFileSync(folder + "/" + file, "x".repeat(500));
+}
+`;
+
+/** A move and a failover of a service that writes in each call, before and after it has got many files. */
+export const MANY_FILES_CASES: readonly Case[] = [manyFiles(20_000, 1), manyFiles(200_000, 5)];
+
+function manyFiles(files: number, moreSecondsMax: number): Case {
+  const row = (metric: string, ms: number, emptyMs: number): Measurement => ({
+    metric,
+    unit: "s",
+    value: ms / SECOND,
+    reference: "without the files",
+    referenceValue: emptyMs / SECOND,
+    target: { valueMax: Math.round(emptyMs) / SECOND + moreSecondsMax },
+  });
+  return {
+    name: `data-files-${files}`,
+    summary: `the pause of a move and the time to fail over with ${files} files of 500 bytes, on three nodes`,
+    needsBinary: true,
+    async measure(context) {
+      const cluster = await DataCluster.start(context, 3);
+      await cluster.deploy("rows", SOURCE);
+      const empty = await measureOutages(cluster);
+      await empty.killed.cell("up");
+      const owner = await cluster.untilInSync("rows");
+      context.progress("writing the files");
+      for (let folder = 0; folder < files / FILES_PER_FOLDER; folder++) {
+        await owner.cell("call", "rows", "addFolder", `${folder}`, "--timeout", "60s");
+      }
+      const full = await measureOutages(cluster);
+      return [
+        row("longest call during a move", full.moveMs, empty.moveMs),
+        row("no answers after the owner's death", full.failoverMs, empty.failoverMs),
+      ];
+    },
+  };
+}
+
+async function measureOutages(
+  cluster: DataCluster,
+): Promise<{ moveMs: number; failoverMs: number; killed: ClusterHome }> {
+  const first = await cluster.untilInSync("rows");
+  const [second, third] = cluster.homes.filter((home) => home !== first) as [ClusterHome, ClusterHome];
+  await until("three members of the store", async () => {
+    return (await third.cell("consensus", "members").catch(String)).match(/\b(leader|voter)\b/g)?.[2];
+  });
+  const moveMs = await longestCallMs(await startCaller(third, "rows"), async () => {
+    await third.cell("move", "rows", cluster.names.get(first)!, cluster.names.get(second)!);
+    await until("the move", async () => await cluster.ownerInSync("rows") === second || undefined);
+  });
+  // Each failover waits for a whole lease, so that they can be compared.
+  const readPermit = (): Buffer => readFileSync(join(second.home, "run", "rows.permit"));
+  const permit = readPermit();
+  await until("a renewal of the lease", () => Promise.resolve(!readPermit().equals(permit) || undefined));
+  const killedMs = performance.now();
+  await killHomeProcesses(second.home);
+  await until("an answer", () => third.cell("call", "rows", "greet", "name=x").catch(() => undefined));
+  return { moveMs, failoverMs: performance.now() - killedMs, killed: second };
+}
