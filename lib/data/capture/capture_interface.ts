@@ -24,7 +24,10 @@ export interface UnprotectedFile {
 export interface CaptureOptions {
   /** Returns the current patterns of `[cell.data] exclude`. Readers remove these paths from their copies. */
   exclude(): readonly string[];
-  /** The folder's contents at the start, if the caller is sure of them. Readers then need not read the files that stay the same. */
+  /**
+   * The folder's contents at the start, if the caller is sure of them and has synced them. The files that stay the same
+   * are then neither read nor synced. The folder must not change until the first `syncToDisk` has resolved.
+   */
   readonly known?: FileTable | undefined;
   /** Returns the current value of `[cell.data] wal`. By default, no database is switched to WAL mode. */
   readonly maySwitchToWal?: (() => boolean) | undefined;
@@ -37,7 +40,7 @@ export interface CaptureOptions {
 }
 
 /** Tracks the changes that a program makes to its folder. */
-export interface Capture extends Disposable {
+export interface Capture extends Disposable, Pick<CaptureOptions, "known"> {
   /**
    * The files that cannot be copied now, apart from excluded ones. Readers leave the copy's version of them unchanged.
    */

@@ -2,6 +2,7 @@ import { closeSync, fsync } from "node:fs";
 import { promisify } from "node:util";
 import { tolerating } from "../../base/mod.ts";
 import { folderOf } from "../../host/sys/file_events/mod.ts";
+import { syncPaths } from "../changes/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { runSteps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
@@ -60,16 +61,23 @@ export class DiskSync implements PathListener {
     this.#next = undefined;
     for (let round = 0; round === 0 || (this.#hasRenamed && round < ROUNDS_MAX); round++) {
       await runSteps(tracked.catchUp());
-      this.#running = this.#overflows === tracked.overflows ? this.#unsynced : new Set(tracked.files.keys()).add(".");
+      this.#running = this.#overflows === tracked.overflows ? this.#unsynced : this.#allButInitial();
       [this.#unsynced, this.#overflows, this.#hasRenamed] = [new Set(), tracked.overflows, false];
-      for (const path of this.#running) {
+      await syncPaths(tracked.folder.path, this.#running, async (path) => {
         const file = tracked.files.get(path);
         await (file?.isDatabase ? this.#syncDatabase(file) : syncWithin(tracked.folder, path));
         tracked.drain();
         this.#running.delete(path);
-      }
+      });
+      this.#running.clear();
     }
     tracked.folder.assertPresent();
+  }
+
+  #allButInitial(): Set<string> {
+    const paths = new Set(["."]);
+    for (const { path, initial } of this.tracked.files.values()) if (initial === undefined) paths.add(path);
+    return paths;
   }
 
   /** Most commits write only the log. The main file is skipped then, because even a clean file's sync flushes the disk. */

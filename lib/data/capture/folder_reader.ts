@@ -4,6 +4,7 @@ import type { ChangeReader, UnprotectedFile } from "./capture_interface.ts";
 import { ChangeQueue } from "./change_queue.ts";
 import { FileReplaced } from "./file_access.ts";
 import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
+import { hasEntry } from "./initial_entry.ts";
 import { PathCopier } from "./path_copier.ts";
 import { type Steps, TimeSlice } from "./steps.ts";
 import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
@@ -15,6 +16,8 @@ import { TreeCopier } from "./tree_copier.ts";
  */
 const FULL_ROUNDS = 3;
 const ROUNDS_MAX = 1000;
+/** The number of paths that are compared in memory in one step. */
+const STEP_PATHS = 256;
 
 /**
  * Reads the changes that one copy of a folder lacks. It reads the changed paths in rounds, until nothing changes during
@@ -191,8 +194,16 @@ export class FolderReader implements ChangeReader, PathListener {
 
   *#suspectAll(): Steps {
     this.#overflows = this.tracked.overflows;
-    for (const paths of [this.tracked.files.keys(), this.table.entries.keys()]) {
-      for (const path of paths) yield void this.#changed.add(path);
+    const { table, tracked: { files } } = this;
+    let count = 0;
+    for (const { path, initial } of files.values()) {
+      if (initial === undefined || !hasEntry(table, initial.entry)) this.#changed.add(path);
+      else if (initial.entry.kind === "file") this.#tree.noteEqual(path, initial.identity);
+      if (++count % STEP_PATHS === 0) yield;
+    }
+    for (const path of table.entries.keys()) {
+      if (!files.has(path)) this.#changed.add(path);
+      if (++count % STEP_PATHS === 0) yield;
     }
   }
 

@@ -55,6 +55,10 @@ class FolderCapture implements Capture, PathListener {
     this.#schedule(POLL_MS_MIN);
   }
 
+  get known(): FileTable | undefined {
+    return this.options.known;
+  }
+
   get unprotected(): readonly UnprotectedFile[] {
     const { unprotected, listeners } = this.tracked;
     const reasons = new Map(listeners.values().flatMap(({ unsupported }) => unsupported ?? []));

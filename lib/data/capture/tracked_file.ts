@@ -9,6 +9,7 @@ import { FileAccess } from "./file_access.ts";
 import { type Contents, FileImage } from "./file_image.ts";
 import { GapControl } from "./gap_control.ts";
 import { EMPTY, GrowingFile, GrowthImage } from "./growing_file.ts";
+import type { InitialEntry } from "./initial_entry.ts";
 import { PAUSE, type Steps } from "./steps.ts";
 import { WriterState } from "./writer_state.ts";
 
@@ -42,6 +43,8 @@ export class TrackedFile extends FileAccess {
   mayHaveCopies = false;
   /** The number of inotify events for this file, not counting those for its SQLite WAL or journal. */
   events = 0;
+  /** Set until the first change of a path that was known at the start. Such a path needs no reading and no sync. */
+  initial: InitialEntry | undefined;
   inode: number | undefined;
   gapControl: GapControl | undefined;
   #image: FileImage | undefined;

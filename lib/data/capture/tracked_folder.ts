@@ -1,11 +1,12 @@
 import { CellError, orElse, setBounded, toCellError } from "../../base/mod.ts";
 import { IN, ProcessFiles } from "../../host/sys/file_events/mod.ts";
-import { type FileTable, isInnerPath } from "../changes/mod.ts";
+import { type FileTable, isInnerPath, parentOf } from "../changes/mod.ts";
 import { databaseOf, FolderWatch, FOUND, PathFilter, SIDE_SUFFIXES } from "../watch/mod.ts";
 import type { UnprotectedFile } from "./capture_interface.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { type FileAccess, type FileContext, NAME_EVENTS } from "./file_access.ts";
 import type { Contents } from "./file_image.ts";
+import { adoptKnown } from "./initial_entry.ts";
 import { MAPPED, MappedFiles } from "./mapped_files.ts";
 import { MovedContents } from "./moved_contents.ts";
 import type { Steps } from "./steps.ts";
@@ -13,10 +14,7 @@ import { TrackedFile } from "./tracked_file.ts";
 
 /** The maximum lag of file timestamps behind the clock, which is one kernel tick. */
 const CLOCK_TICK_MS = 10;
-/**
- * The maximum number of `listNext` calls with which the constructor lists the folder, before the service's program can
- * start.
- */
+/** The number of `listNext` calls in one step of the first listing. The constructor takes the first step. */
 const FIRST_LISTING_STEPS = 200;
 const CONCURRENT_RENAMES_MAX = 64;
 
@@ -58,7 +56,8 @@ export class TrackedFolder implements FileContext, Disposable {
   readonly #moved = new MovedContents();
   /** The time up to which all events have been delivered. */
   #drainedAtMs = 0;
-  #isStarting = true;
+  /** `CaptureOptions.known`, until the first listing has ended. */
+  #atStart: FileTable | undefined;
   /** Whether the whole folder is being listed. Any other listing finds files that are new. */
   #isListingAll = true;
 
@@ -70,17 +69,7 @@ export class TrackedFolder implements FileContext, Disposable {
     readonly maySwitchToWal: () => boolean = () => false,
     pids: () => readonly number[] = () => [],
   ) {
-    const atMs = Date.now();
-    for (const entry of known?.entries.values() ?? []) {
-      if (entry.kind === "file") {
-        this.#known.set(entry.path, {
-          size: entry.size,
-          blockBytes: entry.blockBytes,
-          hashes: entry.hashes.slice(),
-          atMs,
-        });
-      }
-    }
+    this.#atStart = known;
     this.watch = new FolderWatch(
       folder.path,
       new PathFilter([...exclude()]),
@@ -88,8 +77,7 @@ export class TrackedFolder implements FileContext, Disposable {
       this.#onEvent.bind(this),
     );
     this.processes = new ProcessFiles(pids);
-    for (let steps = 0; steps < FIRST_LISTING_STEPS && (this.#isListingAll = this.watch.listNext()); steps++);
-    this.#isStarting = false;
+    this.#continueFirstListing();
   }
 
   /** See `Capture.unprotected`. */
@@ -121,6 +109,7 @@ export class TrackedFolder implements FileContext, Disposable {
 
   /** Notifies the listeners of all changes made before this call. Throws if the folder cannot be watched. */
   *catchUp(): Steps {
+    while (this.#atStart !== undefined) yield void this.#continueFirstListing();
     const exclude = this.exclude();
     if (!Bun.deepEquals(exclude, this.watch.filter.exclude)) {
       this.watch.filter = new PathFilter([...exclude]);
@@ -186,6 +175,7 @@ export class TrackedFolder implements FileContext, Disposable {
   }
 
   announce(path: string): void {
+    this.#forgetInitial(path);
     for (const listener of this.listeners) listener.onChange(path);
   }
 
@@ -200,10 +190,23 @@ export class TrackedFolder implements FileContext, Disposable {
     this.folder[Symbol.dispose]();
   }
 
+  #continueFirstListing(): void {
+    for (let steps = 0; steps < FIRST_LISTING_STEPS && (this.#isListingAll = this.watch.listNext()); steps++);
+    if (!this.#isListingAll) this.#atStart = undefined;
+  }
+
+  #forgetInitial(path: string): void {
+    const file = this.files.get(path);
+    if (file !== undefined) file.initial = undefined;
+  }
+
   #onEvent(path: string, mask: number, cookie: number): void {
     this.events++;
     if (mask & IN.OVERFLOW) return this.startOver();
-    if (mask & NAME_EVENTS) { for (const listener of this.listeners) listener.onNameChange?.(path); }
+    if (mask & NAME_EVENTS) {
+      this.#forgetInitial(parentOf(path));
+      for (const listener of this.listeners) listener.onNameChange?.(path);
+    }
     if (mask & IN.ISDIR) {
       const locked = path.endsWith(".lock") ? this.files.get(path.slice(0, -".lock".length)) : undefined;
       if (locked !== undefined) locked.locksByFolder = true;
@@ -232,9 +235,13 @@ export class TrackedFolder implements FileContext, Disposable {
     const known = before === undefined ? this.#known.get(path) : undefined;
     const file = this.track(path);
     file.mayHaveCopies = this.#isListingAll || before?.mayHaveCopies === true;
+    const entry = this.#atStart?.entries.get(path);
+    file.initial = entry && adoptKnown(this, file, entry);
+    if (file.initial !== undefined) return;
+    if (entry === undefined) this.#forgetInitial(parentOf(path));
     const found = known && orElse(() => this.folder.stat(path), undefined);
     if (known && found?.isFile() && found.size === known.size && found.ino === (known.inode ?? found.ino)) {
-      if (this.#isStarting || found.ctimeMs < known.atMs - CLOCK_TICK_MS) file.adopt(known);
+      if (found.ctimeMs < known.atMs - CLOCK_TICK_MS) file.adopt(known);
       this.noteInode(file, found.ino);
     }
     if (known === undefined) this.#adoptMoved(file, undefined);

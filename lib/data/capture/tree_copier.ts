@@ -47,6 +47,11 @@ export class TreeCopier {
     for (const rename of findRenames(states, `.renamed-${crypto.randomUUID()}-`)) yield void this.#rename(rename);
   }
 
+  /** Records that the copy has the file with this identity, which therefore is not passed to `copy`. */
+  noteEqual(path: string, identity: string): void {
+    this.#identities.set(path, identity);
+  }
+
   /** Queues the changes that bring one path up to date. Throws like `PathCopier.copy`. */
   *copy(path: string): Steps {
     this.#removeExcluded(path);

@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
 import { systemPath } from "../../host/sys/file_events/mod.ts";
+import { bucketOf, BUCKETS, digestOf } from "./bucket_digests.ts";
 import {
   type Attributes,
   type Change,
@@ -67,7 +68,10 @@ export function hashBlock(bytes: Uint8Array, index: number): bigint {
  */
 export class FileTable {
   readonly hardLinks: HardLinks = new HardLinks();
-  readonly #entries = new Map<string, TableEntry>();
+  #entries = new Map<string, TableEntry>();
+  /** The paths whose entries no clone shares. Undefined while the table has no clone, and is none. */
+  #unshared: Set<string> | undefined;
+  readonly #digests = new BigUint64Array(BUCKETS);
   /** The paths in each folder. The index is built at its first use. */
   #children: Map<string, Set<string>> | undefined;
   #checksum = 0n;
@@ -108,6 +112,16 @@ export class FileTable {
     return this.#checksum.toString(16);
   }
 
+  /** A hash of 8 bytes for each bucket of paths. Unlike the checksum, it covers attributes. */
+  get digests(): Uint8Array {
+    return new Uint8Array(this.#digests.slice().buffer);
+  }
+
+  /** The number of pages and blocks in all files. */
+  get blocks(): number {
+    return this.#blocks;
+  }
+
   /** Whether the folder has this checksum. A checksum by Cell 0.2.0 leaves out the names that are not UTF-8. */
   matches(checksum: string | undefined): boolean {
     return checksum === this.checksum || checksum === (this.#checksum ^ this.#nonUtf8Checksum).toString(16);
@@ -125,7 +139,7 @@ export class FileTable {
   /** Applies a change. Throws MalformedError if it does not fit the table. */
   apply(change: Change): void {
     const { path } = change;
-    const before = this.#entries.get(path);
+    const before = this.#toChange(path);
     if (change.kind === "write") return this.#write(before, change);
     if (change.kind === "attributes") return this.#setAttributes(path, change.attributes);
     if (before !== undefined && before.kind !== change.kind) this.#remove(before);
@@ -146,22 +160,26 @@ export class FileTable {
     this.#toggleInChecksum(entry);
     this.#blocks += blockCount(entry) - blockCount(before);
     this.#entries.set(entry.path, entry);
+    this.#unshared?.add(entry.path);
   }
 
-  clone(): FileTable {
+  /** Returns a table of the entries that `keeps` accepts. The two tables share each entry until one changes it. */
+  clone(keeps?: (entry: TableEntry) => boolean): FileTable {
     const table = new FileTable(this.format);
-    for (const entry of this.#entries.values()) {
-      table.set(entry.kind === "file" ? { ...entry, hashes: entry.hashes.slice() } : { ...entry });
-    }
+    [table.#entries, table.#unshared, this.#unshared] = [new Map(this.#entries), new Set(), new Set()];
+    [table.#checksum, table.#nonUtf8Checksum, table.#blocks] = [this.#checksum, this.#nonUtf8Checksum, this.#blocks];
+    table.#digests.set(this.#digests);
     for (const [path, from] of this.hardLinks.pairs()) table.hardLinks.add(path, from);
+    if (keeps === undefined) return table;
+    for (const entry of this.#entries.values()) if (!keeps(entry)) table.#delete(entry);
     return table;
   }
 
-  /** Encodes as much of the table as `format` can describe, in pieces of at most 256 KiB. */
-  encode(format: number = CHANGE_FORMAT): Uint8Array[] {
+  /** Encodes as much of the table as `format` can describe, in pieces of at most 256 KiB. `includes` must accept all hard links. */
+  encode(format: number = CHANGE_FORMAT, includes: (path: string) => boolean = () => true): Uint8Array[] {
     const writer = new ByteWriter();
     for (const entry of this.#entries.values()) {
-      if (format === FIRST_FORMAT && !hasUtf8Names(entry)) continue;
+      if (!includes(entry.path) || (format === FIRST_FORMAT && !hasUtf8Names(entry))) continue;
       writer.block(encodeChanges([entry]));
       if (format > FIRST_FORMAT) {
         writer.uint8(entry.attributes ? 1 : 0);
@@ -207,21 +225,42 @@ export class FileTable {
 
   #setAttributes(path: string, attributes: Attributes): void {
     for (const name of [path, ...this.hardLinks.namesOf(path)]) {
-      const entry = this.#entries.get(name);
+      const entry = this.#toChange(name);
       if (entry === undefined) throw new MalformedError(`${JSON.stringify(name)} has attributes, but does not exist`);
-      entry.attributes = attributes;
+      this.#replaceAttributes(entry, attributes);
       if (entry.kind === "file") entry.mode = attributes.mode & 0o777;
     }
   }
 
   #forgetAttributes(path: string): void {
+    if (this.#entries.get(path)?.attributes !== undefined) this.#replaceAttributes(this.#toChange(path)!, undefined);
+  }
+
+  #replaceAttributes(entry: TableEntry, attributes: Attributes | undefined): void {
+    const hash = hashEntry(entry);
+    this.#digests[bucketOf(entry.path)]! ^= digestOf(hash, entry.attributes) ^ digestOf(hash, attributes);
+    entry.attributes = attributes;
+  }
+
+  /** Returns a path's entry, after copying it if a clone may share it. */
+  #toChange(path: string): TableEntry | undefined {
     const entry = this.#entries.get(path);
-    if (entry !== undefined) entry.attributes = undefined;
+    if (entry === undefined || this.#unshared === undefined || this.#unshared.has(path)) return entry;
+    const copy = entry.kind === "file" ? { ...entry, hashes: entry.hashes.slice() } : { ...entry };
+    this.#entries.set(path, copy);
+    this.#unshared.add(path);
+    return copy;
   }
 
   #remove(entry: TableEntry): void {
     const { kind, path } = entry;
     for (const child of kind === "folder" ? this.childrenOf(path) : []) this.#remove(this.#entries.get(child)!);
+    this.#delete(entry);
+  }
+
+  #delete(entry: TableEntry): void {
+    const { path } = entry;
+    this.#unshared?.delete(path);
     this.#toggleInChecksum(entry);
     this.#blocks -= blockCount(entry);
     this.#entries.delete(path);
@@ -237,6 +276,7 @@ export class FileTable {
   #toggleInChecksum(entry: TableEntry): void {
     const hash = hashEntry(entry);
     this.#checksum ^= hash;
+    this.#digests[bucketOf(entry.path)]! ^= digestOf(hash, entry.attributes);
     if (!hasUtf8Names(entry)) this.#nonUtf8Checksum ^= hash;
   }
 

@@ -25,10 +25,9 @@ import {
   setAttributes,
   statusOf,
 } from "./disk_entries.ts";
+import { syncPaths } from "./sync_paths.ts";
 
 const { O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
-/** The number of files that are synced concurrently, so that they share a flush of the drive. */
-const SYNCS_AT_ONCE = 16;
 
 /** Applies changes to a folder that no program is using. It follows no link, so no change reaches a file outside of the folder. */
 export class FolderWriter implements Disposable {
@@ -79,9 +78,8 @@ export class FolderWriter implements Disposable {
   /** Makes all changes so far durable. */
   async sync(): Promise<void> {
     this.#close();
-    while (this.#unsynced.size > 0) {
-      await Promise.all(this.#unsynced.values().take(SYNCS_AT_ONCE).toArray().map((path) => this.#sync(path)));
-    }
+    await syncPaths(this.folder, this.#unsynced, (path) => this.#sync(path));
+    this.#unsynced.clear();
   }
 
   [Symbol.dispose](): void {
@@ -98,7 +96,6 @@ export class FolderWriter implements Disposable {
       },
     );
     await file?.sync();
-    this.#unsynced.delete(path);
   }
 
   #file(path: string): number {

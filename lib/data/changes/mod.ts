@@ -48,3 +48,5 @@ export { duplicateTree } from "./duplicate_tree.ts";
 export { FolderWriter } from "./folder_writer.ts";
 export { findDamage, isCellFile, scanFolder } from "./scan_folder.ts";
 export { countGarbage } from "./garbage.ts";
+export { syncPaths } from "./sync_paths.ts";
+export { decodeDifference, encodeDifference } from "./table_difference.ts";

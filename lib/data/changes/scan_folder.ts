@@ -1,11 +1,18 @@
 import { accessSync, closeSync, constants, openSync, readSync } from "node:fs";
-import { orElse, periodicYield, succeeds } from "../../base/mod.ts";
+import { orElse, periodicYield, succeeds, YIELD_INTERVAL_MS } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
 import { isLinkIntoPackage } from "../../project/package/mod.ts";
-import { type Attributes, isInnerPath, WRITE_BYTES_MAX } from "./change.ts";
+import { type Attributes, CHANGE_FORMAT, isInnerPath, WRITE_BYTES_MAX } from "./change.ts";
 import { attributesOf, identityOf, linkTarget, namesIn, statusOf } from "./disk_entries.ts";
-import { blockBytesOf, type FileEntry, FileTable, hashBlock } from "./file_table.ts";
+import {
+  blockBytesOf,
+  type FileEntry,
+  FileTable,
+  hashBlock,
+  PLAIN_BLOCK_BYTES,
+  type TableEntry,
+} from "./file_table.ts";
 
 /** Whether Cell itself created this file in a data folder. Each node creates its own. */
 export function isCellFile(absolutePath: string | Buffer, isLink: boolean): boolean {
@@ -15,11 +22,12 @@ export function isCellFile(absolutePath: string | Buffer, isLink: boolean): bool
 }
 
 /**
- * Builds the table of a folder, which must not change meanwhile. Files in `known` are not read; their entries move to
- * the result.
+ * Builds the table of a folder, which must not change meanwhile. The files in `known` are not read, and most are only
+ * looked up in their folder's listing.
  */
 export async function scanFolder(folder: string, known?: FileTable): Promise<FileTable> {
-  const table = new FileTable();
+  const table = known?.format === CHANGE_FORMAT ? known.clone((entry) => isComplete(entry, known)) : new FileTable();
+  let unlisted = table.entries.size;
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
   const step = periodicYield();
   const folders = new Map<string, Attributes>();
@@ -27,6 +35,11 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
   const firstNames = new Map<string, string>();
   for (const paths = namesIn(folder); paths.length > 0;) {
     const path = paths.pop()!;
+    const turn = step();
+    if (turn !== undefined) await turn;
+    const kind = table.entries.get(path)?.kind;
+    if (kind !== undefined) unlisted--;
+    if (kind === "file") continue;
     const absolute = joinPath(folder, path);
     const found = isInnerPath(path) ? statusOf(absolute) : undefined;
     if (found === undefined || isCellFile(systemPath(absolute), found.isSymbolicLink())) continue;
@@ -46,7 +59,7 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
       continue;
     }
     if (found.nlink > 1) firstNames.set(identityOf(found), path);
-    if (entry?.kind === "file" && entry.size === size) table.set(entry);
+    if (entry?.kind === "file" && entry.size === size) table.set({ ...entry, hashes: entry.hashes.slice() });
     else {
       const blockBytes = blockBytesOf(readAt(absolute, 0, buffer.subarray(0, 32)));
       table.apply({ kind: "file", path, size, mode: attributes.mode, blockBytes, modifiedMs: Number(found.mtimeMs) });
@@ -58,7 +71,14 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
     table.apply({ kind: "attributes", path, attributes });
   }
   for (const [path, attributes] of folders) table.apply({ kind: "attributes", path, attributes });
-  return table;
+  return unlisted === 0 ? table : await scanFolder(folder);
+}
+
+/** Whether a known entry can stay in a scan's result. Merging its log changes a database's time. */
+function isComplete(entry: TableEntry, { hardLinks }: FileTable): boolean {
+  if (entry.kind !== "file") return entry.kind === "folder";
+  return entry.blockBytes === PLAIN_BLOCK_BYTES && entry.attributes !== undefined &&
+    hardLinks.namesOf(entry.path).size === 0;
 }
 
 /**
@@ -70,18 +90,26 @@ export async function findDamage(
   table: FileTable,
   betweenBatches: <T>(work: () => T) => Promise<T>,
 ): Promise<string | undefined> {
+  for (const comparisons = compareFiles(folder, table);; await new Promise(setImmediate)) {
+    const { done, value } = await betweenBatches(() => {
+      for (const endMs = performance.now() + YIELD_INTERVAL_MS;;) {
+        const next = comparisons.next();
+        if (next.done || performance.now() >= endMs) return next;
+      }
+    });
+    if (done) return value;
+  }
+}
+
+/** Yields after each read, and returns the path of the first file that differs. */
+function* compareFiles(folder: string, table: FileTable): Generator<void, string | undefined, void> {
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
-  const step = periodicYield();
   for (const path of [...table.entries.keys()]) {
     for (let offset = 0;; offset += buffer.length) {
-      const isIntact = await betweenBatches(() => {
-        const entry = table.entries.get(path);
-        if (entry?.kind !== "file" || offset > entry.size) return undefined;
-        return orElse(() => matches(entry, offset, readAt(joinPath(folder, path), offset, buffer)), false);
-      });
-      if (isIntact === undefined) break;
-      if (!isIntact) return path;
-      await step();
+      const entry = table.entries.get(path);
+      if (entry?.kind !== "file" || offset > entry.size) break;
+      if (!orElse(() => matches(entry, offset, readAt(`${folder}/${path}`, offset, buffer)), false)) return path;
+      yield;
     }
   }
   return undefined;

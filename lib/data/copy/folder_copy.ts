@@ -1,31 +1,26 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, KeyedMutex, SECOND } from "../../base/mod.ts";
+import { CellError, KeyedMutex } from "../../base/mod.ts";
 import { type Capture, type CaptureOptions, foldLogs, openCapture } from "../capture/mod.ts";
-import { decodeChanges, FileTable, findDamage, FolderWriter, namesIn, removeTree, scanFolder } from "../changes/mod.ts";
+import {
+  decodeChanges,
+  type FileTable,
+  findDamage,
+  FolderWriter,
+  namesIn,
+  removeTree,
+  scanFolder,
+} from "../changes/mod.ts";
 import { type CopyDisk, type CopyState, counterOfOwner, type Position, reservationOf } from "../replication/mod.ts";
 import { isForked, type Takeover } from "./forks.ts";
+import { FormerOwner } from "./former_owner.ts";
 import { Journal } from "./journal.ts";
 import { APPLIED_FILE, JournalApplier } from "./journal_applier.ts";
 import { type JournaledFiles, replayJournal } from "./replay_journal.ts";
 import { replicatedPart } from "./replicated_part.ts";
 import { SentFile } from "./sent_file.ts";
-import {
-  isTail,
-  newSetAsideName,
-  overwrittenPaths,
-  setAside,
-  setAsideExcluded,
-  setAsideFolders,
-  setAsideFork,
-} from "./set_aside.ts";
+import { isTail, newSetAsideName, overwrittenPaths, setAside, setAsideFolders, setAsideFork } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
-
-/**
- * For how long after giving up ownership a node trusts its last block hashes of the data folder. That covers moving the
- * service to another node; later, a user may have changed the files.
- */
-const RELEASED_TABLE_MS = 10 * SECOND;
 
 /** The folders and dependencies of a `FolderCopy`. */
 export interface FolderCopyOptions extends Pick<CaptureOptions, "pids"> {
@@ -54,11 +49,12 @@ export class FolderCopy implements CopyDisk {
   readonly sent: SentFile;
   #stored: StoredCopy | undefined;
   #loaded: Loaded | undefined;
-  #released: { readonly table: FileTable; readonly untilMs: number } | undefined;
+  readonly #formerOwner: FormerOwner;
   readonly #mutex = new KeyedMutex();
 
   constructor(private readonly options: FolderCopyOptions) {
     this.#stored = readCopyState(options.metaFolder);
+    this.#formerOwner = new FormerOwner(options);
     this.sent = new SentFile(join(options.metaFolder, "sent"));
   }
 
@@ -95,7 +91,7 @@ export class FolderCopy implements CopyDisk {
    * cleanly, or has a reservation, its files still count as the data. Otherwise the folder stops being a copy.
    */
   detach(): void {
-    this.#released = undefined;
+    this.#formerOwner.remember(undefined);
     if ((this.isIntact() && this.#stored!.role === "released") || reservationOf(this) !== undefined) {
       this.#write({ ...this.#stored!, role: "detached", isForced: false });
     } else this.#forget();
@@ -115,8 +111,9 @@ export class FolderCopy implements CopyDisk {
       const isSameHistory = before?.history === state.history && before.role !== "detached";
       // Do not compare checksums if this node has only just given up ownership. The new owner has all the data then,
       // but may not know its own first checksum.
-      const isHandedOver = isSameHistory && performance.now() < (this.#released?.untilMs ?? 0);
-      const table = follower?.table ?? await this.#scanFormerOwner();
+      const isHandedOver = isSameHistory && this.#formerOwner.hasHandedOver;
+      const scanned = follower === undefined ? await this.#formerOwner.scan(before) : undefined;
+      const { table } = follower ?? scanned!;
       // A takeover on an older node leaves no record, so a former owner assumes that it has further writes.
       const isKept = before !== undefined && !isSameHistory && await this.#keepFork(table, follower === undefined);
       const isDiverged = !isKept && !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
@@ -124,11 +121,9 @@ export class FolderCopy implements CopyDisk {
       const kind = isSameHistory ? "tail" : "diverged";
       const setAsideIn = before?.setAsideIn ??
         (isDiverged ? newSetAsideName(this.options.metaFolder, kind) : undefined);
-      if (follower !== undefined) this.#write({ ...this.#stored, ...state, id: this.#stored!.id, setAsideIn });
+      if (scanned === undefined) this.#write({ ...this.#stored, ...state, id: this.#stored!.id, setAsideIn });
       else {
-        const { folder, metaFolder, exclude } = this.options;
-        await setAsideExcluded(folder, table, [...before?.exclude ?? [], ...exclude()], metaFolder);
-        await this.#syncExisting(table, before?.role === "released" && !before.isForced);
+        await this.#formerOwner.makeDurable(scanned, before);
         // Existing files must stay consistent until the first batch is complete. Only an empty folder is filled without
         // the journal.
         const hasFiles = table.entries.size > 0 || before?.id === state.id;
@@ -176,6 +171,7 @@ export class FolderCopy implements CopyDisk {
   async verify(): Promise<void> {
     const wasLoaded = this.#loaded !== undefined;
     const loaded = await this.#exclusively(() => this.#load());
+    await this.#exclusively(() => this.#loaded?.position && this.#loaded.writer.sync());
     // If the copy was loaded just now, all its files have already been verified.
     if (!wasLoaded || loaded?.position === undefined) return;
     const damaged = await findDamage(this.options.folder, loaded.table, (work) => this.#exclusively(work));
@@ -194,7 +190,12 @@ export class FolderCopy implements CopyDisk {
       this.#write({ ...state, exclude: exclude() });
       rmSync(join(this.options.metaFolder, "journal"), { force: true });
       const checksum = known === undefined ? "" : this.replicatedChecksum(known);
-      return { checksum, capture: openCapture(folder, { exclude, maySwitchToWal, pids, known, onChange, log }) };
+      using opened = new DisposableStack();
+      const capture = opened.use(openCapture(folder, { exclude, maySwitchToWal, pids, known, onChange, log }));
+      // The capture must have listed the known files before the program can change them.
+      if (known !== undefined) await capture.syncToDisk();
+      opened.move();
+      return { checksum, capture };
     });
   }
 
@@ -202,7 +203,7 @@ export class FolderCopy implements CopyDisk {
     return this.#exclusively(async () => {
       await foldLogs(this.options.folder);
       this.#write({ ...this.#stored!, role: "released" });
-      this.#released = table && { table, untilMs: performance.now() + RELEASED_TABLE_MS };
+      this.#formerOwner.remember(table);
     });
   }
 
@@ -212,7 +213,7 @@ export class FolderCopy implements CopyDisk {
       const stored = this.#stored!;
       if (this.isIntact()) {
         if (keepsFiles || stored.setAsideIn !== undefined) {
-          const table = (await this.#load())?.table ?? await this.#scanFormerOwner();
+          const { table } = await this.#load() ?? await this.#formerOwner.scan(stored);
           const target = join(metaFolder, stored.setAsideIn ?? newSetAsideName(metaFolder, "diverged"));
           if (!await this.#keepFork(table, false)) await setAside(folder, table, "", target);
         }
@@ -329,36 +330,8 @@ export class FolderCopy implements CopyDisk {
     const loaded = await this.#load();
     await loaded?.writer.sync();
     this.#unload();
-    this.#released = undefined;
+    this.#formerOwner.remember(undefined);
     return loaded?.table;
-  }
-
-  async #scanFormerOwner(): Promise<FileTable> {
-    const known = this.isIntact() && performance.now() < (this.#released?.untilMs ?? 0)
-      ? this.#released!.table
-      : undefined;
-    this.#released = undefined;
-    this.options.prepareFolder();
-    if (known === undefined) await foldLogs(this.options.folder);
-    // The known table is a follower's, so its hashes of excluded files do not describe this node's files.
-    return await scanFolder(this.options.folder, known && this.#alwaysReplicatedPart(known));
-  }
-
-  /**
-   * Syncs the files that are in the folder when this node becomes a follower, because the journal does not contain
-   * them. With `isReleased`, it skips the replicated files, which this node synced when it released the data.
-   */
-  async #syncExisting(table: FileTable, isReleased: boolean): Promise<void> {
-    const synced = isReleased ? this.#alwaysReplicatedPart(table) : new FileTable();
-    using writer = new FolderWriter(this.options.folder);
-    writer.markUnsynced(table.entries.values().filter(({ path }) => !synced.entries.has(path)));
-    await writer.sync();
-  }
-
-  /** Returns the part of a table that was replicated when this node became the owner, and still is. */
-  #alwaysReplicatedPart(table: FileTable): FileTable {
-    const { folder, exclude } = this.options;
-    return replicatedPart(folder, replicatedPart(folder, table, this.#stored?.exclude ?? []), exclude());
   }
 
   async #setAsideFor(changes: Uint8Array, table: FileTable): Promise<void> {

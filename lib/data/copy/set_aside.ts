@@ -12,6 +12,7 @@ import {
   removeTree,
   setAttributes,
   statusOf,
+  type TableEntry,
 } from "../changes/mod.ts";
 import { isNeverCopied, PathFilter } from "../watch/mod.ts";
 
@@ -63,13 +64,13 @@ export async function setAsideFork(folder: string, table: FileTable, metaFolder:
  */
 export async function setAsideExcluded(
   folder: string,
-  table: FileTable,
+  entries: readonly TableEntry[],
   exclude: readonly string[],
   metaFolder: string,
 ): Promise<void> {
   if (exclude.length === 0) return;
   const [filter, paths] = [new PathFilter(exclude), new Set<string>()];
-  for (const { kind, path } of table.entries.values()) {
+  for (const { kind, path } of entries) {
     if (kind === "folder" || !filter.ignores(path, false) || isNeverCopied(path, false)) continue;
     for (let one = path; one !== ""; one = parentOf(one)) paths.add(one);
   }

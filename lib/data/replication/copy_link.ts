@@ -139,7 +139,8 @@ export class CopyLink {
     const peer = owner.ports.peer(this.node);
     if (isReserved(owner.record)) await this.#keepUnsentWrites(peer);
     if (this.#isClosed) return;
-    const { id, table } = await peer.open({ ...owner.header, session }).catch((error: unknown) => {
+    const similar = this.#reader?.table ?? owner.capture.known;
+    const { id, table } = await peer.open({ ...owner.header, session }, similar).catch((error: unknown) => {
       if (toCellError(error).code === "ABORTED") owner.onLaterEpoch();
       throw error;
     });

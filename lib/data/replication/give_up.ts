@@ -18,6 +18,7 @@ export async function release(owner: Owner, onEnd: () => Promise<void>): Promise
     );
   }
   await onEnd();
+  const hasAllFiles = isSynced && owner.capture.unprotected.length === 0;
   const table = owner.close();
   if (!disk.isIntact()) return false;
   if (isSynced) await owner.silentCopies.saveChecksums();
@@ -25,7 +26,7 @@ export async function release(owner: Owner, onEnd: () => Promise<void>): Promise
   // after a power cut the node knows that it may have lost writes.
   await owner.capture.syncToDisk();
   owner.capture[Symbol.dispose]();
-  await disk.release(isSynced ? table : undefined);
+  await disk.release(hasAllFiles ? table : undefined);
   return isSynced;
 }
 

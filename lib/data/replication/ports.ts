@@ -47,7 +47,8 @@ export interface CopyMessage {
 
 /** The interface through which an owner calls a follower. `open` throws ABORTED if the follower knows a later epoch. */
 export interface CopyPeer {
-  open(header: SessionHeader): Promise<{ id: string; table: FileTable }>;
+  /** `similar` is a table that the follower probably has, so that it need only send the difference. */
+  open(header: SessionHeader, similar?: FileTable): Promise<{ id: string; table: FileTable }>;
   /** Whether the follower is known to store messages in the order of their numbers, so that several may be in flight. */
   readonly keepsOrder: boolean;
   /**
@@ -88,7 +89,10 @@ export interface CopyDisk {
   follow(state: CopyState, setAsideUnless: string | undefined): Promise<FileTable>;
   /** Stores part of a batch of file changes from the owner. Only the batch's last part has a `position`. */
   receive(changes: Uint8Array, position: Position | undefined): Promise<void>;
-  /** Compares a follower's files with their checksums, while batches go on. A damaged copy gets a new id. */
+  /**
+   * Compares a follower's files with their checksums, while batches go on. A damaged copy gets a new id.
+   * It also syncs them, so that a takeover need not wait for that.
+   */
   verify(): Promise<void>;
   /**
    * Makes this copy the owner of the data, and starts capturing its folder's changes. The returned `checksum` is empty

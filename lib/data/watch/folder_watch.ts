@@ -28,6 +28,7 @@ export class FolderWatch implements Disposable {
   readonly #folders = new Map<number, string>();
   readonly #unlisted = new Set([""]);
   #listing: Generator<void, void, void> | undefined;
+  #reportsFiles = true;
 
   constructor(
     private readonly root: string,
@@ -46,6 +47,13 @@ export class FolderWatch implements Disposable {
     if (this.#listing === undefined && this.#unlisted.size === 0) return false;
     if ((this.#listing ??= this.#listAll()).next().done) this.#listing = undefined;
     return true;
+  }
+
+  /** Watches all new folders at once, without reporting the files that are in them. */
+  watchAll(): void {
+    this.#reportsFiles = false;
+    while (this.listNext());
+    this.#reportsFiles = true;
   }
 
   /** Queues a folder to be listed again, as if it were new. */
@@ -128,6 +136,7 @@ export class FolderWatch implements Disposable {
       for (const entry of folderEntries(fd)) {
         const isFolder = entry.isFolder ??
           orElse(() => lstatSync(systemPath(`${location}/${entry.name}`)).isDirectory(), false);
+        if (!isFolder && !this.#reportsFiles) continue;
         this.#report(path, entry.name, isFolder ? FOUND | IN.ISDIR : FOUND, 0);
         yield;
       }

@@ -1,5 +1,5 @@
 import type { Ignore, Options } from "ignore";
-import { closeSync, constants, openSync, readSync } from "node:fs";
+import { closeSync, constants, existsSync, openSync, readSync } from "node:fs";
 import { orElse } from "../../base/mod.ts";
 import { systemPath } from "../../host/sys/file_events/mod.ts";
 
@@ -57,7 +57,8 @@ export class PathFilter {
 
   /** Notes whether the folder `path`, which can be opened as `location`, is tagged as a cache. */
   readTag(path: string, location: string): void {
-    if (orElse(() => isCacheTag(`${location}/${CACHE_TAG}`), false)) this.#taggedFolders.add(path);
+    const tag = `${location}/${CACHE_TAG}`;
+    if (existsSync(tag) && orElse(() => isCacheTag(tag), false)) this.#taggedFolders.add(path);
     else this.#taggedFolders.delete(path);
   }
 }

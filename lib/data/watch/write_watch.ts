@@ -40,7 +40,7 @@ export class WriteWatch implements Disposable {
       () => new FolderWatch(folder, new PathFilter(exclude), (path) => this.#open(path), onEvent),
       undefined,
     );
-    while (this.#watch?.listNext());
+    this.#watch?.watchAll();
     this.#hasChanged = false;
   }
 

@@ -1,0 +1,40 @@
+import { orElse } from "../../base/mod.ts";
+import { attributesOf, type FileTable, FIRST_FORMAT, identityOf, statusOf, type TableEntry } from "../changes/mod.ts";
+import type { TrackedFile } from "./tracked_file.ts";
+import type { TrackedFolder } from "./tracked_folder.ts";
+
+/** The durable state of a plain file or a folder when the capture began. */
+export interface InitialEntry {
+  readonly entry: TableEntry;
+  /** See `identityOf`. */
+  readonly identity: string;
+}
+
+/**
+ * Gives a file its hashes from `CaptureOptions.known`, at the cost of one system call. No program may be running.
+ * Returns undefined if readers have to look at the path anyway.
+ */
+export function adoptKnown(tracked: TrackedFolder, file: TrackedFile, entry: TableEntry): InitialEntry | undefined {
+  // A reader reports an unreadable path.
+  const found = orElse(() => statusOf(`${tracked.folder.path}/${file.path}`), undefined);
+  if (entry.kind === "file" && found?.isFile() && Number(found.size) === entry.size) {
+    file.adopt({ size: entry.size, blockBytes: entry.blockBytes, hashes: entry.hashes.slice() });
+    tracked.noteInode(file, Number(found.ino));
+    if (file.isDatabase || found.nlink > 1n) return undefined;
+  } else if (entry.kind !== "folder" || !found?.isDirectory()) return undefined;
+  const isAsKnown = entry.attributes === undefined || areEqual(entry.attributes, attributesOf(found));
+  return isAsKnown ? { entry, identity: identityOf(found) } : undefined;
+}
+
+/** Whether a copy has this entry, as far as its format can describe it. */
+export function hasEntry({ entries, format, hardLinks }: FileTable, ours: TableEntry): boolean {
+  const theirs = entries.get(ours.path);
+  if (theirs?.kind !== ours.kind || hardLinks.namesOf(ours.path).size > 0) return false;
+  if (format > FIRST_FORMAT && !areEqual(ours.attributes, theirs.attributes)) return false;
+  if (ours.kind !== "file" || theirs.kind !== "file") return true;
+  return ours.size === theirs.size && ours.sum === theirs.sum && ours.mode === theirs.mode;
+}
+
+function areEqual(one: TableEntry["attributes"], other: TableEntry["attributes"]): boolean {
+  return one !== undefined && one.mode === other?.mode && one.modifiedNs === other.modifiedNs;
+}

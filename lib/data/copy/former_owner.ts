@@ -1,0 +1,71 @@
+import { MS, SECOND } from "../../base/mod.ts";
+import { foldLogs } from "../capture/mod.ts";
+import { type FileTable, FolderWriter, scanFolder } from "../changes/mod.ts";
+import type { FolderCopyOptions } from "./folder_copy.ts";
+import { replicatedPart } from "./replicated_part.ts";
+import { setAsideExcluded } from "./set_aside.ts";
+import type { StoredCopy } from "./state_file.ts";
+
+/**
+ * For how long after giving up ownership a node trusts its last block hashes of the data folder. That covers moving the
+ * service to another node, which takes longer with more files; later, a user may have changed the files.
+ */
+const TRUSTED_MS = 10 * SECOND;
+const TRUSTED_MS_PER_ENTRY = 0.1 * MS;
+
+/** A folder's table, and its part that was known from a handover. */
+export interface Scanned {
+  readonly table: FileTable;
+  readonly known: FileTable | undefined;
+}
+
+/** Prepares a folder that is no follower's for becoming one. Just after a handover it reads only unreplicated files. */
+export class FormerOwner {
+  #released: { readonly table: FileTable; readonly untilMs: number } | undefined;
+
+  constructor(private readonly options: FolderCopyOptions) {}
+
+  /** Whether this node has only just given up ownership, and a follower had all its files. */
+  get hasHandedOver(): boolean {
+    return performance.now() < (this.#released?.untilMs ?? 0);
+  }
+
+  /** Keeps the table of a follower that has all files of this synced folder. Undefined forgets it. */
+  remember(table: FileTable | undefined): void {
+    this.#released = table &&
+      { table, untilMs: performance.now() + TRUSTED_MS + table.entries.size * TRUSTED_MS_PER_ENTRY };
+  }
+
+  /** Builds the folder's table. `stored` is the copy's state, if the copy is intact. */
+  async scan(stored: StoredCopy | undefined): Promise<Scanned> {
+    const { folder, prepareFolder } = this.options;
+    // The table is a follower's, so its hashes of excluded files do not describe this node's files.
+    const known = stored && this.hasHandedOver ? this.#alwaysReplicatedPart(this.#released!.table, stored) : undefined;
+    this.#released = undefined;
+    prepareFolder();
+    if (known === undefined) await foldLogs(folder);
+    return { table: await scanFolder(folder, known), known };
+  }
+
+  /**
+   * Sets the excluded files aside, and syncs the files, because the journal will not contain them. A node that has
+   * released the data has synced the replicated ones already.
+   */
+  async makeDurable({ table, known }: Scanned, stored: StoredCopy | undefined): Promise<void> {
+    const { folder, metaFolder, exclude } = this.options;
+    const isReleased = stored?.role === "released" && !stored.isForced;
+    const synced = isReleased ? known ?? this.#alwaysReplicatedPart(table, stored) : undefined;
+    const others = [...table.entries.values()].filter(({ path }) => !synced?.entries.has(path));
+    await setAsideExcluded(folder, others, [...stored?.exclude ?? [], ...exclude()], metaFolder);
+    using writer = new FolderWriter(folder);
+    writer.markUnsynced(others);
+    await writer.sync();
+  }
+
+  /** Returns the part of a table that was replicated when this node became the owner, and still is. */
+  #alwaysReplicatedPart(table: FileTable, { exclude: earlier = [] }: StoredCopy): FileTable {
+    const { folder, exclude } = this.options;
+    const part = replicatedPart(folder, table, earlier);
+    return Bun.deepEquals(earlier, exclude()) ? part : replicatedPart(folder, part, exclude());
+  }
+}
