@@ -18,6 +18,7 @@ export class MappedFiles {
   readonly files = new Set<TrackedFile>();
   /** The state of each file that was open for reading and writing at the last review. */
   readonly #reviewed = new WeakMap<TrackedFile, { readonly modifiedMs: number; readonly writes: number }>();
+  #pageFaults = -1;
 
   constructor(private readonly tracked: TrackedFolder) {}
 
@@ -50,6 +51,9 @@ export class MappedFiles {
   review(): void {
     const { tracked } = this;
     this.removeClosed();
+    const pageFaults = tracked.processes.pageFaults();
+    if (pageFaults === this.#pageFaults) return;
+    this.#pageFaults = pageFaults;
     this.addNew();
     const isPlain = (inode: number): boolean => tracked.linksOf(inode).some(({ isDatabase }) => !isDatabase);
     for (const { file: { ino, mtimeMs }, canMap } of tracked.processes.descriptors(isPlain)) {

@@ -10,6 +10,9 @@
  * have begun after the last write that preceded the frame. Later writes do not delay the frame. A failed sync fails the
  * calls of all held frames, and the next output starts a new sync.
  *
+ * A write through a shared mapping causes no event. So a new mapping counts as a write (`MappingWatch`), and its sync
+ * ends when the store records the file as unprotected.
+ *
  * **A sole copy does not wait for a late agent** (`WriteConfirmer`). While no other copy counts and no other node may take
  * over, the agent leaves a mark in the permit file. A worker that finds the mark *after* a write may sync that write to
  * the disk by itself. The agent removes the mark before it reads the batch with which another copy begins to count, so

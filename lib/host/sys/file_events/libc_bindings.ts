@@ -6,6 +6,7 @@ interface Functions extends Errno {
   inotify_add_watch(fd: number, path: Uint8Array, mask: number): number;
   inotify_rm_watch(fd: number, watch: number): number;
   read(fd: number, bytes: Uint8Array, count: number): number;
+  pread(fd: number, bytes: Uint8Array, count: number, offset: number): number;
   fcntl(fd: number, command: number, argument: Uint8Array | number): number;
   utimensat(folder: number, path: Uint8Array, times: BigInt64Array, flags: number): number;
   syscall(number: number, fd: number, bytes: Uint8Array, count: number): number;
@@ -23,6 +24,7 @@ export function fileFunctions(): Functions {
     inotify_add_watch: { args: ["int", "ptr", "u32"], returns: "int" },
     inotify_rm_watch: { args: ["int", "int"], returns: "int" },
     read: { args: ["int", "ptr", "u64"], returns: "int" },
+    pread: { args: ["int", "ptr", "u64", "i64"], returns: "int" },
     fcntl: { args: ["int", "int", "ptr"], returns: "int" },
     utimensat: { args: ["int", "ptr", "ptr", "int"], returns: "int" },
     syscall: { args: ["i64", "i64", "ptr", "u64"], returns: "int" },

@@ -1,12 +1,19 @@
-import { closeSync, constants, openSync, readlinkSync, readSync, type Stats, statSync } from "node:fs";
-import { MINUTE, orElse, SECOND } from "../../../base/mod.ts";
+import { closeSync, constants, openSync, readlinkSync, type Stats, statSync } from "node:fs";
+import { MINUTE, MS, orElse, SECOND } from "../../../base/mod.ts";
 import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
+import { processEntry } from "../process/process_table_entry.ts";
 import { ProcessTree } from "../process/process_tree.ts";
+import { fileFunctions } from "./libc_bindings.ts";
 
 /** How long the mappings of a process are assumed to be the same while their total size is. */
 const TRUSTED_MS = 2 * SECOND;
 /** After a pause of this length, the known pids may belong to other processes. */
 const UNUSED_MS_MAX = MINUTE;
+/** No process can begin and write to a file in less time, so answers in quick succession need not look for new ones. */
+const START_MS_MIN = 0.1 * MS;
+const [SPACE, ZERO] = [0x20, 0x30];
+/** The index of the field `data` in proc_pid_statm(5), whose first field is the total. */
+const HEAP_AND_STACK = 5;
 /** Matches a writable shared mapping of a file in proc_pid_maps(5). */
 const MAPPING = /^\S+ .w.s \S+ (\w+):(\w+) (\d+) +(\/.*)$/gm;
 const scratch = Buffer.allocUnsafeSlow(256);
@@ -30,6 +37,7 @@ export interface WritableDescriptor {
 }
 
 interface Process {
+  readonly pid: number;
   readonly statm: number | undefined;
   mappedPages?: number;
   mappings: readonly Mapping[];
@@ -45,7 +53,8 @@ export class ProcessFiles implements Disposable {
   #trees = new Map<number, ProcessTree>();
   #lastPid: string | undefined;
   #mappings: readonly Mapping[] = [];
-  #expiredAtMs = performance.now();
+  #reviewed = { atMs: performance.now(), pageFaults: 0 };
+  #searchedAtMs = -Infinity;
   #isClosed = false;
 
   constructor(private readonly roots: () => readonly number[]) {}
@@ -57,10 +66,10 @@ export class ProcessFiles implements Disposable {
   mappings(): readonly Mapping[] {
     this.#findProcesses();
     let hasChanged = false;
-    for (const [pid, process] of this.#processes) {
-      const [total = 0, , , , , heapAndStack = 0] = fieldsOf(process.statm).map(Number);
-      if (process.mappedPages === total - heapAndStack) continue;
-      [process.mappedPages, process.mappings, hasChanged] = [total - heapAndStack, mappingsOf(pid), true];
+    for (const process of this.#processes.values()) {
+      const pages = mappedPages(process.statm);
+      if (process.mappedPages === pages) continue;
+      [process.mappedPages, process.mappings, hasChanged] = [pages, mappingsOf(process.pid), true];
     }
     if (hasChanged) this.#mappings = [...this.#processes.values()].flatMap(({ mappings }) => mappings);
     return this.#mappings;
@@ -75,11 +84,21 @@ export class ProcessFiles implements Disposable {
     );
   }
 
+  /**
+   * Returns a recent count of the processes' page faults. The first write through a mapping causes one, so no file needs
+   * a look while the count stays the same.
+   */
+  pageFaults(): number {
+    this.#findProcesses();
+    return this.#reviewed.pageFaults;
+  }
+
   /** Makes the next call read everything again. */
   expire(): void {
     for (const { statm } of this.#processes.values()) if (statm !== undefined) closeSync(statm);
     this.#processes.clear();
-    [this.#lastPid, this.#mappings, this.#expiredAtMs] = [undefined, [], performance.now()];
+    this.#searchedAtMs = -Infinity;
+    [this.#lastPid, this.#mappings] = [undefined, []];
   }
 
   [Symbol.dispose](): void {
@@ -88,19 +107,29 @@ export class ProcessFiles implements Disposable {
     this.#isClosed = true;
   }
 
+  #sumOfFaults(): number {
+    return this.#processes.keys().reduce((sum, pid) => sum + (processEntry(pid)?.pageFaults ?? 0), 0);
+  }
+
   /** Adds the processes that have begun. One that has ended stays until `expire`, and has no mappings. */
   #findProcesses(): void {
-    if (this.#isClosed) return;
-    const ageMs = performance.now() - this.#expiredAtMs;
+    const nowMs = performance.now();
+    if (this.#isClosed || nowMs - this.#searchedAtMs < START_MS_MIN) return;
+    const ageMs = nowMs - this.#reviewed.atMs;
     if (ageMs > UNUSED_MS_MAX) this.#trees.clear();
-    if (ageMs > TRUSTED_MS) this.expire();
-    const [roots, lastPid] = [this.roots(), fieldsOf(this.#loadavg).at(-1)];
+    if (ageMs > TRUSTED_MS) {
+      const pageFaults = this.#sumOfFaults();
+      if (pageFaults !== this.#reviewed.pageFaults) this.expire();
+      this.#reviewed = { atMs: nowMs, pageFaults };
+    }
+    this.#searchedAtMs = nowMs;
+    const [roots, lastPid] = [this.roots(), scratch.toString("latin1", 0, readLine(this.#loadavg)).split(" ").at(-1)];
     if (lastPid === this.#lastPid && roots.every((root) => this.#trees.has(root))) return;
     this.#lastPid = lastPid;
     this.#trees = new Map(roots.map((root) => [root, this.#trees.get(root) ?? ProcessTree.below(root)]));
     for (const pid of this.#trees.values().flatMap((tree) => tree.pids())) {
       if (this.#processes.has(pid)) continue;
-      this.#processes.set(pid, { statm: openIfReadable(`/proc/${pid}/statm`), mappings: [] });
+      this.#processes.set(pid, { pid, statm: openIfReadable(`/proc/${pid}/statm`), mappings: [] });
     }
   }
 }
@@ -109,10 +138,23 @@ function openIfReadable(path: string): number | undefined {
   return orElse(() => openSync(path, "r"), undefined);
 }
 
-/** Reads a one-line file of /proc again. The line is empty if its process has ended. */
-function fieldsOf(fd: number | undefined): string[] {
-  const length = fd === undefined ? 0 : orElse(() => readSync(fd, scratch, 0, scratch.length, 0), 0);
-  return scratch.toString("latin1", 0, length).split(" ");
+/** Reads a one-line file of /proc into `scratch`, and returns its length. That is 0 if its process has ended. */
+function readLine(fd: number | undefined): number {
+  return fd === undefined ? 0 : Math.max(0, fileFunctions().pread(fd, scratch, scratch.length, 0));
+}
+
+/** Returns a process's size in pages, without its heap and stack. It creates no string, since it precedes each answer. */
+function mappedPages(statm: number | undefined): number {
+  const length = readLine(statm);
+  for (let at = 0, field = 0, value = 0, total = 0; at < length; at++) {
+    if (scratch[at] !== SPACE) value = 10 * value + scratch[at]! - ZERO;
+    else if (field === HEAP_AND_STACK) return total - value;
+    else {
+      if (field++ === 0) total = value;
+      value = 0;
+    }
+  }
+  return 0;
 }
 
 function mappingsOf(pid: number): Mapping[] {

@@ -25,6 +25,8 @@ export interface ProcessEntry {
   readonly cpuMs: number;
   /** The CPU time of the process's children that have ended. */
   readonly childrenCpuMs: number;
+  /** The number of its minor and major page faults. */
+  readonly pageFaults: number;
 }
 
 /** A process's entry; undefined when there is none, or no table that can be read (outside of Linux). */
@@ -46,5 +48,6 @@ export function processEntry(pid: number): ProcessEntry | undefined {
     startTicks,
     cpuMs: (Number(field(14)) + Number(field(15))) * TICK_MS,
     childrenCpuMs: (Number(field(16)) + Number(field(17))) * TICK_MS,
+    pageFaults: Number(field(10)) + Number(field(12)),
   };
 }
