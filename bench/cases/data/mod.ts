@@ -6,7 +6,8 @@ import { line } from "./line.ts";
 import { MANY_FILES_CASES } from "./many_files.ts";
 import { newCopy, outages } from "./moves.ts";
 import { nodeAtRest } from "./node_at_rest.ts";
+import { upload } from "./upload.ts";
 
 export const DATA_CASES: readonly Case[] = process.platform === "linux"
-  ? [calls, defaultPragmas, outages, ...MANY_FILES_CASES, newCopy, line, nodeAtRest]
+  ? [calls, defaultPragmas, outages, ...MANY_FILES_CASES, newCopy, line, upload, nodeAtRest]
   : [];
