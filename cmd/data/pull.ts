@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError, nameList, toCellError, tolerating, UsageError } from "../../lib/base/mod.ts";
 import {
@@ -9,8 +9,9 @@ import {
   replayFrames,
   Repository,
 } from "../../lib/data/backup/mod.ts";
+import { CHANGE_FORMAT, moveEntry, namesIn, removeTreeSync } from "../../lib/data/changes/mod.ts";
 import { syncPath } from "../../lib/host/sys/mod.ts";
-import { connectToOwner } from "../../lib/service/agent_client/mod.ts";
+import { connectToOwner, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { isBackupPlace } from "../remote/placement.ts";
@@ -68,7 +69,11 @@ function parseSource(word: string): string {
 async function pullFromOwner(service: string, folder: string, at: Date | undefined): Promise<Pulled> {
   await using agent = await connectToOwner(service);
   const described = at && await askBackupState(agent, service, at);
-  const state = await fill(folder, () => agent.pullData(service, at));
+  const isOlder = await unlessTooOld(agent.changeFormat()) === undefined;
+  const state = await fill(
+    folder,
+    () => isOlder ? agent.pullData(service, at) : agent.pullDataAs(service, CHANGE_FORMAT, at),
+  );
   const { backup, unprotected = [] } = (await agent.dataStatus(service)).owned ?? {};
   if (described !== undefined) {
     const problems = backup?.problem && !backup.lacking?.isOnlyProblem ? [`its backup ${backup.problem}`] : [];
@@ -101,7 +106,7 @@ async function fill(folder: string, frames: () => AsyncIterable<Frame>): Promise
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   using draft = draftIn(folder);
   const state = await replayFrames(frames(), draft.path);
-  for (const name of readdirSync(draft.path)) renameSync(join(draft.path, name), join(folder, name));
+  for (const name of namesIn(draft.path)) moveEntry(`${draft.path}/${name}`, `${folder}/${name}`);
   syncPath(folder);
   return state;
 }
@@ -110,7 +115,7 @@ async function fill(folder: string, frames: () => AsyncIterable<Frame>): Promise
 function draftIn(folder: string): Disposable & { readonly path: string } {
   const path = join(folder, `incomplete-${process.pid}`);
   const remove = (): void => {
-    rmSync(path, { recursive: true, force: true });
+    removeTreeSync(path);
     for (const name of ENDING_SIGNALS) process.off(name, onSignal);
   };
   const onSignal = (name: NodeJS.Signals): void => {

@@ -1,7 +1,8 @@
 import { join } from "node:path";
-import { CellError, orElse } from "../../base/mod.ts";
+import { CellError, FORMAT_8_CONDITION, orElse } from "../../base/mod.ts";
 import { finishReplacement } from "../../data/backup/mod.ts";
 import type { Capture } from "../../data/capture/mod.ts";
+import { CHANGE_FORMAT, FIRST_FORMAT } from "../../data/changes/mod.ts";
 import { FolderCopy, ID_FILE } from "../../data/copy/mod.ts";
 import { type OwnerRecord, Replica, type ReplicaPorts } from "../../data/replication/mod.ts";
 import { checkDataDisk, copiesFolder, dataDirectory, home, isServiceName, PermitFile } from "../../host/home/mod.ts";
@@ -35,6 +36,8 @@ export interface OwnedData extends Pick<OwnerRecord, "dataId" | "epoch"> {
   settings(): DataSettings;
   /** Whether old generations of the backup may be deleted; see `BackupSource`. */
   mayPrune(): boolean;
+  /** The backup's format of changes; see `BackupSource`. */
+  format(): number;
   /**
    * Stops the service and runs `work` on its data folder, which then has no SQLite `-wal` files; see
    * `Replica.replaceFiles`. This `OwnedData` is no longer valid afterwards.
@@ -200,6 +203,11 @@ export class DataNode implements DataApi {
     const ending = new AbortController();
     const replaceFiles = (work: () => Promise<void>): Promise<void> => replica.replaceFiles(work);
     const endBackup = this.transfers.onOwner({
+      // One release brought both the eighth format of packages and the second format of changes.
+      format: () =>
+        this.options.fleet().placement?.runsOnlyWhere(service, FORMAT_8_CONDITION) === false
+          ? FIRST_FORMAT
+          : CHANGE_FORMAT,
       mayPrune: () => !this.ownership.isHeld(service),
       service,
       folder,

@@ -1,9 +1,10 @@
-import { lstatSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { lstatSync } from "node:fs";
 import { counted, orElse, takeoverAdvice } from "../../base/mod.ts";
+import { namesIn } from "../../data/changes/mod.ts";
 import { type FolderCopy, isFork, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
 import { PathFilter } from "../../data/watch/mod.ts";
+import { joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
 import type {
   BackupStatus,
@@ -188,17 +189,17 @@ function ownedStatus(
 async function listFiles({ folder, settings }: LocalCopy): Promise<DataFile[]> {
   const filter = new PathFilter(settings()?.exclude ?? []);
   const sizes = new Map<string, number>();
-  for (let paths: string[] = orElse(() => readdirSync(folder), []), count = 1; paths.length > 0; count++) {
+  for (let paths: string[] = orElse(() => namesIn(folder), []), count = 1; paths.length > 0; count++) {
     if (count % ENTRIES_PER_TURN === 0) await new Promise(setImmediate);
     const path = paths.pop()!;
-    const found = orElse(() => lstatSync(join(folder, path)), undefined);
+    const found = orElse(() => lstatSync(systemPath(joinPath(folder, path))), undefined);
     if (found === undefined || filter.ignores(path, found.isDirectory())) continue;
     if (found.isFile()) sizes.set(path, found.size);
-    if (found.isDirectory()) filter.readTag(path, join(folder, path));
-    for (const name of found.isDirectory() ? orElse(() => readdirSync(join(folder, path)), []) : []) {
+    if (found.isDirectory()) filter.readTag(path, joinPath(folder, path));
+    for (const name of found.isDirectory() ? orElse(() => namesIn(joinPath(folder, path)), []) : []) {
       paths.push(`${path}/${name}`);
     }
   }
   return [...sizes].filter(([path]) => !sizes.has(/^(.*)-(?:wal|shm|journal)$/.exec(path)?.[1] ?? ""))
-    .map(([path, bytes]) => ({ path, bytes: bytes + (sizes.get(`${path}-wal`) ?? 0) }));
+    .map(([path, bytes]) => ({ path: path.toWellFormed(), bytes: bytes + (sizes.get(`${path}-wal`) ?? 0) }));
 }

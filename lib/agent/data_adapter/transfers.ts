@@ -1,9 +1,9 @@
-import { rmSync } from "node:fs";
-import { mkdir, rm } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { answerWithin, CellError, isDiskFull, orElse, SECOND, succeeds, toCellError } from "../../base/mod.ts";
 import {
   type Author,
+  convertFrames,
   describeState,
   noteReleaseStart,
   readBackup,
@@ -14,7 +14,8 @@ import {
   schemaChangesSince,
   type Variables,
 } from "../../data/backup/mod.ts";
-import { FileTable } from "../../data/changes/mod.ts";
+import { NOT_UTF8 } from "../../data/capture/mod.ts";
+import { CHANGE_FORMAT, FileTable, FIRST_FORMAT, removeTree, removeTreeSync } from "../../data/changes/mod.ts";
 import { copiesFolder } from "../../host/home/mod.ts";
 import { dataSettings, packageManifest } from "../../project/package/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
@@ -32,6 +33,8 @@ import type { OwnedData } from "./data_node.ts";
 import { migrationStart } from "./migration_start.ts";
 
 const STAGED = "staged";
+/** The folder for the states of the backup that are being converted for an older command. */
+const CONVERTED = "converted";
 /** How long a deploy waits for the backup to store the present files, and for a probe of its place. */
 const [STORE_MS_MAX, PROBE_MS_MAX] = [3 * SECOND, 7 * SECOND];
 
@@ -44,6 +47,7 @@ interface Entry extends OwnedData {
 export class Transfers implements DataTransferApi {
   readonly #entries = new Map<string, Entry>();
   readonly #replacing = new Set<string>();
+  #conversions = 0;
   /** Resolves when the final backup uploads have ended for all data that this node no longer owns. */
   lastUploads: Promise<unknown> = Promise.resolve();
 
@@ -58,7 +62,8 @@ export class Transfers implements DataTransferApi {
     const backup = new OwnedBackup(owned, this.#variablesOf(service), this.options.log);
     const metaFolder = join(copiesFolder(), service);
     // Remove staged files that a crash may have left.
-    if (!this.#replacing.has(service)) rmSync(join(metaFolder, STAGED), { recursive: true, force: true });
+    if (!this.#replacing.has(service)) removeTreeSync(join(metaFolder, STAGED));
+    if (this.#conversions === 0) removeTreeSync(join(metaFolder, CONVERTED));
     this.#entries.set(service, { ...owned, metaFolder, backup });
     return async () => {
       this.#entries.delete(service);
@@ -126,14 +131,25 @@ export class Transfers implements DataTransferApi {
     yield await describeState(await this.#required(service).backup.flushed(), at?.getTime());
   }
 
-  async *pullData(service: string, at?: Date): AsyncGenerator<DataFrame, void, void> {
-    const { capture, backup, ended } = this.#required(service);
-    if (at !== undefined) return yield* readBackup(await backup.flushed(), at.getTime());
-    using reader = capture.reader(new FileTable());
+  changeFormat(): Promise<number> {
+    return Promise.resolve(CHANGE_FORMAT);
+  }
+
+  async *pullDataAs(service: string, wanted: number, at?: Date): AsyncGenerator<DataFrame, void, void> {
+    const format = wanted >= CHANGE_FORMAT ? CHANGE_FORMAT : FIRST_FORMAT;
+    if (at !== undefined) return yield* this.#pullBackup(service, format, at);
+    const { capture, ended } = this.#required(service);
+    using reader = capture.reader(new FileTable(format));
     for await (const frame of readFrames(reader)) {
       if (ended.aborted) throw notOwner(service);
+      const omitted = frame.mark && reader.lacking.find(({ reason }) => reason === NOT_UTF8);
+      if (omitted) throw new CellError("FAILED_PRECONDITION", `reading ${omitted.path}: ${NOT_UTF8}. Use a newer cell`);
       yield frame;
     }
+  }
+
+  async *pullData(service: string, at?: Date): AsyncGenerator<DataFrame, void, void> {
+    yield* this.pullDataAs(service, FIRST_FORMAT, at);
   }
 
   async *pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void> {
@@ -160,6 +176,18 @@ export class Transfers implements DataTransferApi {
     return Promise.resolve(schemaChangesSince(this.#required(service), release));
   }
 
+  async *#pullBackup(service: string, format: number, at: Date): AsyncGenerator<DataFrame, void, void> {
+    const [{ backup, metaFolder }, signal] = [this.#required(service), currentCall()?.signal];
+    const frames = readBackup(await backup.flushed(), at.getTime());
+    if (format === CHANGE_FORMAT) return yield* frames;
+    this.#conversions++;
+    try {
+      yield* convertFrames(frames, format, join(metaFolder, CONVERTED, crypto.randomUUID()), signal);
+    } finally {
+      this.#conversions--;
+    }
+  }
+
   /** Replaces a service's files with `frames`. `signal` can cancel it only before the folder is modified. */
   async #replace(
     service: string,
@@ -172,7 +200,7 @@ export class Transfers implements DataTransferApi {
     const node = this.options.cluster.name;
     let [replaced, outcome] = [null as string | null, "Nothing was changed"];
     try {
-      await rm(staged, { recursive: true, force: true });
+      await removeTree(staged);
       await mkdir(staged, 0o700);
       const state = await replayFrames(frames, staged, signal);
       signal?.throwIfAborted();
@@ -183,14 +211,14 @@ export class Transfers implements DataTransferApi {
         const kept = replaced === null ? "" : `; those from before are in ${replaced}`;
         outcome = `The files were replaced on ${node}, but may not be on all copies${kept}`;
         this.options.log(`${service}: its files were replaced${kept}`);
-        await rm(staged, { recursive: true });
+        await removeTree(staged);
       });
       return { node, ...state, replaced, isAdopted: false };
     } catch (error) {
       const { code, message } = toCellError(error, isDiskFull(error) ? "RESOURCE_EXHAUSTED" : "FAILED_PRECONDITION");
       throw new CellError(code, `${message}\n${outcome}`, { retryable: false });
     } finally {
-      await rm(staged, { recursive: true, force: true }).finally(() => this.#replacing.delete(service));
+      await removeTree(staged).finally(() => this.#replacing.delete(service));
     }
   }
 

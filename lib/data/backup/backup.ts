@@ -27,6 +27,8 @@ export interface BackupSource extends Author {
   /** Aborts when the folder must no longer be read. Changes that were already read can still be stored. */
   readonly ended: AbortSignal;
   keepMs(): number;
+  /** The format of changes that all nodes that may have to restore the data understand. @default the newest */
+  format?(): number;
   /** Whether old generations may be deleted. False while a command may be reading an old state. */
   mayPrune(): boolean;
   /** Logs a fault that costs only downloads. */
@@ -53,6 +55,7 @@ export class Backup implements Disposable {
   #readAtMs = 0;
   #clockOffsetMs = 0;
   #keepMs = 0;
+  #format: number | undefined;
   #damage: { readonly message: string; isRepaired: boolean; readonly untilMs: number } | undefined;
   readonly #closed = new AbortController();
   readonly #jobs = {
@@ -127,6 +130,7 @@ export class Backup implements Disposable {
   #needsGeneration(): boolean {
     if (this.#writer === undefined || this.#isDamaged || this.#jobs.snapshot.error !== undefined) return true;
     const { bytes, snapshot } = this.#writer;
+    if (this.#format !== this.source.format?.()) return true;
     if (bytes === 0) return false;
     return Math.abs(Date.now() - performance.now() - this.#clockOffsetMs) > CLOCK_STEP_MS ||
       bytes > Math.max(GENERATION_BYTES, 4 * snapshot.bytes) ||
@@ -139,7 +143,8 @@ export class Backup implements Disposable {
     const signal = AbortSignal.any([this.#closed.signal, this.source.ended]);
     signal.throwIfAborted();
     using unused = new DisposableStack();
-    const reader = unused.use(this.source.capture.reader(new FileTable()));
+    const format = this.source.format?.();
+    const reader = unused.use(this.source.capture.reader(new FileTable(format)));
     const snapshot = await writeSnapshot(this.repository, this.source, reader, {
       reusesChunks: !this.#isDamaged,
       signal,
@@ -149,6 +154,7 @@ export class Backup implements Disposable {
     unused.move();
     this.#drop(this.#writer);
     this.#writer = new SegmentWriter(this.repository, reader, snapshot);
+    this.#format = format;
     if (damage !== undefined) damage.isRepaired = true;
     if (this.storedAtMs === undefined || this.#jobs.trial.error !== undefined) {
       this.#jobs.trial.error = undefined;

@@ -35,7 +35,7 @@ export { describeState } from "./describe_state.ts";
 export { type Frame, readFrames, type Replayed, replayFrames } from "./frames.ts";
 export { type LackingFiles, lackingFilesOf, lackingText } from "./lacking_files.ts";
 export { readBackup } from "./read_backup.ts";
-export { readSourceFolder } from "./read_source_folder.ts";
+export { convertFrames, readSourceFolder } from "./read_source_folder.ts";
 export { finishReplacement, replaceFolder } from "./replace_folder.ts";
 export { type Author, Repository } from "./repository.ts";
 export { s3Settings } from "./s3_storage.ts";

@@ -1,9 +1,10 @@
+import { mkdir } from "node:fs/promises";
 import { CellError, GIB, holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import { type ByteRange, joinPath, tryLockShared } from "../../host/sys/file_events/mod.ts";
 import { openCapture } from "../capture/mod.ts";
-import { FileTable } from "../changes/mod.ts";
+import { FileTable, removeTree } from "../changes/mod.ts";
 import { findDatabases, openToRead } from "./find_databases.ts";
-import { type Frame, readFrames } from "./frames.ts";
+import { type Frame, readFrames, replayFrames } from "./frames.ts";
 
 /** The byte range of SQLite's SHARED lock. */
 const READ_LOCK: ByteRange = [GIB + 2, 510];
@@ -12,9 +13,9 @@ const WAL_VERSION = 2;
 
 /**
  * Yields the contents of a user's folder as frames of encoded changes, without modifying the folder. Throws
- * FAILED_PRECONDITION rather than skip a file.
+ * FAILED_PRECONDITION rather than skip a file, also one whose name `format` cannot express.
  */
-export async function* readSourceFolder(folder: string): AsyncGenerator<Frame, void, void> {
+export async function* readSourceFolder(folder: string, format?: number): AsyncGenerator<Frame, void, void> {
   using locks = new DisposableStack();
   for (const { path, header } of findDatabases(folder)) {
     if (header[18] === WAL_VERSION) continue;
@@ -29,7 +30,7 @@ export async function* readSourceFolder(folder: string): AsyncGenerator<Frame, v
   // Tell the capture that no program is running, so that it also reads files that are open, and creates no
   // files beside databases.
   await capture.onProgramEnd();
-  using reader = capture.reader(new FileTable());
+  using reader = capture.reader(new FileTable(format));
   for await (const frame of readFrames(reader)) {
     const [left] = frame.mark === null ? [] : capture.unprotected;
     if (left !== undefined) throw unreadable(joinPath(folder, left.path), left.reason);
@@ -37,6 +38,24 @@ export async function* readSourceFolder(folder: string): AsyncGenerator<Frame, v
   }
 }
 
+/** Yields the last state of `frames` in an earlier format. The state passes through `draft`, a temporary folder. */
+export async function* convertFrames(
+  frames: AsyncIterable<Frame>,
+  format: number,
+  draft: string,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Frame, void, void> {
+  await mkdir(draft, { recursive: true, mode: 0o700 });
+  try {
+    const { time } = await replayFrames(frames, draft, signal);
+    for await (const { changes, mark } of readSourceFolder(draft, format)) {
+      yield { changes, mark: mark && { ...mark, timeMs: time.getTime() } };
+    }
+  } finally {
+    await removeTree(draft);
+  }
+}
+
 function unreadable(path: string, reason: string): CellError {
-  return new CellError("FAILED_PRECONDITION", `reading ${path}: ${reason}. Nothing was changed`);
+  return new CellError("FAILED_PRECONDITION", `reading ${path.toWellFormed()}: ${reason}. Nothing was changed`);
 }

@@ -50,13 +50,13 @@ export function schemaChangesSince(
   if (end === undefined) return null;
   const now = readCookies(folder);
   const changed = end.cookies.filter(([path, cookie]) => (now.get(path) ?? cookie) !== cookie);
-  return { endedAt: new Date(end.atMs), databases: changed.map(([path]) => path).sort() };
+  return { endedAt: new Date(end.atMs), databases: changed.map(([path]) => path.toWellFormed()).sort() };
 }
 
 function readCookies(folder: string): Map<string, number> {
   return new Map(
     findDatabases(folder, performance.now() + SEARCH_MS_MAX).map(({ path, header }) => {
-      const logged = orElse(() => loggedCookie(join(folder, `${path}-wal`), blockBytesOf(header)), undefined);
+      const logged = orElse(() => loggedCookie(`${folder}/${path}-wal`, blockBytesOf(header)), undefined);
       return [path, logged ?? header.readUInt32BE(COOKIE_AT)];
     }),
   );

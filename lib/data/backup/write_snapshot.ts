@@ -94,8 +94,8 @@ async function* readChunks(reader: ChangeReader): AsyncGenerator<Uint8Array> {
       if (change.kind !== "write") {
         // Skip a file's entry if it repeats the previous one apart from the time. The reader repeats the size and time
         // of a large file, which would make all its chunks differ from the last snapshot's.
-        const entry = JSON.stringify({ ...change, modifiedMs: 0 });
-        if (entry === lastEntry) continue;
+        const entry = change.kind === "file" ? JSON.stringify({ ...change, modifiedMs: 0 }) : "";
+        if (entry !== "" && entry === lastEntry) continue;
         lastEntry = entry;
       }
       const piece = encodeChanges([change]);

@@ -29,3 +29,4 @@ export type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./c
 export { HEADER } from "./database_file.ts";
 export { foldLogs } from "./fold_logs.ts";
 export { openCapture } from "./open_capture.ts";
+export { NOT_UTF8 } from "./path_copier.ts";

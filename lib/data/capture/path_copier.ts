@@ -32,6 +32,9 @@ const PASSES_MAX = 1000;
  */
 const DELETION_PAUSE_MS = 50;
 
+/** The reason for a path that the first format of changes cannot express. */
+export const NOT_UTF8 = "its name or target is not UTF-8, which Cell 0.2.0 cannot copy";
+
 /** Computes, one path at a time, the changes that make a copy equal to the service's data folder. */
 export class PathCopier {
   /** The paths that the copy's format cannot express, with the reasons. */
@@ -96,7 +99,7 @@ export class PathCopier {
     const { tracked } = this;
     const [found, entry, file] = [tracked.folder.stat(path), this.#entry(path), tracked.files.get(path)];
     if (tracked.watch.filter.ignores(path, found?.isDirectory() ?? entry?.kind === "folder")) return;
-    if (found !== undefined && !this.#supports(path, "name", path)) return;
+    if (found !== undefined && !this.#supports(path, path)) return;
     if (found?.isFile() && !this.#isSideFile(path)) {
       // The file's folder may be new, and not watched yet.
       if (file === undefined) yield* tracked.catchUp();
@@ -111,7 +114,7 @@ export class PathCopier {
       );
       if (bytes === undefined) throw new FileReplaced();
       const target = decodeName(bytes);
-      if (!this.#supports(path, "target", target)) return;
+      if (!this.#supports(path, target)) return;
       if (entry?.kind !== "link" || entry.target !== target) this.#replace({ kind: "link", path, target });
     } else {
       if (file !== undefined) tracked.forget(file);
@@ -120,9 +123,9 @@ export class PathCopier {
   }
 
   /** Whether the copy's format can express a path's name or target. If not, it records the reason. */
-  #supports(path: string, part: "name" | "target", text: string): boolean {
+  #supports(path: string, text: string): boolean {
     if (this.queue.table.format > FIRST_FORMAT || text.isWellFormed()) return true;
-    this.unsupported.set(path, `its ${part} is not UTF-8, which Cell 0.2.0 cannot copy`);
+    this.unsupported.set(path, NOT_UTF8);
     return false;
   }
 

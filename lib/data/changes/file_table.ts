@@ -80,7 +80,7 @@ export class FileTable {
   #blocks = 0;
 
   /** `format` is the newest format of changes that the described copy understands. */
-  constructor(readonly format: number = FIRST_FORMAT) {}
+  constructor(readonly format: number = CHANGE_FORMAT) {}
 
   /** Decodes the output of `encode`. Throws MalformedError. */
   static decode(pieces: readonly Uint8Array[], format: number = CHANGE_FORMAT): FileTable {

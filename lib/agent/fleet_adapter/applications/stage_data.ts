@@ -1,6 +1,5 @@
 /** Lists and deletes the data folders that the services of a deployment stage, such as staging, leave on this node. */
 import { existsSync } from "node:fs";
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { CellError, holdsWithin, MINUTE, MS, stageSuffix } from "../../../base/mod.ts";
 import type { Fleet } from "../../../cluster/fleet/mod.ts";
@@ -53,8 +52,9 @@ export async function deleteStageData(
   await local.withLock(service, async () => {
     if (isInUse()) throw refusal("its service was deployed again");
     if (existsSync(join(copiesFolder(), service))) await (await leases.load()).drop(service, END_MS_MAX);
+    const { removeTree } = await import("../../../data/changes/mod.ts");
     for (const folder of [dataDirectory(), copiesFolder(), join(home(), "mounts")]) {
-      await rm(join(folder, service), { recursive: true, force: true });
+      await removeTree(join(folder, service));
     }
   });
 }

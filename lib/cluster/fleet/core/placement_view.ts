@@ -1,3 +1,4 @@
+import { unmetCondition } from "../../../base/mod.ts";
 import { copyNodesOf } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { obeysAll, unfitness } from "./fleet_membership.ts";
@@ -32,6 +33,12 @@ export class PlacementView {
     const [node, desired] = [this.core.membership.get(id), this.desiredState(service)];
     return node !== undefined && desired !== undefined &&
       unfitness(node, desired.size.where, desired.authors) === undefined;
+  }
+
+  /** Whether all nodes that placement may choose for a kept service meet a further condition. */
+  runsOnlyWhere(service: string, condition: string): boolean {
+    return this.core.membership.values()
+      .every(({ id, labels }) => unmetCondition([condition], labels) === undefined || !this.mayRunOn(service, id));
   }
 
   /**

@@ -1,0 +1,125 @@
+import { Database } from "bun:sqlite";
+import { describe, expect, test } from "bun:test";
+import * as fs from "node:fs";
+import { MIB } from "../../base/mod.ts";
+import { FileTable, FIRST_FORMAT, scanFolder } from "../changes/mod.ts";
+import { describeTree, writeSampleTree } from "../changes/testing/mod.ts";
+import { CapturedFolder, TestCopy } from "./testing/captured_folder.ts";
+
+/** Pulls a batch, and expects that it has so many bytes of contents and makes the copy equal. */
+async function expectBatch(folder: CapturedFolder, copy: TestCopy, bytes: number): Promise<void> {
+  expect([await copy.pull(), describeTree(copy.path)]).toEqual([bytes, describeTree(folder.path)]);
+}
+
+describe.skipIf(process.platform !== "linux")("copying a tree", () => {
+  test("times, modes, hard links and names arrive, and a new session sends nothing", async () => {
+    using folder = new CapturedFolder();
+    const copy = folder.newCopy();
+    writeSampleTree(folder.at("tree"));
+    await expectBatch(folder, copy, 35);
+    fs.utimesSync(folder.at("tree/invoice"), 5, 5);
+    fs.chmodSync(folder.at("tree/public"), 0o500);
+    folder.write("tree/shared/brief");
+    fs.rmSync(folder.at("tree/shared/brief"));
+    await expectBatch(folder, copy, 0);
+    using reader = folder.capture.reader(FileTable.decode((await scanFolder(copy.path)).encode()));
+    expect(await Array.fromAsync(reader.read())).toEqual([]);
+  });
+
+  test("no copy runs as the user who has written it", async () => {
+    using folder = new CapturedFolder();
+    folder.write("tool");
+    fs.chmodSync(folder.at("tool"), 0o6755);
+    const copy = folder.newCopy();
+    await copy.pull();
+    expect(fs.statSync(`${copy.path}/tool`).mode & 0o7777).toBe(0o755);
+  });
+
+  test.each(["in one session", "between sessions"])("renames %s send no contents", async (when) => {
+    using folder = new CapturedFolder();
+    for (const path of ["a", "bb", "in/c", "in/deep/d"]) folder.write(path);
+    let copy = folder.newCopy();
+    await copy.pull();
+    for (
+      const renames of ["in>out", "a>t bb>a t>bb", "bb>cc a>bb", "out>new/out", "bb>t new>bb t>new", "cc>t t>cc/x"]
+    ) {
+      for (const [from, to] of renames.split(" ").map((pair) => pair.split(">"))) {
+        fs.mkdirSync(folder.at(`${to}/..`), { recursive: true });
+        fs.renameSync(folder.at(from!), folder.at(to!));
+      }
+      if (when === "between sessions") {
+        copy = new TestCopy(copy.path, folder.capture.reader(await scanFolder(copy.path)));
+      }
+      await expectBatch(folder, copy, 0);
+    }
+  });
+
+  test("a file that is renamed on its way, or after it has grown, is sent once", async () => {
+    using folder = new CapturedFolder();
+    const copy = folder.newCopy();
+    folder.write("part", Buffer.alloc(2 * MIB, "x"));
+    const rename = (): unknown =>
+      fs.existsSync(folder.at("part")) && fs.renameSync(folder.at("part"), folder.at("log"));
+    expect(await copy.pull(rename)).toBe(2 * MIB);
+    fs.appendFileSync(folder.at("log"), "more");
+    fs.renameSync(folder.at("log"), folder.at("log.1"));
+    await expectBatch(folder, copy, 4);
+  });
+
+  test("a hard link sends no contents, changes in place, and can be replaced by an equal file", async () => {
+    using folder = new CapturedFolder();
+    folder.write("a");
+    const copy = folder.newCopy();
+    await copy.pull();
+    fs.linkSync(folder.at("a"), folder.at("b"));
+    await expectBatch(folder, copy, 0);
+    const { ino } = fs.statSync(`${copy.path}/a`);
+    folder.write("b", "both");
+    await expectBatch(folder, copy, 4);
+    expect(fs.statSync(`${copy.path}/a`).ino).toBe(ino);
+    fs.rmSync(folder.at("b"));
+    folder.write("b", "both");
+    await expectBatch(folder, copy, 0);
+  });
+
+  test("a database's second name, which lacks the log, takes no commit away", async () => {
+    using folder = new CapturedFolder();
+    const copy = folder.newCopy();
+    using database = new Database(folder.at("a.db"));
+    database.run("PRAGMA synchronous = OFF; CREATE TABLE t(a); PRAGMA journal_mode = WAL");
+    fs.linkSync(folder.at("a.db"), folder.at("b.db"));
+    await copy.pull();
+    database.run("INSERT INTO t VALUES (1)");
+    fs.chmodSync(folder.at("b.db"), 0o640);
+    await copy.pull();
+    expect(copy.query("SELECT count(*) FROM t")).toEqual([1]);
+    database.close();
+    await folder.capture.onProgramEnd();
+    await copy.pull();
+    expect(fs.statSync(`${copy.path}/a.db`).nlink).toBe(2);
+  });
+
+  test("a copy of the first format gets only its kinds, and the names that it lacks are unprotected", async () => {
+    using folder = new CapturedFolder();
+    writeSampleTree(folder.at("tree"));
+    const reader = folder.capture.reader(new FileTable(FIRST_FORMAT));
+    const kinds = new Set((await Array.fromAsync(reader.read())).flat().map(({ kind }) => kind));
+    expect(kinds).toEqual(new Set(["folder", "file", "write"] as const));
+    const whole = await scanFolder(folder.path);
+    expect(FileTable.decode(whole.encode(FIRST_FORMAT), FIRST_FORMAT).checksum).toBe(reader.table.checksum);
+    expect(whole.matches(reader.table.checksum)).toBe(true);
+    expect(folder.capture.unprotected.map(({ path }) => path)).toContainValues(["tree/caf\ufffd", "tree/latest"]);
+    reader[Symbol.dispose]();
+    expect(folder.capture.unprotected).toEqual([]);
+  });
+
+  test("the contents of a folder leave the copy when it is tagged as a cache", async () => {
+    using folder = new CapturedFolder();
+    folder.write("thumbs/deep/a");
+    const copy = folder.newCopy();
+    await copy.pull();
+    folder.write("thumbs/CACHEDIR.TAG", "Signature: 8a477f597d28d172789f06886806bc55");
+    await copy.pull();
+    expect(copy.paths).toEqual(["thumbs"]);
+  });
+});

@@ -1,0 +1,73 @@
+/** A random program changes a tree, and a follower crashes at every step of applying the captured changes. */
+import { expect, test } from "bun:test";
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { succeeds } from "../../base/mod.ts";
+import { Random } from "../../base/sim/mod.ts";
+import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/soak_test_sizes.ts";
+import { CapturedFolder } from "../capture/testing/captured_folder.ts";
+import { type Change, decodeChanges, encodeChanges, FileTable, FolderWriter, scanFolder } from "../changes/mod.ts";
+import { describeTree } from "../changes/testing/mod.ts";
+import { JournalApplier } from "./journal_applier.ts";
+
+class Crash extends Error {}
+
+function changeAtRandom(folder: CapturedFolder, random: Random): void {
+  const path = (): Buffer =>
+    Buffer.from(folder.at(random.pick(["", "", "a/", "é/", "a/é/"]) + random.pick(["a", "é", "c", "d"])), "latin1");
+  const file = (): Buffer | string => [path()].find((one) => fs.lstatSync(one).isFile()) ?? "";
+  const changes: (() => unknown)[] = [
+    () => fs.writeFileSync(path(), Buffer.alloc(random.pick([0, 9, 140_000, 270_000]), `${random.integer(0, 3)}`)),
+    () => fs.appendFileSync(file(), "more"),
+    () => fs.mkdirSync(path()),
+    ...Array(3).fill(() => fs.renameSync(path(), path())),
+    ...Array(3).fill(() => fs.linkSync(file(), path())),
+    () => fs.chmodSync(path(), random.pick([0o700, 0o755, 0o555])),
+    () => fs.lutimesSync(path(), 0, random.integer(0, 3)),
+    () => random.integer(0, 3) === 0 && fs.symlinkSync("no/where", path()),
+    () => fs.rmSync(path(), { recursive: true }),
+  ];
+  while (!succeeds(random.pick(changes)));
+}
+
+/** Replays a journal as a new agent does. It crashes at the change `crashAt`, or in a sync that directly precedes it. */
+async function replay(copy: string, journal: readonly Change[], crashAt: number, isInSync: boolean): Promise<void> {
+  using writer = new FolderWriter(copy);
+  let isDue = false;
+  const applier = new JournalApplier(join(copy, ".."), {
+    apply(change) {
+      if (isDue) throw new Crash();
+      writer.apply(change);
+    },
+    sync: () => isDue && isInSync ? Promise.reject(new Crash()) : Promise.resolve(),
+  }, 1);
+  await applier.apply(journal.slice(0, crashAt));
+  isDue = true;
+  if (crashAt < journal.length) await expect(applier.apply([journal[crashAt]!])).rejects.toBeInstanceOf(Crash);
+}
+
+const SEEDS = Array.from({ length: soakSize(4, 100) }, (_, index) => index + 1);
+
+test.skipIf(process.platform !== "linux").each(SEEDS)(
+  "the copy equals the tree after each batch, seed %d",
+  async (seed) => {
+    using folder = new CapturedFolder();
+    const [random, journal] = [new Random(seed), [] as Change[]];
+    const copy = fs.mkdtempSync(join(folder.top, "copy-"));
+    let reader = folder.capture.reader(new FileTable());
+    for (let batch = 0; batch < 40; batch++) {
+      if (random.integer(0, 5) === 0) {
+        reader[Symbol.dispose]();
+        reader = folder.capture.reader(await scanFolder(copy));
+      }
+      for (let count = random.integer(1, 6); count > 0; count--) changeAtRandom(folder, random);
+      const first = journal.length;
+      for await (const group of reader.read()) journal.push(...decodeChanges(encodeChanges(group)));
+      for (let at = first; at <= journal.length; at++) {
+        for (const isInSync of [true, false]) await replay(copy, journal, at, isInSync);
+      }
+      expect(describeTree(copy), `batch ${batch}`).toEqual(describeTree(folder.path));
+    }
+  },
+  SOAK_LIMIT_MS,
+);
