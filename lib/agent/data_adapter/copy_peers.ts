@@ -1,7 +1,7 @@
 import { zstdDecompressSync } from "node:zlib";
 import { KIB, MIB, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { countGarbage, FileTable, FIRST_FORMAT } from "../../data/changes/mod.ts";
+import { CHANGE_FORMAT, countGarbage, FileTable, FIRST_FORMAT } from "../../data/changes/mod.ts";
 import type { CopyMessage, CopyPeer, SessionHeader } from "../../data/replication/mod.ts";
 
 /** The minimum size of a message that is compressed. Compressing a few pages would take longer than sending them. */
@@ -20,8 +20,12 @@ export class CopyPeers {
     let keepsOrder = false;
     return {
       async open(header) {
-        const [id, ...pieces] = await Array.fromAsync(agent().openCopy(service, header));
-        return { id: Buffer.from(id!).toString(), table: FileTable.decode(pieces, FIRST_FORMAT) };
+        const answer = await Array.fromAsync(agent().openCopyAs(service, header, CHANGE_FORMAT)).catch(
+          ignoreMissingMethod,
+        );
+        const format = answer?.shift()?.[0] ?? FIRST_FORMAT;
+        const [id, ...pieces] = answer ?? await Array.fromAsync(agent().openCopy(service, header));
+        return { id: Buffer.from(id!).toString(), table: FileTable.decode(pieces, format) };
       },
       point: async () => (await agent().copyPoint(service).catch(ignoreMissingMethod))?.[0],
       keepHistory: (checksum) => agent().keepCopyHistory(service, checksum),
@@ -41,10 +45,20 @@ export class CopyPeers {
     };
   }
 
-  async *open(service: string, header: SessionHeader): AsyncGenerator<Uint8Array, void, void> {
+  async *openAs(service: string, header: SessionHeader, wanted: number): AsyncGenerator<Uint8Array, void, void> {
+    const format = wanted >= CHANGE_FORMAT ? CHANGE_FORMAT : FIRST_FORMAT;
+    yield Uint8Array.of(format);
+    yield* this.open(service, header, format);
+  }
+
+  async *open(
+    service: string,
+    header: SessionHeader,
+    format: number = FIRST_FORMAT,
+  ): AsyncGenerator<Uint8Array, void, void> {
     const { id, table } = await this.followerOf(service).open(header);
     yield Buffer.from(id);
-    yield* table.encode(FIRST_FORMAT);
+    yield* table.encode(format);
   }
 
   receive(service: string, message: CopyMessage & { isCompressed: boolean }, number?: number): Promise<void> {

@@ -316,6 +316,16 @@ export const PEER_METHODS = {
     result: piece,
     resultStream: true,
   },
+  /**
+   * Like `openCopy`, for a caller that knows changes up to `format`. The stream begins with one byte: the format of the
+   * table and of the session's changes.
+   */
+  openCopyAs: {
+    from: "manager",
+    params: [{ name: "service", type: name }, { name: "header", type: sessionHeader }, { name: "format", type: count }],
+    result: piece,
+    resultStream: true,
+  },
   /** Returns how far this node's copy of a service's data has come, if it is complete. It may first read all files. */
   copyPoint: {
     from: "manager",
