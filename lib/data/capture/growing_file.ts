@@ -39,11 +39,11 @@ export class GrowingFile {
   isTooLarge = false;
   /** Undefined if the file was changed in place, or may have been. */
   #image: GrowthImage | undefined;
-  #followedWrites = -1;
-  /** The image, and the file's counts of writes and of `WriterState.unknownWriters`, at the last verification. */
-  #verified: { readonly image: GrowthImage; readonly writes: number; readonly unknownWriters: number } | undefined;
-  /** For each run of blocks, the file's count of writes at its last comparison. Readers thus share their work. */
-  readonly #comparedWrites: number[] = [];
+  #followedEvents = -1;
+  /** The image, and the file's counts of events and of `WriterState.unknownWriters`, at the last verification. */
+  #verified: { readonly image: GrowthImage; readonly events: number; readonly unknownWriters: number } | undefined;
+  /** For each run of blocks, the file's count of events at its last comparison. Readers thus share their work. */
+  readonly #comparedEvents: number[] = [];
   /** The file's count of closes when it was found to have a writer that does not append. */
   #overwriterAtCloses = -1;
 
@@ -68,9 +68,9 @@ export class GrowingFile {
    * from its first change in place on.
    */
   *follow(): Steps<GrowthImage | "again" | "changed"> {
-    const [{ file, file: { writes } }, before] = [this, this.#image];
+    const [{ file, file: { events } }, before] = [this, this.#image];
     if (before === undefined) return "changed";
-    if (writes === this.#followedWrites) return before;
+    if (events === this.#followedEvents) return before;
     const { size } = fstatSync(file.fd());
     if (before.size === 0 && isInFirstTransaction(file)) return before;
     const blockBytes = blockBytesOf(readAt(file.fd(), 0, Math.min(size, HEADER.length)));
@@ -87,8 +87,8 @@ export class GrowingFile {
       // The former last block was hashed anew, so `verify` would miss a change in it. The first one shows a truncation.
       const ends = before.size === 0 ? [] : [...new Set([0, before.blockCount - 1])];
       if (this.#image === before && ends.every((index) => before.matches(index, 1))) {
-        this.#followedWrites = writes;
-        this.#comparedWrites.splice(Math.floor(wholeBlocks / image.runBlocks));
+        this.#followedEvents = events;
+        this.#comparedEvents.splice(Math.floor(wholeBlocks / image.runBlocks));
         return this.#image = image;
       }
     }
@@ -101,15 +101,15 @@ export class GrowingFile {
     const [{ file }, image] = [this, this.#image];
     if (image === undefined) return false;
     file.context.drain();
-    if (this.isTooLarge || (image === this.#verified?.image && file.writes === this.#verified.writes)) return true;
-    const [{ writes }, isAppendOnly] = [file, image.size > CHEAP_BYTES && this.isAppendOnly()];
+    if (this.isTooLarge || (image === this.#verified?.image && file.events === this.#verified.events)) return true;
+    const [{ events }, isAppendOnly] = [file, image.size > CHEAP_BYTES && this.isAppendOnly()];
     // A writer that the listing has missed has closed the file by now.
     file.context.drain();
     const { unknownWriters } = file.writer;
     if (!isAppendOnly || unknownWriters !== this.#verified?.unknownWriters) {
-      yield* this.#compare(image, writes, !isAppendOnly);
+      yield* this.#compare(image, events, !isAppendOnly);
     }
-    this.#verified = { image, writes, unknownWriters };
+    this.#verified = { image, events, unknownWriters };
     return this.#image !== undefined;
   }
 
@@ -118,13 +118,13 @@ export class GrowingFile {
     this.#image = undefined;
   }
 
-  *#compare(image: GrowthImage, writes: number, isLimited: boolean): Steps {
+  *#compare(image: GrowthImage, events: number, isLimited: boolean): Steps {
     const endMs = performance.now() + COMPARISON_MS_MAX;
     for (let run = 0; run * image.runBlocks < image.blockCount && this.#image !== undefined; run++) {
-      if ((this.#comparedWrites[run] ?? -1) >= writes) continue;
+      if ((this.#comparedEvents[run] ?? -1) >= events) continue;
       const isLate = run * image.runBlocks * image.blockBytes > CHEAP_BYTES && performance.now() > endMs;
       if (isLimited && (isLate || image.size > COMPARED_BYTES_MAX)) return void (this.isTooLarge = true);
-      this.#comparedWrites[run] = this.file.writes;
+      this.#comparedEvents[run] = this.file.events;
       if (!this.#image.matches(run * image.runBlocks, image.runBlocks)) return this.onOverwritten();
       yield;
     }
