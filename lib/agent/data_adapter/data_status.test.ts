@@ -33,6 +33,10 @@ test("health warns only of files that may have acknowledged writes, and cell dat
   const [diverged, tail] = [expect.stringContaining("diverged-2"), expect.stringContaining("tail-1")];
   expect(dataFindings(copy).map(({ text }) => text)).toEqual([diverged]);
   expect((await nodeDataStatus("ann", copy)).warnings).toEqual([diverged, tail]);
+  mkdirSync(join(folder, "work/.cache"), { recursive: true });
+  const onlyCopy = expect.stringContaining("may be the only copy");
+  expect((await nodeDataStatus("ann", copy)).warnings)
+    .toEqual([onlyCopy, onlyCopy, expect.stringContaining("neither copied nor backed up: work/.cache")]);
   mkdirSync(join(root, "diverged-3-fork"));
   expect(dataFindings(copy).map((one) => ruleOf(one).fails)).toEqual([undefined, "cluster"]);
 });
@@ -47,7 +51,7 @@ test.each([
     isInSync: () => false,
     record: { waiver: null },
     ports: { nodeId: () => "ann" },
-    capture: { unprotected: [] },
+    capture: { unprotected: [], slowDatabases: [] },
   };
   const copy = {
     service: "orders",

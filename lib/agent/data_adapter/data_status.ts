@@ -1,5 +1,5 @@
 import { lstatSync } from "node:fs";
-import { counted, orElse, takeoverAdvice } from "../../base/mod.ts";
+import { counted, nameList, orElse, takeoverAdvice } from "../../base/mod.ts";
 import { namesIn } from "../../data/changes/mod.ts";
 import { type FolderCopy, isFork, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
@@ -18,6 +18,7 @@ import { lackingProblem } from "./backups.ts";
 
 const LISTED_FILES_MAX = 1000;
 const NAMED_FILES_MAX = 3;
+const ONLY_COPY = "They may be the only copy of some writes, so compare them with the service's files";
 /** A file listing yields to the event loop after this many entries. */
 const ENTRIES_PER_TURN = 500;
 
@@ -37,7 +38,7 @@ export interface LocalCopy {
 export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<NodeDataStatus> {
   const { disk, replica } = copy;
   const followed = await disk.position();
-  const files = followed === undefined ? await listFiles(copy) : [];
+  const { files, caches } = followed === undefined ? await listFiles(copy) : { files: [], caches: [] };
   const { epoch = 0, fence = 0, role } = disk.state ?? {};
   const wasOwner = role !== "follower" && disk.isIntact();
 
@@ -65,11 +66,25 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
     warnings: [
       ...dataFindings(copy).map(({ text }) => text),
       ...disk.setAside.filter(isTail).map((folder) =>
-        `its files from before a failover are in ${folder}. The owner has all writes that Cell protects. Delete that folder when you need nothing from it`
+        `its files from before a failover are in ${folder}. ${ONLY_COPY}. This node's next failover replaces that folder`
       ),
+      ...coverageWarnings(caches, replica.owner?.capture.skewedDatabases ?? []),
     ],
     owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files),
   };
+}
+
+/** Names the limits of the guarantee that apply to this data. They are no findings, because a sound service may meet them. */
+function coverageWarnings(caches: readonly string[], skewedDatabases: readonly string[]): string[] {
+  const warning = (paths: readonly string[], text: string): string[] =>
+    paths.length === 0 ? [] : [`${text}: ${nameList(paths).toWellFormed()}`];
+  return [
+    ...warning(caches, "these folders count as caches, and are neither copied nor backed up"),
+    ...warning(
+      skewedDatabases,
+      "these databases were too busy to be copied at one moment, so a failover can lose a row that an unanswered call is moving between them",
+    ),
+  ];
 }
 
 /**
@@ -90,7 +105,7 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
           forkAdvice(service, folder)
         }`,
       ] as const
-      : ["files-set-aside", `${where}. Delete that folder when you need nothing from it`] as const;
+      : ["files-set-aside", `${where}. ${ONLY_COPY}. Then move the folder away`] as const;
     add(code, text, { subject: folder });
   }
   if (owner === undefined) return findings;
@@ -185,21 +200,26 @@ function ownedStatus(
   };
 }
 
-/** Lists the files of a copy, without excluded files and caches. The service may change the folder meanwhile. */
-async function listFiles({ folder, settings }: LocalCopy): Promise<DataFile[]> {
+/** Lists the files of a copy, without excluded ones, and its cache folders. The service may change the folder meanwhile. */
+async function listFiles({ folder, settings }: LocalCopy): Promise<{ files: DataFile[]; caches: string[] }> {
   const filter = new PathFilter(settings()?.exclude ?? []);
+  const caches: string[] = [];
   const sizes = new Map<string, number>();
   for (let paths: string[] = orElse(() => namesIn(folder), []), count = 1; paths.length > 0; count++) {
     if (count % ENTRIES_PER_TURN === 0) await new Promise(setImmediate);
     const path = paths.pop()!;
     const found = orElse(() => lstatSync(systemPath(joinPath(folder, path))), undefined);
-    if (found === undefined || filter.ignores(path, found.isDirectory())) continue;
+    if (found === undefined) continue;
+    const isIgnored = filter.ignores(path, found.isDirectory());
+    if (found.isDirectory() && !isIgnored) filter.readTag(path, joinPath(folder, path));
+    if (found.isDirectory() && filter.isCache(path)) caches.push(path);
+    if (isIgnored) continue;
     if (found.isFile()) sizes.set(path, found.size);
-    if (found.isDirectory()) filter.readTag(path, joinPath(folder, path));
     for (const name of found.isDirectory() ? orElse(() => namesIn(joinPath(folder, path)), []) : []) {
       paths.push(`${path}/${name}`);
     }
   }
-  return [...sizes].filter(([path]) => !sizes.has(/^(.*)-(?:wal|shm|journal)$/.exec(path)?.[1] ?? ""))
+  const files = [...sizes].filter(([path]) => !sizes.has(/^(.*)-(?:wal|shm|journal)$/.exec(path)?.[1] ?? ""))
     .map(([path, bytes]) => ({ path: path.toWellFormed(), bytes: bytes + (sizes.get(`${path}-wal`) ?? 0) }));
+  return { files, caches: caches.sort() };
 }

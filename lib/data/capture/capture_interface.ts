@@ -47,6 +47,8 @@ export interface Capture extends Disposable, Pick<CaptureOptions, "known"> {
   readonly unprotected: readonly UnprotectedFile[];
   /** The paths of the databases that are slow to copy, and would not be in WAL mode. */
   readonly slowDatabases: readonly string[];
+  /** The databases that a batch has had to read at different moments, because their writes never paused. */
+  readonly skewedDatabases: readonly string[];
   /** The number of batches, of all readers, that have lacked a file. */
   readonly incompleteBatches: number;
   /** Creates a reader for a copy whose contents `table` describes. The reader takes ownership of the table. */

@@ -191,6 +191,21 @@ describe.skipIf(process.platform !== "linux")("capturing databases", () => {
     expect(copy.query("SELECT count(DISTINCT a) FROM t")).toEqual([1]);
   });
 
+  test("two databases that never pause are reported", async () => {
+    using folder = new CapturedFolder();
+    await using a = new SqlProcess(folder.at("a.db"));
+    await using b = new SqlProcess(folder.at("b.db"));
+    const run = (...sql: string[]): Promise<unknown> => Promise.all([a.run(...sql), b.run(...sql)]);
+    await run(WAL, CREATE, rows(70));
+    const copy = folder.newCopy();
+    await copy.pull();
+    expect(folder.capture.skewedDatabases).toEqual([]);
+    const rewrite = (): Promise<unknown> => run("UPDATE t SET a = randomblob(3000)");
+    await rewrite();
+    await copy.pull(rewrite);
+    expect(folder.capture.skewedDatabases).toEqual(["a.db", "b.db"]);
+  });
+
   test("a database that is being uploaded is copied as it grows", async () => {
     using folder = new CapturedFolder();
     await using program = new SqlProcess(folder.at("a.db"));

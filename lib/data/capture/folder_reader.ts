@@ -1,5 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import { type Change, type FileTable, parentOf } from "../changes/mod.ts";
+import { EVENT_JOURNAL } from "../watch/mod.ts";
 import type { ChangeReader, UnprotectedFile } from "./capture_interface.ts";
 import { ChangeQueue } from "./change_queue.ts";
 import { FileReplaced } from "./file_access.ts";
@@ -136,6 +137,7 @@ export class FolderReader implements ChangeReader, PathListener {
       yield* tracked.catchUp();
       const hasOverflowed = this.#overflows !== tracked.overflows;
       if (hasOverflowed) yield* this.#suspectAll();
+      if (round === FULL_ROUNDS && !hasOverflowed) this.#noteSkew();
       this.#round = this.#takeRound(hasOverflowed ? 0 : round);
       this.#renamed.clear();
       this.#newNames.clear();
@@ -204,6 +206,17 @@ export class FolderReader implements ChangeReader, PathListener {
     for (const path of table.entries.keys()) {
       if (!files.has(path)) this.#changed.add(path);
       if (++count % STEP_PATHS === 0) yield;
+    }
+  }
+
+  /** Notes if the last full round has read one database while another one has changed. */
+  #noteSkew(): void {
+    const { tracked } = this;
+    const databases = [...this.#round.union(this.#changed)]
+      .filter((path) => tracked.files.get(path)?.isDatabase && !EVENT_JOURNAL.test(path));
+    const hasDatabase = (paths: ReadonlySet<string>): boolean => databases.some((path) => paths.has(path));
+    if (databases.length > 1 && hasDatabase(this.#round) && hasDatabase(this.#changed)) {
+      tracked.skewedDatabases = databases.sort();
     }
   }
 

@@ -70,6 +70,10 @@ class FolderCapture implements Capture, PathListener {
     return this.tracked.incompleteBatches;
   }
 
+  get skewedDatabases(): readonly string[] {
+    return this.tracked.skewedDatabases;
+  }
+
   get slowDatabases(): readonly string[] {
     return this.tracked.files.values().filter((file) => file.gapControl?.isSlow).map(({ path }) => path).toArray();
   }

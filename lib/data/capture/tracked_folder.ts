@@ -39,6 +39,8 @@ export class TrackedFolder implements FileContext, Disposable {
   readonly watch: FolderWatch;
   /** See `Capture.incompleteBatches`. */
   incompleteBatches = 0;
+  /** See `Capture.skewedDatabases`. */
+  skewedDatabases: readonly string[] = [];
   hasProgramEnded = false;
   blocks = 0;
   events = 0;

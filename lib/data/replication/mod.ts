@@ -40,6 +40,8 @@
  * - Each copy in the record's set has every confirmed write on its disk. The exception is an owner with two other
  *   copies, which skips its own disk sync. So after a crash it does not resume as the owner, and catches up as a
  *   follower.
+ * - A batch that lacks an unprotected file is completed only while the record forbids a failover. That mark stays until
+ *   all followers have the file (`unprotected_mark.ts`).
  * - A copy accepts no batch of an epoch below the highest that it has seen.
  * - Files that may hold writes which the owner lacks are set aside before a batch changes them.
  */

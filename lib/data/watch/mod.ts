@@ -5,5 +5,13 @@
  */
 export { FolderWatch, FOUND, isGone, type OpenFolder } from "./folder_watch.ts";
 export { MappingWatch } from "./mapping_watch.ts";
-export { CACHE_TAG, databaseOf, isCacheTag, isNeverCopied, PathFilter, SIDE_SUFFIXES } from "./path_filter.ts";
+export {
+  CACHE_TAG,
+  databaseOf,
+  EVENT_JOURNAL,
+  isCacheTag,
+  isNeverCopied,
+  PathFilter,
+  SIDE_SUFFIXES,
+} from "./path_filter.ts";
 export { WriteWatch } from "./write_watch.ts";

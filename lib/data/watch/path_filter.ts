@@ -14,7 +14,7 @@ const CELL_FILE_OR_CACHE =
  * Matches the database in which a worker stores the events that it has published. It is replicated regardless of the
  * user's `exclude` patterns.
  */
-const EVENT_JOURNAL = /^\.cell-events(?:-wal|-journal|-shm)?$/;
+export const EVENT_JOURNAL: RegExp = /^\.cell-events(?:-wal|-journal|-shm)?$/;
 /** The number of lookups after which the matcher is recreated, because it caches every path. */
 const MATCHES_MAX = 10_000;
 
@@ -53,6 +53,11 @@ export class PathFilter {
   /** Whether a folder is tagged as a cache, so that its contents are ignored. */
   isTagged(path: string): boolean {
     return this.#taggedFolders.has(path);
+  }
+
+  /** Whether a folder is left out as a cache in which a program may keep anything. Call `readTag` first. */
+  isCache(path: string): boolean {
+    return this.#taggedFolders.has(path) || `/${path}`.endsWith("/.cache");
   }
 
   /** Notes whether the folder `path`, which can be opened as `location`, is tagged as a cache. */

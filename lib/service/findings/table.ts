@@ -277,7 +277,8 @@ export const FINDING_RULES = {
     severity: "warning",
     isPerNode: true,
     meaning: "Files that differed from the owner's were moved to a folder of their own.",
-    advice: "Copy what you need, and delete that folder.",
+    advice:
+      "They may be the only copy of some writes. Compare them with the service's files, and move the folder away.",
   },
   "database-slow": {
     group: "node",
