@@ -24,11 +24,6 @@ export interface UnprotectedFile {
 export interface CaptureOptions {
   /** Returns the current patterns of `[cell.data] exclude`. Readers remove these paths from their copies. */
   exclude(): readonly string[];
-  /**
-   * The folder's contents at the start, if the caller is sure of them and has synced them. The files that stay the same
-   * are then neither read nor synced. The folder must not change until the first `syncToDisk` has resolved.
-   */
-  readonly known?: FileTable | undefined;
   /** Returns the current value of `[cell.data] wal`. By default, no database is switched to WAL mode. */
   readonly maySwitchToWal?: (() => boolean) | undefined;
   /** Returns the program's first processes. The capture looks at their open files, and at those of their descendants. */
@@ -40,7 +35,9 @@ export interface CaptureOptions {
 }
 
 /** Tracks the changes that a program makes to its folder. */
-export interface Capture extends Disposable, Pick<CaptureOptions, "known"> {
+export interface Capture extends Disposable {
+  /** The folder's table at the start, if it was a follower's. */
+  readonly known?: FileTable | undefined;
   /**
    * The files that cannot be copied now, apart from excluded ones. Readers leave the copy's version of them unchanged.
    */

@@ -57,8 +57,8 @@ describe.skipIf(process.platform !== "linux")("capturing databases", () => {
     using folder = new CapturedFolder();
     await using program = new SqlProcess(folder.at("a.db"));
     await program.run(WAL, CREATE, rows(1000), "close");
-    folder.known = await scanFolder(folder.path);
-    const [copy, before] = [folder.newCopy(folder.known), bytesRead()];
+    const known = await folder.takeOver();
+    const [copy, before] = [folder.newCopy(known), bytesRead()];
     for (const texts of [[ROW], ["PRAGMA wal_checkpoint"], [ROW], [ROW, "close"]]) {
       await program.run(...texts);
       expect(await copy.pull()).toBe(texts[0] === ROW ? 4096 : 0);

@@ -1,5 +1,5 @@
-import { orElse } from "../../base/mod.ts";
-import { attributesOf, type FileTable, FIRST_FORMAT, identityOf, statusOf, type TableEntry } from "../changes/mod.ts";
+import type { BigIntStats } from "node:fs";
+import { attributesOf, type FileTable, FIRST_FORMAT, identityOf, type TableEntry } from "../changes/mod.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
@@ -10,18 +10,18 @@ export interface InitialEntry {
   readonly identity: string;
 }
 
-/**
- * Gives a file its hashes from `CaptureOptions.known`, at the cost of one system call. No program may be running.
- * Returns undefined if readers have to look at the path anyway.
- */
-export function adoptKnown(tracked: TrackedFolder, file: TrackedFile, entry: TableEntry): InitialEntry | undefined {
-  // A reader reports an unreadable path.
-  const found = orElse(() => statusOf(`${tracked.folder.path}/${file.path}`), undefined);
-  if (entry.kind === "file" && found?.isFile() && Number(found.size) === entry.size) {
+/** Gives a file the hashes of its entry. Returns undefined if readers have to look at the path anyway. */
+export function adoptKnown(
+  tracked: TrackedFolder,
+  file: TrackedFile,
+  entry: TableEntry,
+  found: BigIntStats,
+): InitialEntry | undefined {
+  if (entry.kind === "file" && found.isFile() && Number(found.size) === entry.size) {
     file.adopt({ size: entry.size, blockBytes: entry.blockBytes, hashes: entry.hashes.slice() });
     tracked.noteInode(file, Number(found.ino));
     if (file.isDatabase || found.nlink > 1n) return undefined;
-  } else if (entry.kind !== "folder" || !found?.isDirectory()) return undefined;
+  } else if (entry.kind !== "folder" || !found.isDirectory()) return undefined;
   const isAsKnown = entry.attributes === undefined || areEqual(entry.attributes, attributesOf(found));
   return isAsKnown ? { entry, identity: identityOf(found) } : undefined;
 }

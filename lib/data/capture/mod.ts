@@ -30,3 +30,4 @@ export { HEADER } from "./database_file.ts";
 export { foldLogs } from "./fold_logs.ts";
 export { openCapture } from "./open_capture.ts";
 export { NOT_UTF8 } from "./path_copier.ts";
+export { PreparedCapture } from "./prepared_capture.ts";

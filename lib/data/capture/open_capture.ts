@@ -23,13 +23,19 @@ const REWATCH_MS = 60 * SECOND;
 
 /** Begins to follow a folder. Throws if it is missing, or at the system's limit of inotify instances. */
 export function openCapture(folder: string, options: CaptureOptions): Capture {
+  return new FolderCapture(trackFolder(folder, options), () => options.onChange());
+}
+
+/** Opens a `TrackedFolder`. Throws like `openCapture`. */
+export function trackFolder(
+  folder: string,
+  options: Omit<CaptureOptions, "onChange">,
+  divertedTo?: TrackedFolder["divertedTo"],
+): TrackedFolder {
   const confined = new ConfinedFolder(folder);
   try {
-    const { known, log, maySwitchToWal, pids } = options;
-    return new FolderCapture(
-      new TrackedFolder(confined, () => options.exclude(), known, log, maySwitchToWal, pids),
-      options,
-    );
+    const { log, maySwitchToWal, pids } = options;
+    return new TrackedFolder(confined, () => options.exclude(), divertedTo, log, maySwitchToWal, pids);
   } catch (error) {
     confined[Symbol.dispose]();
     throw error;
@@ -37,7 +43,7 @@ export function openCapture(folder: string, options: CaptureOptions): Capture {
 }
 
 /** Does the work between reads: it empties the queue of events, follows logs, and reviews unprotected files. */
-class FolderCapture implements Capture, PathListener {
+export class FolderCapture implements Capture, PathListener {
   readonly #diskSync: DiskSync;
   /** The databases that have been written, or on which locks are held. */
   readonly #active = new Set<TrackedFile>();
@@ -49,14 +55,14 @@ class FolderCapture implements Capture, PathListener {
   #isClosed = false;
   readonly #dueMs = { notify: 0, review: 0, mappings: 0, rewatch: performance.now() + REWATCH_MS };
 
-  constructor(private readonly tracked: TrackedFolder, private readonly options: CaptureOptions) {
+  constructor(
+    private readonly tracked: TrackedFolder,
+    private readonly notify: () => void,
+    readonly known?: FileTable,
+  ) {
     this.#diskSync = new DiskSync(tracked);
     tracked.listeners.add(this);
     this.#schedule(POLL_MS_MIN);
-  }
-
-  get known(): FileTable | undefined {
-    return this.options.known;
   }
 
   get unprotected(): readonly UnprotectedFile[] {
@@ -131,7 +137,7 @@ class FolderCapture implements Capture, PathListener {
     this.#events = tracked.events;
     if ((!this.#hasChanged && this.#overflows === tracked.overflows) || !this.#isDue("notify", NOTIFY_MS)) return;
     [this.#hasChanged, this.#overflows] = [false, tracked.overflows];
-    this.options.onChange();
+    this.notify();
   }
 
   *#keepUp(): Steps {

@@ -2,7 +2,6 @@ import { describe, expect, test } from "bun:test";
 import * as fs from "node:fs";
 import { GIB, holdsWithin, MINUTE } from "../../base/mod.ts";
 import { lacksTools } from "../../base/testing/mod.ts";
-import { scanFolder } from "../changes/mod.ts";
 import { MappingWatch } from "../watch/mod.ts";
 import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
 import { MAPPED } from "./mapped_files.ts";
@@ -78,8 +77,8 @@ describe.skipIf(process.platform !== "linux")("large open files", () => {
     using folder = new CapturedFolder();
     folder.write("file");
     fs.truncateSync(folder.at("file"), GIB);
-    folder.known = await scanFolder(folder.path);
-    const copy = folder.newCopy(folder.known.clone());
+    const known = await folder.takeOver();
+    const copy = folder.newCopy(known);
     fs.writeSync(folder.open("file", "a"), "a");
     expect([await copy.pull(), copy.lacking]).toEqual([1, []]);
     const fd = folder.open("file", "r+");

@@ -1,12 +1,11 @@
 import { CellError, orElse, setBounded, toCellError } from "../../base/mod.ts";
 import { IN, ProcessFiles } from "../../host/sys/file_events/mod.ts";
-import { type FileTable, isInnerPath, parentOf } from "../changes/mod.ts";
+import { isInnerPath, parentOf } from "../changes/mod.ts";
 import { databaseOf, FolderWatch, FOUND, PathFilter, SIDE_SUFFIXES } from "../watch/mod.ts";
 import type { UnprotectedFile } from "./capture_interface.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { type FileAccess, type FileContext, NAME_EVENTS } from "./file_access.ts";
 import type { Contents } from "./file_image.ts";
-import { adoptKnown } from "./initial_entry.ts";
 import { MAPPED, MappedFiles } from "./mapped_files.ts";
 import { MovedContents } from "./moved_contents.ts";
 import type { Steps } from "./steps.ts";
@@ -14,7 +13,7 @@ import { TrackedFile } from "./tracked_file.ts";
 
 /** The maximum lag of file timestamps behind the clock, which is one kernel tick. */
 const CLOCK_TICK_MS = 10;
-/** The number of `listNext` calls in one step of the first listing. The constructor takes the first step. */
+/** The maximum number of `listNext` calls with which the constructor lists the folder, before the program can start. */
 const FIRST_LISTING_STEPS = 200;
 const CONCURRENT_RENAMES_MAX = 64;
 
@@ -51,27 +50,25 @@ export class TrackedFolder implements FileContext, Disposable {
    * Block hashes from earlier, by path. When a directory listing finds a file that has not changed since `atMs`, these
    * spare hashing it again.
    */
-  readonly #known = new Map<string, Contents & { readonly atMs: number; readonly inode?: number | undefined }>();
+  readonly #known = new Map<string, Contents & { readonly atMs: number; readonly inode: number | undefined }>();
   readonly #byInode = new Map<number, TrackedFile[]>();
   /** The source paths of renames whose target event is still to come, by inotify cookie. */
   readonly #renamed = new Map<number, { readonly path: string; readonly file: TrackedFile | undefined }>();
   readonly #moved = new MovedContents();
   /** The time up to which all events have been delivered. */
   #drainedAtMs = 0;
-  /** `CaptureOptions.known`, until the first listing has ended. */
-  #atStart: FileTable | undefined;
   /** Whether the whole folder is being listed. Any other listing finds files that are new. */
   #isListingAll = true;
 
   constructor(
     readonly folder: ConfinedFolder,
     private readonly exclude: () => readonly string[],
-    known: FileTable | undefined,
+    /** Receives all events in place of this object, while a `PreparedCapture` fills `files`. */
+    public divertedTo: ((path: string, mask: number) => void) | undefined,
     readonly log: (line: string) => void = () => {},
     readonly maySwitchToWal: () => boolean = () => false,
     pids: () => readonly number[] = () => [],
   ) {
-    this.#atStart = known;
     this.watch = new FolderWatch(
       folder.path,
       new PathFilter([...exclude()]),
@@ -79,7 +76,8 @@ export class TrackedFolder implements FileContext, Disposable {
       this.#onEvent.bind(this),
     );
     this.processes = new ProcessFiles(pids);
-    this.#continueFirstListing();
+    if (divertedTo !== undefined) return;
+    for (let steps = 0; steps < FIRST_LISTING_STEPS && (this.#isListingAll = this.watch.listNext()); steps++);
   }
 
   /** See `Capture.unprotected`. */
@@ -111,12 +109,7 @@ export class TrackedFolder implements FileContext, Disposable {
 
   /** Notifies the listeners of all changes made before this call. Throws if the folder cannot be watched. */
   *catchUp(): Steps {
-    while (this.#atStart !== undefined) yield void this.#continueFirstListing();
-    const exclude = this.exclude();
-    if (!Bun.deepEquals(exclude, this.watch.filter.exclude)) {
-      this.watch.filter = new PathFilter([...exclude]);
-      this.startOver();
-    }
+    if (this.updateFilter()) this.startOver();
     for (this.drain(); this.watch.listNext(); this.drain()) yield;
     this.#isListingAll = false;
     if (this.#known.size > 0) this.#known.clear();
@@ -125,6 +118,14 @@ export class TrackedFolder implements FileContext, Disposable {
     if (reason !== undefined && !this.hasProgramEnded) {
       throw new CellError("UNAVAILABLE", `reading ${this.folder.path}: ${reason}`);
     }
+  }
+
+  /** Takes the current patterns of `exclude`, and returns whether they have changed. */
+  updateFilter(): boolean {
+    const exclude = this.exclude();
+    if (Bun.deepEquals(exclude, this.watch.filter.exclude)) return false;
+    this.watch.filter = new PathFilter([...exclude]);
+    return true;
   }
 
   /** Discards all state that depends on file events, after events were missed. */
@@ -192,17 +193,13 @@ export class TrackedFolder implements FileContext, Disposable {
     this.folder[Symbol.dispose]();
   }
 
-  #continueFirstListing(): void {
-    for (let steps = 0; steps < FIRST_LISTING_STEPS && (this.#isListingAll = this.watch.listNext()); steps++);
-    if (!this.#isListingAll) this.#atStart = undefined;
-  }
-
   #forgetInitial(path: string): void {
     const file = this.files.get(path);
     if (file !== undefined) file.initial = undefined;
   }
 
   #onEvent(path: string, mask: number, cookie: number): void {
+    if (this.divertedTo !== undefined) return this.divertedTo(path, mask);
     this.events++;
     if (mask & IN.OVERFLOW) return this.startOver();
     if (mask & NAME_EVENTS) {
@@ -237,10 +234,6 @@ export class TrackedFolder implements FileContext, Disposable {
     const known = before === undefined ? this.#known.get(path) : undefined;
     const file = this.track(path);
     file.mayHaveCopies = this.#isListingAll || before?.mayHaveCopies === true;
-    const entry = this.#atStart?.entries.get(path);
-    file.initial = entry && adoptKnown(this, file, entry);
-    if (file.initial !== undefined) return;
-    if (entry === undefined) this.#forgetInitial(parentOf(path));
     const found = known && orElse(() => this.folder.stat(path), undefined);
     if (known && found?.isFile() && found.size === known.size && found.ino === (known.inode ?? found.ino)) {
       if (found.ctimeMs < known.atMs - CLOCK_TICK_MS) file.adopt(known);

@@ -1,7 +1,7 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, KeyedMutex } from "../../base/mod.ts";
-import { type Capture, type CaptureOptions, foldLogs, openCapture } from "../capture/mod.ts";
+import { CellError, KeyedMutex, MINUTE, orElse } from "../../base/mod.ts";
+import { type Capture, type CaptureOptions, foldLogs, openCapture, PreparedCapture } from "../capture/mod.ts";
 import {
   decodeChanges,
   type FileTable,
@@ -21,6 +21,9 @@ import { replicatedPart } from "./replicated_part.ts";
 import { SentFile } from "./sent_file.ts";
 import { isTail, newSetAsideName, overwrittenPaths, setAside, setAsideFolders, setAsideFork } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
+
+/** How long a follower keeps its preparation for a takeover that does not come. */
+const PREPARED_MS = 2 * MINUTE;
 
 /** The folders and dependencies of a `FolderCopy`. */
 export interface FolderCopyOptions extends Pick<CaptureOptions, "pids"> {
@@ -42,6 +45,7 @@ interface Loaded extends JournaledFiles {
   position: Position | undefined;
   /** Whether the follower accepts batches, which it does once `follow` has given the owner its id and table. */
   hasSession: boolean;
+  prepared?: PreparedCapture | undefined;
 }
 
 /** This node's copy of a service's data, stored in a local folder. */
@@ -49,6 +53,7 @@ export class FolderCopy implements CopyDisk {
   readonly sent: SentFile;
   #stored: StoredCopy | undefined;
   #loaded: Loaded | undefined;
+  #preparedTimer: Timer | undefined;
   readonly #formerOwner: FormerOwner;
   readonly #mutex = new KeyedMutex();
 
@@ -168,14 +173,13 @@ export class FolderCopy implements CopyDisk {
     });
   }
 
-  async verify(): Promise<void> {
+  async verify(isChosen = false): Promise<void> {
     const wasLoaded = this.#loaded !== undefined;
     const loaded = await this.#exclusively(() => this.#load());
-    await this.#exclusively(() => this.#loaded?.position && this.#loaded.writer.sync());
+    if (loaded?.position === undefined) return;
     // If the copy was loaded just now, all its files have already been verified.
-    if (!wasLoaded || loaded?.position === undefined) return;
-    const damaged = await findDamage(this.options.folder, loaded.table, (work) => this.#exclusively(work));
-    if (damaged === undefined) return;
+    const damaged = wasLoaded && await findDamage(this.options.folder, loaded.table, (work) => this.#exclusively(work));
+    if (!damaged) return isChosen ? await this.#prepare(loaded) : undefined;
     await this.#exclusively(async () => {
       if (this.#loaded === loaded) this.#unload();
       await this.#load();
@@ -184,18 +188,15 @@ export class FolderCopy implements CopyDisk {
 
   own(state: CopyState, onChange: () => void): Promise<{ capture: Capture; checksum: string }> {
     return this.#exclusively(async () => {
+      using prepared = takePrepared(await this.#load());
       const known = await this.#endFollowing();
       if (!this.isIntact() || this.#stored!.id !== state.id) throw new CellError("DATA_LOSS", "its copy is damaged");
-      const { folder, exclude, maySwitchToWal, pids, log } = this.options;
+      const { folder, exclude } = this.options;
       this.#write({ ...state, exclude: exclude() });
       rmSync(join(this.options.metaFolder, "journal"), { force: true });
-      const checksum = known === undefined ? "" : this.replicatedChecksum(known);
-      using opened = new DisposableStack();
-      const capture = opened.use(openCapture(folder, { exclude, maySwitchToWal, pids, known, onChange, log }));
-      // The capture must have listed the known files before the program can change them.
-      if (known !== undefined) await capture.syncToDisk();
-      opened.move();
-      return { checksum, capture };
+      if (known === undefined) return { checksum: "", capture: openCapture(folder, { ...this.options, onChange }) };
+      using begun = prepared ?? new PreparedCapture(folder, known, this.options);
+      return { checksum: this.replicatedChecksum(known), capture: await begun.open(onChange) };
     });
   }
 
@@ -255,6 +256,17 @@ export class FolderCopy implements CopyDisk {
     const target = await setAsideFork(folder, table, metaFolder);
     log(`warn: its files on this node have writes that a takeover has left out, and were set aside in ${target}`);
     return true;
+  }
+
+  async #prepare(loaded: Loaded): Promise<void> {
+    if (this.#loaded !== loaded) return;
+    clearTimeout(this.#preparedTimer);
+    takePrepared(loaded)?.[Symbol.dispose]();
+    // `own` tries again, and reports the error.
+    loaded.prepared = orElse(() => new PreparedCapture(this.options.folder, loaded.table, this.options), undefined);
+    await loaded.prepared?.list();
+    await this.#exclusively(() => this.#loaded?.writer.sync());
+    this.#preparedTimer = setTimeout(() => takePrepared(this.#loaded)?.[Symbol.dispose](), PREPARED_MS).unref();
   }
 
   #forget(): void {
@@ -320,6 +332,7 @@ export class FolderCopy implements CopyDisk {
   }
 
   #unload(): void {
+    using _prepared = takePrepared(this.#loaded);
     using _journal = this.#loaded?.journal;
     using _writer = this.#loaded?.writer;
     this.#loaded = undefined;
@@ -363,6 +376,12 @@ export class FolderCopy implements CopyDisk {
     writeCopyState(this.options.metaFolder, this.options.folder, stored);
     this.#stored = stored;
   }
+}
+
+function takePrepared(loaded: Loaded | undefined): PreparedCapture | undefined {
+  const prepared = loaded?.prepared;
+  delete loaded?.prepared;
+  return prepared;
 }
 
 function newSalt(): number {

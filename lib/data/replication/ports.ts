@@ -90,10 +90,10 @@ export interface CopyDisk {
   /** Stores part of a batch of file changes from the owner. Only the batch's last part has a `position`. */
   receive(changes: Uint8Array, position: Position | undefined): Promise<void>;
   /**
-   * Compares a follower's files with their checksums, while batches go on. A damaged copy gets a new id.
-   * It also syncs them, so that a takeover need not wait for that.
+   * Compares a follower's files with their checksums, while batches go on. A damaged copy gets a new id. With
+   * `isChosen`, it also does the work of `own` that grows with the number of files.
    */
-  verify(): Promise<void>;
+  verify(isChosen?: boolean): Promise<void>;
   /**
    * Makes this copy the owner of the data, and starts capturing its folder's changes. The returned `checksum` is empty
    * unless the copy was a follower. Throws if the copy is damaged.

@@ -361,7 +361,7 @@ export class Replica {
   }
 
   async #verify(): Promise<void> {
-    await this.ports.disk.verify();
+    await this.ports.disk.verify(this.#placement === "chosen");
     [this.#isVerified, this.#verifiedAtMs] = [true, this.ports.clock.steadyMs()];
   }
 

@@ -14,7 +14,14 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { KIB } from "../../../base/mod.ts";
 import { encodeChanges, FileTable, FolderWriter, removeTreeSync, scanFolder } from "../../changes/mod.ts";
-import { type Capture, type ChangeReader, foldLogs, openCapture } from "../mod.ts";
+import {
+  type Capture,
+  type CaptureOptions,
+  type ChangeReader,
+  foldLogs,
+  openCapture,
+  PreparedCapture,
+} from "../mod.ts";
 
 /** A folder that one reader keeps up to date. */
 export class TestCopy {
@@ -63,19 +70,29 @@ export class CapturedFolder implements Disposable {
   readonly path: string = mkdtempSync(join(this.top, "data-"));
   exclude: string[] = [];
   maySwitchToWal = false;
-  known: FileTable | undefined;
   onChange: () => void = () => {};
   #capture: Capture | undefined;
   readonly #fds: number[] = [];
 
   get capture(): Capture {
-    return this.#capture ??= openCapture(this.path, {
+    return this.#capture ??= openCapture(this.path, this.#options);
+  }
+
+  /** Begins the capture as a follower does that takes over. Returns the folder's table. */
+  async takeOver(): Promise<FileTable> {
+    const table = await scanFolder(this.path);
+    using prepared = new PreparedCapture(this.path, table, this.#options);
+    this.#capture = await prepared.open(() => this.onChange());
+    return table.clone();
+  }
+
+  get #options(): CaptureOptions {
+    return {
       exclude: () => this.exclude,
       maySwitchToWal: () => this.maySwitchToWal,
-      known: this.known,
       pids: () => [process.pid],
       onChange: () => this.onChange(),
-    });
+    };
   }
 
   at(path: string): string {
