@@ -2,6 +2,7 @@ import { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import * as fs from "node:fs";
 import { MIB } from "../../base/mod.ts";
+import { FullDisk } from "../../project/package/testing/full_disk.ts";
 import { FileTable, FIRST_FORMAT, scanFolder } from "../changes/mod.ts";
 import { describeTree, writeSampleTree } from "../changes/testing/mod.ts";
 import { CapturedFolder, TestCopy } from "./testing/captured_folder.ts";
@@ -111,6 +112,36 @@ describe.skipIf(process.platform !== "linux")("copying a tree", () => {
     expect(folder.capture.unprotected.map(({ path }) => path)).toContainValues(["tree/caf\ufffd", "tree/latest"]);
     reader[Symbol.dispose]();
     expect(folder.capture.unprotected).toEqual([]);
+  });
+
+  test("a write through a new link is not undone when the first name is compared again", async () => {
+    using folder = new CapturedFolder();
+    folder.write("a");
+    const copy = folder.newCopy();
+    await copy.pull();
+    fs.linkSync(folder.at("a"), folder.at("b"));
+    fs.appendFileSync(folder.at("b"), "more");
+    fs.renameSync(folder.at("b"), folder.at("c"));
+    await copy.pull();
+    fs.chmodSync(folder.at("a"), 0o600);
+    await expectBatch(folder, copy, 0);
+  });
+
+  test("a follower keeps an excluded disk, and one of the first format keeps its own excluded files", async () => {
+    using folder = new CapturedFolder();
+    using other = new CapturedFolder();
+    using disk = FullDisk.at(other.at("tmp/usb"), MIB);
+    for (const path of ["tmp/a", "tmp/usb/b"]) other.write(path);
+    folder.exclude = ["tmp/"];
+    const table = await scanFolder(other.path);
+    const pathsAfter = async (format: number): Promise<string[]> => {
+      const copy = new TestCopy(other.path, folder.capture.reader(FileTable.decode(table.encode(format), format)));
+      await copy.pull();
+      return copy.paths;
+    };
+    expect(await pathsAfter(FIRST_FORMAT)).toContain("tmp/a");
+    // Only root can mount a disk.
+    expect(await pathsAfter(table.format)).toEqual(disk === undefined ? [] : ["tmp", "tmp/usb", "tmp/usb/b"]);
   });
 
   test("the contents of a folder leave the copy when it is tagged as a cache", async () => {

@@ -8,8 +8,9 @@ import {
   isInnerPath,
   PLAIN_BLOCK_BYTES,
   type TableEntry,
+  touchesForeignFolder,
 } from "../changes/mod.ts";
-import { isNeverCopied } from "../watch/mod.ts";
+import { isNeverCopied, type PathFilter } from "../watch/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
 import { findRenames, hasSameFile, type PathState, type Renaming } from "./find_renames.ts";
 import type { PathCopier } from "./path_copier.ts";
@@ -28,6 +29,7 @@ export class TreeCopier {
    * commits, and stay separate files in the copy until the program has ended.
    */
   readonly #separateDatabases = new Set<string>();
+  readonly #firstFilter: PathFilter;
 
   /** `newNameOf` returns the path to which a file was renamed while it was being copied. */
   constructor(
@@ -35,7 +37,9 @@ export class TreeCopier {
     private readonly queue: ChangeQueue,
     private readonly contents: PathCopier,
     private readonly newNameOf: (path: string) => string | undefined,
-  ) {}
+  ) {
+    this.#firstFilter = tracked.watch.filter;
+  }
 
   /** Renames the copy's files that have moved from one of these paths to another. Each path must be copied afterwards. */
   *copyRenames(paths: readonly string[]): Steps {
@@ -177,7 +181,12 @@ export class TreeCopier {
   #removeLinks(path: string, identity: string | undefined): string[] {
     const names = [...this.queue.table.hardLinks.namesOf(path)].filter((name) => this.#hasIdentity(name, identity));
     const others = names.includes(path) ? names.filter((name) => name !== path) : [];
-    for (const name of others) this.queue.push({ kind: "remove", path: name });
+    for (const name of others) {
+      this.queue.push({ kind: "remove", path: name });
+      // A write through a brand-new link has no event for the other names, whose old hashes would undo it in the copy.
+      const file = this.tracked.files.get(name);
+      if (file?.plainContents !== undefined) file.writes++;
+    }
     return others;
   }
 
@@ -201,11 +210,14 @@ export class TreeCopier {
   #removeExcluded(path: string): void {
     const [{ filter }, entry] = [this.tracked.watch, this.#entry(path)];
     const isFolder = entry?.kind === "folder";
-    if (entry === undefined || isNeverCopied(path, isFolder)) return;
-    if (filter.ignores(path, isFolder)) this.queue.push({ kind: "remove", path });
-    else if (isFolder && filter.isTagged(path)) {
-      for (const child of this.queue.table.childrenOf(path)) this.queue.push({ kind: "remove", path: child });
+    if (entry === undefined) return;
+    if (!filter.ignores(path, isFolder)) {
+      if (filter.isTagged(path)) { for (const child of this.queue.table.childrenOf(path)) this.#removeExcluded(child); }
+      return;
     }
+    // A former owner with Cell 0.2.0 has not set its excluded files aside, so it loses only those that were copied to it.
+    const isItsOwn = this.#isFirstFormat ? this.#firstFilter.ignores(path, isFolder) : isNeverCopied(path, isFolder);
+    if (!isItsOwn && !touchesForeignFolder(this.queue.table, path)) this.queue.push({ kind: "remove", path });
   }
 
   #stateOf(path: string): PathState {

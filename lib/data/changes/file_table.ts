@@ -26,6 +26,8 @@ export const PLAIN_BLOCK_BYTES = 128 * KIB;
  */
 export const BLOCKS_MAX = 2 ** 25;
 const PIECE_BYTES = 256 * KIB;
+/** The flags of an encoded entry. */
+const [HAS_ATTRIBUTES, IS_FOREIGN] = [1, 2];
 const SQLITE_MAGIC = "SQLite format 3\0";
 
 interface WithAttributes {
@@ -42,10 +44,15 @@ export interface FileEntry extends Extract<Change, { kind: "file" }>, WithAttrib
   sum: bigint;
 }
 
+interface FolderEntry extends WithAttributes {
+  readonly kind: "folder";
+  readonly path: string;
+  /** See `foreign_folders.ts`. */
+  readonly isForeign?: boolean;
+}
+
 /** A table's entry for one path. */
-export type TableEntry =
-  | FileEntry
-  | (Extract<Change, { kind: "link" }> | { readonly kind: "folder"; readonly path: string }) & WithAttributes;
+export type TableEntry = FileEntry | FolderEntry | Extract<Change, { kind: "link" }> & WithAttributes;
 
 /**
  * Returns a file's block size from its first 18 bytes: the page size for a SQLite database, and otherwise
@@ -91,13 +98,15 @@ export class FileTable {
         table.hardLinks.add(table.#file(change.path).path, table.#file(change.from).path);
         continue;
       }
-      const attributes = format > FIRST_FORMAT && reader.uint8("a flag") ? readAttributes(reader) : undefined;
+      const flags = format > FIRST_FORMAT ? reader.uint8("flags") : 0;
+      const attributes = flags & HAS_ATTRIBUTES ? readAttributes(reader) : undefined;
       if (change?.kind === "file") {
         const hashes = new BigUint64Array(new Uint8Array(reader.view(8 * blockCount(change), "hashes")).buffer);
         table.set({ ...change, hashes, sum: hashes.reduce((sum, hash) => sum ^ hash, 0n), attributes });
       } else if (change?.kind === "link") table.set({ ...change, attributes });
-      else if (change?.kind === "folder") table.set({ kind: "folder", path: change.path, attributes });
-      else throw new MalformedError("a table has an entry of a wrong kind");
+      else if (change?.kind === "folder") {
+        table.set({ kind: "folder", path: change.path, attributes, isForeign: (flags & IS_FOREIGN) !== 0 });
+      } else throw new MalformedError("a table has an entry of a wrong kind");
     }
     return table;
   }
@@ -182,7 +191,9 @@ export class FileTable {
       if (!includes(entry.path) || (format === FIRST_FORMAT && !hasUtf8Names(entry))) continue;
       writer.block(encodeChanges([entry]));
       if (format > FIRST_FORMAT) {
-        writer.uint8(entry.attributes ? 1 : 0);
+        writer.uint8(
+          (entry.attributes ? HAS_ATTRIBUTES : 0) | (entry.kind === "folder" && entry.isForeign ? IS_FOREIGN : 0),
+        );
         if (entry.attributes) writeAttributes(writer, entry.attributes);
       }
       if (entry.kind === "file") writer.raw(new Uint8Array(entry.hashes.buffer, 0, 8 * blockCount(entry)));

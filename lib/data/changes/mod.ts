@@ -46,6 +46,7 @@ export {
 } from "./file_table.ts";
 export { duplicateTree } from "./duplicate_tree.ts";
 export { FolderWriter } from "./folder_writer.ts";
+export { touchesForeignFolder } from "./foreign_folders.ts";
 export { findDamage, isCellFile, scanFolder } from "./scan_folder.ts";
 export { countGarbage } from "./garbage.ts";
 export { syncPaths } from "./sync_paths.ts";

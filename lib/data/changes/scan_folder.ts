@@ -1,9 +1,9 @@
-import { accessSync, closeSync, constants, openSync, readSync } from "node:fs";
+import { accessSync, closeSync, constants, openSync, readSync, statSync } from "node:fs";
 import { orElse, periodicYield, succeeds, YIELD_INTERVAL_MS } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
 import { isLinkIntoPackage } from "../../project/package/mod.ts";
-import { type Attributes, CHANGE_FORMAT, isInnerPath, WRITE_BYTES_MAX } from "./change.ts";
+import { type Attributes, CHANGE_FORMAT, isInnerPath, parentOf, WRITE_BYTES_MAX } from "./change.ts";
 import { attributesOf, identityOf, linkTarget, namesIn, statusOf } from "./disk_entries.ts";
 import {
   blockBytesOf,
@@ -13,6 +13,7 @@ import {
   PLAIN_BLOCK_BYTES,
   type TableEntry,
 } from "./file_table.ts";
+import { isForeign } from "./foreign_folders.ts";
 
 /** Whether Cell itself created this file in a data folder. Each node creates its own. */
 export function isCellFile(absolutePath: string | Buffer, isLink: boolean): boolean {
@@ -27,6 +28,7 @@ export function isCellFile(absolutePath: string | Buffer, isLink: boolean): bool
  */
 export async function scanFolder(folder: string, known?: FileTable): Promise<FileTable> {
   const table = known?.format === CHANGE_FORMAT ? known.clone((entry) => isComplete(entry, known)) : new FileTable();
+  const device = statSync(folder, { bigint: true }).dev;
   let unlisted = table.entries.size;
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
   const step = periodicYield();
@@ -44,11 +46,16 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
     const found = isInnerPath(path) ? statusOf(absolute) : undefined;
     if (found === undefined || isCellFile(systemPath(absolute), found.isSymbolicLink())) continue;
     // Skip unreadable entries, such as the lost+found of a disk that is mounted here.
-    if (!found.isSymbolicLink() && !succeeds(() => accessSync(systemPath(absolute), constants.R_OK))) continue;
+    if (!found.isSymbolicLink() && !succeeds(() => accessSync(systemPath(absolute), constants.R_OK))) {
+      if (parentOf(path) !== "" && isForeign(found, device)) {
+        table.set({ kind: "folder", path: parentOf(path), isForeign: true });
+      }
+      continue;
+    }
     const [entry, attributes] = [known?.entries.get(path), attributesOf(found)];
     if (found.isSymbolicLink()) table.set({ kind: "link", path, target: linkTarget(absolute), attributes });
     else if (found.isDirectory()) {
-      table.set({ kind: "folder", path });
+      table.set({ kind: "folder", path, isForeign: isForeign(found, device) });
       folders.set(path, attributes);
       for (const name of namesIn(absolute)) paths.push(`${path}/${name}`);
     }

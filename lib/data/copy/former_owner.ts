@@ -1,6 +1,6 @@
 import { MS, SECOND } from "../../base/mod.ts";
 import { foldLogs } from "../capture/mod.ts";
-import { type FileTable, FolderWriter, scanFolder } from "../changes/mod.ts";
+import { type FileTable, FolderWriter, scanFolder, touchesForeignFolder } from "../changes/mod.ts";
 import type { FolderCopyOptions } from "./folder_copy.ts";
 import { replicatedPart } from "./replicated_part.ts";
 import { setAsideExcluded } from "./set_aside.ts";
@@ -56,7 +56,8 @@ export class FormerOwner {
     const isReleased = stored?.role === "released" && !stored.isForced;
     const synced = isReleased ? known ?? this.#alwaysReplicatedPart(table, stored) : undefined;
     const others = [...table.entries.values()].filter(({ path }) => !synced?.entries.has(path));
-    await setAsideExcluded(folder, others, [...stored?.exclude ?? [], ...exclude()], metaFolder);
+    const removable = others.filter(({ kind, path }) => kind !== "folder" && !touchesForeignFolder(table, path));
+    await setAsideExcluded(folder, removable, [...stored?.exclude ?? [], ...exclude()], metaFolder);
     using writer = new FolderWriter(folder);
     writer.markUnsynced(others);
     await writer.sync();

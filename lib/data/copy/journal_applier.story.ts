@@ -1,10 +1,11 @@
 /** A random program changes a tree, and a follower crashes at every step of applying the captured changes. */
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { succeeds } from "../../base/mod.ts";
 import { Random } from "../../base/sim/mod.ts";
 import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/soak_test_sizes.ts";
+import { ConfinedFolder } from "../capture/confined_folder.ts";
 import { CapturedFolder } from "../capture/testing/captured_folder.ts";
 import { type Change, decodeChanges, encodeChanges, FileTable, FolderWriter, scanFolder } from "../changes/mod.ts";
 import { describeTree } from "../changes/testing/mod.ts";
@@ -68,6 +69,42 @@ test.skipIf(process.platform !== "linux").each(SEEDS)(
       }
       expect(describeTree(copy), `batch ${batch}`).toEqual(describeTree(folder.path));
     }
+  },
+  SOAK_LIMIT_MS,
+);
+
+test.skipIf(process.platform !== "linux").each(SEEDS)(
+  "no file is missing in a batch during which files are renamed, seed %d",
+  async (seed) => {
+    using folder = new CapturedFolder();
+    const [random, texts] = [new Random(seed), ["1", "2", "3", "4"]];
+    for (const text of texts) folder.write(`${random.pick(["a", "b"])}/${text}`, text);
+    const copy = folder.newCopy();
+    await copy.pull();
+    const path = (): string => folder.at(random.pick(["a/", "b/", ""]) + random.pick(texts));
+    const rename = (): void => {
+      const [from, to] = [path(), path()];
+      if (!fs.existsSync(to)) succeeds(() => fs.renameSync(from, to));
+    };
+    let renamesLeft = 0;
+    const { exactStat } = ConfinedFolder.prototype;
+    using _program = spyOn(ConfinedFolder.prototype, "exactStat").mockImplementation(
+      function (this: ConfinedFolder, name) {
+        const found = exactStat.call(this, name);
+        if (renamesLeft-- > 0) rename();
+        return found;
+      },
+    );
+    for (let batch = 0; batch < 100; batch++) {
+      for (let count = 0; count < 10; count++) rename();
+      renamesLeft = random.integer(0, 100);
+      await copy.pull();
+      expect(copy.paths.filter((one) => /\d$/.test(one)).map((one) => copy.text(one)), `batch ${batch}`)
+        .toContainValues(texts);
+    }
+    renamesLeft = 0;
+    await copy.pull();
+    expect(describeTree(copy.path)).toEqual(describeTree(folder.path));
   },
   SOAK_LIMIT_MS,
 );

@@ -64,14 +64,14 @@ export async function setAsideFork(folder: string, table: FileTable, metaFolder:
  */
 export async function setAsideExcluded(
   folder: string,
-  entries: readonly TableEntry[],
+  files: readonly TableEntry[],
   exclude: readonly string[],
   metaFolder: string,
 ): Promise<void> {
   if (exclude.length === 0) return;
   const [filter, paths] = [new PathFilter(exclude), new Set<string>()];
-  for (const { kind, path } of entries) {
-    if (kind === "folder" || !filter.ignores(path, false) || isNeverCopied(path, false)) continue;
+  for (const { path } of files) {
+    if (!filter.ignores(path, false) || isNeverCopied(path, false)) continue;
     for (let one = path; one !== ""; one = parentOf(one)) paths.add(one);
   }
   if (paths.size > 0) await duplicateTree(folder, [...paths].sort(), joinPath(metaFolder, EXCLUDED_FOLDER), "link");
