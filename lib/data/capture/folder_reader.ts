@@ -6,6 +6,7 @@ import { ChangeQueue } from "./change_queue.ts";
 import { FileReplaced } from "./file_access.ts";
 import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
 import { hasEntry } from "./initial_entry.ts";
+import { isWithin, LateRenames } from "./late_renames.ts";
 import { PathCopier } from "./path_copier.ts";
 import { type Steps, TimeSlice } from "./steps.ts";
 import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
@@ -41,6 +42,8 @@ export class FolderReader implements ChangeReader, PathListener {
   readonly #sources = new Set<string>();
   /** The renames of the running round's paths, or of folders above them: the new name for each old one. */
   readonly #newNames = new Map<string, string>();
+  /** Defined from the last full round of a batch on. */
+  #late: LateRenames | undefined;
   #overflows = -1;
   #state: "idle" | "reading" | "closed" = "idle";
 
@@ -85,6 +88,7 @@ export class FolderReader implements ChangeReader, PathListener {
 
   onRename(from: string, to: string, isFolder: boolean): void {
     if (this.table.entries.has(from) || this.#round.has(from)) this.#sources.add(from);
+    this.#late?.add(from, to, isFolder, this.table.entries.has(from));
     const prefix = `${from}/`;
     const hasPathsBelow = isFolder &&
       [this.#round, this.#renamed].some((paths) => paths.values().some((path) => path.startsWith(prefix)));
@@ -115,6 +119,7 @@ export class FolderReader implements ChangeReader, PathListener {
         );
       }
     }
+    this.#late = undefined;
     yield* this.#tree.finish();
     this.#omitUnprotected();
     for (const [path, reason] of this.unsupported) this.#omitted.set(path, reason);
@@ -139,6 +144,7 @@ export class FolderReader implements ChangeReader, PathListener {
       if (hasOverflowed) yield* this.#suspectAll();
       if (round === FULL_ROUNDS && !hasOverflowed) this.#noteSkew();
       this.#round = this.#takeRound(hasOverflowed ? 0 : round);
+      if (round >= FULL_ROUNDS - 1) this.#late ??= new LateRenames();
       this.#renamed.clear();
       this.#newNames.clear();
       if (this.#round.size === 0 && this.#overflows === tracked.overflows) break;
@@ -229,6 +235,7 @@ export class FolderReader implements ChangeReader, PathListener {
       this.#changed = new Set();
       return changed;
     }
+    this.#late?.moveTargetsInto(this.#renamed, round === FULL_ROUNDS);
     const isDue = (path: string): boolean =>
       isWithin(this.#renamed, path) || (round === FULL_ROUNDS && !this.tracked.files.get(path)?.isDatabase);
     return new Set(changed.values().filter((path) => isDue(path) && changed.delete(path)));
@@ -262,11 +269,4 @@ export class FolderReader implements ChangeReader, PathListener {
       `reading ${this.tracked.folder.path}: the reader is closed, or its last batch is unfinished`,
     );
   }
-}
-
-function isWithin(paths: ReadonlySet<string>, path: string): boolean {
-  for (let end = path.length; end > 0; end = path.lastIndexOf("/", end - 1)) {
-    if (paths.has(path.slice(0, end))) return true;
-  }
-  return false;
 }
