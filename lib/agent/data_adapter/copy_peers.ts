@@ -1,7 +1,14 @@
 import { zstdDecompressSync } from "node:zlib";
 import { KIB, MIB, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { CHANGE_FORMAT, countGarbage, FileTable, FIRST_FORMAT } from "../../data/changes/mod.ts";
+import {
+  CHANGE_FORMAT,
+  countGarbage,
+  decodeDifference,
+  encodeDifference,
+  FileTable,
+  FIRST_FORMAT,
+} from "../../data/changes/mod.ts";
 import type { CopyMessage, CopyPeer, SessionHeader } from "../../data/replication/mod.ts";
 
 /** The minimum size of a message that is compressed. Compressing a few pages would take longer than sending them. */
@@ -9,6 +16,9 @@ const COMPRESSED_BYTES_MIN = 32 * KIB;
 const CHANGES_BYTES_MAX = 2 * MIB;
 /** How many copies of a data chunk become garbage when it is sent: one each from reading, encoding and compressing. */
 const PIECE_COPIES = 3;
+/** A table with fewer blocks and entries is about as small as its digests, so it is sent whole. */
+const DIFFERENCE_ITEMS_MIN = 1000;
+const NO_DIGESTS: Uint8Array = new Uint8Array(0);
 
 /** Both ends of the methods with which agents copy data. */
 export class CopyPeers {
@@ -19,13 +29,19 @@ export class CopyPeers {
     const agent = () => this.cluster.networkFor("copying data").remoteNodes.agentOf(node);
     let keepsOrder = false;
     return {
-      async open(header) {
-        const answer = await Array.fromAsync(agent().openCopyAs(service, header, CHANGE_FORMAT)).catch(
+      async open(header, similar) {
+        const isWorthIt = similar?.format === CHANGE_FORMAT &&
+          similar.entries.size + similar.blocks >= DIFFERENCE_ITEMS_MIN;
+        const digests = isWorthIt ? similar.digests : NO_DIGESTS;
+        const answer = await Array.fromAsync(agent().openCopyAs(service, header, CHANGE_FORMAT, digests)).catch(
           ignoreMissingMethod,
         );
         const format = answer?.shift()?.[0] ?? FIRST_FORMAT;
         const [id, ...pieces] = answer ?? await Array.fromAsync(agent().openCopy(service, header));
-        return { id: Buffer.from(id!).toString(), table: FileTable.decode(pieces, format) };
+        const table = isWorthIt && format === CHANGE_FORMAT
+          ? decodeDifference(similar, pieces)
+          : FileTable.decode(pieces, format);
+        return { id: Buffer.from(id!).toString(), table };
       },
       point: async () => (await agent().copyPoint(service).catch(ignoreMissingMethod))?.[0],
       keepHistory: (checksum) => agent().keepCopyHistory(service, checksum),
@@ -45,20 +61,26 @@ export class CopyPeers {
     };
   }
 
-  async *openAs(service: string, header: SessionHeader, wanted: number): AsyncGenerator<Uint8Array, void, void> {
+  async *openAs(
+    service: string,
+    header: SessionHeader,
+    wanted: number,
+    digests: Uint8Array,
+  ): AsyncGenerator<Uint8Array, void, void> {
     const format = wanted >= CHANGE_FORMAT ? CHANGE_FORMAT : FIRST_FORMAT;
     yield Uint8Array.of(format);
-    yield* this.open(service, header, format);
+    yield* this.open(service, header, format, digests);
   }
 
   async *open(
     service: string,
     header: SessionHeader,
     format: number = FIRST_FORMAT,
+    digests: Uint8Array = NO_DIGESTS,
   ): AsyncGenerator<Uint8Array, void, void> {
     const { id, table } = await this.followerOf(service).open(header);
     yield Buffer.from(id);
-    yield* table.encode(format);
+    yield* digests.length > 0 && format === CHANGE_FORMAT ? encodeDifference(table, digests) : table.encode(format);
   }
 
   receive(service: string, message: CopyMessage & { isCompressed: boolean }, number?: number): Promise<void> {

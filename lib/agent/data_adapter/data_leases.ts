@@ -56,8 +56,8 @@ export class DataLeases extends Ownership {
       async *openCopy(_caller, service, header) {
         yield* (await load()).peers.open(service, header);
       },
-      async *openCopyAs(_caller, service, header, format) {
-        yield* (await load()).peers.openAs(service, header, format);
+      async *openCopyAs(_caller, service, header, format, digests) {
+        yield* (await load()).peers.openAs(service, header, format, digests);
       },
       async copyPoint(_caller, service) {
         const point = await (await load()).peers.followerOf(service).point();

@@ -65,6 +65,7 @@ const sessionHeader = {
     startChecksum: { type: name },
   },
 } as const;
+const sessionParams = [{ name: "service", type: name }, { name: "header", type: sessionHeader }] as const;
 const historyPoint = {
   kind: "object",
   properties: { history: { type: count }, epoch: { type: count }, counter: { type: count }, checksum: { type: name } },
@@ -312,17 +313,17 @@ export const PEER_METHODS = {
    */
   openCopy: {
     from: "manager",
-    params: [{ name: "service", type: name }, { name: "header", type: sessionHeader }],
+    params: sessionParams,
     result: piece,
     resultStream: true,
   },
   /**
    * Like `openCopy`, for a caller that knows changes up to `format`. The stream begins with one byte: the format of the
-   * table and of the session's changes.
+   * table and of the session's changes. With the `digests` of a similar table, only the difference from it follows.
    */
   openCopyAs: {
     from: "manager",
-    params: [{ name: "service", type: name }, { name: "header", type: sessionHeader }, { name: "format", type: count }],
+    params: [...sessionParams, { name: "format", type: count }, { name: "digests", type: piece }],
     result: piece,
     resultStream: true,
   },

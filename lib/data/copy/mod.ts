@@ -9,6 +9,10 @@
  * **Checksums detect damage**: at each start, before a takeover, and daily. A damaged copy gets a new id, and then
  * receives the blocks that differ, like any copy that is behind.
  *
+ * **A move pauses only for the files that have changed**, and for listing the names. The chosen node verifies, syncs and
+ * watches its copy beforehand (`PreparedCapture`). The former owner keeps its last table (`former_owner.ts`), and each
+ * follower sends only its difference from the new owner's table.
+ *
  * **A manual takeover overwrites no history.** Before a copy follows the new owner or is given up, it compares itself
  * with the state from which the takeover has gone on (`forks.ts`). If it has more, all its files are set aside, and not
  * only those that change, so that `cell data push` can make them the data again.
