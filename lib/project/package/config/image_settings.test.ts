@@ -59,6 +59,7 @@ test.each([
   ['mounts = { "/a" = "../a" }', "within the service's folder"],
   ['mounts = { "/a" = "a", "/a/" = "b" }', "named twice"],
   ['volumes = ["/a"]\nmounts = { "/a" = "a" }', "in mounts too"],
+  ['command = ["pg", "{data}"]', "the path of a volume"],
   ['entry = "a.ts"', "an image or an entry"],
   ['swap = "beside"', "two would share /var/lib/pg"],
   ["[cell.biology]\nmax_replicas = 2", "two would share /var/lib/pg"],

@@ -42,6 +42,10 @@ function assertSupported(reader: KeyReader, { volumes, mounts }: ImageSettings):
   for (const [name, why] of Object.entries(CONTRADICTIONS)) {
     if (reader.table("cell")![name] !== undefined) throw reader.refused(["cell", name], why);
   }
+  const withData = ["command", "before_release"].find((name) => String(reader.table("cell")![name]).includes("{data}"));
+  if (withData !== undefined) {
+    throw reader.refused(["cell", withData], "an image has no {data}. Write the path of a volume");
+  }
   const both = volumes.find((path) => path in mounts);
   if (both !== undefined) throw reader.refused(["cell", "volumes"], `${both} is in mounts too. Remove one of them`);
   if (/^\s*host\s*$/i.test(String(reader.table("cell", "capsid")?.["network"]))) {
