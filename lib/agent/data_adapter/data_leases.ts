@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { CellError, holdsWithin, pollWithin, SECOND } from "../../base/mod.ts";
 import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
-import type { Fleet } from "../../cluster/fleet/mod.ts";
+import type { CopyHint, Fleet } from "../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { copiesFolder } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
@@ -21,6 +21,8 @@ export interface DataOptions {
   fleet(): Fleet;
   /** Decrypts the variables and secrets of a release. `sealed` is the hash of the encrypted settings. */
   openSettings(service: string, sealed: string): Readonly<Record<string, string>>;
+  /** See `KeptImages.delaysMove`. */
+  awaitsImage(service: string): boolean;
   log(line: string): void;
 }
 
@@ -86,6 +88,11 @@ export class DataLeases extends Ownership {
     this.manager.begin();
     this.node?.begin();
     void this.#followMembership();
+  }
+
+  override copyOf(service: string): CopyHint | undefined {
+    const hint = super.copyOf(service);
+    return hint?.state === "ready" && this.options.awaitsImage(service) ? { ...hint, state: "behind" } : hint;
   }
 
   assertPossible(service: string): Promise<void> {

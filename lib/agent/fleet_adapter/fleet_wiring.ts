@@ -83,6 +83,7 @@ export class FleetWiring {
       local,
       cluster,
       fleet: (): Fleet => this.fleet,
+      awaitsImage: (service) => this.images.delaysMove(service),
       openSettings: (service, sealed) => artifacts.manager.settings.open(service, sealed),
       log,
     });

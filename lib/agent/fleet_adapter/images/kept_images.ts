@@ -21,6 +21,7 @@ interface Prefetch {
 /** Pulls the images of the kept services that this node may have to take over, before it needs them. */
 export class KeptImages {
   readonly #prefetches = new Map<string, Prefetch>();
+  readonly #delayed = new Set<string>();
   #timer: Timer | undefined;
 
   constructor(
@@ -55,14 +56,30 @@ export class KeptImages {
     if (changed !== undefined && !this.fleet.current(changed)?.where.includes(IMAGES_CONDITION)) return;
     clearTimeout(this.#timer);
     if (this.images.isClosed) return;
-    const missing = this.wanted().filter((one) => !imageOf(one.package) || this.images.missingFor(one.package));
+    const missing = this.wanted().filter((release) => this.#lacks(release));
     for (const sha256 of this.#prefetches.keys()) {
       if (!missing.some((one) => one.package === sha256)) this.#prefetches.delete(sha256);
     }
+    // A deploy may have brought an image for which a move waits.
+    for (const service of this.#delayed) this.fleet.requestReconcile(service);
+    this.#delayed.clear();
     outsideCalls(() => {
       for (const release of missing) void this.#prefetch(release);
       if (this.#releases().length > 0) this.#timer = setTimeout(() => this.review(), REVIEW_MS).unref();
     });
+  }
+
+  /**
+   * Whether a service with copies of its data should stay with its live owner, because this node lacks the image. A
+   * move would otherwise stop the service for the whole pull.
+   */
+  delaysMove(service: string): boolean {
+    const release = this.fleet.current(service);
+    if (!release?.where.includes(IMAGES_CONDITION) || !this.#lacks(release)) return false;
+    this.#delayed.add(service);
+    return this.fleet.nodes().some(({ id, isLive }) =>
+      isLive && this.fleet.view?.statusOf(service, id)?.copy?.state === "owner"
+    );
   }
 
   findings(): KnownFinding[] {
@@ -70,6 +87,10 @@ export class KeptImages {
     return [...this.#prefetches.values()].filter(({ failures }) => failures > 1).map(({ service, problem }) => (
       { code: "image-missing", service, text: `this node lacks its image, and so cannot run it: ${problem}` }
     ));
+  }
+
+  #lacks({ package: sha256 }: ReleaseArtifacts): boolean {
+    return imageOf(sha256) === undefined || this.images.missingFor(sha256) !== undefined;
   }
 
   /** The releases with an image that run, or that come back if a trial fails. */
@@ -88,6 +109,7 @@ export class KeptImages {
       const image = this.images.missingFor(sha256);
       if (image !== undefined) await this.images.pull(image);
       this.#prefetches.delete(sha256);
+      this.fleet.requestReconcile(service);
     } catch (error) {
       const failures = before.failures + 1;
       const retryAtMs = performance.now() + pullRetryMs(failures);
