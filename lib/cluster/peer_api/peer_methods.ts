@@ -313,7 +313,7 @@ export const PEER_METHODS = {
    */
   openCopy: {
     from: "manager",
-    params: sessionParams,
+    params: [...sessionParams],
     result: piece,
     resultStream: true,
   },

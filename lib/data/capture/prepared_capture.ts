@@ -68,7 +68,7 @@ export class PreparedCapture implements Disposable {
   }
 
   *#adoptChanged(): Steps {
-    for (const path of this.#changed) if (path !== "") yield this.#adopt(path);
+    for (const path of this.#changed) if (path !== "") yield void this.#adopt(path);
   }
 
   #onEvent(path: string, mask: number): void {
