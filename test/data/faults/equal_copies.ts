@@ -4,7 +4,7 @@ import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSyn
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 
-const NOT_COPIED = /(^|\/)\.[^/]*\.here(\/|$)|\.db-(wal|shm|journal)$/;
+const NOT_COPIED = /^\..*\.here$|\.db-(wal|shm|journal)$/;
 
 /** Expects that these folders at rest have the same files, byte for byte, and that each database passes `integrity_check`. */
 export async function expectEqualCopies(folders: readonly string[]): Promise<void> {
@@ -15,8 +15,8 @@ export async function expectEqualCopies(folders: readonly string[]): Promise<voi
 async function hashFiles(folder: string): Promise<Set<string>> {
   const lines = new Set<string>();
   for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
+    if (!entry.isFile() || NOT_COPIED.test(entry.name)) continue;
     const path = join(entry.parentPath, entry.name);
-    if (!entry.isFile() || NOT_COPIED.test(relative(folder, path))) continue;
     const bytes = path.endsWith(".db") ? checkedPages(path) : await Bun.file(path).bytes();
     lines.add(`${relative(folder, path)} ${bytes.length} ${Bun.hash(bytes)}`);
   }

@@ -62,11 +62,11 @@ export class LinkRecords {
   /** Records the own release as running, until the result is disposed of or this process ends. Needs the `lock`. */
   register(): Disposable {
     const { sha256, manifest: { tree, files } } = this.own;
-    const path = join(this.#folder, sha256);
+    const path = join(this.#folder, recordName(sha256));
     if (!existsSync(path)) {
       const seeds = Object.entries(tree?.writable ?? {}).flatMap(([name, seed]) => seed ? [[name, files[seed]]] : []);
       const record: LinkRecord = { names: Object.keys(tree?.shown ?? {}), seeds: Object.fromEntries(seeds) };
-      new LinkedFolder(this.#folder).write(sha256, JSON.stringify({ version: RECORD_VERSION, ...record }));
+      new LinkedFolder(this.#folder).write(recordName(sha256), JSON.stringify({ version: RECORD_VERSION, ...record }));
     }
     const fd = openSync(path, "r");
     tryLockShared(fd);
@@ -87,7 +87,9 @@ export class LinkRecords {
 
   #otherPaths(): string[] {
     const { sha256 } = this.own;
-    const names = namesIfReadable(this.#folder).filter((name) => name !== sha256 && !name.startsWith("."));
+    const names = namesIfReadable(this.#folder).filter((name) =>
+      name !== recordName(sha256) && name.endsWith(HERE_SUFFIX)
+    );
     const hasLegacy = existsSync(this.#legacyFile) && !textIfReadable(this.#legacyFile)?.startsWith(sha256);
     return [...names.map((name) => join(this.#folder, name)), ...hasLegacy ? [this.#legacyFile] : []];
   }
@@ -103,6 +105,11 @@ export function readRecord({ path }: OtherRecord): LinkRecord {
     seeds: { ...seeds },
   });
   return jsonIfReadable(path, read) ?? { names: [], seeds: {} };
+}
+
+/** The suffix marks each record as this node's own, for scripts that compare the copies of a data folder. */
+function recordName(sha256: string): string {
+  return `.${sha256}${HERE_SUFFIX}`;
 }
 
 function isLocked(path: string): boolean {
