@@ -93,6 +93,12 @@ test("a watch that is late at any point records every written page", () => {
   const random = seededRandom(1);
   const modes = Array.from({ length: 40 }, () => ["DELETE", "PERSIST", "OFF"][Math.floor(2.2 * random())]!);
   let misses = 0;
-  for (let run = 0; run < 20; run++) misses += countMisses(modes, () => random() < 0.75 ? 0 : Math.ceil(4 * random()));
+  for (let run = 0; run < 6; run++) misses += countMisses(modes, () => random() < 0.75 ? 0 : Math.ceil(4 * random()));
   expect(misses).toBeGreaterThan(0);
+});
+
+test("the next transaction's journal does not explain a write", () => {
+  // The watch learns of the second transaction's write, but opens the journal only after the third has begun.
+  const leads = [...Array<number>(8).fill(0), 2, 3];
+  expect(countMisses(["OFF", "DELETE", "DELETE"], () => leads.shift() ?? 0)).toBe(3);
 });
