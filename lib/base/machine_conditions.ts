@@ -145,7 +145,9 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   if (unmet === CRON_CONDITION) return "runs a cell that is too old for schedules";
   if (unmet === STAGE_CONDITION) return "runs a cell that is too old for stages";
   if (unmet === SPECIES_CONDITION) return "runs a cell that is too old for --parallel and --canary";
-  if (unmet === FORMAT_8_CONDITION) return "runs a cell that is too old for the keys failover, prefix and writable";
+  if (unmet === FORMAT_8_CONDITION) {
+    return "runs a cell that is too old for the keys failover, prefix, wal and writable";
+  }
   if (unmet === COPIES_CONDITION) {
     const isLinux = labels[PLATFORM]?.startsWith("linux-") ?? true;
     return isLinux
