@@ -26,7 +26,7 @@ export function tree({ seeds }: { seeds: number[] }): string[] {
 }`;
 
 function call(node: ClusterNode, method: "run" | "tree", input: object): Promise<string[]> {
-  return node.call("random", method, JSON.stringify(input), "--timeout", "2m", "--json");
+  return node.call("random", method, JSON.stringify(input), "--timeout", "2m");
 }
 
 async function runPlain(cwd: string, input: object): Promise<{ results: string[]; tree: string[] }> {
