@@ -1,6 +1,7 @@
 import { CellError, type Code, withReason } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import { effectiveUserId } from "../../host/sys/mod.ts";
+import { hasUserHint } from "../../image/container/mod.ts";
 import type { Ending, Failure, InstanceView } from "../core/mod.ts";
 import { ownerOfPortIn } from "../../service/mod.ts";
 import {
@@ -73,6 +74,8 @@ function causesOf(instance: string, ending: Ending | undefined): string[] {
 
 /** Returns advice for a failure: not to run as root, which process has the port, or to use a stop-first swap. */
 function adviceFor(lines: readonly string[], error: readonly string[], hasOthers: boolean): string {
+  // The user of an image does not depend on the agent's.
+  if (lines.some(hasUserHint)) return "";
   if (effectiveUserId() === 0 && lines.some((line) => REFUSES_ROOT.test(line))) return `\n${ROOT_ADVICE}`;
   const taken = error.filter((line) => ADDRESS_IN_USE.test(line));
   const owner = taken.length === 0 ? undefined : ownerOfPortIn(taken.join("\n"));

@@ -30,3 +30,4 @@ export { imageProblem } from "./machine_support.ts";
 export { outboundProblem } from "../../host/sandbox/mod.ts";
 export { volumeFolder } from "./volumes.ts";
 export { PROCESSORS_FOLDER } from "./container_command.ts";
+export { hasUserHint } from "./user_hint.ts";
