@@ -26,7 +26,7 @@ export class CopyPeers {
 
   /** Returns a client for the follower that stores a copy of the service's data on `node`. */
   of(service: string, node: string): CopyPeer {
-    const agent = () => this.cluster.networkFor("copying data").remoteNodes.agentOf(node);
+    const agent = (isBulk = false) => this.cluster.networkFor("copying data").remoteNodes.agentOf(node, isBulk);
     let keepsOrder = false;
     return {
       async open(header, similar) {
@@ -53,7 +53,7 @@ export class CopyPeers {
         const isCompressed = message.changes.length >= COMPRESSED_BYTES_MIN;
         const changes = isCompressed ? Bun.zstdCompressSync(message.changes, { level: 1 }) : message.changes;
         const piece = { ...message, changes, isCompressed };
-        if (keepsOrder) return await agent().sendPiece(service, piece, number);
+        if (keepsOrder) return await agent(isCompressed && message.checksum === "").sendPiece(service, piece, number);
         // A session's first message shows whether the follower has the method.
         if (number === 0) await agent().sendPiece(service, piece, 0).then(() => keepsOrder = true, ignoreMissingMethod);
         if (!keepsOrder) await agent().sendChanges(service, piece);

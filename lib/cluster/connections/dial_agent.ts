@@ -25,12 +25,13 @@ export interface AgentDialer {
 /**
  * Connects to a node's agent. Tries each of its hosts over the faster transport, and falls back to the other transport.
  * For a node behind NAT, tries its relays first. Throws UNAVAILABLE or UNAUTHENTICATED with the error of each attempt,
- * or CANCELLED if `signal` is aborted.
+ * or CANCELLED if `signal` is aborted. A connection for large transfers (`isBulk`) tries TLS first.
  */
 export function dialAgent(
   { node, hosts, nodePort, tlsPort }: StreamTarget,
   dialer: AgentDialer,
   signal: AbortSignal,
+  isBulk = false,
 ): Promise<Link> {
   const { credentials, trust, registry } = dialer;
   const expect = { service: NUCLEUS, ...(node === undefined ? {} : { node }) };
@@ -49,7 +50,7 @@ export function dialAgent(
   };
   const target = node === undefined ? `an agent at ${hosts[0]}` : `the agent of node ${shortId(node)}`;
   const direct = node !== undefined && dialer.isTlsFaster(node) ? tlsFirst([...quic, ...tls]) : [...quic, ...tls];
-  return staggeredDial([...relayed, ...direct], dial, { target, signal });
+  return staggeredDial([...relayed, ...isBulk ? [...tls, ...quic] : direct], dial, { target, signal });
 }
 
 /** Whether a new connection gets to the agent of a node without a relay. */

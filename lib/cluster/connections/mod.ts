@@ -2,6 +2,7 @@
  * Connections between agents. An agent listens on the same port number for QUIC and TLS (`agent_listener.ts`). It
  * connects to another agent on demand, and uses that connection for all its calls to that agent (`peer_pool.ts`,
  * `dial_agent.ts`). The results of gossip pings decide between QUIC and TLS for each node (`transport_selector.ts`).
+ * Large transfers to a distant node get a second connection over TLS.
  *
  * **Behind a router** (`reverse_tunnels.ts`, `relay_ranking.ts`). A node asks two members whether they can reach it at
  * its own addresses. If not, the node sets a flag in its record and keeps a connection open to each of the two: a

@@ -6,7 +6,7 @@ import { EXCHANGE_BYTES_MAX, type StreamTarget } from "../gossip/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { createServer, type Handler, type RpcServer } from "../../rpc/mod.ts";
 import { PEER_SCHEMA, type PeerApi } from "../peer_api/peer_schema.ts";
-import { PEER_CONNECTIONS_MAX, PeerPool, REDIAL_AFTER_MS, UNUSED_MS_MAX } from "./peer_pool.ts";
+import { type BulkConnections, PEER_CONNECTIONS_MAX, PeerPool, REDIAL_AFTER_MS, UNUSED_MS_MAX } from "./peer_pool.ts";
 
 const clock = eachOnSteadyClock();
 
@@ -15,7 +15,7 @@ function at(node: string): StreamTarget {
 }
 
 /** Other agents that answer; `dialed` tells whom somebody connected to. */
-function world(api: Partial<PeerApi> = {}) {
+function world(api: Partial<PeerApi> = {}, bulk?: BulkConnections) {
   const refuse = () => Promise.reject(new CellError("UNIMPLEMENTED", "not in this test"));
   const handlers = Object.fromEntries(
     Object.keys(PEER_SCHEMA.methods).map((name) => [
@@ -38,6 +38,7 @@ function world(api: Partial<PeerApi> = {}) {
     },
     (node) => whereabouts.get(node),
     (...trip) => trips.push(trip),
+    bulk,
   );
   return { peers, dialed, servers, whereabouts, trips };
 }
@@ -50,6 +51,20 @@ test("calls to one node share a connection", async () => {
     true,
   ]);
   expect(dialed).toEqual(["a", "b"]);
+  await peers.close();
+});
+
+test("a large transfer takes a second connection where that is wanted, which ends with its node", async () => {
+  const second = world({ probe: () => new Promise(() => {}) });
+  const { peers, dialed } = world({ probe: () => Promise.resolve(true) }, {
+    pool: second.peers,
+    isWanted: (node) => node === "far",
+  });
+  const transfer = peers.of(at("far"), true).probe().catch(() => "failed");
+  await Promise.all([peers.of(at("far")).probe(), peers.of(at("near"), true).probe()]);
+  expect([dialed, second.dialed]).toEqual([["far", "near"], ["far"]]);
+  peers.drop("far", new CellError("UNAVAILABLE", "it is gone"));
+  expect(await transfer).toBe("failed");
   await peers.close();
 });
 

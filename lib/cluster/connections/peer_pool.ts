@@ -21,6 +21,12 @@ export const REDIAL_AFTER_MS = 500 * MS;
 /** Connects to the agent of a node. Throws UNAVAILABLE, UNAUTHENTICATED, CANCELLED by `signal`. */
 export type DialAgent = (target: StreamTarget, signal: AbortSignal) => Promise<Link>;
 
+/** The second connections, which carry the calls of large transfers. */
+export interface BulkConnections {
+  readonly pool: PeerPool;
+  isWanted(node: string): boolean;
+}
+
 /** A connection that exists, or is being made. */
 interface Connection {
   readonly dials: DialRace;
@@ -57,14 +63,17 @@ export class PeerPool {
     private readonly dial: DialAgent,
     private readonly whereabouts: (node: string) => string | undefined = () => undefined,
     private readonly onRoundTrip: (node: string, rttMs: number) => void = () => {},
+    private readonly bulk?: BulkConnections,
   ) {}
 
   get hasReverseTunnels(): boolean {
     return this.#reverseTunnels.size > 0;
   }
 
-  /** Returns a client for another agent. The first call opens the connection. */
-  of(target: StreamTarget): PeerApi {
+  /** Returns a client for another agent. The first call opens the connection. `isBulk` marks a large transfer. */
+  of(target: StreamTarget, isBulk = false): PeerApi {
+    const key = keyOf(target);
+    if (isBulk && !this.#reverseTunnels.has(key) && this.bulk?.isWanted(key)) return this.bulk.pool.of(target);
     return peerClient(() => this.#client(target), (method, tookMs) => this.#onAnswer(target, method, tookMs));
   }
 
@@ -93,6 +102,7 @@ export class PeerPool {
 
   /** Closes the connections to a node that is gone, and fails their calls in flight with `why`. */
   drop(node: string, why: CellError): void {
+    this.bulk?.pool.drop(node, why);
     const connection = this.#connections.get(node);
     this.#connections.delete(node);
     void connection?.dials.winner.then((open) => open.destroy(why), () => {});
@@ -102,6 +112,7 @@ export class PeerPool {
 
   /** Closes the connections to a node that has changed its address or restarted since they were opened. */
   dropMoved(node: string): void {
+    this.bulk?.pool.dropMoved(node);
     const now = this.whereabouts(node);
     for (const [retired, to] of this.#retired) {
       if (to === node && retired.whereabouts !== now) this.#dropRetired(retired, moved(node));
@@ -117,6 +128,7 @@ export class PeerPool {
 
   /** Pings the connections to a node, and closes the ones that do not answer. */
   doubt(node: string): void {
+    this.bulk?.pool.doubt(node);
     const retired = this.#retired.entries().filter(([, to]) => to === node).map(([connection]) => connection);
     for (const connection of [this.#connections.get(node), ...retired]) connection?.open?.doubt(DOUBT_MS);
   }
@@ -167,7 +179,10 @@ export class PeerPool {
     this.#retired.clear();
     this.#connections.clear();
     for (const { link } of this.#reverseTunnels.values()) link.destroy();
-    await Promise.allSettled(connections.map(async ({ client }) => (await client).close()));
+    await Promise.allSettled([
+      this.bulk?.pool.close(),
+      ...connections.map(async ({ client }) => (await client).close()),
+    ]);
   }
 
   #client(target: StreamTarget): Promise<RpcClient> {

@@ -65,6 +65,15 @@ export class TransportSelector {
   }
 
   /**
+   * Whether large transfers should take TLS, although calls take QUIC. The runtime's QUIC needs most of a slow core for
+   * 100 Mbit/s, and loses packets whenever its receiver is busy. It still wins on a path that loses packets.
+   */
+  isTlsFasterForBulk(node: string): boolean {
+    const { transport, lossAges } = this.#paths.get(node) ?? UNKNOWN_PATH;
+    return transport === "quic" && lossAges.length < LOSSES_MIN;
+  }
+
+  /**
    * Records a ping's result with `afterPing`. Pings before a node's first answer are ignored, since the node may have
    * been starting.
    */

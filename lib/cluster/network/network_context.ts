@@ -112,6 +112,13 @@ export class NetworkContext {
       (target, signal) => dialAgent(target, this.dialer, signal),
       (node) => this.#whereabouts(node),
       (node, rttMs) => this.coordinates?.onCallTrip(node, rttMs),
+      {
+        pool: new PeerPool(
+          (target, signal) => dialAgent(target, this.dialer, signal, true),
+          (node) => this.#whereabouts(node),
+        ),
+        isWanted: (node) => canAbandonConnect() && this.transports.isTlsFasterForBulk(node),
+      },
     );
     this.known = new KnownMembers(options.membersFile, this.identity.clusterId, options.log);
     const missing = (present: ReadonlySet<string>) => this.known.missing(present, this.onForMs);

@@ -104,11 +104,11 @@ export class RemoteNodes {
 
   /**
    * Returns a client for a member's agent. Throws UNAVAILABLE if the node is not a member, or has not been seen since
-   * this agent started.
+   * this agent started. For `isBulk`, see `PeerPool.of`.
    */
-  agentOf(node: string): PeerApi {
+  agentOf(node: string, isBulk = false): PeerApi {
     const member = this.gossip().member(node);
-    if (member !== undefined) return this.peers.of(targetOf(member.record));
+    if (member !== undefined) return this.peers.of(targetOf(member.record), isBulk);
     const missing = this.missing(new Set()).find(({ id }) => id === node);
     const why = missing === undefined
       ? `${shortId(node)}: it is no member of the cluster`

@@ -72,7 +72,7 @@ export class Follower implements CopyPeer {
   async send(message: CopyMessage, number: number = this.#nextNumber): Promise<void> {
     const { clock } = this.ports;
     const untilMs = clock.steadyMs() + SYNC_MS_MAX;
-    // A message can overtake an earlier one when the agents change their connection.
+    // A message can overtake an earlier one that took another connection.
     while (this.#headerOf(message) && number > this.#nextNumber && clock.steadyMs() < untilMs) {
       await clock.wait(untilMs - clock.steadyMs(), this.#arrived, this.#arrived.count);
     }
