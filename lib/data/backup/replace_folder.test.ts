@@ -51,7 +51,9 @@ test("read-only and unreadable folders do not stop a replacement", async () => {
   const folders = { folder: make(OLD), metaFolder: make({}) };
   fs.chmodSync(join(folders.folder, "sub"), 0o555);
   fs.mkdirSync(join(folders.folder, "lost+found"), 0);
-  await replaceFolder(folders, make(NEW), []);
+  const kept = join((await replaceFolder(folders, make(NEW), []))!, "sub");
+  expect(fs.statSync(kept).mode & 0o777).toBe(0o555);
+  fs.chmodSync(kept, 0o700);
   // Root can read it, and has replaced it like any other.
   if (process.getuid?.() !== 0) fs.rmdirSync(join(folders.folder, "lost+found"));
   expect(read(folders.folder)).toEqual(NEW);

@@ -13,18 +13,24 @@ import { JournalApplier } from "./journal_applier.ts";
 
 class Crash extends Error {}
 
-function changeAtRandom(folder: CapturedFolder, random: Random): void {
+function changeAtRandom(folder: CapturedFolder, random: Random, isLast: boolean): void {
   const path = (): Buffer =>
     Buffer.from(folder.at(random.pick(["", "", "a/", "é/", "a/é/"]) + random.pick(["a", "é", "c", "d"])), "latin1");
   const file = (): Buffer | string => [path()].find((one) => fs.lstatSync(one).isFile()) ?? "";
+  // A change through a new hard link cannot be seen if that name is gone again before the capture looks at it.
+  const visible = (one: Buffer | string): Buffer | string => {
+    const found = fs.lstatSync(one, { throwIfNoEntry: false });
+    return isLast || !found?.isFile() || found.nlink === 1 ? one : "";
+  };
   const changes: (() => unknown)[] = [
-    () => fs.writeFileSync(path(), Buffer.alloc(random.pick([0, 9, 140_000, 270_000]), `${random.integer(0, 3)}`)),
-    () => fs.appendFileSync(file(), "more"),
+    () =>
+      fs.writeFileSync(visible(path()), Buffer.alloc(random.pick([0, 9, 140_000, 270_000]), `${random.integer(0, 3)}`)),
+    () => fs.appendFileSync(visible(file()), "more"),
     () => fs.mkdirSync(path()),
     ...Array(3).fill(() => fs.renameSync(path(), path())),
     ...Array(3).fill(() => fs.linkSync(file(), path())),
-    () => fs.chmodSync(path(), random.pick([0o700, 0o755, 0o555])),
-    () => fs.lutimesSync(path(), 0, random.integer(0, 3)),
+    () => fs.chmodSync(visible(path()), random.pick([0o700, 0o755, 0o555])),
+    () => fs.lutimesSync(visible(path()), 0, random.integer(0, 3)),
     () => random.integer(0, 3) === 0 && fs.symlinkSync("no/where", path()),
     () => fs.rmSync(path(), { recursive: true }),
   ];
@@ -32,7 +38,13 @@ function changeAtRandom(folder: CapturedFolder, random: Random): void {
 }
 
 /** Replays a journal as a new agent does. It crashes at the change `crashAt`, or in a sync that directly precedes it. */
-async function replay(copy: string, journal: readonly Change[], crashAt: number, isInSync: boolean): Promise<void> {
+async function replay(
+  copy: string,
+  journal: readonly Change[],
+  salt: number,
+  crashAt: number,
+  isInSync: boolean,
+): Promise<void> {
   using writer = new FolderWriter(copy);
   let isDue = false;
   const applier = new JournalApplier(join(copy, ".."), {
@@ -41,13 +53,13 @@ async function replay(copy: string, journal: readonly Change[], crashAt: number,
       writer.apply(change);
     },
     sync: () => isDue && isInSync ? Promise.reject(new Crash()) : Promise.resolve(),
-  }, 1);
+  }, salt);
   await applier.apply(journal.slice(0, crashAt));
   isDue = true;
   if (crashAt < journal.length) await expect(applier.apply([journal[crashAt]!])).rejects.toBeInstanceOf(Crash);
 }
 
-const SEEDS = Array.from({ length: soakSize(4, 100) }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: soakSize(3, 100) }, (_, index) => index + 1);
 
 test.skipIf(process.platform !== "linux").each(SEEDS)(
   "the copy equals the tree after each batch, seed %d",
@@ -55,17 +67,20 @@ test.skipIf(process.platform !== "linux").each(SEEDS)(
     using folder = new CapturedFolder();
     const [random, journal] = [new Random(seed), [] as Change[]];
     const copy = fs.mkdtempSync(join(folder.top, "copy-"));
+    let salt = 0;
     let reader = folder.capture.reader(new FileTable());
     for (let batch = 0; batch < 40; batch++) {
       if (random.integer(0, 5) === 0) {
         reader[Symbol.dispose]();
         reader = folder.capture.reader(await scanFolder(copy));
       }
-      for (let count = random.integer(1, 6); count > 0; count--) changeAtRandom(folder, random);
+      for (let count = random.integer(1, 6); count > 0; count--) changeAtRandom(folder, random, count === 1);
+      // After a checkpoint, the journal cannot rebuild the files that a wrong replay destroys.
+      if (random.integer(0, 2) === 0) [journal.length, salt] = [0, salt + 1];
       const first = journal.length;
       for await (const group of reader.read()) journal.push(...decodeChanges(encodeChanges(group)));
       for (let at = first; at <= journal.length; at++) {
-        for (const isInSync of [true, false]) await replay(copy, journal, at, isInSync);
+        for (const isInSync of [true, false]) await replay(copy, journal, salt, at, isInSync);
       }
       expect(describeTree(copy), `batch ${batch}`).toEqual(describeTree(folder.path));
     }
