@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { platformOf } from "../../lib/image/format/mod.ts";
 import { blobFile, MockRegistry } from "../../lib/image/testing/mod.ts";
+import type { Finding, KeptService, NodeDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { DevMachine } from "../dev/dev_machine.ts";
 import {
@@ -82,7 +83,7 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox") |
       });
 
     test("a private image needs a secret, which the program does not see", async () => {
-      expect(await fromLaptop("deploy web", 1)).toContain("CELL_REGISTRY_LOGIN");
+      expect(await fromLaptop("deploy web", 5)).toContain("CELL_REGISTRY_LOGIN");
       await setLogin(LOGIN, "--new");
       await fromLaptop("deploy web");
       const seen = await inside("web", "cat /version /proc/[0-9]*/environ; env");
@@ -148,6 +149,35 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox") |
       laptop.write("shop/page/cell.toml", `[cell]\nimage = "${registry.reference}"\n[cell.http]`);
       await fromLaptop("deploy shop --stage next");
       expect((await vps.ok(["exec", "page", "--stage", "next", "--", "cat", "/version"])).stdout).toBe("local");
+    });
+
+    test("data moves only to a node that has the image, and a node that cannot get it says so", async () => {
+      const obstacle = join(ann.home, "images/v1/partial");
+      rmSync(obstacle, { recursive: true, force: true });
+      ann.write("home/images/v1/partial", "");
+      writeImage(join(laptop.folder, "db/image"), "db");
+      laptop.write(
+        "db/cell.toml",
+        '[cell]\nimage = "oci:image"\nvolumes = ["/data"]\n[cell.http]\n[cell.data]\ncopies = 2',
+      );
+      await fromLaptop("deploy db --where node=vps");
+      expect(await fromLaptop("deploy db --where any")).toContain("ann cannot take db over until it has the image");
+      const moved = vps.ok(["move", "db", "vps", "ann"]);
+      await until(
+        async () => (await ann.ask<Finding[]>("findings")).some(({ code }) => code === "image-missing"),
+        "the finding",
+      );
+      await until(
+        async () =>
+          (await vps.ask<NodeDataStatus>("dataStatus", "db")).owned?.copies.some(({ state }) => state === "in sync"),
+        "the copy",
+      );
+      expect((await vps.ask<KeptService>("kept", "db")).copies).toContainEqual(
+        expect.objectContaining({ node: "ann", isCurrent: false }),
+      );
+      rmSync(obstacle);
+      await moved;
+      await untilUp(ann, "db");
     });
 
     test("a node's backup has its local images", async () => {
