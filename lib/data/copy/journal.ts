@@ -11,6 +11,8 @@ const GROWTH_BYTES = 256 * KIB;
 /** A frame begins with three u32: its CRC-32, and the lengths of its changes and of its position in JSON. */
 const HEAD_BYTES = 12;
 const FRAME_BYTES_MAX = 4 * MIB;
+/** A large batch is synced in parts of this size while it arrives, so that little is left for its end. */
+const EARLY_SYNC_BYTES = 8 * MIB;
 
 /**
  * A position between two frames of the journal. The CRCs are chained, so frames left from an earlier use of the file
@@ -39,6 +41,8 @@ export class Journal implements Disposable {
   #taken: Mark;
   #committed: Mark;
   #end: Mark;
+  #unsyncedBytes = 0;
+  #earlySync: Promise<Error | null> | undefined;
 
   /** `salt` seeds the CRC of the first frame. */
   constructor(path: string, salt: number) {
@@ -75,7 +79,13 @@ export class Journal implements Disposable {
     frame.writeUInt32LE(crc, 0);
     for (let at = 0; at < frame.length;) at += writeSync(this.#fd, frame, at, frame.length - at, this.#end.offset + at);
     this.#end = { offset: this.#end.offset + frame.length, crc };
-    if (position === undefined) return;
+    this.#unsyncedBytes += frame.length;
+    if (position === undefined && this.#unsyncedBytes < EARLY_SYNC_BYTES) return;
+    this.#unsyncedBytes = 0;
+    // The kernel reports a failed write only to one sync.
+    const failure = await this.#earlySync;
+    if (failure) throw failure;
+    if (position === undefined) return void (this.#earlySync = new Promise((resolve) => fdatasync(this.#fd, resolve)));
     if (fstatSync(this.#fd).size === this.#end.offset) {
       writeSync(this.#fd, Buffer.alloc(GROWTH_BYTES), 0, GROWTH_BYTES, this.#end.offset);
     }
