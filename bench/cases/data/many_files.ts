@@ -1,6 +1,7 @@
-import { readFileSync } from "node:fs";
+import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { SECOND } from "../../../lib/base/mod.ts";
+import { LockRegister } from "../../../lib/host/sys/mod.ts";
 import { killHomeProcesses } from "../../../test/harness/mod.ts";
 import type { Case, ClusterHome, Measurement } from "../../harness/mod.ts";
 import { until } from "../consensus/mod.ts";
@@ -64,11 +65,17 @@ async function measureOutages(
     await until("the move", async () => await cluster.ownerInSync("rows") === second || undefined);
   });
   // Each failover waits for a whole lease, so that they can be compared.
-  const readPermit = (): Buffer => readFileSync(join(second.home, "run", "rows.permit"));
-  const permit = readPermit();
-  await until("a renewal of the lease", () => Promise.resolve(!readPermit().equals(permit) || undefined));
+  await untilRenewed(second);
   const killedMs = performance.now();
   await killHomeProcesses(second.home);
   await until("an answer", () => third.cell("call", "rows", "greet", "name=x").catch(() => undefined));
   return { moveMs, failoverMs: performance.now() - killedMs, killed: second };
+}
+
+/** Waits for a new deadline in the service's `PermitFile`. */
+async function untilRenewed({ home }: ClusterHome): Promise<void> {
+  await using permit = await open(join(home, "run", "rows.permit"));
+  const deadline = new LockRegister(permit.fd, 0, "writer");
+  const before = deadline.read();
+  await until("a renewal of the lease", () => Promise.resolve(deadline.read() > before || undefined));
 }
