@@ -9,6 +9,7 @@ export class RegistrySession {
   readonly #base: URL;
   readonly #basic: string | undefined;
   readonly #authorizations = new Map<string, string | undefined>();
+  #speaksPlainHttp = false;
 
   /** `credentials` are "user:password". */
   constructor(private readonly reference: RegistryReference, credentials: string | undefined) {
@@ -25,7 +26,14 @@ export class RegistrySession {
   async request(path: string, request: RegistryRequest): Promise<Response> {
     const ask = (): Promise<Response> =>
       send(new URL(path, this.#base), { ...request, authorizations: this.#authorizations });
-    const response = await ask();
+    let response = await ask();
+    // A registry on loopback that has TLS answers 400 to plain HTTP.
+    if (response.status === 400 && response.url.startsWith("http:") && !this.#speaksPlainHttp) {
+      await response.body?.cancel();
+      this.#base.protocol = "https:";
+      response = await ask();
+    }
+    this.#speaksPlainHttp ||= response.url.startsWith("http:");
     if (response.status !== 401) return response;
     const asker = new URL(response.url);
     const login = asker.origin === this.#base.origin ? this.#basic : undefined;
