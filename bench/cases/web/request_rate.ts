@@ -39,7 +39,6 @@ export const webRate: Case = {
   async measure(context) {
     if (skipsWithout(context, "wrk")) return [];
     const folder = context.resources.temporaryDirectory();
-    writeFileSync(join(folder, "report.lua"), REPORT);
     const [web, app] = [await WebHome.start(context), await startApp(context)];
     const fronts = {
       program: await web.deploy("program"),
@@ -49,7 +48,9 @@ export const webRate: Case = {
       "the application alone": app,
     };
     type Side = keyof typeof fronts;
-    const sides = Object.entries(fronts).flatMap(([name, front]) => front ? [[name, () => load(front, folder)]] : []);
+    const sides = Object.entries(fronts).flatMap(([name, front]) =>
+      front ? [[name, () => loadWithWrk(front, folder)]] : []
+    );
     const samples = await takeTurns<Side, Sample>(ROUNDS, Object.fromEntries(sides));
     const row = (ours: Side, reference: Side, key: keyof Sample, target?: Target): Measurement[] => {
       if (fronts[reference] === undefined) return [];
@@ -71,7 +72,9 @@ export const webRate: Case = {
   },
 };
 
-async function load({ port, host, pids }: Front, folder: string): Promise<Sample> {
+/** Sends requests for a second. `folder` gets the script for wrk. */
+export async function loadWithWrk({ port, host, pids }: Front, folder: string): Promise<Sample> {
+  writeFileSync(join(folder, "report.lua"), REPORT);
   const clocks = pids.map(cpuClockOf);
   const beforeMs = clocks.map((clock) => clock());
   const options = ["-t1", `-c${CONNECTIONS}`, "-d1s", "-s", "report.lua", "-H", `Host: ${host}`];
