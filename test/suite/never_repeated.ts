@@ -67,6 +67,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/gateway/public/published_hosts",
   "test/https/first_domain",
   "test/images/deploy",
+  "test/images/home_stage",
   "test/notify/notify",
   "test/programs/child_process",
   "test/programs/sites_at_gateway",

@@ -4,7 +4,7 @@ import { lacksTools, skipsWithout } from "../../../lib/base/testing/missing_tool
 import { installTool, run } from "../../harness/install_tool.ts";
 import { BASE, type Recipe, RECIPES } from "./debian_recipes.ts";
 
-const FOLDER = join(import.meta.dir, "../../../node_modules/.cache/cell-images");
+const FOLDER = join(import.meta.dir, "../../../node_modules/.cache/cell-debian-images");
 /** Large dependencies that serve only the installation, or PostgreSQL's compiler of queries. */
 const UNNEEDED =
   /perl|^(?:libllvm|libz3|locales|libc-l10n|dpkg|debconf|passwd|iproute2|usrmerge|postgresql-(?:client-)?common)/;

@@ -25,7 +25,7 @@ export const BASE: Recipe = {
     "util-linux",
   ],
   setUp: String.raw`
-    mkdir -p run var && mkdir -pm 1777 tmp && ln -s /run var/run && ln -s mawk usr/bin/awk
+    mkdir -p run var && mkdir -pm 1777 tmp && rm -rf var/run && ln -s /run var/run && ln -s mawk usr/bin/awk
     for folder in bin sbin lib lib64; do [ -e $folder ] || ln -s usr/$folder $folder; done
     for user in root:0 www-data:33 redis:998 postgres:999; do
       echo $user | sed -E 's|(.*):(.*)|\1:x:\2:\2::/:/bin/sh|' >>etc/passwd
