@@ -66,6 +66,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/gateway/public/going_public",
   "test/gateway/public/published_hosts",
   "test/https/first_domain",
+  "test/images/container",
   "test/images/deploy",
   "test/images/home_stage",
   "test/notify/notify",
