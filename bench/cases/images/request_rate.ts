@@ -22,7 +22,7 @@ export const imageRate: Case = {
     ];
     writeLayout(layout, { layers: [files], config: { Cmd: ["/bun", "/app/image.ts"] } });
     const web = await WebHome.start(context);
-    const folder = dirname(web.home.write("image", APP_SOURCE));
+    const folder = dirname(web.home.write("image", APP_SOURCE.replace("127.0.0.1", "0.0.0.0")));
     writeFileSync(
       join(folder, "cell.toml"),
       `[cell]\nimage = "oci:${layout}"\nmounts = { "/app" = "." }\n[cell.http]\nhosts = ["image.test"]\n`,
