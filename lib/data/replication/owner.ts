@@ -190,7 +190,8 @@ export class Owner implements LinkOwner {
       this.#reviewing ??= this.#review().catch(() => {}).finally(() => this.#reviewing = undefined);
       this.#reservation.publishIfDue();
       void this.silentCopies.review();
-      void this.#syncOwn();
+      // A handover syncs all files. Begin with that while the program still answers.
+      void this.#syncOwn(this.ports.successor() !== undefined);
       this.#confirm();
       this.#failOverdue();
       await clock.wait(alignedDelayMs(REVIEW_MS, clock.steadyMs()), this.#woken, seen);
@@ -242,13 +243,15 @@ export class Owner implements LinkOwner {
     }
   }
 
-  async #syncOwn(): Promise<void> {
+  async #syncOwn(isMoving = false): Promise<void> {
     if (this.#isSyncingOwn) return;
     this.#isSyncingOwn = true;
     try {
       const { owner } = this.record;
-      while (!this.#isClosed && this.#possible.some(needsOwnSync) && (this.#synced.get(owner) ?? 0) < this.ticket) {
+      const isNeeded = (): boolean => isMoving || this.#possible.some(needsOwnSync);
+      while (!this.#isClosed && isNeeded() && (this.#synced.get(owner) ?? 0) < this.ticket) {
         const { ticket } = this;
+        isMoving = false;
         await this.capture.syncToDisk();
         this.#ownError = undefined;
         this.onSynced(owner, ticket);
