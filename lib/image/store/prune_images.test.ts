@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { HOUR } from "../../base/mod.ts";
 import { eachInHome } from "../../base/testing/mod.ts";
 import { writeLayout } from "../testing/mod.ts";
-import { holdStore, pruneImages, storedImage, useImage } from "./mod.ts";
+import { holdRoot, holdStore, pruneImages, storedImage } from "./mod.ts";
 import { createStore, pathIn, storeFolder } from "./paths.ts";
 
 let folder: string;
@@ -22,7 +22,7 @@ function store(name: string): string {
 test("pruning spares new, kept and running images, and does nothing during a pull", async () => {
   const [kept, running, unused] = [store("kept"), store("running"), store("unused")];
   const keep = new Set([kept]);
-  useImage(running);
+  holdRoot(pathIn("roots", running));
   expect(await pruneImages(keep, { isUrgent: true })).toEqual([]);
   setSystemTime(Date.now() + 2 * HOUR);
   {
