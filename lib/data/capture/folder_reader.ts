@@ -109,15 +109,18 @@ export class FolderReader implements ChangeReader, PathListener {
     tracked.mapped.removeClosed();
     this.#omitted.clear();
     this.#omitUnprotected();
-    for (let attempts = 1;; attempts++) {
-      yield* this.#readRounds();
-      if (yield* this.#verifyOpenFiles()) break;
+    const { finds } = tracked.vanishedLinks;
+    yield* this.#readRounds();
+    yield* tracked.vanishedLinks.findForBatch();
+    if (tracked.vanishedLinks.finds > finds) yield* this.#readRounds();
+    for (let attempts = 1; !(yield* this.#verifyOpenFiles()); attempts++) {
       if (attempts === ROUNDS_MAX) {
         throw new CellError(
           "UNAVAILABLE",
           `reading ${tracked.folder.path}: open files change faster than they can be read`,
         );
       }
+      yield* this.#readRounds();
     }
     this.#late = undefined;
     yield* this.#tree.finish();

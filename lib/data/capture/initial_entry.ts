@@ -1,5 +1,6 @@
 import type { BigIntStats } from "node:fs";
 import { attributesOf, type FileTable, FIRST_FORMAT, identityOf, type TableEntry } from "../changes/mod.ts";
+import { stampOf } from "./file_stamp.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
@@ -18,7 +19,7 @@ export function adoptKnown(
   found: BigIntStats,
 ): InitialEntry | undefined {
   if (entry.kind === "file" && found.isFile() && Number(found.size) === entry.size) {
-    file.adopt({ size: entry.size, blockBytes: entry.blockBytes, hashes: entry.hashes.slice() });
+    file.adopt({ size: entry.size, blockBytes: entry.blockBytes, hashes: entry.hashes.slice(), stamp: stampOf(found) });
     tracked.noteInode(file, Number(found.ino));
     if (file.isDatabase || found.nlink > 1n) return undefined;
   } else if (entry.kind !== "folder" || !found.isDirectory()) return undefined;

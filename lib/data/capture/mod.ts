@@ -17,6 +17,7 @@
  *   pages that it names are rehashed (`journal_watch.ts`). A journal that is missed costs a whole rehash, never a commit.
  *
  * `path_copier.ts` copies contents. `tree_copier.ts` adds renames, hard links, times and modes.
+ * `vanished_links.ts` finds the changes whose events name a hard link that is gone.
  *
  * Turned down: switching databases to WAL unasked, which breaks a program that copies or replaces the file of an open
  * database; and a shared lock while reading, which makes commits fail with SQLITE_BUSY.

@@ -1,10 +1,9 @@
 import type { Stats } from "node:fs";
-import type { Contents } from "./file_image.ts";
-import type { TrackedFile } from "./tracked_file.ts";
+import type { StampedContents, TrackedFile } from "./tracked_file.ts";
 
 /** Keeps the block hashes of plain files across a rename, so that answers need not wait while they are hashed again. */
 export class MovedContents {
-  readonly #byInode = new Map<number, Contents & { readonly seenMs: number }>();
+  readonly #byInode = new Map<number, StampedContents & { readonly seenMs: number }>();
 
   get isEmpty(): boolean {
     return this.#byInode.size === 0;
@@ -16,7 +15,7 @@ export class MovedContents {
   }
 
   /** Returns the hashes of a file that has got a path, unless its last change, at `changedMs`, may have been missed. */
-  take(found: Stats, changedMs: number): Contents | undefined {
+  take(found: Stats, changedMs: number): StampedContents | undefined {
     const contents = this.#byInode.get(found.ino);
     this.#byInode.delete(found.ino);
     return contents?.size === found.size && changedMs < contents.seenMs ? contents : undefined;

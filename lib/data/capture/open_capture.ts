@@ -19,6 +19,8 @@ const POLL_MS_MIN = 5;
 const POLL_MS_MAX = 500;
 const NOTIFY_MS = 100;
 const REVIEW_MS = SECOND;
+/** The pace of a search of `VanishedLinks`, at which it takes a few percent of a core. */
+const SEARCH = { paths: 500, everyMs: 100 };
 const REWATCH_MS = 60 * SECOND;
 
 /** Begins to follow a folder. Throws if it is missing, or at the system's limit of inotify instances. */
@@ -53,7 +55,7 @@ export class FolderCapture implements Capture, PathListener {
   #overflows = 0;
   #hasChanged = false;
   #isClosed = false;
-  readonly #dueMs = { notify: 0, review: 0, mappings: 0, rewatch: performance.now() + REWATCH_MS };
+  readonly #dueMs = { notify: 0, review: 0, mappings: 0, search: 0, rewatch: performance.now() + REWATCH_MS };
 
   constructor(
     private readonly tracked: TrackedFolder,
@@ -133,7 +135,8 @@ export class FolderCapture implements Capture, PathListener {
     // The next read hits the same error, and reports it to its caller.
     await runSteps(this.#keepUp()).catch(() => this.#hasChanged = true);
     if (this.#isClosed) return;
-    this.#schedule(this.#events === tracked.events && this.#active.size === 0 ? 1.5 * this.#pollMs : POLL_MS_MIN);
+    const isIdle = this.#events === tracked.events && this.#active.size === 0 && !tracked.vanishedLinks.isSearching;
+    this.#schedule(isIdle ? 1.5 * this.#pollMs : POLL_MS_MIN);
     this.#events = tracked.events;
     if ((!this.#hasChanged && this.#overflows === tracked.overflows) || !this.#isDue("notify", NOTIFY_MS)) return;
     [this.#hasChanged, this.#overflows] = [false, tracked.overflows];
@@ -154,6 +157,7 @@ export class FolderCapture implements Capture, PathListener {
       yield;
     }
     if (!tracked.hasProgramEnded && this.#isDue("mappings", MAPPINGS_REVIEW_MS)) tracked.mapped.review();
+    if (this.#isDue("search", SEARCH.everyMs)) yield* tracked.vanishedLinks.search(SEARCH.paths);
     if (!this.#isDue("review", REVIEW_MS)) return;
     for (const file of [...tracked.unsettled]) yield orElse(() => void this.#review(file), undefined);
     // A deleted file takes up space for as long as it is open.
@@ -174,7 +178,7 @@ export class FolderCapture implements Capture, PathListener {
     if (isDatabase(file.fd()) || file.writer.check(file.fd()) === "closed") this.tracked.announce(file.path);
   }
 
-  #isDue(task: "notify" | "review" | "mappings" | "rewatch", intervalMs: number): boolean {
+  #isDue(task: "notify" | "review" | "mappings" | "search" | "rewatch", intervalMs: number): boolean {
     if (performance.now() < this.#dueMs[task]) return false;
     this.#dueMs[task] = performance.now() + intervalMs;
     return true;

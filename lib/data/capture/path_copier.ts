@@ -220,6 +220,7 @@ export class PathCopier {
     this.#isTorn = false;
     if (image instanceof GrowthImage) {
       this.unverified.set(file.path, image.origin);
+      if (file.writer.isOpenElsewhere) this.tracked.vanishedLinks.followUntilClosed(file);
       if (image.origin.isTooLarge) return;
     } else this.unverified.delete(file.path);
     file.problem = undefined;

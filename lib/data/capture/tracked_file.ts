@@ -7,6 +7,7 @@ import { HEADER } from "./database_file.ts";
 import { DatabaseImage } from "./database_image.ts";
 import { FileAccess } from "./file_access.ts";
 import { type Contents, FileImage } from "./file_image.ts";
+import { type FileStamp, stampOf } from "./file_stamp.ts";
 import { GapControl } from "./gap_control.ts";
 import { EMPTY, GrowingFile, GrowthImage } from "./growing_file.ts";
 import type { InitialEntry } from "./initial_entry.ts";
@@ -30,6 +31,11 @@ export const CHANGED_IN_PLACE = "the program keeps it open and changes it in pla
 const LOCKED = "the program keeps the database locked, and has no journal on disk";
 const NEVER_IDLE = "the program writes the database without a pause; PRAGMA journal_mode = WAL would protect it";
 
+/** The hashes of a file, and its stamp from before they were computed. */
+export interface StampedContents extends Contents {
+  readonly stamp: FileStamp | undefined;
+}
+
 /**
  * Tracks a path from its creation to its removal. For a regular file, it keeps the block hashes (the image) that the
  * readers of all copies share.
@@ -46,6 +52,8 @@ export class TrackedFile extends FileAccess {
   /** Set until the first change of a path that was known at the start. Such a path needs no reading and no sync. */
   initial: InitialEntry | undefined;
   inode: number | undefined;
+  /** The file's stamp when it was last read. Undefined after a write event, which has the file read anyway. */
+  stamp: FileStamp | undefined;
   gapControl: GapControl | undefined;
   #image: FileImage | undefined;
   #growing: GrowingFile | undefined;
@@ -66,10 +74,10 @@ export class TrackedFile extends FileAccess {
    * The block hashes of a file that is not a database, and when they were computed. Undefined if the file has changed
    * since.
    */
-  get plainContents(): (Contents & { readonly atMs: number }) | undefined {
+  get plainContents(): (StampedContents & { readonly atMs: number }) | undefined {
     if (!this.#hasPlainImage()) return undefined;
     const { size, blockBytes, hashes } = this.#image!;
-    return { size, blockBytes, hashes, atMs: this.#hashed.atMs };
+    return { size, blockBytes, hashes, stamp: this.stamp, atMs: this.#hashed.atMs };
   }
 
   get isUpdating(): boolean {
@@ -80,20 +88,21 @@ export class TrackedFile extends FileAccess {
    * Takes the file's block hashes from `known` instead of reading the file. They must describe the file as it was
    * before its first inotify event.
    */
-  adopt(known: Contents): void {
+  adopt(known: StampedContents): void {
     const { size, hashes, blockBytes } = known;
     this.isDatabase = blockBytes !== PLAIN_BLOCK_BYTES;
     this.#image = this.isDatabase
       ? DatabaseImage.ofKnown(this, known)
       : Object.assign(new FileImage(this, blockBytes), { size, hashes });
     this.charge(this.#image.blockCount);
+    this.stamp = known.stamp;
     this.#hashed.atMs = Date.now();
     this.#hashed.closes = this.writer.closes;
   }
 
   onEvent(mask: number): void {
     this.events++;
-    if (mask & IN.MODIFY) this.writes++;
+    if (mask & IN.MODIFY) [this.writes, this.stamp] = [this.writes + 1, undefined];
     this.writer.onEvent(mask);
   }
 
@@ -162,6 +171,7 @@ export class TrackedFile extends FileAccess {
     for (let attempts = 0, gaps = 0;; attempts++) {
       this.drain();
       if (this.#hasPlainImage()) return true;
+      this.stamp ??= stampOf(fstatSync(this.fd(), { bigint: true }));
       const { writes } = this;
       const found = this.#image instanceof DatabaseImage ? this.#image : DatabaseImage.begin(this);
       this.isDatabase = found !== "plain";

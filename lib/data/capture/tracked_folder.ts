@@ -5,11 +5,11 @@ import { databaseOf, FolderWatch, FOUND, PathFilter, SIDE_SUFFIXES } from "../wa
 import type { UnprotectedFile } from "./capture_interface.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { type FileAccess, type FileContext, NAME_EVENTS } from "./file_access.ts";
-import type { Contents } from "./file_image.ts";
 import { MAPPED, MappedFiles } from "./mapped_files.ts";
 import { MovedContents } from "./moved_contents.ts";
 import type { Steps } from "./steps.ts";
-import { TrackedFile } from "./tracked_file.ts";
+import { type StampedContents, TrackedFile } from "./tracked_file.ts";
+import { VanishedLinks } from "./vanished_links.ts";
 
 /** The maximum lag of file timestamps behind the clock, which is one kernel tick. */
 const CLOCK_TICK_MS = 10;
@@ -34,6 +34,7 @@ export class TrackedFolder implements FileContext, Disposable {
   readonly listeners = new Set<PathListener>();
   readonly unsettled = new Set<TrackedFile>();
   readonly mapped: MappedFiles = new MappedFiles(this);
+  readonly vanishedLinks: VanishedLinks = new VanishedLinks(this);
   readonly processes: ProcessFiles;
   readonly watch: FolderWatch;
   /** See `Capture.incompleteBatches`. */
@@ -50,7 +51,7 @@ export class TrackedFolder implements FileContext, Disposable {
    * Block hashes from earlier, by path. When a directory listing finds a file that has not changed since `atMs`, these
    * spare hashing it again.
    */
-  readonly #known = new Map<string, Contents & { readonly atMs: number; readonly inode: number | undefined }>();
+  readonly #known = new Map<string, StampedContents & { readonly atMs: number; readonly inode: number | undefined }>();
   readonly #byInode = new Map<number, TrackedFile[]>();
   /** The source paths of renames whose target event is still to come, by inotify cookie. */
   readonly #renamed = new Map<number, { readonly path: string; readonly file: TrackedFile | undefined }>();
@@ -162,6 +163,7 @@ export class TrackedFolder implements FileContext, Disposable {
     const links = this.#byInode.get(file.inode = inode) ?? [];
     if (file.writes > 0) { for (const link of links) this.#deliver(link, IN.MODIFY); }
     links.push(file);
+    if (links.length > 1) this.vanishedLinks.followUntilClosed(file);
     this.#byInode.set(inode, links);
   }
 
@@ -175,6 +177,7 @@ export class TrackedFolder implements FileContext, Disposable {
     const links = this.#byInode.get(file.inode ?? -1);
     links?.splice(links.indexOf(file), 1);
     if (links?.length === 0) this.#byInode.delete(file.inode!);
+    this.vanishedLinks.onGone(file);
   }
 
   announce(path: string): void {
@@ -217,6 +220,7 @@ export class TrackedFolder implements FileContext, Disposable {
     if (mask & FOUND) return this.#onFound(path);
     if (mask & NAME_EVENTS) return this.#onNameEvent(path, mask, cookie);
     const file = this.track(path);
+    this.vanishedLinks.onEvent(file, mask);
     for (const link of this.#byInode.get(file.inode ?? -1) ?? [file]) this.#deliver(link, mask);
     if (!(mask & IN.CLOSE_WRITE) || file.isDatabase) return;
     for (const other of this.unsettled) if (other.writer.isOpenElsewhere) this.announce(other.path);
@@ -283,8 +287,12 @@ export class TrackedFolder implements FileContext, Disposable {
     if (mask & IN.MOVED_FROM) {
       setBounded(this.#renamed, cookie, { path, file: before }, CONCURRENT_RENAMES_MAX);
     }
-    if (mask & (IN.CREATE | IN.MOVED_TO)) this.track(path).onEvent(mask);
+    if (mask & (IN.CREATE | IN.MOVED_TO)) {
+      this.track(path).onEvent(mask);
+      this.vanishedLinks.onEvent(this.track(path), mask);
+    }
     if (source?.file !== undefined) {
+      this.vanishedLinks.onRenamed(source.file);
       this.track(path).writer = source.file.writer;
       this.#adoptMoved(this.track(path), source.file);
     }

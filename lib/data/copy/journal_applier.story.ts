@@ -13,24 +13,18 @@ import { JournalApplier } from "./journal_applier.ts";
 
 class Crash extends Error {}
 
-function changeAtRandom(folder: CapturedFolder, random: Random, isLast: boolean): void {
+function changeAtRandom(folder: CapturedFolder, random: Random): void {
   const path = (): Buffer =>
     Buffer.from(folder.at(random.pick(["", "", "a/", "é/", "a/é/"]) + random.pick(["a", "é", "c", "d"])), "latin1");
   const file = (): Buffer | string => [path()].find((one) => fs.lstatSync(one).isFile()) ?? "";
-  // A change through a new hard link cannot be seen if that name is gone again before the capture looks at it.
-  const visible = (one: Buffer | string): Buffer | string => {
-    const found = fs.lstatSync(one, { throwIfNoEntry: false });
-    return isLast || !found?.isFile() || found.nlink === 1 ? one : "";
-  };
   const changes: (() => unknown)[] = [
-    () =>
-      fs.writeFileSync(visible(path()), Buffer.alloc(random.pick([0, 9, 140_000, 270_000]), `${random.integer(0, 3)}`)),
-    () => fs.appendFileSync(visible(file()), "more"),
+    () => fs.writeFileSync(path(), Buffer.alloc(random.pick([0, 9, 140_000, 270_000]), `${random.integer(0, 3)}`)),
+    () => fs.appendFileSync(file(), "more"),
     () => fs.mkdirSync(path()),
     ...Array(3).fill(() => fs.renameSync(path(), path())),
     ...Array(3).fill(() => fs.linkSync(file(), path())),
-    () => fs.chmodSync(visible(path()), random.pick([0o700, 0o755, 0o555])),
-    () => fs.lutimesSync(visible(path()), 0, random.integer(0, 3)),
+    () => fs.chmodSync(path(), random.pick([0o700, 0o755, 0o555])),
+    () => fs.lutimesSync(path(), 0, random.integer(0, 3)),
     () => random.integer(0, 3) === 0 && fs.symlinkSync("no/where", path()),
     () => fs.rmSync(path(), { recursive: true }),
   ];
@@ -74,7 +68,7 @@ test.skipIf(process.platform !== "linux").each(SEEDS)(
         reader[Symbol.dispose]();
         reader = folder.capture.reader(await scanFolder(copy));
       }
-      for (let count = random.integer(1, 6); count > 0; count--) changeAtRandom(folder, random, count === 1);
+      for (let count = random.integer(1, 6); count > 0; count--) changeAtRandom(folder, random);
       // After a checkpoint, the journal cannot rebuild the files that a wrong replay destroys.
       if (random.integer(0, 2) === 0) [journal.length, salt] = [0, salt + 1];
       const first = journal.length;

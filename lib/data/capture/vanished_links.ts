@@ -1,0 +1,101 @@
+import { orElse } from "../../base/mod.ts";
+import { IN, isOpenForWriting } from "../../host/sys/file_events/mod.ts";
+import { statusOf } from "../changes/mod.ts";
+import { stampOf } from "./file_stamp.ts";
+import type { Steps } from "./steps.ts";
+import type { TrackedFile } from "./tracked_file.ts";
+import type { TrackedFolder } from "./tracked_folder.ts";
+
+/** Answers wait for the search of a folder with at most so many paths, which takes a few milliseconds. */
+export const AWAITED_PATHS_MAX = 500;
+
+/**
+ * Finds the changes that were made through a hard link that is gone. An event has only a name, and such a link has the
+ * same events as a temporary file. So after a name has vanished before its inode was known, a *search* compares each
+ * file with its stamp. A large folder is searched in the background.
+ *
+ * Turned down: an inotify watch for each file, which would use up the watches that the user's programs share.
+ */
+export class VanishedLinks {
+  /** The number of changes that have been found. */
+  finds = 0;
+  /** The files that have had an event, and whose inodes are not known yet. */
+  readonly #unidentified = new WeakSet<TrackedFile>();
+  /** The inodes that may be open under a name that is gone. Each batch compares them, until they are closed. */
+  readonly #openInodes = new Set<number>();
+  /** The number of reasons for a search since the last one began. */
+  #reasons = 0;
+  /** The files that the running search has yet to compare. */
+  #remaining: TrackedFile[] = [];
+
+  constructor(private readonly tracked: TrackedFolder) {}
+
+  get isSearching(): boolean {
+    return this.#remaining.length > 0;
+  }
+
+  onEvent(file: TrackedFile, mask: number): void {
+    // A link may come and go in a new or renamed folder before that folder is watched.
+    if (mask & IN.ISDIR) this.#reasons += mask & (IN.CREATE | IN.MOVED_TO) ? 1 : 0;
+    else if (file.inode === undefined) this.#unidentified.add(file);
+  }
+
+  /** Records that a file has left its path. */
+  onGone(file: TrackedFile): void {
+    if (file.inode === undefined) this.#reasons += this.#unidentified.has(file) ? 1 : 0;
+    else if (this.tracked.linksOf(file.inode).length > 0) this.followUntilClosed(file);
+  }
+
+  /** Withdraws `onGone` for a renamed file, whose inode can still be learned. */
+  onRenamed(source: TrackedFile): void {
+    if (source.inode === undefined && this.#unidentified.delete(source) && this.#reasons > 0) this.#reasons--;
+  }
+
+  /** Has each batch compare a plain file whose writer's events may have another name. */
+  followUntilClosed({ inode, isDatabase }: TrackedFile): void {
+    if (inode !== undefined && !isDatabase) this.#openInodes.add(inode);
+  }
+
+  /** Announces the changes for which a batch has to wait. The batch must have read its changed paths before. */
+  *findForBatch(): Steps {
+    const { tracked } = this;
+    if (tracked.files.size <= AWAITED_PATHS_MAX || tracked.hasProgramEnded) {
+      if (this.#reasons > 0) this.#remaining = [];
+      yield* this.search(Infinity);
+    }
+    for (const inode of [...this.#openInodes]) {
+      const links = [...tracked.linksOf(inode)];
+      // The question comes first, so that the last comparison follows the close.
+      const isOpen = links.some((file) => !file.isDatabase && orElse(() => isOpenForWriting(file.fd()), true));
+      for (const file of links) this.#compare(file);
+      if (!isOpen) this.#openInodes.delete(inode);
+      yield;
+    }
+  }
+
+  /** Compares up to `count` files, if a search is due or running. */
+  *search(count: number): Steps {
+    if (this.#reasons > 0 && !this.isSearching) {
+      [this.#reasons, this.#remaining] = [0, [...this.tracked.files.values()]];
+    }
+    for (; count > 0 && this.isSearching; count--) yield void this.#compare(this.#remaining.pop()!);
+  }
+
+  #compare(file: TrackedFile): void {
+    const [{ tracked }, { stamp }] = [this, file];
+    if (stamp === undefined) return;
+    // A reader reports a path that cannot be read.
+    const found = orElse(() => statusOf(`${tracked.folder.path}/${file.path}`), undefined);
+    const isWritten = found?.size !== stamp.size || found.mtimeNs !== stamp.mtimeNs;
+    if (found === undefined || (!isWritten && found.ctimeNs === stamp.ctimeNs)) return;
+    tracked.drain();
+    if (file.isReplaced) return;
+    if (file.stamp === stamp) {
+      if (isWritten) file.onEvent(IN.MODIFY);
+      else file.stamp = stampOf(found);
+      this.followUntilClosed(file);
+      tracked.announce(file.path);
+    }
+    this.finds++;
+  }
+}
