@@ -13,8 +13,7 @@ export async function runRound(seeds: number[], round: number, pause: () => Prom
     const [dice, lines] = [new Dice(`${seed} ${round}`), [] as string[]];
     while (lines.length < STEPS) {
       lines.push(dice.pick(partsOf(seed)).step(dice));
-      // Cell cannot see a write through a hard link that is gone before Cell has looked at it.
-      if (dice.below(3) === 0 || lines.at(-1)!.startsWith("link ")) await pause();
+      if (dice.below(3) === 0) await pause();
     }
     return lines;
   }));
