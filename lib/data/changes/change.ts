@@ -69,7 +69,7 @@ export function encodeChanges(changes: readonly Change[]): Uint8Array {
     else if (change.kind === "attributes") writeAttributes(writer, change.attributes);
     else if (change.kind === "file") {
       writer.uint48(change.size).uint16(change.mode & 0o777).uint32(change.blockBytes).uint53(
-        Math.max(0, Math.floor(change.modifiedMs)),
+        Math.min(Math.max(0, Math.floor(change.modifiedMs)), Number.MAX_SAFE_INTEGER),
       );
     }
   }
