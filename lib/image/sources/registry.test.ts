@@ -91,3 +91,9 @@ test("a server may refer to plain HTTP only from loopback to loopback", () => {
     expect(() => referredUrl(url, local)).toThrow("only HTTPS");
   }
 });
+
+test.each([400, 403, 501])("a download continues although its range gets the status %d", async (status) => {
+  await source.resolve();
+  registry.intercept = ({ headers }) => headers.has("range") ? answer(status) : undefined;
+  expect(await read(5)).toEqual(readFileSync(blobFile(folder, digest)).subarray(5));
+});

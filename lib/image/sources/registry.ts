@@ -6,6 +6,8 @@ import { RegistrySession } from "./registry_session.ts";
 
 /** A registry hides or converts a manifest whose type the request does not name. */
 const ACCEPT = { manifests: [...MANIFEST_TYPES, "*/*"].join(", "), blobs: "*/*" } as const;
+/** A blob store or a proxy may answer a range with these statuses, and still serve the whole blob. */
+const RANGE_REFUSALS = [400, 403, 501];
 
 /** An image in a registry. `credentials` are "user:password". It sends no request yet. */
 export function openRegistry(reference: RegistryReference, credentials: string | undefined): ImageSource {
@@ -13,8 +15,13 @@ export function openRegistry(reference: RegistryReference, credentials: string |
   const source = (kind: keyof typeof ACCEPT): BlobSource => ({
     name: "the registry",
     async *read(digest, offset, signal): AsyncGenerator<Uint8Array> {
-      const headers = { accept: ACCEPT[kind], ...offset > 0 && { range: `bytes=${offset}-` } };
-      const response = await session.request(`${kind}/${digest}`, { method: "GET", headers, signal });
+      const get = (headers: Record<string, string>): Promise<Response> =>
+        session.request(`${kind}/${digest}`, { method: "GET", headers: { accept: ACCEPT[kind], ...headers }, signal });
+      let response = await get(offset > 0 ? { range: `bytes=${offset}-` } : {});
+      if (offset > 0 && RANGE_REFUSALS.includes(response.status)) {
+        await response.body?.cancel();
+        response = await get({});
+      }
       if (!response.ok) throw await session.refusal(response);
       yield* bodyFrom(offset, response);
     },
