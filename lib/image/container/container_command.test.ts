@@ -15,3 +15,7 @@ test("a variable cannot add options to bubblewrap", () => {
   const described = { view, hostname: "web", workdir: "/", env: { A: "1\0--bind" }, hasMemoryLimit: false };
   expect(() => containerOptions(described)).toThrow("zero byte");
 });
+
+test("an entrypoint of one empty word is none", () => {
+  expect(fullCommand({ entrypoint: [""], cmd: ["serve", ""] }, undefined, [])).toEqual(["serve", ""]);
+});

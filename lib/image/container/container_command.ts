@@ -24,7 +24,10 @@ export function fullCommand(
   entrypoint: readonly string[] | undefined,
   command: readonly string[],
 ): string[] {
-  const words = [...entrypoint ?? config.entrypoint, ...command.length > 0 || entrypoint ? command : config.cmd];
+  const first = entrypoint ?? config.entrypoint;
+  // `ENTRYPOINT [""]` removes the entrypoint of a base image.
+  const isRemoved = first.length === 1 && first[0] === "";
+  const words = [...isRemoved ? [] : first, ...command.length > 0 || entrypoint ? command : config.cmd];
   if (words.length > 0) return words;
   throw new CellError("FAILED_PRECONDITION", "the image names no program. Write command below [cell]");
 }
