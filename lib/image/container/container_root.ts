@@ -32,7 +32,7 @@ export interface RootOptions {
   readonly mounts: { readonly [target: string]: string };
   readonly user: string;
   readonly workdir: string;
-  /** Files to replace in /etc, by name. */
+  /** Files to replace in /etc, by name, even if /etc is a volume or a mount. */
   readonly settingsFiles: { readonly [name: string]: string };
 }
 
@@ -106,9 +106,16 @@ async function mountTargets(root: string, options: RootOptions, overlay: (lower:
       using volume = packed === undefined ? await openVolume(dataFolder, target, imageRoot) : undefined;
       const source = volume?.path ?? packedPath(filesFolder, packed!);
       using point = pinTarget(root, target, statSync(source).isDirectory() ? "folder" : "file");
+      const kept = place === placeOf(root, "/etc") ? Object.keys(options.settingsFiles) : [];
       // A packed folder is read-only, so the mount points in it are made in an overlay.
-      const needsOverlay = !volume && targets.some((other) => other.place.startsWith(`${place}/`));
-      bindMount(needsOverlay ? overlay(source) : source, point.path);
+      const hasPoints = kept.length > 0 || targets.some((other) => other.place.startsWith(`${place}/`));
+      bindMount(!volume && hasPoints ? overlay(source) : source, point.path);
+      for (const name of kept) {
+        // `point` still leads to the folder beneath the mount.
+        using hidden = pinPath(point.path, name, "file");
+        using visible = pinTarget(root, join(target, name), "file");
+        bindMount(hidden.path, visible.path);
+      }
     });
   }
 }
