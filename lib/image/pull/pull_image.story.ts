@@ -1,10 +1,11 @@
-import { describe, expect, test } from "bun:test";
+import { afterEach, describe, expect, setSystemTime, test } from "bun:test";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { HOUR } from "../../base/mod.ts";
 import { eachInHome, rejection } from "../../base/testing/mod.ts";
 import { PLATFORMS } from "../format/mod.ts";
 import { openLocalImage } from "../sources/mod.ts";
-import { blobPath, hasBlob, unpackedImage } from "../store/mod.ts";
+import { blobPath, hasBlob, pruneImages, unpackedImage } from "../store/mod.ts";
 import { blobFile, MockRegistry, writeLayout } from "../testing/mod.ts";
 import { downloadImage, pullImage, type PullProgress, resolveImage } from "./mod.ts";
 
@@ -18,6 +19,7 @@ eachInHome((path) => {
     ...PLATFORMS.map((platform) => ({ platform, layers: LAYERS, config: { Cmd: ["run"] } })),
   );
 });
+afterEach(() => void setSystemTime());
 
 describe.skipIf(process.platform !== "linux")("pullImage", () => {
   test("two pulls at once download each blob once, and report their progress", async () => {
@@ -29,6 +31,16 @@ describe.skipIf(process.platform !== "linux")("pullImage", () => {
     expect(registry.requests).toHaveLength(5);
     expect(reports[0]!.phase).toBe("download");
     expect(reports.at(-1)).toMatchObject({ phase: "unpack", doneBytes: reports[0]!.totalBytes });
+  });
+
+  test("an old image that is pulled again is not pruned before its release names it", async () => {
+    using registry = new MockRegistry(folder);
+    const options = { digest, reference: registry.reference };
+    await pullImage(options);
+    setSystemTime(Date.now() + 2 * HOUR);
+    const image = await pullImage(options);
+    await pruneImages(new Set());
+    expect(unpackedImage(digest)).toEqual(image);
   });
 
   test("the registry is asked only for the blob that the peers lack", async () => {

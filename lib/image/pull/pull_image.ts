@@ -6,6 +6,8 @@ import {
   fetchBlob,
   hasBlob,
   holdStore,
+  renewBlob,
+  surveyStored,
   type UnpackedImage,
   unpackedImage,
 } from "../store/mod.ts";
@@ -32,6 +34,8 @@ export interface PullOptions extends Pick<PullJob, "digest" | "reference" | "cre
  */
 export async function pullImage(options: PullOptions): Promise<UnpackedImage> {
   if (process.platform !== "linux") throw new CellError("FAILED_PRECONDITION", "images run only on Linux");
+  // An image that is here already has to outlast pruning too, until its release names it.
+  for (const { digest } of surveyStored(options.digest, [platformOf()]).documents) renewBlob(digest);
   if (unpackedImage(options.digest) === undefined) {
     await pull({ ...options, platforms: [platformOf()], needsRoot: true });
   }
