@@ -41,6 +41,19 @@ function writeImage(folder: string, outside: string): void {
   writeLayout(folder, { layers: [layer], config });
 }
 
+test.skipIf(isSkipped).each([6, 11])(
+  "a home with room for %d files is called full, not unfit for images",
+  async (files) => {
+    await using machine = new NodeMachine();
+    const script =
+      `mkdir -p "$CELL_HOME" && mount -t tmpfs -o nr_inodes=${files},mode=700 full "$CELL_HOME" && exec "$@"`;
+    const { stdout } = await machine.cell(["doctor"], {
+      command: ["unshare", "-mn", "sh", "-c", script, "-", machine.binary],
+    });
+    expect(stdout).toMatch(/^warn +images +not checked/im);
+  },
+);
+
 describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => {
   let machine: NodeMachine;
   const at = (name: string): string => join(machine.folder, name);

@@ -7,7 +7,7 @@ import type { KnownFinding } from "../../service/findings/mod.ts";
 /** A disk with less free space counts as full. One instance's log may grow by this much. */
 const FREE_BYTES_MIN = 8 * MIB;
 /** The folders of the home that grow. Each may be on its own disk. */
-const FOLDERS = ["", "logs", "packages", "data"];
+const FOLDERS = ["", "logs", "packages", "images", "data"];
 
 /** Returns a finding for each full or read-only disk under the home. Running services continue despite them. */
 export function diskFindings(): KnownFinding[] {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { SECOND } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
 import { installCommand, removeTree, systemProgram, tryBubblewrap } from "../../host/sandbox/mod.ts";
+import { assertRoom } from "../store/mod.ts";
 
 /** Takes the steps of an image's worker. The arguments are a folder for the overlay, and bubblewrap. */
 const TRIAL = `exec 3>&2 2>/dev/null; PATH=/usr/bin:/bin; cd "$1"
@@ -17,7 +18,7 @@ const FAILURE_KEPT_MS = 30 * SECOND;
 
 let last: { readonly problem: string | undefined; readonly untilMs: number } | undefined;
 
-/** Why this machine cannot run images, with the remedy; undefined if it can. Throws if the home cannot be written. */
+/** Why this machine cannot run images, with the remedy; undefined if it can. Throws if the home is full or read-only. */
 export function imageProblem(): string | undefined {
   if (process.platform !== "linux") return "images run only on Linux";
   const bubblewrap = systemProgram("bwrap");
@@ -34,7 +35,10 @@ function tryContainer(bubblewrap: string): string | undefined {
   try {
     for (const name of ["lower", "upper", "work", "view"]) mkdirSync(join(folder, name));
     const trial = { read: [bubblewrap], write: [folder], container: { hasOutbound: false } };
-    return tryBubblewrap("own", trial, [TRIAL, "trial", folder, bubblewrap]);
+    const problem = tryBubblewrap("own", trial, [TRIAL, "trial", folder, bubblewrap]);
+    // A trial on a full disk fails as it does without overlayfs.
+    if (problem !== undefined) assertRoom(0, folder);
+    return problem;
   } finally {
     removeTree(folder);
   }

@@ -19,11 +19,13 @@ export const RUN_FOLDER: Check = { name: "run folder", run: () => examineRunFold
 /** Whether there is free space in the home. */
 export const DISK: Check = { name: "disk", run: () => examineDisk(nearestFolder(home())) };
 
-/** Checks the free space for logs, packages and data, each of which may be on its own disk. */
+/** Checks the free space for logs, packages, images and data, each of which may be on its own disk. */
 export const GROWING: Check = {
   name: "logs, packages",
   run: () => {
-    const findings = ["logs", "packages", "data"].map((name) => examineDisk(nearestFolder(join(home(), name))));
+    const findings = ["logs", "packages", "images", "data"].map((name) =>
+      examineDisk(nearestFolder(join(home(), name)))
+    );
     return findings.find(({ status }) => status !== "ok") ?? ok(`room for ${FREE_BYTES_MIN / MIB} MiB and more`);
   },
 };

@@ -1,3 +1,4 @@
+import { toCellError } from "../../../base/mod.ts";
 import { imageProblem, outboundProblem } from "../../../image/container/mod.ts";
 import { type Check, ok, warn } from "../finding.ts";
 
@@ -6,8 +7,13 @@ export const IMAGES: Check = {
   name: "images",
   run() {
     if (process.platform !== "linux") return ok("they run only on Linux; a deploy to a server works from here");
-    const problem = imageProblem();
-    if (problem !== undefined) return warn("this machine cannot run container images", problem);
+    try {
+      const problem = imageProblem();
+      if (problem !== undefined) return warn("this machine cannot run container images", problem);
+    } catch (error) {
+      // Services without an image may still work, so this is no failure.
+      return warn("not checked", toCellError(error).message);
+    }
     const lack = outboundProblem();
     if (lack === undefined) return ok("bubblewrap, overlayfs and slirp4netns");
     return warn("container images have no outbound network", lack);
