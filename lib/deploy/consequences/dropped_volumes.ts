@@ -1,4 +1,4 @@
-import { volumeFolder } from "../../image/container/mod.ts";
+import { volumeFolder } from "../../host/home/mod.ts";
 import type { SettingChange } from "../model/mod.ts";
 
 /** Returns a warning for each volume whose files the next release does not see. */

@@ -63,6 +63,11 @@ export function imagesDirectory(): string {
   return innerDirectory("images");
 }
 
+/** The folder of an image's volume, relative to the data folder. A volume within another lies within that one's folder. */
+export function volumeFolder(target: string): string {
+  return join("volumes", target);
+}
+
 /** Returns `keys/` in the home, for this user's keys and credentials. Created and checked like `runDirectory`. */
 export function keysDirectory(): string {
   return innerDirectory("keys");

@@ -80,6 +80,7 @@ export {
   runDirectory,
   sealedFolder,
   stateFile,
+  volumeFolder,
 } from "./home_paths.ts";
 export {
   EVERY_NODE,

@@ -28,6 +28,5 @@ export { type ContainerOrder, takeContainerOrder, withContainerOrder } from "./c
 export { joinRunningContainer } from "./running_container.ts";
 export { imageProblem } from "./machine_support.ts";
 export { outboundProblem } from "../../host/sandbox/mod.ts";
-export { volumeFolder } from "./volumes.ts";
 export { PROCESSORS_FOLDER } from "./container_command.ts";
 export { hasUserHint } from "./user_hint.ts";

@@ -1,19 +1,13 @@
 import { chmodSync, closeSync, cpSync, lstatSync, openSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { holdsWithin } from "../../base/mod.ts";
-import { HERE_SUFFIX } from "../../host/home/mod.ts";
+import { HERE_SUFFIX, volumeFolder } from "../../host/home/mod.ts";
 import { syncFileSystem, tryLockExclusive } from "../../host/sys/mod.ts";
 import { resolveInRoot } from "../store/mod.ts";
 import { type PinnedPath, pinPath } from "./pinned_path.ts";
 
 /** The copy of the image's files, until it is complete. It is not replicated. */
 const DRAFT = `.volume${HERE_SUFFIX}`;
-const VOLUMES = "volumes";
-
-/** The folder of a volume, relative to the data folder. A volume within another lies within that one's folder. */
-export function volumeFolder(target: string): string {
-  return join(VOLUMES, target);
-}
 
 /** Opens the folder of a volume. If it is missing or empty, it first gets the files that the image has at `target`. */
 export async function openVolume(dataFolder: string, target: string, imageRoot: string): Promise<PinnedPath> {
@@ -28,7 +22,7 @@ export async function openVolume(dataFolder: string, target: string, imageRoot: 
 async function fillIfEmpty(volume: string, seed: string, dataFolder: string): Promise<void> {
   // A task may start at the same time as the worker.
   using files = new DisposableStack();
-  const lock = files.adopt(openSync(join(dataFolder, VOLUMES), "r"), closeSync);
+  const lock = files.adopt(openSync(join(dataFolder, volumeFolder("/")), "r"), closeSync);
   await holdsWithin(Infinity, () => tryLockExclusive(lock));
   if (readdirSync(volume).length > 0) return;
   chmodSync(volume, lstatSync(seed).mode & 0o777 | 0o700);
