@@ -65,7 +65,7 @@ export function withContainer(plan: SandboxPlan, imageRoot: string): SandboxPlan
 }
 
 /** The unpacked image of a package; undefined for a package without one. Throws NOT_FOUND if this node lacks it. */
-export function imageOf(sha256: string): Pick<ContainerOrder, "root" | "config"> | undefined {
+export function unpackedImageOf(sha256: string): Pick<ContainerOrder, "root" | "config"> | undefined {
   const { image, entry } = packageManifest(sha256);
   const unpacked = image && unpackedImage(image.digest);
   if (image === undefined || unpacked !== undefined) return unpacked;
@@ -80,7 +80,7 @@ export function workerVariables(plan: SandboxPlan | undefined, env: Variables): 
 /** The order for a worker whose plan is from `withContainer`. `env` has all variables of the release. */
 export function containerOrder(plan: SandboxPlan, sha256: string, env: Variables, worker: Launch): ContainerOrder {
   return {
-    ...imageOf(sha256)!,
+    ...unpackedImageOf(sha256)!,
     env: {
       ...filtered(env, (name) => !OF_WORKER.includes(name)),
       ...filtered(worker.env, (name) => SHARED.includes(name)),

@@ -48,7 +48,7 @@ import {
   showsFiles,
 } from "../../project/package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
-import { containerOrder, imageOf, imageWarnings, joinInstance, withContainer } from "./image_sandbox.ts";
+import { containerOrder, imageWarnings, joinInstance, unpackedImageOf, withContainer } from "./image_sandbox.ts";
 import type { WorkerCode } from "./process_manager.ts";
 import { addViewsToLegacySandboxes, SHARED_FILES_WARNING } from "./release_mounts.ts";
 import { collectorAuthorityFiles } from "./worker_environment.ts";
@@ -156,7 +156,7 @@ export class ReleaseSandboxes {
       completePackage(code.package);
       this.#makeAssetFolder(id.service, code);
     }
-    const image = imageOf(code.package);
+    const image = unpackedImageOf(code.package);
     const plan = planSandbox(chosen, {
       service: id.service,
       instance,

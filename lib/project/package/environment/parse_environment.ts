@@ -10,7 +10,7 @@ const NAME_RULE = "letters, digits, underscores, dots and hyphens, and no digit 
 const OWN_PREFIX = "CELL_";
 /** The secret that encrypts the backup of `[cell.data]`. */
 export const BACKUP_KEY_SECRET = "CELL_BACKUP_KEY";
-/** The secret with "USER:PASSWORD" for the registry of a service's image. Only agents read it. */
+/** The secret with "USER:PASSWORD@REGISTRY" for the registry of a service's image. Only agents read it. */
 export const REGISTRY_LOGIN_SECRET = "CELL_REGISTRY_LOGIN";
 /** The variables with the reserved prefix that users may set. */
 const OPEN_NAMES: ReadonlySet<string> = new Set([TRANSPORT_VARIABLE, BACKUP_KEY_SECRET, REGISTRY_LOGIN_SECRET]);
