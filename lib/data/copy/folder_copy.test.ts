@@ -14,11 +14,19 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Random } from "../../base/sim/mod.ts";
-import { type Change, encodeChanges, FileTable, FolderWriter, PLAIN_BLOCK_BYTES, scanFolder } from "../changes/mod.ts";
+import {
+  type Change,
+  encodeChanges,
+  FileTable,
+  FolderWriter,
+  PLAIN_BLOCK_BYTES,
+  scanFolder,
+  type TableEntry,
+} from "../changes/mod.ts";
 import { type CopyState, SPANS_MAX } from "../replication/mod.ts";
 import { FolderCopy } from "./folder_copy.ts";
 import type { Takeover } from "./forks.ts";
-import { isFork } from "./set_aside.ts";
+import { isFork, setAsideExcluded } from "./set_aside.ts";
 
 const FOLLOWER: CopyState = {
   id: "one",
@@ -214,6 +222,19 @@ test.skipIf(process.platform !== "linux")(
   },
 );
 
+test.skipIf(process.platform !== "linux")("excluded files of another disk do not fill the home's", async () => {
+  const files = [{ kind: "file", path: "film", size: 2 ** 52 } as TableEntry];
+  await expect(setAsideExcluded("/proc", files, ["film"], root)).rejects.toThrow("Move or delete them");
+  await setAsideExcluded(root, files, ["film"], root);
+});
+
+test("a folder with excluded files can become a copy for the first time", async () => {
+  exclude = ["*.log"];
+  await Bun.write(join(folder, "run.log"), "earlier");
+  await following("");
+  expect(read(root, "meta/excluded/run.log")).toBe("earlier");
+});
+
 test.each(["../outside", "/outside", "a/../../outside", ""])("the path %j is refused", async (path) => {
   await expect(commit(await following(), file(path, "x"))).rejects.toThrow("wrong kind or path");
   expect(readdirSync(root).sort()).toEqual(["data", "meta"]);
@@ -222,6 +243,7 @@ test.each(["../outside", "/outside", "a/../../outside", ""])("the path %j is ref
 test("a discarded follower leaves nothing", async () => {
   const copy = await following();
   await commit(copy, file("a", "1"));
+  if (process.platform === "linux") await commit(copy, file("not UTF-8: \udce9", "1"));
   await copy.discard(false);
   expect([readdirSync(folder), readdirSync(join(root, "meta")), opened().state]).toEqual([[], [], undefined]);
 });

@@ -227,7 +227,7 @@ export class FolderCopy implements CopyDisk {
           setAsideIn: undefined,
           journalSalt: newSalt(),
         });
-        for (const name of namesIn(folder)) if (name !== ID_FILE) await removeTree(join(folder, name));
+        for (const name of namesIn(folder)) if (name !== ID_FILE) await removeTree(`${folder}/${name}`);
         log("other nodes have all its copies, so this node has given up its own");
       }
       this.#forget();

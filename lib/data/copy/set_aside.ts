@@ -1,6 +1,6 @@
-import { constants, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { constants, mkdirSync, readdirSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
 import { copyFile, open } from "node:fs/promises";
-import { orElse } from "../../base/mod.ts";
+import { CellError, formatSize, orElse } from "../../base/mod.ts";
 import { folderOf, joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
 import {
@@ -15,6 +15,7 @@ import {
   type TableEntry,
 } from "../changes/mod.ts";
 import { isNeverCopied, PathFilter } from "../watch/mod.ts";
+import { makeMetaFolder } from "./state_file.ts";
 
 /**
  * Why a node saved its files before replication overwrote them. "tail": a former owner's files, whose extra writes were
@@ -60,7 +61,8 @@ export async function setAsideFork(folder: string, table: FileTable, metaFolder:
 
 /**
  * Links a former owner's excluded files into the folder `excluded`, in place of those of its previous ownership. No other
- * node has these files, and the new owner is about to remove them from this copy.
+ * node has these files, and the new owner is about to remove them from this copy. Throws RESOURCE_EXHAUSTED if they do
+ * not fit.
  */
 export async function setAsideExcluded(
   folder: string,
@@ -70,11 +72,24 @@ export async function setAsideExcluded(
 ): Promise<void> {
   if (exclude.length === 0) return;
   const [filter, paths] = [new PathFilter(exclude), new Set<string>()];
-  for (const { path } of files) {
-    if (!filter.ignores(path, false) || isNeverCopied(path, false)) continue;
+  const excluded = files.filter(({ path }) => filter.ignores(path, false) && !isNeverCopied(path, false));
+  if (excluded.length === 0) return;
+  makeMetaFolder(metaFolder);
+  assertRoomFor(excluded, folder, metaFolder);
+  for (const { path } of excluded) {
     for (let one = path; one !== ""; one = parentOf(one)) paths.add(one);
   }
-  if (paths.size > 0) await duplicateTree(folder, [...paths].sort(), joinPath(metaFolder, EXCLUDED_FOLDER), "link");
+  await duplicateTree(folder, [...paths].sort(), joinPath(metaFolder, EXCLUDED_FOLDER), "link");
+}
+
+/** Files on another disk cannot be linked. Their copies may take half of the free space, since the agent needs some too. */
+function assertRoomFor(excluded: readonly TableEntry[], folder: string, metaFolder: string): void {
+  if (statSync(folder).dev === statSync(metaFolder).dev) return;
+  const bytes = excluded.reduce((sum, entry) => sum + (entry.kind === "file" ? entry.size : 0), 0);
+  const { bavail, bsize } = statfsSync(metaFolder);
+  if (bytes <= bavail * bsize / 2) return;
+  const files = `${folder} has ${formatSize(bytes)} of excluded files`;
+  throw new CellError("RESOURCE_EXHAUSTED", `${files}, too much to set aside in ${metaFolder}. Move or delete them`);
 }
 
 /**

@@ -42,9 +42,7 @@ export function readCopyState(metaFolder: string): StoredCopy | undefined {
  * sync.
  */
 export function writeCopyState(metaFolder: string, dataFolder: string, state: StoredCopy): void {
-  if (mkdirSync(metaFolder, { recursive: true, mode: 0o700 }) !== undefined) {
-    for (const folder of [dirname(metaFolder), dirname(dirname(metaFolder))]) syncPath(folder);
-  }
+  makeMetaFolder(metaFolder);
   if (idIn(dataFolder) !== state.id) {
     rmSync(join(dataFolder, ID_FILE), { recursive: true, force: true });
     replaceFile(join(dataFolder, ID_FILE), state.id);
@@ -64,4 +62,11 @@ export function idIn(dataFolder: string): string | undefined {
       closeSync(fd);
     }
   }, undefined);
+}
+
+/** Durably creates the folder for a copy's state, unless it exists. */
+export function makeMetaFolder(metaFolder: string): void {
+  if (mkdirSync(metaFolder, { recursive: true, mode: 0o700 }) !== undefined) {
+    for (const folder of [dirname(metaFolder), dirname(dirname(metaFolder))]) syncPath(folder);
+  }
 }
