@@ -10,6 +10,7 @@ import {
   FIRST_FORMAT,
 } from "../../data/changes/mod.ts";
 import type { CopyMessage, CopyPeer, SessionHeader } from "../../data/replication/mod.ts";
+import { unlessTooOld } from "../../service/agent_client/mod.ts";
 
 /** The minimum size of a message that is compressed. Compressing a few pages would take longer than sending them. */
 const COMPRESSED_BYTES_MIN = 32 * KIB;
@@ -33,9 +34,9 @@ export class CopyPeers {
         const isWorthIt = similar?.format === CHANGE_FORMAT &&
           similar.entries.size + similar.blocks >= DIFFERENCE_ITEMS_MIN;
         const digests = isWorthIt ? similar.digests : NO_DIGESTS;
-        const answer = await Array.fromAsync(agent().openCopyAs(service, header, CHANGE_FORMAT, digests)).catch(
-          ignoreMissingMethod,
-        );
+        const answer = await unlessTooOld(Array.fromAsync(agent().openCopyAs(service, header, CHANGE_FORMAT, digests)));
+        // Each agent with `openCopyAs` has `sendPiece` too.
+        keepsOrder = answer !== undefined;
         const format = answer?.shift()?.[0] ?? FIRST_FORMAT;
         const [id, ...pieces] = answer ?? await Array.fromAsync(agent().openCopy(service, header));
         const table = isWorthIt && format === CHANGE_FORMAT
@@ -43,7 +44,7 @@ export class CopyPeers {
           : FileTable.decode(pieces, format);
         return { id: Buffer.from(id!).toString(), table };
       },
-      point: async () => (await agent().copyPoint(service).catch(ignoreMissingMethod))?.[0],
+      point: async () => (await agent().copyPoint(service).catch(ignoreMissing))?.[0],
       keepHistory: (checksum) => agent().keepCopyHistory(service, checksum),
       get keepsOrder() {
         return keepsOrder;
@@ -53,10 +54,8 @@ export class CopyPeers {
         const isCompressed = message.changes.length >= COMPRESSED_BYTES_MIN;
         const changes = isCompressed ? Bun.zstdCompressSync(message.changes, { level: 1 }) : message.changes;
         const piece = { ...message, changes, isCompressed };
-        if (keepsOrder) return await agent(isCompressed && message.checksum === "").sendPiece(service, piece, number);
-        // A session's first message shows whether the follower has the method.
-        if (number === 0) await agent().sendPiece(service, piece, 0).then(() => keepsOrder = true, ignoreMissingMethod);
-        if (!keepsOrder) await agent().sendChanges(service, piece);
+        if (keepsOrder) await agent(isCompressed && message.checksum === "").sendPiece(service, piece, number);
+        else await agent().sendChanges(service, piece);
       },
     };
   }
@@ -92,8 +91,8 @@ export class CopyPeers {
   }
 }
 
-/** Rethrows an error unless it means that the other agent lacks the method, as one of Cell 0.2.0 does. */
-function ignoreMissingMethod(error: unknown): undefined {
+/** Rethrows an error unless it means that the other agent lacks the service, or the method as in Cell 0.2.0. */
+function ignoreMissing(error: unknown): undefined {
   if (!["NOT_FOUND", "UNIMPLEMENTED"].includes(toCellError(error).code)) throw error;
 }
 
