@@ -9,6 +9,7 @@ import {
   replayFrames,
   Repository,
 } from "../../lib/data/backup/mod.ts";
+import { NOT_UTF8 } from "../../lib/data/capture/mod.ts";
 import { CHANGE_FORMAT, moveEntry, namesIn, removeTreeSync } from "../../lib/data/changes/mod.ts";
 import { syncPath } from "../../lib/host/sys/mod.ts";
 import { connectToOwner, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
@@ -79,7 +80,8 @@ async function pullFromOwner(service: string, folder: string, at: Date | undefin
     const problems = backup?.problem && !backup.lacking?.isOnlyProblem ? [`its backup ${backup.problem}`] : [];
     return { state, warnings: [...stateWarnings(described), ...problems] };
   }
-  const left = unprotected.map(({ path }) => path);
+  // This command receives the names that only Cell 0.2.0 cannot copy.
+  const left = unprotected.filter(({ reason }) => reason !== NOT_UTF8).map(({ path }) => path);
   return { state, warnings: left.length > 0 ? [`not protected, and so left out: ${nameList(left)}`] : [] };
 }
 

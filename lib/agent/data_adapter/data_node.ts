@@ -133,7 +133,11 @@ export class DataNode implements DataApi {
 
   async dataStatus(service: string): Promise<NodeDataStatus> {
     await this.options.fleet().informed();
-    return await nodeDataStatus(this.options.cluster.name, this.#required(service));
+    return await nodeDataStatus(
+      this.options.cluster.name,
+      this.#required(service),
+      this.transfers.omittedFromPull(service),
+    );
   }
 
   holdData(service: string): AsyncGenerator<boolean, void, void> {

@@ -1,5 +1,6 @@
 import { lstatSync } from "node:fs";
 import { counted, nameList, orElse, takeoverAdvice } from "../../base/mod.ts";
+import type { UnprotectedFile } from "../../data/capture/mod.ts";
 import { namesIn } from "../../data/changes/mod.ts";
 import { type FolderCopy, isFork, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
@@ -34,8 +35,12 @@ export interface LocalCopy {
   ownName(): string;
 }
 
-/** See `DataApi.dataStatus`. */
-export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<NodeDataStatus> {
+/** See `DataApi.dataStatus`, and `Transfers.omittedFromPull` for `omitted`. */
+export async function nodeDataStatus(
+  node: string,
+  copy: LocalCopy,
+  omitted: readonly UnprotectedFile[] = [],
+): Promise<NodeDataStatus> {
   const { disk, replica } = copy;
   const followed = await disk.position();
   const { files, caches } = followed === undefined ? await listFiles(copy) : { files: [], caches: [] };
@@ -70,7 +75,7 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
       ),
       ...coverageWarnings(caches, replica.owner?.capture.skewedDatabases ?? []),
     ],
-    owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files),
+    owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files, omitted),
   };
 }
 
@@ -179,7 +184,9 @@ function ownedStatus(
   { settings, backup, nodeName }: LocalCopy,
   owner: Owner,
   files: readonly DataFile[],
+  omitted: readonly UnprotectedFile[] = [],
 ): OwnedDataStatus {
+  const unprotected = new Map([...owner.capture.unprotected, ...omitted].map((file) => [file.path, file]));
   const others = [...owner.links.values()].map((link): CopyStatus => {
     const { node, id = "", lagMs, isSilent, error = null, failures } = link;
     const state = isSilent ? "unreachable" : owner.isInSync(id) ? "in sync" : "catching up";
@@ -195,7 +202,7 @@ function ownedStatus(
     fileCount: files.length,
     bytes: files.reduce((total, { bytes }) => total + bytes, 0),
     files: files.toSorted((one, other) => other.bytes - one.bytes).slice(0, LISTED_FILES_MAX),
-    unprotected: owner.capture.unprotected.slice(0, LISTED_FILES_MAX),
+    unprotected: [...unprotected.values()].slice(0, LISTED_FILES_MAX),
     backup: backup(),
   };
 }

@@ -14,7 +14,7 @@ import {
   schemaChangesSince,
   type Variables,
 } from "../../data/backup/mod.ts";
-import { NOT_UTF8 } from "../../data/capture/mod.ts";
+import { NOT_UTF8, type UnprotectedFile } from "../../data/capture/mod.ts";
 import { CHANGE_FORMAT, FileTable, FIRST_FORMAT, removeTree, removeTreeSync } from "../../data/changes/mod.ts";
 import { copiesFolder } from "../../host/home/mod.ts";
 import { dataSettings, packageManifest } from "../../project/package/mod.ts";
@@ -37,10 +37,13 @@ const STAGED = "staged";
 const CONVERTED = "converted";
 /** How long a deploy waits for the backup to store the present files, and for a probe of its place. */
 const [STORE_MS_MAX, PROBE_MS_MAX] = [3 * SECOND, 7 * SECOND];
+/** How long after its pull a command of Cell 0.2.0 may ask which files were left out. */
+const OMITTED_KEPT_MS = 30 * SECOND;
 
 interface Entry extends OwnedData {
   readonly metaFolder: string;
   readonly backup: OwnedBackup;
+  omitted?: { readonly files: readonly UnprotectedFile[]; readonly untilMs: number };
 }
 
 /** The backups, pulls, pushes and restores of the data that this node owns. */
@@ -95,6 +98,12 @@ export class Transfers implements DataTransferApi {
     return this.#entries.get(service)?.backup.status ?? null;
   }
 
+  /** The files that a command of Cell 0.2.0 has just been unable to pull. It warns only if they count as unprotected. */
+  omittedFromPull(service: string): readonly UnprotectedFile[] {
+    const omitted = this.#entries.get(service)?.omitted;
+    return omitted !== undefined && performance.now() < omitted.untilMs ? omitted.files : [];
+  }
+
   /** See `DataApi.tryBackup`. `copy` stands for the owner while the data has none. */
   async tryBackup(service: string, place: string, copy: Author): Promise<string | null> {
     // The first snapshot takes the place, so that the next service of the same deploy finds it taken.
@@ -138,14 +147,14 @@ export class Transfers implements DataTransferApi {
   async *pullDataAs(service: string, wanted: number, at?: Date): AsyncGenerator<DataFrame, void, void> {
     const format = wanted >= CHANGE_FORMAT ? CHANGE_FORMAT : FIRST_FORMAT;
     if (at !== undefined) return yield* this.#pullBackup(service, format, at);
-    const { capture, ended } = this.#required(service);
-    using reader = capture.reader(new FileTable(format));
+    const entry = this.#required(service);
+    using reader = entry.capture.reader(new FileTable(format));
     for await (const frame of readFrames(reader)) {
-      if (ended.aborted) throw notOwner(service);
-      const omitted = frame.mark && reader.lacking.find(({ reason }) => reason === NOT_UTF8);
-      if (omitted) throw new CellError("FAILED_PRECONDITION", `reading ${omitted.path}: ${NOT_UTF8}. Use a newer cell`);
+      if (entry.ended.aborted) throw notOwner(service);
       yield frame;
     }
+    const files = reader.lacking.filter(({ reason }) => reason === NOT_UTF8);
+    if (format === FIRST_FORMAT) entry.omitted = { files, untilMs: performance.now() + OMITTED_KEPT_MS };
   }
 
   async *pullData(service: string, at?: Date): AsyncGenerator<DataFrame, void, void> {

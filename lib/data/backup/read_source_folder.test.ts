@@ -1,10 +1,11 @@
 import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
-import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { SqlProcess } from "../capture/testing/sql_process.ts";
-import { readSourceFolder, replayFrames } from "./mod.ts";
+import { FIRST_FORMAT } from "../changes/mod.ts";
+import { convertFrames, readSourceFolder, replayFrames } from "./mod.ts";
 
 let root: string;
 eachInFolder((folder) => root = folder);
@@ -32,3 +33,14 @@ for (const mode of ["wal", "delete"]) {
     },
   );
 }
+
+test.skipIf(process.platform !== "linux")(
+  "with Cell 0.2.0, a name that is not UTF-8 fails a push but no pull",
+  async () => {
+    const [source, target] = [mkdtempSync(join(root, "a")), mkdtempSync(join(root, "b"))];
+    for (const name of ["tea", "café"]) writeFileSync(Buffer.from(join(source, name), "latin1"), "");
+    await expect(replayFrames(readSourceFolder(source, FIRST_FORMAT))).rejects.toThrow("not UTF-8");
+    await replayFrames(convertFrames(readSourceFolder(source), FIRST_FORMAT, join(root, "draft"), undefined), target);
+    expect(readdirSync(target)).toEqual(["tea"]);
+  },
+);

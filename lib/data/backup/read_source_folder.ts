@@ -1,7 +1,7 @@
 import { mkdir } from "node:fs/promises";
 import { CellError, GIB, holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import { type ByteRange, joinPath, tryLockShared } from "../../host/sys/file_events/mod.ts";
-import { openCapture } from "../capture/mod.ts";
+import { NOT_UTF8, openCapture } from "../capture/mod.ts";
 import { FileTable, removeTree } from "../changes/mod.ts";
 import { findDatabases, openToRead } from "./find_databases.ts";
 import { type Frame, readFrames, replayFrames } from "./frames.ts";
@@ -13,9 +13,14 @@ const WAL_VERSION = 2;
 
 /**
  * Yields the contents of a user's folder as frames of encoded changes, without modifying the folder. Throws
- * FAILED_PRECONDITION rather than skip a file, also one whose name `format` cannot express.
+ * FAILED_PRECONDITION rather than skip a file, also one whose name `format` cannot express, unless the reason
+ * is `toleratedReason`.
  */
-export async function* readSourceFolder(folder: string, format?: number): AsyncGenerator<Frame, void, void> {
+export async function* readSourceFolder(
+  folder: string,
+  format?: number,
+  toleratedReason?: string,
+): AsyncGenerator<Frame, void, void> {
   using locks = new DisposableStack();
   for (const { path, header } of findDatabases(folder)) {
     if (header[18] === WAL_VERSION) continue;
@@ -32,13 +37,16 @@ export async function* readSourceFolder(folder: string, format?: number): AsyncG
   await capture.onProgramEnd();
   using reader = capture.reader(new FileTable(format));
   for await (const frame of readFrames(reader)) {
-    const [left] = frame.mark === null ? [] : capture.unprotected;
+    const [left] = frame.mark === null ? [] : capture.unprotected.filter(({ reason }) => reason !== toleratedReason);
     if (left !== undefined) throw unreadable(joinPath(folder, left.path), left.reason);
     yield frame;
   }
 }
 
-/** Yields the last state of `frames` in an earlier format. The state passes through `draft`, a temporary folder. */
+/**
+ * Yields the last state of `frames` in an earlier format, without the names that this format cannot express. The state
+ * passes through `draft`, a temporary folder.
+ */
 export async function* convertFrames(
   frames: AsyncIterable<Frame>,
   format: number,
@@ -48,7 +56,7 @@ export async function* convertFrames(
   await mkdir(draft, { recursive: true, mode: 0o700 });
   try {
     const { time } = await replayFrames(frames, draft, signal);
-    for await (const { changes, mark } of readSourceFolder(draft, format)) {
+    for await (const { changes, mark } of readSourceFolder(draft, format, NOT_UTF8)) {
       yield { changes, mark: mark && { ...mark, timeMs: time.getTime() } };
     }
   } finally {

@@ -113,6 +113,10 @@ test.skipIf(process.platform !== "linux" || whyNoReleasedBinary(RELEASE) !== und
 
     expect(await renamePhotos(newer, older, "holiday")).toBe(true);
     expectPhotos(join(await pull(newer, released, "--at", await untilBackedUp(newer)), "holiday"));
+    writeFileSync(Buffer.from(at(newer, "café"), "latin1"), "");
+    const partial = await newer.ok(["data", "pull", "stock", "partial"], { command: released });
+    expect(partial.stderr).toContain("left out: caf");
+    expect((await newer.ok(["data", "pull", "stock", "whole"])).stderr).not.toContain("left out");
     await expectExactTransfers(newer, older);
     expect(existsSync(at(newer, "older"))).toBe(false);
     expectPhotos(join(newer.home, "copies/stock/excluded/older"));
