@@ -1,6 +1,13 @@
 import { dataSettings } from "../../project/package/mod.ts";
 import { warnOfBackup } from "../consequences/mod.ts";
-import type { DeployContext, DeployOptions, Prepared, PreviewedRelease, Target } from "../model/mod.ts";
+import {
+  type DeployContext,
+  type DeployOptions,
+  type Prepared,
+  type PreviewedRelease,
+  report,
+  type Target,
+} from "../model/mod.ts";
 import { withBackupKey } from "./backup_key.ts";
 import { previewInCluster, releaseInCluster } from "./cluster_target.ts";
 import { previewOnNode, releaseOnNode } from "./node_target.ts";
@@ -54,5 +61,10 @@ async function releaseWithBackup(
   const { built } = release;
   await withBackupKey(context, built, options, () => releaseInCluster(context, release, options));
   const place = dataSettings(built.config)?.backup;
-  if (place !== undefined && !options.detach) await warnOfBackup(context, built.service, place);
+  if (place === undefined) return;
+  const { service } = built;
+  // The owner learns the place and the credentials only with the release, for which `--detach` does not wait.
+  if (options.detach) {
+    report(context, "detached", service, `${service}: its backup was not tried; see cell data ${service}`);
+  } else await warnOfBackup(context, service, place);
 }
