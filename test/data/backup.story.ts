@@ -87,12 +87,14 @@ story("a dropped table comes back by cell data restore --at, on a new cluster", 
   expect(await fresh.call<string>("orders", "sql", "SELECT item FROM orders")).toBe("tea");
   await untilBackedUp(fresh);
 
-  await expectFailedMigrationUndone(fresh);
+  for (const failing of ["migration", "release"] as const) await expectMigrationUndone(fresh, failing);
   await expectLackingFileNamed(fresh);
   await fresh.ok(["secret", "set", "second", "--new", "--env-file", "s3.env"]);
   await fresh.ok(["secret", "set", "second", "CELL_BACKUP_KEY", "--new"], { stdin: key });
   const stopped = await fresh.ok(["deploy", "orders/orders.ts", "--name", "second", "--instances", "0"]);
   expect(stopped.stderr).toMatch(/warning: second: its backup .* other data/);
+  const detached = await fresh.ok(["deploy", "orders/orders.ts", "--name", "second", "--detach"]);
+  expect(detached.stderr).toContain("its backup was not tried");
 });
 
 async function expectPullWithoutAgent(laptop: ClusterNode, key: string, at: string): Promise<void> {
@@ -103,17 +105,20 @@ async function expectPullWithoutAgent(laptop: ClusterNode, key: string, at: stri
   expect(pulled.query("SELECT item FROM orders").values()).toEqual([["tea"]]);
 }
 
-async function expectFailedMigrationUndone(node: ClusterNode): Promise<void> {
+async function expectMigrationUndone(node: ClusterNode, failing: "migration" | "release"): Promise<void> {
   node.write(
     "orders/migrate.ts",
-    'import { Database } from "bun:sqlite"; new Database("orders.db").run("DROP TABLE orders"); process.exit(1);',
+    'import { Database } from "bun:sqlite"; new Database("orders.db").run("DROP TABLE orders");' +
+      (failing === "migration" ? "process.exit(1);" : ""),
   );
+  node.write("orders/orders.ts", `${SQL_SERVICE}\nif (process.env.IS_BROKEN) throw new Error("broken");`);
   node.write("orders/cell.toml", `[cell]\nbefore_release = ["./migrate.ts"]\n${DATA_TABLE}`);
-  await node.call("orders", "sql", "INSERT INTO orders VALUES ('cake')");
-  const { stderr } = await node.cell(["deploy", "orders/orders.ts"]);
+  await node.call("orders", "sql", `UPDATE orders SET item = '${failing}'`);
+  const { stderr } = await node.cell(["deploy", "orders/orders.ts", "--env", "IS_BROKEN=1"]);
   expect(stderr).toMatch(/The data may have changed.*cell data restore/);
   await node.ok([.../cell (data restore \S+ --at \S+)/.exec(stderr)![1]!.split(" "), "--yes"]);
-  expect(await node.call<string>("orders", "sql", "SELECT item FROM orders")).toBe("tea,cake");
+  expect(await node.call<string>("orders", "sql", "SELECT item FROM orders")).toBe(failing);
+  node.write("orders/orders.ts", SQL_SERVICE);
   node.write("orders/cell.toml", DATA_TABLE);
 }
 

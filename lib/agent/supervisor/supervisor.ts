@@ -371,6 +371,9 @@ export class Supervisor {
   /** Stores a rollout result, and only then passes the new spec to the core. */
   #settle(effect: ResultEffect): void {
     const { service } = effect;
+    const advice = effect.kind === "abort"
+      ? this.#beforeRelease?.adviceAfterSuccess(service, effect.release)
+      : undefined;
     try {
       if (!recordRolloutResult(effect, this.deployed, this.options.store)) return;
       const undone = this.deployed.failureOf(service);
@@ -384,7 +387,7 @@ export class Supervisor {
       setTimeout(() => this.apply([effect]), STORE_RETRY_MS).unref();
       return;
     }
-    if (effect.kind !== "promote") this.#undone(service, effect);
+    if (effect.kind !== "promote") this.#undone(service, effect, advice);
   }
 
   /**
@@ -398,8 +401,10 @@ export class Supervisor {
   }
 
   /** Records a failed change. It reads the log now, because the failed instance may be restarted soon. */
-  #undone(service: string, failure: Failure): void {
-    this.deployed.failed(service, this.#failure("ABORTED", service, failure));
+  #undone(service: string, failure: Failure, advice?: string): void {
+    const error = this.#failure("ABORTED", service, failure);
+    if (advice !== undefined) error.message += `\n${advice}`;
+    this.deployed.failed(service, error);
   }
 
   #failure(code: Code, service: string, failure: Failure): CellError {

@@ -29,6 +29,8 @@ export interface BeforeReleaseHost {
 /** Runs `before_release` for each release that is marked as due. An interrupted run leaves the mark, and so begins again. */
 export class BeforeReleaseRuns {
   readonly #runs = new Map<string, { readonly release: StoredRelease; task?: Task }>();
+  /** The last successful run of each service. */
+  readonly #succeeded = new Map<string, { readonly release: StoredRelease; readonly restoreAt: Date | undefined }>();
   #marked = { revision: -1, services: [] as string[] };
 
   constructor(
@@ -45,6 +47,7 @@ export class BeforeReleaseRuns {
     const { revision } = this.deployed;
     if (revision !== this.#marked.revision) {
       const marked = this.deployed.all().filter(({ releases }) => releases.at(-1)?.marks.beforeRelease === "due");
+      for (const name of this.#succeeded.keys()) if (!this.deployed.get(name)) this.#succeeded.delete(name);
       this.#marked = { revision, services: marked.map(({ name }) => name) };
     }
     for (const [service, { release, task }] of this.#runs) {
@@ -56,6 +59,13 @@ export class BeforeReleaseRuns {
       this.#runs.set(service, { release });
       outsideCalls(() => void this.#run(service, release).then(() => (this.#runs.delete(service), this.review())));
     }
+  }
+
+  /** Returns the advice for a failure of this stored release, if its `before_release` has succeeded under this agent. */
+  adviceAfterSuccess(service: string, number: number): string | undefined {
+    const run = this.#succeeded.get(service);
+    const release = this.deployed.get(service)?.releases.find((one) => one.number === number);
+    return run && isSame(release, run.release) ? changedDataAdvice(service, run.restoreAt) : undefined;
   }
 
   #dueOf(service: string): StoredRelease | undefined {
@@ -92,6 +102,7 @@ export class BeforeReleaseRuns {
     }).catch((error: unknown) => toCellError(error).message);
     const isCut = this.tasks.isEnding || started?.hasLease() === false || started?.task.stopReason === INTERRUPTED;
     if (failure !== undefined && isCut) return host.tell(service, "info", `before_release ${INTERRUPTED}`);
+    if (failure === undefined) this.#succeeded.set(service, { release, restoreAt });
     const headline = failure && `before_release has failed: ${failure}`;
     host.tell(service, headline ? "error" : "info", headline ?? "before_release has succeeded");
     const advice = failure !== undefined && started !== undefined ? changedDataAdvice(service, restoreAt) : undefined;
@@ -130,7 +141,7 @@ async function follow(started: Task, timeoutMs: number, output: { tail: string }
 }
 
 function changedDataAdvice(service: string, restoreAt: Date | undefined): string {
-  const changed = "The data may have changed: the command's writes are not undone";
+  const changed = "The data may have changed: the writes of before_release are not undone";
   if (restoreAt === undefined) return changed;
   return `${changed}. To rewind the data to the moment before it, and lose all later writes: ` +
     `cell data restore ${service} --at ${restoreAt.toISOString()}`;
