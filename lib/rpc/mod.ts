@@ -81,7 +81,14 @@ export {
   writeError,
   writeTraceparent,
 } from "./call_conventions/mod.ts";
-export { DeadPeerDetector, type OutputHold, outputHold, PushedStream, setOutputHold } from "./connection/mod.ts";
+export {
+  DeadPeerDetector,
+  IncomingStream,
+  type OutputHold,
+  outputHold,
+  PushedStream,
+  setOutputHold,
+} from "./connection/mod.ts";
 export { LatencyHistogram, serverLatencySummary } from "./stats/mod.ts";
 export {
   createServer,

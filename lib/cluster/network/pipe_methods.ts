@@ -2,8 +2,8 @@ import { type Link, type RemotePeer, tunnelLink } from "../../net/mod.ts";
 import { CellError, ConnectionQuota, holdsWithin } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { pipeToTcp } from "../../net/tls/mod.ts";
-import { currentCall } from "../../rpc/mod.ts";
-import type { LocalNode, PeerAnswers } from "../peer_api/mod.ts";
+import { currentCall, IncomingStream } from "../../rpc/mod.ts";
+import { type LocalNode, type PeerAnswers, TUNNEL_WINDOW_BYTES } from "../peer_api/mod.ts";
 import { type PeerPool, type RelayTable, relayToSandbox, sandboxSocketOf } from "../connections/mod.ts";
 import type { AdvertisementTable } from "../service_discovery/mod.ts";
 
@@ -55,6 +55,7 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
       }
       using _slot = relays.take(caller.node, `relaying to ${instance}`);
       using _entry = ends.relayTable.add({ peer: currentCall()!.peer, instance });
+      widenBetweenAgents(instance, bytes);
       yield* port ? pipeToTcp(bytes, { host: ends.instanceHost, port }) : relayToSandbox(bytes, socket!);
     },
 
@@ -71,6 +72,7 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
         });
       }
       using _entry = ends.relayTable.add({ peer, instance, node });
+      widenBetweenAgents(instance, bytes);
       yield* agent.relay(instance, bytes);
     },
 
@@ -90,6 +92,12 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
       yield* carry(ends.peerOf(node), bytes, (link) => ends.node.acceptAgent(link));
     },
   };
+}
+
+/** Gives the running call's stream a larger window if it leads from an agent to an agent. */
+function widenBetweenAgents(instance: string, bytes: AsyncIterable<Uint8Array>): void {
+  const isBetweenAgents = instance === NUCLEUS && currentCall()!.caller.service === NUCLEUS;
+  if (isBetweenAgents && bytes instanceof IncomingStream) bytes.widen(TUNNEL_WINDOW_BYTES);
 }
 
 /** Wraps the request and response streams of a call from `peer` as a `Link`, and passes the link to `use`. */

@@ -28,5 +28,6 @@ export {
   type PeerMethod,
   SEALED_FILE_BYTES_MAX,
   SPECIES_CALLERS_MAX,
+  TUNNEL_WINDOW_BYTES,
 } from "./peer_methods.ts";
 export { PEER_SCHEMA, type PeerApi, type PeerValue } from "./peer_schema.ts";

@@ -11,10 +11,14 @@ export function peerClient(
   onAnswer?: (method: PeerMethod, tookMs: number) => void,
 ): PeerApi {
   const calls = PEER_ROWS.map(([name, method]) => {
-    const { params: { length }, timeoutMs } = method;
+    const { params: { length }, timeoutMs, windowBytes } = method;
     const optionsOf = (args: unknown[]) => {
       const signal = args[length] as AbortSignal | undefined;
-      return { ...timeoutMs !== undefined && { timeoutMs }, ...signal && { signal } };
+      return {
+        ...timeoutMs !== undefined && { timeoutMs },
+        ...signal && { signal },
+        ...windowBytes && { windowBytes },
+      };
     };
     async function* stream(...args: unknown[]): AsyncGenerator<unknown, void, void> {
       yield* (await connect()).stream(name, args.slice(0, length), optionsOf(args));

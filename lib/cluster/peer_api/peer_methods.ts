@@ -19,8 +19,15 @@ export interface PeerMethod extends Pick<Method, "params" | "result" | "resultSt
   readonly isTimeoutInSchema?: true;
   /** The handler answers at once, so the duration of a call measures the round trip. */
   readonly isInstant?: true;
+  /** See `CallOptions.windowBytes`. */
+  readonly windowBytes?: number;
 }
 
+/**
+ * The window of a stream that carries one agent's requests to another, which include the copies of data. It fills a line
+ * of 100 Mbit/s and 150 ms.
+ */
+export const TUNNEL_WINDOW_BYTES: number = 2 * MIB;
 /** The maximum size of one file of a service's encrypted variables or secrets. */
 export const SEALED_FILE_BYTES_MAX = 1 * MIB;
 /** The maximum number of processes in an answer to `outdated`. */
@@ -386,7 +393,7 @@ export const PEER_METHODS = {
   /** Whether this node fails to reach the caller at the caller's own addresses. */
   isBehindRouter: { from: "agent", params: [], result: boolean, idempotent: true, timeoutMs: 5 * SECOND },
   /** Opens a reverse tunnel, over which this agent calls the caller's methods. */
-  tether: { from: "agent", params: [pipe], result: piece, resultStream: true },
+  tether: { from: "agent", params: [pipe], result: piece, resultStream: true, windowBytes: TUNNEL_WINDOW_BYTES },
   /**
    * Announces that the calling agent is about to restart. This agent tells the clients that it relays to that node to
    * start no more calls.

@@ -1,4 +1,4 @@
-import { ignoreDatagramErrors } from "../../host/sys/mod.ts";
+import { datagramDescriptors, enlargeReceiveBuffer, ignoreDatagramErrors } from "../../host/sys/mod.ts";
 import type { QuicEndpoint, QuicRuntime, QuicSession } from "./runtime_bindings.ts";
 import { SOCKET_OPTIONS } from "./session_options.ts";
 
@@ -25,7 +25,7 @@ export async function withDialEndpoint(
   entry.users++;
   try {
     const session = await connect(entry.endpoint);
-    ignoreErrorsOnce(entry);
+    tuneOnce(entry);
     const leave = () => release(family, entry);
     session.closed.then(leave, leave);
     return session;
@@ -45,10 +45,13 @@ function open(quic: QuicRuntime, family: "ipv4" | "ipv6"): Shared {
   return entry;
 }
 
-/** Disables ICMP error reports as soon as the socket has a port, which it gets on first use. */
-function ignoreErrorsOnce(entry: Shared): void {
+/** Disables ICMP error reports and enlarges the buffer as soon as the socket has a port, which it gets on first use. */
+function tuneOnce(entry: Shared): void {
   const port = entry.endpoint.address?.port;
-  if (!entry.ignoresErrors && port !== undefined) entry.ignoresErrors = ignoreDatagramErrors(port);
+  if (entry.ignoresErrors || port === undefined) return;
+  entry.ignoresErrors = ignoreDatagramErrors(port);
+  // A reverse tunnel ends here. At 100 Mbit/s, the default buffer overflows if this process is busy for 10 ms.
+  for (const fd of datagramDescriptors(port)) enlargeReceiveBuffer(fd);
 }
 
 function release(family: "ipv4" | "ipv6", entry: Shared): void {

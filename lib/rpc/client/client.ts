@@ -278,6 +278,7 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
     return new RemoteStream(() => {
       const call = new PendingCall(this, name, args, options, currentActiveCall(), ignore, ignore, undefined);
       call.incoming = new IncomingStream(call);
+      if (options?.windowBytes !== undefined) call.incoming.widen(options.windowBytes);
       this.submit(call, Infinity);
       return call.incoming;
     });

@@ -51,6 +51,8 @@ export interface CallOptions {
   http?: Uint8Array;
   /** See `Metadata.span`. @default a new span, if this call is part of a recorded one */
   span?: string;
+  /** The flow control window of the result stream. @default STREAM_WINDOW_BYTES, which is also the minimum */
+  windowBytes?: number;
 }
 
 /** A failed call, with the data needed to retry it. */

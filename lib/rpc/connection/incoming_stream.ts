@@ -32,8 +32,8 @@ interface Consumer {
 }
 
 /**
- * The incoming items of one direction of a call, as an async generator. It buffers at most STREAM_WINDOW_BYTES plus one
- * item; the sender must then wait until the consumer has read a quarter of that.
+ * The incoming items of one direction of a call, as an async generator. It buffers at most its window plus one item;
+ * the sender must then wait for the consumer.
  */
 export class IncomingStream implements AsyncGenerator<unknown, void, void> {
   private items: unknown[] = [];
@@ -42,6 +42,8 @@ export class IncomingStream implements AsyncGenerator<unknown, void, void> {
   /** The sender's remaining credit. */
   private creditBytes = STREAM_WINDOW_BYTES;
   private consumedBytes = 0;
+  /** The credit that the next grant adds to the consumed bytes. */
+  private extraBytes = 0;
   private consumers: Consumer[] = [];
   private over = false;
   private error: CellError | undefined;
@@ -51,6 +53,11 @@ export class IncomingStream implements AsyncGenerator<unknown, void, void> {
   /** Whether no item can come any more. */
   get isOver(): boolean {
     return this.over;
+  }
+
+  /** Enlarges the window beyond `STREAM_WINDOW_BYTES`, from the next grant on. Call it at most once. */
+  widen(windowBytes: number): void {
+    this.extraBytes = Math.max(0, windowBytes - STREAM_WINDOW_BYTES);
   }
 
   /** An item arrived. Throws INVALID_ARGUMENT when the sender had no credit left for it. */
@@ -131,8 +138,8 @@ export class IncomingStream implements AsyncGenerator<unknown, void, void> {
   private consumed(cost: number): void {
     this.consumedBytes += cost;
     if (this.over || this.consumedBytes < CREDIT_PORTION_BYTES) return;
-    const granted = this.consumedBytes;
-    this.consumedBytes = 0;
+    const granted = this.consumedBytes + this.extraBytes;
+    this.consumedBytes = this.extraBytes = 0;
     this.creditBytes += granted;
     this.owner.grantCredit(granted);
   }
