@@ -52,6 +52,8 @@ export interface Capture extends Disposable {
   reader(table: FileTable): ChangeReader;
   /** Makes the changes before this call durable on this machine's disk. The first call covers the whole folder. */
   syncToDisk(): Promise<void>;
+  /** Tells the capture that the program will soon be stopped, so that it hurries with the work that its end needs. */
+  expectProgramEnd(): void;
   /** Tells the capture that the program has exited for good. Later reads include the files that it had open. */
   onProgramEnd(): Promise<void>;
 }

@@ -19,8 +19,8 @@ const POLL_MS_MIN = 5;
 const POLL_MS_MAX = 500;
 const NOTIFY_MS = 100;
 const REVIEW_MS = SECOND;
-/** The pace of a search of `VanishedLinks`, at which it takes a few percent of a core. */
-const SEARCH = { paths: 500, everyMs: 100 };
+/** The pace of a search of `VanishedLinks`, at which it takes a few percent of a core. In a hurry, each poll searches. */
+const SEARCH = { paths: 500, everyMs: 100, hurriedPaths: 2000 };
 const REWATCH_MS = 60 * SECOND;
 
 /** Begins to follow a folder. Throws if it is missing, or at the system's limit of inotify instances. */
@@ -94,6 +94,10 @@ export class FolderCapture implements Capture, PathListener {
     return this.#diskSync.sync();
   }
 
+  expectProgramEnd(): void {
+    this.tracked.vanishedLinks.hurry();
+  }
+
   async onProgramEnd(): Promise<void> {
     const { tracked } = this;
     tracked.hasProgramEnded = true;
@@ -157,7 +161,8 @@ export class FolderCapture implements Capture, PathListener {
       yield;
     }
     if (!tracked.hasProgramEnded && this.#isDue("mappings", MAPPINGS_REVIEW_MS)) tracked.mapped.review();
-    if (this.#isDue("search", SEARCH.everyMs)) yield* tracked.vanishedLinks.search(SEARCH.paths);
+    if (tracked.vanishedLinks.isHurried) yield* tracked.vanishedLinks.search(SEARCH.hurriedPaths);
+    else if (this.#isDue("search", SEARCH.everyMs)) yield* tracked.vanishedLinks.search(SEARCH.paths);
     if (!this.#isDue("review", REVIEW_MS)) return;
     for (const file of [...tracked.unsettled]) yield orElse(() => void this.#review(file), undefined);
     // A deleted file takes up space for as long as it is open.

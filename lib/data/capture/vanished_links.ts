@@ -19,6 +19,8 @@ export const AWAITED_PATHS_MAX = 500;
 export class VanishedLinks {
   /** The number of changes that have been found. */
   finds = 0;
+  /** Whether the running search should go on without pauses. */
+  isHurried = false;
   /** The files that have had an event, and whose inodes are not known yet. */
   readonly #unidentified = new WeakSet<TrackedFile>();
   /** The inodes that may be open under a name that is gone. Each batch compares them, until they are closed. */
@@ -32,6 +34,13 @@ export class VanishedLinks {
 
   get isSearching(): boolean {
     return this.#remaining.length > 0;
+  }
+
+  /** Speeds the search up, because the batch after the program's end has to wait for its rest. */
+  hurry(): void {
+    if (this.isHurried) return;
+    if (this.#reasons > 0) this.#begin();
+    this.isHurried = this.isSearching;
   }
 
   onEvent(file: TrackedFile, mask: number): void {
@@ -60,7 +69,7 @@ export class VanishedLinks {
   *findForBatch(): Steps {
     const { tracked } = this;
     if (tracked.files.size <= AWAITED_PATHS_MAX || tracked.hasProgramEnded) {
-      if (this.#reasons > 0) this.#remaining = [];
+      if (this.#reasons > 0) this.#begin();
       yield* this.search(Infinity);
     }
     for (const inode of [...this.#openInodes]) {
@@ -75,10 +84,13 @@ export class VanishedLinks {
 
   /** Compares up to `count` files, if a search is due or running. */
   *search(count: number): Steps {
-    if (this.#reasons > 0 && !this.isSearching) {
-      [this.#reasons, this.#remaining] = [0, [...this.tracked.files.values()]];
-    }
+    if (this.#reasons > 0 && !this.isSearching) this.#begin();
     for (; count > 0 && this.isSearching; count--) yield void this.#compare(this.#remaining.pop()!);
+    this.isHurried &&= this.isSearching;
+  }
+
+  #begin(): void {
+    [this.#reasons, this.#remaining] = [0, [...this.tracked.files.values()]];
   }
 
   #compare(file: TrackedFile): void {

@@ -190,8 +190,10 @@ export class Owner implements LinkOwner {
       this.#reviewing ??= this.#review().catch(() => {}).finally(() => this.#reviewing = undefined);
       this.#reservation.publishIfDue();
       void this.silentCopies.review();
-      // A handover syncs all files. Begin with that while the program still answers.
-      void this.#syncOwn(this.ports.successor() !== undefined);
+      // A handover checks and syncs all files. Begin with that while the program still answers.
+      const isMoving = this.ports.successor() !== undefined;
+      if (isMoving) this.capture.expectProgramEnd();
+      void this.#syncOwn(isMoving);
       this.#confirm();
       this.#failOverdue();
       await clock.wait(alignedDelayMs(REVIEW_MS, clock.steadyMs()), this.#woken, seen);

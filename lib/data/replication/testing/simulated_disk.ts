@@ -124,6 +124,7 @@ export class SimulatedDisk implements CopyDisk {
         incompleteBatches: 0,
         reader: (table) => this.#reader(table),
         syncToDisk: () => this.#write(() => this.platter.sync()),
+        expectProgramEnd: () => {},
         onProgramEnd: this.pause,
         [Symbol.dispose]() {},
       };
