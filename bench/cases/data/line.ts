@@ -1,40 +1,58 @@
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { MIB, SECOND } from "../../../lib/base/mod.ts";
+import { assert, MIB, SECOND } from "../../../lib/base/mod.ts";
 import type { Wan } from "../../../test/harness/mod.ts";
-import { type Case, type CaseContext, condaProgram, runTool } from "../../harness/mod.ts";
+import { type Case, type CaseContext, condaProgram, type Measurement, runTool } from "../../harness/mod.ts";
 import { until } from "../consensus/mod.ts";
 import { DataCluster, LINE_BITS_PER_SECOND, startLine } from "./data_cluster.ts";
 
 const FILE_BYTES = 200 * MIB;
 const SHARE_MIN = 80;
+/** The first host has no route to this address of the second one. */
+const HIDDEN_ADDRESS = "192.168.7.2";
+const NAT_COMMANDS = [
+  ["ip", "addr", "add", `${HIDDEN_ADDRESS}/32`, "dev", "lo"],
+  ["nft", "table ip nat { chain out { type nat hook postrouting priority 100; oifname site1 masquerade; }; }"],
+];
 const SOURCE = `import { renameSync } from "node:fs";
 export function publish(): void { renameSync(".cache/upload", "upload"); }
 `;
 
 /** The time runs from the file's appearance on the owner until it is durable on the other node. */
-export const line: Case = {
+export const LINE_CASES: readonly Case[] = [{
   name: "data-line",
   summary: "copying 200 MiB of random bytes at 30 ms and 100 Mbit/s, beside rsync",
   needsBinary: true,
-  async measure(context) {
-    await using wan = await startLine(context);
-    if (wan === undefined) return [];
-    const owner = await (await DataCluster.onLine(context, wan)).deploy("files", SOURCE);
-    const folder = join(owner.home, "data", "files");
-    // Cell does not copy a cache folder.
-    await Bun.write(join(folder, ".cache", "upload"), randomBytes(FILE_BYTES));
-    return [{
-      metric: "share of the line",
-      unit: "%",
-      value: await shareOfLine(() => owner.cell("call", "files", "publish", "--timeout", "60s")),
-      reference: "rsync --fsync",
-      referenceValue: await rsyncShare(context, wan, folder),
-      target: { valueMin: SHARE_MIN },
-    }];
-  },
-};
+  measure: (context) => measureLine(context, false),
+}, {
+  name: "data-tunnel",
+  summary: "like data-line, but through a reverse tunnel to a node behind NAT",
+  needsBinary: true,
+  measure: (context) => measureLine(context, true),
+}];
+
+async function measureLine(context: CaseContext, hasNat: boolean): Promise<Measurement[]> {
+  await using wan = await startLine(context);
+  if (wan === undefined) return [];
+  const cluster = await DataCluster.start(context, 0);
+  await cluster.addNode(wan.hosts[0]!.address, wan.on(0, []));
+  const owner = await cluster.deploy("files", SOURCE);
+  for (const command of hasNat ? NAT_COMMANDS : []) await runTool(wan.on(1, command), owner.home);
+  await cluster.addNode(hasNat ? HIDDEN_ADDRESS : wan.hosts[1]!.address, wan.on(1, []));
+  assert(await cluster.untilInSync("files") === owner, "the service stays on the first node");
+  const folder = join(owner.home, "data", "files");
+  // Cell does not copy a cache folder.
+  await Bun.write(join(folder, ".cache", "upload"), randomBytes(FILE_BYTES));
+  return [{
+    metric: "share of the line",
+    unit: "%",
+    value: await shareOfLine(() => owner.cell("call", "files", "publish", "--timeout", "100s")),
+    reference: "rsync --fsync",
+    referenceValue: await rsyncShare(context, wan, folder),
+    target: { valueMin: SHARE_MIN },
+  }];
+}
 
 async function rsyncShare({ resources }: CaseContext, wan: Wan, folder: string): Promise<number> {
   const rsync = Bun.which("rsync") ?? await condaProgram("rsync");

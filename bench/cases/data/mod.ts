@@ -2,12 +2,12 @@
 import type { Case } from "../../harness/mod.ts";
 import { calls } from "./calls.ts";
 import { defaultPragmas } from "./default_pragmas.ts";
-import { line } from "./line.ts";
+import { LINE_CASES } from "./line.ts";
 import { MANY_FILES_CASES } from "./many_files.ts";
 import { newCopy, outages } from "./moves.ts";
 import { nodeAtRest } from "./node_at_rest.ts";
 import { upload } from "./upload.ts";
 
 export const DATA_CASES: readonly Case[] = process.platform === "linux"
-  ? [calls, defaultPragmas, outages, ...MANY_FILES_CASES, newCopy, line, upload, nodeAtRest]
+  ? [calls, defaultPragmas, outages, ...MANY_FILES_CASES, newCopy, ...LINE_CASES, upload, nodeAtRest]
   : [];
