@@ -39,6 +39,9 @@ describe.skipIf(process.platform !== "linux")("a hard link that has vanished", (
       (await Array.fromAsync(reader.read())).flat().some((change) => change.kind === "write" && change.path === path);
     writeUnseen("1");
     expect(await holdsWithin(MINUTE, () => isInBatch("1"))).toBe(true);
+    writeUnseen("3");
+    folder.capture.expectProgramEnd();
+    expect(await holdsWithin(MINUTE, () => isInBatch("3"))).toBe(true);
     writeUnseen("2");
     await folder.capture.onProgramEnd();
     expect(await isInBatch("2")).toBe(true);

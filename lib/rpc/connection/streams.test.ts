@@ -89,6 +89,17 @@ test("credit comes back in quarters of the window, and never exceeds what was co
   expect(told.granted).toEqual(Array(3).fill(cost * Math.ceil(STREAM_WINDOW_BYTES / 4 / cost)));
 });
 
+test("a widened window adds to the first grant only", async () => {
+  const { stream, told } = incoming();
+  const cost = itemCost(STREAM_WINDOW_BYTES);
+  stream.widen(3 * STREAM_WINDOW_BYTES);
+  for (const item of [1, 2]) {
+    stream.push(item, STREAM_WINDOW_BYTES);
+    await stream.next();
+  }
+  expect(told.granted).toEqual([cost + 2 * STREAM_WINDOW_BYTES, cost]);
+});
+
 test("a source is not asked for an item that may not be sent", async () => {
   const { stream, sent } = outgoing();
   let produced = 0;

@@ -1,0 +1,24 @@
+import { expect, test } from "bun:test";
+import { until } from "../../../test/harness/until.ts";
+import { KIB } from "../../base/mod.ts";
+import { memoryLinks } from "../../net/testing/memory_links.ts";
+import { createClient, createServer } from "../../rpc/mod.ts";
+import { peerClient } from "./peer_client.ts";
+import { TUNNEL_WINDOW_BYTES } from "./peer_methods.ts";
+import { PEER_ROWS, PEER_SCHEMA } from "./peer_schema.ts";
+
+test("a relay may send a whole tunnel window ahead of the node behind the router", async () => {
+  const chunk = new Uint8Array(64 * KIB);
+  let sentBytes = 0;
+  function* fn(): Generator<Uint8Array, void, void> {
+    for (;; sentBytes += chunk.length) yield chunk;
+  }
+  const [there, here] = memoryLinks();
+  const handlers = Object.fromEntries(PEER_ROWS.map(([name]) => [name, { fn }]));
+  createServer({ schema: PEER_SCHEMA, handlers, instance: "nucleus" }).accept(there);
+  const client = createClient(here, { schema: PEER_SCHEMA, service: "nucleus" });
+  await peerClient(() => Promise.resolve(client)).tether(new ReadableStream<Uint8Array>()).next();
+  await until(() => sentBytes >= TUNNEL_WINDOW_BYTES, "the window to fill");
+  expect(sentBytes).toBe(TUNNEL_WINDOW_BYTES);
+  await client.close();
+});
