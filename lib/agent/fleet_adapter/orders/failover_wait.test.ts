@@ -7,7 +7,11 @@ import { FailoverWait } from "./failover_wait.ts";
  * Returns after how many seconds a caller is given up, if no instance ever starts. `ownerAt` returns the node that has
  * the lease at a second. Each poll takes one second.
  */
-async function secondsWaited(ownerAt: (second: number) => string | undefined, isInMinority = false): Promise<number> {
+async function secondsWaited(
+  ownerAt: (second: number) => string | undefined,
+  isInMinority = false,
+  holder: { state: string; reason: string | null } = { state: "starting", reason: null },
+): Promise<number> {
   let second = 0;
   using _now = spyOn(performance, "now").mockImplementation(() => second * SECOND);
   const reportOf = (id: string) => ({ node: { id }, isFresh: true, status: { hasLease: id === ownerAt(second) } });
@@ -17,7 +21,7 @@ async function secondsWaited(ownerAt: (second: number) => string | undefined, is
       releases: [{}],
       reports: new Map(["attic", "cellar"].map((id) => [id, reportOf(id)])),
     }),
-    view: { isInMinority, report: () => ({ service: { holders: [{ state: "starting" }], problems: [] } }) },
+    view: { isInMinority, report: () => ({ service: { holders: [holder], problems: [] } }) },
     stepped: { after: () => Promise.resolve(void second++) },
     ended: new AbortController().signal,
   };
@@ -41,4 +45,9 @@ test("callers also wait for the start of the service on the node that has taken 
 test("without a majority, callers wait only in the agent's first 10 s, unless a node here has the lease", async () => {
   expect(await secondsWaited(() => undefined, true)).toBe(11);
   expect(await secondsWaited(() => "attic", true)).toBe(21);
+});
+
+test("callers wait for an owner that pauses to restore its data, but not for a node with a problem", async () => {
+  expect(await secondsWaited(() => "attic", false, { state: "skipped", reason: null })).toBe(21);
+  expect(await secondsWaited(() => "attic", false, { state: "skipped", reason: "the disk is full" })).toBe(0);
 });

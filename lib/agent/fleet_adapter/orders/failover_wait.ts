@@ -70,7 +70,10 @@ export class FailoverWait {
       const { holders, problems, isRollingOut, copies } = fleet.view!.report(plan).service;
       const isTakenOver = (leaseOwnerOf(plan) ?? firstOwner) !== firstOwner;
       if (isTakenOver || (isRollingOut && copies !== undefined)) limitMs = START_MS_MAX;
-      const haveAllFailed = holders.every(({ state }) => state === "failed" || state === "skipped");
+      // A node that is skipped without a reason only stands by, as an owner does while its files are replaced.
+      const haveAllFailed = holders.every(({ state, reason }) =>
+        state === "failed" || (state === "skipped" && reason !== null)
+      );
       const isCutOff = fleet.view!.isInMinority && leaseOwnerOf(plan) === undefined &&
         performance.now() - this.#createdAtMs > MAJORITY_MS_MAX;
       if (haveAllFailed || isCutOff || performance.now() - startedAtMs > limitMs || fleet.ended.aborted) {
