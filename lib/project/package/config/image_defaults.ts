@@ -1,7 +1,9 @@
 import { posix } from "node:path";
 import { CellError, toCellError } from "../../../base/mod.ts";
+import { volumeFolder } from "../../../host/home/mod.ts";
 import { parseValue } from "../../../host/toml/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
+import { dataSettings } from "./data_settings.ts";
 import { IMAGE_KEYS } from "./image_keys.ts";
 import { programSettings } from "./program_settings.ts";
 import type { ServiceConfig } from "./service_config.ts";
@@ -61,7 +63,24 @@ export function withImageDefaults(
 
   const config = { ...written, settings };
   assertOneInstance(config);
-  return { config, warnings };
+  return { config, warnings: [...warnings, ...checkCopiedData(written, programSettings(config).image!.volumes)] };
+}
+
+/** Returns the warnings about `[cell.data]`. Throws if there is no volume to copy, unless the user wrote `volumes = []`. */
+function checkCopiedData(written: ServiceConfig, volumes: readonly string[]): string[] {
+  const data = dataSettings(written);
+  if (data === undefined) return [];
+  if (volumes.length === 0) {
+    const problem =
+      `[cell.data] copies only volumes, and ${programSettings(written).image!.reference} has no volume, ` +
+      'so its files are lost at each start. Name the folders of its data below [cell], as in volumes = ["/data"]';
+    if (written.settings?.[IMAGE_KEYS.volumes.path] === undefined) throw new CellError("INVALID_ARGUMENT", problem);
+    return [problem];
+  }
+  return data.exclude.filter((pattern) => volumes.some((path) => `${pattern}/`.startsWith(`${path}/`))).map((pattern) =>
+    `[cell.data] exclude: "${pattern}" is a path in the image, but patterns start in the data folder. ` +
+    `Write "${volumeFolder(pattern)}"`
+  );
 }
 
 function ownVolumes(reference: string, { volumes }: ImageDefaults): string[] {

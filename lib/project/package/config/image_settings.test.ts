@@ -43,6 +43,18 @@ test("several ports and an unknown signal give warnings instead of defaults", ()
   ]);
 });
 
+test("[cell.data] needs a volume, since it would copy nothing", () => {
+  expect(() => resolved("[cell.data]", { volumes: [] })).toThrow("pg:17 has no volume");
+  expect(resolved("volumes = []\n[cell.data]").warnings).toEqual([expect.stringContaining("has no volume")]);
+  expect(resolved("[cell.data]").warnings).toEqual([]);
+});
+
+test("an excluded path of the image gives a warning with its path in the data folder", () => {
+  const patterns = ["/var/lib/pg/log/", "*.tmp", "volumes/var/lib/pg/a", "/var/lib/pgx"];
+  expect(resolved(`[cell.data]\nexclude = ${JSON.stringify(patterns)}`).warnings)
+    .toEqual([expect.stringContaining('Write "volumes/var/lib/pg/log/"')]);
+});
+
 test.each([
   ["privileged = true", "Privileges are not supported"],
   ['cap_add = ["NET_ADMIN"]', "Privileges are not supported"],
