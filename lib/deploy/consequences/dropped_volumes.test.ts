@@ -13,3 +13,15 @@ test.each([
       dropped.map((path) => expect.stringContaining(`volume ${path}. Its files stay in data/db/volumes${path},`)),
     );
 });
+
+test.each([
+  ["a program becomes an image", "a1", null, ["only its volumes"]],
+  ["an image is deployed for the first time", null, null, []],
+  ["an image gets a new version", "a1", "pg:16", []],
+])("%s", (_, packageBefore, imageBefore, warnings) => {
+  const changes = [
+    { key: "package", before: packageBefore, after: "b2" },
+    { key: "image", before: imageBefore, after: "pg:17" },
+  ];
+  expect(droppedVolumeWarnings("db", changes)).toEqual(warnings.map((text) => expect.stringContaining(text)));
+});
