@@ -180,6 +180,11 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox") |
       await untilUp(ann, "db");
     });
 
+    test("a push is refused if the image would see none of its files", async () => {
+      ann.write("import/orders.txt", "tea");
+      expect((await ann.cell(["data", "push", "db", "import", "--yes"])).stderr).toContain("into volumes/data");
+    });
+
     test("a node's backup has its local images", async () => {
       await vps.ok(["backup", "vps.backup", "--keys"]);
       for (const node of [ann, vps]) await node.ok(["down"]);

@@ -17,7 +17,7 @@ import {
 import { NOT_UTF8, type UnprotectedFile } from "../../data/capture/mod.ts";
 import { CHANGE_FORMAT, FileTable, FIRST_FORMAT, removeTree, removeTreeSync } from "../../data/changes/mod.ts";
 import { copiesFolder } from "../../host/home/mod.ts";
-import { dataSettings, packageManifest } from "../../project/package/mod.ts";
+import { dataSettings, packageManifest, programSettings } from "../../project/package/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type {
   BackupState,
@@ -31,6 +31,7 @@ import { OwnedBackup } from "./backups.ts";
 import type { DataOptions } from "./data_leases.ts";
 import type { OwnedData } from "./data_node.ts";
 import { migrationStart } from "./migration_start.ts";
+import { assertFillsVolume } from "./pushed_volumes.ts";
 
 const STAGED = "staged";
 /** The folder for the states of the backup that are being converted for an older command. */
@@ -162,7 +163,10 @@ export class Transfers implements DataTransferApi {
   }
 
   async *pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void> {
-    yield await this.#replace(service, frames, currentCall()?.signal);
+    const release = this.options.local.supervisor.deployed.get(service)?.releases.at(-1);
+    const image = release && orElse(() => programSettings(packageManifest(release.package)).image, undefined);
+    const check = (staged: string): void => assertFillsVolume(staged, image?.volumes ?? []);
+    yield await this.#replace(service, frames, currentCall()?.signal, check);
   }
 
   async *restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void> {
@@ -202,6 +206,7 @@ export class Transfers implements DataTransferApi {
     service: string,
     frames: AsyncIterable<DataFrame>,
     signal: AbortSignal | undefined,
+    check?: (staged: string) => void,
   ): Promise<ReplacedData> {
     const staged = join(this.#required(service).metaFolder, STAGED);
     if (this.#replacing.has(service)) throw new CellError("ABORTED", "another command is replacing its data");
@@ -213,6 +218,7 @@ export class Transfers implements DataTransferApi {
       await mkdir(staged, 0o700);
       const state = await replayFrames(frames, staged, signal);
       signal?.throwIfAborted();
+      check?.(staged);
       const entry = this.#required(service);
       await entry.replaceFiles(async () => {
         outcome = `cell data ${service} shows which files it has now`;
