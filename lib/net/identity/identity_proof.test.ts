@@ -1,4 +1,5 @@
 import { beforeAll, expect, test } from "bun:test";
+import { inLongRun } from "../../base/testing/mod.ts";
 import type { Credentials } from "./instance_credentials.ts";
 import { createKeyPair } from "./key_pair.ts";
 import type { NodeIdentity } from "./node_identity.ts";
@@ -44,7 +45,7 @@ test("a proof is as good as its certificate: time and revocation count", () => {
   expect(() => verifyProof(proof, server.certificate, one.trust, client.notAfterMs * 2)).toThrow("expired");
 });
 
-test("a proof of which any byte is changed is refused", () => {
+inLongRun("a proof of which any byte is changed is refused", () => {
   const proof = proveIdentity(client, server.certificate);
   for (let index = 0; index < proof.length; index++) {
     const changed = Uint8Array.from(proof);

@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { inLongRun } from "../../base/testing/mod.ts";
 import * as fastCheck from "fast-check";
 import { createKeyPair } from "./key_pair.ts";
 import { encodeRevocation, readRevocation, REVOCATION_BYTES } from "./revocation.ts";
@@ -76,7 +77,7 @@ test("sets become the same in whatever order and however often they hear of revo
   );
 });
 
-test("a full set keeps the latest, in whatever order it hears of them", () => {
+inLongRun("a full set keeps the latest, in whatever order it hears of them", () => {
   const later = [revoke(5_000, NOW_MS + 10_000), revoke(5_001, NOW_MS + 5)];
   const forwards = setOf(...full, ...later);
   const backwards = setOf(...[...full, ...later].reverse());

@@ -1,6 +1,6 @@
 import "reflect-metadata";
 import { beforeAll, describe, expect, test } from "bun:test";
-import { RUN_SEED } from "../../base/testing/mod.ts";
+import { inLongRun, RUN_SEED } from "../../base/testing/mod.ts";
 import { CellError, MINUTE, seededRandom } from "../../base/mod.ts";
 import { type Authority, AUTHORITY_LIFETIME_MS, createAuthority, NODE_LIFETIME_MS } from "./authority.ts";
 import { CERTIFICATE_BYTES_MAX } from "./certificate_parser.ts";
@@ -370,7 +370,7 @@ describe("hostile bytes", () => {
     refusal(Uint8Array.from([...hello.certificate, 0]));
   });
 
-  test("no bytes cause anything but a refusal", () => {
+  inLongRun("no bytes cause anything but a refusal", () => {
     const seed = RUN_SEED;
     const random = seededRandom(seed);
     try {

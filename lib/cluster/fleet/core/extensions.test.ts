@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { DAY, MINUTE, SECOND } from "../../../base/mod.ts";
-import { forEachFixedSeed, seedCount, SOAK_LIMIT_MS } from "../../../base/testing/mod.ts";
+import { forEachFixedSeed, inLongRun, seedCount, SOAK_LIMIT_MS } from "../../../base/testing/mod.ts";
 import { sha256OfText } from "../sha256_of_text.ts";
 import { EXTENSION_PAYLOAD_BYTES_MAX } from "./conflict_codec.ts";
 import { Extensions, type ExtensionType } from "./extensions.ts";
@@ -137,7 +137,7 @@ test("a running node refreshes its old statement of a type that it does not know
   expect(core.extensions.read(REPORT)[0]!.clock).toBeGreaterThan(SAMPLE_TIME_MS);
 });
 
-test("nodes converge on a writer's full slots through crashes, and pass them on without the writer", async () => {
+inLongRun("nodes converge on a writer's full slots through crashes, and pass them on without the writer", async () => {
   await forEachFixedSeed(seedCount(1, 5, 100), (random) => {
     const world = new SimulatedFleet({ nodes: 4, later: 1, seed: random.integer(1, 1_000_000) });
     const [writer, readers] = [world.nodes[0]!, world.nodes.slice(1)];

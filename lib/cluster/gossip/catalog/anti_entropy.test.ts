@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { inLongRun } from "../../../base/testing/mod.ts";
 import type { Catalog } from "./catalog.ts";
 import { MERGE_REBROADCASTS_MAX } from "./catalog.ts";
 import { OWNER_GONE_MS } from "./catalog_options.ts";
@@ -114,7 +115,7 @@ test("an owner between two turns is in one of them", () => {
   expect(a.stats.entries).toBe(b.stats.entries);
 });
 
-test("what the other one refuses does not keep back for ever what it would take", () => {
+inLongRun("what the other one refuses does not keep back for ever what it would take", () => {
   const sayers = numbers(10);
   const [a] = twoWith(sayers, 1_000);
   const b = catalogOf(B, { options: { entriesPerOwnerMax: 10 } });

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { seedCount, SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
+import { inLongRun, seedCount, SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
 import { forEachSeed, Random } from "../../../base/sim/mod.ts";
 import { checkProperty } from "./testing/check_property.ts";
 import { SimulatedCluster, type Step } from "./testing/simulated_cluster.ts";
@@ -39,7 +39,7 @@ test("whatever was lost, doubled, reordered, parted or restarted, all live nodes
   expect(runs).toBeGreaterThan(0);
 }, SOAK_LIMIT_MS);
 
-test("long histories of many nodes end in agreement as well", () => {
+inLongRun("long histories of many nodes end in agreement as well", () => {
   let runs = 0;
   const options = { file: import.meta.path, test: "long histories", count: soakSize(40, 2_000) };
   forEachSeed(options, (seed) => {

@@ -18,7 +18,7 @@ for (const loss of LOSSES) {
   const name = `with ${100 * loss} % loss`;
   // How soon the first probe meets the crashed node is chance, so the seeds are fixed: one in 400 takes longer.
   test(`${name}, a crash among 100 nodes is known to all within 15 seconds`, () => {
-    for (const seed of [1, 2, 3]) {
+    for (const seed of [1, 2, 3].slice(0, seedCount(1, 3, 3))) {
       const { falsePositives } = runCrash({ seed, nodes: 100, link: { loss } }, 3 * SECOND, 15 * SECOND);
       expect(falsePositives).toBe(0);
     }
@@ -137,7 +137,7 @@ test("a node that leaves is known to have left, and nobody takes it for failed",
   });
 }, SOAK_LIMIT_MS);
 
-test("a process that was stopped accuses nobody when it goes on, though answers were on their way", () => {
+inLongRun("a process that was stopped accuses nobody when it goes on, though answers were on their way", () => {
   const accused = (membership: object) => {
     const link = { latency: () => 150 };
     const cluster = new SimulatedCluster({ seed: 4, nodes: 30, membership, link }).startTogether();

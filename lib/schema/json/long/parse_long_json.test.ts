@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { inLongRun } from "../../../base/testing/mod.ts";
 import { GrowableBuffer, seededRandom } from "../../../base/mod.ts";
 import { compileCodec, type Type } from "../../mod.ts";
 import * as t from "../../testing/type_builders.ts";
@@ -38,7 +39,7 @@ function outcomeOf(read: () => unknown): unknown {
   }
 }
 
-test("a text with one changed character is JSON in pieces exactly if it is JSON whole", () => {
+inLongRun("a text with one changed character is JSON in pieces exactly if it is JSON whole", () => {
   const text =
     '{"a":[1,[2,3,{"b":"],\\"[","c":[]}],4] ,"d":{"e":5,"e":6,"f":[7,8,9]},"g":[[[1,2,3]]],"d":{"h":[0,0,0]}}';
   const random = seededRandom(1);
