@@ -1,5 +1,15 @@
-import { chmodSync, closeSync, cpSync, lstatSync, openSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import {
+  chmodSync,
+  closeSync,
+  cpSync,
+  existsSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+} from "node:fs";
+import { basename, join } from "node:path";
 import { holdsWithin } from "../../base/mod.ts";
 import { HERE_SUFFIX, volumeFolder } from "../../host/home/mod.ts";
 import { syncFileSystem, tryLockExclusive } from "../../host/sys/mod.ts";
@@ -14,26 +24,41 @@ export async function openVolume(dataFolder: string, target: string, imageRoot: 
   using undo = new DisposableStack();
   const volume = undo.use(pinPath(dataFolder, volumeFolder(target), "folder"));
   const seed = resolveInRoot(imageRoot, target);
-  if (lstatSync(seed, { throwIfNoEntry: false })?.isDirectory()) await fillIfEmpty(volume.path, seed, dataFolder);
+  if (lstatSync(seed, { throwIfNoEntry: false })?.isDirectory()) {
+    await fillIfEmpty(volume.path, target, seed, dataFolder);
+  }
   undo.move();
   return volume;
 }
 
-async function fillIfEmpty(volume: string, seed: string, dataFolder: string): Promise<void> {
+async function fillIfEmpty(volume: string, target: string, seed: string, dataFolder: string): Promise<void> {
   // A task may start at the same time as the worker.
   using files = new DisposableStack();
   const lock = files.adopt(openSync(join(dataFolder, volumeFolder("/")), "r"), closeSync);
   await holdsWithin(Infinity, () => tryLockExclusive(lock));
-  if (readdirSync(volume).length > 0) return;
-  chmodSync(volume, lstatSync(seed).mode & 0o777 | 0o700);
-  const names = readdirSync(seed);
-  if (names.length === 0) return;
-  const draft = join(dataFolder, DRAFT);
+  // A complete copy has a name of its own, so that the next start finishes an interrupted fill.
+  const complete = join(dataFolder, `.volume-${Bun.hash(target).toString(16)}${HERE_SUFFIX}`);
+  const present = new Set(readdirSync(volume));
+  if (!existsSync(complete)) {
+    if (present.size > 0) return;
+    chmodSync(volume, lstatSync(seed).mode & 0o777 | 0o700);
+    if (readdirSync(seed).length === 0) return;
+    copyWhole(seed, join(dataFolder, DRAFT), complete);
+  }
+  // The folder itself is not replaced, because a running program may have it mounted.
+  using source = pinPath(dataFolder, basename(complete), "folder");
+  for (const name of readdirSync(source.path)) {
+    if (!present.has(name)) renameSync(join(source.path, name), join(volume, name));
+  }
+  rmSync(complete, { recursive: true });
+}
+
+function copyWhole(source: string, draft: string, target: string): void {
+  using undo = new DisposableStack();
   const removeDraft = (): void => rmSync(draft, { recursive: true, force: true });
   removeDraft();
-  files.defer(removeDraft);
-  cpSync(seed, draft, { recursive: true, verbatimSymlinks: true, preserveTimestamps: true });
+  undo.defer(removeDraft);
+  cpSync(source, draft, { recursive: true, verbatimSymlinks: true, preserveTimestamps: true });
   syncFileSystem(draft);
-  // The folder itself is not replaced, because a running program may have it mounted.
-  for (const name of names) renameSync(join(draft, name), join(volume, name));
+  renameSync(draft, target);
 }

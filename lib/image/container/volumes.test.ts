@@ -1,0 +1,26 @@
+import { expect, spyOn, test } from "bun:test";
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { eachInFolder } from "../../base/testing/mod.ts";
+import { openVolume } from "./volumes.ts";
+
+let folder: string;
+eachInFolder((path) => folder = path);
+
+test.skipIf(process.platform !== "linux")("the next start completes an interrupted fill of a volume", async () => {
+  const [image, data] = [join(folder, "image"), join(folder, "data")];
+  for (const name of ["a", "b"]) await Bun.write(join(image, "srv", name), name);
+  fs.mkdirSync(data);
+  const names = (): string[] => fs.readdirSync(join(data, "volumes/srv")).sort();
+  const { renameSync } = fs;
+  {
+    using _ = spyOn(fs, "renameSync").mockImplementation((from, to) => {
+      if (names().length > 0) throw new Error("interrupted");
+      renameSync(from, to);
+    });
+    await expect(openVolume(data, "/srv", image)).rejects.toThrow("interrupted");
+  }
+  using _ = await openVolume(data, "/srv", image);
+  expect(names()).toEqual(["a", "b"]);
+  expect(fs.readdirSync(data)).toEqual(["volumes"]);
+});
