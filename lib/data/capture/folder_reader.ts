@@ -73,6 +73,9 @@ export class FolderReader implements ChangeReader, PathListener {
       }
     }
     this.#state = "idle";
+    const { listeners, opened, files } = this.tracked;
+    if (listeners.values().some((other) => other instanceof FolderReader && other.#state === "reading")) return;
+    for (const { path } of opened) files.get(path)?.gapControl?.onReadersDone();
   }
 
   onChange(path: string): void {

@@ -139,6 +139,11 @@ export class GapControl {
     this.#hashedAtMs = Math.min(this.#hashedAtMs, performance.now());
   }
 
+  /** Ends a lease on the journal at once, because the waiting transaction holds the write lock against other writers. */
+  onReadersDone(): void {
+    if (!this.#wasWal) this.#endLease();
+  }
+
   /** Releases the locks that are no longer needed. Returns whether the database has to be polled again soon. */
   tick(): boolean {
     const [{ walRemovals, createsWal }, nowMs] = [this.file, performance.now()];
