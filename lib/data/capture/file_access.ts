@@ -175,9 +175,9 @@ export class FileAccess {
     if (fd === undefined) return;
     this.#fds[suffix] = undefined;
     if (suffix === "-wal") this.hasEarlyWal = false;
-    // Close a large deleted file asynchronously, because the last close frees its blocks, which takes long.
+    // The last close of a deleted file frees its blocks, which takes too long for a large file, or after each commit.
     const { nlink, size } = fstatSync(fd);
-    if (nlink === 0 && size > MIB) close(fd, () => {});
+    if (nlink === 0 && (size > MIB || suffix === "-journal")) close(fd, () => {});
     else closeSync(fd);
   }
 }

@@ -12,7 +12,6 @@ const THREADS_MAX = 8;
 const IDLE_MS = MINUTE;
 /** The maximum wait for a thread that is behind. */
 const LAG_MS_MAX = 50 * MS;
-const ALL_PAGES: PageSet = { indexes: [], from: 0 };
 
 const running = new Set<JournalFollower>();
 
@@ -45,15 +44,18 @@ export class JournalFollower {
     return this.#written.state === "stopped";
   }
 
-  /** Returns the pages that may have been written between the previous call and this one, of the first `count` pages. */
-  *takeWritten(count: number): Steps<PageSet> {
+  /**
+   * Returns the pages that may have been written since the previous result, of the first `count` pages. Returns undefined
+   * if the thread is behind or does not run.
+   */
+  *takeWritten(count: number): Steps<PageSet | undefined> {
     const written = this.#written;
     for (this.#usedAtMs = performance.now(); written.state !== "starting" && !this.isStopped; yield PAUSE) {
       // The order matters: the thread leaves "waiting" before it takes events from the queue.
       if (!this.#inotify!.hasEventsWithin(0) && written.state === "waiting") return written.take(count);
       if (performance.now() - this.#usedAtMs > LAG_MS_MAX) break;
     }
-    return ALL_PAGES;
+    return undefined;
   }
 
   /** Makes the thread end within a second. */

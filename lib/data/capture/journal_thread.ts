@@ -1,12 +1,16 @@
 /** The thread of a `JournalFollower`. Import it with `import()`, so that the compiled binary has it as a module of its own. */
+import { close, closeSync } from "node:fs";
 import { SECOND } from "../../base/mod.ts";
 import { IN, Inotify } from "../../host/sys/file_events/mod.ts";
+import { requestShortSlices } from "../../host/sys/mod.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
 import { type JournalEvent, JournalWatch } from "./journal_watch.ts";
 import { WrittenPages } from "./written_pages.ts";
 
 /** The longest time in one system call, during which the runtime cannot end the thread. */
 const WAIT_MS_MAX = SECOND;
+/** The maximum number of journals that are being closed in the background. */
+const CLOSING_MAX = 64;
 
 /** This module's URL, valid in the compiled binary too. */
 export const url: string = import.meta.url;
@@ -26,12 +30,20 @@ export interface JournalJob {
 
 declare const self: Worker;
 
-function follow(job: JournalJob): void {
+async function follow(job: JournalJob): Promise<void> {
+  requestShortSlices();
+  let closing = 0;
   const [inotify, written] = [new Inotify(job.inotifyFd), new WrittenPages(job.memory)];
   using folder = new ConfinedFolder(job.location);
   using watch = new JournalWatch({
     takeEvents: () => takeEvents(inotify, job),
     openJournal: () => folder.openFile(job.journalName),
+    // The last close of a removed journal frees its blocks, and may wait for the disk during the whole next commit.
+    closeJournal: (fd) => {
+      if (closing === CLOSING_MAX) return closeSync(fd);
+      closing++;
+      close(fd, () => closing--);
+    },
     written,
     pageBytes: job.pageBytes,
   });
@@ -39,6 +51,7 @@ function follow(job: JournalJob): void {
     written.enter("reading");
     watch.catchUp();
     written.enter("waiting");
+    if (closing >= CLOSING_MAX / 2) await new Promise(setImmediate);
     inotify.hasEventsWithin(WAIT_MS_MAX);
   }
 }
@@ -52,6 +65,7 @@ function takeEvents(inotify: Inotify, { databaseWatch, journalName }: JournalJob
     if (name !== journalName) return;
     if (mask & IN.CREATE) events.push("journal created");
     else if (mask & IN.MODIFY) events.push("journal written");
+    else if (mask & IN.CLOSE_WRITE) events.push("journal closed");
     else if (mask & (IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO)) events.push("journal removed");
   });
   return events;
@@ -60,6 +74,6 @@ function takeEvents(inotify: Inotify, { databaseWatch, journalName }: JournalJob
 if (!Bun.isMainThread) {
   self.onmessage = ({ data }: MessageEvent<JournalJob>): void => {
     self.onmessage = null;
-    follow(data);
+    follow(data).catch(reportError);
   };
 }

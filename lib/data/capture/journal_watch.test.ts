@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "bun:test";
-import { existsSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom } from "../../base/mod.ts";
@@ -40,7 +40,8 @@ function* program(modes: string[], pages: number[]): Generator<JournalEvent, voi
       pages.push(index, ...index === 1 ? [FREE_PAGE] : []);
       yield "database written";
     }
-    if (mode === "OFF") continue;
+    if (mode === "DELETE" || mode === "crash") yield "journal closed";
+    if (mode === "OFF" || mode === "crash") continue;
     if (mode === "DELETE") rmSync(path);
     else writeFileSync(path, Buffer.alloc(mode === "PERSIST" ? 28 : 0), { flag: mode === "PERSIST" ? "r+" : "w" });
     yield mode === "DELETE" ? "journal removed" : "journal written";
@@ -68,6 +69,7 @@ function countMisses(modes: string[], lead: () => number): number {
       return taken;
     },
     openJournal: () => existsSync(path) ? openSync(path, "r") : undefined,
+    closeJournal: closeSync,
     written,
     pageBytes: PAGE_BYTES,
   });
@@ -89,6 +91,10 @@ test("a write without a journal counts for all pages", () => {
   expect(countMisses(["PERSIST", "OFF", "DELETE"], () => 0)).toBe(1);
 });
 
+test("the journal of a crashed program does not explain a later write", () => {
+  expect(countMisses(["crash", "OFF"], () => 0)).toBe(1);
+});
+
 test("a watch that is late at any point records every written page", () => {
   const random = seededRandom(1);
   const modes = Array.from({ length: 40 }, () => ["DELETE", "PERSIST", "OFF"][Math.floor(2.2 * random())]!);
@@ -99,6 +105,6 @@ test("a watch that is late at any point records every written page", () => {
 
 test("the next transaction's journal does not explain a write", () => {
   // The watch learns of the second transaction's write, but opens the journal only after the third has begun.
-  const leads = [...Array<number>(8).fill(0), 2, 3];
+  const leads = [...Array<number>(12).fill(0), 2, 4];
   expect(countMisses(["OFF", "DELETE", "DELETE"], () => leads.shift() ?? 0)).toBe(3);
 });

@@ -1,4 +1,3 @@
-import { closeSync } from "node:fs";
 import { JournalReader } from "./journal_reader.ts";
 import type { WrittenPages } from "./written_pages.ts";
 
@@ -6,13 +5,19 @@ import type { WrittenPages } from "./written_pages.ts";
 const TRUNK = { next: 0, leafCount: 4, leaves: 8 };
 
 /** A file event of a database or of its rollback journal. */
-export type JournalEvent = "database written" | "journal created" | "journal written" | "journal removed";
+export type JournalEvent =
+  | "database written"
+  | "journal created"
+  | "journal written"
+  | "journal closed"
+  | "journal removed";
 
 /** The dependencies of `JournalWatch`. */
 export interface JournalWatchPorts {
   /** Returns the events since the last call, in the order in which they happened. */
   takeEvents(): JournalEvent[];
   openJournal(): number | undefined;
+  closeJournal(fd: number): void;
   readonly written: Pick<WrittenPages, "add" | "addFrom">;
   readonly pageBytes: number;
 }
@@ -37,6 +42,8 @@ export class JournalWatch implements Disposable {
   #isCurrent = false;
   /** Set while a write to the database awaits its explanation; "outdated" if the journal was written after it. */
   #write: "latest" | "outdated" | undefined;
+  /** Whether the journal was written after its last close. A journal that a crash has left explains no write. */
+  #hasWriter = false;
 
   constructor(private readonly ports: JournalWatchPorts) {}
 
@@ -45,16 +52,16 @@ export class JournalWatch implements Disposable {
     for (let events = this.ports.takeEvents(); events.length > 0;) {
       for (const event of events) this.#onEvent(event);
       if (this.#isCurrent) return this.#explainWrite();
+      // The files may be ahead of the handled events. The events right after each access show whether they were.
       const wasOpen = this.#fd !== undefined;
       this.#fd ??= this.ports.openJournal();
+      events = wasOpen ? [] : this.ports.takeEvents();
+      if (events.includes("journal removed")) this.#close();
       const found = this.#read();
-      // The files may be ahead of the handled events. The next events show whether they were.
-      events = this.ports.takeEvents();
-      const mayBeLaterFile = !wasOpen && events.includes("journal removed");
+      events = events.concat(this.ports.takeEvents());
       const mayBeLaterTransaction = found !== this.#transaction &&
         events.find((event) => event === "journal written" || event === "journal removed") === "journal written";
-      if (mayBeLaterFile) this.#close();
-      this.#accept(mayBeLaterFile || mayBeLaterTransaction ? undefined : found);
+      this.#accept(mayBeLaterTransaction ? undefined : found);
     }
   }
 
@@ -63,8 +70,12 @@ export class JournalWatch implements Disposable {
   }
 
   #onEvent(event: JournalEvent): void {
-    if (event === "database written") this.#write ??= "latest";
+    if (event === "database written") {
+      if (this.#hasWriter) this.#write ??= "latest";
+      else this.ports.written.addFrom(0);
+    } else if (event === "journal closed") this.#hasWriter = false;
     else if (event === "journal written") {
+      this.#hasWriter = true;
       if (this.#isCurrent) this.#explainWrite();
       this.#isCurrent = false;
       this.#write &&= "outdated";
@@ -100,7 +111,7 @@ export class JournalWatch implements Disposable {
   }
 
   #close(): void {
-    if (this.#fd !== undefined) closeSync(this.#fd);
+    if (this.#fd !== undefined) this.ports.closeJournal(this.#fd);
     [this.#fd, this.#transaction, this.#isCurrent] = [undefined, undefined, false];
   }
 }

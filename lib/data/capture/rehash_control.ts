@@ -24,7 +24,7 @@ const SLOW_REPORT_MS = HOUR;
 export class RehashControl {
   #follower: JournalFollower | undefined;
   #startedAtMs = -Infinity;
-  /** The latest image, complete or not. Its hashes hold for the pages that the follower has not reported since. */
+  /** An earlier image, complete or not. Its hashes hold for the pages that the follower has not reported since. */
   #previous: DatabaseImage | undefined;
   #cost = { hashedBytes: 0, hasDelayedProgram: false };
   /** The furthest failed attempt of this update. `size` is the database's size at the first one. */
@@ -53,6 +53,7 @@ export class RehashControl {
     }
     if (this.#follower === undefined) return;
     const written = yield* this.#follower.takeWritten(image.blockCount);
+    if (written === undefined) return;
     if (this.#previous !== undefined) image.inherit(this.#previous, written);
     this.#previous = image;
   }

@@ -76,7 +76,7 @@ export { notifySystemd } from "./sockets/notify_systemd.ts";
 export { QUIET_ALLOCATOR } from "./memory/allocator_settings.ts";
 export { canOpenMemfdOf, createMemfd, receiveMemfd } from "./memory/memfd.ts";
 export { drainMicrotasks } from "./process/drain_microtasks.ts";
-export { leaveProcessor, runnableThreads, yieldProcessor } from "./process/cpu_scheduling.ts";
+export { leaveProcessor, requestShortSlices, runnableThreads, yieldProcessor } from "./process/cpu_scheduling.ts";
 export type { SharedMemoryKind } from "./ffi/platform_table.ts";
 export {
   createSharedMemory,

@@ -25,6 +25,7 @@ const NUMBERS = {
   getcpu: [309, 168],
   sched_getaffinity: [204, 123],
   sched_setaffinity: [203, 122],
+  sched_setattr: [314, 274],
   landlock_create_ruleset: [444, 444],
   landlock_add_rule: [445, 445],
   landlock_restrict_self: [446, 446],

@@ -1,5 +1,6 @@
 import { expect, spyOn, test } from "bun:test";
 import { readFileSync } from "node:fs";
+import { release } from "node:os";
 import { join } from "node:path";
 import { lacksTools } from "../../../base/testing/mod.ts";
 import { systemError } from "../ffi/errno.ts";
@@ -71,6 +72,14 @@ const UNDER_KILLING_FILTER = `const filter = Uint32Array.of(
 test.skipIf(!isLinux)("a thread stays, and lives, under a seccomp filter that is not Cell's", () => {
   expect(leaveAfter(UNDER_KILLING_FILTER)).toBe("false");
   expect(leaveAfter(`${UNDER_KILLING_FILTER}; ${IN_SANDBOX}`)).toBe("false");
+});
+
+test.skipIf(!canMove)("a thread gets short time slices where the kernel has them, and keeps its priority", () => {
+  const output = leaveAfter(`os.setPriority(19); sys.requestShortSlices();
+    console.log(os.getPriority(), sys.textIfReadable("/proc/thread-self/sched"))`);
+  expect(output).toStartWith("19 ");
+  const hasSlices = output.includes("se.slice") && release().localeCompare("6.12", "en", { numeric: true }) >= 0;
+  if (hasSlices) expect(output).toMatch(/^se\.slice\s*:\s*100000$/m);
 });
 
 test.skipIf(!canMove)("a thread moves under the filter of Cell's sandbox", () => {

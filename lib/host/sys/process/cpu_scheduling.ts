@@ -1,3 +1,4 @@
+import { getPriority } from "node:os";
 import { CellError, tolerating } from "../../../base/mod.ts";
 import { textIfReadable } from "../files/read_if_readable.ts";
 import { libc } from "../ffi/libc.ts";
@@ -6,6 +7,10 @@ import { systemCall } from "../ffi/system_call.ts";
 
 /** The size of libc's `cpu_set_t`: one bit for each of 1,024 processors. */
 const MASK_BYTES = 128;
+/** The shortest time slice that Linux grants. */
+const SLICE_NS_MIN = 100_000;
+const SCHED_ATTR_BYTES = 48;
+const SCHED_FLAG_KEEP_POLICY = 8;
 
 /** Yields the processor to other runnable processes (sched_yield(2)). Returns immediately if there are none. */
 export function yieldProcessor(): void {
@@ -27,6 +32,17 @@ export function leaveProcessor(): boolean {
   // The kernel refuses the old mask if the control group has lost all of its processors meanwhile.
   if (!isRestored) trySetAffinity(allowed);
   return true;
+}
+
+/**
+ * Asks for short time slices, with which this thread runs sooner after it wakes. Its share of the processor stays the
+ * same. This has no effect before Linux 6.12, or if a seccomp filter might forbid it.
+ */
+export function requestShortSlices(): void {
+  if (process.platform !== "linux" || mayHaveForeignFilter()) return;
+  const attributes = new Int32Array(SCHED_ATTR_BYTES / 4);
+  attributes.set([SCHED_ATTR_BYTES, 0, SCHED_FLAG_KEEP_POLICY, 0, getPriority(), 0, SLICE_NS_MIN]);
+  tolerating(CellError, () => systemCall("asking for short time slices", "sched_setattr", 0, attributes));
 }
 
 /** How many threads of the whole machine run or wait for a processor now; undefined where the system does not say. */
