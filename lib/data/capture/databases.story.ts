@@ -116,21 +116,25 @@ describe.skipIf(process.platform !== "linux")("capturing databases", () => {
     },
   );
 
-  test("a large database without a journal is compared, and is reported as slow until it uses WAL", async () => {
-    using folder = new CapturedFolder();
-    await using program = new SqlProcess(folder.at("a.db"));
-    const copy = folder.newCopy();
-    await program.run("PRAGMA synchronous=OFF; PRAGMA journal_mode=MEMORY", CREATE, rows(8300));
-    await copy.pull();
-    for (let count = 0; count < 8; count++) {
-      await program.run(ROW);
-      expect(await copy.pull()).toBe(2 * 4096);
-    }
-    expect(folder.capture.slowDatabases).toEqual(["a.db"]);
-    await program.run(WAL, ROW);
-    await copy.pull();
-    expect(folder.capture.slowDatabases).toEqual([]);
-  });
+  test.each(["the program", "Cell"])(
+    "a large database without a journal is slow until %s turns WAL on",
+    async (actor) => {
+      using folder = new CapturedFolder();
+      await using program = new SqlProcess(folder.at("a.db"));
+      const copy = folder.newCopy();
+      await program.run("PRAGMA synchronous=OFF; PRAGMA journal_mode=MEMORY", CREATE, rows(8300));
+      await copy.pull();
+      for (let count = 0; count < 8; count++) {
+        await program.run(ROW);
+        expect(await copy.pull()).toBe(2 * 4096);
+      }
+      expect(folder.capture.slowDatabases).toEqual(["a.db"]);
+      folder.maySwitchToWal = actor === "Cell";
+      await program.run(actor === "Cell" ? "PRAGMA journal_mode=DELETE" : WAL, ROW);
+      await copy.pull();
+      expect(folder.capture.slowDatabases).toEqual([]);
+    },
+  );
 
   test("if asked, a large database is switched to WAL, and after a close it can be renamed, replaced and deleted", async () => {
     using folder = new CapturedFolder();

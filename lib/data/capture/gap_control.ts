@@ -137,6 +137,8 @@ export class GapControl {
   /** Records that the attempts to hash the file have ended. */
   onHashed(): void {
     this.#hashedAtMs = Math.min(this.#hashedAtMs, performance.now());
+    // A switch to WAL need not cause another gap.
+    if (this.rehash !== undefined && usesWal(this.file.fd())) this.rehash = void this.rehash.stop();
   }
 
   /** Ends a lease on the journal at once, because the waiting transaction holds the write lock against other writers. */
