@@ -9,8 +9,11 @@ import { WrittenPages } from "./written_pages.ts";
 
 /** The longest time in one system call, during which the runtime cannot end the thread. */
 const WAIT_MS_MAX = SECOND;
-/** The maximum number of journals that are being closed in the background. */
-const CLOSING_MAX = 64;
+/**
+ * The maximum number of journals that are being closed in the background. Only a turn of the event loop reports the
+ * finished ones, and a turn may outlast a journal, so the number is large.
+ */
+const CLOSING_MAX = 1024;
 
 /** This module's URL, valid in the compiled binary too. */
 export const url: string = import.meta.url;
