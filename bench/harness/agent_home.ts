@@ -8,7 +8,7 @@ import type { CaseContext } from "./case.ts";
 import type { Program } from "./json_lines_process.ts";
 
 /** A command of ours that takes longer than this hangs. */
-const COMMAND_MS_MAX = 60 * SECOND;
+const COMMAND_MS_MAX = 120 * SECOND;
 
 const HELLO = join(import.meta.dir, "..", "..", "examples", "hello.ts");
 

@@ -47,7 +47,7 @@ async function measureLine(context: CaseContext, hasNat: boolean): Promise<Measu
   return [{
     metric: "share of the line",
     unit: "%",
-    value: await shareOfLine(() => owner.cell("call", "files", "publish", "--timeout", "100s")),
+    value: await shareOfLine(() => owner.cell("call", "files", "publish", "--timeout", "60s")),
     reference: "rsync --fsync",
     referenceValue: await rsyncShare(context, wan, folder),
     target: { valueMin: SHARE_MIN },
