@@ -45,6 +45,7 @@ export {
   StreamLink,
   type StreamLinkOptions,
   tlsFirst,
+  transferGarbage,
   tunnelLink,
 } from "./link/mod.ts";
 export {

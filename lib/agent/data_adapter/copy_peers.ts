@@ -1,22 +1,16 @@
 import { zstdDecompressSync } from "node:zlib";
 import { KIB, MIB, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import {
-  CHANGE_FORMAT,
-  countGarbage,
-  decodeDifference,
-  encodeDifference,
-  FileTable,
-  FIRST_FORMAT,
-} from "../../data/changes/mod.ts";
+import { CHANGE_FORMAT, decodeDifference, encodeDifference, FileTable, FIRST_FORMAT } from "../../data/changes/mod.ts";
 import type { CopyMessage, CopyPeer, SessionHeader } from "../../data/replication/mod.ts";
+import { transferGarbage } from "../../net/mod.ts";
 import { unlessTooOld } from "../../service/agent_client/mod.ts";
 
 /** The minimum size of a message that is compressed. Compressing a few pages would take longer than sending them. */
 const COMPRESSED_BYTES_MIN = 32 * KIB;
 const CHANGES_BYTES_MAX = 2 * MIB;
-/** How many copies of a data chunk become garbage when it is sent: one each from reading, encoding and compressing. */
-const PIECE_COPIES = 3;
+/** The size on the wire from which a message takes the connection for large transfers. */
+const BULK_BYTES_MIN = 32 * KIB;
 /** A table with fewer blocks and entries is about as small as its digests, so it is sent whole. */
 const DIFFERENCE_ITEMS_MIN = 1000;
 const NO_DIGESTS: Uint8Array = new Uint8Array(0);
@@ -49,13 +43,13 @@ export class CopyPeers {
       get keepsOrder() {
         return keepsOrder;
       },
-      async send(message, number = 0) {
-        countPiece(message);
+      send(message, number = 0) {
         const isCompressed = message.changes.length >= COMPRESSED_BYTES_MIN;
+        if (isCompressed) transferGarbage.count(message.changes.length);
         const changes = isCompressed ? Bun.zstdCompressSync(message.changes, { level: 1 }) : message.changes;
         const piece = { ...message, changes, isCompressed };
-        if (keepsOrder) await agent(isCompressed && message.checksum === "").sendPiece(service, piece, number);
-        else await agent().sendChanges(service, piece);
+        if (keepsOrder) return agent(changes.length >= BULK_BYTES_MIN).sendPiece(service, piece, number);
+        return agent().sendChanges(service, piece);
       },
     };
   }
@@ -86,7 +80,7 @@ export class CopyPeers {
     const changes = message.isCompressed
       ? zstdDecompressSync(message.changes, { maxOutputLength: CHANGES_BYTES_MAX })
       : message.changes;
-    countPiece({ ...message, changes });
+    if (message.isCompressed) transferGarbage.count(changes.length);
     return this.followerOf(service).send({ ...message, changes }, number);
   }
 }
@@ -94,12 +88,4 @@ export class CopyPeers {
 /** Rethrows an error unless it means that the other agent lacks the service, or the method as in Cell 0.2.0. */
 function ignoreMissing(error: unknown): undefined {
   if (!["NOT_FOUND", "UNIMPLEMENTED"].includes(toCellError(error).code)) throw error;
-}
-
-/**
- * Counts a message toward a forced garbage collection if it is only a piece of a large batch, which its empty checksum
- * shows. Ordinary writes are not counted, so they never force a collection.
- */
-function countPiece({ changes, checksum }: CopyMessage): void {
-  if (checksum === "") countGarbage(changes, PIECE_COPIES);
 }

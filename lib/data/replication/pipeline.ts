@@ -55,7 +55,8 @@ export class Pipeline {
   send(message: CopyMessage, onAnswer: () => void): void {
     const [bytes, sentAtMs] = [message.changes.length, this.clock.steadyMs()];
     const isLast = message.checksum !== "";
-    const outcome = Promise.allSettled([Promise.try(() => this.peer.send(message, this.sent++))]);
+    // A closure over `message` would keep its bytes in memory until the answer.
+    const outcome = Promise.allSettled([Promise.try(this.peer.send.bind(this.peer), message, this.sent++)]);
     this.#bytes += bytes;
     this.#enqueue(async () => {
       const [answer] = await outcome;

@@ -56,3 +56,4 @@ export { countStreamGarbage } from "./stream_garbage.ts";
 export { tunnelLink } from "./tunnel_link.ts";
 export { lossReason } from "./loss_reason.ts";
 export { abandonedHandshake, refusalLogLine } from "./abandoned_handshake.ts";
+export { transferGarbage } from "./transfer_garbage.ts";

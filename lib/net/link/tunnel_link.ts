@@ -1,8 +1,8 @@
 import { KIB, toCellError } from "../../base/mod.ts";
 import type { Link, Peer } from "./link.ts";
 import { lost } from "./stall_watch.ts";
-import { countStreamGarbage } from "./stream_garbage.ts";
 import { StreamLink } from "./stream_link.ts";
+import { transferGarbage } from "./transfer_garbage.ts";
 
 /** The maximum number of bytes buffered for the tunnel. Beyond it, the sender must wait. */
 const QUEUED_BYTES_MAX = 256 * KIB;
@@ -86,7 +86,7 @@ class TunnelStream {
       this.#incoming = open(this.#outgoing());
       for await (const chunk of this.#incoming) {
         link.onData(chunk);
-        countStreamGarbage(chunk.length);
+        transferGarbage.count(chunk.length);
         while (this.#isPaused && !this.#isEnded) {
           await new Promise<void>((resolve) => (this.#wakeReader = resolve));
         }
@@ -106,7 +106,7 @@ class TunnelStream {
       if (chunk !== undefined) {
         this.#queuedBytes -= chunk.length;
         yield chunk;
-        countStreamGarbage(chunk.length);
+        transferGarbage.count(chunk.length);
         this.#notifyWritable();
       } else if (this.#isEnded) return;
       else await new Promise<void>((resolve) => (this.#wakeSender = resolve));

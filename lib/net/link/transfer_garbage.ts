@@ -1,0 +1,42 @@
+import { MIB } from "../../base/mod.ts";
+
+/** The young objects are collected after this many transferred bytes. Each byte leaves several copies behind. */
+export const YOUNG_BYTES: number = 3 * MIB;
+/** The growth of the heap that causes a full collection. A large heap takes longer, and may grow by half. */
+export const GROWTH_BYTES_MIN: number = 32 * MIB;
+
+/** The operations of the runtime's garbage collector. Each returns the size of the heap afterwards. */
+export interface Collector {
+  collectYoung(): number;
+  collectAll(): number;
+}
+
+/**
+ * Frees the buffers of a transfer between agents, of which the runtime lets over 150 MiB pile up. A full collection stops
+ * an agent for about 100 ms, in which the line idles. So it runs only when many buffers have survived the cheap ones.
+ */
+export class TransferGarbage {
+  #youngBytes = 0;
+  #liveBytes = Infinity;
+
+  constructor(private readonly collector: Collector) {}
+
+  /** Counts bytes that were sent or received. */
+  count(bytes: number): void {
+    if ((this.#youngBytes += bytes) < YOUNG_BYTES) return;
+    const heapBytes = this.collector.collectYoung();
+    [this.#youngBytes, this.#liveBytes] = [0, Math.min(this.#liveBytes, heapBytes)];
+    if (heapBytes - this.#liveBytes < Math.max(GROWTH_BYTES_MIN, this.#liveBytes / 2)) return;
+    this.#liveBytes = this.collector.collectAll();
+  }
+}
+
+/** The garbage of this process. */
+export const transferGarbage: TransferGarbage = new TransferGarbage({
+  collectYoung: () => (jsc().edenGC(), jsc().heapSize()),
+  collectAll: () => (Bun.gc(true), jsc().heapSize()),
+});
+
+function jsc(): typeof import("bun:jsc") {
+  return process.getBuiltinModule("bun:jsc") as typeof import("bun:jsc");
+}
