@@ -22,6 +22,8 @@ export class JournalReader {
   readonly pageBytes: number;
   /** The database's size before the transaction. */
   readonly size: number;
+  /** Whether the last successful `follow` stopped at a segment that SQLite had not synced, and whose records it left out. */
+  hasUnsyncedSegment = false;
   readonly #sectorBytes: number;
   #segmentAt = 0;
   #records = 0;
@@ -46,7 +48,12 @@ export class JournalReader {
    */
   *follow(listener?: RecordListener): Steps<boolean> {
     yield* this.#readRecords(listener);
-    return JournalReader.open(this.fd)?.header.equals(this.header) === true;
+    const next = readAt(this.fd(), this.#segmentAt, HEADER.length);
+    if (!JournalReader.open(this.fd)?.header.equals(this.header)) return false;
+    // SQLite adds the magic number to a segment's header when it syncs the segment.
+    this.hasUnsyncedSegment = next.subarray(HEADER.pageCount).equals(this.header.subarray(HEADER.pageCount)) &&
+      next.readBigUInt64BE(0) === 0n;
+    return true;
   }
 
   *#readRecords(listener: RecordListener | undefined): Steps {

@@ -1,5 +1,6 @@
+import { Database } from "bun:sqlite";
 import { afterAll, expect, test } from "bun:test";
-import { closeSync, existsSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom } from "../../base/mod.ts";
@@ -108,3 +109,38 @@ test("the next transaction's journal does not explain a write", () => {
   const leads = [...Array<number>(12).fill(0), 2, 4];
   expect(countMisses(["OFF", "DELETE", "DELETE"], () => leads.shift() ?? 0)).toBe(3);
 });
+
+test.each([["ROLLBACK", "DELETE"], ["ROLLBACK", "PERSIST"], ["COMMIT", "DELETE"]])(
+  "the free pages that a transaction has overwritten are recorded by its %s, in the mode %s",
+  (end, mode) => {
+    const file = join(folder, `${end}-${mode}.db`);
+    using database = new Database(file);
+    database.run(`PRAGMA page_size=${PAGE_BYTES}; PRAGMA synchronous=OFF;
+      CREATE TABLE t AS SELECT zeroblob(12000) AS a; CREATE TABLE u AS SELECT zeroblob(30000); DELETE FROM u;
+      PRAGMA journal_mode=${mode}; PRAGMA synchronous=NORMAL; PRAGMA cache_size=20; BEGIN`);
+    const before = readFileSync(file);
+    const events: JournalEvent[] = [];
+    using watch = new JournalWatch({
+      takeEvents: () => events.splice(0),
+      openJournal: () => existsSync(`${file}-journal`) ? openSync(`${file}-journal`, "r") : undefined,
+      closeJournal: closeSync,
+      written,
+      pageBytes: PAGE_BYTES,
+    });
+    const run = (sql: string, ...caused: JournalEvent[]): void => {
+      database.run(sql);
+      events.push(...caused);
+      watch.catchUp();
+    };
+    written.take(PAGE_COUNT);
+    // The update overflows the cache, so the journal's only sync precedes the record of the freelist's trunk.
+    run("UPDATE t SET a = randomblob(12000)", "journal written", "database written");
+    run("INSERT INTO u VALUES (randomblob(25000))", "journal written", "database written");
+    if (end === "COMMIT") events.push("journal written");
+    run(end, "database written", mode === "DELETE" ? "journal removed" : "journal written");
+    const [after, { indexes, from }] = [readFileSync(file), written.take(PAGE_COUNT)];
+    for (const index of indexes) after.copy(before, index * PAGE_BYTES, index * PAGE_BYTES, (index + 1) * PAGE_BYTES);
+    expect(before.subarray(0, from * PAGE_BYTES).equals(after.subarray(0, from * PAGE_BYTES))).toBe(true);
+    expect(from > 0).toBe(end === "COMMIT");
+  },
+);

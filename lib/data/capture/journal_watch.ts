@@ -88,8 +88,15 @@ export class JournalWatch implements Disposable {
   #accept(transaction: Transaction | undefined): void {
     // A transaction that is seen for the first time may have begun after an outdated write.
     if (this.#write === "outdated" && transaction !== this.#transaction) this.ports.written.addFrom(0);
-    [this.#transaction, this.#isCurrent] = [transaction, transaction !== undefined];
+    this.#setTransaction(transaction);
     this.#explainWrite();
+  }
+
+  #setTransaction(next: Transaction | undefined): void {
+    // SQLite may overwrite free pages before it syncs their trunk's record. A rollback neither syncs that record nor
+    // restores those pages.
+    if (next !== this.#transaction && this.#transaction?.journal.hasUnsyncedSegment) this.ports.written.addFrom(0);
+    [this.#transaction, this.#isCurrent] = [next, next !== undefined];
   }
 
   #explainWrite(): void {
@@ -112,7 +119,8 @@ export class JournalWatch implements Disposable {
 
   #close(): void {
     if (this.#fd !== undefined) this.ports.closeJournal(this.#fd);
-    [this.#fd, this.#transaction, this.#isCurrent] = [undefined, undefined, false];
+    this.#fd = undefined;
+    this.#setTransaction(undefined);
   }
 }
 
