@@ -15,6 +15,11 @@ const hard = (path: string, linkpath: string): TarEntry => ({ path, linkpath, ty
 const entries = (...paths: string[]): TarEntry[] => paths.map((path) => ({ path }));
 const TAR = tarOf([{ path: "a", content: "text" }]);
 
+/** An archive in which "é" is not UTF-8. Swapping its two bytes keeps the checksums. */
+function misencoded(layer: TarEntry[]): Buffer {
+  return Buffer.from(tarOf(layer).toString("latin1").replaceAll("\xc3\xa9", "\xa9\xc3"), "latin1");
+}
+
 async function apply(...layers: (TarEntry[] | Uint8Array)[]): Promise<string[]> {
   const writer = new RootWriter(join(folder, "root"));
   for (const layer of layers) {
@@ -80,6 +85,9 @@ describe.skipIf(process.platform !== "linux")("RootWriter", () => {
     ["symbolic links", [symbolic("a", "a"), { path: "a/b" }]],
     ["ENOTDIR", entries("a", "a/b")],
     ["path exceeds", entries("a".repeat(5000))],
+    ["name is not UTF-8", misencoded(entries("café"))],
+    ["is not UTF-8", misencoded(entries(`${"a".repeat(200)}é`))],
+    ["target is not UTF-8", misencoded([symbolic("a", "café")])],
     ["image exceeds", [{ path: "a", size: IMAGE_BYTES_MAX + 1 }]],
     ["SparseFile", [{ path: "a", type: "SparseFile" }]],
   ])("a layer is refused: %s", async (message, layer) => {

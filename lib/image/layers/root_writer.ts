@@ -10,6 +10,8 @@ import { readTar } from "./read_tar.ts";
 
 const WHITEOUT_PREFIX = ".wh.";
 const OPAQUE_WHITEOUT = ".wh..wh..opq";
+/** The parser puts this character in place of any bytes that are not UTF-8, so different names would become one. */
+const REPLACEMENT = "\uFFFD";
 /** A manifest does not state the unpacked size, so the room is checked again after so many bytes and entries. */
 const ROOM_CHECK_BYTES = 16 * MIB;
 const ROOM_CHECK_ENTRIES = 1024;
@@ -59,6 +61,10 @@ export class RootWriter {
   #add({ type, path: written, linkpath = "", mode = 0 }: EntryData, tree: LayerTree): void {
     if (Math.max(written.length, linkpath.length) > PATH_LENGTH_MAX) {
       throw invalidImage(`a path exceeds the limit of ${PATH_LENGTH_MAX} characters`);
+    }
+    if ((written + linkpath).includes(REPLACEMENT)) {
+      const part = written.includes(REPLACEMENT) ? "name" : "target";
+      throw invalidImage(`its ${part} is not UTF-8, or has the character U+FFFD. Build the image without this file`);
     }
     const path = resolve("/", written);
     if (path === "/" && type === "Directory") return;
