@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { amended, backoffMs, CellError, MINUTE, orElse, SECOND, toCellError } from "../../base/mod.ts";
+import { amended, backoffMs, CellError, MINUTE, nameList, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { platformOf, summaryOf } from "../../image/format/mod.ts";
 import type { PullOptions } from "../../image/pull/mod.ts";
@@ -9,7 +9,7 @@ import { REGISTRY_LOGIN_SECRET } from "../../project/package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ImageBlob, ImageProgress, ImageRequest, ImageSummary } from "../../service/agent_api/mod.ts";
 import { credentialsFor, registryOf } from "./registry_login.ts";
-import { digestsOf, imageOf, type ReleaseImage } from "./release_image.ts";
+import { imageOf, imagesOf, type ReleaseImage } from "./release_image.ts";
 
 /** The dependencies of `NodeImages`. */
 export interface NodeImagesOptions {
@@ -101,7 +101,15 @@ export class NodeImages {
    */
   async prune(kept: Iterable<string>, ready: Iterable<string>, isUrgent: boolean): Promise<boolean> {
     if (!existsSync(join(home(), "images"))) return false;
-    const removed = await pruneImages(digestsOf(kept), { isUrgent, unpacked: digestsOf(ready) });
+    const { digests, unreadable } = imagesOf(kept);
+    // An unreadable package may name any image, and this node may have the only copy of its layers.
+    const keepsAllBlobs = unreadable.length > 0;
+    if (keepsAllBlobs) {
+      this.options.log(
+        `warn: keeping the layers of all images until ${nameList(unreadable)} can be read or is deleted`,
+      );
+    }
+    const removed = await pruneImages(digests, { isUrgent, unpacked: imagesOf(ready).digests, keepsAllBlobs });
     for (const digest of removed) this.options.log(`removed the unpacked image ${digest}`);
     return true;
   }

@@ -1,5 +1,6 @@
+import { existsSync } from "node:fs";
 import { orElse, setBounded } from "../../base/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest, packagePath } from "../../project/package/mod.ts";
 import type { ImageRequest } from "../../service/agent_api/mod.ts";
 
 /** The image that a release has pinned. */
@@ -21,7 +22,15 @@ export function imageOf(sha256: string): ReleaseImage | undefined {
   return imagesByPackage.get(sha256);
 }
 
-/** Returns the digests of the images of these packages. */
-export function digestsOf(packages: Iterable<string>): Set<string> {
-  return new Set([...packages].flatMap((sha256) => imageOf(sha256)?.digest ?? []));
+/** Returns the digests of the images of these packages, and the folders of the packages that are here but unreadable. */
+export function imagesOf(packages: Iterable<string>): { digests: Set<string>; unreadable: string[] } {
+  const [digests, unreadable] = [new Set<string>(), [] as string[]];
+  for (const sha256 of packages) {
+    const image = imageOf(sha256);
+    if (image !== undefined) digests.add(image.digest);
+    else if (!imagesByPackage.has(sha256) && orElse(() => existsSync(packagePath(sha256)), false)) {
+      unreadable.push(packagePath(sha256));
+    }
+  }
+  return { digests, unreadable };
 }

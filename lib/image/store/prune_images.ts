@@ -16,6 +16,8 @@ export interface PruneOptions {
   readonly isUrgent?: boolean;
   /** The kept images that keep their roots too. @default all */
   readonly unpacked?: ReadonlySet<string>;
+  /** Whether to remove only roots, which can be unpacked again. @default false */
+  readonly keepsAllBlobs?: boolean;
 }
 
 /**
@@ -24,18 +26,23 @@ export interface PruneOptions {
  */
 export async function pruneImages(
   keep: ReadonlySet<string>,
-  { isUrgent = false, unpacked = keep }: PruneOptions = {},
+  { isUrgent = false, unpacked = keep, keepsAllBlobs = false }: PruneOptions = {},
 ): Promise<string[]> {
   if (!existsSync(storeFolder())) return [];
   createStore();
   const beforeMs = Date.now() - (isUrgent ? URGENT_AGE_MS_MIN : AGE_MS_MIN);
-  const removed = unlessLocked(storeFolder(), () => moveUnusedToTrash(keep, unpacked, beforeMs)) ?? [];
+  const removed = unlessLocked(storeFolder(), () => moveUnusedToTrash(keep, unpacked, beforeMs, keepsAllBlobs)) ?? [];
   const trash = storeFolder("trash");
   for (const name of readdirSync(trash)) await rm(join(trash, name), { recursive: true, force: true });
   return removed;
 }
 
-function moveUnusedToTrash(keep: ReadonlySet<string>, unpacked: ReadonlySet<string>, beforeMs: number): string[] {
+function moveUnusedToTrash(
+  keep: ReadonlySet<string>,
+  unpacked: ReadonlySet<string>,
+  beforeMs: number,
+  keepsAllBlobs: boolean,
+): string[] {
   const needed = new Set([...keep].flatMap(blobsOf));
   const neededRoots = new Set([...unpacked].flatMap(blobsOf));
   const isOld = (path: string): boolean => (lstatSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) < beforeMs;
@@ -50,7 +57,7 @@ function moveUnusedToTrash(keep: ReadonlySet<string>, unpacked: ReadonlySet<stri
     if (isUnused && unlessLocked(root, () => discard(root))) removed.push(digest);
     else for (const blob of blobsOf(digest)) needed.add(blob);
   }
-  for (const folder of [storeFolder("blobs"), storeFolder("partial")]) {
+  for (const folder of keepsAllBlobs ? [] : [storeFolder("blobs"), storeFolder("partial")]) {
     const unneeded = readdirSync(folder).filter((name) => !needed.has(`sha256:${name}`));
     unneeded.map((name) => join(folder, name)).filter(isOld).forEach(discard);
   }
