@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { CellError, nameList, toCellError, tolerating, UsageError } from "../../lib/base/mod.ts";
+import { amended, CellError, nameList, toCellError, tolerating, UsageError } from "../../lib/base/mod.ts";
 import {
   describeState,
   type Frame,
@@ -12,7 +12,7 @@ import {
 import { NOT_UTF8 } from "../../lib/data/capture/mod.ts";
 import { CHANGE_FORMAT, moveEntry, namesIn, removeTreeSync } from "../../lib/data/changes/mod.ts";
 import { syncPath } from "../../lib/host/sys/mod.ts";
-import { connectToOwner, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { connectToOwner, unlessTooOld, withoutStage } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { isBackupPlace } from "../remote/placement.ts";
@@ -68,7 +68,9 @@ function parseSource(word: string): string {
 }
 
 async function pullFromOwner(service: string, folder: string, at: Date | undefined): Promise<Pulled> {
-  await using agent = await connectToOwner(service);
+  await using agent = await connectToOwner(service).catch((error: unknown) => {
+    throw withFolderAdvice(toCellError(error, "FAILED_PRECONDITION"), withoutStage(service));
+  });
   const described = at && await askBackupState(agent, service, at);
   const isOlder = await unlessTooOld(agent.changeFormat()) === undefined;
   const state = await fill(
@@ -83,6 +85,12 @@ async function pullFromOwner(service: string, folder: string, at: Date | undefin
   // This command receives the names that only Cell 0.2.0 cannot copy.
   const left = unprotected.filter(({ reason }) => reason !== NOT_UTF8).map(({ path }) => path);
   return { state, warnings: left.length > 0 ? [`not protected, and so left out: ${nameList(left)}`] : [] };
+}
+
+/** A name without a slash means a service, even if the user has a folder of that name in mind. */
+function withFolderAdvice(error: CellError, name: string): CellError {
+  if (!existsSync(`${name}/`)) return error;
+  return amended(error, { message: `${error.message}\nIf the folder ${name} is a backup, write ./${name} to read it` });
 }
 
 /** Reads a backup without an agent, and writes nothing to it. */

@@ -18,7 +18,7 @@ let root: string, storage: MemoryStorage, repository: Repository, opened: Dispos
 afterEach(() => opened.dispose());
 eachInFolder((folder) => {
   [root, storage, opened] = [folder, new MemoryStorage(), new DisposableStack()];
-  repository = new Repository(storage, KEY);
+  repository = new Repository("memory", storage, KEY);
 });
 
 function pass(ms: number): void {
@@ -45,7 +45,7 @@ function owner({ node = "ann", dataId = "shop", epoch = 1, key = KEY } = {}) {
     keepMs: () => 3 * DAY,
     mayPrune: () => true,
   };
-  const backup = opened.use(new Backup(new Repository(storage, key), source));
+  const backup = opened.use(new Backup(new Repository("memory", storage, key), source));
   const write = async (word: string | Buffer, then: "flush" | "tick" = "flush"): Promise<number> => {
     pass(SECOND);
     writeFileSync(join(folder, "word"), word);

@@ -39,7 +39,7 @@ function checksumOf(changes: readonly Change[]): string {
 /** Returns a backup with one snapshot and one segment. One object is damaged, renamed, or sealed with odd contents. */
 async function oddBackup(random: Random): Promise<Repository> {
   const storage = new MemoryStorage();
-  const repository = new Repository(storage, KEY);
+  const repository = new Repository("memory", storage, KEY);
   const id = await repository.addGeneration(1, { dataId: "shop", epoch: 1 }, TIME_MS, SNAPSHOT);
   const segment = `${segmentFolder(id)}/0-${TIME_MS + 1}`;
   await repository.write(CHUNK, encodeChanges(FIRST));

@@ -43,7 +43,7 @@ export async function chooseGeneration(
   generations: readonly Generation[],
   atMs: number,
 ): Promise<Generation> {
-  if (generations.length === 0) throw new CellError("NOT_FOUND", "the place has no backup");
+  if (generations.length === 0) throw new CellError("NOT_FOUND", `the place has no backup: ${repository.place}`);
   const byTime = generations.toSorted((one, other) => one.timeMs - other.timeMs);
   const generation = atMs === Infinity ? generations.at(-1) : await generationAt(repository, byTime, atMs);
   if (generation !== undefined) return generation;

@@ -47,6 +47,7 @@ export class Repository {
   newestKeyId: string | undefined;
 
   constructor(
+    readonly place: string,
     readonly storage: Storage,
     readonly key: BackupKey,
     private readonly source: SettingsSource = "service",
@@ -64,7 +65,7 @@ export class Repository {
       );
     }
     const storage = place.startsWith("s3://") ? new S3Storage(place, variables, source) : new FolderStorage(place);
-    return new Repository(storage, await BackupKey.derive(secret), source);
+    return new Repository(place, storage, await BackupKey.derive(secret), source);
   }
 
   async write(name: string, content: Uint8Array): Promise<void> {
