@@ -5,22 +5,33 @@ import { CellError, SECOND, tolerating } from "../../base/mod.ts";
 import { runChild } from "../../host/sys/mod.ts";
 import { type App, appFolderAround, readApp } from "../../project/app/mod.ts";
 import { programSettings, serviceIdentity } from "../../project/package/mod.ts";
-import { type AgentClient, nameOwners, serviceOwners, withoutStage } from "../../service/agent_client/mod.ts";
-import type { Release } from "../model/mod.ts";
+import {
+  type AgentClient,
+  nameOwners,
+  ownerText,
+  serviceOwners,
+  withoutStage,
+} from "../../service/agent_client/mod.ts";
+import { type Context, type Release, report } from "../model/mod.ts";
 
 const GIT_MS_MAX = 5 * SECOND;
 
 /** Gives the release of a single source to the service's owner, if the source lies in another checkout of that owner. */
-export async function withRecognizedApp(agent: AgentClient, release: Release): Promise<Release> {
+export async function withRecognizedApp(context: Context, release: Release): Promise<Release> {
+  const { agent } = context;
   const { source, name, stage, app } = release;
   if (typeof source !== "string" || app === undefined || app.prefixed.length > 0) return release;
   const checkout = tolerating(CellError, () => readApp(appFolderAround(source)!));
   if (checkout === undefined || checkout.isNamed) return release;
   const [deployed] = await nameOwners(agent, [serviceIdentity(source, name, stage).name]);
-  const owner = withoutStage(deployed?.app ?? app.name);
+  if (deployed === undefined) return release;
+  const owner = withoutStage(deployed.app);
   if (owner === app.name) return release;
   const isSame = await repositoryName(checkout.folder) === owner || await resembles(agent, checkout, owner);
-  return isSame ? { ...release, app: { ...app, name: owner } } : release;
+  if (!isSame) return release;
+  const guess = "This folder is taken for a checkout of it. To decide that yourself, write [app] name";
+  report(context, "owned-by-app", deployed.service, `${ownerText(deployed)}. ${guess}`);
+  return { ...release, app: { ...app, name: owner } };
 }
 
 /** Whether a checkout shares a host with the deployed application `app`. If neither has hosts, their services decide. */

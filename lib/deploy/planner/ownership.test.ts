@@ -55,6 +55,7 @@ test("a clone of an unnamed application's repository deploys its service", async
   await Bun.$`git init -q && git remote add origin git@example.com:Shop.git`.cwd(cluster.appFolder);
   await cluster.deploy(cluster.service("web"));
   expect(cluster.changes).toContain("keep web");
+  expect(await said(cluster, cluster.service("web"))).toContain("taken for a checkout");
 });
 
 test("a prefix applies to names, the order and access lists, and keeps the services off older nodes", async () => {

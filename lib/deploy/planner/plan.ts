@@ -79,11 +79,11 @@ export async function plan(caller: DeployContext, subject: Subject, options: Dep
 }
 
 async function partsOf(
-  { agent }: Context,
+  context: Context,
   subject: Subject,
 ): Promise<{ scope?: AppScope; releases: Release[]; target: Target }> {
   if ("release" in subject) {
-    return { releases: [await withRecognizedApp(agent, subject.release)], target: subject.target };
+    return { releases: [await withRecognizedApp(context, subject.release)], target: subject.target };
   }
   const { scope } = subject;
   const releases = scope.services.map(({ folder, name, stage }): Release => ({
