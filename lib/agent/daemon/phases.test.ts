@@ -23,6 +23,7 @@ class World {
       events: fake("events", "begin", "flushed", "end"),
       gatewayFeed: fake("gateways", "endStreams", "allowStreams"),
       bridges: fake("bridges", "end"),
+      images: fake("images", "close"),
       workers: fake("workers", "open", "start", "stop"),
       notify: fake("notify", "begin"),
       roleRenewal: fake("roles", "settle"),
@@ -65,9 +66,9 @@ class World {
   }
 }
 
-const CLOSE = "services.close store.close";
+const CLOSE = "services.close images.close store.close";
 const STOP =
-  `services.close fleet.end workers.stop fleet.handOver bridges.end events.end gateways.endStreams cluster.end ${CLOSE}`;
+  `services.close images.close fleet.end workers.stop fleet.handOver bridges.end events.end gateways.endStreams cluster.end ${CLOSE}`;
 const QUIESCE = "network.drainRelays services.changesDone leases.renewAll services.changesDone";
 
 test("the agent adopts its workers, starts at once, and renews its roles after the network and the leases", async () => {
@@ -131,7 +132,7 @@ test("an agent that gives way drains no worker, says no goodbye, and frees all i
   const ended = world.lifecycle.end("giveWay");
   const release = await pausing;
   expect(world.take()).toBe(
-    "services.close fleet.end leases.close events.end gateways.endStreams cluster.pause roles.pause",
+    "services.close images.close fleet.end leases.close events.end gateways.endStreams cluster.pause roles.pause",
   );
   release();
   await ended;
