@@ -17,7 +17,6 @@ export const CHECKS: readonly Check[] = [
   { name: "type check", command: typeCheck(".") },
   { name: "type check of the examples", command: typeCheck("examples") },
   { name: "type check of the dashboard's page", command: typeCheck("lib/gateway/dashboard/page") },
-  { name: "cores pass deno check", command: ["scripts/check-cores.sh"] },
   { name: "formatting", command: ["scripts/deno.sh", "fmt", "--check"] },
   { name: "lint", command: ["scripts/deno.sh", "lint"] },
 ];

@@ -6,6 +6,7 @@ export const CORE: readonly string[] = [
   "test/events/crashes",
   "test/store/member_crashes",
   // Upgrades, and the newest release
+  "test/release/backups",
   "test/release/newest/full_home",
   "test/release/newest/mixed_cluster",
   "test/release/newest/mixed_data",
@@ -22,10 +23,11 @@ export const CORE: readonly string[] = [
   "test/home_stage/finding_each_other",
   "test/tutorials/domain_and_cluster",
   "test/tutorials/first_service",
-  // Generated files, declarations and the README
+  // Generated files, declarations, the pure cores and the README
   "lib/service/agent_api/agent_schema",
   "sdk",
   "test/agent/roles/role_schemas",
+  "test/architecture/cores",
   "test/docs/readme",
   "test/docs/reference",
 ];

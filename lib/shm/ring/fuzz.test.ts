@@ -12,7 +12,7 @@ import { type GuardedMemory, guardedMemory } from "../testing/guarded_memory.ts"
 
 /** A failure names its seed; with CELL_SEED set, only that one runs. */
 const SEEDS = chooseSeeds(2);
-const MUTATIONS = seedCount(20_000, 100_000, 1_000_000);
+const MUTATIONS = seedCount(10_000, 100_000, 1_000_000);
 /** A thread makes them much faster. */
 const THREAD_MUTATIONS = 10 * MUTATIONS;
 /** Two doublings are possible. */

@@ -1,6 +1,6 @@
 /**
  * Lets the binary of the newest release write its backups into a new folder beside this file. Commit that folder, and
- * never change it: `restore.test.ts` expects every later version to restore it.
+ * never change it: `restore.story.ts` expects every later version to restore it.
  *
  *     faketime -m --exclude-monotonic -f -600d node_modules/.bin/bun test/release/backups/freeze.ts
  *

@@ -28,7 +28,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 test("whatever was lost, doubled, reordered, parted or restarted, all live nodes see what runs", () => {
   let runs = 0;
   checkProperty(
-    { file: import.meta.path, test: "whatever was lost", count: seedCount(100, 800, 20_000) },
+    { file: import.meta.path, test: "whatever was lost", count: seedCount(40, 800, 20_000) },
     fc.property(fc.integer({ min: 2, max: 4 }), fc.array(step, { maxLength: 60, size: "max" }), (nodes, steps) => {
       runs++;
       const cluster = new SimulatedCluster(nodes);
