@@ -1,7 +1,4 @@
-import { type Mapping, ProcessFiles } from "../../host/sys/file_events/mod.ts";
-
-/** Matches the mappings that hold no data: shared memory, and the index of a SQLite log. */
-const SHARED_MEMORY = /^\/(?:memfd:|SYSV|dev\/zero|dev\/shm\/[^/]*$)|-shm$/;
+import { type Mapping, ProcessFiles, SHARED_MEMORY } from "../../host/sys/file_events/mod.ts";
 
 /**
  * Detects that this process or a descendant has mapped a file for writing. The writes themselves cause no event, but one

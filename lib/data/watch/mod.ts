@@ -13,5 +13,6 @@ export {
   isNeverCopied,
   PathFilter,
   SIDE_SUFFIXES,
+  WRITE_LOGS,
 } from "./path_filter.ts";
 export { WriteWatch } from "./write_watch.ts";

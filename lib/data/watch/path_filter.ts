@@ -15,6 +15,8 @@ const CELL_FILE_OR_CACHE =
  * user's `exclude` patterns.
  */
 export const EVENT_JOURNAL: RegExp = /^\.cell-events(?:-wal|-journal|-shm)?$/;
+/** The folder with the write logs of `intercept/mod.ts`. Like all of Cell's own files, it is neither watched nor copied. */
+export const WRITE_LOGS = ".writes.here";
 /** The number of lookups after which the matcher is recreated, because it caches every path. */
 const MATCHES_MAX = 10_000;
 

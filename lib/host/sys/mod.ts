@@ -18,7 +18,7 @@
  * - Sending many datagrams in one call, and receiving them through io_uring.
  *
  * The files are in `files/`, `process/`, `memory/`, `sockets/` and `confinement/`; `ffi/` loads libc for all of them.
- * `file_events/`, `namespaces/`, `tcp_clients/` and `tcp_listeners/` are for Linux only, and each has its own `mod.ts`.
+ * `file_calls/`, `file_events/`, `namespaces/`, `tcp_clients/` and `tcp_listeners/` are for Linux only, and each has its own `mod.ts`.
  *
  * **Locks** are `flock`s. Such a lock belongs to the open file: it ends when the last descriptor is closed, and the
  * kernel closes a process's descriptors however it dies. Turned down: lock files with a pid inside, because a crash

@@ -1,5 +1,16 @@
 import { libc } from "../ffi/libc.ts";
 import { systemCall } from "../ffi/system_call.ts";
+import {
+  ARCHITECTURES,
+  assemble,
+  BPF,
+  CALL_DATA,
+  type Instruction,
+  INSTRUCTION_BYTES,
+  VERDICT,
+  when,
+  X32_CALLS,
+} from "./filter_program.ts";
 
 /**
  * A supported CPU architecture. Each also runs programs of its 32-bit predecessor, which has other system call numbers.
@@ -22,8 +33,6 @@ export interface FilterOptions {
 /** A number for each ABI: x64, arm64, i386 and arm, in this order; null if the ABI lacks it. */
 type PerAbi = readonly [number | null, number | null, number | null, number | null];
 
-/** `AUDIT_ARCH_*` of linux/audit.h. */
-const ARCHITECTURES = [0xc000003e, 0xc00000b7, 0x40000003, 0x40000028] as const;
 const ABIS_OF: { readonly [processor in Processor]: readonly (0 | 1 | 2 | 3)[] } = { x64: [0, 2], arm64: [1, 3] };
 
 /** System calls added since Linux 5.1 have the same number in every ABI. */
@@ -84,22 +93,12 @@ const PRLIMIT64: PerAbi = [302, 261, 340, 369];
  * `clone3` passes its flags in memory, which a filter cannot read. It gets ENOSYS, so that libc falls back to `clone`.
  */
 const CLONE3 = 435;
-/**
- * The bit that marks a system call number of the x32 ABI, which seccomp reports as x64. No distribution ships x32
- * programs.
- */
-const X32_CALLS = 0x40000000;
 
-// Classic BPF (linux/filter.h), and the offsets in `struct seccomp_data`.
-const [LOAD, IF_EQUAL, IF_ANY_BIT, RETURN] = [0x20, 0x15, 0x45, 0x06];
-const [NUMBER_AT, ARCHITECTURE_AT, FIRST_ARGUMENT_AT] = [0, 4, 16];
-const [ALLOW, SKIP, EPERM, ENOSYS] = [0x7fff0000, 0x00050000, 0x00050000 | 1, 0x00050000 | 38];
+const { LOAD, IF_EQUAL, IF_ANY_BIT, RETURN } = BPF;
+const { NUMBER_AT, ARCHITECTURE_AT, FIRST_ARGUMENT_AT } = CALL_DATA;
+const { ALLOW, SKIP, EPERM, ENOSYS } = VERDICT;
 const PR_SET_SECCOMP = 22;
 const SECCOMP_MODE_FILTER = 2;
-const INSTRUCTION_BYTES = 8;
-
-/** `struct sock_filter`; a condition that does not hold skips `skipped` instructions. */
-type Instruction = readonly [code: number, operand: number, skipped?: number];
 
 /**
  * The filter of a sandbox, as bubblewrap reads it. It refuses mounts, ptrace, bpf, perf, the kernel's keys, modules, kexec,
@@ -113,13 +112,7 @@ export function seccompFilter(options: FilterOptions = {}): Uint8Array {
     ...ABIS_OF[processor].flatMap((abi) => when(IF_EQUAL, ARCHITECTURES[abi], rulesOf(abi, options))),
     [RETURN, ENOSYS],
   ];
-  const view = new DataView(new ArrayBuffer(program.length * INSTRUCTION_BYTES));
-  for (const [index, [code, operand, skipped = 0]] of program.entries()) {
-    view.setUint16(index * INSTRUCTION_BYTES, code, true);
-    view.setUint8(index * INSTRUCTION_BYTES + 3, skipped);
-    view.setUint32(index * INSTRUCTION_BYTES + 4, operand, true);
-  }
-  return new Uint8Array(view.buffer);
+  return assemble(program);
 }
 
 /** Puts this thread, and all that it executes or starts, under `seccompFilter`. Call `dropPrivileges` first. */
@@ -152,9 +145,4 @@ function rulesOf(abi: 0 | 1 | 2 | 3, { sharesPids, hasOneUser }: FilterOptions):
     ...numbersOf(sharesPids ? [PRLIMIT64] : []).flatMap((number) => when(IF_EQUAL, number, ifOwnProcess)),
     [RETURN, ALLOW],
   ];
-}
-
-/** Runs `block`, which must end by returning, if the loaded word meets a condition. */
-function when(condition: number, operand: number, block: readonly Instruction[]): Instruction[] {
-  return [[condition, operand, block.length], ...block];
 }

@@ -41,3 +41,8 @@ export function attempt<T>(attempted: string, systemCall: () => T): T {
     throw systemError(attempted, errorCode(error) ?? String(error));
   }
 }
+
+/** Returns the errno name of an error from `systemError`. */
+export function errnoOf(error: unknown): string | undefined {
+  return error instanceof CellError ? (error.data as { errno?: string } | undefined)?.errno : undefined;
+}

@@ -22,6 +22,7 @@ const NUMBERS = {
   pipe2: [293, 59],
   prctl: [157, 167],
   prlimit64: [302, 261],
+  seccomp: [317, 277],
   getcpu: [309, 168],
   sched_getaffinity: [204, 123],
   sched_setaffinity: [203, 122],

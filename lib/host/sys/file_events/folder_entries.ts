@@ -28,3 +28,9 @@ export function* folderEntries(fd: number): Generator<FolderEntry, void, void> {
     }
   }
 }
+
+/** Blocks until a change of a name in an open folder has queued its inotify events, which it does under the folder's lock. */
+export function awaitRunningRename(fd: number): void {
+  // The call takes that lock, and then fails for want of room.
+  fileFunctions().syscall(GETDENTS64, fd, new Uint8Array(1), 0);
+}

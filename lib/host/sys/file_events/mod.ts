@@ -5,7 +5,7 @@
 export { ExpiringLease } from "./expiring_lease.ts";
 export { decodeName, folderOf, joinPath, nameBytes, nameOf, systemPath } from "./file_names.ts";
 export { setFileTime } from "./file_times.ts";
-export { folderEntries } from "./folder_entries.ts";
+export { awaitRunningRename, folderEntries } from "./folder_entries.ts";
 export { IN, Inotify } from "./inotify.ts";
 export {
   awaitRunningWrite,
@@ -15,4 +15,4 @@ export {
   tryLeaseShared,
   tryLockShared,
 } from "./other_writers.ts";
-export { type Mapping, ProcessFiles } from "./process_files.ts";
+export { type Mapping, ProcessFiles, SHARED_MEMORY } from "./process_files.ts";

@@ -18,6 +18,9 @@ const HEAP_AND_STACK = 5;
 const MAPPING = /^\S+ .w.s \S+ (\w+):(\w+) (\d+) +(\/.*)$/gm;
 const scratch = Buffer.allocUnsafeSlow(256);
 
+/** Matches the mappings that hold no data: shared memory, and the index of a SQLite log. */
+export const SHARED_MEMORY: RegExp = /^\/(?:memfd:|SYSV|dev\/zero|dev\/shm\/[^/]*$)|-shm$/;
+
 /** A file that a process has mapped, so that it can change the file without any inotify event. */
 export interface Mapping {
   /** On btrfs and overlayfs, this differs from the device that `stat` reports. */

@@ -69,10 +69,10 @@ export function bindMessageSocket(path: string): number {
   throw error;
 }
 
-/** Sends a message (SCM_RIGHTS of unix(7)) without waiting. False while the receiver's queue is full. */
-export function sendDescriptors(path: string, { bytes, descriptors }: DescriptorMessage): boolean {
+/** Sends a message (SCM_RIGHTS of unix(7)) to a path or through a connected socket, without waiting. False while the receiver's queue is full. */
+export function sendDescriptors(to: string | number, { bytes, descriptors }: DescriptorMessage): boolean {
   assert(bytes.length <= MESSAGE_BYTES_MAX && descriptors.length <= MESSAGE_DESCRIPTORS_MAX, "a letter is small");
-  const address = addressOf(path);
+  const address = typeof to === "string" ? addressOf(to) : new Uint8Array();
   const message = prepare(bytes.length, address.length);
   message.set(bytes, PART.bytes);
   message.set(address, PART.name);
@@ -80,10 +80,10 @@ export function sendDescriptors(path: string, { bytes, descriptors }: Descriptor
   message.writeInt32LE(RIGHTS.level, PART.control + CONTROL.level);
   message.writeInt32LE(RIGHTS.type, PART.control + CONTROL.type);
   descriptors.forEach((fd, index) => message.writeInt32LE(fd, PART.control + CONTROL.descriptors + 4 * index));
-  const sender = newSocket(SOCK_DGRAM);
+  const sender = typeof to === "string" ? newSocket(SOCK_DGRAM) : to;
   const errno = functions().sendmsg(sender, message, SEND_FLAGS) === -1 ? functions().errno() : 0;
-  closeSync(sender);
-  if (errno !== 0 && errnoName(errno) !== "EAGAIN") throw lastError(`sending descriptors to ${path}`, errno);
+  if (sender !== to) closeSync(sender);
+  if (errno !== 0 && errnoName(errno) !== "EAGAIN") throw lastError(`sending descriptors to ${to}`, errno);
   return errno === 0;
 }
 

@@ -1,0 +1,81 @@
+import { closeSync, readlinkSync } from "node:fs";
+import { CellError, holdsWithin, MS, retryWithin, toCellError } from "../../base/mod.ts";
+import type { Launch } from "../../host/sandbox/mod.ts";
+import { CallListener } from "../../host/sys/file_calls/mod.ts";
+import { isReadableWithin, receiveDescriptors, socketPair } from "../../host/sys/mod.ts";
+import type { ListenerJob, ListenerReport } from "./listener_thread.ts";
+import { throughLauncher } from "./launcher.ts";
+import { createWriteLog } from "./write_log.ts";
+
+/** The runtime's own class. A worker later replaces it with one that prepares threads for the service's code. */
+const Thread = Worker;
+const LAUNCH_POLL_MS = 5 * MS;
+
+/** The dependencies of an `Interceptor`. */
+export interface InterceptorPorts {
+  /** The data folder. It must have the folder `WRITE_LOGS`. */
+  readonly folder: string;
+  /** The command that calls `runLauncher`. */
+  readonly launcher: readonly string[];
+  /** Resolves when the copies have all earlier writes. `isForced` says that there is news without a file event. */
+  durable(isForced: boolean): Promise<void>;
+  log(line: string): void;
+}
+
+/** Records the writes of the programs that this process starts, and makes their syncs wait for the copies. */
+export class Interceptor {
+  #isStalled = false;
+
+  constructor(private readonly ports: InterceptorPorts) {}
+
+  /**
+   * Returns a launch of the same program under the filter. The caller must close its files. Throws if the write log cannot
+   * be created, or if /proc has other pids than the notifications.
+   */
+  wrap(launch: Launch): Launch {
+    if (readlinkSync("/proc/self") !== String(process.pid)) {
+      throw new CellError("FAILED_PRECONDITION", "open_files needs the /proc of this process's own pid namespace");
+    }
+    const { folder, launcher, log } = this.ports;
+    const [logFd, [ours, theirs]] = [createWriteLog(folder), socketPair()];
+    this.#serve(ours, logFd).catch((error: unknown) =>
+      log(`error: the program's writes fail, because they cannot be recorded: ${toCellError(error).message}`)
+    );
+    return throughLauncher(launcher, launch, theirs);
+  }
+
+  /** Resolves when the program and its descendants have ended. */
+  async #serve(socket: number, logFd: number): Promise<void> {
+    using files = new DisposableStack();
+    for (const fd of [socket, logFd]) files.adopt(fd, closeSync);
+    await holdsWithin(Infinity, () => isReadableWithin(socket, 0), { intervalMs: LAUNCH_POLL_MS });
+    const [listenerFd] = receiveDescriptors(socket)!.descriptors;
+    // A launcher that has failed has printed its reason.
+    if (listenerFd === undefined) return;
+    const listener = new CallListener(files.adopt(listenerFd, closeSync));
+    const { url } = await import("./listener_thread.ts");
+    const thread = new Thread(url, { smol: true } as WorkerOptions);
+    thread.postMessage({ listenerFd, logFd } satisfies ListenerJob);
+    thread.onmessage = async ({ data }: MessageEvent<ListenerReport>): Promise<void> => {
+      if ("warning" in data) return this.ports.log(`warn: ${data.warning}`);
+      await retryWithin(Infinity, () => files.disposed ? Promise.resolve() : this.#sync(data.isForced), () => true);
+      if (!files.disposed) listener.answer(data.id);
+    };
+    await new Promise((resolve, reject) => {
+      thread.addEventListener("close", resolve);
+      thread.onerror = ({ message }): void => reject(new Error(message));
+    });
+  }
+
+  async #sync(isForced: boolean): Promise<void> {
+    try {
+      await this.ports.durable(isForced);
+      if (this.#isStalled) this.ports.log("the program's syncs go on");
+      this.#isStalled = false;
+    } catch (error) {
+      if (!this.#isStalled) this.ports.log(`warn: the program's syncs wait: ${toCellError(error).message}`);
+      this.#isStalled = true;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,30 @@
+/**
+ * Runs a program with `[cell.data] open_files` so that files which it changes in place can be copied. inotify tells which
+ * files have changed. This module adds which bytes, a way to make the program pause, and syncs that wait for the copies.
+ *
+ *     the program ── write ──▶ a thread of the worker ── the range ──▶ write log ──▶ the agent's capture
+ *                 ── fsync ──▶ the output gate ── syncData ──▶ the agent ──▶ the copies
+ *
+ * The worker has the seccomp listener, because it outlives the agent. The *write log* is a ring in a file of the data
+ * folder, so the program does not wait for the agent, and `cell exec` simply has a further log.
+ *
+ * **Invariants.**
+ * - A call is in the log before it runs. The kernel does not report its end, so it counts as *running* until its thread
+ *   calls again or exits. The capture reads its range again whenever it looks at the file meanwhile.
+ * - Each call carries the file's size, so a truncation is noticed even if the file has grown again since.
+ * - A call that cannot be described, a part of the ring that was overwritten, and a file event that no call explains all
+ *   cost a reading of whole files, and never a change.
+ * - A sync never fails for want of copies, because databases abort then. It waits.
+ * - A *hold* delays the program's writes, and expires by itself. Soundness does not depend on it: the capture checks by
+ *   itself that the folder stood still (`capture/folder_reader.ts`).
+ *
+ * **Turned down.**
+ * - Sending only the synced file. A power cut could leave that state too, but MariaDB does not always recover from it.
+ * - Hashing a whole file at each sync: a commit would cost more the larger the database is.
+ * - FUSE, which needs a device and a mount that the sandbox refuses; and LD_PRELOAD, which misses Go and static programs.
+ * - Filtering a thread of the worker and spawning from there: the runtime's own writes would wait for the runtime.
+ */
+export { Interceptor, type InterceptorPorts } from "./interceptor.ts";
+export { runLauncher } from "./launcher.ts";
+export { removePidFiles } from "./pid_files.ts";
+export { createWriteLog, LOG_SUFFIX, type LogRecord, RECORDS, WriteLogReader, WriteLogWriter } from "./write_log.ts";

@@ -1,0 +1,155 @@
+import { closeSync, existsSync, openSync, readSync, renameSync, rmSync, writeFileSync, writeSync } from "node:fs";
+import { assert } from "../../base/mod.ts";
+import type { FileCall } from "../../host/sys/file_calls/mod.ts";
+import { bootMs, tryLockExclusive } from "../../host/sys/mod.ts";
+import { WRITE_LOGS } from "../watch/mod.ts";
+
+/** The end of a log's name, with the version of its format. An agent must read the logs of older workers. */
+export const LOG_SUFFIX = ".v1";
+/** The length of the ring. The fastest program needs about a second for it, and an idle capture looks twice a second. */
+export const RECORDS = 32_768;
+/** After so many records the running calls are repeated, so that the ring always has all of them. */
+const REPEAT_RECORDS = RECORDS / 4;
+/** A log has 64-bit floats: the end of the hold as `bootMs`, and then the records. The last field of each is its CRC. */
+const [FIELD_BYTES, FIELDS] = [8, 9];
+const RECORD_BYTES = FIELDS * FIELD_BYTES;
+const READ_RECORDS = 64;
+const KINDS = ["began", "running", "ended", "mapped"] as const;
+
+/** A step of a thread's call. "running" repeats the call, and may widen its range. */
+export interface LogRecord extends FileCall {
+  readonly kind: (typeof KINDS)[number];
+  readonly thread: number;
+}
+
+/** Creates a log in a data folder, and returns its descriptor. The log is locked until that is closed. */
+export function createWriteLog(folder: string): number {
+  const draft = `${folder}/${WRITE_LOGS}/${crypto.randomUUID()}`;
+  const fd = openSync(draft, "wx+", 0o600);
+  try {
+    assert(tryLockExclusive(fd), "a new file has no lock");
+    // Overwriting works on a full disk.
+    writeFileSync(fd, Buffer.alloc(FIELD_BYTES + RECORDS * RECORD_BYTES));
+    renameSync(draft, draft + LOG_SUFFIX);
+    return fd;
+  } catch (error) {
+    closeSync(fd);
+    rmSync(draft, { force: true });
+    throw error;
+  }
+}
+
+/** Records the calls of one program. The methods throw the disk's errors. */
+export class WriteLogWriter {
+  readonly #running = new Map<number, FileCall>();
+  readonly #fields = new Float64Array(FIELDS);
+  #count = 0;
+  #repeatedAt = 0;
+
+  constructor(private readonly fd: number) {}
+
+  /** Whether a reader asks that no call begins. */
+  get isHeld(): boolean {
+    readSync(this.fd, this.#fields, 0, FIELD_BYTES, 0);
+    return this.#fields[0]! > 0 && this.#fields[0]! > bootMs();
+  }
+
+  /** Records a call, which may run afterwards. The thread's last call must have ended. */
+  begin(thread: number, call: FileCall): void {
+    for (const [other, earlier] of call.usesPosition ? this.#running : []) {
+      if (!earlier.usesPosition || earlier.inode !== call.inode) continue;
+      // The two may share their position, so either may land behind the other.
+      call = { ...call, end: Infinity };
+      if (earlier.end !== Infinity) this.#record("running", other, { ...earlier, end: Infinity });
+    }
+    this.#record("began", thread, call);
+  }
+
+  /** Records that a thread's last call has returned. */
+  end(thread: number): void {
+    const call = this.#running.get(thread);
+    if (call !== undefined) this.#record("ended", thread, call);
+  }
+
+  /** Records that a file is about to be mapped for writing. */
+  map(thread: number, call: FileCall): void {
+    this.#record("mapped", thread, call);
+  }
+
+  /** Ends the calls of the threads that have exited. */
+  endExited(): void {
+    for (const thread of this.#running.keys()) if (!existsSync(`/proc/${thread}`)) this.end(thread);
+  }
+
+  #record(kind: LogRecord["kind"], thread: number, call: FileCall): void {
+    this.#append(kind, thread, call);
+    if (kind === "ended") this.#running.delete(thread);
+    else if (kind !== "mapped") this.#running.set(thread, call);
+    if (this.#count - this.#repeatedAt < REPEAT_RECORDS) return;
+    for (const [other, running] of this.#running) this.#append("running", other, running);
+    this.#repeatedAt = this.#count;
+  }
+
+  #append(kind: LogRecord["kind"], thread: number, { inode, incarnation, size, start, end }: FileCall): void {
+    const fields = this.#fields;
+    fields.set([this.#count, KINDS.indexOf(kind), thread, inode, incarnation, size, start, end]);
+    fields[FIELDS - 1] = checksumOf(fields);
+    assert(
+      writeSync(this.fd, fields, 0, RECORD_BYTES, offsetOf(this.#count)) === RECORD_BYTES,
+      "a record is written whole",
+    );
+    this.#count++;
+  }
+}
+
+/** Follows a log. The program can write to that file, so its contents may be anything. */
+export class WriteLogReader implements Disposable {
+  readonly #fields = new Float64Array(READ_RECORDS * FIELDS);
+  #next = 0;
+
+  /** Takes ownership of `fd`. */
+  constructor(private readonly fd: number) {}
+
+  /** Whether the writer has gone. */
+  get hasEnded(): boolean {
+    return tryLockExclusive(this.fd);
+  }
+
+  /** Yields the new records, and "lost" in place of overwritten ones. A record that is being written has no call yet. */
+  *read(): Generator<LogRecord | "lost", void, void> {
+    for (let reads = 0; reads < 4 * RECORDS / READ_RECORDS; reads++) {
+      const bytes = readSync(this.fd, this.#fields, 0, this.#fields.byteLength, offsetOf(this.#next));
+      for (let at = 0; (at + FIELDS) * FIELD_BYTES <= bytes; at += FIELDS) {
+        const fields = this.#fields.subarray(at, at + FIELDS);
+        const [number = 0, kind = 0, thread = 0, inode = 0, incarnation = 0, size = 0, start = 0, end = 0, checksum] =
+          fields;
+        if (!Number.isSafeInteger(number) || number < this.#next || checksum !== checksumOf(fields)) return;
+        if (number > this.#next) {
+          this.#next = Math.max(0, number - 2 * REPEAT_RECORDS);
+          yield "lost";
+          break;
+        }
+        this.#next++;
+        yield { kind: KINDS[kind] ?? "ended", thread, inode, incarnation, size, start, end };
+      }
+    }
+    yield "lost";
+  }
+
+  /** Asks the writer to let no call begin before this time of `bootMs`. */
+  holdUntil(untilMs: number): void {
+    writeSync(this.fd, Float64Array.of(untilMs), 0, FIELD_BYTES, 0);
+  }
+
+  [Symbol.dispose](): void {
+    closeSync(this.fd);
+  }
+}
+
+function offsetOf(number: number): number {
+  return FIELD_BYTES + number % RECORDS * RECORD_BYTES;
+}
+
+function checksumOf(fields: Float64Array): number {
+  return Bun.hash.crc32(fields.subarray(0, FIELDS - 1));
+}
