@@ -46,6 +46,8 @@ export interface Capture extends Disposable {
   readonly slowDatabases: readonly string[];
   /** The databases that a batch has had to read at different moments, because their writes never paused. */
   readonly skewedDatabases: readonly string[];
+  /** The files in which the background check has found an uncopied change within the last day. */
+  readonly missedFiles: readonly string[];
   /** The number of batches, of all readers, that have lacked a file. */
   readonly incompleteBatches: number;
   /** Creates a reader for a copy whose contents `table` describes. The reader takes ownership of the table. */

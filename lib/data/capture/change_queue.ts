@@ -19,6 +19,8 @@ export class ChangeQueue implements Disposable {
    * that writes faster than the consumer reads.
    */
   isHeld = false;
+  /** Whether the program's writes wait for this reader. The changes are then buffered too. */
+  isProgramHeld = false;
   /** The folders whose attributes may differ from the copy's. */
   readonly changedFolders = new Set<string>();
   /** Called once, before the next "file" change. It may queue other changes. */
@@ -53,7 +55,7 @@ export class ChangeQueue implements Disposable {
 
   /** Whether the caller should call `spill`. */
   get isFull(): boolean {
-    return this.isHeld && this.#groups.length >= GROUPS_IN_MEMORY_MAX;
+    return (this.isHeld || this.isProgramHeld) && this.#groups.length >= GROUPS_IN_MEMORY_MAX;
   }
 
   /**
@@ -71,7 +73,7 @@ export class ChangeQueue implements Disposable {
   }
 
   take(): Change[] | undefined {
-    if (this.isHeld) return undefined;
+    if (this.isHeld || this.isProgramHeld) return undefined;
     const [spool, length] = [this.#spool, this.#spool?.lengths.shift()];
     if (spool === undefined || length === undefined) return this.#groups.shift();
     spool.offset += length;
@@ -87,7 +89,7 @@ export class ChangeQueue implements Disposable {
 }
 
 function contentOf(change: Change): Uint8Array | string {
-  if (change.kind === "write") return change.bytes;
+  if ("bytes" in change) return change.bytes;
   if (change.kind === "link") return change.target;
   return "from" in change ? change.from : "";
 }

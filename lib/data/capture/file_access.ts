@@ -3,6 +3,7 @@ import { MIB, tolerating } from "../../base/mod.ts";
 import { IN, type ProcessFiles } from "../../host/sys/file_events/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { usesWal } from "./database_file.ts";
+import type { WriteLogs } from "./write_logs.ts";
 
 /** The inotify events after which a name refers to a different file, or to none. */
 export const NAME_EVENTS: number = IN.CREATE | IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO;
@@ -19,6 +20,7 @@ export interface FileContext {
   /** The files whose changes cannot be copied at the moment. */
   readonly unsettled: ReadonlySet<FileAccess>;
   readonly processes: ProcessFiles;
+  readonly writeLogs: WriteLogs;
   readonly hasProgramEnded: boolean;
   /** The sum of the files' `blocks`. */
   blocks: number;

@@ -1,4 +1,6 @@
-import { CellError } from "../../base/mod.ts";
+import { closeSync } from "node:fs";
+import { CellError, MS, nameList, SECOND, tolerating } from "../../base/mod.ts";
+import { awaitRunningRename } from "../../host/sys/file_events/mod.ts";
 import { type Change, type FileTable, parentOf } from "../changes/mod.ts";
 import { EVENT_JOURNAL } from "../watch/mod.ts";
 import type { ChangeReader, UnprotectedFile } from "./capture_interface.ts";
@@ -8,7 +10,7 @@ import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
 import { hasEntry } from "./initial_entry.ts";
 import { isWithin, LateRenames } from "./late_renames.ts";
 import { PathCopier } from "./path_copier.ts";
-import { type Steps, TimeSlice } from "./steps.ts";
+import { PAUSE, type Steps, TimeSlice } from "./steps.ts";
 import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
 import { TreeCopier } from "./tree_copier.ts";
 
@@ -20,11 +22,19 @@ const FULL_ROUNDS = 3;
 const ROUNDS_MAX = 1000;
 /** The number of paths that are compared in memory in one step. */
 const STEP_PATHS = 256;
+/** An intercepted program is held after a round that was this short, or after this many rounds. */
+const HOLD_AFTER = { roundMs: 50 * MS, rounds: 8 };
+/** A batch fails if the folder still changes after both of these have passed in a hold. */
+const HOLD_MAX = { ms: 5 * SECOND, rounds: 20 };
 
 /**
  * Reads the changes that one copy of a folder lacks. It reads the changed paths in rounds, until nothing changes during
  * a round. If the program never pauses, one more round reads only the plain files, so that they are no older than the
  * database rows that refer to them. The last rounds follow files that were renamed meanwhile.
+ *
+ * A program with `open_files` is made to pause instead, and its batch always ends with a round during which nothing has
+ * changed. The copy then has every call that has returned. It may also have calls that are still running, but no other
+ * call can depend on those. So the copy is a state that killing the program could have left.
  */
 export class FolderReader implements ChangeReader, PathListener {
   lacking: readonly UnprotectedFile[] = [];
@@ -102,6 +112,7 @@ export class FolderReader implements ChangeReader, PathListener {
   [Symbol.dispose](): void {
     this.#state = "closed";
     this.tracked.listeners.delete(this);
+    this.tracked.writeLogs.release(this);
     this.#queue[Symbol.dispose]();
   }
 
@@ -137,6 +148,70 @@ export class FolderReader implements ChangeReader, PathListener {
   }
 
   *#readRounds(): Steps {
+    if (!this.tracked.writeLogs.isOn) yield* this.#readWithoutHold();
+    // The program may have started meanwhile.
+    if (this.tracked.writeLogs.isOn) yield* this.#keepingHold(this.#readUntilStill());
+  }
+
+  /** Renews the hold that `steps` asks for, except while they wait for the program. */
+  *#keepingHold(steps: Steps): Steps {
+    const { writeLogs } = this.tracked;
+    try {
+      for (const step of steps) {
+        if (step === PAUSE) writeLogs.release(this);
+        else if (this.#queue.isProgramHeld) writeLogs.hold(this);
+        yield step;
+      }
+    } finally {
+      writeLogs.release(this);
+      this.#queue.isProgramHeld = false;
+    }
+  }
+
+  *#readUntilStill(): Steps {
+    const [{ tracked }, queue] = [this, this.#queue];
+    for (let round = 0, heldRounds = 0, sinceMs = performance.now();; round++) {
+      yield* tracked.catchUp();
+      if (this.#overflows !== tracked.overflows) yield* this.#suspectAll();
+      if (heldRounds === FULL_ROUNDS) this.#noteSkew();
+      // A SQLite database is consistent by itself, and its writer may be the worker, which is not held.
+      const isDue = (path: string): boolean => heldRounds < FULL_ROUNDS || !tracked.files.get(path)?.isDatabase;
+      this.#round = new Set(this.#changed.values().filter((path) => isDue(path) && this.#changed.delete(path)));
+      this.#renamed.clear();
+      this.#newNames.clear();
+      if (this.#round.size === 0 && this.#overflows === tracked.overflows) return;
+      const passedMs = performance.now() - sinceMs;
+      if (!queue.isProgramHeld) {
+        queue.isProgramHeld = round >= HOLD_AFTER.rounds || (round > 0 && passedMs < HOLD_AFTER.roundMs);
+        sinceMs = performance.now();
+      } else if (++heldRounds > HOLD_MAX.rounds && passedMs > HOLD_MAX.ms) {
+        const names = nameList([...this.#round]).toWellFormed();
+        throw new CellError(
+          "UNAVAILABLE",
+          `reading ${tracked.folder.path}: a process changes ${names} without a pause`,
+        );
+      }
+      yield;
+      yield* this.#tree.copyRenames([...this.#round]);
+      for (const path of this.#round) {
+        // A path that has just been renamed waits for the next round, which has both names.
+        if (this.#newNameOf(path) === undefined) yield* this.#copy(path);
+        else this.#changed.add(path);
+        yield;
+      }
+      for (const folder of new Set(this.#round.values().map(parentOf))) yield void this.#awaitRenamesIn(folder);
+    }
+  }
+
+  /** A round may have seen one name of a rename whose events are still to come. */
+  #awaitRenamesIn(folder: string): void {
+    const fd = tolerating(["ENOENT", "ENOTDIR", "ELOOP", "EACCES"], () => this.tracked.folder.openFolder(folder).fd);
+    if (fd === undefined) return;
+    awaitRunningRename(fd);
+    closeSync(fd);
+  }
+
+  *#readWithoutHold(): Steps {
     const { tracked } = this;
     for (let round = 0;; round++) {
       if (round === ROUNDS_MAX) {

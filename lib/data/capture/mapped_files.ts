@@ -24,7 +24,7 @@ export class MappedFiles {
 
   /** Adds the files that are mapped now, as far as their inodes are known. */
   addNew(): void {
-    for (const file of this.#find()) {
+    for (const file of [...this.#find(), ...this.tracked.writeLogs.takeMapped()]) {
       if (this.files.has(file)) continue;
       this.files.add(file);
       this.tracked.announce(file.path);
@@ -55,6 +55,8 @@ export class MappedFiles {
     if (pageFaults === this.#pageFaults) return;
     this.#pageFaults = pageFaults;
     this.addNew();
+    // The write logs name each mapping.
+    if (tracked.writeLogs.isOn) return;
     const isPlain = (inode: number): boolean => tracked.linksOf(inode).some(({ isDatabase }) => !isDatabase);
     for (const { file: { ino, mtimeMs }, canMap } of tracked.processes.descriptors(isPlain)) {
       tracked.drain();

@@ -8,6 +8,9 @@
  * - A plain file is hashed when it has been closed. While it is open, its image follows its growth (`growing_file.ts`).
  *   An open file that changes in place, or is mapped for writing (`mapped_files.ts`), is *unprotected*. So each change
  *   is either in the next batch, or that batch names its file as lacking.
+ * - With `open_files`, write logs name the blocks of a plain file to hash again (`marked_image.ts`), and a batch ends only
+ *   when the whole folder has stood still (`folder_reader.ts`). The blocks keep their size, so the key changes no checksum,
+ *   and `block_patches.ts` sends only their changed pages.
  * - A database's image follows the commits in its write-ahead log. They are read from the log's frames and not from
  *   `-shm`, so that an inotify event precedes every visible commit. During a transaction with a rollback journal, the
  *   journal has the old pages.

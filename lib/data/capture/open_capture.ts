@@ -1,5 +1,6 @@
 import { alignedDelayMs, orElse, SECOND } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
+import { BackgroundCheck } from "./background_check.ts";
 import type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./capture_interface.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
 import { isDatabase } from "./database_file.ts";
@@ -21,6 +22,8 @@ const NOTIFY_MS = 100;
 const REVIEW_MS = SECOND;
 /** The pace of a search of `VanishedLinks`, at which it takes a few percent of a core. In a hurry, each poll searches. */
 const SEARCH = { paths: 500, everyMs: 100, hurriedPaths: 2000 };
+/** The number of blocks that the background check compares in each review, which is 4 MiB a second. */
+const CHECKED_BLOCKS = 32;
 const REWATCH_MS = 60 * SECOND;
 
 /** Begins to follow a folder. Throws if it is missing, or at the system's limit of inotify instances. */
@@ -47,6 +50,7 @@ export function trackFolder(
 /** Does the work between reads: it empties the queue of events, follows logs, and reviews unprotected files. */
 export class FolderCapture implements Capture, PathListener {
   readonly #diskSync: DiskSync;
+  readonly #check: BackgroundCheck;
   /** The databases that have been written, or on which locks are held. */
   readonly #active = new Set<TrackedFile>();
   #timer: Timer | undefined;
@@ -63,6 +67,7 @@ export class FolderCapture implements Capture, PathListener {
     readonly known?: FileTable,
   ) {
     this.#diskSync = new DiskSync(tracked);
+    this.#check = new BackgroundCheck(tracked);
     tracked.listeners.add(this);
     this.#schedule(POLL_MS_MIN);
   }
@@ -80,6 +85,10 @@ export class FolderCapture implements Capture, PathListener {
 
   get skewedDatabases(): readonly string[] {
     return this.tracked.skewedDatabases;
+  }
+
+  get missedFiles(): readonly string[] {
+    return this.#check.missedFiles;
   }
 
   get slowDatabases(): readonly string[] {
@@ -165,6 +174,8 @@ export class FolderCapture implements Capture, PathListener {
     else if (this.#isDue("search", SEARCH.everyMs)) yield* tracked.vanishedLinks.search(SEARCH.paths);
     if (!this.#isDue("review", REVIEW_MS)) return;
     for (const file of [...tracked.unsettled]) yield orElse(() => void this.#review(file), undefined);
+    tracked.writeLogs.removeEnded();
+    yield* this.#check.advance(CHECKED_BLOCKS);
     // A deleted file takes up space for as long as it is open.
     for (const file of tracked.opened) {
       if (file.isReplaced || (file.atWalRemoval !== undefined && !file.createsWal)) file.close();

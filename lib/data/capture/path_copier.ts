@@ -11,10 +11,12 @@ import {
 } from "../changes/mod.ts";
 import { databaseOf, SIDE_SUFFIXES } from "../watch/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
+import { copyMarked } from "./copy_marked.ts";
 import { isDatabase } from "./database_file.ts";
 import { FileReplaced } from "./file_access.ts";
 import { type FileImage, FileTooLarge } from "./file_image.ts";
 import { type GrowingFile, GrowthImage } from "./growing_file.ts";
+import { MarkedImage } from "./marked_image.ts";
 import { PAUSE, type Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
@@ -146,6 +148,11 @@ export class PathCopier {
       if (pass > 2 && file.gapControl) yield* file.gapControl.onInterrupted(performance.now() - beganAtMs);
       const image = yield* this.#imageOf(file);
       if (image === undefined) return;
+      if (image instanceof MarkedImage) {
+        this.#isTorn = true;
+        yield* copyMarked(file, image, this.queue);
+        return this.#complete(file, image);
+      }
       const [before, equal] = [this.#entry(file.path), this.#versions.get(image)];
       const blocks = image.differences(before, equal?.entry === before ? equal?.version : undefined);
       const [{ version }, activity] = [image, file.writes + file.walWrites];

@@ -11,6 +11,7 @@ import { type FileStamp, stampOf } from "./file_stamp.ts";
 import { GapControl } from "./gap_control.ts";
 import { EMPTY, GrowingFile, GrowthImage } from "./growing_file.ts";
 import type { InitialEntry } from "./initial_entry.ts";
+import { MarkedImage } from "./marked_image.ts";
 import { PAUSE, type Steps } from "./steps.ts";
 import { WriterState } from "./writer_state.ts";
 
@@ -78,6 +79,11 @@ export class TrackedFile extends FileAccess {
     if (!this.#hasPlainImage()) return undefined;
     const { size, blockBytes, hashes } = this.#image!;
     return { size, blockBytes, hashes, stamp: this.stamp, atMs: this.#hashed.atMs };
+  }
+
+  /** The image of a plain file that has been read while the program's writes are intercepted. */
+  get markedImage(): MarkedImage | undefined {
+    return this.#image instanceof MarkedImage ? this.#image : undefined;
   }
 
   get isUpdating(): boolean {
@@ -170,7 +176,9 @@ export class TrackedFile extends FileAccess {
     let draft: FileImage | undefined;
     for (let attempts = 0, gaps = 0;; attempts++) {
       this.drain();
-      if (this.#hasPlainImage()) return true;
+      const { writeLogs } = this.context;
+      // An adopted image knows nothing of the calls that are running.
+      if (this.#hasPlainImage() && !writeLogs.isOn) return true;
       this.stamp ??= stampOf(fstatSync(this.fd(), { bigint: true }));
       const { writes } = this;
       const found = this.#image instanceof DatabaseImage ? this.#image : DatabaseImage.begin(this);
@@ -184,8 +192,12 @@ export class TrackedFile extends FileAccess {
         this.#image = undefined;
         if (this.writes !== this.#hashed.writes) yield* this.#onGap(0, gaps++);
         this.#hashed.writes = this.writes;
+      } else if (writeLogs.isOn) {
+        yield* this.#followMarks();
+        return true;
       } else {
         const state = this.context.hasProgramEnded ? "closed" : this.writer.check(this.fd());
+        if (state === "open" && writeLogs.discover()) continue;
         const followed = state === "open" ? yield* this.#followOpen() : "again";
         if (followed === "changed") this.problem = CHANGED_IN_PLACE;
         if (followed !== "again") return followed === "grown";
@@ -223,6 +235,16 @@ export class TrackedFile extends FileAccess {
     }
     const isWorthWaiting = hasMissedVersion ? !writer.isOpenForLong : isJustOpened && this.context.unsettled.size === 0;
     return isWorthWaiting ? "again" : followed;
+  }
+
+  *#followMarks(): Steps {
+    const blockBytes = blockBytesOf(readAt(this.fd(), 0, HEADER.length));
+    if (this.markedImage?.blockBytes !== blockBytes) {
+      this.#image = new MarkedImage(this, blockBytes, () => this.writer.unseenWrites);
+    }
+    // The write logs name inodes, so no search for vanished links is needed.
+    this.stamp = undefined;
+    yield* this.markedImage!.refresh();
   }
 
   #contentsBeforeOpen(): Contents | undefined {
@@ -285,7 +307,7 @@ export class TrackedFile extends FileAccess {
   }
 
   #hasPlainImage(): boolean {
-    if (this.#image instanceof GrowthImage) return false;
+    if (this.#image instanceof GrowthImage || this.#image instanceof MarkedImage) return false;
     return this.#image !== undefined && !this.isDatabase && this.#hashed.writes === this.writes &&
       this.#hashed.closes === this.writer.closes;
   }

@@ -10,6 +10,7 @@ import { MovedContents } from "./moved_contents.ts";
 import type { Steps } from "./steps.ts";
 import { type StampedContents, TrackedFile } from "./tracked_file.ts";
 import { VanishedLinks } from "./vanished_links.ts";
+import { WriteLogs } from "./write_logs.ts";
 
 /** The maximum lag of file timestamps behind the clock, which is one kernel tick. */
 const CLOCK_TICK_MS = 10;
@@ -36,6 +37,7 @@ export class TrackedFolder implements FileContext, Disposable {
   readonly mapped: MappedFiles = new MappedFiles(this);
   readonly vanishedLinks: VanishedLinks = new VanishedLinks(this);
   readonly processes: ProcessFiles;
+  readonly writeLogs: WriteLogs;
   readonly watch: FolderWatch;
   /** See `Capture.incompleteBatches`. */
   incompleteBatches = 0;
@@ -68,7 +70,7 @@ export class TrackedFolder implements FileContext, Disposable {
     public divertedTo: ((path: string, mask: number) => void) | undefined,
     readonly log: (line: string) => void = () => {},
     readonly maySwitchToWal: () => boolean = () => false,
-    pids: () => readonly number[] = () => [],
+    pids?: () => readonly number[],
   ) {
     this.watch = new FolderWatch(
       folder.path,
@@ -76,7 +78,8 @@ export class TrackedFolder implements FileContext, Disposable {
       (path) => folder.openFolder(path),
       this.#onEvent.bind(this),
     );
-    this.processes = new ProcessFiles(pids);
+    this.processes = new ProcessFiles(pids ?? (() => []));
+    this.writeLogs = new WriteLogs(this, pids !== undefined);
     if (divertedTo !== undefined) return;
     for (let steps = 0; steps < FIRST_LISTING_STEPS && (this.#isListingAll = this.watch.listNext()); steps++);
   }
@@ -112,6 +115,8 @@ export class TrackedFolder implements FileContext, Disposable {
   *catchUp(): Steps {
     if (this.updateFilter()) this.startOver();
     for (this.drain(); this.watch.listNext(); this.drain()) yield;
+    this.writeLogs.discover();
+    this.writeLogs.read();
     this.#isListingAll = false;
     if (this.#known.size > 0) this.#known.clear();
     this.#moved.clear();
@@ -192,6 +197,7 @@ export class TrackedFolder implements FileContext, Disposable {
     }
     for (const file of this.opened) file.close();
     this.processes[Symbol.dispose]();
+    this.writeLogs[Symbol.dispose]();
     this.watch[Symbol.dispose]();
     this.folder[Symbol.dispose]();
   }

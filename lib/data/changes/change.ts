@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
 import { decodeName, nameBytes } from "../../host/sys/file_events/mod.ts";
 
-/** The format of Cell 0.2.0. It lacks "attributes", "rename" and "hardlink", and its names must be UTF-8. */
+/** The format of Cell 0.2.0. It lacks "attributes", "rename", "hardlink" and "patch", and its names must be UTF-8. */
 export const FIRST_FORMAT = 1;
 /** The newest format of changes. Each format includes the earlier ones, so a decoder needs no number. */
 export const CHANGE_FORMAT = 2;
@@ -9,7 +9,7 @@ export const CHANGE_FORMAT = 2;
 export const WRITE_BYTES_MAX = 256 * KIB;
 const PATH_BYTES_MAX = 3 * KIB;
 const BLOCK_BYTES_MIN = 512;
-const KINDS = ["file", "write", "folder", "link", "remove", "attributes", "rename", "hardlink"] as const;
+const KINDS = ["file", "write", "folder", "link", "remove", "attributes", "rename", "hardlink", "patch"] as const;
 
 /** The permissions and the modification time of a file, folder or symbolic link. */
 export interface Attributes {
@@ -23,6 +23,7 @@ export interface Attributes {
  * - "file" creates or resizes a file, and precedes its writes in each batch. Writes follow for all blocks whose bytes
  *   or length change, and for all blocks if `blockBytes` changes. Other hard links keep the former file.
  * - "write" has whole blocks. Only the file's last block may be shorter.
+ * - "patch" stands in for a write. It has part of one block, and the block's new hash, or 0 if a further patch follows.
  * - "remove" also removes everything below the path.
  * - "rename" moves the file `from` to the path, and "hardlink" gives it the path as a further name.
  * - "attributes" applies to an existing entry, under all its names. It follows the other changes of that entry, and
@@ -38,6 +39,13 @@ export type Change =
     readonly modifiedMs: number;
   }
   | { readonly kind: "write"; readonly path: string; readonly offset: number; readonly bytes: Uint8Array }
+  | {
+    readonly kind: "patch";
+    readonly path: string;
+    readonly offset: number;
+    readonly bytes: Uint8Array;
+    readonly hash: bigint;
+  }
   | { readonly kind: "link"; readonly path: string; readonly target: string }
   | { readonly kind: "rename" | "hardlink"; readonly path: string; readonly from: string }
   | { readonly kind: "attributes"; readonly path: string; readonly attributes: Attributes }
@@ -63,7 +71,10 @@ export function encodeChanges(changes: readonly Change[]): Uint8Array {
   const writer = new ByteWriter();
   for (const change of changes) {
     writer.uint8(KINDS.indexOf(change.kind)).block(nameBytes(change.path));
-    if (change.kind === "write") writer.uint48(change.offset).block(change.bytes);
+    if (change.kind === "patch") {
+      writer.uint32(Number(change.hash >> 32n)).uint32(Number(BigInt.asUintN(32, change.hash)));
+    }
+    if ("bytes" in change) writer.uint48(change.offset).block(change.bytes);
     else if (change.kind === "link") writer.block(nameBytes(change.target));
     else if ("from" in change) writer.block(nameBytes(change.from));
     else if (change.kind === "attributes") writeAttributes(writer, change.attributes);
@@ -111,6 +122,10 @@ function readChange(reader: ByteReader): Change {
   }
   if (kind === "write") {
     return { kind, path, offset: reader.uint48("an offset"), bytes: reader.block(WRITE_BYTES_MAX, "blocks") };
+  }
+  if (kind === "patch") {
+    const hash = BigInt(reader.uint32("a hash")) << 32n | BigInt(reader.uint32("a hash"));
+    return { kind, path, hash, offset: reader.uint48("an offset"), bytes: reader.block(WRITE_BYTES_MAX, "pages") };
   }
   if (kind === "link") return { kind, path, target: readName(reader, 4 * KIB, "a link") };
   if (kind === "attributes") return { kind, path, attributes: readAttributes(reader) };

@@ -150,6 +150,7 @@ export class FileTable {
     const { path } = change;
     const before = this.#toChange(path);
     if (change.kind === "write") return this.#write(before, change);
+    if (change.kind === "patch") return this.#patch(before, change);
     if (change.kind === "attributes") return this.#setAttributes(path, change.attributes);
     if (before !== undefined && before.kind !== change.kind) this.#remove(before);
     this.hardLinks.delete(path);
@@ -223,6 +224,20 @@ export class FileTable {
       entry.sum ^= hashes[index]! ^ hash;
       hashes[index] = hash;
     }
+    this.#toggleInChecksum(entry);
+  }
+
+  #patch(entry: TableEntry | undefined, { path, offset, bytes, hash }: Extract<Change, { kind: "patch" }>): void {
+    if (
+      entry?.kind !== "file" || bytes.length === 0 ||
+      bytes.length > Math.min(entry.size - offset, entry.blockBytes - offset % entry.blockBytes)
+    ) {
+      throw new MalformedError(`a patch of ${JSON.stringify(path)} is not within one block of a file`);
+    }
+    const index = Math.floor(offset / entry.blockBytes);
+    this.#toggleInChecksum(entry);
+    entry.sum ^= entry.hashes[index]! ^ hash;
+    entry.hashes[index] = hash;
     this.#toggleInChecksum(entry);
   }
 

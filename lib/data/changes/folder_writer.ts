@@ -41,7 +41,7 @@ export class FolderWriter implements Disposable {
   /** Applies a change. Throws file system errors, and MalformedError for a "write" that no "file" change preceded. */
   apply(change: Change): void {
     const { path } = change;
-    if (change.kind === "write") {
+    if ("bytes" in change) {
       if (!this.#files.has(path)) {
         throw new MalformedError(`a write to ${JSON.stringify(path)} comes before its file`);
       }

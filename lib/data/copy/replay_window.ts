@@ -21,7 +21,7 @@ export class ReplayWindow {
     if (kind === "rename") return this.#isUntouched(path) && this.#isUntouched(change.from);
     // A replay restores the source of a hard link before it makes the link again.
     if (kind === "hardlink") return this.#isUntouched(path);
-    return kind === "write" || kind === "attributes" || !this.#isFixed(path);
+    return "bytes" in change || kind === "attributes" || !this.#isFixed(path);
   }
 
   add(change: Change): void {

@@ -107,7 +107,7 @@ export function newSetAsideName(metaFolder: string, kind: SetAsideKind): string 
 export function overwrittenPaths(change: Change, table: FileTable): string[] {
   const { kind, path } = change;
   if (kind === "rename") return [path, change.from];
-  const isHarmless = kind === "write" || kind === "attributes" ||
+  const isHarmless = kind === "write" || kind === "patch" || kind === "attributes" ||
     (kind === "folder" && table.entries.get(path)?.kind === kind);
   return isHarmless ? [] : [path];
 }

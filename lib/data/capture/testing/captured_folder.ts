@@ -35,7 +35,7 @@ export class TestCopy {
       expect(encodeChanges(group).length).toBeLessThan(512 * KIB);
       for (const change of group) {
         writer.apply(change);
-        if (change.kind === "write") bytes += change.bytes.length;
+        if ("bytes" in change) bytes += change.bytes.length;
       }
       await afterGroup?.();
     }

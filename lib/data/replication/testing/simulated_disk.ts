@@ -120,6 +120,7 @@ export class SimulatedDisk implements CopyDisk {
       const capture: Capture = {
         unprotected: [],
         slowDatabases: [],
+        missedFiles: [],
         skewedDatabases: [],
         incompleteBatches: 0,
         reader: (table) => this.#reader(table),

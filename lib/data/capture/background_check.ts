@@ -1,0 +1,54 @@
+import { backoffMs, DAY, MINUTE, SECOND, setBounded, tolerating } from "../../base/mod.ts";
+import { FileReplaced } from "./file_access.ts";
+import type { Steps } from "./steps.ts";
+import type { TrackedFolder } from "./tracked_folder.ts";
+
+/** The pause between two passes. It doubles from the first bound on, since a new capture has no images yet. */
+const [PAUSE_MS_MIN, PAUSE_MS_MAX] = [SECOND, 10 * MINUTE];
+const REPORTED_MS = DAY;
+const REPORTED_MAX = 100;
+
+/**
+ * Compares intercepted files with their images, from which the copies are made. It finds the changes that have escaped
+ * both the write logs and the count of file events, and has them copied.
+ */
+export class BackgroundCheck {
+  /** The time of each file's last difference, by path. */
+  readonly #found = new Map<string, number>();
+  #pass: Steps | undefined;
+  #dueAtMs = 0;
+  #passes = 0;
+
+  constructor(private readonly tracked: TrackedFolder) {}
+
+  /** See `Capture.missedFiles`. */
+  get missedFiles(): string[] {
+    return [...this.#found].flatMap(([path, atMs]) => performance.now() - atMs < REPORTED_MS ? [path] : []);
+  }
+
+  /** Compares up to `blocks` blocks, if a pass is running or due. */
+  *advance(blocks: number): Steps {
+    if (!this.tracked.writeLogs.isOn || performance.now() < this.#dueAtMs) return;
+    for (this.#pass ??= this.#compareAll(); blocks > 0; blocks--, yield) {
+      if (!this.#pass.next().done) continue;
+      [this.#pass, this.#dueAtMs] = [
+        undefined,
+        performance.now() + backoffMs(++this.#passes, PAUSE_MS_MIN, PAUSE_MS_MAX),
+      ];
+      return;
+    }
+  }
+
+  /** Makes one pass, with a step for each block. */
+  *#compareAll(): Steps {
+    const { files, mapped, log } = this.tracked;
+    for (const file of [...files.values()]) {
+      for (let index = 0; !file.isReplaced && index < (file.markedImage?.blockCount ?? 0); index++, yield) {
+        if (file.isUpdating || mapped.files.has(file)) continue;
+        if (!tolerating(FileReplaced, () => file.markedImage!.hasMissedChange(index))) continue;
+        setBounded(this.#found, file.path, performance.now(), REPORTED_MAX);
+        log(`warn: ${JSON.stringify(file.path)} differed from its copies, and is copied again`);
+      }
+    }
+  }
+}

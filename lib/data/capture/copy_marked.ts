@@ -1,0 +1,43 @@
+import { fstatSync } from "node:fs";
+import { awaitRunningWrite } from "../../host/sys/file_events/mod.ts";
+import { type FileEntry, FIRST_FORMAT } from "../changes/mod.ts";
+import type { ChangeQueue } from "./change_queue.ts";
+import { UNKNOWN } from "./file_image.ts";
+import type { MarkedImage } from "./marked_image.ts";
+import type { Steps } from "./steps.ts";
+import type { TrackedFile } from "./tracked_file.ts";
+
+/**
+ * Queues the blocks in which a copy differs from a file that the program may be writing. If the result may be a mixture
+ * of states, the file is announced again, so that the batch goes on. Throws like `TrackedFile.current`.
+ */
+export function* copyMarked(file: TrackedFile, image: MarkedImage, queue: ChangeQueue): Steps {
+  const { path, context } = file;
+  const entry = (): FileEntry | undefined => {
+    const found = queue.table.entries.get(path);
+    return found?.kind === "file" ? found : undefined;
+  };
+  const resize = (): void => {
+    const [{ size, blockBytes }, { mode, mtimeMs }] = [image, fstatSync(file.fd())];
+    const change = { kind: "file", path, size, blockBytes, mode: mode & 0o777, modifiedMs: mtimeMs } as const;
+    // A shortened block must lose its hash, so it is cut off first.
+    if (size < (entry()?.size ?? 0) && size % blockBytes !== 0) {
+      queue.push({ ...change, size: size - size % blockBytes });
+    }
+    queue.push(change);
+  };
+  const isEqual = (): boolean => entry()?.size === image.size && image.differences(entry()).length === 0;
+  if (!isEqual()) resize();
+  for (const index of image.differences(entry())) {
+    // Another reader may have refreshed the image.
+    if (entry()!.size !== image.size) resize();
+    if (index >= image.blockCount) break;
+    const write = { kind: "write", path, offset: index * image.blockBytes, bytes: image.readBlock(index) } as const;
+    const theirs = queue.table.format === FIRST_FORMAT ? UNKNOWN : entry()!.hashes[index]!;
+    for (const change of context.writeLogs.patches.reduce(write, image.hashes[index]!, theirs)) queue.push(change);
+    yield;
+  }
+  // A read can see half of a running write. That write ends here, so the next read of its range differs.
+  awaitRunningWrite(file.fd());
+  if ((yield* file.current()) !== image || !isEqual()) context.announce(path);
+}

@@ -1,0 +1,116 @@
+/** The capture of a real process under the filter of `open_files`. */
+import { describe, expect, test } from "bun:test";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { KIB } from "../../base/mod.ts";
+import { lacksTools, soakSize } from "../../base/testing/mod.ts";
+import { canInterceptWrites } from "../../host/sys/file_calls/mod.ts";
+import { InterceptedPython } from "./testing/intercepted_python.ts";
+import { buildIn, type Mistake, SYNCED_FILE } from "./testing/mistakes.ts";
+
+const SET_UP = `log, f = create("${SYNCED_FILE}"), create("f"); r, w = pipe(); fsync(log)`;
+/** A splice from an empty pipe is notified at once, and writes when the pipe is filled. */
+const BEGIN_LATE_WRITE = `
+lseek(f, 300000, 0); late = threading.Thread(target=splice, args=(r, f, 4)); late.start()
+while b"pipe" not in read(wchan := open(f"/proc/self/task/{late.native_id}/wchan", 0), 99): close(wchan)`;
+const END_LATE_WRITE = 'write(w, b"late"); late.join()';
+const STEPS = [
+  'pwrite(log, b"commit", 5)',
+  'pwrite(f, b"page", 131070)',
+  BEGIN_LATE_WRITE,
+  END_LATE_WRITE,
+  'rename("f", "g")',
+  'lseek(f, 400000, 0); write(f, b"plain"); writev(f, [b"a", urandom(200000)])',
+  'pwritev(f, [b"a", urandom(200000)], 7)',
+  "lseek(f, 0, 0); sendfile(f, log, 0, 150000); copy_file_range(log, f, 150000)",
+  "copy_file_range(log, f, 10, 0, 800000)",
+  "libc.fallocate(f, 3, ctypes.c_long(8192), ctypes.c_long(300000))",
+  "ftruncate(f, 500001); ftruncate(f, 1000000)",
+  'truncate("g", 400001); truncate("g", 1000000)',
+  'pwrite(open("g", O_WRONLY | O_TRUNC), b"x", 999999)',
+  'pwrite(open("g", O_WRONLY | O_APPEND), b"appended", 0)',
+  'pwrite(open("g", O_WRONLY | O_DSYNC), b"synced", 0)',
+  'mkdir("d"); rename("g", "d/g"); pwrite(f, b"moved", 9); rename("d", "e")',
+  'link("e/g", "h")',
+  'unlink("e/g"); pwrite(f, b"by a name that is gone", 700000)',
+  "for n in range(20000): pwrite(f, b'overrun', n * 50)",
+];
+
+/** Each thread writes a rising number to three places in turn, and now and then renames a file. It never syncs. */
+const ORDERED_WRITERS = `
+def count(name, a, b):
+    for n in range(1, 10**9):
+        for fd, at in (a, 200000), (b, 0), (a, 0): pwrite(fd, n.to_bytes(4, "little") * 2048, at)
+        if n % 8 == 0: rename(f"{name}b{n - 8}", f"{name}b{n}")
+for name in "xy":
+    files = [create(name + end, 0) for end in ("a", "b0")]
+    for fd in files: ftruncate(fd, 300000)
+    threading.Thread(target=count, args=(name, *files)).start()`;
+
+async function firstUncopiedStep(): Promise<string | undefined> {
+  await using python = new InterceptedPython();
+  await python.run(SET_UP);
+  for (const step of STEPS) {
+    await python.run(`${step}\nfsync(log)`);
+    if (!await python.isCopied()) return step;
+  }
+  return undefined;
+}
+
+describe.skipIf(!canInterceptWrites() || lacksTools("python3"))("an intercepted program", () => {
+  test("has all its changes in the copy when a sync returns", async () => {
+    expect(await firstUncopiedStep()).toBeUndefined();
+  });
+
+  test.each<[Mistake, string]>([
+    ["a skipped sync", "commit"],
+    ["only the synced file", "page"],
+    ["a mark cleared before its write", END_LATE_WRITE],
+    ["a skipped rename", "rename"],
+  ])("shows this mistake: %s", async (mistake, step) => {
+    using _mistake = buildIn(mistake);
+    expect(await firstUncopiedStep()).toContain(step);
+  });
+
+  test("is copied as of one moment, although it never pauses", async () => {
+    await using python = new InterceptedPython();
+    await python.run(ORDERED_WRITERS);
+    const numberAt = (name: string, at: number): number => {
+      const bytes = readFileSync(join(python.copy.path, name)).subarray(at, at + 8 * KIB);
+      expect(bytes.equals(Buffer.alloc(8 * KIB, bytes.subarray(0, 4)))).toBeTrue();
+      return bytes.readUInt32LE();
+    };
+    for (const states = new Set<number>(); states.size < soakSize(200, 10_000);) {
+      await python.run("sched_yield()");
+      await python.pull();
+      const names = readdirSync(python.copy.path).sort();
+      expect(names).toHaveLength(4);
+      for (const [a, b] of [names.slice(0, 2), names.slice(2)]) {
+        const [first, second, third] = [numberAt(a!, 200_000), numberAt(b!, 0), numberAt(a!, 0)];
+        expect(["0 0", "1 0", "0 1"]).toContain(`${first - second} ${second - third}`);
+        expect(third - Number(b!.slice(2))).toBeWithin(0, 9);
+        states.add(first);
+      }
+    }
+  });
+
+  test("sends one page for a small write, and its sync outlasts failures and signals", async () => {
+    await using python = new InterceptedPython();
+    await python.run(SET_UP);
+    python.failures = 3;
+    await python.run(`
+signal.signal(signal.SIGALRM, lambda *_: None); signal.siginterrupt(signal.SIGALRM, False)
+signal.setitimer(signal.ITIMER_REAL, 0.002, 0.002)
+pwrite(f, b"row", 500000); assert libc.fdatasync(f) == 0`);
+    expect([python.failures, python.sentBytes, await python.isCopied()]).toEqual([0, 4 * KIB, true]);
+  });
+
+  test("gets no io_uring, and a mapped file is unprotected from before the mapping until its close", async () => {
+    await using python = new InterceptedPython();
+    await python.run(`${SET_UP}; assert libc.syscall(425, 1, 0) == -1 and ctypes.get_errno() == 38`);
+    await python.run('m = mmap.mmap(f, 0); m[:6] = b"mapped"; m.close()');
+    expect(python.copy.lacking).toEqual(["f"]);
+    await python.run("close(f); fsync(log)");
+    expect([python.copy.lacking, await python.isCopied()]).toEqual([[], true]);
+  });
+});

@@ -1,0 +1,91 @@
+import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
+import { closeSync, fstatSync, mkdirSync, writeSync } from "node:fs";
+import { holdsWithin, MINUTE } from "../../base/mod.ts";
+import { incarnationOf, UNKNOWN_WRITE } from "../../host/sys/file_calls/mod.ts";
+import { PLAIN_BLOCK_BYTES as BLOCK } from "../changes/mod.ts";
+import { createWriteLog, RECORDS, WriteLogWriter } from "../intercept/mod.ts";
+import { WRITE_LOGS } from "../watch/mod.ts";
+import { inLongRun } from "../../base/testing/mod.ts";
+import { MarkedImage } from "./marked_image.ts";
+import { CapturedFolder, type TestCopy } from "./testing/captured_folder.ts";
+
+describe.skipIf(process.platform !== "linux")("a file with a write log", () => {
+  let folder: CapturedFolder;
+  let copy: TestCopy;
+  let log: WriteLogWriter;
+  let logFd: number;
+  let fd: number;
+
+  beforeEach(async () => {
+    folder = new CapturedFolder();
+    mkdirSync(folder.at(WRITE_LOGS));
+    log = new WriteLogWriter(logFd = createWriteLog(folder.path));
+    folder.write("table", new Uint8Array(4 * BLOCK));
+    [fd, copy] = [folder.open("table", "r+"), folder.newCopy()];
+    await copy.pull();
+  });
+  afterEach(() => (closeSync(logFd), folder[Symbol.dispose]()));
+
+  function begin(thread: number, start: number, usesPosition = false): void {
+    const found = fstatSync(fd);
+    log.begin(thread, {
+      inode: found.ino,
+      incarnation: incarnationOf(found),
+      size: found.size,
+      start,
+      end: start + 1,
+      usesPosition,
+    });
+  }
+
+  async function expectCopied(offset: number): Promise<void> {
+    writeSync(fd, "x", offset);
+    await copy.pull();
+    expect([copy.text("table")[offset], copy.lacking, log.isHeld]).toEqual(["x", [], false]);
+  }
+
+  test("only the block of a call is read, also if the write comes after a batch", async () => {
+    using read = spyOn(MarkedImage.prototype, "readBlock");
+    begin(1, BLOCK);
+    await copy.pull();
+    await expectCopied(BLOCK);
+    expect(new Set(read.mock.calls.flat())).toEqual(new Set([1]));
+  });
+
+  test("a write without a call is copied, also beside a call whose write has been seen", async () => {
+    begin(1, 0);
+    await expectCopied(0);
+    await expectCopied(2 * BLOCK);
+  });
+
+  test("a write of a process that hides its descriptors is copied", async () => {
+    log.begin(1, UNKNOWN_WRITE);
+    begin(2, 0);
+    await copy.pull();
+    await expectCopied(2 * BLOCK);
+  });
+
+  test("a write is copied after another thread has advanced its position", async () => {
+    for (const thread of [1, 2]) begin(thread, 0, true);
+    log.end(2);
+    await copy.pull();
+    await expectCopied(2 * BLOCK);
+  });
+
+  inLongRun("a running call outlasts the ring", async () => {
+    begin(1, 2 * BLOCK);
+    for (let count = 0; count < RECORDS; count++) (begin(2, 0), log.end(2));
+    begin(2, 0);
+    await copy.pull();
+    await expectCopied(2 * BLOCK);
+  });
+
+  inLongRun("the background check finds an outside write whose event has passed for that of a call", async () => {
+    begin(1, 0);
+    writeSync(fd, "x", 2 * BLOCK);
+    await expectCopied(0);
+    expect(await holdsWithin(MINUTE, () => folder.capture.missedFiles.includes("table"))).toBeTrue();
+    await copy.pull();
+    expect(copy.text("table")[2 * BLOCK]).toBe("x");
+  });
+});

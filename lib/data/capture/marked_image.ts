@@ -1,0 +1,104 @@
+import { fstatSync } from "node:fs";
+import { type FileCall, incarnationOf } from "../../host/sys/file_calls/mod.ts";
+import { hashBlock, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+import type { LogRecord } from "../intercept/mod.ts";
+import type { FileAccess } from "./file_access.ts";
+import { FileImage } from "./file_image.ts";
+import type { Steps } from "./steps.ts";
+
+const scratch = Buffer.allocUnsafeSlow(PLAIN_BLOCK_BYTES);
+
+/**
+ * The image of a file whose writes are intercepted. It has each block as it was last read, which need not be one state of
+ * the file. A block that has changed since is marked, or is in the range of a running call.
+ */
+export class MarkedImage extends FileImage {
+  readonly #marked = new Set<number>();
+  /** All bytes from this offset on count as marked. */
+  #markedFrom = 0;
+  /** The number of calls whose file events may still come. A call causes at most one, so further ones are an outsider's. */
+  #expectedEvents = 0;
+  #seen = { writes: 0, losses: 0, unseenWrites: 0 };
+  readonly #inode: number;
+  readonly #incarnation: number;
+
+  constructor(file: FileAccess, blockBytes: number, private readonly unseenWrites: () => number) {
+    super(file, blockBytes);
+    const found = fstatSync(file.fd());
+    [this.#inode, this.#incarnation] = [found.ino, incarnationOf(found)];
+  }
+
+  /** Marks the range of a call with this file's inode. Returns false if the call concerns another file. */
+  mark(record: LogRecord): boolean {
+    if (record.incarnation !== this.#incarnation) return false;
+    this.#markRange(record);
+    if (record.kind !== "began") return true;
+    this.#expectedEvents++;
+    if (record.size < this.size) this.#markFrom(record.size);
+    return true;
+  }
+
+  /** Reads the blocks that may have changed before this call. Throws FileReplaced and FileTooLarge. */
+  *refresh(): Steps {
+    this.#collectMarks();
+    const blocks = [...this.#marked];
+    for (const [at, index] of blocks.entries()) {
+      if (at > 0) yield;
+      this.#marked.delete(index);
+      if (index < this.blockCount) this.readBlock(index);
+    }
+  }
+
+  /** Reads a block as it is now, and takes its hash. The bytes are valid until the next read of any image. */
+  readBlock(index: number): Buffer {
+    const bytes = this.read(index, 1, scratch);
+    const hash = hashBlock(bytes, index);
+    this.file.context.writeLogs.patches.remember(this.hashes[index]!, hash, bytes);
+    this.setHash(index, hash);
+    return bytes;
+  }
+
+  /** Whether a block has changed without a mark. The whole file is then marked. Call it only between refreshes. */
+  hasMissedChange(index: number): boolean {
+    if (this.matches(index, 1)) return false;
+    this.file.context.writeLogs.discover();
+    this.#collectMarks();
+    this.file.context.announce(this.file.path);
+    if (index >= this.blockCount || this.#marked.has(index)) return false;
+    this.#markFrom(0);
+    return true;
+  }
+
+  #collectMarks(): void {
+    const [{ file }, { writeLogs }, before] = [this, this.file.context, this.#seen];
+    const [wereRunning, wereExpected] = [writeLogs.runningOn(this.#inode).length, this.#expectedEvents];
+    // A call is logged before it has an effect. So the logs come last, and explain the size and all events.
+    file.drain();
+    const { size } = fstatSync(file.fd());
+    writeLogs.read();
+    const seen = this.#seen = { writes: file.writes, losses: writeLogs.losses, unseenWrites: this.unseenWrites() };
+    const left = this.#expectedEvents - (seen.writes - before.writes);
+    if (left < 0 || seen.losses !== before.losses || seen.unseenWrites !== before.unseenWrites) this.#markFrom(0);
+    // The kernel merges equal events, so the calls that have ended leave no expectation behind.
+    this.#expectedEvents = Math.max(0, Math.min(left, wereRunning + this.#expectedEvents - wereExpected));
+    if (size !== this.size) this.#markFrom(Math.min(size, this.size));
+    this.resize(size);
+    for (const call of writeLogs.runningOn(this.#inode)) this.#markRange(call);
+    this.#markBlocks(this.#markedFrom, Infinity);
+    this.#markedFrom = Infinity;
+  }
+
+  #markRange({ start, end }: FileCall): void {
+    if (end >= this.size && start < this.size) this.#markFrom(start);
+    else if (start < Math.min(end, this.size)) this.#markBlocks(start, end);
+  }
+
+  #markFrom(offset: number): void {
+    this.#markedFrom = Math.min(this.#markedFrom, offset);
+  }
+
+  #markBlocks(start: number, end: number): void {
+    const last = Math.min(this.blockCount, Math.ceil(end / this.blockBytes));
+    for (let index = Math.max(0, Math.floor(start / this.blockBytes)); index < last; index++) this.#marked.add(index);
+  }
+}
