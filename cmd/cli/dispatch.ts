@@ -11,6 +11,7 @@ const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Progr
   __confine: () => import("../hidden/confine.ts"),
   __expand: () => import("../hidden/expand.ts"),
   __image: () => import("../hidden/image.ts"),
+  __intercept: () => import("../hidden/intercept.ts"),
   __macros: () => import("../hidden/macros.ts"),
   __schema: () => import("../hidden/schema.ts"),
   __serve: () => import("../hidden/serve.ts"),

@@ -2,6 +2,7 @@ import { runWorker } from "../../lib/agent/worker/mod.ts";
 import type { Package } from "../../lib/project/package/mod.ts";
 import { DEV_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 import type { Program } from "../command/command.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 
 /**
  * `cell __worker SERVICE NUMBER RELEASE PACKAGE`: runs one instance of a deployed service. The agent starts it. With
@@ -9,7 +10,7 @@ import type { Program } from "../command/command.ts";
  */
 export async function main(args: string[], { roles }: Program): Promise<void> {
   const [sdk, { url }] = await Promise.all([import("../../sdk/mod.ts"), import("../run/service_thread_preload.ts")]);
-  const runtime = { sdk, threadPreload: url };
+  const runtime = { sdk, threadPreload: url, interceptCommand: selfCommand("__intercept") };
   const dev = process.env[DEV_VARIABLE];
   const prepare = !dev?.startsWith("{")
     ? undefined
@@ -17,6 +18,5 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
   if (args[0] !== "--task" && args[0] !== "--script") return await runWorker({ ...runtime, args, roles, prepare });
   const { runScript, runTask } = await import("../../lib/agent/tasks/mod.ts");
   if (args[0] === "--script") return await runScript(args.slice(1), runtime);
-  const { selfCommand } = await import("../process/self_exec_argv.ts");
   process.exit(await runTask(runtime, selfCommand("__worker", "--script")));
 }

@@ -43,6 +43,12 @@ export const IMAGE_SUPPORT: string = "@images";
 /** The placement condition that selects nodes that can run container images. */
 export const IMAGES_CONDITION: string = `${LACKS}${IMAGE_SUPPORT}!=1`;
 
+/** The ability to intercept writes counts as this program. */
+export const OPEN_FILES_SUPPORT: string = "@open_files";
+
+/** The placement condition that selects nodes whose kernels support `open_files`. */
+export const OPEN_FILES_CONDITION: string = `${LACKS}${OPEN_FILES_SUPPORT}!=1`;
+
 /** The phrase after the name of a node that runs Cell 0.2.0 or earlier. */
 export const TOO_OLD_FOR_IMAGES: string = "runs a cell that is too old for images";
 
@@ -140,13 +146,16 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   const hasImage = conditions.includes(IMAGES_CONDITION);
   if (hasImage && isMachineTerm(unmet) && labels[FORMAT_8] === undefined) return TOO_OLD_FOR_IMAGES;
   if (unmet === IMAGES_CONDITION) return "cannot run images: cell doctor there says why";
+  if (unmet === OPEN_FILES_CONDITION && labels[FORMAT_8] !== undefined) {
+    return "lacks Linux 5.19 or later with seccomp, which open_files needs";
+  }
   if (unmet.startsWith(PROGRAMS)) return "runs a cell that is too old for programs, HTTP and TCP";
   if (unmet === BEFORE_RELEASE_CONDITION) return "runs a cell that is too old for before_release";
   if (unmet === CRON_CONDITION) return "runs a cell that is too old for schedules";
   if (unmet === STAGE_CONDITION) return "runs a cell that is too old for stages";
   if (unmet === SPECIES_CONDITION) return "runs a cell that is too old for --parallel and --canary";
-  if (unmet === FORMAT_8_CONDITION) {
-    return "runs a cell that is too old for the keys failover, prefix, wal and writable";
+  if (unmet === FORMAT_8_CONDITION || unmet === OPEN_FILES_CONDITION) {
+    return "runs a cell that is too old for the keys failover, open_files, prefix, wal and writable";
   }
   if (unmet === COPIES_CONDITION) {
     const isLinux = labels[PLATFORM]?.startsWith("linux-") ?? true;

@@ -51,7 +51,7 @@ test.each([
     isInSync: () => false,
     record: { waiver: null },
     ports: { nodeId: () => "ann" },
-    capture: { unprotected: [], slowDatabases: [] },
+    capture: { unprotected: [], slowDatabases: [], missedFiles: [] },
   };
   const copy = {
     service: "orders",

@@ -151,12 +151,20 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
       subject,
     });
   }
+  if (owner.capture.missedFiles.length > 0) {
+    const named = nameList(owner.capture.missedFiles).toWellFormed();
+    add(
+      "writes-missed",
+      `its copies lacked a change of ${named} until a background check found it. Change its files only through the service or cell exec`,
+    );
+  }
   if (unprotected.length > 0) {
+    const advice = copy.settings()!.openFiles ? "" : "A database server needs [cell.data] open_files = true. ";
     const named = unprotected.slice(0, NAMED_FILES_MAX).map(({ path, reason }) => `${path} (${reason})`).join(", ");
     const files = counted(owner.capture.unprotected.length, "file is", "files are");
     add(
       "files-unprotected",
-      `${files} not protected, so it does not fail over by itself: ${named}. For the remedies: cell help guide data`,
+      `${files} not protected, so it does not fail over by itself: ${named}. ${advice}For the remedies: cell help guide data`,
     );
   }
   const backup = copy.backup();

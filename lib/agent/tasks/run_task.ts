@@ -10,9 +10,11 @@ import {
   PermitFile,
   UNACKNOWLEDGED_MS,
 } from "../../host/home/mod.ts";
+import type { Interceptor } from "../../data/intercept/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
 import { bootMs, dieAt, TreeWatcher } from "../../host/sys/mod.ts";
 import {
+  dataSettings,
   linkFilesOfTask,
   type Package,
   programSettings,
@@ -43,7 +45,7 @@ const LEASE_MARGIN_MS = 500 * MS;
 /** A shell's exit code for a command that it cannot start. */
 const NOT_STARTED = 127;
 
-type Runtime = Pick<WorkerOptions, "sdk" | "threadPreload">;
+type Runtime = Pick<WorkerOptions, "sdk" | "threadPreload" | "interceptCommand">;
 
 /** Runs the command that `TASK_VARIABLE` describes, and returns its exit code. `scriptCommand` calls `runScript`. */
 export async function runTask(runtime: Runtime, scriptCommand: readonly string[]): Promise<number> {
@@ -67,12 +69,13 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
     ? new TemporaryWorkingFolder(opened, warn)
     : undefined;
   if (!container && !temporary) await linkFilesOfTask(opened);
+  const interceptor = dataSettings(opened.manifest) && await interceptorOf(service, runtime);
   let started: ReturnType<typeof spawn>;
   try {
     const env = order.terminal === undefined ? {} : { TERM: order.terminal.name };
     const launch = container?.launch(order.command, env, order.terminal !== undefined) ??
       launchOf(order, opened, scriptCommand, temporary?.path ?? dataDirectory(service), env);
-    started = spawn(launch, order, container !== undefined);
+    started = spawn(interceptor?.wrap(launch) ?? launch, order, container !== undefined);
   } catch (error) {
     warn(error instanceof CellError ? error.message : `${order.command[0]} cannot be started: ${spawnProblem(error)}`);
     return NOT_STARTED;
@@ -109,6 +112,13 @@ export async function runScript([service, sha256, file, ...args]: readonly strin
   // This makes `import.meta.main` true.
   Object.assign(Bun, { main: realpathSync(file!) });
   await importFile(file!, { log: () => {} });
+}
+
+async function interceptorOf(service: string, { interceptCommand }: Runtime): Promise<Interceptor | undefined> {
+  const fence = process.env[FENCE_VARIABLE];
+  if (fence === undefined) return undefined;
+  const { interceptTask } = await import("../../data/gate/mod.ts");
+  return await interceptTask({ service, fence: Number(fence), launcher: interceptCommand, log: warn });
 }
 
 /** The launch of a command that runs without an image. */

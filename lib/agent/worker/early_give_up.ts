@@ -18,7 +18,7 @@ export async function givesUpEarly(
   note: (line: string) => void,
 ): Promise<boolean> {
   if (dataSettings(manifest) === undefined || programSettings(manifest).http === undefined) return false;
-  if (manifest.settings?.["cell.start_timeout"] !== undefined) return false;
+  if (manifest.settings?.["cell.start_timeout"] !== undefined || dataSettings(manifest)!.openFiles) return false;
   try {
     const running = ownersOf(service).find((owner) => (owner.release ?? Infinity) < release);
     return running !== undefined && await hadCleanStart(running.socket);

@@ -1,5 +1,6 @@
 import { join, normalize } from "node:path";
 import { SECOND } from "../../base/mod.ts";
+import type { Interceptor } from "../../data/intercept/mod.ts";
 import { assetFolder, type Claim, dataDirectory } from "../../host/home/mod.ts";
 import {
   type Package,
@@ -34,6 +35,7 @@ export interface PreparedWorker {
   readonly givesUpEarly: boolean;
   /** Aborts when the lease of an exactly-one service is nearly over. */
   readonly leaseEnding: AbortSignal;
+  readonly interceptor: Interceptor | undefined;
   readonly note: (line: string) => void;
 }
 
@@ -52,6 +54,7 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
     settings,
     container,
     serveSite,
+    interceptor: worker.interceptor,
     entry: !hasEntry || container ? undefined : {
       load: () => importFile(opened.entry, { log: hasMethods ? note : () => {}, name: manifest.entry }),
       handlersOf: hasMethods ? (exports) => handlersOf(manifest.entry, exports, { ...manifest, schema }) : undefined,

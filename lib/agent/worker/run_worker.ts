@@ -16,6 +16,7 @@ import {
   ownFolder,
   SANDBOX_VARIABLE,
 } from "../../host/home/mod.ts";
+import type { InstalledGate } from "../../data/gate/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
 import {
   assertRunsHere,
@@ -66,6 +67,8 @@ export interface WorkerOptions {
   readonly sdk: object;
   /** The module that a service's threads load before their own code. See `passModulesToThreads`. */
   readonly threadPreload: string;
+  /** The command `cell __intercept`. */
+  readonly interceptCommand: readonly string[];
   /** The built-in services (roles) of this binary. */
   readonly roles: readonly RoleEntry[];
   /** Runs just before the service's code, and returns the file to load. @default the package's entry */
@@ -90,8 +93,8 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const guard = guardStart(worker.instance, note, "ends the process");
   const fence = process.env[FENCE_VARIABLE];
   const lease = new AbortController();
-  let drainGate: (() => Promise<void>) | undefined;
-  const untilAllowed = async (species: string, data: DataSettings | undefined): Promise<void> => {
+  let gate: InstalledGate | undefined;
+  const untilAllowed = async (species: string, data: DataSettings | undefined): Promise<InstalledGate | undefined> => {
     if (data !== undefined && fence === undefined) {
       throw new CellError(
         "FAILED_PRECONDITION",
@@ -99,7 +102,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
       );
     }
     if (isHeld) await awaitStartPermission(worker, species);
-    if (fence === undefined) return;
+    if (fence === undefined) return undefined;
     const { enforceLease } = await import("./enforce_lease.ts");
     const noteNow = (line: string): void => (note(line), log.flush());
     const hasLease = await enforceLease({
@@ -109,12 +112,14 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
       note: noteNow,
       onLastChance: () => lease.abort(),
     });
-    if (data === undefined) return;
+    if (data === undefined) return undefined;
     const { installGate } = await import("../../data/gate/mod.ts");
-    drainGate = await installGate({
+    return gate = await installGate({
       service: worker.service,
       fence: Number(fence),
       exclude: data.exclude,
+      hasOpenFiles: data.openFiles,
+      launcher: options.interceptCommand,
       hasLease,
       log: note,
     });
@@ -134,7 +139,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   signals.onServing(service);
   const heartbeat = startHeartbeat(service, worker, log, handlers);
   await service.stopped;
-  await drainGate?.();
+  await gate?.drain();
   heartbeat.stop();
   children.unref();
   await endProcess(service.drainTimeoutMs, note);
@@ -146,7 +151,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
  */
 interface StartCondition extends Pick<Signals, "onEarlyStart"> {
   readonly isHeld: boolean;
-  untilAllowed(species: string, data: DataSettings | undefined): Promise<void>;
+  untilAllowed(species: string, data: DataSettings | undefined): Promise<InstalledGate | undefined>;
   /** Aborts when the worker's lease is about to expire. */
   readonly leaseEnding: AbortSignal;
 }
@@ -192,7 +197,7 @@ async function start(
   const settings = parser?.releaseSettings(manifest);
   const givesUpEarly = isHeld && manifest.format === PROGRAM_FORMAT &&
     await (await import("./early_give_up.ts")).givesUpEarly(worker, opened, note);
-  await untilAllowed(schema.species, parser?.dataSettings(manifest));
+  const gate = await untilAllowed(schema.species, parser?.dataSettings(manifest));
   const startedAtMs = isHeld ? performance.now() : 0;
   // The worker of an image has capabilities in its sandbox, so it must load nothing of the package.
   const isImage = manifest.image !== undefined;
@@ -224,6 +229,7 @@ async function start(
       startedAtMs,
       givesUpEarly,
       leaseEnding,
+      interceptor: gate?.interceptor,
       note,
     });
   }

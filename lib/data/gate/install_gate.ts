@@ -5,10 +5,12 @@ import { setOutputHold } from "../../rpc/mod.ts";
 import type { EventParty, PublishOutcome } from "../../service/agent_api/mod.ts";
 import { type DataOwner, setDataOwner } from "../../service/process/mod.ts";
 import { sendEventsThrough } from "../../service/publishing/mod.ts";
+import type { Interceptor } from "../intercept/mod.ts";
 import { MappingWatch, WriteWatch } from "../watch/mod.ts";
 import { AgentConnection } from "./agent_connection.ts";
 import { DelayedJournal, type DelayedPorts } from "./delayed_journal.ts";
 import { EventJournal, type JournalPorts } from "./event_journal.ts";
+import { type InterceptOptions, interceptWorker } from "./intercept_program.ts";
 import { withLastParties } from "./late_outcomes.ts";
 import { OutputGate } from "./output_gate.ts";
 import { WorkerDiskSync } from "./worker_disk_sync.ts";
@@ -23,28 +25,36 @@ const EVENTS_FILE = ".cell-events";
 const LAST_SWEEP_MS_MAX = 200 * MS;
 
 /** The options of `installGate`. */
-export interface GateOptions extends Omit<DataOwner, "folder"> {
+export interface GateOptions extends InterceptOptions {
   /** The patterns of `[cell.data] exclude`. */
   readonly exclude: readonly string[];
+  readonly hasOpenFiles: boolean;
   hasLease(): boolean;
-  log(line: string): void;
+}
+
+/** The result of `installGate`. */
+export interface InstalledGate {
+  /** Defined with `open_files`. The service's program must be started through it. */
+  readonly interceptor: Interceptor | undefined;
+  /** Waits for the outputs that are still held. Call it at the end of the drain. */
+  drain(): Promise<void>;
 }
 
 /**
  * Installs the output gate, which holds this worker's output until its earlier writes are replicated. Await it before
- * any service code runs. Call the returned function at the end of the drain, to wait for outputs that are still held.
+ * any service code runs.
  */
-export async function installGate(
-  { service, fence, exclude, hasLease, log }: GateOptions,
-): Promise<() => Promise<void>> {
+export async function installGate(options: GateOptions): Promise<InstalledGate> {
+  const { service, fence, exclude, hasOpenFiles, hasLease, log } = options;
   const folder = dataDirectory(service);
   const watch = new WriteWatch(folder, exclude);
   const { gate, journals } = await install({ service, fence, folder }, watch, hasLease, log);
   for (const journal of journals) journal.resume();
-  return async () => {
+  const drain = async (): Promise<void> => {
     await gate.released();
     await answerWithin(Promise.allSettled(journals.map((journal) => journal.sweep())), LAST_SWEEP_MS_MAX);
   };
+  return { drain, interceptor: await interceptWorker(options, hasOpenFiles, gate) };
 }
 
 /**

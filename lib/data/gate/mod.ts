@@ -18,7 +18,10 @@
  * the disk by itself. The agent removes the mark before it reads the batch with which another copy begins to count, so
  * that batch has every such write. Copies and backups receive differences, so they need no record of these writes.
  *
+ * **With `open_files`, the program's syncs wait like outputs** (`intercept_program.ts`).
+ *
  * **Events** go to the agent, whose links have no gate. `EventJournal` holds them back instead, and stores them for the
  * next owner, or for a late agent.
  */
-export { installGate, installThreadGate } from "./install_gate.ts";
+export { type InstalledGate, installGate, installThreadGate } from "./install_gate.ts";
+export { interceptTask } from "./intercept_program.ts";

@@ -57,7 +57,9 @@ export class OutputGate implements OutputHold {
     return this.#next ??= new SyncRound();
   }
 
-  async durable(): Promise<void> {
+  /** Waits like an output. With `isForced` it syncs even if no write was seen. */
+  async durable(isForced = false): Promise<void> {
+    this.#isDirty ||= isForced;
     const round = this.check();
     await round?.ended;
     if (round?.outcome instanceof CellError) throw round.outcome;

@@ -287,12 +287,20 @@ export const FINDING_RULES = {
       "A SQLite database is not in WAL mode. For most answers Cell has to reread it or to delay its commits. It is still protected.",
     advice: "Run `PRAGMA journal_mode = WAL` in the program. If you cannot change it, set `[cell.data] wal = true`.",
   },
+  "writes-missed": {
+    group: "node",
+    severity: "warning",
+    meaning:
+      "Within the last day, a file of a service with `open_files` differed from its copies. Cell has copied it again, but the backup's earlier states may lack the change.",
+    advice:
+      "Change the files only through the service or `cell exec`. If nothing else has written to them, check the disk.",
+  },
   "files-unprotected": {
     group: "node",
     severity: "warning",
     meaning: "Cell cannot copy some files of a service, so the service does not fail over by itself.",
     advice:
-      "Have a database write regular dumps into the data folder. `cell help guide data` has the remedies for other files.",
+      "For a database server, set `[cell.data] open_files = true`. `cell help guide data` has the remedies for other files.",
   },
   "backup-failing": {
     group: "node",
@@ -307,7 +315,7 @@ export const FINDING_RULES = {
     meaning:
       "The newest state of a service's backup lacks files that Cell cannot copy, or has only older versions of them.",
     advice:
-      "`cell data SERVICE` says why the files are not protected. Have a database write regular dumps into the data folder.",
+      "`cell data SERVICE` says why the files are not protected. For a database server, set `[cell.data] open_files = true`.",
   },
   "dead-letters": {
     group: "node",

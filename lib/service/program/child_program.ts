@@ -1,5 +1,6 @@
 import { basename } from "node:path";
 import { CellError, errorCode, holdsWithin, MS, SECOND, succeeds } from "../../base/mod.ts";
+import type { Launch } from "../../host/sandbox/mod.ts";
 import { type ProcessTree, type TreeWatcher } from "../../host/sys/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
 import { findProgram, localLaunch } from "./command_line.ts";
@@ -25,6 +26,8 @@ export interface ChildOptions {
   readonly watcher: TreeWatcher;
   readonly tree: ProcessTree;
   readonly container?: Container | undefined;
+  /** Intercepts the writes of a program with `open_files`. */
+  readonly interceptor?: { wrap(launch: Launch): Launch } | undefined;
   /** Variables beside those of this process. */
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -51,7 +54,7 @@ export class ChildProgram {
     const launch = container?.launch(command, env) ??
       localLaunch([findProgram(word, filesFolder), ...args], filesFolder, workingFolder, env);
     try {
-      this.#process = spawnProgram(launch, "ignore");
+      this.#process = spawnProgram(options.interceptor?.wrap(launch) ?? launch, "ignore");
     } catch (error) {
       throw new CellError("FAILED_PRECONDITION", `the program ${word} cannot be started: ${spawnProblem(error)}`);
     }

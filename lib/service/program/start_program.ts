@@ -4,7 +4,7 @@ import type { TreeWatcher } from "../../host/sys/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
 import { type HttpSettings, programEvents, type ProgramSettings } from "../proxy_protocol/mod.ts";
-import { ChildProgram } from "./child_program.ts";
+import { type ChildOptions, ChildProgram } from "./child_program.ts";
 import { withPlaceholders } from "./command_line.ts";
 import { lockDataFolder } from "./data_lock.ts";
 import { scheduledProgram } from "./scheduled_program.ts";
@@ -25,7 +25,7 @@ export interface ProgramEntry {
 }
 
 /** The options of `startProgram`. */
-export interface ProgramOptions extends TunnelsOptions {
+export interface ProgramOptions extends TunnelsOptions, Pick<ChildOptions, "interceptor"> {
   readonly settings: ProgramSettings;
   /** The TypeScript entry; undefined for a foreign program and for a static site. */
   readonly entry: ProgramEntry | undefined;

@@ -284,6 +284,11 @@ export const CELL_KEYS = {
       default: [],
       doc: "Files that are neither copied nor backed up, written as in `.gitignore`.",
     }),
+    openFiles: key("cell.data.open_files", BOOLEAN, {
+      default: false,
+      doc:
+        "Whether Cell copies [files that the program changes in place](../services/open-files.md), as PostgreSQL does. `start_timeout` then defaults to 10 minutes.",
+    }),
     wal: key("cell.data.wal", BOOLEAN, {
       default: false,
       doc:

@@ -14,12 +14,16 @@ export function dataSettings({ settings }: { readonly settings?: WrittenSettings
 /** Returns the data settings as written in a `cell.toml`. Throws for keys that contradict each other. */
 export function writtenDataSettings(reader: KeyReader): WrittenSettings {
   if (reader.table("cell", "data") === undefined) return {};
-  const { copies, minCopies = 1 } = reader.read(CELL_KEYS.data);
+  const { copies, minCopies = 1, openFiles } = reader.read(CELL_KEYS.data);
   if (minCopies > copies) {
     throw reader.refused(
       ["cell", "data", "min_copies"],
       `expected at most copies, which is ${copies}, found ${minCopies}`,
     );
+  }
+  const cell = reader.table("cell");
+  if (openFiles && cell?.["command"] === undefined && cell?.["image"] === undefined) {
+    throw reader.refused(["cell", "data", "open_files"], "it needs a program of its own: set [cell] command or image");
   }
   return { [DATA_TABLE]: {}, ...reader.written(CELL_KEYS.data) };
 }

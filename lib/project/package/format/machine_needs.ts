@@ -8,6 +8,7 @@ import {
   IMAGES_CONDITION,
   machineConditions,
   MANUAL_FAILOVER_CONDITION,
+  OPEN_FILES_CONDITION,
   STAGE_CONDITION,
 } from "../../../base/mod.ts";
 import { beforeReleaseOf } from "../config/before_release.ts";
@@ -29,6 +30,7 @@ export function conditionsOfPackage(manifest: PackageManifest, env?: Variables):
     ...beforeReleaseOf(manifest) === undefined ? [] : [BEFORE_RELEASE_CONDITION],
     ...dataSettings(manifest) === undefined ? [] : [COPIES_CONDITION],
     ...dataSettings(manifest)?.failover === "manual" ? [MANUAL_FAILOVER_CONDITION] : [],
+    ...dataSettings(manifest)?.openFiles ? [OPEN_FILES_CONDITION] : [],
     ...hasSchedule(manifest) ? [CRON_CONDITION] : [],
     ...manifest.stage === undefined ? [] : [STAGE_CONDITION],
     ...needsFormat8(manifest) ? [FORMAT_8_CONDITION] : [],

@@ -170,6 +170,7 @@ export function hasSchedule({ events }: PackageManifest): boolean {
 /** Whether a package has a setting that Cell 0.2.0 does not know. */
 export function needsFormat8({ settings, app, tree, image }: PackageManifest): boolean {
   if (app?.prefixed.length || tree?.declared !== undefined || image !== undefined) return true;
+  if (/true/i.test(String(settings?.["cell.data.open_files"]))) return true;
   // Cell 0.2.0 always behaves as with `wal = true`.
   if (/false/i.test(String(settings?.["cell.data.wal"]))) return true;
   return /manual/i.test(String(settings?.["cell.data.failover"]));

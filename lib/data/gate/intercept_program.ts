@@ -1,0 +1,52 @@
+import { existsSync, mkdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { dataDirectory, PermitFile } from "../../host/home/mod.ts";
+import type { Interceptor, InterceptorPorts } from "../intercept/mod.ts";
+import { WRITE_LOGS } from "../watch/mod.ts";
+import { AgentConnection } from "./agent_connection.ts";
+import type { OutputGate } from "./output_gate.ts";
+
+/** The process whose programs are to be intercepted. */
+export interface InterceptOptions extends Pick<InterceptorPorts, "launcher" | "log"> {
+  readonly service: string;
+  readonly fence: number;
+}
+
+/**
+ * Returns the interceptor of a worker with `open_files`, whose program must not run yet. The folder `WRITE_LOGS` tells the
+ * capture and the tasks how the running release writes, which may differ from the newest release.
+ */
+export async function interceptWorker(
+  options: InterceptOptions,
+  hasOpenFiles: boolean,
+  gate: OutputGate,
+): Promise<Interceptor | undefined> {
+  const folder = dataDirectory(options.service);
+  if (!hasOpenFiles) return void rmSync(join(folder, WRITE_LOGS), { recursive: true, force: true });
+  mkdirSync(join(folder, WRITE_LOGS), { recursive: true, mode: 0o700 });
+  const { removePidFiles } = await import("../intercept/mod.ts");
+  for (const path of removePidFiles(folder)) options.log(`removed ${path}, which an earlier process has left`);
+  return await intercept(options, (isForced) => gate.durable(isForced));
+}
+
+/** Returns the interceptor for `cell exec` or `before_release`, if the last worker on this node had one. */
+export async function interceptTask(options: InterceptOptions): Promise<Interceptor | undefined> {
+  const { service, fence } = options;
+  if (!existsSync(join(dataDirectory(service), WRITE_LOGS))) return undefined;
+  const agent = new AgentConnection(service);
+  return await intercept(options, async () => void await agent.call("syncData", [service, fence]));
+}
+
+async function intercept(
+  { service, fence, launcher, log }: InterceptOptions,
+  durable: InterceptorPorts["durable"],
+): Promise<Interceptor> {
+  const { Interceptor } = await import("../intercept/mod.ts");
+  return new Interceptor({
+    folder: dataDirectory(service),
+    launcher,
+    // The program's own sync is all that a sole copy needs.
+    durable: (isForced) => PermitFile.isSoleCopy(service, fence) ? Promise.resolve() : durable(isForced),
+    log,
+  });
+}
