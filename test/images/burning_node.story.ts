@@ -31,17 +31,26 @@ volumes = ["/data"]
 [cell.http]
 [cell.data]`;
 
+const POSTGRES_SETTINGS = '[cell.env]\nPOSTGRES_PASSWORD = "secret"\n[cell.tcp]\n[cell.data]\nopen_files = true';
+
 const isSkipped = whyNoHomeStage() !== undefined || lacksTools("bwrap") || lacksRegistry() || lacksDebianImages();
 
-async function untilThreeCopies(owner: ClusterNode): Promise<void> {
+/** Runs a statement in PostgreSQL's container, on whichever node that is. */
+function psql(node: ClusterNode, statement: string): Promise<string> {
+  return node.ok(["exec", "db", "--", "psql", "-U", "postgres", "-Atc", statement]).then(({ stdout }) => stdout);
+}
+
+async function moveTo(owner: ClusterNode, service: string): Promise<void> {
+  const { node } = await until(async () => (await owner.discover(service))[0], "its instance");
+  if (node !== owner.name) await owner.ok(["move", service, node, owner.name]);
   await until(async () => {
-    const { owned } = await owner.ask<NodeDataStatus>("dataStatus", "notes");
+    const { owned } = await owner.ask<NodeDataStatus>("dataStatus", service);
     return owned?.copies.filter(({ state }) => state === "in sync").length === 2;
   }, "both copies to be in sync");
 }
 
 test.skipIf(isSkipped)(
-  "an image with SQLite keeps every answered write when its node burns while the registry is off",
+  "images with SQLite and PostgreSQL keep every answered write when their node burns while the registry is off",
   async () => {
     await using stage = await HomeStage.start();
     const [vps, ann] = stage.cluster.nodes as [ClusterNode, ClusterNode];
@@ -56,11 +65,13 @@ test.skipIf(isSkipped)(
       const login = `${REGISTRY_LOGIN}@${reference.split("/")[0]}`;
       await ann.ok(["secret", "set", "notes", "CELL_REGISTRY_LOGIN", "--new"], { stdin: login });
       expect((await ann.ok(["deploy", "notes"])).stderr).toContain(`notes on vps: pulling ${reference}`);
+      const postgres = await registry.push(debianImage("postgres"), "team/postgres:1");
+      ann.write("db/cell.toml", `[cell]\nimage = "${postgres}"\n${POSTGRES_SETTINGS}`);
+      await ann.ok(["secret", "set", "db", "CELL_REGISTRY_LOGIN", "--new"], { stdin: login });
+      await ann.ok(["deploy", "./db"]);
     }
-    for (const { home } of stage.cluster.nodes) expect(readdirSync(join(home, "images/v1/roots"))).toHaveLength(1);
-    const { node } = await until(async () => (await ann.discover("notes"))[0], "its instance");
-    if (node !== "ann") await ann.ok(["move", "notes", node, "ann"]);
-    await untilThreeCopies(ann);
+    for (const { home } of stage.cluster.nodes) expect(readdirSync(join(home, "images/v1/roots"))).toHaveLength(2);
+    for (const service of ["notes", "db"]) await moveTo(ann, service);
     await vps.ok(["deploy", "gateway"]);
     await using gateway = await portIntoNamespace(
       stage.network.namespacePath("vps"),
@@ -82,10 +93,14 @@ test.skipIf(isSkipped)(
       3 * MINUTE,
     );
     await until(() => answered.length >= 20, "the first writes");
+    await psql(ann, "CREATE TABLE orders AS SELECT generate_series(1, 5000)");
     await stage.cutPower("ann");
     wanted = answered.length + 10;
     await writing;
     expect(await (await request("GET", "/")).json()).toEqual(expect.arrayContaining(answered));
+    await until(async () => (await vps.discover("db")).some(({ node }) => node !== "ann"), "PostgreSQL to fail over");
+    const count = (): Promise<string> => psql(vps, "SELECT count(*) FROM orders").catch(() => "");
+    expect(await until(count, "PostgreSQL to recover")).toBe("5000\n");
   },
   8 * MINUTE,
 );

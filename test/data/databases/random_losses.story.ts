@@ -1,0 +1,40 @@
+/**
+ * Four databases lose their owner at random moments, and go on from the copy. The filter, the capture and the follower's
+ * journal are the product's. The network and the store are left out, so that a loss waits for no lease.
+ *
+ * @soak 30 minutes
+ */
+import { describe, expect, test } from "bun:test";
+import { existsSync } from "node:fs";
+import { lacksTools, propertySeeds, skipsWithout, SOAK_LIMIT_MS, soakSize } from "../../../lib/base/testing/mod.ts";
+import { canInterceptWrites } from "../../../lib/host/sys/file_calls/mod.ts";
+import { loseOwners, LOSSES_MIN } from "./losses.ts";
+import { bbolt } from "./programs/bolt.ts";
+import { mariadb } from "./programs/mariadb.ts";
+import { postgres } from "./programs/postgres.ts";
+import { redis } from "./programs/redis.ts";
+import { lacksDatabases } from "./tools.ts";
+
+const LOSSES = Number(process.env["CELL_LOSSES"] ?? soakSize(LOSSES_MIN, 200));
+const SEED = propertySeeds().at(-1)!;
+const hasLoopDisks = process.geteuid!() === 0 && existsSync("/dev/loop-control");
+const isSkipped = !canInterceptWrites() || lacksDatabases() || lacksTools("mkfs.ext4", "python3") ||
+  (!hasLoopDisks && skipsWithout("root and loop devices"));
+
+describe.skipIf(isSkipped)("random losses", () => {
+  test.each(Object.entries({ postgres, redis, mariadb, bbolt }))(
+    "%s keeps every acknowledged write",
+    async (name, database) => {
+      console.log(`${name}: ${await loseOwners(database, LOSSES, SEED)}`);
+    },
+    SOAK_LIMIT_MS,
+  );
+
+  test.each(["a skipped sync", "a skipped rename", "only the synced file"] as const)(
+    "they show this mistake: %s",
+    async (mistake) => {
+      await expect(loseOwners(redis, 40, SEED, mistake)).rejects.toThrow(/writes are lost|the copy differs/);
+    },
+    SOAK_LIMIT_MS,
+  );
+});

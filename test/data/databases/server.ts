@@ -1,0 +1,70 @@
+import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { tolerating } from "../../../lib/base/mod.ts";
+import { OutputGate } from "../../../lib/data/gate/output_gate.ts";
+import { Interceptor, removePidFiles } from "../../../lib/data/intercept/mod.ts";
+import { LAUNCHER } from "../../../lib/data/intercept/testing/mod.ts";
+import { WRITE_LOGS, WriteWatch } from "../../../lib/data/watch/mod.ts";
+import { ENV } from "./programs/database.ts";
+
+/** Runs a program as a normal user in its own eyes, and as pid 1, so that one signal kills all its processes. */
+export const ISOLATED: readonly string[] = [
+  "unshare",
+  "--map-user=65534",
+  "--map-group=65534",
+  "--ipc",
+  "--pid",
+  "--kill-child",
+];
+
+/** A database under the filter, as a worker runs it. Its answers pass no gate, so only its syncs protect them. */
+export class Server implements AsyncDisposable {
+  readonly #process: Bun.Subprocess;
+  readonly #watch: WriteWatch;
+
+  constructor(folder: string, command: readonly string[], logPath: string, sync: () => Promise<void>) {
+    mkdirSync(join(folder, WRITE_LOGS), { recursive: true });
+    removePidFiles(folder);
+    const watch = this.#watch = new WriteWatch(folder, []);
+    const gate = new OutputGate("ledger", {
+      hasChanged: () => watch.hasChanged(),
+      hasLease: () => true,
+      sync,
+      syncBlocking() {},
+    });
+    const launch = new Interceptor({
+      folder,
+      launcher: LAUNCHER,
+      durable: (isForced) => gate.durable(isForced),
+      log() {},
+    })
+      .wrap({ command: [...ISOLATED, ...command], env: ENV, files: [], folder });
+    const log = openSync(logPath, "w");
+    this.#process = Bun.spawn([...launch.command], { env: launch.env, stdio: ["ignore", log, log, ...launch.files] });
+    for (const fd of [log, ...launch.files]) closeSync(fd);
+  }
+
+  get hasEnded(): boolean {
+    return (this.#process.exitCode ?? this.#process.signalCode) !== null;
+  }
+
+  /** Signals the program's first process. Returns false if there is none. */
+  signal(name: NodeJS.Signals): boolean {
+    const { pid } = this.#process;
+    return !this.hasEnded && tolerating(["ENOENT", "ESRCH"], () => {
+          const child = Number(readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8"));
+          return child > 0 && process.kill(child, name);
+        }) === true;
+  }
+
+  /** Resolves when all its processes are gone. */
+  async kill(): Promise<void> {
+    if (!this.signal("SIGKILL")) this.#process.kill("SIGKILL");
+    await this.#process.exited;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.kill();
+    this.#watch[Symbol.dispose]();
+  }
+}
