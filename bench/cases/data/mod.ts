@@ -6,8 +6,9 @@ import { LINE_CASES } from "./line.ts";
 import { MANY_FILES_CASES } from "./many_files.ts";
 import { newCopy, outages } from "./moves.ts";
 import { nodeAtRest } from "./node_at_rest.ts";
+import { POSTGRES_CASES } from "./postgres.ts";
 import { upload } from "./upload.ts";
 
 export const DATA_CASES: readonly Case[] = process.platform === "linux"
-  ? [calls, defaultPragmas, outages, ...MANY_FILES_CASES, newCopy, ...LINE_CASES, upload, nodeAtRest]
+  ? [calls, defaultPragmas, outages, ...MANY_FILES_CASES, newCopy, ...LINE_CASES, upload, ...POSTGRES_CASES, nodeAtRest]
   : [];

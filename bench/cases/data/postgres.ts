@@ -1,0 +1,168 @@
+/** PostgreSQL with `open_files` on three nodes, beside PostgreSQL with two synchronous standbys on the same hosts. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { KIB } from "../../../lib/base/mod.ts";
+import { postgresService } from "../../../test/data/databases/postgres_service.ts";
+import { postgresFolder } from "../../../test/data/databases/tools.ts";
+import { Wan, whyNoWan } from "../../../test/harness/mod.ts";
+import { type Case, type CaseContext, freePort, type Measurement, runTool, skipsWithout } from "../../harness/mod.ts";
+import { until } from "../consensus/mod.ts";
+import { DataCluster } from "./data_cluster.ts";
+
+const RUN_SECONDS = 4;
+const RATIO_MIN = 0.7;
+/** pgbench's scales for about 30 MB, 100 MB and 1 GB. */
+const SCALE = { small: 2, medium: 7, large: 67 };
+const STANDBYS = "two synchronous standbys";
+/** PostgreSQL refuses to run as root. */
+const AS_USER = ["unshare", "--map-user=65534", "--map-group=65534"];
+
+/** A port on the loopback interface of a host. `launcher` runs a command there. */
+interface Endpoint {
+  readonly launcher: readonly string[];
+  readonly port: number;
+}
+
+function client({ launcher, port }: Endpoint, program: string, ...args: string[]): Promise<string> {
+  const env = { PGHOST: "127.0.0.1", PGPORT: String(port), PGUSER: "postgres" };
+  return runTool([...launcher, join(postgresFolder(), program), ...args], "/", env);
+}
+
+async function fill(endpoint: Endpoint, scale: number): Promise<void> {
+  await until("PostgreSQL", () => client(endpoint, "pg_isready").catch(() => undefined));
+  await client(endpoint, "pgbench", "--initialize", "--init-steps=dtGvp", `--scale=${scale}`);
+  await client(endpoint, "psql", "-c", "CHECKPOINT");
+}
+
+async function sentBytes({ launcher }: Endpoint): Promise<number> {
+  const links = JSON.parse(await runTool([...launcher, "ip", "-j", "-s", "link"], "/")) as {
+    ifname: string;
+    stats64: { tx: { bytes: number } };
+  }[];
+  return links.reduce((sum, { ifname, stats64 }) => ifname === "lo" ? sum : sum + stats64.tx.bytes, 0);
+}
+
+/** Runs `pgbench -N`, and returns its rate, and the KiB that the host has sent for each transaction. */
+async function pgbench(endpoint: Endpoint, clients: number): Promise<{ rate: number; kib: number }> {
+  const before = await sentBytes(endpoint);
+  const output = await client(endpoint, "pgbench", "-nN", `--client=${clients}`, `--time=${RUN_SECONDS}`);
+  const count = Number(/processed: (\d+)/.exec(output)![1]);
+  return { rate: Number(/tps = ([\d.]+)/.exec(output)![1]), kib: (await sentBytes(endpoint) - before) / count / KIB };
+}
+
+/** Deploys PostgreSQL, and returns its ports on the owner: one of `cell forward`, and its own, which has no gate. */
+async function startOurs(
+  { resources, binary }: CaseContext,
+  cluster: DataCluster,
+  wan?: Wan,
+): Promise<{ gated: Endpoint; direct: Endpoint }> {
+  const [folder, files] = [resources.temporaryDirectory(), postgresService()];
+  writeFileSync(
+    join(folder, "start.sh"),
+    files["start.sh"].replace(/(?:initdb|postgres) -D/g, `${AS_USER.join(" ")} $&`),
+  );
+  writeFileSync(join(folder, "cell.toml"), `${files["cell.toml"]}[cell.capsid]\nsandbox = "off"\n`);
+  await cluster.homes[0]!.cell("deploy", folder, "--name", "pg");
+  const owner = await cluster.untilInSync("pg");
+  const [launcher, port] = [wan?.on(cluster.homes.indexOf(owner), []) ?? [], freePort()];
+  resources.start([...launcher, binary, "forward", "pg", String(port)], { env: { CELL_HOME: owner.home } });
+  const ownPort = Number(readFileSync(join(owner.home, "data/pg/db/postmaster.pid"), "utf8").split("\n")[3]);
+  return { gated: { launcher, port }, direct: { launcher, port: ownPort } };
+}
+
+async function startStandbys({ resources }: CaseContext, wan: Wan): Promise<Endpoint> {
+  const [top, primary] = [resources.temporaryDirectory(), { launcher: wan.on(0, []), port: 5432 }];
+  const on = (site: number, program: string, ...args: string[]): string[] =>
+    wan.on(site, [...AS_USER, join(postgresFolder(), program), "-D", join(top, String(site)), ...args]);
+  const start = (site: number): unknown => resources.start(on(site, "postgres", "-h", "0.0.0.0", "-k", ""));
+  await runTool(on(0, "initdb", "-U", "postgres", "--auth=trust", "--locale=C"), top);
+  writeFileSync(join(top, "0/pg_hba.conf"), "host replication all all trust\n", { flag: "a" });
+  start(0);
+  await fill(primary, SCALE.small);
+  for (const site of [1, 2]) {
+    await runTool(on(site, "pg_basebackup", "-h", wan.hosts[0]!.address, "-U", "postgres", "-R", "-c", "fast"), top);
+    start(site);
+  }
+  await client(
+    primary,
+    "psql",
+    "-c",
+    "ALTER SYSTEM SET synchronous_standby_names = '2 (*)'",
+    "-c",
+    "SELECT pg_reload_conf()",
+  );
+  const query = "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'sync'";
+  await until("the standbys", async () => await client(primary, "psql", "-Atc", query) === "2\n" || undefined);
+  return primary;
+}
+
+function besideStandbys(rttMs: number): Case {
+  return {
+    name: `data-postgres-${rttMs}ms`,
+    summary: `pgbench with open_files on three nodes ${rttMs} ms apart, beside synchronous standbys`,
+    needsBinary: true,
+    async measure(context) {
+      if (skipsWithout(context, "pg_ctlcluster")) return [];
+      if (whyNoWan() !== undefined) return (context.progress(`skipped: ${whyNoWan()}`), []);
+      await using wan = await Wan.start([[0, rttMs, rttMs], [rttMs, 0, rttMs], [rttMs, rttMs, 0]]);
+      const cluster = await DataCluster.onLine(context, wan);
+      const { gated, direct } = await startOurs(context, cluster, wan);
+      await fill(gated, SCALE.small);
+      const primary = await startStandbys(context, wan);
+      const measurements: Measurement[] = [];
+      for (const clients of [1, 16]) {
+        await cluster.untilInSync("pg");
+        const [ours, theirs, ungated] = [
+          await pgbench(gated, clients),
+          await pgbench(primary, clients),
+          await pgbench(direct, clients),
+        ];
+        const rate = { unit: "1/s", reference: STANDBYS, referenceValue: theirs.rate };
+        measurements.push(
+          {
+            ...rate,
+            metric: `commits, ${clients} at once`,
+            value: ours.rate,
+            ...clients > 1 && { target: { ratioMin: RATIO_MIN } },
+          },
+          { ...rate, metric: `commits at the program's own port, ${clients} at once`, value: ungated.rate },
+          {
+            metric: `sent for a commit, ${clients} at once`,
+            unit: "KiB",
+            value: ours.kib,
+            reference: STANDBYS,
+            referenceValue: theirs.kib,
+          },
+        );
+      }
+      return measurements;
+    },
+  };
+}
+
+const bySize: Case = {
+  name: "data-postgres-size",
+  summary: "commits of one client with open_files on three nodes, with 1 GB beside 100 MB",
+  needsBinary: true,
+  async measure(context) {
+    if (skipsWithout(context, "pg_ctlcluster")) return [];
+    const cluster = await DataCluster.start(context, 3);
+    const { gated } = await startOurs(context, cluster);
+    const rateAt = async (scale: number): Promise<number> => {
+      await fill(gated, scale);
+      await cluster.untilInSync("pg");
+      return (await pgbench(gated, 1)).rate;
+    };
+    const [referenceValue, value] = [await rateAt(SCALE.medium), await rateAt(SCALE.large)];
+    return [{
+      metric: "commits with 1 GB",
+      unit: "1/s",
+      value,
+      reference: "100 MB",
+      referenceValue,
+      target: { ratioMin: RATIO_MIN },
+    }];
+  },
+};
+
+export const POSTGRES_CASES: readonly Case[] = [besideStandbys(0), besideStandbys(10), bySize];
