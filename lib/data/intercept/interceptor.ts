@@ -1,4 +1,4 @@
-import { closeSync, readlinkSync } from "node:fs";
+import { closeSync, readFileSync } from "node:fs";
 import { CellError, holdsWithin, MS, retryWithin, toCellError } from "../../base/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
 import { CallListener } from "../../host/sys/file_calls/mod.ts";
@@ -33,7 +33,8 @@ export class Interceptor {
    * be created, or if /proc has other pids than the notifications.
    */
   wrap(launch: Launch): Launch {
-    if (readlinkSync("/proc/self") !== String(process.pid)) {
+    // This line has a further pid for each namespace between that of /proc and this process's.
+    if (/^NSpid:\t\d+\t/m.test(readFileSync("/proc/self/status", "latin1"))) {
       throw new CellError("FAILED_PRECONDITION", "open_files needs the /proc of this process's own pid namespace");
     }
     const { folder, launcher, log } = this.ports;

@@ -135,6 +135,7 @@ export class ChildProgram {
 
 /** Why a program that was found could not be started. */
 export function spawnProblem(error: unknown): string {
+  if (error instanceof CellError) return error.message;
   const code = errorCode(error);
   if (code === "ENOENT") return "this machine lacks the interpreter in its first line, or its dynamic loader";
   if (code === "ENOEXEC") return "it is a binary for another system, or a script without #! in its first line";
