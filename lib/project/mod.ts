@@ -7,6 +7,7 @@
  *     package/       `cell deploy`: packs sources into a package that is named by its hash
  *     editor_setup/  writes the files that editors, type checkers and Node need in the project
  *     app/           an application: a folder of services that are deployed together
+ *     import/        `cell import`: writes the settings of a project that was not made for Cell
  *     check/         `cell check`: reads the schemas and checks the types
  *     macros/        `cell expand`: runs the macros that tags in the sources name
  *

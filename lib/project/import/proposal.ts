@@ -1,0 +1,64 @@
+import type { ProjectFolder } from "./project_folder.ts";
+
+/** A value of `cell.toml`. An object is written as an inline table. */
+export type SettingValue = string | number | boolean | readonly SettingValue[] | {
+  readonly [key: string]: SettingValue;
+};
+
+/** One key of a `cell.toml`, or without `key` only the header of its table. */
+export interface Setting {
+  /** Such as `cell`, `cell.env` or `app`. */
+  readonly table: string;
+  readonly key?: string;
+  readonly value?: SettingValue;
+  /** The reason for the setting, which is written above it. */
+  readonly comment?: string | undefined;
+}
+
+/** A `cell.toml` to write. */
+export interface SettingsFile {
+  /** Relative to the project, with slashes; `.` is the project's own folder. */
+  readonly folder: string;
+  /** Tables are written in the order of their first setting. */
+  readonly settings: readonly Setting[];
+}
+
+/** Something that the import leaves to the user. It never contains the value of a secret. */
+export interface Todo {
+  readonly text: string;
+  /** Whether the project fails, or loses data, until this is done. A host name is not essential. */
+  readonly isEssential: boolean;
+  /** The position of the cause, such as `compose.yaml:12`. */
+  readonly at?: string | undefined;
+  /** The lines to add, or the commands to run. */
+  readonly lines?: readonly string[];
+}
+
+/** The result of reading a project. */
+export interface Proposal {
+  readonly files: readonly SettingsFile[];
+  /** The decisions of the import, one short sentence each. */
+  readonly choices: readonly string[];
+  readonly todos: readonly Todo[];
+}
+
+/** A row of the table of kinds. */
+export interface ProjectKind {
+  /** The `kind` of `--json`, such as `compose`. */
+  readonly name: string;
+  /** The files that indicate this kind, the preferred one first. */
+  readonly markers: readonly string[];
+  /**
+   * Proposes settings, given the first of `markers` that exists. Returns undefined if the project is not of this kind
+   * after all. Throws INVALID_ARGUMENT for a malformed file.
+   */
+  readonly propose: (project: ProjectFolder, marker: string) => Proposal | undefined;
+}
+
+/** The folder below which an imported application has one folder for each service. */
+export const SERVICES_FOLDER = "cells";
+
+/** Returns the setting as a list to spread, which is empty if the value is undefined or an empty list. */
+export function setting(table: string, key: string, value: SettingValue | undefined, comment?: string): Setting[] {
+  return value === undefined || (Array.isArray(value) && value.length === 0) ? [] : [{ table, key, value, comment }];
+}
