@@ -1,6 +1,12 @@
 import { relative } from "node:path";
 import { recordServices } from "../../lib/project/editor_setup/mod.ts";
-import { buildPackage, type BuiltPackage, type FoundImage, type ServiceSource } from "../../lib/project/package/mod.ts";
+import {
+  buildPackage,
+  type BuiltPackage,
+  type FoundImage,
+  type ServiceSource,
+  sourceFolder,
+} from "../../lib/project/package/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import type { ReadResult } from "../../lib/schema/typescript/mod.ts";
 import { readSourceSchema } from "../../lib/service/mod.ts";
@@ -31,7 +37,7 @@ export async function buildForDev(
     macroCommand: selfCommand("__macros"),
     trialCommand: selfCommand("__trial"),
     findImage,
-    configure: (config) => devConfig(config, isInspected && entry ? relative(folder, entry) : undefined),
+    configure: (config) => devConfig(config, isInspected && entry ? relative(sourceFolder(source), entry) : undefined),
   });
   return { built, reading: entry === undefined ? undefined : await readSourceSchema(entry, name) };
 }

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { beforeReleaseOf, type ServiceSource } from "../../lib/project/package/mod.ts";
+import { beforeReleaseOf, type ServiceSource, sourceFolder } from "../../lib/project/package/mod.ts";
 import { MIGRATION_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 import { scanImports } from "../../lib/service/loader/mod.ts";
 
@@ -26,7 +26,7 @@ export class MigrationId {
     const script = beforeReleaseOf(source.config)?.script;
     if (script === undefined || source.kind !== "typescript" || source.config.build !== undefined) this.#id = undefined;
     else {
-      const unrelated = modulesOf(source.file).difference(modulesOf(join(source.folder, script)));
+      const unrelated = modulesOf(source.file).difference(modulesOf(join(sourceFolder(source), script)));
       if (this.#id === undefined || !this.#changed.isSubsetOf(unrelated)) this.#id = sha256;
     }
     this.#changed.clear();

@@ -3,7 +3,13 @@ import { join } from "node:path";
 import { PORT_MAX, UsageError } from "../../lib/base/mod.ts";
 import { dataDirectory } from "../../lib/host/home/mod.ts";
 import { TreeWatcher } from "../../lib/host/sys/mod.ts";
-import { ownsDataFolder, programSettings, releaseSettings, type ServiceConfig } from "../../lib/project/package/mod.ts";
+import {
+  ownsDataFolder,
+  programSettings,
+  releaseSettings,
+  type ServiceConfig,
+  sourceFolder,
+} from "../../lib/project/package/mod.ts";
 import type { ProgramOptions } from "../../lib/service/program/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { assertNotDeployed } from "./deployed_name.ts";
@@ -24,6 +30,7 @@ export interface LocalProgram {
 export async function localProgram(name: string, config: ServiceConfig, folder: string): Promise<LocalProgram> {
   await assertNotDeployed(name);
   const settings = programSettings(config);
+  const source = sourceFolder({ folder, config });
   const { http } = settings;
   const { startTimeoutMs } = releaseSettings(config);
   const port = http === undefined ? 0 : wantedPort(process.env["PORT"] || "0");
@@ -31,8 +38,8 @@ export async function localProgram(name: string, config: ServiceConfig, folder: 
     allowOf: (service) => config.allow && http ? [...config.allow, service] : config.allow,
     optionsOf: (service) => ({
       settings,
-      filesFolder: folder,
-      workingFolder: folder,
+      filesFolder: source,
+      workingFolder: source,
       dataFolder: () => dataFolderOf(service),
       exclusiveFolder: ownsDataFolder(config) ? runFolderOf(service) : undefined,
       startTimeoutMs,

@@ -149,3 +149,12 @@ export {
 } from "./stage_names.ts";
 export { type AppNames, fullName, type NameScope, prefixedName, shortName } from "./app_names.ts";
 export { minorityWarning, NOT_REACHABLE, ONLY_IF_GONE, type Reach, takeoverAdvice } from "./unreachable_nodes.ts";
+export {
+  addressPrefix,
+  filledTemplates,
+  fillTemplates,
+  namesInTemplate,
+  plainVariables,
+  templateIn,
+  templateValue,
+} from "./variable_template.ts";

@@ -1,6 +1,6 @@
 import { existsSync, realpathSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { CellError, holdsWithin, MS, succeeds } from "../../base/mod.ts";
+import { CellError, fillTemplates, holdsWithin, MS, succeeds } from "../../base/mod.ts";
 import {
   dataDirectory,
   ENDLESS_MS,
@@ -63,6 +63,7 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   const container = await openContainer(opened, "task", warn);
   const uses = container?.isShared ? [] : programSettings(opened.manifest).uses;
   await openTunnels(service, uses, tree, { container, serveSite }, warn);
+  if (container === undefined) fillTemplates(process.env);
   const hasLease = followLease(service);
   if (!hasLease()) throw new CellError("FAILED_PRECONDITION", `this node has lost the lease of ${service}`);
   const temporary = !container && (order.hasOwnFolder || (order.isBeforeRelease && !seesOwnFiles(opened)))

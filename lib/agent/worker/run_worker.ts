@@ -7,7 +7,7 @@ import {
   type Origin,
   originIn,
 } from "../../service/agent_api/mod.ts";
-import { answerWithin, CellError, shortName } from "../../base/mod.ts";
+import { answerWithin, CellError, fillTemplates, shortName } from "../../base/mod.ts";
 import {
   claimInstance,
   currentStage,
@@ -233,6 +233,7 @@ async function start(
       note,
     });
   }
+  fillTemplates(process.env);
   if (Object.keys(schema.methods).length === 0) {
     // Wait only briefly for the import: a program's top-level `await` may last for as long as it runs.
     const loaded = importFile(entry, { log: () => {}, name: manifest.entry });

@@ -1,5 +1,5 @@
 /** Warns of variables and secrets that a service never sees, because Cell sets variables of the same names. */
-import { nameList } from "../../base/mod.ts";
+import { addressPrefix, nameList } from "../../base/mod.ts";
 import { programSettings, type ServiceConfig } from "../../project/package/mod.ts";
 
 const OWN_ADDRESS: readonly string[] = ["HOST", "PORT"];
@@ -15,7 +15,7 @@ export function replacedVariableWarnings(
     const isPortChosen = image.port === undefined && (http !== undefined || isTcp);
     return warningsOf(service, isPortChosen && "PORT" in env ? ["PORT"] : []);
   }
-  const prefixes = uses.map((used) => `${used.toUpperCase().replaceAll("-", "_")}_`);
+  const prefixes = uses.map(addressPrefix);
   if (command !== undefined || http !== undefined || isTcp) prefixes.unshift("");
   const names = prefixes.flatMap((prefix) => OWN_ADDRESS.map((name) => prefix + name)).filter((name) => name in env);
   return warningsOf(service, names);

@@ -1,6 +1,6 @@
 import { lstatSync } from "node:fs";
 import { join, posix } from "node:path";
-import { toCellError } from "../../base/mod.ts";
+import { filledTemplates, plainVariables, toCellError } from "../../base/mod.ts";
 import { FIRST_FILE, type Launch } from "../../host/sandbox/mod.ts";
 import { anonymousFile, type ProcessTree, seccompFilter } from "../../host/sys/mod.ts";
 import { mountProc } from "../../host/sys/namespaces/mod.ts";
@@ -174,6 +174,7 @@ export class Container {
       ...this.order.config.env,
       ...this.addresses,
       ...this.order.env,
+      ...filledTemplates(this.order.env, { ...this.addresses, ...plainVariables(this.order.env) }),
       ...chosenPort,
       ...ofRun,
     };

@@ -1,5 +1,11 @@
-import { BOOLEAN, key, listOf } from "../../host/toml/mod.ts";
-import { SERVICE_NAME } from "../package/mod.ts";
+import { BOOLEAN, key, listOf, refined } from "../../host/toml/mod.ts";
+import { SECRET_NAME, SERVICE_NAME } from "../package/mod.ts";
+
+const GENERATED_MAX = 64;
+const GENERATED_NAME = refined(SECRET_NAME, (name) => {
+  if (name.startsWith("CELL_")) throw new RangeError(`${name}: names that begin with CELL_ belong to cell itself`);
+  return name;
+});
 
 /** The keys of an application's `cell.toml`, without its `[stage]` tables. */
 export const APP_KEYS = {
@@ -12,6 +18,11 @@ export const APP_KEYS = {
     shared: key("app.shared", listOf({ ...SERVICE_NAME, expected: 'a list of services such as ["mailer"]' }), {
       default: [],
       doc: "The services of production that every stage uses, too.",
+    }),
+    generatedSecrets: key("app.generated_secrets", listOf(GENERATED_NAME, GENERATED_MAX), {
+      default: [],
+      doc:
+        "Secrets that a deploy [makes once for each stage](../cluster/secrets.md#generated-secrets), for the services that list them.",
     }),
   },
 };

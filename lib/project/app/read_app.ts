@@ -32,6 +32,8 @@ export interface App extends AppNames {
   readonly folder: string;
   /** The production services that all stages share. */
   readonly shared: readonly string[];
+  /** The names of the secrets that a deploy makes. */
+  readonly generatedSecrets: readonly string[];
   /** The application's services, sorted by name. */
   readonly services: readonly AppService[];
   readonly stages: StageTables;
@@ -69,7 +71,11 @@ export function appAround(path: string): AppNames | undefined {
   return tolerating(CellError, () => ({ name: name ?? nameOfFolder(folder), prefixed: [] }));
 }
 
-type AppTable = Pick<App, "shared"> & { name?: string | undefined; prefix: boolean; reader: KeyReader };
+type AppTable = Pick<App, "shared" | "generatedSecrets"> & {
+  name?: string | undefined;
+  prefix: boolean;
+  reader: KeyReader;
+};
 
 function readAppTable(path: string): AppTable & Pick<App, "name" | "isNamed" | "folder"> {
   const folder = resolve(path);

@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { basename } from "node:path";
-import { type AppNames, CellError, shortName } from "../../base/mod.ts";
+import { type AppNames, CellError, shortName, templateIn } from "../../base/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
@@ -18,6 +18,7 @@ import { commandWarnings, needsProgramFormat, ownsDataFolder, programSettings } 
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
 import { packageHash, writePackage } from "./store/write_package.ts";
 import { type BuildStage, byStagedEvent, fullAccessList, stagedEvents } from "./config/stage_config.ts";
+import { sourceFolder } from "./source_folder.ts";
 
 /** The options of `buildPackage`. */
 export interface BuildOptions {
@@ -83,7 +84,7 @@ export interface BuiltPackage extends StoredPackage, Pick<ReadResult, "events" |
   readonly warnings: readonly string[];
   /** Notes for the user about files that were included, and whether the service runs as a program. */
   readonly notes: readonly string[];
-  /** The folder of the source; undefined for a role. */
+  /** The folder that may hold the cell.toml; undefined for a role. */
   readonly folder?: string;
 }
 
@@ -195,7 +196,7 @@ async function packProgram(
   { findImage }: BuildOptions,
 ): Promise<{ code: PackedCode; config: ServiceConfig; image?: PinnedImage }> {
   const { packFolder, packMounts } = await import("./unbundled/mod.ts");
-  const folder = realpathSync(source.folder);
+  const folder = realpathSync(sourceFolder(source));
   const reference = programSettings(source.config).image?.reference;
   if (reference === undefined) return { code: await packFolder(folder, source.config), config: source.config };
   if (findImage === undefined) {
@@ -222,6 +223,7 @@ async function store(
   files.set(SCHEMA_FILE, new TextEncoder().encode(`${JSON.stringify(schema)}\n`));
   const isDatabase = ownsDataFolder(config);
   const { swap = isDatabase ? "after" : undefined, minReplicas = 1, maxReplicas = 1 } = config;
+  const hasTemplates = Object.values(config.env ?? {}).some((value) => templateIn(value) !== undefined);
   const manifest: Omit<PackageManifest, "files"> = {
     format: needsProgramFormat(config) ? PROGRAM_FORMAT : code.tree === undefined ? PACKAGE_FORMAT : TREE_FORMAT,
     service,
@@ -235,6 +237,7 @@ async function store(
     ...(swap === undefined ? {} : { swap }),
     ...(isDatabase && Math.max(minReplicas, maxReplicas) <= 1 && { isSingle: true }),
     ...(config.settings === undefined ? {} : { settings: config.settings }),
+    ...(deployedPackageOf && hasTemplates && { hasTemplates }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   };
   const secrets = deployedPackageOf && config.secrets?.length ? config.secrets.toSorted() : undefined;
@@ -255,7 +258,7 @@ async function consistentSource(
     const code = await packCode({
       file,
       config,
-      configFolder: realpathSync(folder),
+      configFolder: realpathSync(sourceFolder({ folder, config })),
       options: source.runtimeOptions ?? {},
       trialCommand,
       isPublished,

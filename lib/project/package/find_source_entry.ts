@@ -10,12 +10,13 @@ import { isAppFolder } from "./config/app_folder.ts";
 import { serverFileIn } from "./server_files.ts";
 import { type BuildStage, stagedServiceName } from "./config/stage_config.ts";
 import { beforeReleaseOf } from "./config/before_release.ts";
+import { sourceFolder } from "./source_folder.ts";
 
 /** A service's name, configuration and folder, which are known before its `[cell] build` runs. */
 export interface ServiceIdentity {
   readonly name: string;
   readonly config: ServiceConfig;
-  /** The absolute path of the folder that may hold the `cell.toml`. */
+  /** The absolute path of the folder that may hold the `cell.toml`. See also `sourceFolder`. */
   readonly folder: string;
 }
 
@@ -86,17 +87,21 @@ function productionIdentity(fileOrFolder: string, name: string | undefined): Ser
  */
 export function serviceSource(fileOrFolder: string, name: string | undefined, stage?: BuildStage): ServiceSource {
   const identity = serviceIdentity(fileOrFolder, name, stage);
-  const { folder, config } = identity;
+  const { config } = identity;
+  const folder = sourceFolder(identity);
   const found = { ...identity, hasConfig: config !== NO_CONFIG };
   if (!isFolder(resolve(fileOrFolder))) return { ...found, kind: "typescript", file: resolveSourceFile(fileOrFolder) };
   const { command, http } = programSettings(config);
   if (command !== undefined) return { ...found, kind: "program" };
-  if (config.entry !== undefined) return { ...found, kind: "typescript", file: configuredEntry(folder, config.entry) };
+  if (config.entry !== undefined) {
+    return { ...found, kind: "typescript", file: configuredEntry(identity, config.entry) };
+  }
   const mayBeEntry = (file: string): boolean => http?.static === undefined || !isPartOfSite(folder, http.static, file);
   const script = join(beforeReleaseOf(config)?.script ?? "");
   const sources = sourcesIn(folder).filter((file) => file !== script && mayBeEntry(file));
   const entry = obviousEntry(folder, sources) ?? npmEntries(folder).find(mayBeEntry);
-  const mayBeSite = (http !== undefined || !existsSync(configFile(folder))) && existsSync(join(folder, "index.html"));
+  const mayBeSite = (http !== undefined || !existsSync(configFile(identity.folder))) &&
+    existsSync(join(folder, "index.html"));
   const isForPage = (file: string): boolean => mayBeSite && isPageScript(folder, file);
   if (entry !== undefined && !isForPage(entry)) return { ...found, kind: "typescript", file: join(folder, entry) };
   const others = sources.filter((file) => !isForPage(file));
@@ -129,7 +134,9 @@ export function configOf(file: string): ServiceConfig {
   const folder = dirname(file);
   const config = countedConfig(folder, file);
   if (programSettings(config).command !== undefined) return NO_CONFIG;
-  return config.entry === undefined || resolve(folder, config.entry) === file ? config : NO_CONFIG;
+  return config.entry === undefined || resolve(folder, config.source ?? ".", config.entry) === file
+    ? config
+    : NO_CONFIG;
 }
 
 /** The configuration in a folder (absolute path), whichever file it is for. Throws like `readServiceConfig`. */
@@ -161,13 +168,14 @@ function countedConfig(folder: string, source: string): ServiceConfig {
   return NO_CONFIG;
 }
 
-function configuredEntry(folder: string, entry: string): string {
+function configuredEntry(identity: ServiceIdentity, entry: string): string {
+  const folder = sourceFolder(identity);
   const path = resolveSourceFile(join(folder, entry));
   const inside = relative(realpathSync(folder), realpathSync(path));
   if (inside.startsWith("..") || isAbsolute(inside)) {
     throw new CellError(
       "INVALID_ARGUMENT",
-      `reading ${configFile(folder)}: entry: expected a file in this folder, and ${entry} leads out of it`,
+      `reading ${configFile(identity.folder)}: entry: expected a file in this folder, and ${entry} leads out of it`,
     );
   }
   return path;

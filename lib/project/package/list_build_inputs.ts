@@ -35,6 +35,9 @@ export async function listBuildInputs(
   schemas: (service: string) => Schema | undefined,
   trialCommand?: readonly string[],
 ): Promise<BuildInputs> {
+  if (config.source !== undefined) {
+    throw new CellError("INVALID_ARGUMENT", "[cell] source: a published service has its cell.toml beside its code");
+  }
   if (config.writable?.length) {
     throw new CellError(
       "INVALID_ARGUMENT",

@@ -68,7 +68,7 @@
  */
 export { CELL_KEYS } from "./config/cell_keys.ts";
 export { isAppFolder } from "./config/app_folder.ts";
-export { SERVICE_NAME } from "./config/cell_value_types.ts";
+export { SECRET_NAME, SERVICE_NAME } from "./config/cell_value_types.ts";
 export { readArchive, storeArchive } from "./store/archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
 export { type BuildOptions, buildPackage, type BuiltPackage, type FoundImage } from "./build_package.ts";
@@ -140,6 +140,7 @@ export {
   type SourceEntry,
   sourceEntry,
 } from "./find_source_entry.ts";
+export { sourceFolder } from "./source_folder.ts";
 export { assertStaysWritable } from "./store/writable_paths.ts";
 export { CODE_NAME } from "./server_files.ts";
 export { fillWritable } from "./working_directory/fill_writable.ts";

@@ -19,7 +19,7 @@ export interface CodeRequest {
   /** The service's file, absolute. */
   readonly file: string;
   readonly config: ServiceConfig;
-  /** The folder of the `cell.toml`, without links in its path. */
+  /** The folder to which the paths of the `cell.toml` are relative, without links in its path. */
   readonly configFolder: string;
   /** The options from the service's tsconfig.json. */
   readonly options: BunTsconfigOptions;

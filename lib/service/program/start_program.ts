@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { answerWithin, CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, fillTemplates, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { TreeWatcher } from "../../host/sys/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
@@ -86,6 +86,7 @@ export async function startProgram(
   const watcher = options.watcher();
   const tree = watcher.addTree();
   if (uses.length > 0) await openTunnels(service, uses, tree, options, log);
+  if (container === undefined) fillTemplates(process.env);
   const isServer = http !== undefined || isTcp;
   const port = isServer || command !== undefined ? new ProgramPort(tree, command !== undefined, container) : undefined;
   if (port !== undefined && (isServer || container === undefined)) {

@@ -1,4 +1,4 @@
-import { answerWithin, SECOND } from "../../base/mod.ts";
+import { addressPrefix, answerWithin, SECOND } from "../../base/mod.ts";
 import type { ProcessTree } from "../../host/sys/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
 import { openService } from "../client/mod.ts";
@@ -39,7 +39,7 @@ export async function openTunnels(
     const host = container?.hostOf(used) ?? HOST;
     const usualPort = container && await answerWithin(listenAtUsualPort(options, host, container.port), ANSWER_MS_MAX);
     const port = usualPort ?? await new Tunnel(options).listen(0, host).catch(throwWithoutPort);
-    const prefix = used.toUpperCase().replaceAll("-", "_");
-    Object.assign(container?.addresses ?? process.env, { [`${prefix}_HOST`]: host, [`${prefix}_PORT`]: String(port) });
+    const prefix = addressPrefix(used);
+    Object.assign(container?.addresses ?? process.env, { [`${prefix}HOST`]: host, [`${prefix}PORT`]: String(port) });
   }));
 }

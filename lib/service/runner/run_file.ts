@@ -1,4 +1,4 @@
-import { orElse } from "../../base/mod.ts";
+import { fillTemplates, orElse } from "../../base/mod.ts";
 import { assertUserServiceName, type Claim, claimName, markDescendants, serviceNameOf } from "../../host/home/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult, SchemaErrors } from "../../schema/typescript/mod.ts";
@@ -90,9 +90,11 @@ export async function runFile(file: string, options: RunOptions): Promise<RunOut
       const { openTunnels } = await import("../program/mod.ts");
       await openTunnels(undefined, program.settings.uses, program.watcher().addTree(), program, options.log);
     }
+    fillTemplates(process.env);
     await runScript(path, source, options);
     return { kind: "script" };
   }
+  if (program === undefined) fillTemplates(process.env);
   const { service, port } = await runService(path, options.name ?? serviceNameOf(path), source, program, options);
   await options.onReady?.(service, port);
   return { kind: "service", service };

@@ -44,6 +44,7 @@ import {
 import { IMAGE_KEYS } from "./image_keys.ts";
 import {
   COMMAND,
+  EXCLUDED_PATTERN,
   HOSTS,
   INNER_PATH,
   PATH_PREFIX,
@@ -122,6 +123,11 @@ export const CELL_KEYS = {
       option: "deploy --name",
       doc: "The service's name.",
     }),
+    source: key("cell.source", text('a relative path in quotes such as "../.."', (path) => /^[^/~]/.test(path)), {
+      unset: "the folder of this file",
+      doc:
+        "The folder to [build and pack](../operating/applications.md#one-repository-for-several-services). The other paths are then relative to it.",
+    }),
     entry: key("cell.entry", text("a path in quotes"), {
       unset: "index, main or mod",
       doc: "The source file, relative to the folder. The settings then apply only to this file.",
@@ -141,6 +147,10 @@ export const CELL_KEYS = {
     files: key("cell.files", listOf(text('a list such as ["templates/**"]')), {
       doc: "Patterns of further files that a deploy packs, relative to the folder.",
     }),
+    exclude: key("cell.exclude", listOf(EXCLUDED_PATTERN), {
+      doc:
+        "Patterns of files that a deploy [leaves out](../services/packing.md#leaving-files-out), also of `node_modules`.",
+    }),
     writable: key("cell.writable", listOf(WRITABLE_PATH), {
       doc:
         "Paths beside the code that are [data](../services/packing.md#paths-that-are-data). The first start fills them.",
@@ -157,7 +167,8 @@ export const CELL_KEYS = {
         // Only collect the `--env` arguments here. The deploy parses them later, together with `--env-file`.
         parse: (text, before: string[] = []) => [...before, text],
       },
-      doc: "Environment variables, also written as the table `[cell.env]`. They are not part of the package.",
+      doc:
+        "Environment variables, also written as the table `[cell.env]`. They are not part of the package. A value may be a [template](../cluster/secrets.md#templates).",
     }),
     secrets: key("cell.secrets", listOf(SECRET_NAME), {
       doc: "The secrets that the service needs. A deploy changes nothing while one of them is not set.",

@@ -1,4 +1,13 @@
-import { formatPublicKey, parseDurationMs, publicKeyIn, SECOND, TIMER_MS_MAX, toCellError } from "../../../base/mod.ts";
+import {
+  formatPublicKey,
+  namesInTemplate,
+  parseDurationMs,
+  publicKeyIn,
+  SECOND,
+  templateValue,
+  TIMER_MS_MAX,
+  toCellError,
+} from "../../../base/mod.ts";
 import { assertUserServiceName, INSTANCES_MAX } from "../../../host/home/mod.ts";
 import {
   between,
@@ -51,26 +60,39 @@ export const ACCESS_LIST: ValueType<string[]> = {
   },
 };
 
-/** The value type for a table of environment variables. */
+/** The value type for a table of environment variables. `templateIn` tells which values are templates. */
 export const ENVIRONMENT: ValueType<Record<string, string>> = {
   expected: 'a table such as { CURRENCY = "EUR" }',
   read(value) {
     if (!isTable(value)) return undefined;
-    for (const [name, found] of Object.entries(value)) {
-      if (typeof found !== "string") {
-        const advice = isTable(found) ? "" : ` Write it in quotes: ${name} = "${String(found)}"`;
-        throw new EntryError(name, `expected text, found ${showValue(found)}.${advice}`);
-      }
-      try {
-        checkEnvironment({ [name]: found }, "setting it");
-      } catch (error) {
-        throw new EntryError(name, toCellError(error).message);
-      }
-    }
-    checkEnvironment(value as Record<string, string>, "setting them");
-    return value as Record<string, string>;
+    const variables = Object.fromEntries(
+      Object.entries(value).map(([name, found]) => {
+        try {
+          const text = variableValue(name, found);
+          checkEnvironment({ [name]: text }, "setting it");
+          return [name, text];
+        } catch (error) {
+          throw new EntryError(name, toCellError(error).message);
+        }
+      }),
+    );
+    checkEnvironment(variables, "setting them");
+    return variables;
   },
 };
+
+/** Reads a text or a template. Throws RangeError for any other value, and for a malformed template. */
+function variableValue(name: string, found: unknown): string {
+  if (typeof found === "string") return found;
+  if (isTable(found) && typeof found["template"] === "string" && Object.keys(found).length === 1) {
+    namesInTemplate(found["template"]);
+    return templateValue(found["template"]);
+  }
+  const advice = isTable(found)
+    ? `A template is written as ${name} = { template = "\${NAME}" }`
+    : `Write it in quotes: ${name} = "${String(found)}"`;
+  throw new RangeError(`expected text, found ${showValue(found)}. ${advice}`);
+}
 
 /** The value type of `keep`: a number of replicas, or one of `KEEP_MODES`. */
 export const KEEP: ValueType<number | (typeof KEEP_MODES)[number]> = {

@@ -128,3 +128,9 @@ export const WRITABLE_PATH: ValueType<string> = {
     return isInnerName(path.replace(/\/$/, "")) ? path : undefined;
   },
 };
+
+/** A pattern of `exclude`, normalized to one of `files`. A pattern such as `*.log` matches at any depth. */
+export const EXCLUDED_PATTERN: ValueType<string> = refined(
+  text('a list such as ["node_modules", "*.log"], without "!"', (pattern) => !/^!|^[./]*$/.test(pattern)),
+  (pattern) => pattern.replace(/^\*[^/]*\/?$/, "**/$&").replace(/^\/+/, ""),
+);

@@ -12,6 +12,7 @@ import { writtenProgramSettings } from "./program_settings.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import type { WrittenSettings } from "./release_settings.ts";
 import { applyStage, type BuildStage } from "./stage_config.ts";
+import { templateSecrets } from "./template_secrets.ts";
 
 /** The file beside a service's source that says how it is deployed. */
 export const CONFIG_FILE = "cell.toml";
@@ -108,8 +109,10 @@ export function parseServiceConfig(path: string, text: string, stage?: BuildStag
     ...writtenProgramSettings(reader),
     ...writtenDataSettings(reader),
   };
+  const unlisted = new Set(templateSecrets(reader, service.env)).difference(new Set(service.secrets));
   return {
     ...service,
+    ...unlisted.size > 0 && { secrets: [...service.secrets ?? [], ...unlisted] },
     ...Object.keys(settings).length > 0 && { settings },
     ...isPublic && { isPublic },
     ...cpuTarget !== undefined && { cpuTarget },

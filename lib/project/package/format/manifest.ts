@@ -98,6 +98,8 @@ export interface PackageManifest {
   isSingle?: true;
   /** The names in `[cell] secrets`. Among `settings`, they would make each worker load the parser of those. */
   secrets?: string[];
+  /** Set if `[cell.env]` has a template, which Cell 0.2.0 would not fill in. */
+  hasTemplates?: true;
   /** The remaining keys of the `cell.toml`, which `releaseSettings` reads. Absent if there are none. */
   settings?: { readonly [path: string]: unknown };
   /** The image that `[cell] image` named when the package was built. */
@@ -130,6 +132,7 @@ export function manifestText(manifest: PackageManifest): string {
     ...(manifest.isSingle && { isSingle: true }),
     ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
     ...(manifest.secrets === undefined ? {} : { secrets: manifest.secrets }),
+    ...(manifest.hasTemplates && { hasTemplates: true }),
     ...(manifest.settings === undefined ? {} : { settings: sorted(manifest.settings) }),
     ...manifest.image && { image: manifest.image },
     ...(tree === undefined
@@ -168,7 +171,8 @@ export function hasSchedule({ events }: PackageManifest): boolean {
 }
 
 /** Whether a package has a setting that Cell 0.2.0 does not know. */
-export function needsFormat8({ settings, app, tree, image }: PackageManifest): boolean {
+export function needsFormat8({ settings, app, tree, image, hasTemplates }: PackageManifest): boolean {
+  if (hasTemplates) return true;
   if (app?.prefixed.length || tree?.declared !== undefined || image !== undefined) return true;
   if (/true/i.test(String(settings?.["cell.data.open_files"]))) return true;
   // Cell 0.2.0 always behaves as with `wal = true`.
@@ -234,6 +238,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["swap"] === "beside" || fields["swap"] === "after" ? { swap: fields["swap"] } : {}),
     ...(fields["isSingle"] === true && { isSingle: true }),
     ...(fields["secrets"] === undefined ? {} : { secrets: nameList(fields["secrets"], "secrets") }),
+    ...(fields["hasTemplates"] === true && { hasTemplates: true }),
     ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),
     ...(fields["image"] === undefined ? {} : { image: parsePinnedImage(fields["image"]) }),
     ...(isTree ? { tree: parseTree(fields["tree"], Object.keys(files)) } : {}),

@@ -7,6 +7,7 @@ import { textIfReadable } from "../../../host/sys/mod.ts";
 import { PACKAGE_FILES_MAX } from "../format/package_limits.ts";
 import { isDatabase, isJournal } from "./database_files.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
+import { largestParts } from "./tree_size.ts";
 
 /** Matches the names that are never listed, at any depth. The variables in a cell.toml may be passwords. */
 const PRIVATE_NAME = /^(?:\.git|\.env(?:\..*)?|\.cell|cell\.toml|__pycache__)$/;
@@ -43,7 +44,7 @@ export function listFolder(root: string, staysOut: PathFilter): FolderListing {
     throw new CellError(
       "RESOURCE_EXHAUSTED",
       `packing ${root}: a package holds at most ${PACKAGE_FILES_MAX} files, and ${folder} exceeds that. ` +
-        "Name what the service does not need in .gitignore",
+        largestParts(listing.files, root, "files"),
     );
   };
   walk(root);

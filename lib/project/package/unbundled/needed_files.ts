@@ -76,7 +76,10 @@ export class NeededFiles {
     this.projectFolder = dirname(findAbove(this.entry, "package.json").path ?? this.entry);
     this.#project = npmManifestOf(this.projectFolder);
     const matches = matcherOf(request.configFolder, exclusionsOf(request.config.files ?? []));
-    this.#isExcluded = (path) => !isInstalled(path) && (matches(path) || matches(realpathSync(path)));
+    const isLeftOut = matcherOf(request.configFolder, request.config.exclude ?? []);
+    this.#isExcluded = (path) =>
+      isLeftOut(path) ||
+      (!isInstalled(path) && [path, realpathSync(path)].some((one) => matches(one) || isLeftOut(one)));
   }
 
   /**

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { CellError, counted, formatSize } from "../../../base/mod.ts";
 import { programSettings } from "../config/program_settings.ts";
-import { CONFIG_FILE, type ServiceConfig } from "../config/service_config.ts";
+import { CONFIG_FILE, configFile, type ServiceConfig } from "../config/service_config.ts";
 import { platformsOf } from "../format/native_platform.ts";
 import type { TreeManifest } from "../format/tree_manifest.ts";
 import type { PackedCode } from "../pack_bundle_or_tree.ts";
@@ -17,6 +17,7 @@ import { type FolderListing, gitignoreFilter, listFolder, listStaticFolder } fro
 import { addProductionPackages } from "./production_packages.ts";
 import { TreeContent, TreeLayout } from "./tree_layout.ts";
 import { assertSize } from "./tree_size.ts";
+import { commandPaths, commandPathWarnings, packingAdvice } from "./command_paths.ts";
 
 /**
  * Matches the part of a path that gets a link in the working directory: a whole npm package, or else the file itself.
@@ -30,10 +31,13 @@ const NO_FILES = { files: [], links: [], emptyFolders: [], databases: [] };
  */
 export async function packFolder(folder: string, config: ServiceConfig): Promise<PackedCode> {
   const { command, http } = programSettings(config);
-  const { files: patterns = [] } = config;
-  const isExcluded = matcherOf(folder, exclusionsOf(patterns));
+  const { files: patterns = [], exclude = [] } = config;
+  const isExcluded = matcherOf(folder, [...exclusionsOf(patterns), ...exclude]);
   const ignored: string[] = [];
   const own = command === undefined ? NO_FILES : listOwnFiles(folder, isExcluded, ignored);
+  const ofCommand = commandPaths(folder, command ?? []);
+  const outputs = command === undefined ? [] : outputFolders(folder, config, ofCommand);
+  const built = outputs.map((path) => listFolder(path, isExcluded));
   const served = http?.static === undefined ? NO_FILES : listStaticFolder(folder, http.static);
   if (command === undefined && served.files.length === 0) {
     throw new CellError("INVALID_ARGUMENT", `[cell.http] static: ${join(folder, http!.static!)} has no files to serve`);
@@ -44,7 +48,7 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
   const declared = new DeclaredPaths(folder, config.writable);
   const content = await beforeReleaseContent(folder, config);
   const warnings: string[] = [];
-  for (const file of [...own.files, ...served.files, ...configuredFiles(folder, patterns)]) {
+  for (const file of [...[own, served, ...built].flatMap(({ files }) => files), ...configuredFiles(folder, patterns)]) {
     if (!isExcluded(file)) content.add(file);
   }
   for (const file of served.databases.filter((file) => !content.holds(file) && !isExcluded(file))) {
@@ -53,18 +57,21 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
     warnings.push(`${name} is a database, and is not served${how}`);
   }
   if (http?.static !== undefined) content.follow(join(folder, http.static));
-  if (command !== undefined) warnings.push(...addNpmPackages(content, folder));
+  if (command !== undefined) warnings.push(...addNpmPackages(content, folder, matcherOf(folder, exclude)));
   const program = command && addProgram(content, folder, command[0]!);
-  warnings.push(...addLinks(content, folder, [...own.links, ...served.links].filter((link) => !isExcluded(link))));
-  warnings.push(...unpackedArguments(content, folder, command?.slice(1) ?? []));
+  const links = [own, served, ...built].flatMap(({ links }) => links);
+  warnings.push(...addLinks(content, folder, links.filter((link) => !isExcluded(link))));
+  warnings.push(...commandPathWarnings(content, folder, ofCommand, isExcluded));
   declared.assertNotDeclared(program);
   warnings.push(...declared.staticWarnings(http?.static));
   assertSize(content, folder);
 
   const layout = new TreeLayout(content, join(folder, CONFIG_FILE));
+  // The folders with the settings of the services that share a source look empty, and are not meant for data.
+  const emptyFolders = own.emptyFolders.filter((path) => config.source === undefined || !existsSync(configFile(path)));
   const { folders, seeded, unseeded, named }: DataPaths = command === undefined
     ? { folders: [], seeded: [], unseeded: [], named: new Map<string, string>() }
-    : dataPaths(folder, content, { own, ignored, served: served.files });
+    : dataPaths(folder, content, { own: { ...own, emptyFolders }, ignored, served: served.files });
   const nameOf = (path: string): string =>
     declared.has(path) || seeded.includes(path) || folders.some((one) => isInside(path, one))
       ? join(SEEDS_FOLDER, relative(folder, path))
@@ -103,16 +110,30 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
   };
 }
 
+/**
+ * Returns the folders of `files` that hold a built program. These are packed whole, since tools write dot names, links
+ * and a `node_modules` there.
+ */
+function outputFolders(
+  folder: string,
+  { files = [], build, source }: ServiceConfig,
+  ofCommand: readonly string[],
+): string[] {
+  return files.map((pattern) => resolve(folder, pattern.replace(/\/\*\*(?:\/\*)?$/, "")))
+    .filter((path) => path !== folder && isInside(path, folder) && kindOf(path) === "folder")
+    .filter((path) => (build ?? source) !== undefined || ofCommand.some((named) => isInside(named, path)));
+}
+
 /** Adds the npm packages that a folder's package.json needs. Returns a warning if some are not installed. */
-export function addNpmPackages(content: TreeContent, folder: string): string[] {
-  const missing = addProductionPackages(content, folder);
+export function addNpmPackages(content: TreeContent, folder: string, isExcluded: (path: string) => boolean): string[] {
+  const missing = addProductionPackages(content, folder, isExcluded);
   return missing.length === 0 ? [] : [`package.json needs ${missing.join(", ")}. Run npm install, and deploy again`];
 }
 
 /** Adds the links that lead to packed files. Returns a warning for each other link. */
 export function addLinks(content: TreeContent, folder: string, links: readonly string[]): string[] {
   return [...new Set(links)].filter((link) => !content.addLinkToContent(link))
-    .map((link) => `${link} is left out: the link leads to nothing that is packed. ${advice(folder, link)}`);
+    .map((link) => `${link} is left out: the link leads to nothing that is packed. ${packingAdvice(folder, link)}`);
 }
 
 /** The files that `before_release` names, with the imports of its script. */
@@ -167,15 +188,4 @@ function addProgram(content: TreeContent, folder: string, word: string): string 
   const file = content.follow(path);
   if (content.files.has(file) || isInside(file, folder)) return content.add(path);
   throw refused(`${word} is ${file}, which lies outside of ${folder}. Name a program of the machine by its name`);
-}
-
-/** Returns a warning for each command argument that names a file that is not packed. */
-function unpackedArguments(content: TreeContent, folder: string, words: readonly string[]): string[] {
-  return words.map((word) => resolve(folder, word))
-    .filter((path) => isInside(path, folder) && kindOf(path) === "file" && !content.holds(path))
-    .map((path) => `the command names ${relative(folder, path)}, which is not packed. ${advice(folder, path)}`);
-}
-
-function advice(folder: string, path: string): string {
-  return `To pack it: [cell] files = [${JSON.stringify(relative(folder, path).split("/")[0])}]`;
 }

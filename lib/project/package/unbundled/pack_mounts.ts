@@ -17,8 +17,8 @@ import { assertSize } from "./tree_size.ts";
  */
 export function packMounts(folder: string, config: ServiceConfig, imagePath: string | undefined): PackedCode {
   const { image, http } = programSettings(config);
-  const { files: patterns = [] } = config;
-  const isUnwanted = matcherOf(folder, exclusionsOf(patterns));
+  const { files: patterns = [], exclude = [] } = config;
+  const isUnwanted = matcherOf(folder, [...exclusionsOf(patterns), ...exclude]);
   const isExcluded = (path: string): boolean => path === imagePath || isUnwanted(path);
   const content = new TreeContent();
   const sources = Object.values(image!.mounts).map((name) => sourceOf(content, folder, name));
@@ -32,7 +32,7 @@ export function packMounts(folder: string, config: ServiceConfig, imagePath: str
     if (!isExcluded(file)) content.add(file);
   }
   const warnings = [
-    ...folders.flatMap((path) => addNpmPackages(content, path)),
+    ...folders.flatMap((path) => addNpmPackages(content, path, matcherOf(folder, exclude))),
     ...addLinks(content, folder, listings.flatMap(({ links }) => links).filter((link) => !isExcluded(link))),
   ];
   const empty = sources.find((path) => !content.holds(path));

@@ -42,7 +42,7 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
   for (const file of request.opened ?? []) needed.addFile(file);
   const trials = trialsOf(needed);
   const loaded = trials === undefined ? [] : await tryInPlace(needed, trials);
-  assertSize(needed.content, needed.entry);
+  assertSize(needed.content, request.configFolder);
   const hasFolder = needsProgramFormat(request.config) || beforeReleaseOf(request.config) !== undefined ||
     Boolean(request.config.writable?.length);
   const layout = new TreeLayout(

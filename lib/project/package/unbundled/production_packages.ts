@@ -18,13 +18,20 @@ import type { TreeContent } from "./tree_layout.ts";
  * Adds the npm packages that the package.json of a folder needs in production, each with all its files, and their commands in
  * `node_modules/.bin`. Returns the names of its dependencies that are not installed.
  */
-export function addProductionPackages(content: TreeContent, project: string): string[] {
+export function addProductionPackages(
+  content: TreeContent,
+  project: string,
+  isExcluded: (path: string) => boolean,
+): string[] {
+  // An exclusion names a package where npm puts it. pnpm and workspaces put it elsewhere.
+  const isWanted = (name: string): boolean => !isExcluded(join(project, "node_modules", name, "package.json"));
   const hidden = new UntrustedPackageFilter(project);
   const manifest = npmManifestOf(project);
   const taken = new Set<string>();
   const commandFolders = new Set<string>();
   const addDependencies = (dependent: string): void => {
     for (const name of dependenciesOf(dependent, manifest)) {
+      if (!isWanted(name)) continue;
       const found = findPackage(name, dependent, hidden);
       if (found === undefined) continue;
       commandFolders.add(join(found.slice(0, -name.length), ".bin"));
@@ -34,7 +41,7 @@ export function addProductionPackages(content: TreeContent, project: string): st
   const addPackage = (folder: string): void => {
     if (taken.has(folder)) return;
     taken.add(folder);
-    for (const file of filesOf(folder)) content.add(file);
+    for (const file of filesOf(folder)) if (!isExcluded(file)) content.add(file);
     const generated = generatedFolderOf(folder);
     if (generated !== undefined) addPackage(generated);
     addDependencies(folder);
@@ -43,13 +50,14 @@ export function addProductionPackages(content: TreeContent, project: string): st
   for (const folder of commandFolders) {
     for (const entry of orElse(() => readdirSync(folder, { withFileTypes: true }), [])) {
       const path = join(folder, entry.name);
+      if (isExcluded(path)) continue;
       // The commands in `node_modules/.bin` are script files under pnpm, and symbolic links under npm.
       if (entry.isFile()) content.add(path);
       else content.addLinkToContent(path);
     }
   }
   return Object.keys(manifest.dependencies ?? {})
-    .filter((name) => name !== "cell" && findPackage(name, project, hidden) === undefined);
+    .filter((name) => name !== "cell" && isWanted(name) && findPackage(name, project, hidden) === undefined);
 }
 
 /**

@@ -1,0 +1,79 @@
+/**
+ * The templates of `[cell.env]`. A template travels as its variable's value, behind a mark. It is therefore sealed,
+ * overridden and rolled back like any other value. The worker fills it in, since only the worker knows the ports of
+ * `uses`.
+ */
+import { CellError } from "./errors.ts";
+
+/** The start of a value that is a template, with the version of the syntax. */
+const MARK = "\x1Fcell-template-1\x1F";
+/** Matches `$$`, `${NAME}`, and the start of a malformed reference. */
+const TOKEN = /\$\$|\$\{(?:([A-Za-z_]\w*)\})?/g;
+
+type Variables = Readonly<Record<string, string | undefined>>;
+
+/** Returns the value that stands for a template. */
+export function templateValue(template: string): string {
+  return MARK + template;
+}
+
+/** Returns the template for which a value stands, or undefined for a plain value. */
+export function templateIn(value: string | undefined): string | undefined {
+  return value?.startsWith(MARK) ? value.slice(MARK.length) : undefined;
+}
+
+/** Returns the variables that are not templates. */
+export function plainVariables(variables: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(variables).filter(([, value]) => templateIn(value) === undefined));
+}
+
+/** Returns the names to which a template refers. Throws RangeError for a malformed reference. */
+export function namesInTemplate(template: string): string[] {
+  return [...template.matchAll(TOKEN)].filter(([token]) => token !== "$$").map(({ 1: name, index }) => {
+    if (name !== undefined) return name;
+    // The message leaves the text out, because it may hold a password.
+    throw new RangeError(`expected \${NAME} at character ${index + 1} of the template. Write $$ for a dollar sign`);
+  });
+}
+
+/** Returns the start of the names NAME_HOST and NAME_PORT for a service in `uses`. */
+export function addressPrefix(used: string): string {
+  return `${used.toUpperCase().replaceAll("-", "_")}_`;
+}
+
+/** Returns the templates among `variables`, filled in from `values`. Throws FAILED_PRECONDITION for a missing value. */
+export function filledTemplates(variables: Variables, values: Variables = variables): Record<string, string> {
+  const filled: Record<string, string> = {};
+  for (const [variable, written] of Object.entries(variables)) {
+    const template = templateIn(written);
+    if (template === undefined) continue;
+    filled[variable] = template.replace(TOKEN, (_, name: string | undefined, index: number) => {
+      if (name === undefined) return "$";
+      const value = values[name];
+      if (typeof value !== "string" || templateIn(value) !== undefined) {
+        throw new CellError("FAILED_PRECONDITION", `the template of ${variable} needs ${name}, which is not set`);
+      }
+      return isUrlComponent(template.slice(0, index), template.slice(index)) ? percentEncoded(value) : value;
+    });
+  }
+  return filled;
+}
+
+/** Replaces the templates in an environment with their results. Throws like `filledTemplates`. */
+export function fillTemplates(environment: Record<string, string | undefined>): void {
+  Object.assign(environment, filledTemplates(environment));
+}
+
+/** Whether the place between two texts lies in the user, the password or a query value of a URL. */
+function isUrlComponent(before: string, after: string): boolean {
+  const start = before.lastIndexOf("://");
+  const url = before.slice(start + "://".length);
+  if (start === -1 || /[\s"']/.test(url)) return false;
+  if (url.includes("?")) return url.split(/[?&]/).at(-1)!.includes("=");
+  return !/[/;]/.test(url) && /^[^/?\s"';]*@/.test(after);
+}
+
+function percentEncoded(value: string): string {
+  // An apostrophe would end a URL that stands in quotes.
+  return encodeURIComponent(value.toWellFormed()).replaceAll("'", "%27");
+}
