@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { CellError, certainlyNotStarted, KIB, SECOND, toCellError } from "../../base/mod.ts";
 import { descriptorOf, enlargeAcceptQueue } from "../../host/sys/mod.ts";
 import { DEFAULT_LIMITS, outsideCalls } from "../../rpc/mod.ts";
@@ -7,6 +7,7 @@ import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { PROXY_METHODS } from "../proxy_protocol/mod.ts";
 import type { Admission } from "./admission.ts";
+import { relayToSite } from "./site_relay.ts";
 import { received, reset, send } from "./socket_streams.ts";
 
 /**
@@ -86,7 +87,7 @@ export class Tunnel {
         // The client refuses a method that the service lacks before it sends anything.
         const [schema, { serveSite }] = [client.connectedSchema(), this.options];
         if (schema && serveSite && speaksHttp(schema)) {
-          return await relayToSite(socket, input, await (this.#site ??= serveSite()));
+          return await relayToSite(socket, input.readLast(), await (this.#site ??= serveSite()));
         }
         if (schema !== undefined) assertSpeaksTcp(schema);
         throw error;
@@ -106,17 +107,6 @@ export class Tunnel {
     this.#warned = { message, atMs: nowMs };
     this.options.warn(message);
   }
-}
-
-async function relayToSite(socket: Socket, input: ReplayableInput, path: string): Promise<void> {
-  const site = connect({ path }).on("error", () => reset(socket));
-  socket.once("close", () => site.destroy());
-  site.pipe(socket);
-  for await (const bytes of input.read()) {
-    input.forget();
-    await send(site, bytes);
-  }
-  site.end();
 }
 
 async function relay(socket: Socket, input: ReplayableInput, client: RemoteService): Promise<void> {
@@ -153,6 +143,14 @@ class ReplayableInput {
   /** Drops the kept bytes, once an instance has started the call. */
   forget(): void {
     this.#reads = undefined;
+  }
+
+  /** Like `read`, for an attempt that is not repeated. */
+  async *readLast(): AsyncGenerator<Uint8Array> {
+    for await (const bytes of this.read()) {
+      this.forget();
+      yield bytes;
+    }
   }
 
   async *read(): AsyncGenerator<Uint8Array> {
