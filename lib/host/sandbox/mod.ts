@@ -56,7 +56,6 @@ export {
   removeSandbox,
   removeSandboxesBut,
   removeSandboxFiles,
-  removeTree,
   SANDBOXES_FOLDER,
   storedPlansOf,
   type StoredSandbox,
@@ -64,6 +63,7 @@ export {
   storeSandbox,
   temporaryFolderOf,
 } from "./running_sandbox_records.ts";
+export { removeTree } from "./remove_tree.ts";
 export { connectOutbound, hasOutboundEnded, outboundProblem } from "./outbound_network.ts";
 export { installCommand, ownDistributions, systemProgram } from "./system_programs.ts";
 export { homePlaces, isWithin, resolvedPath } from "./allowed_path_checks.ts";

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { holdsWithin, MIB } from "../../base/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 import {
@@ -9,6 +10,7 @@ import {
   removeSandboxesBut,
   storedSandboxes,
   storeSandbox,
+  temporaryFolderOf,
 } from "./running_sandbox_records.ts";
 
 test.each([
@@ -27,6 +29,18 @@ test.each([
   remove(own);
   expect(existsSync(own)).toBe(false);
   expect(statSync(outside).mode & 0o777).toBe(0o500);
+});
+
+test("a large folder of a sandbox is removed in the background", async () => {
+  await using _place = new TestHome();
+  const own = makeOwnFolder();
+  const folder = temporaryFolderOf(own);
+  mkdirSync(join(folder, "closed"), { recursive: true });
+  writeFileSync(join(folder, "closed/file"), Buffer.alloc(3 * MIB));
+  chmodSync(join(folder, "closed"), 0);
+  removeSandbox(own);
+  expect([existsSync(own), existsSync(folder)]).toEqual([false, true]);
+  await holdsWithin(Infinity, () => !existsSync(folder));
 });
 
 test.skipIf(process.platform !== "linux")("a record of an earlier boot names no process of this one", async () => {

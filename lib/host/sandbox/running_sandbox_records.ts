@@ -1,19 +1,9 @@
-import {
-  chmodSync,
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { tolerating } from "../../base/mod.ts";
 import { home, ownLock, runDirectory } from "../home/mod.ts";
 import { jsonIfReadable, textIfReadable } from "../sys/mod.ts";
+import { discardTree, removeTree } from "./remove_tree.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 
 /**
@@ -76,10 +66,10 @@ export function storeSandbox(sandbox: StoredSandbox): void {
 
 /**
  * Removes all files of an instance's sandbox and, after the last sandbox, their folder in `run/`. Only the agent may
- * call it.
+ * call it. A large folder, such as the changed root of an image, goes in the background.
  */
 export function removeSandbox(ownFolder: string): void {
-  removeSandboxFiles(ownFolder);
+  for (const path of filesOf(ownFolder)) discard(path);
   removeIfEmpty();
 }
 
@@ -108,41 +98,20 @@ export function storedPlansOf(service: string): SandboxPlan[] {
 /** Removes all folders and records but those of `kept`. A path that cannot be removed stays, and is logged on stderr. */
 export function removeSandboxesBut(kept: readonly StoredSandbox[]): void {
   const paths = new Set(kept.flatMap(({ plan }) => filesOf(plan.ownFolder)));
-  for (const path of [...entries("run"), ...entries("cache")]) {
-    try {
-      if (!paths.has(path)) removeTree(path);
-    } catch (error) {
-      // The files of one service must not keep the agent from starting.
-      console.error(`warn: removing ${path}, which a sandbox has left: ${(error as Error).message}`);
-    }
-  }
+  for (const path of [...entries("run"), ...entries("cache")]) if (!paths.has(path)) discard(path);
   removeIfEmpty();
+}
+
+/** The files of one service must not stop the agent. The next agent removes any that remain. */
+function discard(path: string): void {
+  discardTree(path).catch((error: Error) =>
+    console.error(`warn: removing ${path}, which a sandbox has left: ${error.message}`)
+  );
 }
 
 /** Returns the id of the current boot; undefined if the kernel provides none. */
 function bootId(): string | undefined {
   return textIfReadable("/proc/sys/kernel/random/boot_id")?.trim();
-}
-
-/** Removes a folder tree even if it contains read-only folders, as Go's module cache does. */
-export function removeTree(path: string): void {
-  try {
-    rmSync(path, { recursive: true, force: true });
-  } catch {
-    openFolders(Buffer.from(path));
-    rmSync(path, { recursive: true, force: true });
-  }
-}
-
-/**
- * Makes all folders in a tree writable, without following symlinks. Paths are bytes, because a name need not be UTF-8.
- */
-function openFolders(path: Buffer): void {
-  if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return;
-  chmodSync(path, 0o700);
-  for (const name of readdirSync(path, { encoding: "buffer" })) {
-    openFolders(Buffer.concat([path, Buffer.from("/"), name]));
-  }
 }
 
 /** Removes the sandboxes' folder if it is empty, so that `run/` is empty when nothing runs. */
