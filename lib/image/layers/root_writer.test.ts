@@ -1,7 +1,8 @@
 import { describe, expect, test } from "bun:test";
-import { mkdirSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync, zstdCompressSync } from "node:zlib";
+import { GIB, MIB } from "../../base/mod.ts";
 import { eachInFolder, rejection } from "../../base/testing/mod.ts";
 import { IMAGE_BYTES_MAX } from "../format/mod.ts";
 import { describeTree, type TarEntry, tarOf } from "../testing/mod.ts";
@@ -18,6 +19,13 @@ const TAR = tarOf([{ path: "a", content: "text" }]);
 /** An archive in which "é" is not UTF-8. Swapping its two bytes keeps the checksums. */
 function misencoded(layer: TarEntry[]): Buffer {
   return Buffer.from(tarOf(layer).toString("latin1").replaceAll("\xc3\xa9", "\xa9\xc3"), "latin1");
+}
+
+/** A sparse entry with these PAX records. */
+function sparse(records: Record<string, string | number>, content: string): TarEntry[] {
+  const lines = Object.entries(records).map(([key, value]) => ` GNU.sparse.${key}=${value}\n`);
+  const header = lines.map((line) => `${line.length + 2}${line}`).join("");
+  return [{ path: "header", type: "ExtendedHeader", content: header }, { path: "a", content }];
 }
 
 async function apply(...layers: (TarEntry[] | Uint8Array)[]): Promise<string[]> {
@@ -75,6 +83,27 @@ describe.skipIf(process.platform !== "linux")("RootWriter", () => {
     expect(await apply(layer, [], new Uint8Array())).toEqual(["a 755 x1 text"]);
   });
 
+  test.skipIf(process.platform !== "linux").each(["gnu", "0.0", "0.1", "1.0"])(
+    "a sparse file of GNU tar keeps its name, bytes and holes, in the format %s",
+    async (format) => {
+      const [name, bytes] = ["é".repeat(60), Buffer.alloc(2 * MIB)];
+      for (let part = 1; part <= 60; part++) bytes.write(`part ${part}`, part * 30_000);
+      writeFileSync(join(folder, "dense"), bytes);
+      // The headers then lie in two chunks.
+      writeFileSync(join(folder, "first"), Buffer.alloc(MIB - 2048, "a"));
+      const options = format === "gnu" ? ["--format=gnu"] : ["--format=pax", `--sparse-version=${format}`];
+      const script = `cp --sparse=always dense ${name}; truncate -s 9G hole; tar -cS "$@" first ${name} hole >layer`;
+      await Bun.$`sh -ec ${script} - ${options}`.cwd(folder);
+      await new RootWriter(join(folder, "root")).apply(join(folder, "layer"), () => {});
+      expect(readFileSync(join(folder, "root", name)).equals(bytes)).toBe(true);
+      expect(statSync(join(folder, "root/hole"))).toMatchObject({ size: 9 * GIB, blocks: 0 });
+    },
+  );
+
+  test("the name of a sparse file stays in the root", async () => {
+    expect(await apply(sparse({ name: "../b", size: 2, map: "0,2" }, "ab"))).toEqual(["b 755 x1 ab"]);
+  });
+
   test.each<[string, TarEntry[] | Uint8Array]>([
     ["cut off", TAR.subarray(0, 514)],
     ["archive is cut off", TAR.subarray(0, 100)],
@@ -89,7 +118,12 @@ describe.skipIf(process.platform !== "linux")("RootWriter", () => {
     ["is not UTF-8", misencoded(entries(`${"a".repeat(200)}é`))],
     ["target is not UTF-8", misencoded([symbolic("a", "café")])],
     ["image exceeds", [{ path: "a", size: IMAGE_BYTES_MAX + 1 }]],
-    ["SparseFile", [{ path: "a", type: "SparseFile" }]],
+    ["map of the sparse file", [{ path: "a", type: "SparseFile" }]],
+    ...["0,1", "0,3", "8,2", "4,1,0,1", "0,2,4", "-1,2"].map((
+      map,
+    ): [string, TarEntry[]] => ["is malformed", sparse({ size: 9, map }, "ab")]),
+    ["is malformed", sparse({ realsize: 9, major: 1 }, "2\n0\n0\n".padEnd(512, "\0"))],
+    ["image exceeds", sparse({ size: IMAGE_BYTES_MAX + 1, map: "0,2" }, "ab")],
   ])("a layer is refused: %s", async (message, layer) => {
     expect((await rejection(apply(layer))).message).toContain(message);
   });

@@ -1,4 +1,4 @@
-import { closeSync, fchmodSync, futimesSync, writeSync } from "node:fs";
+import { closeSync, fchmodSync, ftruncateSync, futimesSync, writeSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import type { EntryData, ParseEvent } from "tar/core/raw";
 import { CellError, errorCode, formatSize, isDiskFull, MIB, toCellError } from "../../base/mod.ts";
@@ -7,6 +7,7 @@ import { assertRoom } from "../store/mod.ts";
 import { decompress } from "./decompress.ts";
 import { LayerTree } from "./layer_tree.ts";
 import { readTar } from "./read_tar.ts";
+import { SparseFile } from "./sparse_file.ts";
 
 const WHITEOUT_PREFIX = ".wh.";
 const OPAQUE_WHITEOUT = ".wh..wh..opq";
@@ -24,6 +25,7 @@ export class RootWriter {
   #entry: EntryData | undefined;
   /** The descriptor of the file that is being written. */
   #fd: number | undefined;
+  #sparse: SparseFile | undefined;
 
   constructor(private readonly root: string) {}
 
@@ -34,7 +36,8 @@ export class RootWriter {
   async apply(path: string, onBytes: (bytes: number) => void): Promise<void> {
     const tree = new LayerTree(this.root, () => this.#countEntry());
     try {
-      await readTar(this.#counted(decompress(path, onBytes)), (event) => this.#handle(event, tree));
+      const chunks = this.#counted(decompress(path, onBytes));
+      await readTar(chunks, (event, sparseHeaders) => this.#handle(event, sparseHeaders, tree));
     } catch (error) {
       throw this.#explained(error);
     } finally {
@@ -42,20 +45,35 @@ export class RootWriter {
     }
   }
 
-  #handle(event: ParseEvent, tree: LayerTree): void {
+  #handle(event: ParseEvent, sparseHeaders: Buffer | undefined, tree: LayerTree): void {
     if (event.type === "entry") {
       this.#entry = event.entry;
       this.#countEntry();
       if (event.entry.size > IMAGE_BYTES_MAX) throw tooLarge();
+      if (sparseHeaders !== undefined) this.#beginSparse(event.entry, sparseHeaders);
       return this.#add(event.entry, tree);
     }
-    if (event.type === "body") {
-      for (let at = 0; this.#fd !== undefined && at < event.data.length;) at += writeSync(this.#fd, event.data, at);
-      return;
-    }
+    if (event.type === "body") return this.#write(event.data);
     const seconds = Math.max(0, this.#entry?.mtime?.getTime() || 0) / 1000;
     if (this.#fd !== undefined) futimesSync(this.#fd, seconds, seconds);
     this.#endEntry();
+  }
+
+  #beginSparse(entry: EntryData, headers: Buffer): void {
+    const { path = entry.path, size } = this.#sparse = new SparseFile(headers, entry.size);
+    entry.path = path;
+    // The holes count, because a copy of the file may fill them.
+    this.#bytes += Math.max(0, size - entry.size);
+    if (this.#bytes > IMAGE_BYTES_MAX) throw tooLarge();
+  }
+
+  #write(body: Uint8Array): void {
+    if (this.#fd === undefined) return;
+    for (const [bytes, offset] of this.#sparse?.place(body) ?? [[body, null] as const]) {
+      for (let at = 0; at < bytes.length;) {
+        at += writeSync(this.#fd, bytes, at, bytes.length - at, offset === null ? null : offset + at);
+      }
+    }
   }
 
   #add({ type, path: written, linkpath = "", mode = 0 }: EntryData, tree: LayerTree): void {
@@ -74,7 +92,9 @@ export class RootWriter {
       case "File":
       case "OldFile":
       case "ContiguousFile":
+      case "SparseFile":
         this.#fd = tree.addFile(path);
+        if (this.#sparse !== undefined) ftruncateSync(this.#fd, this.#sparse.size);
         return fchmodSync(this.#fd, mode & 0o777 | 0o600);
       case "Directory":
         return tree.addFolder(path, mode & 0o1777 | 0o700);
@@ -93,7 +113,7 @@ export class RootWriter {
 
   #endEntry(): void {
     const fd = this.#fd;
-    this.#fd = this.#entry = undefined;
+    this.#fd = this.#entry = this.#sparse = undefined;
     if (fd !== undefined) closeSync(fd);
   }
 
