@@ -1,5 +1,5 @@
 import { fstatSync } from "node:fs";
-import { GIB, MIB, SECOND } from "../../base/mod.ts";
+import { MIB, SECOND } from "../../base/mod.ts";
 import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { HEADER } from "./database_file.ts";
@@ -10,8 +10,7 @@ import type { TrackedFile } from "./tracked_file.ts";
 
 /** Up to this size, a comparison takes no longer than listing the program's descriptors. */
 const CHEAP_BYTES = MIB;
-/** Answers wait for a comparison, so a file beyond either limit counts as unprotected instead. */
-const COMPARED_BYTES_MAX = GIB;
+/** Answers wait for a comparison, so a file that needs longer counts as unprotected instead. */
 const COMPARISON_MS_MAX = 3 * SECOND;
 
 /** The contents of an empty file. */
@@ -123,7 +122,7 @@ export class GrowingFile {
     for (let run = 0; run * image.runBlocks < image.blockCount && this.#image !== undefined; run++) {
       if ((this.#comparedEvents[run] ?? -1) >= events) continue;
       const isLate = run * image.runBlocks * image.blockBytes > CHEAP_BYTES && performance.now() > endMs;
-      if (isLimited && (isLate || image.size > COMPARED_BYTES_MAX)) return void (this.isTooLarge = true);
+      if (isLimited && isLate) return void (this.isTooLarge = true);
       this.#comparedEvents[run] = this.file.events;
       if (!this.#image.matches(run * image.runBlocks, image.runBlocks)) return this.onOverwritten();
       yield;
