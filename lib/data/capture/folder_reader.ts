@@ -121,6 +121,7 @@ export class FolderReader implements ChangeReader, PathListener {
     this.#sources.clear();
     yield* tracked.catchUp();
     tracked.mapped.removeClosed();
+    tracked.mapped.findPastWrites();
     this.#omitted.clear();
     this.#omitUnprotected();
     const { finds } = tracked.vanishedLinks;

@@ -1,6 +1,7 @@
 import { basename } from "node:path";
-import { SECOND, tolerating } from "../../base/mod.ts";
+import { orElse, SECOND, tolerating } from "../../base/mod.ts";
 import { IN, isOpenForWriting } from "../../host/sys/file_events/mod.ts";
+import { statusOf } from "../changes/mod.ts";
 import { FileReplaced } from "./file_access.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
@@ -16,8 +17,6 @@ export const MAPPINGS_REVIEW_MS: number = 2 * SECOND;
  */
 export class MappedFiles {
   readonly files = new Set<TrackedFile>();
-  /** The state of each file that was open for reading and writing at the last review. */
-  readonly #reviewed = new WeakMap<TrackedFile, { readonly modifiedMs: number; readonly writes: number }>();
   #pageFaults = -1;
 
   constructor(private readonly tracked: TrackedFolder) {}
@@ -47,7 +46,7 @@ export class MappedFiles {
     }
   }
 
-  /** Also finds the open files that were changed through a mapping that has not lasted, by their modification times. */
+  /** Keeps `files` current between batches. */
   review(): void {
     const { tracked } = this;
     this.removeClosed();
@@ -55,17 +54,28 @@ export class MappedFiles {
     if (pageFaults === this.#pageFaults) return;
     this.#pageFaults = pageFaults;
     this.addNew();
+    this.findPastWrites();
+  }
+
+  /** Announces the open files that were changed through a mapping that has ended. Deliver the events afterwards. */
+  findPastWrites(): void {
+    const { tracked, tracked: { mappable } } = this;
     // The write logs name each mapping.
-    if (tracked.writeLogs.isOn) return;
-    const isPlain = (inode: number): boolean => tracked.linksOf(inode).some(({ isDatabase }) => !isDatabase);
-    for (const { file: { ino, mtimeMs }, canMap } of tracked.processes.descriptors(isPlain)) {
+    if (tracked.writeLogs.isOn || tracked.hasProgramEnded) return;
+    for (const path of mappable.candidates()) {
+      const file = tracked.files.get(path);
+      // A file without a stamp is read anyway.
+      if (file?.stamp === undefined || file.isDatabase || this.files.has(file)) continue;
+      const [{ stamp }, found] = [file, orElse(() => statusOf(`${tracked.folder.path}/${path}`), undefined)];
       tracked.drain();
-      for (const file of canMap ? tracked.linksOf(ino) : []) {
-        const before = this.#reviewed.get(file);
-        const isExplained = before !== undefined && (before.modifiedMs === mtimeMs || before.writes !== file.writes);
-        if (!isExplained && !this.files.has(file)) this.#onUnseenWrite(file);
-        this.#reviewed.set(file, { modifiedMs: mtimeMs, writes: file.writes });
-      }
+      if (found === undefined || file.stamp !== stamp || file.isReplaced) continue;
+      const isWritten = found.mtimeNs === stamp.mtimeNs
+        ? mappable.mayHaveChanged(path, Number(found.mtimeMs), file.stampedAtMs)
+        : mappable.isMappable(path);
+      if (!isWritten) continue;
+      // If the mapping lasts, the batch need not wait for the file's close.
+      this.addNew();
+      for (const link of tracked.linksOf(Number(found.ino))) this.#onUnseenWrite(link);
     }
   }
 

@@ -11,6 +11,7 @@ import { MAPPINGS_REVIEW_MS } from "./mapped_files.ts";
 import { runSteps, type Steps } from "./steps.ts";
 import { CHANGED_IN_PLACE, type TrackedFile } from "./tracked_file.ts";
 import { type PathListener, TrackedFolder } from "./tracked_folder.ts";
+import { BEING_SEARCHED } from "./vanished_links.ts";
 
 /**
  * The bounds of the polling interval. The runtime cannot wait on an inotify descriptor, and a fast writer fills its log
@@ -20,8 +21,8 @@ const POLL_MS_MIN = 5;
 const POLL_MS_MAX = 500;
 const NOTIFY_MS = 100;
 const REVIEW_MS = SECOND;
-/** The pace of a search of `VanishedLinks`, at which it takes a few percent of a core. In a hurry, each poll searches. */
-const SEARCH = { paths: 500, everyMs: 100, hurriedPaths: 2000 };
+/** The pace of a search of `VanishedLinks` for which no batch waits. In a hurry, each poll searches. */
+const SEARCH = { paths: 5000, everyMs: 100, hurriedPaths: 2000 };
 /** The number of blocks that the background check compares in each review, which is 4 MiB a second. */
 const CHECKED_BLOCKS = 32;
 const REWATCH_MS = 60 * SECOND;
@@ -73,8 +74,9 @@ export class FolderCapture implements Capture, PathListener {
   }
 
   get unprotected(): readonly UnprotectedFile[] {
-    const { unprotected, listeners } = this.tracked;
+    const { unprotected, listeners, vanishedLinks } = this.tracked;
     const reasons = new Map(listeners.values().flatMap(({ unsupported }) => unsupported ?? []));
+    if (vanishedLinks.isOverdue) reasons.set(".", BEING_SEARCHED);
     for (const { path, reason } of unprotected) reasons.set(path, reason);
     return Array.from(reasons, ([path, reason]) => ({ path: path.toWellFormed(), reason }));
   }

@@ -1,14 +1,14 @@
-import { describe, expect, test } from "bun:test";
+import { describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
-import { GIB, holdsWithin, MINUTE } from "../../base/mod.ts";
+import { DAY, GIB, holdsWithin, MINUTE, SECOND } from "../../base/mod.ts";
 import { lacksTools } from "../../base/testing/mod.ts";
-import { MappingWatch } from "../watch/mod.ts";
+import { MappingWatch, WriteWatch } from "../watch/mod.ts";
 import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
 import { MAPPED } from "./mapped_files.ts";
 import { CapturedFolder } from "./testing/captured_folder.ts";
 import { SqlProcess } from "./testing/sql_process.ts";
 
-const INTERPRETER = "import mmap, sys\nfor line in sys.stdin: exec(line); print(flush=True)";
+const INTERPRETER = "import mmap, os, sys\nfor line in sys.stdin: exec(line); print(flush=True)";
 
 /** Starts a child process that runs one line of Python at a time. */
 function python({ path }: CapturedFolder): AsyncDisposable & { run(line: string): Promise<void> } {
@@ -49,14 +49,32 @@ describe.skipIf(process.platform !== "linux" || lacksTools("python3"))("mappings
     expect([copy.lacking, copy.text("file")]).toEqual([[], "mile"]);
   }, MINUTE);
 
-  test("a write through a mapping that has not lasted is found later", async () => {
+  test.each([
+    ["just opened", "pass", "f = open('old/file', 'r+b')", "old/file"],
+    ["opened earlier", "f = open('old/file', 'r+b')", "pass", "old/file"],
+    ["renamed", "f = open('old/file', 'r+b'); os.rename('old/file', 'new')", "pass", "new"],
+    ["in a renamed folder", "f = open('old/file', 'r+b'); os.rename('old', 'new')", "pass", "new/file"],
+    [
+      "opened during an overflow",
+      "pass",
+      "[open(n).close() for n in 'ab' * 9000]; f = open('old/file', 'r+b')",
+      "old/file",
+    ],
+  ])("the gate and the next batch notice a mapping that has ended, of a file %s", async (_, earlier, now, path) => {
     using folder = new CapturedFolder();
-    folder.write("file");
+    for (const name of ["old/file", "a", "b"]) folder.write(name);
+    using watch = new WriteWatch(folder.path, []);
     const copy = folder.newCopy();
-    await copy.pull();
     await using program = python(folder);
-    await program.run("f = open('file', 'r+b'); m = mmap.mmap(f.fileno(), 0); m[:1] = b'm'; m.close()");
-    expect(await holdsWithin(MINUTE / 2, async () => (await copy.pull(), copy.lacking.includes("file")))).toBe(true);
+    await copy.pull();
+    await program.run(earlier);
+    await copy.pull();
+    expect(await holdsWithin(MINUTE, () => !watch.hasChanged())).toBe(true);
+    await program.run("open('a').read()");
+    expect(watch.hasChanged()).toBe(false);
+    await program.run(`${now}; m = mmap.mmap(f.fileno(), 0); m[:1] = b'm'; m.close()`);
+    await copy.pull();
+    expect([watch.hasChanged(), copy.lacking]).toEqual([true, [path]]);
   }, MINUTE);
 });
 
@@ -73,7 +91,7 @@ describe.skipIf(process.platform !== "linux")("large open files", () => {
     expect([copy.paths, copy.query("SELECT count(*) FROM t")]).toEqual([["a.db"], [1]]);
   }, MINUTE);
 
-  test("beyond 1 GiB only a file in append mode is protected, but the growth of any is copied", async () => {
+  test("a file beyond 1 GiB is protected unless its comparison is slow, and its growth is always copied", async () => {
     using folder = new CapturedFolder();
     folder.write("file");
     fs.truncateSync(folder.at("file"), GIB);
@@ -82,13 +100,19 @@ describe.skipIf(process.platform !== "linux")("large open files", () => {
     fs.writeSync(folder.open("file", "a"), "a");
     expect([await copy.pull(), copy.lacking]).toEqual([1, []]);
     const fd = folder.open("file", "r+");
-    for (const bytes of [2, 3]) {
+    let [nowMs, stepMs] = [performance.now() - DAY, 0];
+    using clock = spyOn(performance, "now").mockImplementation(() => nowMs += stepMs);
+    fs.writeSync(fd, "b", GIB + 1);
+    expect([await copy.pull(), copy.lacking]).toEqual([2, []]);
+    stepMs = SECOND / 10;
+    for (const bytes of [3, 4]) {
       fs.writeSync(fd, "b", GIB + bytes - 1);
       expect([await copy.pull(), copy.reader.lacking]).toEqual([bytes, [{
         path: "file",
         reason: TOO_LARGE_TO_COMPARE,
       }]]);
     }
+    clock.mockRestore();
     folder.closeFiles();
     expect([await copy.pull(), copy.lacking]).toEqual([0, []]);
   }, MINUTE);

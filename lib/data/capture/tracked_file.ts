@@ -55,6 +55,8 @@ export class TrackedFile extends FileAccess {
   inode: number | undefined;
   /** The file's stamp when it was last read. Undefined after a write event, which has the file read anyway. */
   stamp: FileStamp | undefined;
+  /** When `stamp` was taken, if the program was running. */
+  stampedAtMs = Infinity;
   gapControl: GapControl | undefined;
   #image: FileImage | undefined;
   #growing: GrowingFile | undefined;
@@ -179,6 +181,7 @@ export class TrackedFile extends FileAccess {
       const { writeLogs } = this.context;
       // An adopted image knows nothing of the calls that are running.
       if (this.#hasPlainImage() && !writeLogs.isOn) return true;
+      if (this.stamp === undefined) this.stampedAtMs = Date.now();
       this.stamp ??= stampOf(fstatSync(this.fd(), { bigint: true }));
       const { writes } = this;
       const found = this.#image instanceof DatabaseImage ? this.#image : DatabaseImage.begin(this);

@@ -1,7 +1,15 @@
 import { CellError, orElse, setBounded, toCellError } from "../../base/mod.ts";
 import { IN, ProcessFiles } from "../../host/sys/file_events/mod.ts";
 import { isInnerPath, parentOf } from "../changes/mod.ts";
-import { databaseOf, FolderWatch, FOUND, PathFilter, SIDE_SUFFIXES } from "../watch/mod.ts";
+import {
+  CLOCK_TICK_MS,
+  databaseOf,
+  FolderWatch,
+  FOUND,
+  MappableFiles,
+  PathFilter,
+  SIDE_SUFFIXES,
+} from "../watch/mod.ts";
 import type { UnprotectedFile } from "./capture_interface.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { type FileAccess, type FileContext, NAME_EVENTS } from "./file_access.ts";
@@ -12,8 +20,6 @@ import { type StampedContents, TrackedFile } from "./tracked_file.ts";
 import { VanishedLinks } from "./vanished_links.ts";
 import { WriteLogs } from "./write_logs.ts";
 
-/** The maximum lag of file timestamps behind the clock, which is one kernel tick. */
-const CLOCK_TICK_MS = 10;
 /** The maximum number of `listNext` calls with which the constructor lists the folder, before the program can start. */
 const FIRST_LISTING_STEPS = 200;
 const CONCURRENT_RENAMES_MAX = 64;
@@ -37,6 +43,7 @@ export class TrackedFolder implements FileContext, Disposable {
   readonly mapped: MappedFiles = new MappedFiles(this);
   readonly vanishedLinks: VanishedLinks = new VanishedLinks(this);
   readonly processes: ProcessFiles;
+  readonly mappable: MappableFiles;
   readonly writeLogs: WriteLogs;
   readonly watch: FolderWatch;
   /** See `Capture.incompleteBatches`. */
@@ -72,13 +79,15 @@ export class TrackedFolder implements FileContext, Disposable {
     readonly maySwitchToWal: () => boolean = () => false,
     pids?: () => readonly number[],
   ) {
+    this.processes = new ProcessFiles(pids ?? (() => []));
+    this.mappable = new MappableFiles(folder.path, this.processes, (path) => this.watch.filter.ignores(path, false));
     this.watch = new FolderWatch(
       folder.path,
       new PathFilter([...exclude()]),
       (path) => folder.openFolder(path),
       this.#onEvent.bind(this),
+      this.mappable,
     );
-    this.processes = new ProcessFiles(pids ?? (() => []));
     this.writeLogs = new WriteLogs(this, pids !== undefined);
     if (divertedTo !== undefined) return;
     for (let steps = 0; steps < FIRST_LISTING_STEPS && (this.#isListingAll = this.watch.listNext()); steps++);
@@ -196,6 +205,8 @@ export class TrackedFolder implements FileContext, Disposable {
       file.gapControl?.release();
     }
     for (const file of this.opened) file.close();
+    this.vanishedLinks[Symbol.dispose]();
+    this.mappable[Symbol.dispose]();
     this.processes[Symbol.dispose]();
     this.writeLogs[Symbol.dispose]();
     this.watch[Symbol.dispose]();

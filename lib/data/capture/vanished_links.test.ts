@@ -1,9 +1,11 @@
-import { describe, expect, test } from "bun:test";
+import { describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
-import { holdsWithin, MINUTE } from "../../base/mod.ts";
+import { basename } from "node:path";
+import { DAY, holdsWithin, MINUTE, SECOND } from "../../base/mod.ts";
+import { Inotify } from "../../host/sys/file_events/mod.ts";
 import { describeTree } from "../changes/testing/mod.ts";
 import { CapturedFolder, type TestCopy } from "./testing/captured_folder.ts";
-import { AWAITED_PATHS_MAX } from "./vanished_links.ts";
+import { BEING_SEARCHED, SMALL_FOLDER_PATHS } from "./vanished_links.ts";
 
 async function expectCopied(folder: CapturedFolder, copy: TestCopy): Promise<void> {
   await copy.pull();
@@ -25,24 +27,42 @@ describe.skipIf(process.platform !== "linux")("a hard link that has vanished", (
     for (const copy of copies) await expectCopied(folder, copy);
   });
 
-  test("a large folder is searched in the background, and at once when the program has ended", async () => {
+  test("in a large folder, a batch has the write or leaves the folder unprotected", async () => {
+    using _limit = spyOn(Inotify, "watchesMax").mockReturnValue(SMALL_FOLDER_PATHS);
+    using watched = spyOn(Inotify.prototype, "addInode");
     using folder = new CapturedFolder();
-    for (let name = 0; name <= AWAITED_PATHS_MAX; name++) fs.writeFileSync(folder.at(`${name}`), "");
+    for (let name = 0; name <= SMALL_FOLDER_PATHS; name++) fs.writeFileSync(folder.at(`${name}`), "");
     const table = await folder.takeOver();
     using reader = folder.capture.reader(table);
     const writeUnseen = (path: string): void => {
       fs.linkSync(folder.at(path), folder.at("link"));
-      folder.write("link");
+      fs.appendFileSync(folder.at("link"), "x");
       fs.rmSync(folder.at("link"));
     };
     const isInBatch = async (path: string): Promise<boolean> =>
       (await Array.fromAsync(reader.read())).flat().some((change) => change.kind === "write" && change.path === path);
+    const writeDuringSlowSearch = async (path: string): Promise<void> => {
+      writeUnseen(path);
+      let nowMs = performance.now() - DAY;
+      using _clock = spyOn(performance, "now").mockImplementation(() => nowMs += 4 * SECOND);
+      expect([await isInBatch(path), folder.capture.unprotected]).toEqual([false, [{
+        path: ".",
+        reason: BEING_SEARCHED,
+      }]]);
+    };
     writeUnseen("1");
-    expect(await holdsWithin(MINUTE, () => isInBatch("1"))).toBe(true);
-    writeUnseen("3");
+    expect(await isInBatch("1")).toBe(true);
+    const names = watched.mock.calls.map(([path]) => basename(path));
+    expect(names).toHaveLength(SMALL_FOLDER_PATHS / 2);
+    for (const name of [names[0]!, table.entries.keys().find((name) => !names.includes(name))!]) {
+      writeUnseen(name);
+      expect([await isInBatch(name), folder.capture.incompleteBatches]).toEqual([true, 0]);
+    }
+    await writeDuringSlowSearch("3");
     folder.capture.expectProgramEnd();
-    expect(await holdsWithin(MINUTE, () => isInBatch("3"))).toBe(true);
-    writeUnseen("2");
+    expect(await holdsWithin(MINUTE, () => folder.capture.unprotected.length === 0)).toBe(true);
+    expect([await isInBatch("3"), folder.capture.incompleteBatches]).toEqual([true, 1]);
+    await writeDuringSlowSearch("2");
     await folder.capture.onProgramEnd();
     expect(await isInBatch("2")).toBe(true);
   });

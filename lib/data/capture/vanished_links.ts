@@ -1,22 +1,31 @@
-import { orElse } from "../../base/mod.ts";
+import { MS, orElse, SECOND } from "../../base/mod.ts";
 import { IN, isOpenForWriting } from "../../host/sys/file_events/mod.ts";
 import { statusOf } from "../changes/mod.ts";
 import { stampOf } from "./file_stamp.ts";
+import { InodeWatches } from "./inode_watches.ts";
 import type { Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
-/** Answers wait for the search of a folder with at most so many paths, which takes a few milliseconds. */
-export const AWAITED_PATHS_MAX = 500;
+/** A folder with at most so many paths needs no watches, because its search takes a few milliseconds. */
+export const SMALL_FOLDER_PATHS = 500;
+/** How long a batch waits for a search: longer while that adds watches, since it then shortens all later ones. */
+const WAIT_MS = { watching: 3 * SECOND, comparing: 500 * MS };
+/** The reason shown to the user for `VanishedLinks.isOverdue`. */
+export const BEING_SEARCHED =
+  "its files are being checked for changes; if that recurs, set fs.inotify.max_user_watches to three times their number";
 
 /**
  * Finds the changes that were made through a hard link that is gone. An event has only a name, and such a link has the
  * same events as a temporary file. So after a name has vanished before its inode was known, a *search* compares each
- * file with its stamp. A large folder is searched in the background.
+ * file with its stamp.
  *
- * Turned down: an inotify watch for each file, which would use up the watches that the user's programs share.
+ * In a large folder, a compared file gets an inotify watch, and later searches skip it until that reports a change. So
+ * a search is long only the first time, or if the watches run out. The folder is then unprotected until it has ended.
  */
-export class VanishedLinks {
+export class VanishedLinks implements Disposable {
+  /** Whether a batch has ended before the search that it needed. */
+  isOverdue = false;
   /** The number of changes that have been found. */
   finds = 0;
   /** Whether the running search should go on without pauses. */
@@ -29,6 +38,9 @@ export class VanishedLinks {
   #reasons = 0;
   /** The files that the running search has yet to compare. */
   #remaining: TrackedFile[] = [];
+  /** Whether a batch has needed a search that is yet to begin. */
+  #owesSearch = false;
+  readonly #unchanged = new InodeWatches<TrackedFile>();
 
   constructor(private readonly tracked: TrackedFolder) {}
 
@@ -51,6 +63,7 @@ export class VanishedLinks {
 
   /** Records that a file has left its path. */
   onGone(file: TrackedFile): void {
+    this.#unchanged.delete(file);
     if (file.inode === undefined) this.#reasons += this.#unidentified.has(file) ? 1 : 0;
     else if (this.tracked.linksOf(file.inode).length > 0) this.followUntilClosed(file);
   }
@@ -68,10 +81,9 @@ export class VanishedLinks {
   /** Announces the changes for which a batch has to wait. The batch must have read its changed paths before. */
   *findForBatch(): Steps {
     const { tracked } = this;
-    if (tracked.files.size <= AWAITED_PATHS_MAX || tracked.hasProgramEnded) {
-      if (this.#reasons > 0) this.#begin();
-      yield* this.search(Infinity);
-    }
+    if (this.isOverdue && !tracked.hasProgramEnded) this.#owesSearch ||= this.#reasons > 0;
+    else yield* this.#awaitSearch();
+    if (this.isOverdue) tracked.incompleteBatches++;
     for (const inode of [...this.#openInodes]) {
       const links = [...tracked.linksOf(inode)];
       // The question comes first, so that the last comparison follows the close.
@@ -84,13 +96,47 @@ export class VanishedLinks {
 
   /** Compares up to `count` files, if a search is due or running. */
   *search(count: number): Steps {
-    if (this.#reasons > 0 && !this.isSearching) this.#begin();
-    for (; count > 0 && this.isSearching; count--) yield void this.#compare(this.#remaining.pop()!);
+    this.#unchanged.drain();
+    if ((this.#reasons > 0 || this.#owesSearch) && !this.isSearching) this.#begin();
+    for (; count > 0 && this.isSearching; count--) yield void this.#searchNext();
     this.isHurried &&= this.isSearching;
+    this.isOverdue &&= this.isSearching || this.#owesSearch;
+  }
+
+  [Symbol.dispose](): void {
+    this.#unchanged[Symbol.dispose]();
+  }
+
+  get #isLarge(): boolean {
+    return this.tracked.files.size > SMALL_FOLDER_PATHS;
+  }
+
+  *#awaitSearch(): Steps {
+    if (this.#reasons > 0 || this.#owesSearch) this.#begin();
+    for (const beganAtMs = performance.now(); this.isSearching; yield) {
+      const isLimited = this.#isLarge && !this.tracked.hasProgramEnded;
+      if (isLimited && performance.now() - beganAtMs > WAIT_MS[this.#unchanged.isFull ? "comparing" : "watching"]) {
+        break;
+      }
+      this.#searchNext();
+    }
+    this.isOverdue = this.isSearching || this.#owesSearch;
   }
 
   #begin(): void {
-    [this.#reasons, this.#remaining] = [0, [...this.tracked.files.values()]];
+    this.#unchanged.drain();
+    [this.#reasons, this.#owesSearch, this.#remaining] = [0, false, []];
+    for (const file of this.tracked.files.values()) {
+      if (file.stamp !== undefined && !this.#unchanged.has(file)) this.#remaining.push(file);
+    }
+  }
+
+  #searchNext(): void {
+    const [{ folder, hasProgramEnded }, file] = [this.tracked, this.#remaining.pop()!];
+    if (file.isReplaced) return;
+    // The watch comes first, so that no change falls between the two.
+    if (this.#isLarge && !hasProgramEnded) this.#unchanged.add(file, `${folder.path}/${file.path}`);
+    this.#compare(file);
   }
 
   #compare(file: TrackedFile): void {

@@ -47,7 +47,7 @@ export interface InstalledGate {
 export async function installGate(options: GateOptions): Promise<InstalledGate> {
   const { service, fence, exclude, hasOpenFiles, hasLease, log } = options;
   const folder = dataDirectory(service);
-  const watch = new WriteWatch(folder, exclude);
+  const watch = new WriteWatch(folder, exclude, hasOpenFiles);
   const { gate, journals } = await install({ service, fence, folder }, watch, hasLease, log);
   for (const journal of journals) journal.resume();
   const drain = async (): Promise<void> => {

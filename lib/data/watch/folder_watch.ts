@@ -1,6 +1,7 @@
 import { closeSync, lstatSync } from "node:fs";
 import { CellError, errorCode, orElse, toCellError } from "../../base/mod.ts";
 import { folderEntries, IN, Inotify, systemPath } from "../../host/sys/file_events/mod.ts";
+import type { MappableFiles } from "./mappable_files.ts";
 import { CACHE_TAG, databaseOf, type PathFilter } from "./path_filter.ts";
 
 /** A synthetic event mask for a path that was found by listing a folder. */
@@ -35,6 +36,7 @@ export class FolderWatch implements Disposable {
     public filter: PathFilter,
     private readonly open: (path: string) => OpenFolder,
     private readonly onEvent: (path: string, mask: number, cookie: number) => void,
+    private readonly mappable: MappableFiles | undefined,
   ) {}
 
   /** Delivers the pending events. Events in new folders are complete only once `listNext` returns false. */
@@ -132,6 +134,7 @@ export class FolderWatch implements Disposable {
         if (isGone(error)) throw error;
         this.unwatched.set(path, toCellError(error).message);
       }
+      this.mappable?.addFolder(path, location);
       this.filter.readTag(path, location);
       for (const entry of folderEntries(fd)) {
         const isFolder = entry.isFolder ??

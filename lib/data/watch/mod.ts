@@ -4,6 +4,7 @@
  * holds on it.
  */
 export { FolderWatch, FOUND, isGone, type OpenFolder } from "./folder_watch.ts";
+export { CLOCK_TICK_MS, MappableFiles } from "./mappable_files.ts";
 export { MappingWatch } from "./mapping_watch.ts";
 export {
   CACHE_TAG,

@@ -2,6 +2,7 @@ import { constants, lstatSync, openSync, type Stats } from "node:fs";
 import { orElse, SECOND, setBounded } from "../../base/mod.ts";
 import { folderOf, IN, systemPath } from "../../host/sys/file_events/mod.ts";
 import { FolderWatch, FOUND, type OpenFolder } from "./folder_watch.ts";
+import { MappedWriteWatch } from "./mapped_write_watch.ts";
 import { databaseOf, PathFilter } from "./path_filter.ts";
 import { UnsyncedPaths } from "./unsynced_paths.ts";
 
@@ -16,14 +17,17 @@ export class WriteWatch implements Disposable {
   readonly unsynced: UnsyncedPaths = new UnsyncedPaths();
   /** The folder watch, or undefined if the system's limit of inotify instances is reached. */
   readonly #watch: FolderWatch | undefined;
+  readonly #mappedWrites: MappedWriteWatch | undefined;
   /** The change time of files at their last close, if no write has followed. */
   readonly #closed = new Map<string, number>();
   #hasChanged = false;
   #renames = 0;
   #retryAtMs = 0;
 
-  /** `exclude` has patterns as in .gitignore. */
-  constructor(private readonly folder: string, exclude: readonly string[]) {
+  /** `exclude` has patterns as in .gitignore. The interceptor of a program that `hasOpenFiles` reports its mappings. */
+  constructor(private readonly folder: string, exclude: readonly string[], hasOpenFiles = false) {
+    const filter = new PathFilter(exclude);
+    this.#mappedWrites = hasOpenFiles ? undefined : new MappedWriteWatch(folder, (path) => filter.ignores(path, false));
     const onEvent = (path: string, mask: number): void => {
       if (mask & (RENAME | IN.OVERFLOW)) this.#renames++;
       if (mask & NAME_CHANGE) this.unsynced.add(folderOf(path));
@@ -37,7 +41,7 @@ export class WriteWatch implements Disposable {
       else this.unsynced.add(path);
     };
     this.#watch = orElse(
-      () => new FolderWatch(folder, new PathFilter(exclude), (path) => this.#open(path), onEvent),
+      () => new FolderWatch(folder, filter, (path) => this.#open(path), onEvent, this.#mappedWrites?.files),
       undefined,
     );
     this.#watch?.watchAll();
@@ -46,6 +50,11 @@ export class WriteWatch implements Disposable {
 
   /** Whether anything was written, closed, renamed or removed since the last call. Always true while a folder cannot be watched. */
   hasChanged(): boolean {
+    // This comes first, because a file that is closed meanwhile has only its event.
+    for (const path of this.#mappedWrites?.takeChanged() ?? []) {
+      this.#hasChanged = true;
+      this.unsynced.add(path);
+    }
     this.#readEvents();
     const hasChanged = this.#hasChanged;
     this.#hasChanged = false;
@@ -59,6 +68,7 @@ export class WriteWatch implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.#mappedWrites?.[Symbol.dispose]();
     this.#watch?.[Symbol.dispose]();
   }
 

@@ -1,8 +1,9 @@
-import { closeSync, constants } from "node:fs";
+import { close, closeSync, constants } from "node:fs";
 import { KIB } from "../../../base/mod.ts";
 import { lastError } from "../ffi/errno.ts";
 import { decodeName, nameBytes } from "./file_names.ts";
 import { isReadableWithin } from "../files/poll_descriptor.ts";
+import { textIfReadable } from "../files/read_if_readable.ts";
 import { fileFunctions } from "./libc_bindings.ts";
 
 /** The bits of an event, as in inotify(7). */
@@ -10,6 +11,7 @@ export const IN = {
   MODIFY: 0x2,
   ATTRIB: 0x4,
   CLOSE_WRITE: 0x8,
+  OPEN: 0x20,
   MOVED_FROM: 0x40,
   MOVED_TO: 0x80,
   CREATE: 0x100,
@@ -21,6 +23,8 @@ export const IN = {
 
 const CHANGES = IN.MODIFY | IN.ATTRIB | IN.CLOSE_WRITE | IN.MOVED_FROM | IN.MOVED_TO | IN.CREATE | IN.DELETE;
 const IN_ONLYDIR = 0x100_0000;
+const IN_DONT_FOLLOW = 0x200_0000;
+const IN_ONESHOT = 0x8000_0000;
 const IN_CLOEXEC = 0o2000000;
 /** The field offsets in `struct inotify_event`. */
 const [MASK_AT, COOKIE_AT, LENGTH_AT, NAME_AT] = [4, 8, 12, 16];
@@ -46,13 +50,18 @@ export class Inotify implements Disposable {
     if (this.#fd < 0) throw lastError("watching files (see fs.inotify.max_user_instances)", this.#libc.errno());
   }
 
+  /** Returns the number of watches that all processes of a user may have; 0 if that is unknown. */
+  static watchesMax(): number {
+    return Number(textIfReadable("/proc/sys/fs/inotify/max_user_watches") ?? 0);
+  }
+
   get fd(): number {
     return this.#fd;
   }
 
   /** Watches a folder and returns the watch descriptor. Throws RESOURCE_EXHAUSTED at the system's limit. */
-  add(folder: string): number {
-    const watch = this.#libc.inotify_add_watch(this.#fd, nameBytes(`${folder}\0`), CHANGES | IN_ONLYDIR);
+  add(folder: string, events: number = CHANGES): number {
+    const watch = this.#libc.inotify_add_watch(this.#fd, nameBytes(`${folder}\0`), events | IN_ONLYDIR);
     if (watch < 0) throw lastError("watching a folder (see fs.inotify.max_user_watches)", this.#libc.errno());
     return watch;
   }
@@ -60,6 +69,14 @@ export class Inotify implements Disposable {
   /** Watches the writes to an open file, under any of its names. Otherwise like `add`. */
   addWrites(fd: number): number {
     const watch = this.#libc.inotify_add_watch(this.#fd, Buffer.from(`/proc/self/fd/${fd}\0`), IN.MODIFY);
+    if (watch < 0) throw lastError("watching a file (see fs.inotify.max_user_watches)", this.#libc.errno());
+    return watch;
+  }
+
+  /** Watches a file until its next change under any name, which includes a new hard link. Otherwise like `add`. */
+  addInode(path: string): number {
+    const mask = (IN.MODIFY | IN.ATTRIB | IN.CLOSE_WRITE | IN_DONT_FOLLOW) + IN_ONESHOT;
+    const watch = this.#libc.inotify_add_watch(this.#fd, nameBytes(`${path}\0`), mask);
     if (watch < 0) throw lastError("watching a file (see fs.inotify.max_user_watches)", this.#libc.errno());
     return watch;
   }
@@ -86,6 +103,12 @@ export class Inotify implements Disposable {
       if (count <= events.length - EVENT_BYTES_MAX) return;
     }
     onEvent(-1, IN.OVERFLOW, "", 0);
+  }
+
+  /** Closes the instance off the event loop, because that takes long with many watches. */
+  closeInBackground(): void {
+    if (this.#fd >= 0) close(this.#fd);
+    this.#fd = -1;
   }
 
   [Symbol.dispose](): void {

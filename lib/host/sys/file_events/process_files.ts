@@ -3,6 +3,7 @@ import { MINUTE, MS, orElse, SECOND } from "../../../base/mod.ts";
 import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
 import { processEntry } from "../process/process_table_entry.ts";
 import { ProcessTree } from "../process/process_tree.ts";
+import { decodeName } from "./file_names.ts";
 import { fileFunctions } from "./libc_bindings.ts";
 
 /** How long the mappings of a process are assumed to be the same while their total size is. */
@@ -33,6 +34,8 @@ export interface Mapping {
 /** A descriptor through which a process can write to a regular file. */
 export interface WritableDescriptor {
   readonly file: Stats;
+  /** The path as the process sees it. */
+  readonly path: string;
   /** Whether every write goes to the file's end. Linux then ignores even the offset of `pwrite`. */
   readonly isAppending: boolean;
   /** Whether it is open for reading too, which a writable mapping needs. */
@@ -51,7 +54,7 @@ interface Process {
  * entries in /proc.
  */
 export class ProcessFiles implements Disposable {
-  readonly #loadavg = openIfReadable("/proc/loadavg");
+  #loadavg: number | undefined;
   readonly #processes = new Map<number, Process>();
   #trees = new Map<number, ProcessTree>();
   #lastPid: string | undefined;
@@ -126,6 +129,7 @@ export class ProcessFiles implements Disposable {
       this.#reviewed = { atMs: nowMs, pageFaults };
     }
     this.#searchedAtMs = nowMs;
+    this.#loadavg ??= openIfReadable("/proc/loadavg");
     const [roots, lastPid] = [this.roots(), scratch.toString("latin1", 0, readLine(this.#loadavg)).split(" ").at(-1)];
     if (lastPid === this.#lastPid && roots.every((root) => this.#trees.has(root))) return;
     this.#lastPid = lastPid;
@@ -175,9 +179,10 @@ function deviceNumber(major: number, minor: number): number {
 
 function descriptorOf(pid: number, fd: string, isWanted: (inode: number) => boolean): WritableDescriptor | undefined {
   const link = `/proc/${pid}/fd/${fd}`;
-  const file = readlinkSync(link).startsWith("/") ? statSync(link) : undefined;
+  const path = decodeName(readlinkSync(link, "buffer"));
+  const file = path.startsWith("/") ? statSync(link) : undefined;
   if (!file?.isFile() || !isWanted(file.ino)) return undefined;
   const flags = parseInt(/^flags:\s(\d+)/m.exec(textIfReadable(`/proc/${pid}/fdinfo/${fd}`) ?? "")?.[1] ?? "0", 8);
   if (!(flags & (constants.O_WRONLY | constants.O_RDWR))) return undefined;
-  return { file, isAppending: (flags & constants.O_APPEND) !== 0, canMap: (flags & constants.O_RDWR) !== 0 };
+  return { file, path, isAppending: (flags & constants.O_APPEND) !== 0, canMap: (flags & constants.O_RDWR) !== 0 };
 }
