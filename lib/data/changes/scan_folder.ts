@@ -90,14 +90,15 @@ function isComplete(entry: TableEntry, { hardLinks }: FileTable): boolean {
 
 /**
  * Returns the path of a file that differs from the table, if any. Batches may be applied meanwhile, so each comparison
- * runs through `betweenBatches`.
+ * runs through `betweenBatches`. The search ends without a result once `isWanted` returns false.
  */
 export async function findDamage(
   folder: string,
   table: FileTable,
   betweenBatches: <T>(work: () => T) => Promise<T>,
+  isWanted: () => boolean,
 ): Promise<string | undefined> {
-  for (const comparisons = compareFiles(folder, table);; await new Promise(setImmediate)) {
+  for (const comparisons = compareFiles(folder, table); isWanted(); await new Promise(setImmediate)) {
     const { done, value } = await betweenBatches(() => {
       for (const endMs = performance.now() + YIELD_INTERVAL_MS;;) {
         const next = comparisons.next();
@@ -106,6 +107,7 @@ export async function findDamage(
     });
     if (done) return value;
   }
+  return undefined;
 }
 
 /** Yields after each read, and returns the path of the first file that differs. */

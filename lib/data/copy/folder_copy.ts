@@ -173,13 +173,14 @@ export class FolderCopy implements CopyDisk {
     });
   }
 
-  async verify(isChosen = false): Promise<void> {
+  async verify(isChosen = false, isWanted: () => boolean = () => true): Promise<void> {
     const wasLoaded = this.#loaded !== undefined;
     const loaded = await this.#exclusively(() => this.#load());
     if (loaded?.position === undefined) return;
     // If the copy was loaded just now, all its files have already been verified.
-    const damaged = wasLoaded && await findDamage(this.options.folder, loaded.table, (work) => this.#exclusively(work));
-    if (!damaged) return isChosen ? await this.#prepare(loaded) : undefined;
+    const damaged = wasLoaded &&
+      await findDamage(this.options.folder, loaded.table, (work) => this.#exclusively(work), isWanted);
+    if (!damaged) return isChosen && isWanted() ? await this.#prepare(loaded) : undefined;
     await this.#exclusively(async () => {
       if (this.#loaded === loaded) this.#unload();
       await this.#load();

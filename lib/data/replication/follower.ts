@@ -39,6 +39,11 @@ export class Follower implements CopyPeer {
     return this.#isInSync && this.ports.clock.steadyMs() - this.#heardAtMs < HEARTBEAT_MS + SLOW_MS;
   }
 
+  /** When the owner was last heard, if this copy was in sync then and a heartbeat is overdue. */
+  get silentSinceMs(): number | undefined {
+    return this.#isInSync && !this.isInSync ? this.#heardAtMs : undefined;
+  }
+
   open(header: SessionHeader): Promise<{ id: string; table: FileTable }> {
     return this.#mutex.run("", async () => {
       const { disk, clock, randomId } = this.ports;

@@ -1,6 +1,6 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
-import { LARGE_ROW } from "./testing/simulated_disk.ts";
+import { LARGE_ROW, SimulatedDisk } from "./testing/simulated_disk.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World } from "./testing/world.ts";
 
@@ -23,6 +23,18 @@ test("of two nodes the loss of either stops writes, unless min_copies is 1", asy
   expect(await takesWrites(world)).toBe(false);
   world.settings.minCopies = 1;
   expect(await takesWrites(world)).toBe(true);
+});
+
+test("the followers verify their copies while the owner is silent, and the takeover does not repeat that", async () => {
+  const { world, ann } = await started(3);
+  using verify = spyOn(SimulatedDisk.prototype, "verify");
+  world.misplaced = [ann];
+  ann.cutPower();
+  await world.run(15 * SECOND);
+  expect(verify).toHaveBeenCalledTimes(2);
+  world.misplaced = [];
+  expect(await world.run(5 * SECOND)).toBeGreaterThan(0);
+  expect(verify).toHaveBeenCalledTimes(2);
 });
 
 test("a takeover by hand needs no store, and the old owner follows when it returns with the store", async () => {

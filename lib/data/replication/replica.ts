@@ -1,4 +1,4 @@
-import { CellError, DAY, HOUR, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, HOUR, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Exemption } from "../../cluster/fleet/core/mod.ts";
 import {
   type Claim,
@@ -10,6 +10,7 @@ import {
   recordTakeover,
   reservedClaim,
 } from "./claim.ts";
+import { CopyCheck } from "./copy_check.ts";
 import { type Hint, hintOf } from "./copy_hint.ts";
 import { SYNC_MS_MAX } from "./copy_link.ts";
 import { dropExemption, retireIfReset } from "./disk_reset.ts";
@@ -31,8 +32,6 @@ const CHOSEN_STEP_MS = 250 * MS;
 const STEP_MS = 2 * SECOND;
 const UNUSED_STEP_MS = 15 * SECOND;
 const PROCESS_POLL_MS = 10 * MS;
-/** How often a follower verifies its files. It also verifies them when it is chosen as the owner. */
-const VERIFY_MS = 1 * DAY;
 /** The timeout for sending a whole folder. */
 const TRANSFER_MS_MAX = 1 * HOUR;
 /** How long a write waits after an agent restart, while the agent reaches the store and reads the folder. */
@@ -61,7 +60,7 @@ export class Replica {
    */
   #resumedFence: number | undefined;
   #isVerified = false;
-  #verifiedAtMs: number;
+  readonly #check: CopyCheck;
   readonly #laterOwner: LaterOwner;
   /** Pending work on the data folder, such as a restore. It runs once this node has stopped acting as the owner. */
   #task: (() => Promise<void>) | undefined;
@@ -78,10 +77,10 @@ export class Replica {
     this.#placement = this.mayRun ? "chosen" : "elsewhere";
     this.#judgedId = ports.disk.state?.id;
     this.#hasCrashed = wasOwner && !isResumed;
-    this.#verifiedAtMs = ports.clock.steadyMs();
     this.#laterOwner = new LaterOwner(ports);
     this.#fullDisk = new FullDiskWatch(ports);
     this.follower = new Follower(ports, () => this.owner?.onLaterEpoch(), () => this.wake());
+    this.#check = new CopyCheck(ports, this.follower);
   }
 
   /** Whether placement has chosen this node, and its copy is not verified yet. */
@@ -199,7 +198,7 @@ export class Replica {
   }
 
   async #step(): Promise<void> {
-    const { disk, clock } = this.ports;
+    const { disk } = this.ports;
     this.#fullDisk.check();
     if (!this.#isResuming || !this.ports.isRunning()) this.#resumedFence = undefined;
     if (this.#task !== undefined) await this.#runTask(this.#task);
@@ -208,10 +207,11 @@ export class Replica {
     if (disk.state?.isReset) this.problem = RESET_PROBLEM;
     if (this.#placement !== "chosen") {
       this.wantsLease = false;
-      if (clock.steadyMs() - this.#verifiedAtMs > VERIFY_MS) await this.#verify();
+      await this.#check.runIfDue();
       return await this.#stepUnchosen();
     }
-    if (!this.#isVerified) await this.#verify();
+    if (!this.#isVerified) await this.#check.runForTakeover();
+    this.#isVerified = true;
     if (reservationOf(disk) !== undefined) return await this.#stepReserved();
     this.wantsLease = this.#mayOwn(await this.ports.store.read());
     const fence = this.#fenceToOwn();
@@ -236,6 +236,7 @@ export class Replica {
       return this.#placement === "unused" ? await recordDetachment(this.ports, stored) : undefined;
     }
     await discardIfSurplus(this.ports, this.follower, stored);
+    if (this.problem === undefined && stored.record?.phase === "owned") await this.#check.runEarly();
   }
 
   /**
@@ -358,11 +359,6 @@ export class Replica {
     while (this.ports.isRunning()) await this.ports.clock.wait(PROCESS_POLL_MS, this.#woken, this.#woken.count);
     const isSynced = await release(owner, onEnd);
     if (isSynced && this.#task === undefined) await owner.markReleased();
-  }
-
-  async #verify(): Promise<void> {
-    await this.ports.disk.verify(this.#placement === "chosen");
-    [this.#isVerified, this.#verifiedAtMs] = [true, this.ports.clock.steadyMs()];
   }
 
   async #giveLeaseBack(): Promise<void> {
