@@ -51,7 +51,7 @@ test("a failed wave is undone in reverse, and nothing later is released or prune
   // An earlier, interrupted deploy has changed `web`. This one does not reach it, and so must not restore it.
   cluster.members.get("web")!.isPending = true;
   cluster.failing.add("keep api");
-  await expect(cluster.deploy(cluster.app({ ...SHOP, jobs: "" }, 2), { prune: true }))
+  await expect(cluster.deploy(cluster.app({ ...SHOP, jobs: 'before_release = ["true"]' }, 2), { prune: true }))
     .rejects.toThrow("deploying shop: api failed, so the deploy was rolled back");
   expect(cluster.changes.filter((one) => one.startsWith("restore"))).toEqual([
     "restore api",
@@ -59,6 +59,7 @@ test("a failed wave is undone in reverse, and nothing later is released or prune
     "restore jobs",
   ]);
   expect(cluster.running).toEqual(before);
+  expect(cluster.events).toContainEqual(expect.objectContaining({ code: "data-not-rewound", service: "jobs" }));
   expect(cluster.events).toContainEqual({ kind: "failed", service: "api", message: "cannot keep api" });
   expect(cluster.events).toContainEqual(expect.objectContaining({ kind: "new-service-removed", service: "jobs" }));
 });

@@ -1,5 +1,6 @@
 import { assert, nameList } from "../base/mod.ts";
 import { type AppLock, failuresOf, keepAsItRuns, membersOf, restoreSteps } from "./app/mod.ts";
+import { reportLastingMigration } from "./consequences/mod.ts";
 import {
   type Context,
   type DeployContext,
@@ -112,5 +113,8 @@ async function undo(
   const changed = releasesIn(begun).map(({ built }) => built.service);
   const stuck = await restoreSteps(context, lock, pending.filter(({ service }) => changed.includes(service)));
   await agent.cancelAppDeploy(app, pending.map(({ service }) => service).filter((service) => !stuck.has(service)));
+  for (const release of releasesIn(begun)) {
+    if (!failures.has(release.built.service)) reportLastingMigration(context, release);
+  }
   return new UndoneDeploy(app, failures, stuck);
 }

@@ -23,3 +23,4 @@ export { warnOfBareNodes, warnOfTakeoverLosses, warnOfUnchangedNodes } from "./o
 export { replacedSecretWarnings, replacedVariableWarnings } from "./replaced_variables.ts";
 export { boundsText, withScalingWarnings } from "./scaling_warnings.ts";
 export { reportIfUnvisited } from "./unvisited_trial.ts";
+export { reportLastingMigration } from "./lasting_migration.ts";

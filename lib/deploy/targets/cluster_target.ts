@@ -7,6 +7,7 @@ import {
   fewNodesWarnings,
   mergedChanges,
   reportIfUnvisited,
+  reportLastingMigration,
   warnOfFiles,
   warnOfNodes,
   warnOfSeparateFiles,
@@ -148,6 +149,7 @@ export async function releaseInCluster(
   }
   const kept = await settleRelease(context, answer, options, before).catch((error: unknown) => {
     if (data && answer.action === "created" && error instanceof RolloutError) error.message += FIRST_DATA_ADVICE;
+    if (answer.action !== "unchanged" && error instanceof RolloutError) reportLastingMigration(context, release);
     throw error;
   });
   if (kept === undefined) return;
