@@ -99,6 +99,10 @@ export class Ownership implements FleetLeases {
     return this.#mode(service) === "copied" && (this.#replica(service)?.isPreparing ?? true);
   }
 
+  isReplacing(service: string): boolean {
+    return this.ports.copies().get(service)?.isReplacing() ?? false;
+  }
+
   /** Only a release with `[cell.data]` can recover the data of an owner that was interrupted or has lost its copy. */
   trialFailure(service: string): string | undefined {
     if (this.#mode(service) !== "uncopied on trial" || !this.#needsRecovery(service)) return undefined;
@@ -167,7 +171,7 @@ export class Ownership implements FleetLeases {
   isHeld(service: string): boolean {
     const holds = [...this.#holds].filter((hold) => hold.service === service);
     if (holds.length === 0) return false;
-    if (this.ports.copies().get(service)?.isReplacing() || holds.some(({ isPinned }) => isPinned)) return true;
+    if (this.isReplacing(service) || holds.some(({ isPinned }) => isPinned)) return true;
     return this.#isPlacedHere(service);
   }
 

@@ -68,6 +68,18 @@ test("without a ready copy the service waits until a takeover, whatever replace_
   runsOn(third);
 });
 
+test("an owner whose data is being replaced is starting, however long that takes", () => {
+  const { world, owner, runsOn } = copied();
+  world.run(MINUTE);
+  owner.isReplacing = true;
+  world.run(MINUTE);
+  expect(owner.status("hello").problems).toEqual([
+    `${owner.name} is starting: a restore or a push is replacing its data`,
+  ]);
+  owner.isReplacing = false;
+  runsOn(owner);
+});
+
 test("a move waits until its target has verified a copy, and is carried out once", () => {
   const { world, owner, second, runsOn, staysOn, copyNodes } = copied();
   owner.move("hello", owner, second);

@@ -300,6 +300,8 @@ export class ServiceReconciler {
     const isPreparing = order.isStopped && !size.isStopped && this.options.leases.isPreparing?.(this.service);
     const progress: Omit<Attempt, "release"> | undefined = isPreparing
       ? { state: "starting", reason: "it verifies its copy of the data" }
+      : isStandby && this.options.leases.isReplacing?.(this.service)
+      ? { state: "starting", reason: "a restore or a push is replacing its data" }
       : isStandby
       ? { state: "standby", reason: this.options.leases.problem(this.service) ?? "" }
       : isRunning

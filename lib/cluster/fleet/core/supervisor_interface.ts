@@ -121,6 +121,8 @@ export interface FleetLeases {
    * current owner has to keep the lease. Call `Fleet.requestReconcile` when this changes.
    */
   isPreparing?(service: string): boolean;
+  /** Whether a restore or a push is replacing the service's data on this node. */
+  isReplacing?(service: string): boolean;
   /** Whether a command uses the service's data on this node, so that a move would interrupt it. */
   isInUse?(service: string): boolean;
   /** Returns why the release on trial can never start on this node's data, so that it has to be undone. */

@@ -68,6 +68,7 @@ export class SimulatedAgent {
   /** The hints of its copies, by service, and whether it verifies them. */
   readonly copies = new Map<string, CopyHint>();
   isPreparing = false;
+  isReplacing = false;
   /** When each run began, by the first incarnation of that run. */
   readonly #runs: { readonly incarnation: number; readonly startedAtMs: number }[] = [];
   readonly #disk: StoredEntry[] = [];

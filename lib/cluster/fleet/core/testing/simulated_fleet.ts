@@ -190,7 +190,8 @@ export class SimulatedFleet {
         wanted.add(service);
         this.gossip.timeline.after(10 * MS, () => renew(service));
       },
-      holds: (service) => wanted.has(service) && isOwn(service),
+      holds: (service) => wanted.has(service) && isOwn(service) && !node.isReplacing,
+      isReplacing: () => node.isReplacing,
       copyOf: (service) => node.copies.get(service),
       isPreparing: () => node.isPreparing,
       askIsFree: (service, done) =>
