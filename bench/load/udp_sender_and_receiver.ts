@@ -12,7 +12,7 @@ const BURST = 256;
 const [command, port, durationMs] = process.argv.slice(2);
 let count = 0;
 let before = process.cpuUsage();
-const socket = await openDatagramSocket({ host: HOST, port: 0, floodMin: Infinity, onDatagram: () => void count++ });
+const socket = await openDatagramSocket({ host: HOST, port: 0, onDatagram: () => void count++ });
 
 function report(): void {
   const { user, system } = process.cpuUsage(before);

@@ -23,7 +23,6 @@ export {
   describePeer,
   type Dial,
   type DialCandidate,
-  FloodGate,
   FLUSH_BYTES,
   type Link,
   type LinkReceiver,

@@ -31,7 +31,6 @@ export class QueryLoad implements Disposable {
       const socket: DatagramSocket = await openDatagramSocket({
         host: HOST,
         port: 0,
-        floodMin: Infinity,
         onDatagram(datagram) {
           if (datagram.at(-2) !== QUERY_END) return load.#onAnswer(asker, datagram);
           const { transaction } = decodeKrpc(toBinary(datagram))!;

@@ -13,12 +13,6 @@ import {
 } from "../core/mod.ts";
 import { CRYPTOGRAPHY } from "./item_signing.ts";
 
-/**
- * The burst of packets that counts as a flood. This many signed puts take a tenth of a second; eight concurrent lookups
- * get far fewer answers.
- */
-const FLOOD_MIN = 1_024;
-
 const GRACE_MS_MAX = 1 * SECOND;
 
 const pool = new Uint32Array(256);
@@ -65,7 +59,6 @@ export class DhtSocket {
     const udp = await openDatagramSocket({
       host,
       port,
-      floodMin: FLOOD_MIN,
       isIpv6Only: host.includes(":"),
       onDatagram: (datagram, fromPort, fromHost) => opened && opened.#receive(datagram, fromPort, fromHost),
     }).catch((error: unknown) => {

@@ -252,7 +252,6 @@ inLongRun("a live node takes 20,000 mutated packets, does not grow, and serves o
   const socket = await openDatagramSocket({
     host: "127.0.0.1",
     port: 0,
-    floodMin: Infinity,
     onDatagram: (datagram) => answers.set(decodeKrpc(toBinary(datagram))!.transaction, decodeKrpc(toBinary(datagram))),
   });
   const send = (packet: string) => socket.send(toBytes(packet), victim.network.port, "127.0.0.1");

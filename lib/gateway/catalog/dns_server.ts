@@ -93,8 +93,6 @@ async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promi
   const listener = await openDatagramSocket({
     host,
     port,
-    // Turn off the socket's flood protection, because `receive` limits the datagrams itself.
-    floodMin: Infinity,
     onDatagram: (bytes, fromPort, from) => receive({ bytes, from, fromPort }),
   });
   return listener;

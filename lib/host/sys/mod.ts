@@ -53,8 +53,6 @@ export { restrictToOwner } from "./files/restrict_to_owner.ts";
 export { controlGroups } from "./process/own_cgroups.ts";
 export { bootMs, dieAt } from "./process/self_kill_timer.ts";
 export { ignoreDatagramErrors } from "./sockets/ignore_datagram_errors.ts";
-export { dropDatagrams, type DroppedDatagrams } from "./sockets/datagram_filter.ts";
-export { loseNextDatagram } from "./sockets/lose_next_datagram.ts";
 export { shareDatagramPort } from "./sockets/share_datagram_port.ts";
 export { DatagramRing } from "./sockets/io_uring_datagram_ring.ts";
 export { datagramDescriptors, enlargeReceiveBuffer, setSegmentBytes } from "./sockets/datagram_tuning.ts";

@@ -92,8 +92,7 @@ describe("node:tls", () => {
   test("what a client sends behind its own certificate does not make it somebody else", async () => {
     const { atServer } = await handshake(withCertificate(chainWithVictim()));
     expect(verifyIdentity(atServer?.raw, one.trust, NOW_MS)).toEqual(client.identity);
-    // The chain behind it is what was sent, not what was checked.
-    expect(nameOf(atServer?.issuerCertificate)).toBe("treasurer");
+    expect(nameOf(atServer?.issuerCertificate)).toBe("third");
   });
 
   test("a client without a certificate is told by an alert", async () => {
@@ -147,11 +146,11 @@ describe("node:quic", () => {
     expect(atClient?.issuerCertificate).toBeUndefined();
   });
 
-  test("a server is told the second certificate that a client sends, which proves nothing", async () => {
+  test("a server is told the client's own certificate, whatever follows it", async () => {
     const honest = await handshake(client.chainPem);
-    expect(nameOf(honest.atServer)).toBe("third");
+    expect(nameOf(honest.atServer)).toBe("trader");
     const liar = await handshake(chainWithVictim());
-    expect(nameOf(liar.atServer)).toBe("treasurer");
+    expect(nameOf(liar.atServer)).toBe("trader");
   });
 
   test("a proof tells the server who the client is, whatever its chain says", async () => {

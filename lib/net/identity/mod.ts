@@ -30,18 +30,17 @@
  * **One certificate is enough.** An instance's certificate embeds its node's, as a data URI in the X.509 field for the
  * issuer's address. That costs 680 bytes in a handshake. Both certificates then have 1.6 KB: two datagrams, well below
  * what a QUIC server may send before it has validated the address. The reason is that the runtime does not expose a
- * peer's verified chain:
+ * peer's verified chain over QUIC:
  *
- * | Bun 1.4.5                               | which certificate                                       | authentic |
+ * | Bun 1.5.0                               | which certificate                                       | authentic |
  * | --------------------------------------- | ------------------------------------------------------- | --------- |
  * | node:tls, `getPeerX509Certificate()`    | the peer's own                                          | yes       |
- * | node:tls, its `issuerCertificate`       | the next one that the peer has sent, whatever it is     | no        |
+ * | node:tls, its `issuerCertificate`       | the issuer of the peer's own                            | yes       |
  * | node:quic client, `peerCertificate`     | the server's own; `issuerCertificate` is undefined      | yes       |
- * | node:quic server, `peerCertificate`     | the client's **second**: its own is not available       | **no**    |
+ * | node:quic server, `peerCertificate`     | the client's own                                        | yes       |
  *
- * The last row is a trap. The handshake proves only that the client has the key of some instance of the cluster. The
- * client chooses the certificate that the server sees, and can choose anybody's (`bun_peer_certificate_api.test.ts`
- * does). So on QUIC a client proves its identity in its first message (`proveIdentity`): it sends its certificate, and
+ * Nodes up to 0.2.0 run on a Bun whose QUIC server sees only the client's second certificate, which can be anybody's.
+ * So on QUIC a client proves its identity in its first message (`proveIdentity`): it sends its certificate, and
  * signs the certificate that the server presented on this connection. The server answers nothing until `verifyProof`
  * succeeds. Only this server can read the message, and it is useless on another connection.
  *

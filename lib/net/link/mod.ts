@@ -1,7 +1,7 @@
 /**
  * The code that all transports share. `link.ts` is the interface, and `stream_link.ts` implements it over any byte
- * stream. `stall_watch.ts` disconnects a peer that makes no progress, `staggered_dial.ts` tries several addresses and
- * keeps the first that connects, and `udp_flood_gate.ts` keeps a flooded UDP socket from blocking the event loop.
+ * stream. `stall_watch.ts` disconnects a peer that makes no progress, and `staggered_dial.ts` tries several addresses
+ * and keeps the first that connects.
  *
  * **Sending.** Frames are encoded in place, into the link's buffer. The first commit of an event-loop tick schedules
  * one flush in a microtask, so all frames of the tick are sent in one system call. Above FLUSH_BYTES they are sent
@@ -20,7 +20,6 @@
  * **Invariants.** `onClose` is called exactly once, and last. Frames arrive in order, each exactly once, and none after
  * `destroy` or `close`. `committedBytes - queuedBytes` never counts a byte that the kernel did not accept.
  */
-export { FloodGate } from "./udp_flood_gate.ts";
 export {
   type AnonymousPeer,
   describePeer,

@@ -3,12 +3,6 @@ import { isIP } from "node:net";
 import { CellError, formatAddress } from "../../base/mod.ts";
 import type { QuicAddress } from "./runtime_bindings.ts";
 
-/** Splits the output of `formatAddress` into host and port. */
-export function splitAddress(address: string): { readonly host: string; readonly port: number } {
-  const colon = address.lastIndexOf(":");
-  return { host: address.slice(0, colon).replace(/^\[|\]$/g, ""), port: Number(address.slice(colon + 1)) };
-}
-
 /** Formats one of the runtime's QUIC addresses as `HOST:PORT`. */
 export function describeAddress({ address, port }: QuicAddress): string {
   return formatAddress(address, port);

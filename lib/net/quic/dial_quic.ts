@@ -62,8 +62,7 @@ export type Begin = (given: DialQuicOptions, options: QuicOptions, handshake: Ou
 
 async function connect(given: DialQuicOptions, options: QuicOptions, handshake: OutboundHandshake): Promise<void> {
   const [quic, host] = await Promise.all([loadQuic(), resolveHost(given.host)]);
-  // Check the route first: while the kernel refuses a packet, the runtime (Bun 1.4.5) stalls all outgoing connections
-  // of this process.
+  // Check the route first, because the runtime does not report a packet that the kernel refuses.
   const reason = await whyUnroutable(host, given.port);
   if (handshake.isSettled) return;
   if (reason !== undefined) {

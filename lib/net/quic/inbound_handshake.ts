@@ -116,7 +116,7 @@ export class InboundHandshake implements QuicStreamOwner {
     const endorsement = isRenewed ? endorse(current, shownCertificate) : new Uint8Array(0);
     this.decide(undefined);
     send(bytes, encodeIntroduction(IntroductionKind.admitted, endorsement));
-    const link = new QuicLink(bytes, peerOf(identity, address), undefined, listener);
+    const link = new QuicLink(bytes, peerOf(identity, address), undefined);
     if (rest.length > 0) link.onData(rest);
     return link;
   }

@@ -2,7 +2,6 @@ import { constants } from "node:os";
 import { CellError, type Code, formatAddress } from "../../base/mod.ts";
 import { type Credentials, RefusalLog, type Trust } from "../identity/mod.ts";
 import { ignoreDatagramErrors, shareDatagramPort } from "../../host/sys/mod.ts";
-import { FloodGate } from "../link/mod.ts";
 import { type CredentialsSource, type ListenTlsOptions, portsOf, type TlsListener } from "../tls/mod.ts";
 import { SecondAddressSockets } from "../udp/mod.ts";
 import { InboundHandshake } from "./inbound_handshake.ts";
@@ -66,7 +65,6 @@ class PortListener implements QuicListener, ListenerContext {
   address = "";
   private readonly handshakes = new Set<InboundHandshake>();
   private readonly refusals: RefusalLog;
-  private readonly gate = new FloodGate(() => this.port, "handshakes");
   /**
    * The credentials that all of the listener's sockets present, including sockets opened after the certificate was
    * renewed.
@@ -155,7 +153,6 @@ class PortListener implements QuicListener, ListenerContext {
   }
 
   private accept(session: QuicSession): void {
-    this.gate.onDatagram();
     // Open sockets for any new addresses of this machine. If the client sent to such an address, its next packet then
     // reaches the right socket.
     void this.seconds.refresh();

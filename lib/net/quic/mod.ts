@@ -24,10 +24,9 @@
  * **Unauthenticated peers.** A client is unauthenticated from its first packet until its proof. A listener has at most
  * `unauthenticatedMax` such clients, each for at most `handshakeMs`; one more evicts the oldest. So a flood of
  * unfinished handshakes keeps a client out only if that many arrive during the client's own handshake. The runtime
- * answers each Initial packet (0.2 ms of CPU) before it calls our code, even when it is set to `busy`, and does nothing
- * else while more arrive. So after 50 ms the kernel drops Initial packets for a while (`FloodGate`): existing
- * connections continue, and new ones need several attempts or use TLS. An invalid datagram costs 3 to 5 us and is not
- * reported; 200,000 a second would still keep a process busy. A firewall's rate limit helps against both floods.
+ * answers each Initial packet (0.2 ms of CPU) before it calls our code, even when it is set to `busy`. An invalid
+ * datagram costs 3 to 5 us and is not reported. Timers and existing connections continue during a flood of either, but
+ * it keeps a core busy. A firewall's rate limit helps against both.
  *
  * **Turned down.**
  * - Signing the TLS exporter as the proof: the runtime exposes it only in its key log, which is for debugging.
@@ -52,11 +51,7 @@
  * - Two endpoints answer each other's stateless resets with stateless resets, ten thousand a second, so resets are
  *   disabled. A crashed peer is therefore detected only by the idle timeout. An ICMP "unreachable" does not close a
  *   connection either.
- * - When the kernel refuses a packet (no route, or a local firewall), the runtime treats that as a full buffer. It
- *   sends nothing more through the socket, and retries the same packet a second later. So `shared_socket_unblocker.ts`
- *   detects the stall, and `flush_held_packets.ts` discards the refused packet: the other connections wait for 50 ms
- *   instead of up to 11 s. On macOS a packet cannot be discarded, so they wait until the packet's connection or
- *   handshake has ended.
+ * - A packet that the kernel refuses (no route, or a local firewall) counts as lost, and is not reported.
  * - By default the runtime shares one socket among all outgoing connections. If that is bound to IPv6, it is also used
  *   for IPv4 addresses, and nothing arrives.
  * - There is no `ref` and `unref`: a socket with connections keeps the process alive (`unref_linger.ts`).

@@ -130,7 +130,6 @@ export class OutboundHandshake implements QuicStreamOwner {
       this.bytes!,
       peerOf(this.verifyServer(body), this.address),
       this.options.unrefLingerMs,
-      { credentials: this.given.credentials, options: this.options },
     );
     this.isSettled = true;
     if (rest.length > 0) link.onData(rest);

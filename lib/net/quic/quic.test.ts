@@ -1,7 +1,6 @@
-import { afterEach, expect, jest, spyOn, test } from "bun:test";
+import { afterEach, expect, jest, test } from "bun:test";
 import { join } from "node:path";
 import { pollUntil } from "../testing/poll_until.ts";
-import { SharedSocketUnblocker } from "./shared_socket_unblocker.ts";
 import { EchoClient, QuicWorld, until } from "./testing/mod.ts";
 
 afterEach(() => void jest.useRealTimers());
@@ -130,15 +129,4 @@ test("a script whose links are let go of ends by itself", async () => {
   // Above all no warning that QUIC is experimental.
   expect(await script.stderr.text()).toBe("");
   await until(() => world.accepted[0]!.queuedBytes === 0);
-});
-
-test("a link that has nothing to send does not make its socket look stalled", async () => {
-  await using world = await QuicWorld.create();
-  const client = new EchoClient(await world.dial((await world.listen()).port));
-  await client.ask(1);
-  using onSend = spyOn(SharedSocketUnblocker.prototype, "onSend");
-  await client.ask(2);
-  client.link.flush();
-  // Once for the question, and once for its echo.
-  expect(onSend).toHaveBeenCalledTimes(2);
 });

@@ -1,36 +1,22 @@
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError } from "../../base/mod.ts";
 import { type NodeId, shortId, type VerifiedIdentity } from "../identity/mod.ts";
-import { lost, type RemotePeer, StreamLink } from "../link/mod.ts";
-import { splitAddress } from "./address.ts";
+import { type RemotePeer, StreamLink } from "../link/mod.ts";
 import { CloseCode, REASON_LENGTH_MAX } from "./close_codes.ts";
-import { type ConnectionBasis, sendHeldPackets } from "./flush_held_packets.ts";
 import type { QuicByteStream } from "./quic_stream.ts";
-import type { QuicEndpoint } from "./runtime_bindings.ts";
-import { SharedSocketUnblocker } from "./shared_socket_unblocker.ts";
 import { unrefLinger } from "./unref_linger.ts";
-import { whyUnroutable } from "./route_check.ts";
-
-/** The interval between route checks while this machine can send to none of its peers. */
-const ASK_AGAIN_MS = 1 * SECOND;
 
 /** Every connection of this process that carries frames. */
 const links = new Set<QuicLink>();
 
 /** A link over the one stream of a QUIC connection. */
 export class QuicLink extends StreamLink<RemotePeer> {
-  private readonly sendWatch: SharedSocketUnblocker | undefined;
-
   constructor(
     private readonly bytes: QuicByteStream,
     peer: RemotePeer,
     /** How long a dialed link stays open after `unref`. Undefined for an accepted link, which the peer closes. */
     private readonly unrefLingerMs: number | undefined,
-    basis: ConnectionBasis,
   ) {
     super(bytes, peer, "quic");
-    if (bytes.endpoint !== null) {
-      this.sendWatch = SharedSocketUnblocker.of(bytes.endpoint, (endpoint) => freeOthers(endpoint, basis));
-    }
     links.add(this);
     bytes.handOver({
       onData: (chunk) => this.onData(chunk),
@@ -41,13 +27,6 @@ export class QuicLink extends StreamLink<RemotePeer> {
 
   get rttMs(): number | undefined {
     return this.bytes.rttMs;
-  }
-
-  override flush(): void {
-    // Notify the stall detector before the flush, which may already send the packet. Otherwise it would keep polling
-    // until a further packet is sent. An empty flush, as after each read, sends no packet and would look like a stall.
-    if (this.queuedBytes > 0) this.sendWatch?.onSend();
-    super.flush();
   }
 
   override ref(): void {
@@ -68,43 +47,6 @@ export class QuicLink extends StreamLink<RemotePeer> {
   expel(error: CellError): void {
     this.bytes.destroy(CloseCode.refused, error.message.slice(0, REASON_LENGTH_MAX));
     this.destroy(error);
-  }
-}
-
-/** Unblocks a socket's connections, and closes those without a route. Returns whether the kernel refused a packet. */
-async function freeOthers(endpoint: QuicEndpoint, basis: ConnectionBasis): Promise<boolean> {
-  // This fails on a closed listener, because `sendHeldPackets` has to create a dummy connection on the socket.
-  const lost = await sendHeldPackets(endpoint, basis).catch(() => undefined);
-  if (lost !== 0) void endCutOff();
-  return lost !== undefined && lost > 0;
-}
-
-/** Whether `endCutOff` is running. */
-let isAsking = false;
-
-/**
- * Closes the connections to peers to which this machine has lost its route, so that their callers need not wait for the
- * idle timeout. If all peers are unreachable, the connections stay, in case the network returns in time.
- */
-async function endCutOff(): Promise<void> {
-  if (isAsking) return;
-  isAsking = true;
-  const reasons = new Map<string, string>();
-  const hosts = new Map([...links].map(({ peer }) => {
-    const { host, port } = splitAddress(peer.address);
-    return [host, port];
-  }));
-  for (const [host, port] of hosts) {
-    const reason = await whyUnroutable(host, port);
-    if (reason !== undefined) reasons.set(host, reason);
-  }
-  isAsking = false;
-  if (reasons.size === 0) return;
-  if (reasons.size === hosts.size) return void setTimeout(() => void endCutOff(), ASK_AGAIN_MS).unref();
-  for (const link of links) {
-    const { host } = splitAddress(link.peer.address);
-    const reason = reasons.get(host);
-    if (reason !== undefined) link.destroy(lost(`this machine cannot send to ${host} any more (${reason})`));
   }
 }
 

@@ -3,7 +3,7 @@ import { type ByteStream, lost } from "../link/mod.ts";
 import { CloseCode, endError } from "./close_codes.ts";
 import { FlowWindow } from "./flow_window.ts";
 import { IDLE_MS_MIN } from "./quic_options.ts";
-import { DRAINABLE, type QuicEndpoint, type QuicSession, type QuicStream } from "./runtime_bindings.ts";
+import { DRAINABLE, type QuicSession, type QuicStream } from "./runtime_bindings.ts";
 
 /** How long an ended connection waits for its peer to have read all and to close it. */
 export const END_LINGER_MS = 2 * SECOND;
@@ -55,11 +55,6 @@ export class QuicByteStream implements ByteStream {
     stream.onerror = () => {};
     session.closed.then(() => this.onSessionClosed(undefined), (error: Error) => this.onSessionClosed(error));
     void this.read();
-  }
-
-  /** The socket of the connection; null once it is over. */
-  get endpoint(): QuicEndpoint | null {
-    return this.session.endpoint;
   }
 
   /** QUIC's smoothed round trip (RFC 9002, section 5.3); undefined once the connection is over. */

@@ -62,11 +62,7 @@ export interface QuicSession {
   readonly opened: Promise<QuicHandshake>;
   readonly closed: Promise<void>;
   readonly destroyed: boolean;
-  readonly endpoint: QuicEndpoint | null;
-  /**
-   * On a client, the server's certificate. On a server, the SECOND certificate of the client's chain, which must never
-   * be trusted.
-   */
+  /** The peer's own certificate. */
   readonly peerCertificate: X509Certificate | undefined;
   onerror: ((error: Error) => void) | undefined;
   onstream: ((stream: QuicStream) => void) | undefined;
@@ -81,17 +77,10 @@ export interface QuicEndpoint {
   readonly address: QuicAddress | undefined;
   readonly destroyed: boolean;
   readonly closed: Promise<void>;
-  readonly stats: QuicEndpointStats;
   /** Stops accepting connections, and closes after the last one has ended. */
   close(): Promise<void>;
   /** Ends all of its connections. */
   destroy(error?: Error): Promise<void>;
-}
-
-/** The packet counters of an endpoint. */
-export interface QuicEndpointStats {
-  readonly packetsReceived: bigint;
-  readonly packetsSent: bigint;
 }
 
 /** The options for creating an endpoint. */

@@ -23,11 +23,6 @@ export interface DatagramOptions {
   readonly publicHost?: string | undefined;
   /** The implementation to use. @default $CELL_UDP, else "runtime" */
   readonly kind?: UdpKind;
-  /**
-   * The minimum number of datagrams in one tick that counts as a flood. With fewer, the process may just have been
-   * starved of CPU. @default 8
-   */
-  readonly floodMin?: number;
   /** Receives each datagram. The callback may keep the bytes. */
   onDatagram(datagram: Uint8Array, port: number, host: string): void;
 }

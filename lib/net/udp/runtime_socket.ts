@@ -1,5 +1,4 @@
 import { datagramDescriptors, ignoreDatagramErrors, shareDatagramPort } from "../../host/sys/mod.ts";
-import { FloodGate } from "../link/mod.ts";
 import { type BoundSocket, DATAGRAM_BYTES_MAX, type DatagramOptions } from "./datagram_socket.ts";
 
 /** The flag that node:dgram passes for `ipv6Only` (Bun 1.4.5); the runtime does not declare it. */
@@ -10,12 +9,11 @@ const IPV6_ONLY = 8;
  * must be 0.
  */
 export async function bindRuntimeSocket(
-  { host, port, isIpv6Only, floodMin, onDatagram }: DatagramOptions,
+  { host, port, isIpv6Only, onDatagram }: DatagramOptions,
   sharedPort?: number,
 ): Promise<BoundSocket> {
   // Note the existing sockets at this port, such as one of the other IP family, to tell the new socket from them.
   const others = port === 0 ? [] : datagramDescriptors(port);
-  const gate = new FloodGate(() => sharedPort ?? socket.port, "all", floodMin);
   const socket: Bun.udp.Socket<"buffer"> = await Bun.udpSocket({
     hostname: host,
     port,
@@ -23,7 +21,6 @@ export async function bindRuntimeSocket(
     ...(isIpv6Only && { flags: IPV6_ONLY }),
     socket: {
       data(_, datagram, fromPort, fromHost) {
-        gate.onDatagram();
         if (datagram.length <= DATAGRAM_BYTES_MAX) onDatagram(datagram, fromPort, fromHost);
       },
       // Ignore errors about earlier datagrams. The protocols above detect peers that do not answer.

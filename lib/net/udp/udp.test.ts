@@ -14,7 +14,6 @@ async function open(kind: UdpKind, options: Partial<DatagramOptions> = {}) {
     host: HOST,
     port: 0,
     kind,
-    floodMin: Infinity,
     onDatagram(datagram, port, host) {
       heard.push({ text: Buffer.from(datagram).toString(), port, host });
       notifier.notify();

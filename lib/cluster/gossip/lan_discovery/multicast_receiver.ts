@@ -1,6 +1,5 @@
 import { createSocket, type Socket } from "node:dgram";
 import { errorCode, formatAddress } from "../../../base/mod.ts";
-import { FloodGate } from "../../../net/mod.ts";
 import type { DatagramReceiver } from "../transport/udp_socket.ts";
 import { ownInterfaces } from "./network_interfaces.ts";
 import type { MulticastOptions } from "./multicast_options.ts";
@@ -21,11 +20,7 @@ export class MulticastReceiver {
    */
   static async open(options: MulticastOptions, onDatagram: DatagramReceiver): Promise<MulticastReceiver> {
     const socket = createSocket({ type: "udp4", reuseAddr: true });
-    const gate = new FloodGate(() => options.port, "all");
-    socket.on("message", (datagram, { address, port }) => {
-      gate.onDatagram();
-      onDatagram(datagram, formatAddress(address, port));
-    });
+    socket.on("message", (datagram, { address, port }) => onDatagram(datagram, formatAddress(address, port)));
     const bound = Promise.withResolvers<void>();
     socket.once("error", bound.reject);
     socket.bind(options.port, options.group, bound.resolve);

@@ -1,20 +1,16 @@
 import { expect, test } from "bun:test";
-import { FloodGate } from "../mod.ts";
 import { Flood } from "../testing/handshake_flood.ts";
 
 /** What it costs to deal with a datagram: more than it costs to send one. */
 const WORK_MS = 0.2;
 
-// Other kernels have no filters: there a flood holds up what it comes to.
-test.if(process.platform === "linux")("timers fire while datagrams come faster than they are dealt with", async () => {
+test("timers fire while datagrams come faster than they are dealt with", async () => {
   let heard = 0;
   let isHeardAgain = false;
-  const gate = new FloodGate(() => socket.port, "all");
   const socket = await Bun.udpSocket({
     hostname: "127.0.0.1",
     socket: {
       data(_, datagram) {
-        gate.onDatagram();
         heard++;
         isHeardAgain ||= datagram.toString() === "later";
         for (const endMs = performance.now() + WORK_MS; performance.now() < endMs;);
@@ -27,7 +23,6 @@ test.if(process.platform === "linux")("timers fire while datagrams come faster t
   for (let fired = 0; fired < 5; fired++) await Bun.sleep(1);
   expect(flood.isOver).toBe(false);
   flood[Symbol.dispose]();
-  // It was shut out, and is heard again.
   while (!isHeardAgain) {
     sender.send("later", socket.port, "127.0.0.1");
     await Bun.sleep(1);
