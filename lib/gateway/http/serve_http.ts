@@ -12,7 +12,15 @@ import { allowOrigin, preflightResponse } from "./cors.ts";
 import { CallHandler } from "./call_handler.ts";
 import { Outage } from "./outage_errors.ts";
 import { ServiceClients } from "./service_clients.ts";
-import { hostName, HttpProxy, IDLE_SECONDS, SiteDirectory, type SiteMatch, statusResponse } from "../proxy/mod.ts";
+import {
+  FIRST_HEADERS_SECONDS,
+  hostName,
+  HttpProxy,
+  IDLE_SECONDS,
+  SiteDirectory,
+  type SiteMatch,
+  statusResponse,
+} from "../proxy/mod.ts";
 import { type ClientSocket, SOCKET_HANDLER } from "../websocket/mod.ts";
 import { decodedSegment, type RequestTarget, requestTarget } from "./request_target.ts";
 import { SiteHandler } from "./site_handler.ts";
@@ -57,7 +65,7 @@ export async function serveHttp(gateway: Gateway): Promise<StartedPart & SiteSer
       port: address.port,
       development: false,
       reusePort: false,
-      idleTimeout: IDLE_SECONDS,
+      idleTimeout: FIRST_HEADERS_SECONDS,
       // Disable the runtime's body limit, because a stream of JSON lines may be endless. `request_body.ts` enforces the
       // limits.
       maxRequestBodySize: Number.MAX_SAFE_INTEGER,
@@ -102,6 +110,7 @@ class Dispatcher {
 
   /** Answers a request. Resolves to undefined after a WebSocket upgrade. */
   answer(request: Request, server: Server): Promise<Response | undefined> {
+    server.timeout(request, IDLE_SECONDS);
     const target = requestTarget(request.url);
     const host = request.headers.get("host");
     const match = this.sites.find(host, target.path);

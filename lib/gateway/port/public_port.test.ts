@@ -72,6 +72,15 @@ function certifiedName(port: number, servername: string): Promise<unknown> {
   return dialTls(port, servername).then((socket) => socket.getPeerCertificate().subject.CN, () => "none");
 }
 
+test("pipelined requests are all answered, also behind a body with a trailer", async () => {
+  const socket = await dial((await open()).port);
+  socket.write(
+    "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n4\r\ndata\r\n0\r\nX-Sum: 1\r\n\r\n" +
+      "GET / HTTP/1.1\r\nHost: a\r\n\r\nGET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n",
+  );
+  expect((await socket.toArray()).join("").match(/hello/g)).toHaveLength(3);
+});
+
 test("a name gets its own certificate, else a wildcard, else none", async () => {
   const opened = await open([]);
   expect(await certifiedName(opened.port, SHOP.host)).toBe("none");

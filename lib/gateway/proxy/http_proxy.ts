@@ -39,6 +39,11 @@ import { lacksAsset, VisitorRouter } from "./visitor_router.ts";
  * request.
  */
 export const IDLE_SECONDS = 65;
+/**
+ * The time for the headers of a connection's first request, which the runtime rounds up to 12 s. A server that sets it
+ * as its `idleTimeout` must give each request `IDLE_SECONDS`, which HTTP/1 then keeps for the connection.
+ */
+export const FIRST_HEADERS_SECONDS = 10;
 /** The header that the proxy adds to its 503 responses, which tells clients when to retry. */
 export const RETRY_AFTER: Record<string, string> = { "Retry-After": "5" };
 /** The maximum number of log lines about failed requests per minute. */

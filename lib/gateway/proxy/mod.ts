@@ -22,7 +22,7 @@
  * responses that wait for their client, each have a limit.
  */
 export { statusResponse } from "./client_response.ts";
-export { HttpProxy, IDLE_SECONDS, RETRY_AFTER } from "./http_proxy.ts";
+export { FIRST_HEADERS_SECONDS, HttpProxy, IDLE_SECONDS, RETRY_AFTER } from "./http_proxy.ts";
 export { ClientWaits, heldBytesOf } from "./client_waits.ts";
 export { CALLS_MAX } from "./lanes.ts";
 export { GZIP_BYTES_MIN, takesGzip } from "./response_compression.ts";

@@ -8,6 +8,7 @@ import type { PortHandlers } from "../port/mod.ts";
 import {
   CALLS_MAX,
   ClientWaits,
+  FIRST_HEADERS_SECONDS,
   heldBytesOf,
   hostName,
   IDLE_SECONDS,
@@ -77,11 +78,12 @@ export class PublicRequests {
       fetch: (request, server) => this.#answer(request, server, isSecure),
       error: (error) => this.#failure(error),
       websocket: SOCKET_HANDLER,
-      idleTimeout: IDLE_SECONDS,
+      idleTimeout: FIRST_HEADERS_SECONDS,
     };
   }
 
   async #answer(request: Request, server: Server, isSecure: boolean): Promise<Response | undefined> {
+    server.timeout(request, IDLE_SECONDS);
     const beganAtMs = performance.now();
     const target = requestTarget(request.url);
     const head = this.serving.proxy.headOf(request, server, target.text);
