@@ -1,7 +1,15 @@
 import { version } from "../../package.json" with { type: "json" };
 import { CellError, toCellError } from "../base/mod.ts";
 import { isOffered, storedSourceFile, storeSource } from "../project/package/mod.ts";
-import { buildIsolated, type PackageSource, sourceBytes, sourceOfBytes, type SourceProvider } from "./build/mod.ts";
+import {
+  buildIsolated,
+  earlierRuntime,
+  hadEarlierRuntime,
+  type PackageSource,
+  sourceBytes,
+  sourceOfBytes,
+  type SourceProvider,
+} from "./build/mod.ts";
 import type { PublishedRelease } from "./core/mod.ts";
 import { peerSourceProviders } from "./peers/mod.ts";
 import { assertSigned, bytesIfThere, signedSources } from "./authors/mod.ts";
@@ -48,7 +56,7 @@ export async function verifyRelease(
       // that the build leaves unread.
       const bytes = sourceBytes(source);
       assertSigned(bytes, seals);
-      const { sha256 } = await buildIsolated(source, buildCommand);
+      const sha256 = await rebuiltHash(release, source, buildCommand);
       if (sha256 === release.package) {
         if (isOffered(sha256)) storeSource(sha256, bytes);
         return { source, from: provider.name, warnings };
@@ -68,6 +76,17 @@ export async function verifyRelease(
     : [`cell ${release.cell} built it, and this is cell ${version}: try that version`];
   const summary = `${title}: no source gives the signed package ${release.package.slice(0, 8)}`;
   throw new CellError("DATA_LOSS", [summary, ...warnings, ...versions].join("\n"));
+}
+
+/** Builds a release's source, with the bundler of the release's time if today's gives other bytes. */
+async function rebuiltHash(
+  release: PublishedRelease,
+  source: PackageSource,
+  command: readonly string[],
+): Promise<string> {
+  const { sha256 } = await buildIsolated(source, command);
+  if (sha256 === release.package || !hadEarlierRuntime(release.cell)) return sha256;
+  return (await buildIsolated(source, command, await earlierRuntime())).sha256;
 }
 
 /** Yields the source providers in order. Peers are looked up only if no mirror had the source. */

@@ -71,6 +71,7 @@ export {
 } from "./runner/mod.ts";
 export {
   aliasOf,
+  bundlerMode,
   cacheSchema,
   compilePlugin,
   importFile,

@@ -162,3 +162,4 @@ export { settingTexts, type SettingValues } from "./config/setting_texts.ts";
 export { PROGRAM_FORMAT } from "./format/manifest.ts";
 export { type DataSettings, dataSettings } from "./config/data_settings.ts";
 export { type BuildStage, mergeOverrides } from "./config/stage_config.ts";
+export { BUNDLER_VARIABLE } from "./bundler/import_graph.ts";

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { runChild } from "../../host/sys/mod.ts";
 import { CellError, type Code, MINUTE, toCellError } from "../../base/mod.ts";
 import type { GitFiles } from "../git/mod.ts";
-import { packageFiles } from "../../project/package/mod.ts";
+import { BUNDLER_VARIABLE, packageFiles } from "../../project/package/mod.ts";
 import { type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
 import { foldersAbove } from "../../host/file_trust/mod.ts";
 import type { WorkingSource } from "./collect_source.ts";
@@ -40,18 +40,20 @@ type Answer = Built | { problems: readonly Problem[] } | { code: Code; message: 
 
 /**
  * Builds a service reproducibly: in a fixed folder layout, in a child process with an empty home, and without the
- * variables that affect the bundler. `command` must call `serveBuild`. Throws like `collectSource` and `rebuildSource`.
+ * variables that affect the bundler. `command` must call `serveBuild`. `bundler` is another Bun executable to bundle
+ * with. Throws like `collectSource` and `rebuildSource`.
  */
 export async function buildIsolated(
   from: WorkingSource | PackageSource,
   command: readonly string[],
+  bundler?: string,
 ): Promise<IsolatedBuild> {
   const folder = mkdtempSync(join(bareFolder(), "cell-build-"));
   try {
     if ("files" in from) writeFileSync(join(folder, SOURCE_FILE), sourceBytes(from));
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !HEEDED_VARIABLE.test(name)));
     const child = await runChild(command, {
-      env: { ...env, CELL_HOME: join(folder, HOME_FOLDER) },
+      env: { ...env, CELL_HOME: join(folder, HOME_FOLDER), [BUNDLER_VARIABLE]: bundler },
       stdin: Buffer.from(JSON.stringify("files" in from ? null : from)),
       timeout: BUILD_MS_MAX,
     });

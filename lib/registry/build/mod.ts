@@ -7,6 +7,7 @@
  * `collect_source.ts` and `rebuild_source.ts` on demand.
  */
 export type { WorkingSource } from "./collect_source.ts";
+export { earlierRuntime, hadEarlierRuntime } from "./earlier_runtime.ts";
 export { buildIsolated, type IsolatedBuild, serveBuild } from "./isolated_build.ts";
 export {
   layOut,

@@ -57,6 +57,12 @@ export function looseMetadataPlugin(tsconfigText: string, rewritten: Set<string>
   };
 }
 
+/** The option that makes the bundler choose the same JSX runtime as Bun does when it runs the source. */
+export function bundlerMode(): { readonly development: boolean } {
+  // Cell's own build would replace `process.env.NODE_ENV` with a constant.
+  return { development: Bun.env["NODE_ENV"] !== "production" };
+}
+
 /** Compiles one module, with a source map for stack traces. Throws the bundler's errors. */
 async function compiled(path: string, tsconfigText: string): Promise<string> {
   using tsconfig = rereadableFile("tsconfig.json", tsconfigText);
@@ -67,6 +73,7 @@ async function compiled(path: string, tsconfigText: string): Promise<string> {
     tsconfig: tsconfig.path,
     sourcemap: "inline",
     env: "disable",
+    ...bundlerMode(),
     define: { "process.env.NODE_ENV": "process.env.NODE_ENV", "import.meta.main": String(path === Bun.main) },
   });
   return withLooseMetadata(await outputs[0]!.text());

@@ -16,7 +16,7 @@
  * **Types are read in a child process**, because the compiler would otherwise hold tens of megabytes for the life of
  * the service. A cached schema needs no child, and loads in a few milliseconds.
  */
-export { compilePlugin, looseMetadataPlugin } from "./compile_plugin.ts";
+export { bundlerMode, compilePlugin, looseMetadataPlugin } from "./compile_plugin.ts";
 export { type Exports, importFile, SLOW_IMPORT_MS } from "./import_file.ts";
 export { cacheSchema, readSourceSchema } from "./read_source_schema.ts";
 export { resolveSourceFile } from "./resolve_source_file.ts";

@@ -11,6 +11,9 @@ import {
   SERVICE_PREFIX,
 } from "./run_bundler.ts";
 
+/** Names another Bun executable whose bundler builds the package, to reproduce a package of an earlier Cell. */
+export const BUNDLER_VARIABLE = "CELL_BUNDLER";
+
 const NO_MACROS: MacroUse = { calls: [], modules: [], printed: [] };
 /** The maximum number of bundler runs. Each run finds failures that earlier failures had hidden. */
 const ROUNDS_MAX = 8;
@@ -91,7 +94,9 @@ async function runAnywhere(
   run: BundlerRun,
   macroCommand: readonly string[] | undefined,
 ): Promise<{ result: BundlerResult; macros: MacroUse }> {
-  const result = await runBundler(run);
+  const runtime = process.env[BUNDLER_VARIABLE];
+  const result =
+    await (runtime ? (await import("./other_runtime.ts")).runInOtherRuntime(runtime, run) : runBundler(run));
   const hasMacros = result.errors.some((error) => isRefusedMacro(error) && !isInstalled(error.position?.file ?? ""));
   return hasMacros && macroCommand !== undefined
     ? await runWithMacros(macroCommand, run)

@@ -1,6 +1,6 @@
 import type { BunPlugin } from "bun";
 import type { BunTsconfigOptions } from "../../../schema/typescript/mod.ts";
-import { looseMetadataPlugin, tsconfigText } from "../../../service/mod.ts";
+import { bundlerMode, looseMetadataPlugin, tsconfigText } from "../../../service/mod.ts";
 import { rereadableFile } from "../../../host/sys/mod.ts";
 import { foreignCodePlugins } from "../../../host/file_trust/mod.ts";
 
@@ -61,6 +61,7 @@ export async function runBundler(
     external: ["cell", `${SERVICE_PREFIX}*`, ...external],
     // Code sees the environment of the instance, not that of the machine that built it.
     env: "disable",
+    ...bundlerMode(),
     define: { "process.env.NODE_ENV": "process.env.NODE_ENV" },
     tsconfig: tsconfig.path,
     plugins: [
@@ -90,7 +91,7 @@ export function isRefusedMacro({ message }: Pick<BundlerError, "message">): bool
 
 /** Whether a runtime error means that a macro or its module has thrown. Such an error lacks the macro's own message. */
 export function isMacroFailure(message: string): boolean {
-  return /cannot coerce Exception|macro threw exception|"MacroLoadError" error in macro/.test(message);
+  return /This macro threw an exception|The macro failed: MacroLoadError/.test(message);
 }
 
 async function outputOf(output: Bun.BuildArtifact): Promise<BundlerOutput> {
