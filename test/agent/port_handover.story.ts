@@ -283,11 +283,12 @@ test("ps and health begin with the error of a service whose port another program
   const sources = { refused: web("refused"), quitter: `export function version(): string { return ""; }\n${quitter}` };
   for (const [name, source] of Object.entries(sources)) {
     expect((await machine.cell(["deploy", machine.write(`${name}.ts`, source)])).exit).toBe(1);
-    const error = new RegExp(`^(?:${name}@1 did not start: )?Error: .*port ${port}.* in use`);
+    const complaint = name === "refused" ? `.*already in use 127.0.0.1:${port}` : `.*port ${port}.* in use`;
+    const error = new RegExp(`^(?:${name}@1 did not start: )?Error: ${complaint}`);
     const [, headline = ""] = (await machine.ok(["ps", name])).stdout.split(/^.* is crash-looping: .*\n {2}/m);
     expect(headline).toMatch(error);
     expect((await machine.cell(["health"])).stdout).toMatch(
-      new RegExp(`${name}@1 is crash-looping: .*exited with code 1: Error: .*port ${port}.* in use`),
+      new RegExp(`${name}@1 is crash-looping: .*exited with code 1: Error: ${complaint}`),
     );
     await machine.ok(["rm", name]);
   }

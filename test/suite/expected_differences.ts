@@ -31,6 +31,10 @@ export const EXPECTED_DIFFERENCES: Readonly<Record<string, readonly Difference[]
     ],
     reason: "`cell health --json` has the new field `findings`, and the test allows no further field.",
   }, {
+    file: "test/agent/port_handover.story.ts",
+    titles: ["ps and health begin with the error of a service whose port another program has"],
+    reason: "Cell quotes the service's own error, and node:http of Bun 1.5 words it as Node does.",
+  }, {
     file: "cmd/guide/guide.test.ts",
     titles: ["the binary lists every page for users under a topic of its own"],
     reason: "The manual has new pages, and the test allows only those of its own commit.",
