@@ -562,6 +562,15 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../project/new.ts"),
   },
   {
+    name: "import",
+    group: "Development",
+    usage: "import [FOLDER]",
+    summary: "write cell.toml for an existing project",
+    operands: ["file"],
+    remote: "local",
+    load: () => import("../project/import.ts"),
+  },
+  {
     name: "bench",
     group: "Development",
     usage: "bench SERVICE METHOD [ARG...]",

@@ -1,4 +1,21 @@
 /**
- * `cell import`: reads a project that was not written for Cell, and proposes its `cell.toml` files.
+ * `cell import`: reads a project that was not written for Cell, and writes its `cell.toml` files.
+ *
+ * **A kind of project is a row** of `kinds.ts`. It reads files and returns a proposal (`proposal.ts`): settings, the
+ * choices behind them, and the work that is left to the user. `write_files.ts` alone changes the disk.
+ *
+ * **A language gives a recipe for one process** (`languages/`). The recipe for the project's server becomes a single
+ * service. A Procfile asks for one recipe for each of its lines, so both share their builds.
+ *
+ * **Invariants.** An import runs none of the project's code, overwrites no file, publishes no host, and copies no value of
+ * a secret.
+ *
+ * **Turned down.**
+ * - Detecting the framework at each deploy, as buildpacks do: a new version of Cell could then change how a project runs,
+ *   and the user would have no place to correct a wrong guess.
+ * - Parsing the sources: that takes a parser for each language. Patterns find the usual forms, and the user reads the result.
  */
+export { type Import, markersIn, processListsIn, proposeImport } from "./kinds.ts";
+export { ProjectFolder } from "./project_folder.ts";
 export type { Todo } from "./proposal.ts";
+export { planFiles, writeFiles } from "./write_files.ts";

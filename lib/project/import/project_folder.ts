@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, type Stats, statSync } from "node:fs";
-import { basename, resolve } from "node:path";
-import { CellError, decodeText, MIB, orElse, toCellError } from "../../base/mod.ts";
-import { isServiceName } from "../../host/home/mod.ts";
+import { basename, join, resolve } from "node:path";
+import { CellError, COMMAND_SERVICE, decodeText, MIB, orElse, toCellError, tolerating } from "../../base/mod.ts";
+import { isServiceName, NUCLEUS, serviceNameOf } from "../../host/home/mod.ts";
 
 /** The size of the largest file that an import reads. */
 const FILE_BYTES_MAX = 4 * MIB;
@@ -17,7 +17,7 @@ export class ProjectFolder {
 
   constructor(path: string) {
     this.path = resolve(path);
-    this.name = validName(basename(this.path));
+    this.name = tolerating(CellError, () => serviceNameOf(join(this.path, "index.ts"))) ?? validName(basename(this.path));
   }
 
   /** Whether `path` is a regular file, or a link to one. */
@@ -65,5 +65,5 @@ export class ProjectFolder {
 export function validName(text: string): string {
   const words = text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase().replace(/[^a-z0-9]+/g, "-");
   const name = words.slice(0, NAME_LENGTH_MAX).replace(/^-|-$/g, "");
-  return isServiceName(name) ? name : `app-${name}`.replace(/-$/, "");
+  return isServiceName(name) && name !== NUCLEUS && name !== COMMAND_SERVICE ? name : `app-${name}`.replace(/-$/, "");
 }

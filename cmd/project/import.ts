@@ -1,0 +1,51 @@
+import { join } from "node:path";
+import { type Import, planFiles, ProjectFolder, proposeImport, type Todo, writeFiles } from "../../lib/project/import/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { warn } from "../terminal/warn.ts";
+
+/** `cell import` */
+export function command(): AnyCommand {
+  return createCommand("import", {
+    description: "Write cell.toml for a project with a package.json, Python, Go, PHP, a Procfile, a Compose file or a " +
+      "Dockerfile, and say what is left to do. Nothing that exists is overwritten.",
+    examples: [
+      ["cell import", "this folder; then: cell deploy ."],
+      ["cell import shop --dry-run", "only print the settings"],
+    ],
+  })
+    .argument("[folder]", "the project (default: this folder)")
+    .option("--dry-run", "print the files instead of writing them")
+    .option("--json", "print { kind, from, dryRun, files, choices, todos }")
+    .action(async (folder = ".", { dryRun = false, json }) => {
+      const project = new ProjectFolder(folder);
+      const proposal = proposeImport(project);
+      const files = planFiles(project, proposal);
+      if (!dryRun) writeFiles(project, files);
+      const { kind, from, choices, todos } = proposal;
+      if (json) return await printJson({ kind, from, dryRun, files, choices, todos });
+      for (const { path, text, state } of files) {
+        const shown = join(folder, path);
+        if (dryRun) await printLines([`# ${shown}`, ...text.split("\n")]);
+        else say(state === "new" ? `created ${shown}` : `kept    ${shown}, which was there already`);
+        if (state === "differs") warn([`${shown} exists with other settings, and an import never overwrites it`]);
+      }
+      sayReport(proposal);
+      say(dryRun ? "\nNothing was written." : `\nNext:\n  cell deploy ${Bun.$.escape(folder)} --remote USER@HOST`);
+    });
+}
+
+function sayReport({ from, choices, todos }: Import): void {
+  saySection(`Chosen from ${from}:`, choices);
+  saySection("Left to do before a deploy:", todos.filter((todo) => todo.isEssential).flatMap(todoLines));
+  saySection("Left to do:", todos.filter((todo) => !todo.isEssential).flatMap(todoLines));
+}
+
+function saySection(heading: string, lines: readonly string[]): void {
+  if (lines.length > 0) say([`\n${heading}`, ...lines].join("\n  "));
+}
+
+function todoLines({ at, text, lines = [] }: Todo): string[] {
+  return [`- ${at === undefined ? "" : `${at}: `}${text}`, ...lines.map((line) => `    ${line}`)];
+}

@@ -1,0 +1,55 @@
+import { basename, dirname } from "node:path";
+import type { ProjectFolder } from "../project_folder.ts";
+import { commandOf, mapSteps } from "./command_line.ts";
+import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
+import { fixedPortTodos, readSources } from "./sources.ts";
+import { writtenPaths } from "./written_paths.ts";
+
+const LISTENS = /ListenAndServe|http\.Serve|\b(?:gin\.(?:Default|New)|echo\.New|fiber\.New)\(/;
+const ADDRESS_FLAG = /\bflag\.\w+\((?:&[\w.]+, *)?"(addr|address|listen|http|port)", *("[^"]*:)?/;
+const BINARIES = `${BUILD_FOLDER}/bin`;
+
+/** Projects with a `go.mod`. */
+export const GO: Language = { name: "go", markers: ["go.mod"], programs: /^(?:go run |(?:\.\/)?bin\/)/, recipe };
+
+function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
+  const sources = readSources(project, /\.go$/);
+  const mains = sources.filter(({ text }) => /^package main\b/m.test(text));
+  const folders = [...new Set(mains.map(({ path }) => dirname(path)))];
+  const textOf = (folder: string): string => mains.filter(({ path }) => dirname(path) === folder).map(({ text }) => text).join("\n");
+  const main = folders.find((folder) => /\b(?:server|api|web)$/.test(folder)) ??
+    folders.find((folder) => LISTENS.test(textOf(folder))) ?? folders[0];
+  if (main === undefined) return undefined;
+  const goMod = project.text("go.mod")!;
+  const module = /^module\s+"?([^\s"]+)/m.exec(goMod)?.[1]?.replace(/\/v\d+$/, "") ?? project.name;
+  const nameOf = (folder: string): string => basename(folder === "." ? module : folder);
+  const [, flag, hasHost] = ADDRESS_FLAG.exec(textOf(main)) ?? [];
+  const option = flag === undefined ? "" : ` -${flag}=${flag === "port" && !hasHost ? "" : "{host}:"}{port}`;
+  const line = mapSteps(given ?? nameOf(main) + option, (step) =>
+    step.replace(/^(?:go run )?(\S+)/, (written, word: string) => {
+      const name = nameOf(word.endsWith(".go") ? dirname(word) : word);
+      return folders.map(nameOf).includes(name) ? `${BINARIES}/${name}` : written;
+    }));
+  const needsC = goMod.includes("mattn/go-sqlite3");
+  const target = given !== undefined ? "./..." : main === "." ? main : `./${main}`;
+  return {
+    title: `A Go program, built from ${target}`,
+    build: [["env", "GOARCH={goarch}", ...when(needsC, "CGO_ENABLED=1"), "go", "build", "-o", `${BINARIES}/`, target]],
+    command: commandOf(line),
+    files: [BINARIES],
+    exclude: ["vendor", "node_modules"].filter((name) => project.hasFolder(name)),
+    data: writtenPaths(project, sources),
+    http: sources.some(({ text }) => LISTENS.test(text)) ? {} : undefined,
+    todos: [
+      ...when(flag === undefined, ...fixedPortTodos(sources, LISTENS, 'os.Getenv("HOST") + ":" + os.Getenv("PORT")')),
+      ...when(given === undefined && folders.length > 1, {
+        text: `Of the programs ${folders.join(", ")}, only ${main} runs. For several, write a Procfile and import again.`,
+        isEssential: false,
+      }),
+      ...when(needsC, {
+        text: "go-sqlite3 needs a C compiler for each platform of your nodes. modernc.org/sqlite needs none.",
+        isEssential: false,
+      }),
+    ],
+  };
+}

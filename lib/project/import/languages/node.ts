@@ -1,0 +1,113 @@
+import type { ProjectFolder } from "../project_folder.ts";
+import type { Todo } from "../proposal.ts";
+import { commandOf, mapSteps, withAssignedAddress } from "./command_line.ts";
+import { FRAMEWORKS, outputFolder, STOCK_SERVER } from "./node_frameworks.ts";
+import { NpmProject } from "./npm_project.ts";
+import { type Language, type Recipe, when } from "./recipe.ts";
+import { fixedPortTodos, readSources, type Source } from "./sources.ts";
+import { writtenPaths } from "./written_paths.ts";
+
+const LISTENS = /\.listen\(|\bserve\(|\bcreateServer\(|\bnew Hono\b|\bHapi\.server\(/;
+const WEB_PACKAGES = ["express", "fastify", "koa", "next", "nuxt", "astro", "vite", "serve", "@adonisjs/core"];
+const BUILT_FOLDER = /(?<=[ =](?:\.\/)?)(?:[\w-]+\/)*?(?:dist|build|out|lib|\.output)(?=\/| |$)/g;
+/** A server has no `.env`, and its files do not change. */
+const DEVELOPMENT_OPTIONS = / --env-file[= ]\S+| --watch(?= |$)| --hot\b|(?<=^tsx) watch\b/g;
+/** The large parts of Next.js that only a build needs. */
+const NEXT_TOOLS = [".next/cache", ".next/dev", "node_modules/**/@next/swc-*", "node_modules/**/next/**/*.map"];
+
+/** Projects with a `package.json`. */
+export const NODE: Language = {
+  name: "node",
+  markers: ["package.json"],
+  programs: /\b(?:node|npm|npx|pnpm|yarn|bun) /,
+  recipe,
+};
+
+function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
+  const npm = new NpmProject(project);
+  const script = ["start:prod", "start"].find((name) => npm.scripts.has(name));
+  const written = withoutBuild(npm, npm.expanded(given ?? (script === undefined ? "" : `npm run ${script}`)));
+  // In the command of a worker or a migration, a port is that of another server.
+  const start = given === undefined || /\b(?:start|start:prod|serve)$/.test(given) ? withAssignedAddress(written) : written;
+  const sources = readSources(project, /(?<!\.config)\.[cm]?[jt]sx?$|^bin\/www$/);
+  const framework = FRAMEWORKS.find(({ dependency }) => npm.has(dependency));
+  const line = start || (framework && !project.hasFile("server.js") ? "" : entryLine(npm));
+  const stock = line === "" || STOCK_SERVER.test(line) ? framework?.recipe(npm, writtenPaths(project, sources)) : undefined;
+  const found = stock ?? (line === "" ? undefined : ownServer(npm, line, sources));
+  return found && {
+    ...found,
+    title: `${found.title}, with ${npm.manager}`,
+    ...found.command && { env: { NODE_ENV: "production", ...found.env } },
+    todos: [...found.todos ?? [], ...when(given === undefined && !start.includes("migrat"), ...migrationTodos(npm))],
+  };
+}
+
+/** Removes the build from a start script, because the node gets its result. */
+function withoutBuild(npm: NpmProject, line: string): string {
+  const build = npm.expanded("npm run build").split(/ *&& */);
+  return line.split(" && ").filter((step) => !build.includes(step)).join(" && ");
+}
+
+/** The command line for a project without a start script; empty if there is no entry file. */
+function entryLine({ project, main, manager, scripts }: NpmProject): string {
+  const names = ["server.js", ...main === undefined ? [] : [main], "index.js", "app.js", "src/index.js"];
+  const entry = [...names, ...when(manager === "bun", "index.ts", "src/index.ts")]
+    .find((name) => project.hasFile(name) || (name === main && name.includes("/") && scripts.has("build")));
+  return entry === undefined ? "" : `${manager === "bun" ? "bun" : "node"} ${Bun.$.escape(entry)}`;
+}
+
+function ownServer(npm: NpmProject, script: string, sources: readonly Source[]): Recipe {
+  const line = mapSteps(script, (step) =>
+    step.replace(/^nodemon\b.* (\S+\.[cm]?js)$/, "node $1").replace(/^nest start.*/, "node dist/main")
+      .replace(DEVELOPMENT_OPTIONS, ""));
+  const files = npm.build().length === 0 ? [] : builtFolders(npm, line);
+  // Compiled code finds its neighbours in the output folder.
+  const running = sources.map(({ path, text }) => ({ path: path.replace(/^src(?=\/.*\.ts$)/, files[0] ?? "src"), text }));
+  const listens = line.includes("{port}") || WEB_PACKAGES.some((name) => npm.has(name)) ||
+    sources.some(({ text }) => LISTENS.test(text));
+  const tools = line.split(/[ =/]/).filter((word) => npm.has(word) && !npm.dependencies.has(word));
+  return {
+    title: "A JavaScript program",
+    build: [...npm.build(), ...npm.installForNodes()],
+    command: commandOf(line),
+    files,
+    exclude: when(npm.has("next"), ...NEXT_TOOLS),
+    data: writtenPaths(npm.project, running),
+    http: listens ? {} : undefined,
+    todos: [
+      ...when(!line.includes("{port}"), ...fixedPortTodos(sources, LISTENS, "Number(process.env.PORT ?? 3000)")),
+      ...tools.map((name) => ({
+        text: `The command needs ${name}, and a node gets no devDependencies. Move it to dependencies.`,
+        at: "package.json",
+        isEssential: true,
+      })),
+    ],
+  };
+}
+
+/** The folders that the build script writes. Git usually ignores them, so `files` has to name them. */
+function builtFolders(npm: NpmProject, line: string): string[] {
+  const { project } = npm;
+  const build = npm.expanded("npm run build");
+  const named = (line === "node ." ? ` ${npm.main}` : line).match(BUILT_FOLDER) ?? [];
+  const hasPage = /^vite build|&& vite build/.test(build) && project.hasFile("index.html");
+  const folders = [
+    ...named,
+    ...when(/\btsc(?: &|$)/.test(build), outputFolder(project.text("tsconfig.json") ?? "", "outDir", "")),
+    ...when(hasPage, outputFolder(npm.config("vite"), "outDir", "dist")),
+    ...when(/\b(?:react-router|react-scripts|remix) (?:vite:)?build/.test(build) || npm.has("@sveltejs/kit"), "build"),
+    ...when(build.includes("next build"), ".next"),
+    ...project.list(".").filter((name) => build.split(/[ =/]/).includes(name) && project.hasFile(`${name}/index.html`))
+      .filter((name) => project.hasFile(`${name}/package.json`)).map((name) => `${name}/dist`),
+    ...["dist", "build", "client/build", "frontend/build"].filter((name) => named.length === 0 && project.hasFolder(name)),
+  ];
+  return [...new Set(folders)].filter((folder) => folder !== "");
+}
+
+function migrationTodos(npm: NpmProject): Todo[] {
+  const tool = ["prisma", "drizzle-kit", "knex", "sequelize-cli"].find((name) => npm.has(name));
+  return when(tool !== undefined, {
+    text: `Nothing runs the migrations of ${tool}. To run them at each deploy, name the command in [cell] before_release.`,
+    isEssential: false,
+  });
+}

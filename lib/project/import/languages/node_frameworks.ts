@@ -1,0 +1,112 @@
+import { join } from "node:path";
+import type { Todo } from "../proposal.ts";
+import type { NpmProject } from "./npm_project.ts";
+import { type Recipe, when } from "./recipe.ts";
+
+/** A framework whose build decides how the project runs. */
+interface Framework {
+  /** The npm package that indicates the framework. */
+  readonly dependency: string;
+  /** `data` lists the paths that the sources write. Returns undefined to leave the project to its start script. */
+  readonly recipe: (npm: NpmProject, data: readonly string[]) => Recipe | undefined;
+}
+
+/** Matches the start scripts that only run a framework's own server. Any other script is the project's own server. */
+export const STOCK_SERVER =
+  /^(?:\w+=\S* +)*(?:next|nux[ti]|astro|vite|serve|http-server|react-scripts|react-router-serve|ng|node (?:\.\/)?(?:\.next\/\S+|\.output\/\S+))(?: [^&;]*)?$/;
+
+/** The frameworks. Several build with Vite, so that comes last. */
+export const FRAMEWORKS: readonly Framework[] = [
+  { dependency: "next", recipe: next },
+  { dependency: "nuxt", recipe: nuxt },
+  { dependency: "@sveltejs/kit", recipe: svelteKit },
+  { dependency: "astro", recipe: astro },
+  {
+    dependency: "@react-router/dev",
+    recipe: (npm) => /\bssr:\s*false/.test(npm.config("react-router")) ? site(npm, "React Router", "build/client", true) : undefined,
+  },
+  { dependency: "react-scripts", recipe: (npm) => site(npm, "Create React App", "build", true) },
+  { dependency: "vite", recipe: (npm) => site(npm, "Vite", outputFolder(npm.config("vite"), "outDir", "dist"), true) },
+];
+
+/** The folder that an option of a configuration file names. */
+export function outputFolder(config: string, option: string, otherwise: string): string {
+  const pattern = new RegExp(`^(?![ \\t]*//).*\\b${option}"?:\\s*["'](?:\\./)?([\\w./-]+?)/?["']`, "m");
+  return pattern.exec(config)?.[1] ?? otherwise;
+}
+
+function site(npm: NpmProject, framework: string, folder: string, spa?: true): Recipe {
+  // A deploy would take any other source at the top for the site's server.
+  const exclude = npm.project.list(".").filter((name) => /(?<!\.config|\.d)\.(?:m?[jt]s|tsx)$/.test(name));
+  return { title: `${framework} as a static site`, build: npm.build(), exclude, http: { static: folder, spa } };
+}
+
+function next(npm: NpmProject, data: readonly string[]): Recipe {
+  if (/\boutput:\s*["']export/.test(npm.config("next"))) return site(npm, "Next.js", "out");
+  const output = outputFolder(npm.config("next"), "distDir", ".next");
+  const standalone = `${output}/standalone`;
+  const server = join(standalone, npm.pathInWorkspace);
+  const sharp = /"sharp": "(.+?)"/.exec(npm.project.text("node_modules/next/package.json") ?? "")?.[1] ?? "^0.34";
+  return {
+    title: "Next.js as a standalone server",
+    build: [
+      [npm.manager, "install"],
+      ["env", "NEXT_PRIVATE_STANDALONE=true", ...npm.build().at(-1) ?? ["next", "build"]],
+      ["cp", "-R", `${output}/static`, `${server}/${output}/`],
+      ...when(npm.project.hasFolder("public"), ["cp", "-R", "public", `${server}/`]),
+      // The standalone folder has the image library for this machine. Without it, Node looks in the folder above.
+      ["npm", "install", `--prefix=${output}`, "--no-save", "--cpu={arch}", `sharp@${sharp}`],
+    ],
+    command: ["node", `${server}/server.js`],
+    files: [standalone, `${output}/node_modules`],
+    exclude: ["node_modules", "public", `${standalone}/**/node_modules/{sharp,@img}`],
+    // The server changes into its own folder.
+    data: data.map((path) => join(server, path)),
+    caches: [`${server}/${output}/cache/`],
+    env: { HOSTNAME: "127.0.0.1" },
+    http: {},
+  };
+}
+
+function nuxt(npm: NpmProject, data: readonly string[]): Recipe {
+  if (/\bnux[ti] generate/.test(npm.scripts.get("build") ?? "")) return site(npm, "Nuxt", ".output/public");
+  const command = ["node", ".output/server/index.mjs"];
+  return { title: "Nuxt", build: npm.build(), command, files: [".output"], exclude: ["node_modules"], data, http: {} };
+}
+
+function svelteKit(npm: NpmProject, data: readonly string[]): Recipe {
+  const config = npm.config("svelte") + npm.config("vite");
+  if (config.includes("adapter-static")) {
+    const spa = /fallback:\s*["']index\.html/.test(config) || undefined;
+    return site(npm, "SvelteKit", outputFolder(config, "pages", "build"), spa);
+  }
+  const output = outputFolder(config, "out", "build");
+  return {
+    title: "SvelteKit",
+    build: [...npm.build(), ...npm.installForNodes()],
+    command: ["node", `${output}/index.js`],
+    files: [output],
+    data,
+    env: { PROTOCOL_HEADER: "x-forwarded-proto" },
+    http: {},
+    todos: when(!npm.has("@sveltejs/adapter-node"), adapterTodo("npx sv add sveltekit-adapter=adapter:node")),
+  };
+}
+
+function astro(npm: NpmProject, data: readonly string[]): Recipe {
+  const output = outputFolder(npm.config("astro"), "outDir", "dist");
+  if (!/\badapter:|\boutput:\s*["']server/.test(npm.config("astro"))) return site(npm, "Astro", output);
+  return {
+    title: "Astro",
+    build: [...npm.build(), ...npm.installForNodes()],
+    command: ["node", `${output}/server/entry.mjs`],
+    files: [output],
+    data,
+    http: {},
+    todos: when(!npm.has("@astrojs/node"), adapterTodo("npx astro add node")),
+  };
+}
+
+function adapterTodo(command: string): Todo {
+  return { text: "The build makes a server only with the Node adapter:", lines: [command], isEssential: true };
+}

@@ -1,0 +1,83 @@
+import { CellError } from "../../../base/mod.ts";
+import { type ProjectFolder, validName } from "../project_folder.ts";
+import { type ProjectKind, type Proposal, SERVICES_FOLDER, setting, type Todo } from "../proposal.ts";
+import { commandOf, withAssignedAddress } from "./command_line.ts";
+import { recipeForLine } from "./languages.ts";
+import { type Recipe, when } from "./recipe.ts";
+import { serviceProposal } from "./service_proposal.ts";
+
+/** An application with a service for each process. Only `web` gets requests, as on Heroku. */
+export const PROCFILE: ProjectKind = { name: "procfile", markers: ["Procfile"], propose };
+
+function propose(project: ProjectFolder, marker: string): Proposal | undefined {
+  const lines = parseProcfile(project.text(marker)!);
+  // Heroku runs the start script as `web` unless the Procfile has another.
+  if (lines.size === 1 && lines.has("release") && project.hasFile("package.json")) lines.set("web", "npm start");
+  const recipes = new Map([...lines].map(([name, line]) => {
+    const command = name === "web" ? withAssignedAddress(line) : line;
+    return [name, recipeForLine(project, command) ?? withoutBuild(command)];
+  }));
+  const release = recipes.get("release");
+  // These two are commands for a terminal, and Heroku starts neither.
+  const manual = ["console", "rake"].filter((name) => recipes.has(name));
+  for (const name of ["release", ...manual]) recipes.delete(name);
+  const first = recipes.has("web") ? "web" : [...recipes.keys()][0];
+  if (first === undefined) return undefined;
+  const services = [...recipes].map(([name, recipe]) =>
+    serviceProposal(project, {
+      ...name === first ? withRelease(recipe, release) : { ...recipe, beforeRelease: undefined },
+      http: name === "web" ? recipe.http ?? {} : undefined,
+    }, {
+      name,
+      folder: `${SERVICES_FOLDER}/${name}`,
+      settings: [
+        ...setting("cell", "source", "../..", "All paths below are relative to this folder."),
+        ...setting("cell", "uses", when(release && first === "web" && name !== first, first), "Starts after the migration."),
+      ],
+    })
+  );
+  const { data = [] } = recipes.get(first)!;
+  const todos: Todo[] = [
+    ...when(recipes.size > 1 && data.length > 0, {
+      text: `Each service has its own ${data.join(", ")}. Processes that share data need a database server.`,
+      isEssential: true,
+    }),
+    ...release?.todos ?? [],
+    ...services.flatMap(({ todos }) => todos),
+    ...manual.map((name) => ({ text: `${name} is no service. Run its command with cell exec ${first}.`, isEssential: false })),
+  ];
+  return {
+    files: [
+      { folder: ".", settings: setting("app", "name", project.name, `The services are in ${SERVICES_FOLDER}/.`) },
+      ...services.flatMap(({ files }) => files),
+    ],
+    choices: services.flatMap(({ choices }) => choices),
+    todos: [...new Map(todos.map((todo) => [JSON.stringify(todo), todo])).values()],
+  };
+}
+
+/** Returns the command line of each process, by the name of its service. */
+function parseProcfile(text: string): Map<string, string> {
+  const lines = new Map<string, string>();
+  for (const [index, line] of text.split("\n").entries()) {
+    if (/^\s*(?:#|\/\/|$)/.test(line)) continue;
+    const refused = (why: string): CellError => new CellError("INVALID_ARGUMENT", `Procfile:${index + 1}: ${why}`);
+    const [, name, command] = /^([\w-]+)\s*:\s*(.+)$/.exec(line.trim()) ?? [];
+    if (name === undefined) throw refused("expected NAME: COMMAND, such as web: node index.js");
+    if (lines.has(validName(name))) throw refused(`a second process is named ${validName(name)}`);
+    lines.set(validName(name), command!.replace(/\s#[^"']*$/, "").trim());
+  }
+  return lines;
+}
+
+/** Adds the release command to a service, which then has to pack the command's files too. */
+function withRelease(recipe: Recipe, release: Recipe | undefined): Recipe {
+  if (release === undefined) return recipe;
+  const exclude = [...recipe.exclude?.filter((path) => path !== "node_modules") ?? [], ...release.exclude ?? []];
+  return { ...recipe, beforeRelease: release.command, exclude: [...new Set(exclude)] };
+}
+
+function withoutBuild(line: string): Recipe {
+  const text = "Cell knows no build for this project. If it has dependencies, install them with [cell] build.";
+  return { title: "A process of the Procfile", command: commandOf(line), todos: [{ text, isEssential: false }] };
+}

@@ -1,0 +1,129 @@
+import { basename, dirname, join } from "node:path";
+import type { ProjectFolder } from "../project_folder.ts";
+import type { Todo } from "../proposal.ts";
+import { when } from "./recipe.ts";
+import { type Source, todoAt } from "./sources.ts";
+import { pathBesideCode } from "./written_paths.ts";
+
+/** How a framework's application is served. Lines are written as in a Procfile. */
+export interface PythonServer {
+  readonly title: string;
+  readonly line: string;
+  readonly comment?: string;
+  /** The packages that `line` needs. */
+  readonly packages: readonly string[];
+  /** The folder from which the application's modules are imported. */
+  readonly root: string;
+  /** A step before each start of the server. */
+  readonly prepare?: string;
+  readonly migrate?: string;
+  readonly caches?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  readonly todos?: readonly Todo[];
+}
+
+const GUNICORN_OPTIONS = "--bind={host}:{port} --threads=8";
+const GUNICORN_WITH_WHITENOISE = "from django.conf import settings as s; s.WHITENOISE_USE_FINDERS = True; " +
+  "s.MIDDLEWARE = ['whitenoise.middleware.WhiteNoiseMiddleware', *s.MIDDLEWARE]; " +
+  "from gunicorn.app.wsgiapp import run; run()";
+const ENTRY_NAME = /(?:^|\/)(?:main|app|[aw]sgi|server|run)\.py$/;
+
+/** Finds the web application among the sources. */
+export function findServer(project: ProjectFolder, sources: readonly Source[]): PythonServer | undefined {
+  return django(sources) ?? fastApi(project, sources) ?? flask(project, sources);
+}
+
+function django(sources: readonly Source[]): PythonServer | undefined {
+  const [manage, wsgi] = ["manage.py", "wsgi.py"].map((name) => sources.find(({ path }) => basename(path) === name));
+  if (manage === undefined || !wsgi?.text.includes("django")) return undefined;
+  const root = dirname(manage.path);
+  const module = /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)/.exec(wsgi.text)?.[1];
+  const settings = sources.filter(({ path }) => path.includes("settings"));
+  const staticRoot = settings.flatMap((file) => pathBesideCode(file, /^STATIC_ROOT.*/m.exec(file.text)?.[0] ?? "") ?? [])[0];
+  const has = (pattern: RegExp): boolean => settings.some(({ text }) => pattern.test(text));
+  const servesFiles = has(/WhiteNoiseMiddleware/) || !has(/contrib\.staticfiles/);
+  const options = `${moduleOf(wsgi.path, root)} ${GUNICORN_OPTIONS}`;
+  const advice = (pattern: RegExp, text: string): Todo[] => todoAt(settings, pattern, { text, isEssential: false });
+  return {
+    title: "Django",
+    root,
+    ...servesFiles ? { line: `gunicorn ${options}`, packages: ["gunicorn"] } : {
+      line: `python3 -c "${GUNICORN_WITH_WHITENOISE}" ${options}`,
+      comment: "Gunicorn, with WhiteNoise added to serve the static files.",
+      packages: ["gunicorn", "whitenoise"],
+    },
+    ...staticRoot !== undefined && !staticRoot.startsWith("..") && has(/WhiteNoiseMiddleware|ManifestStatic/) &&
+      { prepare: `python3 ${manage.path} collectstatic --noinput`, caches: [`${staticRoot}/`] },
+    migrate: `python3 ${manage.path} migrate --noinput`,
+    ...module !== undefined && { env: { DJANGO_SETTINGS_MODULE: module } },
+    todos: [
+      ...advice(/^ALLOWED_HOSTS\b(?!.*["']\*["'])/m, "Add your host name to ALLOWED_HOSTS, or Django answers it with 400."),
+      ...advice(/^DEBUG *= *True/m, "Set DEBUG = False before you publish the site: error pages show code and settings."),
+      ...advice(/^SECRET_KEY *= *["']/m, "Read SECRET_KEY from a secret before you publish the site."),
+    ],
+  };
+}
+
+function fastApi(project: ProjectFolder, sources: readonly Source[]): PythonServer | undefined {
+  const app = findApp(project, sources, "(?:FastAPI|Starlette)");
+  return app && {
+    title: "FastAPI",
+    root: app.root,
+    line: `uvicorn ${app.name}${app.isFactory ? " --factory" : ""} --host={host} --port={port}`,
+    packages: ["uvicorn", ...when(sources.some(({ text }) => text.includes(".websocket(")), "websockets")],
+    ...sources.some(({ text }) => /StaticFiles\(\s*directory=/.test(text) && !text.includes("follow_symlink")) && {
+      prepare: `cd "$(dirname "$(realpath ${app.path})")/${join(".", ...app.path.split("/").slice(1).fill(".."))}"`,
+      comment: "StaticFiles follows no links, so the server runs among the packed files. Only `writable` paths are kept.",
+    },
+  };
+}
+
+function flask(project: ProjectFolder, sources: readonly Source[]): PythonServer | undefined {
+  const app = findApp(project, sources, "Flask");
+  return app && {
+    title: "Flask",
+    root: app.root,
+    line: `gunicorn '${app.name}${app.isFactory ? "()" : ""}' ${GUNICORN_OPTIONS}`,
+    packages: ["gunicorn"],
+    ...project.hasFile("migrations/alembic.ini") && { migrate: `flask --app ${app.name} db upgrade` },
+  };
+}
+
+/** An application object, or the function that makes it. `name` is `MODULE:NAME`. */
+interface App {
+  readonly path: string;
+  readonly root: string;
+  readonly name: string;
+  readonly isFactory: boolean;
+}
+
+function findApp(project: ProjectFolder, sources: readonly Source[], type: string): App | undefined {
+  const ranked = sources.toSorted((a, b) => Number(ENTRY_NAME.test(b.path)) - Number(ENTRY_NAME.test(a.path)));
+  const creation = new RegExp(`(?:=|return) *(?:\\w+\\.)?${type}\\(`);
+  const factory = ranked.flatMap(({ text }) => text.split(/^(?=\w)/m))
+    .flatMap((block) => creation.test(block) ? /^def (\w+)/.exec(block)?.[1] ?? [] : [])[0];
+  const assigned = `(?: *:[^=\\n]+)? *= *(?:\\w+\\.)?(?:${type}|${factory ?? type})\\(`;
+  for (const pattern of [`^(app)${assigned}`, `^(\\w+)${assigned}`, ...when(factory !== undefined, `^def (${factory})\\(`)]) {
+    for (const source of ranked) {
+      const name = new RegExp(pattern, "m").exec(source.text)?.[1];
+      if (name === undefined) continue;
+      const root = importRoot(project, source);
+      return { path: source.path, root, name: `${moduleOf(source.path, root)}:${name}`, isFactory: name === factory };
+    }
+  }
+  return undefined;
+}
+
+/** The topmost folder in which one of a source's imports resolves. Otherwise `src` if it is no package, or the project. */
+function importRoot(project: ProjectFolder, { path, text }: Source): string {
+  const imported = [...text.matchAll(/^[ \t]*(?:from|import) (\w+)/gm)].map(([, name]) => name!);
+  const folders = path.split("/").map((_, index, parts) => join(".", ...parts.slice(0, index)));
+  const hasModule = (path: string): boolean =>
+    project.hasFile(`${path}.py`) || project.list(path).some((name) => name.endsWith(".py"));
+  return folders.find((folder) => imported.some((name) => hasModule(join(folder, name)))) ??
+    (/^src\/.*\//.test(path) && !project.hasFile("src/__init__.py") ? "src" : ".");
+}
+
+function moduleOf(path: string, root: string): string {
+  return path.slice(root === "." ? 0 : root.length + 1).replace(/(?:\/__init__)?\.py$/, "").replaceAll("/", ".");
+}

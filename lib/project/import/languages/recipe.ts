@@ -1,0 +1,46 @@
+import type { ProjectFolder } from "../project_folder.ts";
+import type { Todo } from "../proposal.ts";
+
+/** The folder into which builds put Python's packages and Go's binaries. */
+export const BUILD_FOLDER = ".cell-build";
+
+/** A program and its arguments. */
+export type Command = readonly string[];
+
+/** How one process of a project is built and run. Most fields are keys of `cell.toml`. */
+export interface Recipe {
+  /** Names the framework and its tools, such as "Next.js, built with pnpm". */
+  readonly title: string;
+  readonly build?: readonly Command[];
+  /** Undefined for a static site. */
+  readonly command?: Command | undefined;
+  /** Explains an unusual command. */
+  readonly commandComment?: string | undefined;
+  readonly beforeRelease?: Command | undefined;
+  readonly startTimeout?: string;
+  readonly files?: readonly string[];
+  readonly exclude?: readonly string[];
+  /** The writable paths whose loss matters. */
+  readonly data?: readonly string[];
+  /** The other writable paths. */
+  readonly caches?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  /** Undefined for a program that does not listen. */
+  readonly http?: { readonly static?: string; readonly spa?: true | undefined } | undefined;
+  readonly todos?: readonly Todo[];
+}
+
+/** The knowledge about the projects of one language. */
+export interface Language {
+  readonly name: string;
+  readonly markers: readonly string[];
+  /** Matches the lines of a Procfile that start a program of this language. */
+  readonly programs: RegExp;
+  /** The recipe for a `line` of a Procfile, or else for the project's server. Undefined if it finds nothing to run. */
+  readonly recipe: (project: ProjectFolder, line?: string) => Recipe | undefined;
+}
+
+/** Returns the items as a list to spread, which is empty unless `condition` holds. */
+export function when<T>(condition: boolean | undefined, ...items: T[]): T[] {
+  return condition ? items : [];
+}

@@ -1,0 +1,72 @@
+import { join } from "node:path";
+import { buildVariables, parseEnvironment } from "../../package/mod.ts";
+import type { ProjectFolder } from "../project_folder.ts";
+import { type Proposal, type Setting, setting, type Todo } from "../proposal.ts";
+import { BUILD_FOLDER, type Recipe, when } from "./recipe.ts";
+
+/** The service that runs a recipe. */
+export interface Placement {
+  readonly name: string;
+  readonly folder: string;
+  /** Further settings, which follow the name. */
+  readonly settings?: readonly Setting[];
+}
+
+/** Turns a recipe into the `cell.toml` of one service. Throws INVALID_ARGUMENT for a malformed `.env`. */
+export function serviceProposal(project: ProjectFolder, recipe: Recipe, placement: Placement): Proposal {
+  const { name, folder } = placement;
+  const { title, build = [], command, beforeRelease, data = [], caches = [], env = {}, http } = recipe;
+  const file = join(folder, "cell.toml");
+  const envFile = [".env.production", ".env", ".env.local"].find((file) => secretNames(project, recipe, file).length > 0);
+  const settings = [
+    { table: "cell", comment: `${title}. Written by cell import; see cell help guide import.` },
+    ...setting("cell", "name", name),
+    ...placement.settings ?? [],
+    ...setting("cell", "build", build, "Runs on this machine at each deploy."),
+    ...setting("cell", "command", command, recipe.commandComment),
+    ...setting("cell", "before_release", beforeRelease, "Runs on a node before each release starts."),
+    ...setting("cell", "start_timeout", recipe.startTimeout),
+    ...setting("cell", "files", recipe.files, "Packed even if git ignores them."),
+    ...setting("cell", "exclude", recipe.exclude),
+    ...setting("cell", "writable", [...data, ...caches], "Kept on the node. No later deploy changes these paths."),
+    ...setting("cell", "secrets", envFile && secretNames(project, recipe, envFile), `The variables of ${envFile}.`),
+    ...Object.entries(env).flatMap(([key, value]) => setting("cell.env", key, value)),
+    ...when(http !== undefined, { table: "cell.http", comment: 'Not public until you add hosts = ["example.com"].' }),
+    ...setting("cell.http", "static", http?.static),
+    ...setting("cell.http", "spa", http?.spa, "A path without a file gets index.html."),
+  ];
+  const choices = [
+    `${name}: ${title}`,
+    command === undefined ? `${name} serves ${http?.static}` : `${name} runs ${command.join(" ")}`,
+    ...when(http === undefined, `${name} gets no HTTP requests`),
+    ...when(beforeRelease !== undefined, `${name} runs ${beforeRelease?.join(" ")} before each release`),
+    ...when(data.length > 0, `${name} keeps ${data.join(", ")} across deploys`),
+  ];
+  const hasOnlyExample = command !== undefined && envFile === undefined && project.hasFile(".env.example");
+  const isUnignored = build.join().includes(BUILD_FOLDER) && !project.text(".gitignore")?.includes(BUILD_FOLDER);
+  const todos = [
+    ...recipe.todos ?? [],
+    ...when(envFile !== undefined, {
+      text: `A deploy does not read ${envFile}. Check that its values suit the server, and set them with the deploy's --remote:`,
+      lines: [`cell secret set ${name} --env-file ${envFile}`],
+      isEssential: true,
+    }),
+    ...when(hasOnlyExample, optional("Set each variable of .env.example that the program needs:", `cell secret set ${name} NAME`)),
+    ...when(http !== undefined, optional(`To publish ${name}, add below [cell.http] in ${file}:`, 'hosts = ["example.com"]')),
+    ...when(data.length > 0, optional(`The data lies on one node. For copies on others, add to ${file}:`, "[cell.data]")),
+    ...when(isUnignored, optional("Add the build's folder to .gitignore:", `${BUILD_FOLDER}/`)),
+  ];
+  return { files: [{ folder, settings }], choices, todos };
+}
+
+function optional(text: string, line: string): Todo {
+  return { text, lines: [line], isEssential: false };
+}
+
+/** The variables of a file that have a value, and that neither Cell, the recipe nor the build provides. */
+function secretNames(project: ProjectFolder, { command, env }: Recipe, file: string): string[] {
+  if (command === undefined) return [];
+  const variables = parseEnvironment([], project.text(file), file);
+  const provided = ["HOST", "PORT", ...Object.keys({ ...env, ...buildVariables(variables) })];
+  return Object.keys(variables).filter((name) => variables[name] !== "" && !provided.includes(name));
+}

@@ -1,0 +1,51 @@
+import { lstatSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { CellError, orElse, toCellError, tolerating } from "../../base/mod.ts";
+import { configFile } from "../package/mod.ts";
+import type { ProjectFolder } from "./project_folder.ts";
+import type { Proposal } from "./proposal.ts";
+import { tomlText } from "./toml_text.ts";
+
+/** A proposed file, compared with the project. */
+export interface PlannedFile {
+  /** Relative to the project. */
+  readonly path: string;
+  readonly text: string;
+  readonly state: "new" | "same" | "differs";
+}
+
+/** Formats the files of a proposal, and compares them with the existing ones. */
+export function planFiles(project: ProjectFolder, { files }: Proposal): PlannedFile[] {
+  return files.map(({ folder, settings }) => {
+    const file = configFile(join(project.path, folder));
+    const [path, text] = [relative(project.path, file), tomlText(settings)];
+    if (orElse(() => lstatSync(file), undefined) === undefined) return { path, text, state: "new" };
+    return { path, text, state: tolerating(CellError, () => project.text(path)) === text ? "same" : "differs" };
+  });
+}
+
+/** Writes all new files or none. Throws ALREADY_EXISTS if a file differs, and FAILED_PRECONDITION if a write fails. */
+export function writeFiles(project: ProjectFolder, files: readonly PlannedFile[]): void {
+  const differing = files.filter(({ state }) => state === "differs").map(({ path }) => path);
+  if (differing.length > 0) {
+    throw new CellError(
+      "ALREADY_EXISTS",
+      `importing ${project.path}: other settings already exist in ${differing.join(", ")}, so nothing was written. ` +
+        "To compare them: cell import --dry-run",
+    );
+  }
+  const created: string[] = [];
+  try {
+    for (const { path, text } of files.filter(({ state }) => state === "new")) {
+      const file = join(project.path, path);
+      // A deploy ignores settings that other users can change, so the modes do not rely on the umask.
+      const folder = mkdirSync(dirname(file), { recursive: true, mode: 0o755 });
+      if (folder !== undefined) created.push(folder);
+      writeFileSync(file, text, { flag: "wx", mode: 0o644 });
+      created.push(file);
+    }
+  } catch (error) {
+    for (const path of created) rmSync(path, { recursive: true, force: true });
+    throw new CellError("FAILED_PRECONDITION", `importing ${project.path}: ${toCellError(error).message}`, { cause: error });
+  }
+}
