@@ -1,6 +1,6 @@
 import { scopedRelease } from "../../lib/deploy/app/mod.ts";
 import { mergedChanges } from "../../lib/deploy/consequences/mod.ts";
-import { execute, plan } from "../../lib/deploy/mod.ts";
+import { execute, plan, withImportAdvice } from "../../lib/deploy/mod.ts";
 import type { Context, DeployOptions, Prepared, PreviewedRelease, Release } from "../../lib/deploy/model/mod.ts";
 import { chooseTarget, connectToTarget, isLocalAgent } from "../../lib/deploy/targets/mod.ts";
 import { programSettings } from "../../lib/project/package/mod.ts";
@@ -18,7 +18,11 @@ import { deployContext } from "./deploy_context.ts";
 import { assertBounds, type DeployFlags } from "./deploy_options.ts";
 
 /** `cell deploy` and `cell swap` of one service. */
-export async function deployService(program: Program, named: Release, flags: DeployFlags): Promise<void> {
+export function deployService(program: Program, named: Release, flags: DeployFlags): Promise<void> {
+  return withImportAdvice({ emit: sayEvent }, named.source, () => planAndExecute(program, named, flags));
+}
+
+async function planAndExecute(program: Program, named: Release, flags: DeployFlags): Promise<void> {
   const release = scopedRelease(named);
   const target = await chooseTarget({ emit: sayEvent }, release, flags);
   const given = { ...flags, ...flags.replicas !== undefined && { instances: flags.replicas } };

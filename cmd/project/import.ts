@@ -1,5 +1,12 @@
 import { join } from "node:path";
-import { type Import, planFiles, ProjectFolder, proposeImport, type Todo, writeFiles } from "../../lib/project/import/mod.ts";
+import {
+  type Import,
+  planFiles,
+  ProjectFolder,
+  proposeImport,
+  type Todo,
+  writeFiles,
+} from "../../lib/project/import/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -8,7 +15,8 @@ import { warn } from "../terminal/warn.ts";
 /** `cell import` */
 export function command(): AnyCommand {
   return createCommand("import", {
-    description: "Write cell.toml for a project with a package.json, Python, Go, PHP, a Procfile, a Compose file or a " +
+    description:
+      "Write cell.toml for a project with a package.json, Python, Go, PHP, a Procfile, a Compose file or a " +
       "Dockerfile, and say what is left to do. Nothing that exists is overwritten.",
     examples: [
       ["cell import", "this folder; then: cell deploy ."],

@@ -36,4 +36,4 @@
  *     planner/       the checks, and the steps
  */
 export { execute, UndoneDeploy } from "./execute.ts";
-export { type AppOverview, type Plan, plan, releasesIn, type Subject } from "./planner/mod.ts";
+export { type AppOverview, type Plan, plan, releasesIn, type Subject, withImportAdvice } from "./planner/mod.ts";

@@ -11,6 +11,7 @@ export const FINDING_LEVELS = {
   "env-file-unread": "warning",
   "guards-kept": "note",
   "macro-expansion": "warning",
+  "processes-ignored": "warning",
   "untrusted-file": "warning",
   "variable-replaced": "warning",
 

@@ -2,3 +2,4 @@
 export type { AppOverview, Subject } from "./draft.ts";
 export { type Plan, plan } from "./plan.ts";
 export { releasesIn } from "./steps.ts";
+export { withImportAdvice } from "./import_advice.ts";

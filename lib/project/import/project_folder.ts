@@ -17,7 +17,8 @@ export class ProjectFolder {
 
   constructor(path: string) {
     this.path = resolve(path);
-    this.name = tolerating(CellError, () => serviceNameOf(join(this.path, "index.ts"))) ?? validName(basename(this.path));
+    this.name = tolerating(CellError, () => serviceNameOf(join(this.path, "index.ts"))) ??
+      validName(basename(this.path));
   }
 
   /** Whether `path` is a regular file, or a link to one. */

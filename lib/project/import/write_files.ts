@@ -46,6 +46,8 @@ export function writeFiles(project: ProjectFolder, files: readonly PlannedFile[]
     }
   } catch (error) {
     for (const path of created) rmSync(path, { recursive: true, force: true });
-    throw new CellError("FAILED_PRECONDITION", `importing ${project.path}: ${toCellError(error).message}`, { cause: error });
+    throw new CellError("FAILED_PRECONDITION", `importing ${project.path}: ${toCellError(error).message}`, {
+      cause: error,
+    });
   }
 }

@@ -33,6 +33,8 @@ export type ServiceSource =
 
 const SOURCE_EXTENSIONS: readonly string[] = [".ts", ".tsx", ".mts", ".js", ".mjs"];
 const ENTRY_NAMES: readonly string[] = ["index", "main", "mod"];
+/** Matches the settings of build tools, which are often a project's only source at the top. */
+const TOOL_CONFIG = /^(?:vite|vitest|next|nuxt|svelte|astro|eslint|postcss|tailwind|webpack|rollup|jest)\.config\./;
 /** The maximum number of files that an error lists. */
 const FILES_LISTED_MAX = 5;
 
@@ -79,7 +81,7 @@ function productionIdentity(fileOrFolder: string, name: string | undefined): Ser
  * 1. the command or entry in its `cell.toml`;
  * 2. a file named index, main or mod;
  * 3. the file that is named like the folder;
- * 4. the only source file;
+ * 4. the only source file, unless it configures a build tool;
  * 5. `main` or `bin` of its package.json;
  * 6. its static files.
  *
@@ -96,7 +98,8 @@ export function serviceSource(fileOrFolder: string, name: string | undefined, st
   if (config.entry !== undefined) {
     return { ...found, kind: "typescript", file: configuredEntry(identity, config.entry) };
   }
-  const mayBeEntry = (file: string): boolean => http?.static === undefined || !isPartOfSite(folder, http.static, file);
+  const mayBeEntry = (file: string): boolean =>
+    !config.exclude?.includes(file) && (http?.static === undefined || !isPartOfSite(folder, http.static, file));
   const script = join(beforeReleaseOf(config)?.script ?? "");
   const sources = sourcesIn(folder).filter((file) => file !== script && mayBeEntry(file));
   const entry = obviousEntry(folder, sources) ?? npmEntries(folder).find(mayBeEntry);
@@ -186,7 +189,7 @@ function obviousEntry(folder: string, sources: readonly string[]): string | unde
     const found = sources.find((source) => basename(source, extname(source)) === name);
     if (found !== undefined) return found;
   }
-  return sources.length === 1 ? sources[0] : undefined;
+  return sources.length === 1 && !TOOL_CONFIG.test(sources[0]!) ? sources[0] : undefined;
 }
 
 /** The files in the folder that `main` and a single `bin` of its package.json name, relative to the folder. */

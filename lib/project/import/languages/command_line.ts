@@ -30,5 +30,8 @@ export function commandOf(line: string): Command {
 
 /** Rewrites each command of a sequence such as `a && X=1 b`. `rewrite` gets it without the variables before it. */
 export function mapSteps(line: string, rewrite: (step: string) => string): string {
-  return line.replace(/(\s*(?:\w+=\S* +)*)([^&;]*[^&;\s])/g, (_, before: string, step: string) => before + rewrite(step));
+  return line.replace(
+    /(\s*(?:\w+=\S* +)*)([^&;]*[^&;\s])/g,
+    (_, before: string, step: string) => before + rewrite(step),
+  );
 }

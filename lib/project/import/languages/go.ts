@@ -16,7 +16,8 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const sources = readSources(project, /\.go$/);
   const mains = sources.filter(({ text }) => /^package main\b/m.test(text));
   const folders = [...new Set(mains.map(({ path }) => dirname(path)))];
-  const textOf = (folder: string): string => mains.filter(({ path }) => dirname(path) === folder).map(({ text }) => text).join("\n");
+  const textOf = (folder: string): string =>
+    mains.filter(({ path }) => dirname(path) === folder).map(({ text }) => text).join("\n");
   const main = folders.find((folder) => /\b(?:server|api|web)$/.test(folder)) ??
     folders.find((folder) => LISTENS.test(textOf(folder))) ?? folders[0];
   if (main === undefined) return undefined;
@@ -25,11 +26,14 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const nameOf = (folder: string): string => basename(folder === "." ? module : folder);
   const [, flag, hasHost] = ADDRESS_FLAG.exec(textOf(main)) ?? [];
   const option = flag === undefined ? "" : ` -${flag}=${flag === "port" && !hasHost ? "" : "{host}:"}{port}`;
-  const line = mapSteps(given ?? nameOf(main) + option, (step) =>
-    step.replace(/^(?:go run )?(\S+)/, (written, word: string) => {
-      const name = nameOf(word.endsWith(".go") ? dirname(word) : word);
-      return folders.map(nameOf).includes(name) ? `${BINARIES}/${name}` : written;
-    }));
+  const line = mapSteps(
+    given ?? nameOf(main) + option,
+    (step) =>
+      step.replace(/^(?:go run )?(\S+)/, (written, word: string) => {
+        const name = nameOf(word.endsWith(".go") ? dirname(word) : word);
+        return folders.map(nameOf).includes(name) ? `${BINARIES}/${name}` : written;
+      }),
+  );
   const needsC = goMod.includes("mattn/go-sqlite3");
   const target = given !== undefined ? "./..." : main === "." ? main : `./${main}`;
   return {
@@ -43,7 +47,9 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     todos: [
       ...when(flag === undefined, ...fixedPortTodos(sources, LISTENS, 'os.Getenv("HOST") + ":" + os.Getenv("PORT")')),
       ...when(given === undefined && folders.length > 1, {
-        text: `Of the programs ${folders.join(", ")}, only ${main} runs. For several, write a Procfile and import again.`,
+        text: `Of the programs ${
+          folders.join(", ")
+        }, only ${main} runs. For several, write a Procfile and import again.`,
         isEssential: false,
       }),
       ...when(needsC, {

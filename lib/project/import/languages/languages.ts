@@ -23,14 +23,16 @@ export const LANGUAGE_KINDS: readonly ProjectKind[] = LANGUAGES.map((language) =
 /** The recipe for a line of a Procfile; undefined if the project is in no known language. */
 export function recipeForLine(project: ProjectFolder, line: string): Recipe | undefined {
   const present = LANGUAGES.filter(({ markers }) => markers.some((name) => project.hasFile(name)));
-  const language = present.find(({ programs }) => programs.test(line)) ?? (project.hasFile("Gemfile") ? undefined : present[0]);
+  const language = present.find(({ programs }) => programs.test(line)) ??
+    (project.hasFile("Gemfile") ? undefined : present[0]);
   return language && recipeOf(language, project, line);
 }
 
 function recipeOf(language: Language, project: ProjectFolder, line?: string): Recipe | undefined {
   const recipe = language.recipe(project, line);
   const assets: Todo[] = when(language !== NODE && project.text("package.json")?.includes('"build"'), {
-    text: "Nothing runs this build script. If the site needs it, add it to [cell] build, and its output to [cell] files.",
+    text:
+      "Nothing runs this build script. If the site needs it, add it to [cell] build, and its output to [cell] files.",
     at: "package.json",
     isEssential: false,
   });

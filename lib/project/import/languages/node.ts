@@ -28,11 +28,15 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const script = ["start:prod", "start"].find((name) => npm.scripts.has(name));
   const written = withoutBuild(npm, npm.expanded(given ?? (script === undefined ? "" : `npm run ${script}`)));
   // In the command of a worker or a migration, a port is that of another server.
-  const start = given === undefined || /\b(?:start|start:prod|serve)$/.test(given) ? withAssignedAddress(written) : written;
+  const start = given === undefined || /\b(?:start|start:prod|serve)$/.test(given)
+    ? withAssignedAddress(written)
+    : written;
   const sources = readSources(project, /(?<!\.config)\.[cm]?[jt]sx?$|^bin\/www$/);
   const framework = FRAMEWORKS.find(({ dependency }) => npm.has(dependency));
   const line = start || (framework && !project.hasFile("server.js") ? "" : entryLine(npm));
-  const stock = line === "" || STOCK_SERVER.test(line) ? framework?.recipe(npm, writtenPaths(project, sources)) : undefined;
+  const stock = line === "" || STOCK_SERVER.test(line)
+    ? framework?.recipe(npm, writtenPaths(project, sources))
+    : undefined;
   const found = stock ?? (line === "" ? undefined : ownServer(npm, line, sources));
   return found && {
     ...found,
@@ -57,19 +61,27 @@ function entryLine({ project, main, manager, scripts }: NpmProject): string {
 }
 
 function ownServer(npm: NpmProject, script: string, sources: readonly Source[]): Recipe {
-  const line = mapSteps(script, (step) =>
-    step.replace(/^nodemon\b.* (\S+\.[cm]?js)$/, "node $1").replace(/^nest start.*/, "node dist/main")
-      .replace(DEVELOPMENT_OPTIONS, ""));
+  const line = mapSteps(
+    script,
+    (step) =>
+      step.replace(/^nodemon\b.* (\S+\.[cm]?js)$/, "node $1").replace(/^nest start.*/, "node dist/main")
+        .replace(DEVELOPMENT_OPTIONS, ""),
+  );
   const files = npm.build().length === 0 ? [] : builtFolders(npm, line);
   // Compiled code finds its neighbours in the output folder.
-  const running = sources.map(({ path, text }) => ({ path: path.replace(/^src(?=\/.*\.ts$)/, files[0] ?? "src"), text }));
+  const running = sources.map(({ path, text }) => ({
+    path: path.replace(/^src(?=\/.*\.ts$)/, files[0] ?? "src"),
+    text,
+  }));
   const listens = line.includes("{port}") || WEB_PACKAGES.some((name) => npm.has(name)) ||
     sources.some(({ text }) => LISTENS.test(text));
+  const entry = /^bun (?:run )?([\w./-]+\.[jt]sx?)$/.exec(line)?.[1];
   const tools = line.split(/[ =/]/).filter((word) => npm.has(word) && !npm.dependencies.has(word));
   return {
     title: "A JavaScript program",
     build: [...npm.build(), ...npm.installForNodes()],
     command: commandOf(line),
+    entry: entry && !npm.project.text(entry)?.includes("import.meta.main") ? entry : undefined,
     files,
     exclude: when(npm.has("next"), ...NEXT_TOOLS),
     data: writtenPaths(npm.project, running),
@@ -99,7 +111,9 @@ function builtFolders(npm: NpmProject, line: string): string[] {
     ...when(build.includes("next build"), ".next"),
     ...project.list(".").filter((name) => build.split(/[ =/]/).includes(name) && project.hasFile(`${name}/index.html`))
       .filter((name) => project.hasFile(`${name}/package.json`)).map((name) => `${name}/dist`),
-    ...["dist", "build", "client/build", "frontend/build"].filter((name) => named.length === 0 && project.hasFolder(name)),
+    ...["dist", "build", "client/build", "frontend/build"].filter((name) =>
+      named.length === 0 && project.hasFolder(name)
+    ),
   ];
   return [...new Set(folders)].filter((folder) => folder !== "");
 }
@@ -107,7 +121,8 @@ function builtFolders(npm: NpmProject, line: string): string[] {
 function migrationTodos(npm: NpmProject): Todo[] {
   const tool = ["prisma", "drizzle-kit", "knex", "sequelize-cli"].find((name) => npm.has(name));
   return when(tool !== undefined, {
-    text: `Nothing runs the migrations of ${tool}. To run them at each deploy, name the command in [cell] before_release.`,
+    text:
+      `Nothing runs the migrations of ${tool}. To run them at each deploy, name the command in [cell] before_release.`,
     isEssential: false,
   });
 }

@@ -23,7 +23,8 @@ export const FRAMEWORKS: readonly Framework[] = [
   { dependency: "astro", recipe: astro },
   {
     dependency: "@react-router/dev",
-    recipe: (npm) => /\bssr:\s*false/.test(npm.config("react-router")) ? site(npm, "React Router", "build/client", true) : undefined,
+    recipe: (npm) =>
+      /\bssr:\s*false/.test(npm.config("react-router")) ? site(npm, "React Router", "build/client", true) : undefined,
   },
   { dependency: "react-scripts", recipe: (npm) => site(npm, "Create React App", "build", true) },
   { dependency: "vite", recipe: (npm) => site(npm, "Vite", outputFolder(npm.config("vite"), "outDir", "dist"), true) },

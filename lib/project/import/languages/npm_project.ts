@@ -98,5 +98,7 @@ function parsed(text: string): Record<string, unknown> {
 }
 
 function stringsOf(table: unknown): Map<string, string> {
-  return new Map(Object.entries(table ?? {}).filter((entry): entry is [string, string] => typeof entry[1] === "string"));
+  return new Map(
+    Object.entries(table ?? {}).filter((entry): entry is [string, string] => typeof entry[1] === "string"),
+  );
 }

@@ -14,7 +14,9 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
   const root = dirname(INDEX_FILES.find((name) => project.hasFile(name))!);
   const line = given === undefined || given.includes("heroku-php-") ? `php -S {host}:{port} -t ${root}` : given;
   const [hasComposer, isLaravel] = [project.hasFile("composer.json"), project.hasFile("artisan")];
-  const data = isLaravel ? ["storage/", "database/database.sqlite"] : writtenPaths(project, readSources(project, /\.php$/));
+  const data = isLaravel
+    ? ["storage/", "database/database.sqlite"]
+    : writtenPaths(project, readSources(project, /\.php$/));
   const served = data.filter((path) => !path.endsWith("/") && (root === "." || path.startsWith(`${root}/`)));
   return {
     title: `${isLaravel ? "Laravel" : "PHP"}, with PHP's own server`,

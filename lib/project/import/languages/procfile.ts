@@ -32,7 +32,12 @@ function propose(project: ProjectFolder, marker: string): Proposal | undefined {
       folder: `${SERVICES_FOLDER}/${name}`,
       settings: [
         ...setting("cell", "source", "../..", "All paths below are relative to this folder."),
-        ...setting("cell", "uses", when(release && first === "web" && name !== first, first), "Starts after the migration."),
+        ...setting(
+          "cell",
+          "uses",
+          when(release && first === "web" && name !== first, first),
+          "Starts after the migration.",
+        ),
       ],
     })
   );
@@ -44,7 +49,10 @@ function propose(project: ProjectFolder, marker: string): Proposal | undefined {
     }),
     ...release?.todos ?? [],
     ...services.flatMap(({ todos }) => todos),
-    ...manual.map((name) => ({ text: `${name} is no service. Run its command with cell exec ${first}.`, isEssential: false })),
+    ...manual.map((name) => ({
+      text: `${name} is no service. Run its command with cell exec ${first}.`,
+      isEssential: false,
+    })),
   ];
   return {
     files: [

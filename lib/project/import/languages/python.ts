@@ -24,7 +24,10 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   if (line === undefined) return undefined;
   const packages = new PythonPackages(project);
   // `django-admin startproject` writes no list of dependencies.
-  const needed = [...when(server?.title === "Django", "django"), ...when(given === undefined, ...server?.packages ?? [])];
+  const needed = [
+    ...when(server?.title === "Django", "django"),
+    ...when(given === undefined, ...server?.packages ?? []),
+  ];
   const build = packages.build(needed);
   const prepare = WEB_SERVER.test(line) ? server?.prepare : undefined;
   const migrate = server?.migrate ?? (project.hasFile("alembic.ini") ? "alembic upgrade head" : undefined);
@@ -59,7 +62,9 @@ function withInterpreter(line: string, packages: PythonPackages): string {
     const word = step.split(" ")[0]!;
     // Gunicorn would listen on all interfaces, and Uvicorn at port 8000.
     const address = { gunicorn: " --bind={host}:{port}", uvicorn: " --port={port}" };
-    if ((word === "gunicorn" || word === "uvicorn") && !step.includes("{port}")) return `python3 -m ${step}${address[word]}`;
+    if ((word === "gunicorn" || word === "uvicorn") && !step.includes("{port}")) {
+      return `python3 -m ${step}${address[word]}`;
+    }
     if (MODULES.test(word)) return `python3 -m ${step}`;
     if (word.endsWith(".py")) return `python3 ${step}`;
     return /^\w/.test(word) && packages.has(word.split("-")[0]!) ? `python3 ${PACKAGES_FOLDER}/bin/${step}` : step;

@@ -54,7 +54,8 @@ export class PythonPackages {
   todos(): Todo[] {
     return [
       ...when(this.#file === undefined && this.#requirements.length > 0, {
-        text: `${this.installer} cannot read this project's list of dependencies, so [cell] build repeats it. Keep both up to date.`,
+        text:
+          `${this.installer} cannot read this project's list of dependencies, so [cell] build repeats it. Keep both up to date.`,
         isEssential: false,
       }),
       ...when(this.has("psycopg2"), {

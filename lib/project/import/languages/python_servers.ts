@@ -39,7 +39,8 @@ function django(sources: readonly Source[]): PythonServer | undefined {
   const root = dirname(manage.path);
   const module = /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)/.exec(wsgi.text)?.[1];
   const settings = sources.filter(({ path }) => path.includes("settings"));
-  const staticRoot = settings.flatMap((file) => pathBesideCode(file, /^STATIC_ROOT.*/m.exec(file.text)?.[0] ?? "") ?? [])[0];
+  const staticRoot =
+    settings.flatMap((file) => pathBesideCode(file, /^STATIC_ROOT.*/m.exec(file.text)?.[0] ?? "") ?? [])[0];
   const has = (pattern: RegExp): boolean => settings.some(({ text }) => pattern.test(text));
   const servesFiles = has(/WhiteNoiseMiddleware/) || !has(/contrib\.staticfiles/);
   const options = `${moduleOf(wsgi.path, root)} ${GUNICORN_OPTIONS}`;
@@ -57,8 +58,14 @@ function django(sources: readonly Source[]): PythonServer | undefined {
     migrate: `python3 ${manage.path} migrate --noinput`,
     ...module !== undefined && { env: { DJANGO_SETTINGS_MODULE: module } },
     todos: [
-      ...advice(/^ALLOWED_HOSTS\b(?!.*["']\*["'])/m, "Add your host name to ALLOWED_HOSTS, or Django answers it with 400."),
-      ...advice(/^DEBUG *= *True/m, "Set DEBUG = False before you publish the site: error pages show code and settings."),
+      ...advice(
+        /^ALLOWED_HOSTS\b(?!.*["']\*["'])/m,
+        "Add your host name to ALLOWED_HOSTS, or Django answers it with 400.",
+      ),
+      ...advice(
+        /^DEBUG *= *True/m,
+        "Set DEBUG = False before you publish the site: error pages show code and settings.",
+      ),
       ...advice(/^SECRET_KEY *= *["']/m, "Read SECRET_KEY from a secret before you publish the site."),
     ],
   };
@@ -73,7 +80,8 @@ function fastApi(project: ProjectFolder, sources: readonly Source[]): PythonServ
     packages: ["uvicorn", ...when(sources.some(({ text }) => text.includes(".websocket(")), "websockets")],
     ...sources.some(({ text }) => /StaticFiles\(\s*directory=/.test(text) && !text.includes("follow_symlink")) && {
       prepare: `cd "$(dirname "$(realpath ${app.path})")/${join(".", ...app.path.split("/").slice(1).fill(".."))}"`,
-      comment: "StaticFiles follows no links, so the server runs among the packed files. Only `writable` paths are kept.",
+      comment:
+        "StaticFiles follows no links, so the server runs among the packed files. Only `writable` paths are kept.",
     },
   };
 }
@@ -103,7 +111,9 @@ function findApp(project: ProjectFolder, sources: readonly Source[], type: strin
   const factory = ranked.flatMap(({ text }) => text.split(/^(?=\w)/m))
     .flatMap((block) => creation.test(block) ? /^def (\w+)/.exec(block)?.[1] ?? [] : [])[0];
   const assigned = `(?: *:[^=\\n]+)? *= *(?:\\w+\\.)?(?:${type}|${factory ?? type})\\(`;
-  for (const pattern of [`^(app)${assigned}`, `^(\\w+)${assigned}`, ...when(factory !== undefined, `^def (${factory})\\(`)]) {
+  for (
+    const pattern of [`^(app)${assigned}`, `^(\\w+)${assigned}`, ...when(factory !== undefined, `^def (${factory})\\(`)]
+  ) {
     for (const source of ranked) {
       const name = new RegExp(pattern, "m").exec(source.text)?.[1];
       if (name === undefined) continue;

@@ -14,6 +14,8 @@ export interface Recipe {
   readonly build?: readonly Command[];
   /** Undefined for a static site. */
   readonly command?: Command | undefined;
+  /** The file of a `command` for Bun, which Cell runs itself instead. */
+  readonly entry?: string | undefined;
   /** Explains an unusual command. */
   readonly commandComment?: string | undefined;
   readonly beforeRelease?: Command | undefined;

@@ -17,13 +17,17 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
   const { name, folder } = placement;
   const { title, build = [], command, beforeRelease, data = [], caches = [], env = {}, http } = recipe;
   const file = join(folder, "cell.toml");
-  const envFile = [".env.production", ".env", ".env.local"].find((file) => secretNames(project, recipe, file).length > 0);
+  const envFile = [".env.production", ".env", ".env.local"].find((file) =>
+    secretNames(project, recipe, file).length > 0
+  );
   const settings = [
     { table: "cell", comment: `${title}. Written by cell import; see cell help guide import.` },
     ...setting("cell", "name", name),
     ...placement.settings ?? [],
     ...setting("cell", "build", build, "Runs on this machine at each deploy."),
-    ...setting("cell", "command", command, recipe.commandComment),
+    ...recipe.entry === undefined
+      ? setting("cell", "command", command, recipe.commandComment)
+      : setting("cell", "entry", recipe.entry, "Cell has its own Bun."),
     ...setting("cell", "before_release", beforeRelease, "Runs on a node before each release starts."),
     ...setting("cell", "start_timeout", recipe.startTimeout),
     ...setting("cell", "files", recipe.files, "Packed even if git ignores them."),
@@ -47,13 +51,23 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
   const todos = [
     ...recipe.todos ?? [],
     ...when(envFile !== undefined, {
-      text: `A deploy does not read ${envFile}. Check that its values suit the server, and set them with the deploy's --remote:`,
+      text:
+        `A deploy does not read ${envFile}. Check that its values suit the server, and set them with the deploy's --remote:`,
       lines: [`cell secret set ${name} --env-file ${envFile}`],
       isEssential: true,
     }),
-    ...when(hasOnlyExample, optional("Set each variable of .env.example that the program needs:", `cell secret set ${name} NAME`)),
-    ...when(http !== undefined, optional(`To publish ${name}, add below [cell.http] in ${file}:`, 'hosts = ["example.com"]')),
-    ...when(data.length > 0, optional(`The data lies on one node. For copies on others, add to ${file}:`, "[cell.data]")),
+    ...when(
+      hasOnlyExample,
+      optional("Set each variable of .env.example that the program needs:", `cell secret set ${name} NAME`),
+    ),
+    ...when(
+      http !== undefined,
+      optional(`To publish ${name}, add below [cell.http] in ${file}:`, 'hosts = ["example.com"]'),
+    ),
+    ...when(
+      data.length > 0,
+      optional(`The data lies on one node. For copies on others, add to ${file}:`, "[cell.data]"),
+    ),
     ...when(isUnignored, optional("Add the build's folder to .gitignore:", `${BUILD_FOLDER}/`)),
   ];
   return { files: [{ folder, settings }], choices, todos };

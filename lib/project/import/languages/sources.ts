@@ -29,7 +29,10 @@ export function readSources(project: ProjectFolder, names: RegExp): Source[] {
   }
   return paths.filter((path) => names.test(path)).map((path) => {
     const lines = tolerating(CellError, () => project.text(path))?.split("\n") ?? [];
-    return { path, text: lines.map((line) => line.length > LINE_LENGTH_MAX || COMMENT.test(line) ? "" : line).join("\n") };
+    return {
+      path,
+      text: lines.map((line) => line.length > LINE_LENGTH_MAX || COMMENT.test(line) ? "" : line).join("\n"),
+    };
   });
 }
 

@@ -1,5 +1,5 @@
 import { dirname, extname, join } from "node:path";
-import { databasesNamedIn } from "../../package/mod.ts";
+import { databasesNamedIn } from "../../package/unbundled/mod.ts";
 import type { ProjectFolder } from "../project_folder.ts";
 import type { Source } from "./sources.ts";
 
@@ -17,7 +17,12 @@ export function writtenPaths(project: ProjectFolder, sources: readonly Source[])
     const written = new Set([...source.text.matchAll(WRITE_CALL)].map(([, variable]) => variable));
     return source.text.split("\n").flatMap((line) => {
       const path = pathBesideCode(source, line);
-      if (path === undefined) return [...databasesNamedIn(line), ...[...line.matchAll(QUOTED_UPLOADS)].map(([, name]) => name!)];
+      if (path === undefined) {
+        return [
+          ...databasesNamedIn(line),
+          ...[...line.matchAll(QUOTED_UPLOADS)].map(([, name]) => name!),
+        ];
+      }
       const variable = /([$\w]+)\s*=/.exec(line)?.[1];
       const isWritten = written.has(variable) || variable === "MEDIA_ROOT" || line.search(WRITE_CALL) !== -1;
       return UPLOADS.exec(path)?.[0] ?? (isWritten || DATABASE.test(path) ? path : []);

@@ -31,3 +31,4 @@ export { packMounts } from "./pack_mounts.ts";
 export { listTreeInputs, packTree } from "./pack_tree.ts";
 export { filesMatching } from "./file_patterns.ts";
 export { gitignoreFilter } from "./folder_files.ts";
+export { databasesNamedIn } from "./database_files.ts";

@@ -208,7 +208,8 @@ function addonsOf(folder: string, { content }: NeededFiles): string[] {
 
 function unloadable(name: string, why: string): CellError {
   const advice = name === SQLITE
-    ? 'The runtime has SQLite with the same kind of interface: import { Database } from "bun:sqlite"'
+    ? 'To run the program unchanged in Node, set [cell] command = ["node", "FILE"], as cell import does. ' +
+      'The runtime has SQLite with the same kind of interface: import { Database } from "bun:sqlite"'
     : `Install it again (npm rebuild ${name}). An addon has to use Node-API, and not the interfaces of V8`;
   return new CellError("FAILED_PRECONDITION", `packing ${name}: it does not load in this runtime: ${why}. ${advice}`);
 }

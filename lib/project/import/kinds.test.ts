@@ -1,0 +1,156 @@
+import { expect, test } from "bun:test";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { eachInFolder } from "../../base/testing/mod.ts";
+import { readApp } from "../app/mod.ts";
+import { readServiceConfig } from "../package/mod.ts";
+import { commandOf, withAssignedAddress } from "./languages/command_line.ts";
+import { planFiles, ProjectFolder, proposeImport, writeFiles } from "./mod.ts";
+
+type Files = Record<string, string | object>;
+
+let project: ProjectFolder;
+eachInFolder((folder) => project = new ProjectFolder(join(folder, "My Shop")));
+
+const LISTEN = "app.listen(process.env.PORT);\n";
+const BUILD = { build: "build it" };
+/** Makes uv a program of the machine. */
+const UV = { "../bin/uv": "" };
+const DJANGO = { "manage.py": "", "shop/wsgi.py": "import django", "requirements.txt": "Django" };
+
+/** Imports these files, and checks that the settings load. Returns the settings, followed by the work that is left. */
+function imported(files: Files): string {
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(project.path, name)), { recursive: true });
+    const data = typeof content === "string" || content instanceof Buffer ? content : JSON.stringify(content);
+    writeFileSync(join(project.path, name), data, { mode: 0o755 });
+  }
+  using restore = new DisposableStack();
+  restore.adopt(process.env["PATH"], (saved) => process.env["PATH"] = saved);
+  process.env["PATH"] = join(project.path, "../bin");
+  const proposal = proposeImport(project);
+  const planned = planFiles(project, proposal);
+  writeFiles(project, planned);
+  (planned.length > 1 ? readApp : readServiceConfig)(project.path);
+  const todos = proposal.todos.map(({ at = "", text, isEssential }) => `${isEssential ? "must" : "may"} ${at} ${text}`);
+  return [...planned.map(({ text }) => text.replaceAll('", "', " ")), ...todos].join("\n");
+}
+
+test.each<[string, Files, string[]]>([
+  ["Next in a workspace of pnpm", {
+    "../pnpm-lock.yaml": "",
+    "package.json": { scripts: { ...BUILD, start: "next start -p 4000" }, dependencies: { next: "16" } },
+  }, ['name = "my-shop"', "STANDALONE=true pnpm run build", "node .next/standalone/My Shop/server.js"]],
+  ["SvelteKit without its adapter", { "package.json": { devDependencies: { "@sveltejs/kit": "2", vite: "8" } } }, [
+    "must  The build makes a server only",
+  ]],
+  ["Vite with yarn", {
+    "package.json": { packageManager: "yarn@1.22.0", scripts: BUILD, devDependencies: { vite: "8" } },
+    "vite.config.ts": '// outDir: "old"\nexport default { build: { outDir: "./www" } }',
+    "vitest.setup.ts": "",
+  }, ["yarn run build", 'static = "www"', 'exclude = ["vitest.setup.ts"]']],
+  ["NestJS", {
+    "package.json": { scripts: { ...BUILD, start: "nest start", "start:prod": "node dist/main" } },
+    "src/main.ts": `${LISTEN}join(__dirname, "..", "uploads", "a");\nopen(join(__dirname, "app.db"));`,
+  }, ['["node dist/main"]', 'files = ["dist"]', 'writable = ["dist/app.db uploads/"]', "\n[cell.http]"]],
+  ["React Router", {
+    "package.json": {
+      scripts: { build: "react-router build", start: "react-router-serve ./build/server/index.js" },
+      devDependencies: { "@react-router/dev": "7", vite: "8" },
+    },
+  }, ['["react-router-serve ./build/server/index.js"]', 'files = ["build"]', "\n[cell.http]"]],
+  ["a start script that builds", {
+    "package.json": { scripts: { build: "tsc", prestart: "npm run build", start: "node --env-file=.env out/a.js" } },
+  }, ['command = ["node out/a.js"]', 'files = ["out"]']],
+  ["a fixed port, a development tool and a file of JSON", {
+    "package.json": { scripts: { start: "tsx a.ts" }, devDependencies: { tsx: "4" } },
+    "a.ts": 'const F = __dirname + "/a.json";\napp.listen(3000);\nwriteFileSync(F);\nread(__dirname + "/b.json");',
+  }, ["must a.ts:2 The port is fixed", "must package.json The command needs tsx", 'writable = ["a.json"]']],
+  ["Bun", { "package.json": {}, "bun.lock": "", "src/index.ts": "new Hono()" }, ['entry = "src/index.ts"']],
+  ["a factory of FastAPI below src, with uv", {
+    ...UV,
+    "uv.lock": "",
+    "pyproject.toml": '[project]\ndependencies = ["fastapi"]',
+    "src/shop/api.py": "def make(\n) -> FastAPI:\n    return FastAPI()",
+  }, ["uv export", "requirements.txt uvicorn --target", "uvicorn shop.api:make --factory", 'PYTHONPATH = "src:']],
+  ["Flask with Poetry", {
+    "pyproject.toml":
+      '[tool.poetry.dependencies]\npython = "^3"\nFlask = "^3"\nrq = { version = "^0.4.1", extras = ["a"] }',
+    "poetry.lock": '[[package]]\nname = "flask"\nversion = "3.1.0"',
+    "app/__init__.py": "def create_app():\n    app = Flask(__name__)",
+    "migrations/alembic.ini": "",
+  }, [
+    "pip install Flask==3.1.0 rq[a]>=0.4.1,==0.4.* gunicorn",
+    "gunicorn app:create_app()",
+    "app:create_app db upgrade",
+  ]],
+  ["Django with WhiteNoise", {
+    ...DJANGO,
+    "env/pyvenv.cfg": "",
+    "shop/settings.py": `BASE_DIR = Path(__file__).resolve().parent.parent\nALLOWED_HOSTS = []\n"WhiteNoiseMiddleware"
+"NAME": BASE_DIR / "db.sqlite3"\nMEDIA_ROOT = os.path.join(BASE_DIR, "media")\nSTATIC_ROOT = BASE_DIR / "all"`,
+  }, ["--noinput && exec python3 -m gunicorn shop.wsgi", '["db.sqlite3 media/ all/"]', "settings.py:2 Add", '["env"]']],
+  ["Go below cmd", {
+    "go.mod": "module example.com/shop",
+    "cmd/admin/main.go": "package main",
+    "cmd/shopd/main.go": 'package main\nflag.String("addr", ":4000", "")\nhttp.ListenAndServe(*addr, nil)',
+  }, ["bin/ ./cmd/shopd", ".cell-build/bin/shopd -addr={host}:{port}", "only cmd/shopd runs"]],
+  ["PHP below public", { "public/index.php": 'new PDO("sqlite:" . dirname(__DIR__) . "/app.db");' }, [
+    "-t public",
+    'writable = ["app.db"]',
+  ]],
+  ["PHP that would serve its database", { "index.php": '__DIR__ . "/app.db"' }, ["must  Visitors can download app.db"]],
+])("%s", (_, files, expected) => {
+  const text = imported(files);
+  for (const part of expected) expect(text).toContain(part);
+});
+
+test("a Procfile in UTF-16 with CRLF becomes an application, in which only web migrates and listens", () => {
+  const lines =
+    "\ufeff# All\r\nweb: gunicorn shop.wsgi\r\nmail_jobs: celery worker\r\nrelease: python up.py -p 5432\r\n";
+  const text = imported({ ...DJANGO, "Procfile": Buffer.from(lines, "utf16le") });
+  expect(text.match(/^(?:name|command|before_release|uses|\[cell\.http).*/gm)).toEqual([
+    'name = "my-shop"',
+    'name = "web"',
+    'command = ["python3 -m gunicorn shop.wsgi --bind={host}:{port}"]',
+    'before_release = ["python3 up.py -p 5432"]',
+    "[cell.http]",
+    'name = "mail-jobs"',
+    'uses = ["web"]',
+    'command = ["python3 -m celery worker"]',
+  ]);
+});
+
+test("the names of .env become secrets, and its values go nowhere", () => {
+  const text = imported({
+    "package.json": "\ufeff{}",
+    "index.js": LISTEN,
+    ".env": "KEY=s3cret\nPORT=1\nEMPTY=\nVITE_A=1",
+  });
+  expect(text).toContain('secrets = ["KEY"]');
+  expect(text).not.toContain("s3cret");
+});
+
+test("an import can be repeated, and writes nothing if a file differs or cannot be written", () => {
+  expect(imported({ Procfile: "web: a" })).toBe(imported({}));
+  expect(() => imported({ Procfile: "jobs: b\nweb: c" })).toThrow("already exist in cells/web/cell.toml");
+  symlinkSync("nowhere", join(project.path, "cells/mail"));
+  expect(() => imported({ Procfile: "web: a\njobs: b\nmail: c" })).toThrow("cells/mail");
+  expect(project.list("cells")).toEqual(["mail", "web"]);
+});
+
+test.each<[Files, string]>([
+  [{ "api/go.mod": "" }, "Import a folder below it: api"],
+  [{ "package.json": { scripts: { start: 1 }, dependencies: null } }, "found package.json, but no start script"],
+  [{ "package.json": "{" }, "reading package.json"],
+  [{ ...DJANGO, "pyproject.toml": "[" }, "reading pyproject.toml"],
+  [{ Procfile: "web: a\nworker" }, "Procfile:2: expected NAME: COMMAND"],
+  [{ Procfile: "a_b: a\na-b: b" }, "Procfile:2: a second process is named a-b"],
+])("%j is refused", (files, message) => expect(() => imported(files)).toThrow(message));
+
+test.each([
+  ["serve 'a b' --host 0.0.0.0 --port=${PORT:-80}", ["serve", "a b", "--host", "{host}", "--port={port}"]],
+  ["PORT=3000 serve -b :8000", ["serve", "-b", "{host}:{port}"]],
+  ['wait -p 5432 && A="b c" serve -p 80', ["sh", "-c", 'wait -p 5432 && A="b c" exec serve -p {port}']],
+  ["a || b", ["sh", "-c", "a || b"]],
+])("the command of %s", (line, words) => expect(commandOf(withAssignedAddress(line))).toEqual(words));
