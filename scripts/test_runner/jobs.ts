@@ -47,7 +47,7 @@ export function jobsOf(target: Target, paths: readonly string[]): Job[] {
   const files = [...new Set((paths.length > 0 ? paths : ["."]).flatMap((path) => filesOf(target, path)))].sort();
   if (target === "soak") return files.flatMap(soakJobs);
   const isLong = (file: string): boolean => isStory(file) || (target !== "short" && HAS_LONG_FORM.test(sourceOf(file)));
-  if (target === "ci") return files.filter(isLong).map(longJob);
+  if (target === "ci") return files.filter((file) => isLong(file) && !/@not in CI\b/.test(sourceOf(file))).map(longJob);
   if (target === "released") return files.map(longJob);
   const groups = Map.groupBy(files.filter((file) => !isLong(file)), (file) => groupOf(file, paths));
   return [

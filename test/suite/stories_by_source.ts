@@ -118,6 +118,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/project": ["test/project"],
   "lib/project/app": ["test/app", "test/stages"],
   "lib/project/codegen": ["test/project/clients", "test/release/previous/generated_clients"],
+  "lib/project/import": ["test/import"],
   "lib/project/macros": ["test/project/macros"],
   "lib/project/package": [
     "test/project/service_bundling",
