@@ -17,8 +17,8 @@ export interface Step {
   readonly title: string;
   /** The shell script, which runs as root. */
   readonly script: string;
-  /** The script's stdin. At most one step of a plan has it. */
-  readonly input?: Uint8Array;
+  /** Makes the script's stdin. At most one step of a plan has it. */
+  readonly input?: () => Uint8Array;
 }
 
 /** A script that waits for the agent: the unit is active before its agent answers. */
@@ -172,13 +172,13 @@ function copyStep({ source, bytes, sha256 }: Binary): Step {
 mkdir -p ${dirname(COMMAND_BINARY)}
 new=$(mktemp ${dirname(COMMAND_BINARY)}/.cell.XXXXXX)
 trap 'rm -f "$new"' EXIT
-cat > "$new"
+gzip -d > "$new"
 [ "$(sha256sum < "$new")" = "${sha256}  -" ] || { echo "the binary was damaged on its way" >&2; exit 1; }
 chmod 755 "$new"
 said=$("$new" --version 2>&1) || { echo "the binary does not run (x64 needs SSE4.2):" $said >&2; exit 1; }
 sync "$new"
 mv -f "$new" ${COMMAND_BINARY}`;
-  return { title: `copy ${source} to ${COMMAND_BINARY}`, script, input: bytes };
+  return { title: `copy ${source} to ${COMMAND_BINARY}`, script, input: () => Bun.gzipSync(bytes, { level: 1 }) };
 }
 
 /** A command that replaces a file by its stdin, so that a power cut leaves the old file or the new one. */

@@ -130,7 +130,7 @@ async function carryOut(
   // Print the notes before the join, which a firewall may block.
   warn(notes);
   if (!dryRun && steps.length > 0) {
-    await shell.runAsRoot(steps.map(({ script }) => script).join("\n"), steps.find(({ input }) => input)?.input);
+    await shell.runAsRoot(steps.map(({ script }) => script).join("\n"), steps.find(({ input }) => input)?.input?.());
   }
   if (!dryRun) await member?.admit(shell);
   const problems = dryRun ? [] : await member?.contact(shell) ?? [];
