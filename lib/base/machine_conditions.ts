@@ -147,7 +147,7 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   if (hasImage && isMachineTerm(unmet) && labels[FORMAT_8] === undefined) return TOO_OLD_FOR_IMAGES;
   if (unmet === IMAGES_CONDITION) return "cannot run images: cell doctor there says why";
   if (unmet === OPEN_FILES_CONDITION && labels[FORMAT_8] !== undefined) {
-    return "lacks Linux 5.19 or later with seccomp, which open_files needs";
+    return "cannot run open_files, which needs Linux 5.19 or later, and no container manager that intercepts system calls";
   }
   if (unmet.startsWith(PROGRAMS)) return "runs a cell that is too old for programs, HTTP and TCP";
   if (unmet === BEFORE_RELEASE_CONDITION) return "runs a cell that is too old for before_release";

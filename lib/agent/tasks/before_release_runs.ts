@@ -1,7 +1,7 @@
 import { orElse, retryWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
-import { beforeReleaseOf, packageManifest, packagePath } from "../../project/package/mod.ts";
+import { beforeReleaseOf, dataSettings, packageManifest, packagePath } from "../../project/package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { LINES_SHOWN_MAX } from "../crash_log/mod.ts";
 import { needsOwnFolder } from "../process/mod.ts";
@@ -86,11 +86,15 @@ export class BeforeReleaseRuns {
     const failure = await Promise.try(async () => {
       const manifest = packageManifest(release.package);
       const { command, timeoutMs } = beforeReleaseOf(manifest)!;
+      const { releases } = this.deployed.get(service)!;
       // A damaged package of an old release must not keep its successor from starting.
-      const hasOwnFolder = this.deployed.get(service)!.releases.some((other) =>
+      const hasOwnFolder = releases.some((other) =>
         orElse(() => needsOwnFolder(other.package, release.package), false)
       );
-      started = this.tasks.start(service, release, { command, isBeforeRelease: true, hasOwnFolder });
+      const hasOpenFiles = releases.every((one) =>
+        orElse(() => dataSettings(packageManifest(one.package))?.openFiles, false)
+      );
+      started = this.tasks.start(service, release, { command, isBeforeRelease: true, hasOwnFolder, hasOpenFiles });
       this.#runs.set(service, { release, task: started.task });
       host.tell(service, "info", "before_release runs");
       const exitCode = await follow(started.task, timeoutMs, output);

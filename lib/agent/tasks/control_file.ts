@@ -19,6 +19,8 @@ export interface TaskOrder extends Pick<ExecRequest, "service"> {
   readonly isBeforeRelease: boolean;
   /** Whether the command runs in a `TemporaryWorkingFolder` although it sees its own files. */
   readonly hasOwnFolder?: boolean;
+  /** Whether all releases on this node have `open_files`, so that the command is intercepted before any worker has run. */
+  readonly hasOpenFiles?: boolean;
   readonly controlFile: string;
 }
 

@@ -70,7 +70,7 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
     ? new TemporaryWorkingFolder(opened, warn)
     : undefined;
   if (!container && !temporary) await linkFilesOfTask(opened);
-  const interceptor = dataSettings(opened.manifest) && await interceptorOf(service, runtime);
+  const interceptor = dataSettings(opened.manifest) && await interceptorOf(order, runtime);
   let started: ReturnType<typeof spawn>;
   try {
     const env = order.terminal === undefined ? {} : { TERM: order.terminal.name };
@@ -115,11 +115,14 @@ export async function runScript([service, sha256, file, ...args]: readonly strin
   await importFile(file!, { log: () => {} });
 }
 
-async function interceptorOf(service: string, { interceptCommand }: Runtime): Promise<Interceptor | undefined> {
+async function interceptorOf(
+  { service, hasOpenFiles = false }: TaskOrder,
+  { interceptCommand }: Runtime,
+): Promise<Interceptor | undefined> {
   const fence = process.env[FENCE_VARIABLE];
   if (fence === undefined) return undefined;
   const { interceptTask } = await import("../../data/gate/mod.ts");
-  return await interceptTask({ service, fence: Number(fence), launcher: interceptCommand, log: warn });
+  return await interceptTask({ service, fence: Number(fence), launcher: interceptCommand, log: warn }, hasOpenFiles);
 }
 
 /** The launch of a command that runs without an image. */

@@ -29,7 +29,7 @@ const STOP_MS_MAX = 5 * SECOND;
 const KILLED = 137;
 
 /** The command of a task. */
-export type TaskCommand = Pick<TaskOrder, "command" | "terminal" | "isBeforeRelease" | "hasOwnFolder">;
+export type TaskCommand = Pick<TaskOrder, "command" | "terminal" | "isBeforeRelease" | "hasOwnFolder" | "hasOpenFiles">;
 
 /** The command and sandboxes with which the process of a task is started. */
 export interface TaskLauncher {

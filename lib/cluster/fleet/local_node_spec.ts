@@ -1,6 +1,6 @@
 import { IMAGE_SUPPORT, type Labels, machineLabels, OPEN_FILES_SUPPORT, orElse } from "../../base/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
-import { canInterceptWrites } from "../../host/sys/file_calls/mod.ts";
+import { canInterceptChildren } from "../../host/sys/file_calls/mod.ts";
 import { imageProblem } from "../../image/container/mod.ts";
 import { hasProgram } from "../../project/package/mod.ts";
 import { type FleetCoreOptions, MANAGERS_BYTES_MAX } from "./core/mod.ts";
@@ -33,7 +33,9 @@ export function ownMachineLabels(programs: readonly string[]): Labels {
   const lacking = programs.filter((program) =>
     program === IMAGE_SUPPORT
       ? orElse(imageProblem, undefined)
-      : !(program === OPEN_FILES_SUPPORT ? canInterceptWrites() : hasProgram(program))
+      : !(program === OPEN_FILES_SUPPORT
+        ? orElse(() => canInterceptChildren([process.execPath, "__intercept"]), true)
+        : hasProgram(program))
   );
   return { arch: process.arch, ...machineLabels(`${process.platform}-${process.arch}`, lacking) };
 }

@@ -1,10 +1,13 @@
 /** The capture of a real process under the filter of `open_files`. */
 import { describe, expect, test } from "bun:test";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { KIB } from "../../base/mod.ts";
+import { holdsWithin, KIB, MIB, MINUTE } from "../../base/mod.ts";
 import { lacksTools, soakSize } from "../../base/testing/mod.ts";
-import { canInterceptWrites } from "../../host/sys/file_calls/mod.ts";
+import { canInterceptChildren, canInterceptWrites } from "../../host/sys/file_calls/mod.ts";
+import { LAUNCHER } from "../intercept/testing/mod.ts";
+import { WRITE_LOGS } from "../watch/mod.ts";
+import { CapturedFolder } from "./testing/captured_folder.ts";
 import { InterceptedPython } from "./testing/intercepted_python.ts";
 import { buildIn, type Mistake, SYNCED_FILE } from "./testing/mistakes.ts";
 
@@ -33,7 +36,9 @@ const STEPS = [
   'mkdir("d"); rename("g", "d/g"); pwrite(f, b"moved", 9); rename("d", "e")',
   'link("e/g", "h")',
   'unlink("e/g"); pwrite(f, b"by a name that is gone", 700000)',
-  "for n in range(20000): pwrite(f, b'overrun', n * 50)",
+  "for n in range(5000): pwrite(f, b'many', n * 200)",
+  // This hides the descriptors, except from root.
+  'libc.prctl(4, 0); pwrite(f, b"not dumpable", 600000)',
 ];
 
 /** Each thread writes a rising number to three places in turn, and now and then renames a file. It never syncs. */
@@ -74,6 +79,7 @@ describe.skipIf(!canInterceptWrites() || lacksTools("python3"))("an intercepted 
 
   test("is copied as of one moment, although it never pauses", async () => {
     await using python = new InterceptedPython();
+    python.isSoleCopy = true;
     await python.run(ORDERED_WRITERS);
     const numberAt = (name: string, at: number): number => {
       const bytes = readFileSync(join(python.copy.path, name)).subarray(at, at + 8 * KIB);
@@ -113,4 +119,50 @@ pwrite(f, b"row", 500000); assert libc.fdatasync(f) == 0`);
     await python.run("close(f); fsync(log)");
     expect([python.copy.lacking, await python.isCopied()]).toEqual([[], true]);
   });
+
+  test("has a file unprotected from before mprotect makes its mapping writable", async () => {
+    await using python = new InterceptedPython();
+    await python.run(`${SET_UP}; at = ctypes.c_void_p(libc.mmap(None, 4096, 1, 1, f, None))`);
+    await python.run("threading.Thread().start(); fsync(log)");
+    expect(python.copy.lacking).toEqual([]);
+    await python.run("assert libc.mprotect(at, 4096, 3) == 0; ctypes.memset(at, 7, 9); libc.mprotect(at, 4096, 1)");
+    expect(python.copy.lacking).toEqual(["f"]);
+  });
+
+  test("has a change copied that an outside process made through a mapping", async () => {
+    await using python = new InterceptedPython();
+    await python.run(`${SET_UP}; utime("f", (1, 1)); fsync(log)`);
+    await Bun.$`python3 -c 'import mmap, os; mmap.mmap(os.open("f", os.O_RDWR), 0)[:7] = b"outside"'`.cwd(
+      python.folder.path,
+    );
+    await python.run("fsync(log)");
+    expect(await python.isCopied()).toBeTrue();
+  });
+
+  test("cannot intercept children of its own, and the trial shows that", async () => {
+    await using python = new InterceptedPython();
+    const script = `import { canInterceptChildren } from "${import.meta.resolve("../../host/sys/file_calls/mod.ts")}";
+      process.exit(canInterceptChildren(${JSON.stringify(LAUNCHER)}) ? 0 : 7)`;
+    expect(canInterceptChildren(LAUNCHER)).toBeTrue();
+    await python.run(
+      `import subprocess; assert subprocess.call(${JSON.stringify([process.execPath, "-e", script])}) == 7`,
+    );
+  });
+
+  test.skipIf(process.geteuid!() !== 0)(
+    "starts and is copied on a full disk, and gets its log once there is room",
+    async () => {
+      const folder = new CapturedFolder();
+      await Bun.$`mount -t tmpfs -o size=16m tmpfs ${folder.path}`;
+      writeFileSync(folder.at("filler"), new Uint8Array(14 * MIB));
+      await using python = new InterceptedPython(folder);
+      await using _disk = { [Symbol.asyncDispose]: async () => void await Bun.$`umount --lazy ${folder.path}` };
+      await python.run(`${SET_UP}; pwrite(f, b"full", 500000); fsync(f)`);
+      expect(await python.isCopied()).toBeTrue();
+      await python.run('truncate("filler", 0)');
+      expect(await holdsWithin(MINUTE, () => readdirSync(folder.at(WRITE_LOGS)).length > 0)).toBeTrue();
+      await python.run('pwrite(f, b"room", 700000); fsync(f)');
+      expect(await python.isCopied()).toBeTrue();
+    },
+  );
 });

@@ -1,10 +1,9 @@
 import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
-import { closeSync, fstatSync, mkdirSync, writeSync } from "node:fs";
+import { fstatSync, writeSync } from "node:fs";
 import { holdsWithin, MINUTE } from "../../base/mod.ts";
 import { incarnationOf, UNKNOWN_WRITE } from "../../host/sys/file_calls/mod.ts";
 import { PLAIN_BLOCK_BYTES as BLOCK } from "../changes/mod.ts";
-import { createWriteLog, RECORDS, WriteLogWriter } from "../intercept/mod.ts";
-import { WRITE_LOGS } from "../watch/mod.ts";
+import { RECORDS, WriteLogWriter } from "../intercept/mod.ts";
 import { inLongRun } from "../../base/testing/mod.ts";
 import { MarkedImage } from "./marked_image.ts";
 import { CapturedFolder, type TestCopy } from "./testing/captured_folder.ts";
@@ -13,18 +12,16 @@ describe.skipIf(process.platform !== "linux")("a file with a write log", () => {
   let folder: CapturedFolder;
   let copy: TestCopy;
   let log: WriteLogWriter;
-  let logFd: number;
   let fd: number;
 
   beforeEach(async () => {
     folder = new CapturedFolder();
-    mkdirSync(folder.at(WRITE_LOGS));
-    log = new WriteLogWriter(logFd = createWriteLog(folder.path));
+    log = new WriteLogWriter(folder.path);
     folder.write("table", new Uint8Array(4 * BLOCK));
     [fd, copy] = [folder.open("table", "r+"), folder.newCopy()];
     await copy.pull();
   });
-  afterEach(() => (closeSync(logFd), folder[Symbol.dispose]()));
+  afterEach(() => (log[Symbol.dispose](), folder[Symbol.dispose]()));
 
   function begin(thread: number, start: number, usesPosition = false): void {
     const found = fstatSync(fd);
@@ -58,6 +55,16 @@ describe.skipIf(process.platform !== "linux")("a file with a write log", () => {
     await expectCopied(2 * BLOCK);
   });
 
+  test("a write without a call is copied, also right before or after a call's write", async () => {
+    for (const [first, second] of [[0, 2 * BLOCK], [3 * BLOCK, 0]] as const) {
+      begin(1, 0);
+      writeSync(fd, "x", first);
+      log.end(1);
+      await expectCopied(second);
+      expect(copy.text("table")[first]).toBe("x");
+    }
+  });
+
   test("a write of a process that hides its descriptors is copied", async () => {
     log.begin(1, UNKNOWN_WRITE);
     begin(2, 0);
@@ -80,10 +87,10 @@ describe.skipIf(process.platform !== "linux")("a file with a write log", () => {
     await expectCopied(2 * BLOCK);
   });
 
-  inLongRun("the background check finds an outside write whose event has passed for that of a call", async () => {
+  inLongRun("the background check finds an outside write that has passed for that of a failed call", async () => {
     begin(1, 0);
     writeSync(fd, "x", 2 * BLOCK);
-    await expectCopied(0);
+    await copy.pull();
     expect(await holdsWithin(MINUTE, () => folder.capture.missedFiles.includes("table"))).toBeTrue();
     await copy.pull();
     expect(copy.text("table")[2 * BLOCK]).toBe("x");

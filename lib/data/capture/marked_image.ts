@@ -4,6 +4,7 @@ import { hashBlock, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
 import type { LogRecord } from "../intercept/mod.ts";
 import type { FileAccess } from "./file_access.ts";
 import { FileImage } from "./file_image.ts";
+import { OutsideWrites } from "./outside_writes.ts";
 import type { Steps } from "./steps.ts";
 
 const scratch = Buffer.allocUnsafeSlow(PLAIN_BLOCK_BYTES);
@@ -16,14 +17,14 @@ export class MarkedImage extends FileImage {
   readonly #marked = new Set<number>();
   /** All bytes from this offset on count as marked. */
   #markedFrom = 0;
-  /** The number of calls whose file events may still come. A call causes at most one, so further ones are an outsider's. */
-  #expectedEvents = 0;
-  #seen = { writes: 0, losses: 0, unseenWrites: 0 };
+  readonly #outside: OutsideWrites;
+  #seen = { losses: 0, unseenWrites: 0 };
   readonly #inode: number;
   readonly #incarnation: number;
 
   constructor(file: FileAccess, blockBytes: number, private readonly unseenWrites: () => number) {
     super(file, blockBytes);
+    this.#outside = new OutsideWrites(file);
     const found = fstatSync(file.fd());
     [this.#inode, this.#incarnation] = [found.ino, incarnationOf(found)];
   }
@@ -33,7 +34,7 @@ export class MarkedImage extends FileImage {
     if (record.incarnation !== this.#incarnation) return false;
     this.#markRange(record);
     if (record.kind !== "began") return true;
-    this.#expectedEvents++;
+    this.#outside.onCall();
     if (record.size < this.size) this.#markFrom(record.size);
     return true;
   }
@@ -70,17 +71,10 @@ export class MarkedImage extends FileImage {
   }
 
   #collectMarks(): void {
-    const [{ file }, { writeLogs }, before] = [this, this.file.context, this.#seen];
-    const [wereRunning, wereExpected] = [writeLogs.runningOn(this.#inode).length, this.#expectedEvents];
-    // A call is logged before it has an effect. So the logs come last, and explain the size and all events.
-    file.drain();
-    const { size } = fstatSync(file.fd());
-    writeLogs.read();
-    const seen = this.#seen = { writes: file.writes, losses: writeLogs.losses, unseenWrites: this.unseenWrites() };
-    const left = this.#expectedEvents - (seen.writes - before.writes);
-    if (left < 0 || seen.losses !== before.losses || seen.unseenWrites !== before.unseenWrites) this.#markFrom(0);
-    // The kernel merges equal events, so the calls that have ended leave no expectation behind.
-    this.#expectedEvents = Math.max(0, Math.min(left, wereRunning + this.#expectedEvents - wereExpected));
+    const [{ writeLogs }, before] = [this.file.context, this.#seen];
+    const { size, isExplained } = this.#outside.check();
+    const seen = this.#seen = { losses: writeLogs.losses, unseenWrites: this.unseenWrites() };
+    if (!isExplained || seen.losses !== before.losses || seen.unseenWrites !== before.unseenWrites) this.#markFrom(0);
     if (size !== this.size) this.#markFrom(Math.min(size, this.size));
     this.resize(size);
     for (const call of writeLogs.runningOn(this.#inode)) this.#markRange(call);

@@ -1,19 +1,22 @@
 import { closeSync, constants, unlinkSync } from "node:fs";
-import { MS, setBounded, tolerating } from "../../base/mod.ts";
+import { MS, SECOND, setBounded, tolerating } from "../../base/mod.ts";
 import { type FileCall, incarnationOf, UNKNOWN_WRITE } from "../../host/sys/file_calls/mod.ts";
 import { folderEntries } from "../../host/sys/file_events/mod.ts";
 import { bootMs } from "../../host/sys/mod.ts";
-import { LOG_SUFFIX, type LogRecord, RECORDS, WriteLogReader } from "../intercept/mod.ts";
+import { DISK_FULL, LOG_SUFFIX, type LogRecord, RECORDS, WriteLogReader } from "../intercept/mod.ts";
 import { WRITE_LOGS } from "../watch/mod.ts";
 import { BlockPatches } from "./block_patches.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
+import { WriteCounts } from "./write_counts.ts";
 
 /** A hold lasts this long after its last renewal, so a stalled agent does not stall the program. */
 const HOLD_MS = 500 * MS;
 /** A worker and each task have one log. The writes of further logs count as those of an outside process. */
 const LOGS_MAX = 64;
 const MAPPED_MAX = 4096;
+/** Two changes of a folder within this time may leave it with the same timestamp. */
+const TIMESTAMP_MS = SECOND;
 
 interface Log {
   readonly reader: WriteLogReader;
@@ -28,11 +31,14 @@ export class WriteLogs implements Disposable {
   /** A number that grows whenever any block of any file may have changed without a mark. */
   losses = 0;
   readonly patches: BlockPatches = new BlockPatches();
+  readonly counts: WriteCounts = new WriteCounts();
   readonly #logs = new Map<string, Log>();
   /** The incarnations of the mapped files that have not been found in the folder yet, by inode. */
   readonly #mapped = new Map<number, number>();
   readonly #holders = new Set<object>();
   #heldUntilMs = 0;
+  /** The change time of the folder of logs when it was last listed. */
+  #listedMs: number | undefined;
 
   /** Only the capture that `isOwner` of the program uses the logs, since it holds and deletes them. */
   constructor(private readonly tracked: TrackedFolder, private readonly isOwner: boolean) {}
@@ -40,8 +46,9 @@ export class WriteLogs implements Disposable {
   /** Looks for new logs, and returns `isOn`. */
   discover(): boolean {
     const { folder } = this.tracked;
-    this.isOn = this.isOwner && folder.stat(WRITE_LOGS)?.isDirectory() === true;
-    if (!this.isOn) return false;
+    const [nowMs, found] = [Date.now(), this.isOwner ? folder.stat(WRITE_LOGS) : undefined];
+    this.isOn = found?.isDirectory() === true;
+    if (!this.isOn || found!.ctimeMs === this.#listedMs) return this.isOn;
     const { fd } = folder.openFolder(WRITE_LOGS);
     try {
       for (const { name } of folderEntries(fd).take(LOGS_MAX)) {
@@ -52,11 +59,17 @@ export class WriteLogs implements Disposable {
     } finally {
       closeSync(fd);
     }
+    this.#listedMs = nowMs - found!.ctimeMs > TIMESTAMP_MS ? found!.ctimeMs : undefined;
     return true;
   }
 
   /** Marks the calls that have begun or ended, and announces their files. */
   read(): void {
+    const { tracked } = this;
+    // A call is logged before it has an effect. So the logs come last, and explain all of the program's counted writes.
+    for (const inode of this.counts.update()) {
+      for (const { markedImage, path } of tracked.linksOf(inode)) if (markedImage) tracked.announce(path);
+    }
     for (const { reader, running } of this.#logs.values()) {
       for (const record of reader.read()) {
         if (record !== "lost" && running.size < RECORDS) this.#apply(record, running);
@@ -115,12 +128,13 @@ export class WriteLogs implements Disposable {
   [Symbol.dispose](): void {
     for (const { reader } of this.#logs.values()) reader[Symbol.dispose]();
     this.#logs.clear();
+    this.counts[Symbol.dispose]();
   }
 
   #holdUntil(untilMs: number): void {
     this.#heldUntilMs = untilMs;
     // A program whose log has no room cannot write anyway.
-    for (const { reader } of this.#logs.values()) tolerating(["ENOSPC", "EDQUOT"], () => reader.holdUntil(untilMs));
+    for (const { reader } of this.#logs.values()) tolerating(DISK_FULL, () => reader.holdUntil(untilMs));
   }
 
   #apply(record: LogRecord, running: Log["running"]): void {

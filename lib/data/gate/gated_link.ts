@@ -75,6 +75,7 @@ export class GatedLink implements Link, LinkReceiver {
       const frame = frameAt(writer, offset);
       offset += frame.end;
       const isFree = revealsNoData(frame);
+      if (!isFree) this.gate.onOutput?.();
       const round = isFree ? undefined : this.gate.check();
       if (isFree || (round === undefined && this.#held.length === 0)) {
         inner.writer.append(frame.bytes);

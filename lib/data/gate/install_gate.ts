@@ -29,6 +29,8 @@ export interface GateOptions extends InterceptOptions {
   /** The patterns of `[cell.data] exclude`. */
   readonly exclude: readonly string[];
   readonly hasOpenFiles: boolean;
+  /** Whether the worker itself runs code of the service. */
+  readonly hasEntry: boolean;
   hasLease(): boolean;
 }
 
@@ -45,10 +47,12 @@ export interface InstalledGate {
  * any service code runs.
  */
 export async function installGate(options: GateOptions): Promise<InstalledGate> {
-  const { service, fence, exclude, hasOpenFiles, hasLease, log } = options;
+  const { service, fence, exclude, hasOpenFiles, hasEntry, hasLease, log } = options;
   const folder = dataDirectory(service);
   const watch = new WriteWatch(folder, exclude, hasOpenFiles);
-  const { gate, journals } = await install({ service, fence, folder }, watch, hasLease, log);
+  // The interceptor learns of each mapping, so answers need not look at all processes.
+  const mappings = hasOpenFiles && !hasEntry ? undefined : new MappingWatch();
+  const { gate, journals } = await install({ service, fence, folder }, { watch, mappings }, hasLease, log);
   for (const journal of journals) journal.resume();
   const drain = async (): Promise<void> => {
     await gate.released();
@@ -62,12 +66,12 @@ export async function installGate(options: GateOptions): Promise<InstalledGate> 
  * inotify instance. So every output waits for a sync, which fails without the lease.
  */
 export async function installThreadGate(owner: DataOwner): Promise<void> {
-  await install(owner, undefined, () => true, console.error);
+  await install(owner, {}, () => true, console.error);
 }
 
 async function install(
   owner: DataOwner,
-  watch: WriteWatch | undefined,
+  { watch, mappings }: { readonly watch?: WriteWatch; readonly mappings?: MappingWatch | undefined },
   hasLease: () => boolean,
   log: (line: string) => void,
 ): Promise<{ gate: OutputGate; journals: (EventJournal | DelayedJournal)[] }> {
@@ -81,7 +85,6 @@ async function install(
     disk: new WorkerDiskSync(folder, watch),
     isSoleCopy: () => PermitFile.isSoleCopy(service, fence),
   });
-  const mappings = watch && new MappingWatch();
   const gate = new OutputGate(service, {
     hasChanged: () => {
       const hasNewMapping = mappings?.hasNewMapping() ?? false;

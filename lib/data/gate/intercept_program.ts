@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { dataDirectory, PermitFile } from "../../host/home/mod.ts";
 import type { Interceptor, InterceptorPorts } from "../intercept/mod.ts";
@@ -23,16 +23,20 @@ export async function interceptWorker(
 ): Promise<Interceptor | undefined> {
   const folder = dataDirectory(options.service);
   if (!hasOpenFiles) return void rmSync(join(folder, WRITE_LOGS), { recursive: true, force: true });
-  mkdirSync(join(folder, WRITE_LOGS), { recursive: true, mode: 0o700 });
   const { removePidFiles } = await import("../intercept/mod.ts");
   for (const path of removePidFiles(folder)) options.log(`removed ${path}, which an earlier process has left`);
-  return await intercept(options, (isForced) => gate.durable(isForced));
+  const interceptor = await intercept(options, (isForced) => gate.durable(isForced));
+  gate.onOutput = (): void => interceptor.onOutput();
+  return interceptor;
 }
 
-/** Returns the interceptor for `cell exec` or `before_release`, if the last worker on this node had one. */
-export async function interceptTask(options: InterceptOptions): Promise<Interceptor | undefined> {
+/** Returns the interceptor for `cell exec` or `before_release`, with `hasOpenFiles` or if the last worker here had one. */
+export async function interceptTask(
+  options: InterceptOptions,
+  hasOpenFiles: boolean,
+): Promise<Interceptor | undefined> {
   const { service, fence } = options;
-  if (!existsSync(join(dataDirectory(service), WRITE_LOGS))) return undefined;
+  if (!hasOpenFiles && !existsSync(join(dataDirectory(service), WRITE_LOGS))) return undefined;
   const agent = new AgentConnection(service);
   return await intercept(options, async () => void await agent.call("syncData", [service, fence]));
 }

@@ -33,6 +33,8 @@ export class SyncRound {
  * time, and the outputs of later writes share the next one.
  */
 export class OutputGate implements OutputHold {
+  /** Called by the links for each output, before `check`. */
+  onOutput: (() => void) | undefined;
   /**
    * Whether there is a write that no started sync covers. Initially true, because an earlier process may have left such
    * a write.

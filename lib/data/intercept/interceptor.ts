@@ -2,10 +2,10 @@ import { closeSync, readFileSync } from "node:fs";
 import { CellError, holdsWithin, MS, retryWithin, toCellError } from "../../base/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
 import { CallListener } from "../../host/sys/file_calls/mod.ts";
-import { isReadableWithin, receiveDescriptors, socketPair } from "../../host/sys/mod.ts";
+import { bootMs, isReadableWithin, receiveDescriptors, socketPair } from "../../host/sys/mod.ts";
+import { AnswerPause } from "./answer_pause.ts";
 import type { ListenerJob, ListenerReport } from "./listener_thread.ts";
 import { throughLauncher } from "./launcher.ts";
-import { createWriteLog } from "./write_log.ts";
 
 /** The runtime's own class. A worker later replaces it with one that prepares threads for the service's code. */
 const Thread = Worker;
@@ -13,7 +13,7 @@ const LAUNCH_POLL_MS = 5 * MS;
 
 /** The dependencies of an `Interceptor`. */
 export interface InterceptorPorts {
-  /** The data folder. It must have the folder `WRITE_LOGS`. */
+  /** The data folder. */
   readonly folder: string;
   /** The command that calls `runLauncher`. */
   readonly launcher: readonly string[];
@@ -24,31 +24,37 @@ export interface InterceptorPorts {
 
 /** Records the writes of the programs that this process starts, and makes their syncs wait for the copies. */
 export class Interceptor {
+  readonly #pause = new AnswerPause();
   #isStalled = false;
 
   constructor(private readonly ports: InterceptorPorts) {}
 
+  /** Call it for each output of the programs. See `AnswerPause`. */
+  onOutput(): void {
+    this.#pause.onAnswer(bootMs());
+  }
+
   /**
-   * Returns a launch of the same program under the filter. The caller must close its files. Throws if the write log cannot
-   * be created, or if /proc has other pids than the notifications.
+   * Returns a launch of the same program under the filter. The caller must close its files. Throws if /proc has
+   * other pids than the notifications.
    */
   wrap(launch: Launch): Launch {
     // This line has a further pid for each namespace between that of /proc and this process's.
     if (/^NSpid:\t\d+\t/m.test(readFileSync("/proc/self/status", "latin1"))) {
       throw new CellError("FAILED_PRECONDITION", "open_files needs the /proc of this process's own pid namespace");
     }
-    const { folder, launcher, log } = this.ports;
-    const [logFd, [ours, theirs]] = [createWriteLog(folder), socketPair()];
-    this.#serve(ours, logFd).catch((error: unknown) =>
+    const { launcher, log } = this.ports;
+    const [ours, theirs] = socketPair();
+    this.#serve(ours).catch((error: unknown) =>
       log(`error: the program's writes fail, because they cannot be recorded: ${toCellError(error).message}`)
     );
     return throughLauncher(launcher, launch, theirs);
   }
 
   /** Resolves when the program and its descendants have ended. */
-  async #serve(socket: number, logFd: number): Promise<void> {
+  async #serve(socket: number): Promise<void> {
     using files = new DisposableStack();
-    for (const fd of [socket, logFd]) files.adopt(fd, closeSync);
+    files.adopt(socket, closeSync);
     await holdsWithin(Infinity, () => isReadableWithin(socket, 0), { intervalMs: LAUNCH_POLL_MS });
     const [listenerFd] = receiveDescriptors(socket)!.descriptors;
     // A launcher that has failed has printed its reason.
@@ -56,10 +62,12 @@ export class Interceptor {
     const listener = new CallListener(files.adopt(listenerFd, closeSync));
     const { url } = await import("./listener_thread.ts");
     const thread = new Thread(url, { smol: true } as WorkerOptions);
-    thread.postMessage({ listenerFd, logFd } satisfies ListenerJob);
+    thread.postMessage({ listenerFd, folder: this.ports.folder, pause: this.#pause.memory } satisfies ListenerJob);
     thread.onmessage = async ({ data }: MessageEvent<ListenerReport>): Promise<void> => {
       if ("warning" in data) return this.ports.log(`warn: ${data.warning}`);
+      const beganAtMs = bootMs();
       await retryWithin(Infinity, () => files.disposed ? Promise.resolve() : this.#sync(data.isForced), () => true);
+      this.#pause.onSynced(data.thread, beganAtMs, bootMs());
       if (!files.disposed) listener.answer(data.id);
     };
     await new Promise((resolve, reject) => {

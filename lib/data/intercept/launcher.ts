@@ -1,7 +1,7 @@
 /** Both sides of `cell __intercept`, which puts itself under the filter and then becomes the program. */
 import { closeSync, readFileSync } from "node:fs";
 import { FIRST_FILE, type Launch } from "../../host/sandbox/mod.ts";
-import { executeFiltered } from "../../host/sys/file_calls/mod.ts";
+import { executeFiltered, runListenerTrial } from "../../host/sys/file_calls/mod.ts";
 import { anonymousFile } from "../../host/sys/mod.ts";
 
 type Order = Pick<Launch, "command" | "env"> & { readonly folder: string };
@@ -17,8 +17,9 @@ export function throughLauncher(launcher: readonly string[], launch: Launch, soc
   };
 }
 
-/** Executes the program of `throughLauncher`. Throws if it cannot be started. */
+/** Executes the program of `throughLauncher`, or without an argument makes a trial. Throws if it cannot be started. */
 export function runLauncher([argument]: readonly string[]): never {
+  if (argument === undefined) return runListenerTrial();
   const socket = Number(argument);
   const order = JSON.parse(readFileSync(socket + 1, "utf8")) as Order;
   closeSync(socket + 1);

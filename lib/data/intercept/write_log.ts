@@ -1,5 +1,16 @@
-import { closeSync, existsSync, openSync, readSync, renameSync, rmSync, writeFileSync, writeSync } from "node:fs";
-import { assert } from "../../base/mod.ts";
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  writeFileSync,
+  writeSync,
+} from "node:fs";
+import { assert, tolerating } from "../../base/mod.ts";
 import type { FileCall } from "../../host/sys/file_calls/mod.ts";
 import { bootMs, tryLockExclusive } from "../../host/sys/mod.ts";
 import { WRITE_LOGS } from "../watch/mod.ts";
@@ -13,8 +24,14 @@ const REPEAT_RECORDS = RECORDS / 4;
 /** A log has 64-bit floats: the end of the hold as `bootMs`, and then the records. The last field of each is its CRC. */
 const [FIELD_BYTES, FIELDS] = [8, 9];
 const RECORD_BYTES = FIELDS * FIELD_BYTES;
+const LOG_BYTES = FIELD_BYTES + RECORDS * RECORD_BYTES;
+/** A log does not take the last room of a disk. */
+const FREE_BYTES_MIN = 4 * LOG_BYTES;
 const READ_RECORDS = 64;
 const KINDS = ["began", "running", "ended", "mapped"] as const;
+
+/** The errors of a full disk. On a file system that copies on write, even overwriting a log needs room. */
+export const DISK_FULL: readonly string[] = ["ENOSPC", "EDQUOT"];
 
 /** A step of a thread's call. "running" repeats the call, and may widen its range. */
 export interface LogRecord extends FileCall {
@@ -23,13 +40,13 @@ export interface LogRecord extends FileCall {
 }
 
 /** Creates a log in a data folder, and returns its descriptor. The log is locked until that is closed. */
-export function createWriteLog(folder: string): number {
+function createWriteLog(folder: string): number {
   const draft = `${folder}/${WRITE_LOGS}/${crypto.randomUUID()}`;
   const fd = openSync(draft, "wx+", 0o600);
   try {
     assert(tryLockExclusive(fd), "a new file has no lock");
     // Overwriting works on a full disk.
-    writeFileSync(fd, Buffer.alloc(FIELD_BYTES + RECORDS * RECORD_BYTES));
+    writeFileSync(fd, Buffer.alloc(LOG_BYTES));
     renameSync(draft, draft + LOG_SUFFIX);
     return fd;
   } catch (error) {
@@ -39,18 +56,29 @@ export function createWriteLog(folder: string): number {
   }
 }
 
-/** Records the calls of one program. The methods throw the disk's errors. */
-export class WriteLogWriter {
+/**
+ * Records the calls of one program. The methods throw the disk's errors. Until the disk has room for a log they record
+ * nothing, so the capture takes the program for an outside process.
+ */
+export class WriteLogWriter implements Disposable {
+  #fd: number | undefined;
   readonly #running = new Map<number, FileCall>();
   readonly #fields = new Float64Array(FIELDS);
   #count = 0;
   #repeatedAt = 0;
 
-  constructor(private readonly fd: number) {}
+  constructor(private readonly folder: string) {
+    this.review();
+  }
+
+  get hasLog(): boolean {
+    return this.#fd !== undefined;
+  }
 
   /** Whether a reader asks that no call begins. */
   get isHeld(): boolean {
-    readSync(this.fd, this.#fields, 0, FIELD_BYTES, 0);
+    if (this.#fd === undefined) return false;
+    readSync(this.#fd, this.#fields, 0, FIELD_BYTES, 0);
     return this.#fields[0]! > 0 && this.#fields[0]! > bootMs();
   }
 
@@ -76,26 +104,41 @@ export class WriteLogWriter {
     this.#record("mapped", thread, call);
   }
 
-  /** Ends the calls of the threads that have exited. */
-  endExited(): void {
+  /** Ends the calls of the threads that have exited, and creates the log if there is room for it now. */
+  review(): void {
     for (const thread of this.#running.keys()) if (!existsSync(`/proc/${thread}`)) this.end(thread);
+    if (this.hasLog) return;
+    tolerating(DISK_FULL, () => {
+      mkdirSync(`${this.folder}/${WRITE_LOGS}`, { recursive: true, mode: 0o700 });
+      const { bavail, bsize } = statfsSync(this.folder);
+      if (bavail * bsize >= FREE_BYTES_MIN) this.#fd = createWriteLog(this.folder);
+    });
+    this.#repeatRunning();
+  }
+
+  [Symbol.dispose](): void {
+    if (this.#fd !== undefined) closeSync(this.#fd);
   }
 
   #record(kind: LogRecord["kind"], thread: number, call: FileCall): void {
     this.#append(kind, thread, call);
     if (kind === "ended") this.#running.delete(thread);
     else if (kind !== "mapped") this.#running.set(thread, call);
-    if (this.#count - this.#repeatedAt < REPEAT_RECORDS) return;
+    if (this.#count - this.#repeatedAt >= REPEAT_RECORDS) this.#repeatRunning();
+  }
+
+  #repeatRunning(): void {
     for (const [other, running] of this.#running) this.#append("running", other, running);
     this.#repeatedAt = this.#count;
   }
 
   #append(kind: LogRecord["kind"], thread: number, { inode, incarnation, size, start, end }: FileCall): void {
+    if (this.#fd === undefined) return;
     const fields = this.#fields;
     fields.set([this.#count, KINDS.indexOf(kind), thread, inode, incarnation, size, start, end]);
     fields[FIELDS - 1] = checksumOf(fields);
     assert(
-      writeSync(this.fd, fields, 0, RECORD_BYTES, offsetOf(this.#count)) === RECORD_BYTES,
+      writeSync(this.#fd, fields, 0, RECORD_BYTES, offsetOf(this.#count)) === RECORD_BYTES,
       "a record is written whole",
     );
     this.#count++;

@@ -1,17 +1,17 @@
-import { closeSync, mkdirSync } from "node:fs";
+import { closeSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { KeyedMutex } from "../../../base/mod.ts";
 import { scanFolder } from "../../changes/mod.ts";
 import { Interceptor } from "../../intercept/mod.ts";
 import { LAUNCHER } from "../../intercept/testing/mod.ts";
-import { WRITE_LOGS } from "../../watch/mod.ts";
 import { CapturedFolder, type TestCopy } from "./captured_folder.ts";
 
 const INTERPRETER = `
 import ctypes, json, mmap, signal, sys, threading
 from os import *
 libc = ctypes.CDLL(None, use_errno=True)
+libc.mmap.restype = ctypes.c_void_p
 def create(name, size=1000000):
     fd = open(name, O_RDWR | O_CREAT)
     pwrite(fd, urandom(size), 0)
@@ -23,27 +23,26 @@ for line in sys.stdin:
 
 /** An intercepted Python process in a captured folder. Its syncs bring one copy up to date. */
 export class InterceptedPython implements AsyncDisposable {
-  readonly folder: CapturedFolder = new CapturedFolder();
   readonly copy: TestCopy;
   /** The number of syncs of the copy that are to fail. */
   failures = 0;
+  /** Whether its syncs leave the copy alone. */
+  isSoleCopy = false;
   /** The size of the writes in the last batch. */
   sentBytes = 0;
   readonly #process: Bun.Subprocess<"pipe", "pipe", "inherit">;
   readonly #lines: AsyncIterator<string>;
   readonly #mutex = new KeyedMutex();
 
-  constructor() {
-    const folder = this.folder.path;
-    mkdirSync(this.folder.at(WRITE_LOGS));
+  constructor(readonly folder: CapturedFolder = new CapturedFolder()) {
     this.copy = this.folder.newCopy();
     const { command, env, files } = new Interceptor({
-      folder,
+      folder: folder.path,
       launcher: LAUNCHER,
-      durable: () => this.pull(),
+      durable: () => this.isSoleCopy ? Promise.resolve() : this.pull(),
       log() {},
     })
-      .wrap({ command: [Bun.which("python3")!, "-c", INTERPRETER], env: {}, files: [], folder });
+      .wrap({ command: [Bun.which("python3")!, "-c", INTERPRETER], env: {}, files: [], folder: folder.path });
     this.#process = Bun.spawn([...command], { env, stdio: ["pipe", "pipe", "inherit", ...files] });
     for (const fd of files) closeSync(fd);
     this.#lines = createInterface(Readable.from(this.#process.stdout))[Symbol.asyncIterator]();

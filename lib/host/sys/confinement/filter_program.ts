@@ -1,9 +1,9 @@
 /** Classic BPF (linux/filter.h), as far as seccomp filters need it. */
 
 /** The codes of instructions. */
-export const BPF = { LOAD: 0x20, IF_EQUAL: 0x15, IF_ANY_BIT: 0x45, RETURN: 0x06 } as const;
+export const BPF = { LOAD: 0x20, SUBTRACT: 0x14, IF_EQUAL: 0x15, IF_ANY_BIT: 0x45, RETURN: 0x06 } as const;
 /** The offsets in `struct seccomp_data`. Each argument has 8 bytes. */
-export const CALL_DATA = { NUMBER_AT: 0, ARCHITECTURE_AT: 4, FIRST_ARGUMENT_AT: 16 } as const;
+export const CALL_DATA = { NUMBER_AT: 0, ARCHITECTURE_AT: 4, CALLER_AT: 8, FIRST_ARGUMENT_AT: 16 } as const;
 /** The results of a filter. */
 export const VERDICT = {
   ALLOW: 0x7fff0000,

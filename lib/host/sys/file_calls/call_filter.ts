@@ -11,9 +11,11 @@ import {
 } from "../confinement/filter_program.ts";
 import { errnoOf } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
+import { openLibrary } from "../ffi/open_library.ts";
+import { currentPlatform } from "../ffi/platform_table.ts";
 import { systemCall } from "../ffi/system_call.ts";
 
-const { LOAD, IF_EQUAL, IF_ANY_BIT, RETURN } = BPF;
+const { LOAD, SUBTRACT, IF_EQUAL, IF_ANY_BIT, RETURN } = BPF;
 const { ALLOW, NOTIFY, ENOSYS, EOPNOTSUPP } = VERDICT;
 /** The index in each pair of numbers below. */
 const ABI = process.arch === "arm64" ? 1 : 0;
@@ -31,6 +33,8 @@ const NOTIFIED = {
   ftruncate: [77, 46],
   fallocate: [285, 47],
   mmap: [9, 222],
+  mprotect: [10, 226],
+  pkey_mprotect: [329, 288],
   fsync: [74, 82],
   fdatasync: [75, 83],
   sync: [162, 81],
@@ -41,10 +45,15 @@ const REFUSED = { io_setup: [206, 0], io_uring_setup: [425, 425] } as const;
 const IOCTL = [16, 29] as const;
 /** FICLONE and FICLONERANGE replace a file's contents. Programs fall back to copying. */
 const CLONE_REQUESTS = [0x40049409, 0x4020940d];
-const [PROT_WRITE, MAP_SHARED, MAP_ANONYMOUS, MAP_SYNC] = [0x2, 0x1, 0x20, 0x80000];
+const [MAP_SHARED, MAP_ANONYMOUS, MAP_SYNC] = [0x1, 0x20, 0x80000];
+/** The code of libc's `mprotect` is shorter than this power of two. */
+const FUNCTION_BYTES = 256;
 const [PR_SET_NO_NEW_PRIVS, SET_MODE_FILTER] = [38, 1];
 /** NEW_LISTENER and WAIT_KILLABLE_RECV. With the second, a signal does not interrupt a call that the listener has received. */
 const FILTER_FLAGS = 8 | 32;
+
+/** The bit for a writable mapping in the third argument of `mmap` and `mprotect`. */
+export const PROT_WRITE = 0x2;
 
 /** A system call of which the listener is notified. */
 export type CallName = keyof typeof NOTIFIED;
@@ -67,15 +76,44 @@ export function canInterceptWrites(): boolean {
 
 /** Puts this thread and all that it executes under the filter, and returns the listener's descriptor. */
 export function installCallFilter(): number {
-  const filter = assemble([
+  return installFilter([
     [LOAD, CALL_DATA.ARCHITECTURE_AT],
     ...when(IF_EQUAL, ARCHITECTURES[ABI], rules()),
     [RETURN, ENOSYS],
   ]);
+}
+
+/** Like `installCallFilter`, with any filter. */
+export function installFilter(instructions: readonly Instruction[]): number {
+  const filter = assemble(instructions);
   const program = BigUint64Array.of(BigInt(filter.length / INSTRUCTION_BYTES), libc().addressOf(filter));
   systemCall("giving up new privileges", "prctl", PR_SET_NO_NEW_PRIVS, 1);
   const attempted = "intercepting writes, which fails if a container manager intercepts system calls too";
   return systemCall(attempted, "seccomp", SET_MODE_FILTER, FILTER_FLAGS, program);
+}
+
+/**
+ * This runtime may call `mprotect` before it has passed the listener on, and would then wait for ever. So the filter
+ * exempts that function's address, which is a different one after `exec`.
+ */
+function notifyUnlessOwnMprotect(): Instruction[] {
+  const { dlsym } = openLibrary<{ dlsym(handle: null, name: Uint8Array): number }>([
+    ...currentPlatform().libraries,
+    "libdl.so.2",
+  ], {
+    dlsym: { args: ["ptr", "ptr"], returns: "ptr" },
+  });
+  const address = dlsym(null, Buffer.from("mprotect\0"));
+  return [
+    [LOAD, CALL_DATA.CALLER_AT + 4],
+    ...when(IF_EQUAL, Math.floor(address / 2 ** 32), [
+      [LOAD, CALL_DATA.CALLER_AT],
+      [SUBTRACT, address % 2 ** 32],
+      ...when(IF_ANY_BIT, 2 ** 32 - FUNCTION_BYTES, [[RETURN, NOTIFY]]),
+      [RETURN, ALLOW],
+    ]),
+    [RETURN, NOTIFY],
+  ];
 }
 
 function rules(): Instruction[] {
@@ -92,12 +130,15 @@ function rules(): Instruction[] {
       ...when(IF_ANY_BIT, MAP_ANONYMOUS, [[RETURN, ALLOW]]),
       // Only persistent memory supports MAP_SYNC, so a program that tries it can do without the mapping.
       ...when(IF_ANY_BIT, MAP_SYNC, [[RETURN, EOPNOTSUPP]]),
-      ...when(IF_ANY_BIT, MAP_SHARED, [loadArgument(2), ...when(IF_ANY_BIT, PROT_WRITE, [[RETURN, NOTIFY]]), [
-        RETURN,
-        ALLOW,
-      ]]),
+      ...when(IF_ANY_BIT, MAP_SHARED, [[RETURN, NOTIFY]]),
       [RETURN, ALLOW],
     ]),
+    ...[NOTIFIED.mprotect, NOTIFIED.pkey_mprotect].flatMap((numbers) =>
+      when(IF_EQUAL, numbers[ABI], [loadArgument(2), ...when(IF_ANY_BIT, PROT_WRITE, notifyUnlessOwnMprotect()), [
+        RETURN,
+        ALLOW,
+      ]])
+    ),
     ...returnFor([...CALL_NAMES.keys()], NOTIFY),
     [RETURN, ALLOW],
   ];

@@ -38,10 +38,9 @@ export function incarnationOf({ dev, birthtimeMs }: Stats): number {
   return Bun.hash.crc32(`${dev} ${birthtimeMs}`);
 }
 
-/** Finds the effect of a waiting call in /proc. Returns undefined if it concerns no regular file. */
-export function describeCall(notification: Notification): FileCall | "sync" | undefined {
+/** Finds the effect of a waiting write or `mmap` in /proc. Returns undefined if it concerns no regular file. */
+export function describeCall(notification: Notification): FileCall | undefined {
   const { thread, name, args } = notification;
-  if (name.includes("sync")) return "sync";
   // An emptied file shows in the size before the next call, as after O_TRUNC.
   if (name === "truncate") return args[1] === 0n ? undefined : UNKNOWN_WRITE;
   const fd = BigInt.asIntN(32, args[name === "mmap" ? 4 : name === "splice" || name === "copy_file_range" ? 2 : 0]!);
