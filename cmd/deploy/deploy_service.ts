@@ -3,11 +3,12 @@ import { mergedChanges } from "../../lib/deploy/consequences/mod.ts";
 import { execute, plan, withImportAdvice } from "../../lib/deploy/mod.ts";
 import type { Context, DeployOptions, Prepared, PreviewedRelease, Release } from "../../lib/deploy/model/mod.ts";
 import { chooseTarget, connectToTarget, isLocalAgent } from "../../lib/deploy/targets/mod.ts";
-import { programSettings } from "../../lib/project/package/mod.ts";
+import { programSettings, publicPortsOf } from "../../lib/project/package/mod.ts";
 import { firstExample } from "../call/example_call.ts";
 import type { Program } from "../command/command.ts";
 import { sayEvent } from "../deploy_output/print_event.ts";
 import { sayPublicPorts } from "../deploy_output/public_addresses.ts";
+import { sayPortAddresses } from "../deploy_output/port_addresses.ts";
 import { saySiteAddresses } from "../deploy_output/site_addresses.ts";
 import { sayNextRuns, scheduleExample } from "../events/schedules.ts";
 import { environmentOf } from "../options/env_options.ts";
@@ -60,6 +61,7 @@ async function sayHowToVisit(
   if (programSettings(built.config).http !== undefined) {
     await saySiteAddresses(context.agent, built.service, detach === true);
   }
+  if (!detach) await sayPortAddresses(built.service, publicPortsOf(built.config));
   if (typeof source !== "string" && variables?.["GATEWAY_PUBLIC"] === "true" && !detach) {
     await sayPublicPorts(context.agent, placement.kind === "node" && isLocalAgent(context, options));
   }

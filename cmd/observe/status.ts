@@ -1,6 +1,12 @@
 import { nameList } from "../../lib/base/mod.ts";
-import type { NodeStatus, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, askFleet, connectToAgent, keptNames } from "../../lib/service/agent_client/mod.ts";
+import type { NodeStatus, PortRoute, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
+import {
+  type AgentClient,
+  askFleet,
+  connectToAgent,
+  ignoreOlderServer,
+  keptNames,
+} from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { formatDuration } from "../options/duration.ts";
@@ -48,9 +54,10 @@ export function command(): AnyCommand {
       await using agent = await connectToAgent({ node: on });
       if (all) return await showFleet(agent, json);
       const status = ofStage(await agent.status());
-      if (json) return await printJson(status);
+      const ports = await listedPorts(agent);
+      if (json) return await printJson({ ...status, ...ports.length > 0 && { ports } });
       const style = stdoutStyle();
-      await printLines(statusLines(status, stdoutWidth(), style));
+      await printLines([...statusLines(status, stdoutWidth(), style), ...portLines(ports)]);
       if (status.services.length > 0) return;
       const kept = (await keptNames(agent)).filter(isListed);
       if (kept.length > 0) say(`nothing is deployed here; the cluster keeps ${nameList(kept)}: cell status --all`);
@@ -61,9 +68,20 @@ export function command(): AnyCommand {
 async function showFleet(agent: AgentClient, json: true | undefined): Promise<void> {
   const listed = ofStage(await askFleet(agent));
   const fleet = { ...listed, services: await withSpecies(agent, listed.services) };
-  if (json) return await printJson(fleet);
-  await printLines(fleetLines(fleet, stdoutStyle()));
+  const ports = await listedPorts(agent);
+  if (json) return await printJson({ ...fleet, ...ports.length > 0 && { ports } });
+  await printLines([...fleetLines(fleet, stdoutStyle()), ...portLines(ports)]);
   if (fleet.services.length === 0) say("no service is kept; `cell deploy FILE --keep 2` keeps one");
+}
+
+async function listedPorts(agent: AgentClient): Promise<PortRoute[]> {
+  return (await agent.publicPorts().catch(ignoreOlderServer) ?? []).filter(({ service }) => isListed(service));
+}
+
+function portLines(ports: readonly PortRoute[]): string[] {
+  return ports.length === 0
+    ? []
+    : ["", ...ports.map(({ port, service }) => `public TCP port ${port} belongs to ${service}`)];
 }
 
 function ofStage<Status extends { services: { name: string }[] }>(status: Status): Status {

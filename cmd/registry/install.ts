@@ -32,6 +32,8 @@ export function installCommand(): AnyCommand {
     .option("--env-file <file>", "the same, NAME=VALUE lines of a file; repeatable; --env wins", collect)
     .option("--host <name>", "a host name for its [cell.http], instead of those before; repeatable", collect)
     .option("--no-host", "take its host names away")
+    .option("--port <number>", "open this port of its [cell.ports], instead of those before; repeatable", collect)
+    .option("--no-port", "close its ports")
     .option("--update", "choose this folder's dependencies anew")
     .option("--force", "install it even if its event types do not fit")
     .option("--dry-run", "only say what would change")
@@ -66,11 +68,13 @@ export function installCommand(): AnyCommand {
       const { installByName, mirrorText } = await import("../../lib/registry/mod.ts");
       const { environmentOf } = await import("../options/env_options.ts");
       const { installer } = await import("./installer.ts");
+      const ports = given.port === false ? [] : given.port?.map(parsePort);
       const installed = await installByName(service, {
         name: given.as,
         mirrors: (given.mirror ?? []).map((mirror) => mirrorText(mirror)),
         env: environmentOf(given),
         hosts: given.host === false ? [] : given.host && parseHosts(given.host, "--host"),
+        ports,
         node: on,
         isForced: force,
         deploy: installer({ ...given, on, json, ...dryRun && { dryRun } }, previews),
@@ -81,7 +85,9 @@ export function installCommand(): AnyCommand {
       if (!json) {
         await printLines(installReport(installed, on));
         const root = installed.find(({ isRoot }) => isRoot);
-        if (root === undefined || !given.host || dryRun) return;
+        if (root === undefined || dryRun) return;
+        if (ports) await (await import("../deploy_output/port_addresses.ts")).sayPortAddresses(root.name, ports);
+        if (!given.host) return;
         const { saySiteAddresses } = await import("../deploy_output/site_addresses.ts");
         await using agent = await connectToAgent({ node: on });
         return await saySiteAddresses(agent, root.name, false);
@@ -90,4 +96,9 @@ export function installCommand(): AnyCommand {
         dryRun ? dryRunJson() : installed.map((one) => ({ ...one, changes: changesOf(one.name) })),
       );
     });
+}
+
+function parsePort(text: string): number {
+  if (/^\d{1,5}$/.test(text)) return Number(text);
+  throw new UsageError(`--port: expected a public port such as 2222, found ${JSON.stringify(text)}`);
 }

@@ -63,7 +63,7 @@ export const COPIES_TEXT: string =
 export const ONE_PER_NODE_TEXT: string =
   "a service with [cell.tcp], or with {data} in its command, has one instance on a node, " +
   "because two would share the data folder. If they can, write max_replicas below [cell.biology] in cell.toml. " +
-  "An image with volumes always has one";
+  "An image with volumes always has one, and so does a program with a fixed port in [cell.ports]";
 
 /** The requirements that a package with `command`, `uses`, `[cell.http]` or `[cell.tcp]` places on a machine. */
 export interface MachineNeeds {
@@ -155,7 +155,7 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   if (unmet === STAGE_CONDITION) return "runs a cell that is too old for stages";
   if (unmet === SPECIES_CONDITION) return "runs a cell that is too old for --parallel and --canary";
   if (unmet === FORMAT_8_CONDITION || unmet === OPEN_FILES_CONDITION) {
-    return "runs a cell that is too old for the keys failover, open_files, prefix, wal and writable";
+    return "runs a cell that is too old for the keys failover, open_files, ports, prefix, wal and writable";
   }
   if (unmet === COPIES_CONDITION) {
     const isLinux = labels[PLATFORM]?.startsWith("linux-") ?? true;

@@ -16,7 +16,7 @@
  *     proxy/         requests for services with `[cell.http]`, by Host and path
  *     http/          the listener, and calls as `/SERVICE/METHOD`, with their streams
  *     port/          a public listening socket whose certificates can change
- *     public/        the listeners at ports 80 and 443, which reach only published hosts
+ *     public/        the listeners at ports 80 and 443, which reach only published hosts, and those of `[cell.ports]`
  *     catalog/       the cluster's services for Consul's API, DNS and Prometheus's discovery
  *     poller/        readings of the processes of all nodes, for the next three
  *     metrics/       `/metrics`: this node's processes

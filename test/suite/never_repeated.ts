@@ -65,6 +65,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/gateway/dashboard_calls",
   "test/gateway/public/going_public",
   "test/gateway/public/published_hosts",
+  "test/gateway/public/tcp_ports",
   "test/https/first_domain",
   "test/images/container",
   "test/images/deploy",

@@ -2,11 +2,13 @@ import { CellError, counted, nameList, OutcomeError, toCellError } from "../../.
 import { enterApp } from "../../../lib/deploy/app/mod.ts";
 import { mergedChanges } from "../../../lib/deploy/consequences/mod.ts";
 import { type AppOverview, execute, type Plan, plan, releasesIn, UndoneDeploy } from "../../../lib/deploy/mod.ts";
+import { publicPortsOf } from "../../../lib/project/package/mod.ts";
 import type { DeployContext, DeployOptions } from "../../../lib/deploy/model/mod.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { connectFleet, isAbsent } from "../../../lib/service/agent_client/mod.ts";
 import type { Program } from "../../command/command.ts";
 import { EXIT } from "../../command/exit_code.ts";
+import { sayPortAddresses } from "../../deploy_output/port_addresses.ts";
 import { saySiteAddresses } from "../../deploy_output/site_addresses.ts";
 import { sayNextRuns } from "../../events/schedules.ts";
 import { remoteSession } from "../../remote/current_session.ts";
@@ -52,6 +54,7 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
   for (const { built } of releasesIn(planned.steps)) {
     sayNextRuns(built.service, built.events);
     await saySiteAddresses(agent, built.service, false);
+    await sayPortAddresses(built.service, publicPortsOf(built.config));
   }
 }
 

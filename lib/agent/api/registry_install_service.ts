@@ -17,7 +17,9 @@ import {
   offerPackage,
   packageManifest,
   parseHosts,
+  portWarnings,
   programSettings,
+  publicPortsOf,
   roleOf,
 } from "../../project/package/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
@@ -73,7 +75,10 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
       const { hosts = [], areLost } = this.#hostsBefore(one);
       const lost = `${one.name} loses its hosts, because this release has another path or methods in [cell.http]. ` +
         `To publish it again, install it with --host ${hosts.join(" --host ")}`;
-      return { ...preview, warnings: [...preview.warnings ?? [], ...skipped, ...areLost ? [lost] : []] };
+      return {
+        ...preview,
+        warnings: [...preview.warnings ?? [], ...skipped, ...areLost ? [lost] : [], ...this.#portWarnings(one)],
+      };
     }));
   }
 
@@ -148,18 +153,43 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
     return { hosts, areLost: old?.path !== now?.path || old?.methods !== now?.methods };
   }
 
+  /** The ports that the operator has opened, now or earlier. Throws INVALID_ARGUMENT for one that the package lacks. */
+  #portsOf({ name, package: sha256, origin }: InstallRequest): number[] {
+    const offered = publicPortsOf(packageManifest(sha256));
+    const unknown = origin.ports?.find((port) => !offered.includes(port));
+    if (unknown !== undefined) {
+      const why = `its [cell.ports] has ${offered.join(", ") || "no port"}`;
+      throw new CellError("INVALID_ARGUMENT", `opening port ${unknown} for ${name}: ${why}`);
+    }
+    const wanted = origin.ports ??
+      this.options.local.supervisor.deployed.get(name)?.releases.at(-1)?.marks.origin?.ports;
+    return offered.filter((port) => wanted?.includes(port));
+  }
+
+  #portWarnings(request: InstallRequest): string[] {
+    const [manifest, opened] = [packageManifest(request.package), this.#portsOf(request)];
+    const closed = request.origin.ports ? [] : publicPortsOf(manifest).filter((port) => !opened.includes(port));
+    return [
+      ...portWarnings(request.name, manifest, opened),
+      ...closed.map((port) =>
+        `port ${port} of ${request.name} stays closed. To open it, install it with --port ${port}`
+      ),
+    ];
+  }
+
   #releaseOf(request: InstallRequest): ReleaseRequest {
     const { name, package: sha256, origin, parallel, env } = request;
     const { deployed, core } = this.options.local.supervisor;
     const isAsleep = core.instances().every(({ id, pid }) => id.service !== name || pid === undefined);
     const settings = { ...deployed.get(name) === undefined && { replicas: 0, minReplicas: 0 }, ...env && { env } };
     const release = { service: name, package: sha256, mode: "deploy", parallel, force: true } as const;
+    const ports = this.#portsOf(request);
     const before = this.#hostsBefore(request);
     const hosts = before.areLost ? undefined : origin.hosts ?? before.hosts;
     return {
       ...release,
       ...settings,
-      origin: { ...origin, ...hosts && { hosts: parseHosts(hosts, "its hosts") } },
+      origin: { ...origin, ...hosts && { hosts: parseHosts(hosts, "its hosts") }, ...ports.length > 0 && { ports } },
       isUntried: isAsleep || parallel,
     };
   }

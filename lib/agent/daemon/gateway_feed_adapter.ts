@@ -22,7 +22,7 @@ export class GatewayFeedAdapter implements GatewayFeedApi {
   constructor(private readonly options: GatewayFeedAdapterOptions) {}
 
   async *feedGateway(reports: AsyncIterable<GatewayReport>): AsyncGenerator<GatewayUpdate, void, void> {
-    const { local, cluster: { overview }, kept: { sites }, domains } = this.options;
+    const { local, cluster: { overview }, kept: { sites, fleet }, domains } = this.options;
     const ending = new AbortController();
     const ended = AbortSignal.any([currentCall()!.signal, this.#streams.signal, ending.signal]);
     const { gatewayUpdates } = await import("../../gateway/feed/mod.ts");
@@ -32,6 +32,7 @@ export class GatewayFeedAdapter implements GatewayFeedApi {
       watch: () => overview.watch(undefined, ended),
       services: async () => local.statuses(),
       sites: () => this.#unlessEnding(sites.sites()),
+      ports: () => this.#unlessEnding(fleet.loaded().then(() => sites.publicPorts())),
       certificates: (gateway, loaded) => this.#unlessEnding(domains.certificatesFor(gateway, loaded, ended)),
       changes: [sites.changed, domains.changed],
     };

@@ -100,8 +100,9 @@ function differences(before: ReadonlyMap<string, string>, after: ReadonlyMap<str
 function textsOf(description: ServiceDescription): Map<string, string> {
   const { package: sha256, marks, settings, cluster, manifest = comparedManifest(sha256) } = description;
   const { replicas, minReplicas, maxReplicas, idleMs, rules, swap } = settings;
-  const { http, isTcp, image, ...program } = programSettings(manifest ?? {});
+  const { http, isTcp, image, ports = {}, ...program } = programSettings(manifest ?? {});
   const data = dataSettings(manifest ?? {});
+  const opened = Object.entries(ports).filter(([port]) => !marks.origin || marks.origin.ports?.includes(Number(port)));
   const texts = settingTexts({
     service: {
       swap: swap === "auto" ? undefined : swap,
@@ -135,6 +136,7 @@ function textsOf(description: ServiceDescription): Map<string, string> {
     ["sandbox", sandboxText(manifest, marks)],
     ...http === undefined ? [] : [["http", "on"] as const],
     ...isTcp ? [["tcp", "on"] as const] : [],
+    ...opened.length === 0 ? [] : [["ports", opened.map((line) => line.join(" = ")).join(", ")] as const],
     ...data === undefined ? [] : [["data", "copied"] as const],
     ...texts,
   ]);

@@ -1,6 +1,6 @@
 import { CellError, orElse } from "../../base/mod.ts";
-import { type SiteClaim, SiteOwners, siteText } from "../../cluster/fleet/mod.ts";
-import { packageManifest, programSettings } from "../../project/package/mod.ts";
+import { portClaim, portOf, type SiteClaim, SiteOwners, siteText } from "../../cluster/fleet/mod.ts";
+import { packageManifest, programSettings, publicPortsOf } from "../../project/package/mod.ts";
 import type { Origin } from "../../service/agent_api/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 
@@ -14,7 +14,7 @@ export interface ClusterSites {
   areSiblings(one: string, other: string): boolean;
 }
 
-/** The hosts and paths that this node's services claim, and the check of a new claim. */
+/** The hosts, paths and public ports that this node's services claim, and the check of a new claim. */
 export class LocalSites {
   /**
    * The HTTP hosts and paths that each service claims. Read on first use, because that opens every service's manifest.
@@ -64,11 +64,12 @@ export class LocalSites {
     });
     if (taken === undefined) return;
     const owner = owners.rivalOf(taken);
+    const kind = portOf(taken) === undefined ? "host or path" : "port";
     throw new CellError(
       "ALREADY_EXISTS",
       `deploying ${service}: ${
         siteText(taken)
-      } belongs to ${owner}. Choose another host or path, or deploy ${owner} without it first.`,
+      } belongs to ${owner}. Choose another ${kind}, or deploy ${owner} without it first.`,
       { data: { started: false } },
     );
   }
@@ -84,12 +85,14 @@ function claimsOfService({ name, releases }: StoredService): SiteClaim[] {
 }
 
 /**
- * Returns a package's claims; none if it is damaged. An installed service gets the hosts that its operator named, not
- * its author's.
+ * Returns a package's claims; none if it is damaged. An installed service gets the hosts and ports that its operator
+ * named, not its author's.
  */
 function claimsOfPackage(service: string, sha256: string, origin: Origin | undefined): Omit<SiteClaim, "isKept">[] {
+  const ports = orElse(() => publicPortsOf(packageManifest(sha256)), [])
+    .filter((port) => origin === undefined || origin.ports?.includes(port)).map((port) => portClaim(service, port));
   const http = orElse(() => programSettings(packageManifest(sha256)).http, undefined);
-  if (http === undefined) return [];
+  if (http === undefined) return ports;
   const hosts = origin === undefined ? http.hosts : origin.hosts ?? [];
-  return ["", ...hosts].map((host) => ({ service, host, path: http.path, methods: http.methods ?? "" }));
+  return ["", ...hosts].map((host) => ({ service, host, path: http.path, methods: http.methods ?? "" })).concat(ports);
 }

@@ -11,6 +11,7 @@ import {
   obeys,
   type PlacementView,
   type Plan,
+  PORT_CLAIMS,
   serviceOf,
   type SupervisorPort,
 } from "./core/mod.ts";
@@ -341,6 +342,7 @@ export class FleetDriver {
       isPublic,
       onRecord: (record) => {
         if (record.body.kind === "site") this.#tellSites();
+        if (record.body.kind === "extension" && record.body.type === PORT_CLAIMS.name) this.#tellSites();
         if (record.body.kind === "code" || record.body.kind === "size" || record.body.kind === "secret") {
           this.#isRetained = false;
           this.#changed?.add(serviceOf(record));

@@ -8,9 +8,12 @@ import {
   type MemberNode,
   type NodeStatus,
   type Plan,
+  portOf,
   publishClaims,
+  publishPortClaims,
   reachOf,
   recordedClaims,
+  recordedPortClaims,
   type ServiceChanges,
   type ServiceStatusReport,
   type Signed,
@@ -97,14 +100,19 @@ export class FleetView {
     this.core.setExtras(service, extras);
   }
 
-  /** Returns the claims of all nodes to HTTP hosts. */
+  /** Returns the claims of all nodes to HTTP hosts and public ports. */
   claims(): SiteClaim[] {
-    return recordedClaims(this.core.context, this.self.id);
+    return [...recordedClaims(this.core.context, this.self.id), ...recordedPortClaims(this.core)];
   }
 
-  /** Replaces this node's claims to HTTP hosts. */
+  /** Replaces this node's claims to HTTP hosts and public ports. */
   publishClaims(claims: readonly SiteClaim[]): void {
-    publishClaims(claims, this.self.id, this.core.context, Date.now());
+    const { hosts = [], ports = [] } = Object.groupBy(
+      claims,
+      (claim) => portOf(claim) === undefined ? "hosts" : "ports",
+    );
+    publishClaims(hosts, this.self.id, this.core.context, Date.now());
+    publishPortClaims(ports, this.core, Date.now());
   }
 
   /** Returns the journal of the applications' deploys. */

@@ -26,6 +26,7 @@
  * republished with it, so secrets merge independently of code.
  *
  * **Hosts** (`core/site_claims.ts`). Each node signs claims to the HTTP hosts and paths of its services, kept or not.
+ * Claims to public TCP ports follow the same rules (`core/port_claims.ts`).
  * The oldest claim wins.
  *
  * **Applications** (`core/app_journal.ts`). Records store which application deployed a service, and the service's
@@ -74,6 +75,8 @@ export {
   type Order,
   place,
   type Plan,
+  portClaim,
+  portOf,
   type Release,
   runningSpeciesOf,
   scoreOf,

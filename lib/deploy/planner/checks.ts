@@ -11,6 +11,7 @@ import { checkHomeMajority } from "./home_majority.ts";
 import { checkSecrets } from "./missing_secrets.ts";
 import { checkAppName, checkLeftCallees, checkPrefix } from "./prefix_checks.ts";
 import { checkPruning } from "./prune.ts";
+import { checkPublicPorts } from "./public_ports.ts";
 import { checkSharedEvents } from "./shared_events.ts";
 import { assertOneDatabase } from "./single_database.ts";
 import { checkTypes } from "./type_check.ts";
@@ -41,6 +42,7 @@ const CHECKS: readonly Check[] = [
   { run: checkGuards, alone: ["built"], inApp: [] },
   { run: checkDatabases, alone: ["built"], inApp: ["built"] },
   { run: checkHosts, alone: [], inApp: ["built"] },
+  { run: checkPublicPorts, alone: ["built"], inApp: ["built"] },
   { run: checkUses, alone: ["built"], inApp: ["built"] },
   { run: checkUsedPorts, alone: ["built"], inApp: ["built"] },
   { run: checkHomeMajority, alone: ["built"], inApp: ["built"] },

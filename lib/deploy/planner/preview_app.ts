@@ -1,8 +1,14 @@
 import { CellError, fullName, mapConcurrent, nameList } from "../../base/mod.ts";
 import { planDeploy, type ServiceLinks } from "../../project/app/mod.ts";
-import { type BuiltPackage, dataSettings, packageManifest, programSettings } from "../../project/package/mod.ts";
+import {
+  type BuiltPackage,
+  dataSettings,
+  packageManifest,
+  programSettings,
+  publicPortsOf,
+} from "../../project/package/mod.ts";
 import { NO_EVENTS } from "../../schema/mod.ts";
-import type { HttpSite, ServiceImports } from "../../service/agent_api/mod.ts";
+import type { HttpSite, PortRoute, ServiceImports } from "../../service/agent_api/mod.ts";
 import { deployedMembers, findByHand, membersOf } from "../app/mod.ts";
 import { mergedChanges } from "../consequences/mod.ts";
 import {
@@ -53,7 +59,9 @@ export async function previewApp(
     return { ...one, action: isSame ? "unchanged" : kept ?? byHand ? "update" : "create", kept, byHand };
   });
   const sites = await agent.sites();
-  const links = releases.map(({ built }) => linksOf(built, sites));
+  const hasPorts = releases.some(({ built }) => publicPortsOf(built.config).length > 0);
+  const routes = hasPorts ? await agent.publicPorts() : [];
+  const links = releases.map(({ built }) => linksOf(built, sites, routes));
   const order = planDeploy(links, new Set(namesWith(services, "create", "update")), deployed);
   return { services, app: { name, order, members, links, replaced, outside } };
 }
@@ -127,6 +135,7 @@ async function previewService(
 function linksOf(
   { service, sha256, config, events = NO_EVENTS }: BuiltPackage,
   sites: readonly HttpSite[],
+  routes: readonly PortRoute[],
 ): ServiceLinks {
   const { uses, http } = programSettings(config);
   const { imports, remoteImports, stage, app } = packageManifest(sha256);
@@ -139,6 +148,8 @@ function linksOf(
     hostOwners: sites.filter(({ hosts, path }) =>
       path === http?.path && hosts.some((host) => http.hosts.includes(host))
     )
-      .map((site) => site.service),
+      .map((site) => site.service).concat(
+        routes.filter(({ port }) => publicPortsOf(config).includes(port)).map((route) => route.service),
+      ),
   };
 }

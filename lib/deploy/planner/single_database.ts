@@ -1,5 +1,12 @@
 import { CellError } from "../../base/mod.ts";
-import { type BuiltPackage, type ClusterConfig, packageManifest, programSettings } from "../../project/package/mod.ts";
+import {
+  type BuiltPackage,
+  type ClusterConfig,
+  hasFixedPort,
+  ownsDataFolder,
+  packageManifest,
+  programSettings,
+} from "../../project/package/mod.ts";
 import type { DeployOptions } from "../model/mod.ts";
 
 /**
@@ -12,6 +19,8 @@ export function assertOneDatabase(
 ): void {
   if (![keep, instances, maxReplicas].some(isSeveral) || isSeveral(config.cluster?.keep)) return;
   if (!packageManifest(sha256).isSingle) return;
+  // A fixed port limits only the instances on one node.
+  if (hasFixedPort(config) && !ownsDataFolder(config)) return;
   const kind = programSettings(config).image?.volumes.length
     ? "an image with volumes"
     : "a service with [cell.tcp], or with {data} in its command,";

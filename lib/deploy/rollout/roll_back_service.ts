@@ -54,6 +54,8 @@ export async function beginRollback(
   if (earlier !== undefined && answer.action !== "unchanged") {
     answer.warnings.push(...await rollbackWarnings(agent, service, earlier.package, parties));
   }
+  const ports = preview?.changes.find(({ key }) => key === "ports")?.after;
+  if (ports) report(context, "opens-port", service, `${service} opens these TCP ports to the internet again: ${ports}`);
   const changesHosts = preview?.changes.some(({ key }) => key === "http.hosts") ?? false;
   if (before.copies === undefined || answer.action === "unchanged") {
     return { answer, changesHosts, meetsNewerData: false };

@@ -35,7 +35,7 @@ export class ClusterView {
   /** The part of the feed that `#state` was last made from. */
   #cluster: GatewayCluster | undefined;
 
-  constructor(private readonly node: NodeSettings, private readonly stopping: AbortSignal) {
+  constructor(readonly node: NodeSettings, private readonly stopping: AbortSignal) {
     this.feed = new AgentFeed(stopping);
     this.#state = this.#alone();
   }

@@ -33,9 +33,18 @@ export interface Listener {
   close(timeUp: Promise<void>): Promise<void> | void;
 }
 
+/** Listeners that open and close while the gateway runs. */
+export interface ListenerGroup extends Omit<Listener, "port"> {
+  /** The open ports. */
+  readonly ports: readonly number[];
+  readonly findings: readonly KnownFinding[];
+}
+
 /** Opens and closes the listeners of a gateway, and knows their addresses. */
 export class Listeners {
-  /** Notifies when a listener has opened. */
+  /** The ports of `[cell.ports]`, on a public node. They stop together with the other listeners. */
+  tcp: ListenerGroup | undefined;
+  /** Notifies when a listener has opened, or `tcp` has changed. */
   readonly opened: Notifier = new Notifier();
   readonly #warnings = new Map<ListenerName, string>();
   readonly #open = new Map<ListenerName, { address: ListenAddress; listener: Listener }>();
@@ -61,7 +70,9 @@ export class Listeners {
   /** The listeners that could not be opened. One without TLS is the operator's choice, and so only a warning. */
   get findings(): KnownFinding[] {
     return [...this.#warnings].filter(([name]) => !this.#isClosed && !this.#open.has(name))
-      .map(([subject, text]) => ({ code: "listener-closed", subject, text }));
+      .map(([subject, text]): KnownFinding => ({ code: "listener-closed", subject, text })).concat(
+        this.tcp?.findings ?? [],
+      );
   }
 
   /**
@@ -114,14 +125,18 @@ export class Listeners {
   /** Moves the clients of the public ports to the next gateway, while this one still answers all requests. */
   async stopAccepting(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([...this.#open.values()].map(({ listener }) => listener.stopAccepting?.()));
+    await Promise.all(this.#all().map((listener) => listener.stopAccepting?.()));
   }
 
   /** See `Listener.close`. */
   async close(timeUp: Promise<void>): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([...this.#open.values()].map(({ listener }) => listener.close(timeUp)));
+    await Promise.all(this.#all().map((listener) => listener.close(timeUp)));
     this.#open.clear();
+  }
+
+  #all(): Omit<Listener, "port">[] {
+    return [...this.#open.values().map(({ listener }) => listener), ...this.tcp ? [this.tcp] : []];
   }
 
   #warn(name: ListenerName, text: string): void {
@@ -131,13 +146,18 @@ export class Listeners {
   }
 }
 
+/** Explains an error of listening, if its cause is that the port is below 1024. */
+export function lowPortProblem(port: number, error: unknown): string | undefined {
+  if (errorCode(error) !== "EACCES" || port >= UNPRIVILEGED_PORT_MIN || process.platform !== "linux") return undefined;
+  const advice = lowPortAdvice(port, textIfReadable("/proc/self/cgroup") ?? "");
+  return `this user may not open ports below ${UNPRIVILEGED_PORT_MIN}. ${advice}`;
+}
+
 function failure(name: ListenerName, { host, port }: ListenAddress, error: unknown): string {
   const off = `${name} is off: listening at ${formatAddress(host, port)}`;
   const elsewhere = `another address with --${name.replace("_", "-")}, or in [gateway] of node.toml.`;
-  if (errorCode(error) === "EACCES" && port < UNPRIVILEGED_PORT_MIN && process.platform === "linux") {
-    const advice = lowPortAdvice(port, textIfReadable("/proc/self/cgroup") ?? "");
-    return `${off}: this user may not open ports below ${UNPRIVILEGED_PORT_MIN}. ${advice} Or choose ${elsewhere}`;
-  }
+  const forbidden = lowPortProblem(port, error);
+  if (forbidden !== undefined) return `${off}: ${forbidden} Or choose ${elsewhere}`;
   const why = errorCode(error) === "EADDRINUSE" ? "the port is taken" : toCellError(error).message;
   return `${off}: ${why}. The gateway keeps trying. Choose ${elsewhere}`;
 }

@@ -4,6 +4,6 @@
  * listener. `request_counter.ts` counts call requests for `/metrics`.
  */
 export type { Gateway, GatewayPart, RouteEnv, StartedPart } from "./gateway_context.ts";
-export { type Listener, Listeners } from "./listeners.ts";
+export { type Listener, type ListenerGroup, Listeners, lowPortProblem } from "./listeners.ts";
 export { type RequestCount, RequestCounter } from "./request_counter.ts";
 export { type BusyClient, RequestDrain } from "./request_drain.ts";

@@ -6,6 +6,7 @@ import type {
   GatewayReport,
   GatewayUpdate,
   HttpSite,
+  PortRoute,
 } from "../../service/agent_api/mod.ts";
 
 /** How often the state is read without a notification. This node's instances change without one, and an older agent has none. */
@@ -18,6 +19,8 @@ export interface FeedSource extends Pick<AgentMethods, "members" | "discover" | 
   services(): Promise<GatewayCluster["services"]>;
   /** If it throws, the gateway keeps the sites that it has. */
   sites(): Promise<HttpSite[]>;
+  /** Like `sites`. An older agent has none. */
+  ports?(): Promise<PortRoute[]>;
   readonly certificates: AgentMethods["pollCertificates"];
   /** These notify when the sites or the certificates may have changed. */
   readonly changes: readonly Notifier[];
@@ -123,11 +126,13 @@ class UpdateStream {
   async #readRoutes(): Promise<void> {
     if (this.#report === undefined) return;
     const { gateway, loaded, sentAtMs } = this.#report;
-    const [sites, certificates] = await Promise.allSettled([
+    const [sites, ports, certificates] = await Promise.allSettled([
       this.source.sites(),
+      gateway && this.source.ports?.(),
       gateway && this.source.certificates(gateway, loaded),
     ]);
     if (sites.status === "fulfilled") this.#queue("sites", sites.value);
+    if (ports.status === "fulfilled" && ports.value) this.#queue("ports", ports.value);
     if (certificates.status === "fulfilled" && certificates.value !== null) {
       this.#queue("certificates", certificates.value);
     }

@@ -69,11 +69,12 @@ export class PublicPort {
     handlers: PortHandlers,
     certificates?: readonly ServedCertificate[],
   ): Promise<PublicPort> {
-    const address = wanted.host === "::" && !hasIpv6() ? { ...wanted, host: "0.0.0.0" } : wanted;
+    const address = usableAddress(wanted);
     if (!canShareListeningSockets()) return new PublicPort(address, undefined, handlers, certificates);
-    const handover = new SocketHandover(address, certificates !== undefined);
+    const handover = new SocketHandover(address, certificates === undefined ? "http" : "https");
     const socket = await handover.request() ?? ListeningSocket.bind(address.host, address.port);
     try {
+      socket.deferAccept();
       const opened = new PublicPort(address, socket, handlers, certificates);
       opened.#offer = await handover.offer(socket);
       return opened;
@@ -152,6 +153,11 @@ export class PublicPort {
       ...named && { tls: [NO_CERTIFICATE, ...named], http2: true },
     });
   }
+}
+
+/** Replaces the host "::" on a machine without IPv6. */
+export function usableAddress(wanted: ListenAddress): ListenAddress {
+  return wanted.host === "::" && !hasIpv6() ? { ...wanted, host: "0.0.0.0" } : wanted;
 }
 
 function hasIpv6(): boolean {

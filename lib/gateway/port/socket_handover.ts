@@ -8,6 +8,8 @@ import { DescriptorMailbox, dialUnix, type Listener, listenUnix, postToMailbox }
 
 /** How long to wait for the old gateway to send its socket. */
 const ANSWER_MS_MAX = 5 * SECOND;
+/** The part of the KEY that stands for the protocol. Released gateways use the first two. */
+const PROTOCOL_KEYS = { http: "false", https: "true", tcp: "tcp" } as const;
 
 /**
  * Passes the socket of a public port between the gateways of one home.
@@ -18,8 +20,8 @@ const ANSWER_MS_MAX = 5 * SECOND;
 export class SocketHandover {
   readonly #prefix: string;
 
-  constructor(private readonly address: ListenAddress, isSecure: boolean) {
-    this.#prefix = `.port-${Bun.hash([address.host, address.port, isSecure].join()).toString(16)}.`;
+  constructor(private readonly address: ListenAddress, protocol: keyof typeof PROTOCOL_KEYS) {
+    this.#prefix = `.port-${Bun.hash([address.host, address.port, PROTOCOL_KEYS[protocol]].join()).toString(16)}.`;
   }
 
   /** The socket, if a process offers it. Removes the files of processes that have crashed. */

@@ -4,6 +4,7 @@ import { home } from "../../host/home/mod.ts";
 import type { CertificateSet, PublicGateway } from "../../service/agent_api/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import type { ServedCertificate } from "../port/mod.ts";
+import type { TcpPorts } from "./tcp_ports.ts";
 
 const LOAD_MS_MAX = 5 * SECOND;
 /** How long a request for an unknown challenge waits for the agent. */
@@ -19,7 +20,10 @@ export class CertificateFeed {
   #failure = "";
   #hasTriedListeners = false;
 
-  constructor(private readonly gateway: Pick<Gateway, "view" | "settings" | "listeners" | "stopping" | "log">) {}
+  constructor(
+    private readonly gateway: Pick<Gateway, "view" | "settings" | "listeners" | "stopping" | "log">,
+    private readonly tcp: Pick<TcpPorts, "states">,
+  ) {}
 
   get certificates(): readonly ServedCertificate[] {
     return this.#set.certificates;
@@ -98,6 +102,7 @@ export class CertificateFeed {
       acmeUrl,
       acmeEmail,
       acmeCa: acmeCa === undefined ? null : resolve(home(), acmeCa),
+      ...this.tcp.states && { tcpPorts: this.tcp.states },
     };
   }
 }

@@ -3,10 +3,12 @@ import type { SiteServing } from "../http/mod.ts";
 import { PublicPort } from "../port/mod.ts";
 import { CertificateFeed } from "./certificate_feed.ts";
 import { PublicRequests } from "./public_requests.ts";
+import { TcpPorts } from "./tcp_ports.ts";
 
-/** Opens the two public listeners. */
-export async function servePublic(gateway: Gateway, serving: SiteServing): Promise<void> {
-  const feed = new CertificateFeed(gateway);
+/** Opens the two public listeners, and the ports of `[cell.ports]`. */
+export async function servePublic(gateway: Gateway, serving: SiteServing): Promise<Pick<TcpPorts, "busyClients">> {
+  const tcp = gateway.listeners.tcp = new TcpPorts(gateway);
+  const feed = new CertificateFeed(gateway, tcp);
   await feed.load();
   const requests = new PublicRequests(gateway, serving, feed);
   await gateway.listeners.open("public_https", async (address) => {
@@ -17,5 +19,7 @@ export async function servePublic(gateway: Gateway, serving: SiteServing): Promi
     return port;
   });
   await gateway.listeners.open("public_http", (address) => PublicPort.open(address, requests.http));
+  await tcp.start();
   await feed.reportListeners();
+  return tcp;
 }

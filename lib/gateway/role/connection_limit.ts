@@ -14,7 +14,7 @@ const CHECK_MS = 250 * MS;
  * clients' connections.
  */
 const RESERVE = 1 / 8;
-/** Only the group with more connections loses some, so a crowd leaves local clients half of all connections. */
+/** Only the group with the most connections loses some, so a crowd leaves the others their share. `[cell.ports]` is a third. */
 const GROUPS: readonly (readonly ListenerName[])[] = [["public_http", "public_https"], ["http", "consul", "dns"]];
 
 /**
@@ -27,9 +27,8 @@ export function limitConnections({ listeners, stopping, log }: Gateway): void {
   const timer = setInterval(() => {
     const limit = descriptorLimit();
     if (isDescriptorFreeBelow(limit * (1 - RESERVE))) return;
-    const groups = GROUPS.map((names) =>
-      peerConnections(names.flatMap((name) => listeners.addressOf(name)?.port ?? []))
-    );
+    const named = GROUPS.map((names) => names.flatMap((name) => listeners.addressOf(name)?.port ?? []));
+    const groups = [...named, listeners.tcp?.ports ?? []].map((ports) => peerConnections(ports));
     const connections = inClosingOrder(groups.reduce((most, group) => group.length > most.length ? group : most));
     for (const connection of connections.slice(0, connections.length * RESERVE)) connection.shutDown();
     if (logQuota.take(performance.now()) === undefined) return;

@@ -26,6 +26,7 @@ function serveMonitoring(gateway: Gateway): StartedPart {
 /** The part that opens the HTTP listener, and the public listeners of a public node. */
 async function serveRequests(gateway: Gateway): Promise<StartedPart> {
   const http = await serveHttp(gateway);
-  if (gateway.settings.isPublic) await (await import("../public/mod.ts")).servePublic(gateway, http);
-  return http;
+  if (!gateway.settings.isPublic) return http;
+  const tcp = await (await import("../public/mod.ts")).servePublic(gateway, http);
+  return { ...http, busyClients: () => [...http.busyClients?.() ?? [], ...tcp.busyClients()] };
 }

@@ -7,7 +7,7 @@ export interface ServiceLinks {
   readonly calls: readonly string[];
   readonly publishes: readonly string[];
   readonly handles: readonly string[];
-  /** The services that currently serve this service's hosts. */
+  /** The services that currently serve this service's hosts and public ports. */
   readonly hostOwners?: readonly string[];
 }
 

@@ -7,6 +7,7 @@ import {
   CONFIG_FILE,
   configFile,
   programSettings,
+  publicPortsOf,
   readConfigText,
   type ServiceConfig,
   serviceIdentity,
@@ -47,10 +48,11 @@ export function readApp(path: string): App {
   const { reader, prefix, ...app } = readAppTable(path);
   const services = readServices(app.folder);
   const hosts = services.flatMap(({ config }) => programSettings(config).http?.hosts ?? []);
+  const ports = services.flatMap(({ config }) => publicPortsOf(config));
   const names = services.map(({ name }) => name);
   const prefixed = prefix ? names : [];
   assertPrefixFits(reader, { name: app.name, prefixed });
-  return { ...app, prefixed, services, stages: readStageTables(reader, names, hosts) };
+  return { ...app, prefixed, services, stages: readStageTables(reader, names, hosts, ports) };
 }
 
 /** Reads only an application's name, even if its services are invalid. Throws like `readApp`. */

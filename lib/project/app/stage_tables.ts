@@ -13,6 +13,7 @@ export function readStageTables(
   reader: KeyReader,
   services: readonly string[],
   productionHosts: readonly string[],
+  productionPorts: readonly number[],
 ): StageTables {
   // Copy the tables, because the checks remove them from the reader's document.
   const stages = JSON.parse(JSON.stringify(reader.table("stage") ?? {})) as StageTables;
@@ -38,6 +39,12 @@ export function readStageTables(
       const { hosts } = reader.read({ hosts: { ...CELL_KEYS.http.hosts, path: place.join(".") } });
       const taken = hosts.find((host) => productionHosts.includes(host));
       if (taken !== undefined) throw reader.refused(place, `${taken} belongs to production. Give the stage its own`);
+      const port = Object.keys(reader.table(...keys, "ports") ?? {}).find((one) =>
+        productionPorts.includes(Number(one))
+      );
+      if (port !== undefined) {
+        throw reader.refused([...keys, "ports", port], "it belongs to production. Give the stage its own");
+      }
     }
   }
   return stages;

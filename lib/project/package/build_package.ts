@@ -14,7 +14,13 @@ import { checkoutWarnings } from "./checkout_warnings.ts";
 import { recordImports } from "./record_imports.ts";
 import type { ServiceConfig } from "./config/service_config.ts";
 import { programEvents, programSchema, withProxyMethods } from "../../service/proxy_protocol/mod.ts";
-import { commandWarnings, needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
+import {
+  commandWarnings,
+  hasFixedPort,
+  needsProgramFormat,
+  ownsDataFolder,
+  programSettings,
+} from "./config/program_settings.ts";
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
 import { packageHash, writePackage } from "./store/write_package.ts";
 import { type BuildStage, byStagedEvent, fullAccessList, stagedEvents } from "./config/stage_config.ts";
@@ -153,10 +159,10 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
  * `[cell.http]`.
  */
 function programNotes(file: string, config: ServiceConfig): string[] {
-  const { http, isTcp } = programSettings(config);
+  const { http, isTcp, ports } = programSettings(config);
   if (http !== undefined) return [];
   const note = `${basename(file)} has no methods, and is kept running as a program`;
-  return [isTcp ? note : `${note}. To get HTTP requests from gateways, it needs [cell.http] in cell.toml`];
+  return [isTcp || ports ? note : `${note}. To get HTTP requests from gateways, it needs [cell.http] in cell.toml`];
 }
 
 /** Builds the package of a foreign program or a site. Its only methods come from `[cell.http]` or `[cell.tcp]`. */
@@ -221,8 +227,8 @@ async function store(
 ): Promise<StoredPackage> {
   const files = new Map(code.files);
   files.set(SCHEMA_FILE, new TextEncoder().encode(`${JSON.stringify(schema)}\n`));
-  const isDatabase = ownsDataFolder(config);
-  const { swap = isDatabase ? "after" : undefined, minReplicas = 1, maxReplicas = 1 } = config;
+  const isExclusive = ownsDataFolder(config) || hasFixedPort(config);
+  const { swap = isExclusive ? "after" : undefined, minReplicas = 1, maxReplicas = 1 } = config;
   const hasTemplates = Object.values(config.env ?? {}).some((value) => templateIn(value) !== undefined);
   const manifest: Omit<PackageManifest, "files"> = {
     format: needsProgramFormat(config) ? PROGRAM_FORMAT : code.tree === undefined ? PACKAGE_FORMAT : TREE_FORMAT,
@@ -235,7 +241,7 @@ async function store(
     ...(config.routing === undefined ? {} : { routing: config.routing }),
     ...(config.capsid === undefined ? {} : { capsid: config.capsid }),
     ...(swap === undefined ? {} : { swap }),
-    ...(isDatabase && Math.max(minReplicas, maxReplicas) <= 1 && { isSingle: true }),
+    ...(isExclusive && Math.max(minReplicas, maxReplicas) <= 1 && { isSingle: true }),
     ...(config.settings === undefined ? {} : { settings: config.settings }),
     ...(deployedPackageOf && hasTemplates && { hasTemplates }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),

@@ -72,7 +72,15 @@ export { SECRET_NAME, SERVICE_NAME } from "./config/cell_value_types.ts";
 export { readArchive, storeArchive } from "./store/archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
 export { type BuildOptions, buildPackage, type BuiltPackage, type FoundImage } from "./build_package.ts";
-export { commandWarnings, needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
+export {
+  commandWarnings,
+  hasFixedPort,
+  needsProgramFormat,
+  ownsDataFolder,
+  programSettings,
+  publicPortsOf,
+} from "./config/program_settings.ts";
+export { portWarnings } from "./config/port_warnings.ts";
 export { parseHosts } from "./config/program_value_types.ts";
 export { beforeReleaseOf, scriptOf } from "./config/before_release.ts";
 export { releaseSettings } from "./config/release_settings.ts";

@@ -27,6 +27,8 @@ export interface InstallOptions extends InstallTerms {
   readonly env?: Record<string, string> | undefined;
   /** The HTTP host names of the service to install. They replace the previous ones. */
   readonly hosts?: string[] | undefined;
+  /** The ports of `[cell.ports]` to open. They replace the previous ones. */
+  readonly ports?: number[] | undefined;
 }
 
 /**
@@ -35,7 +37,7 @@ export interface InstallOptions extends InstallTerms {
  * `installReleases`.
  */
 export async function installByName(text: string, options: InstallOptions): Promise<InstallOutcome[]> {
-  const { mirrors, env, hosts, node, warn } = options;
+  const { mirrors, env, hosts, ports, node, warn } = options;
   await using agent = await connectToAgent({ node });
   const present = await releasesAt(agent);
   const renamed = renamedService(text, present);
@@ -60,7 +62,7 @@ export async function installByName(text: string, options: InstallOptions): Prom
   const name = options.name ?? (renamed === undefined ? service : text.trim().toLowerCase());
   const roots = [{ name, release: root! }];
   const installed = await installReleases(
-    { agent, roots, releases, env, hosts, isProvided: () => false },
+    { agent, roots, releases, env, hosts, ports, isProvided: () => false },
     fetcher,
     options,
   );

@@ -141,7 +141,9 @@ function stepsOf(
     const origin = originOf(name, release, input);
     const same = installed.find((one) => one.package === sha256);
     // Ignore the hosts in the comparison, since the agent keeps those that the operator has set.
-    if (same !== undefined && Bun.deepEquals({ ...same.origin, hosts: undefined }, origin)) return { name, release };
+    if (same !== undefined && Bun.deepEquals({ ...same.origin, hosts: undefined, ports: undefined }, origin)) {
+      return { name, release };
+    }
     const successors = installed.filter((one) =>
       same === undefined && one.origin.release > release.release && isStanding(one) &&
       (one.species === species || accepts(one.package, sha256))

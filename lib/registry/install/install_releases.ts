@@ -21,6 +21,8 @@ export interface Installation extends Pick<PlanInput, "roots" | "releases" | "is
   readonly env?: Record<string, string> | undefined;
   /** The HTTP host names of the requested services. They replace the previous ones. */
   readonly hosts?: string[] | undefined;
+  /** The ports of `[cell.ports]` to open. They replace the previous ones. */
+  readonly ports?: number[] | undefined;
 }
 
 /** The options and callbacks of an installation. */
@@ -64,7 +66,7 @@ export interface InstallOutcome {
  * Plans an installation against the node's current releases. The packages must already be on this machine. Throws like
  * `planInstall`.
  */
-export async function stepsFor({ agent, project, env, hosts, ...wanted }: Installation): Promise<PlanStep[]> {
+export async function stepsFor({ agent, project, env, hosts, ports, ...wanted }: Installation): Promise<PlanStep[]> {
   const present = await agent.origins().catch(explainOldAgent);
   const mayGoBack = wanted.releases.some((one) =>
     wanted.pinned?.has(one.package) &&
@@ -80,10 +82,11 @@ export async function stepsFor({ agent, project, env, hosts, ...wanted }: Instal
   };
   return planInstall(input).map((step) => {
     const { name, release, request, successor } = step;
-    if ((env ?? hosts) === undefined || successor !== undefined || !isRoot(step, wanted)) return step;
+    if ((env ?? hosts ?? ports) === undefined || successor !== undefined || !isRoot(step, wanted)) return step;
     const again = { name, package: release.package, origin: originOf(name, release, input), parallel: false };
     const asked = request ?? again;
-    return { ...step, request: { ...asked, ...env && { env }, ...hosts && { origin: { ...asked.origin, hosts } } } };
+    const origin = { ...asked.origin, ...hosts && { hosts }, ...ports && { ports } };
+    return { ...step, request: { ...asked, ...env && { env }, origin } };
   });
 }
 

@@ -25,6 +25,16 @@ export interface PublicGateway {
   acmeEmail: string | null;
   /** The absolute path of the ACME authority's root certificate. */
   acmeCa: string | null;
+  /** Absent if the gateway or its agent is too old for `[cell.ports]`. */
+  tcpPorts?: TcpPortState[];
+}
+
+/** A port of `[cell.ports]` at one gateway. */
+export interface TcpPortState {
+  port: number;
+  service: string;
+  /** The reason why the port is closed; null if it is open. */
+  problem: string | null;
 }
 
 /** A node whose gateway is public. */

@@ -1,7 +1,7 @@
 /** The stream from the agent to the gateways of its node: part of `AgentMethods`. */
 import type { CatalogInstance, Member } from "./cluster_api.ts";
 import type { CertificateSet, PublicGateway } from "./domains_api.ts";
-import type { HttpSite } from "./sites_api.ts";
+import type { HttpSite, PortRoute } from "./sites_api.ts";
 
 /** What a gateway says about itself. Each report replaces the one before it. */
 export interface GatewayReport {
@@ -25,6 +25,7 @@ export interface GatewayCluster {
 export interface GatewayUpdate {
   cluster?: GatewayCluster;
   sites?: HttpSite[];
+  ports?: PortRoute[];
   /** Only for a public gateway that has not loaded them. */
   certificates?: CertificateSet;
   /** Why the agent cannot read the certificates; empty if it can. */

@@ -13,6 +13,8 @@ export interface Origin {
   aliases: { [imported: string]: string };
   /** The hosts that the operator has given a service with `[cell.http]`. */
   hosts?: string[];
+  /** The ports of its `[cell.ports]` that the operator has opened. */
+  ports?: number[];
 }
 
 /** One release to install. */

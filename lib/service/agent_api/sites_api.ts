@@ -10,12 +10,20 @@ export interface HttpSite {
   methods: string | null;
 }
 
+/** A TCP port of the public nodes, and the service that owns it. */
+export interface PortRoute {
+  port: number;
+  service: string;
+}
+
 /** The agent's methods about sites. Older gateways poll every second, so the agent answers from memory. */
 export interface SitesApi {
   /**
    * Lists the sites of the whole cluster by name, including sleeping and stopped ones, and those of unreachable nodes.
    */
   sites(): Promise<HttpSite[]>; // @remote @idempotent
+  /** Lists the ports of `[cell.ports]` in the whole cluster, as far as this node knows them, in ascending order. */
+  publicPorts(): Promise<PortRoute[]>; // @remote @idempotent
   /**
    * Returns why this machine does not meet a package's requirements, as a phrase that follows the node's name; null if
    * it does. A required program is also searched on the `PATH` that `service` has here.

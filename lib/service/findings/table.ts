@@ -162,6 +162,19 @@ export const FINDING_RULES = {
     meaning: "Two services claim the same host and path, and only one gets the requests.",
     advice: "Change `[cell.http]` of one of them, and deploy it.",
   },
+  "public-port-taken": {
+    group: "node",
+    severity: "warning",
+    meaning: "Two services claim the same public port, and only one gets the connections.",
+    advice: "Change `[cell.ports]` of one of them, and deploy it.",
+  },
+  "public-port-closed": {
+    group: "node",
+    severity: "warning",
+    isPerNode: true,
+    meaning: "The gateway cannot open a port of `[cell.ports]`, and keeps trying.",
+    advice: "Free the port on that node, or choose another one.",
+  },
   "listener-closed": {
     group: "node",
     severity: "warning",

@@ -21,8 +21,10 @@ export class ProgramPort {
     private readonly tree: ProcessTree,
     private readonly hasChild: boolean,
     private readonly container?: Pick<Container, "host" | "port">,
+    /** A port that `[cell.ports]` names, in place of a free one. */
+    private readonly fixed?: number,
   ) {
-    this.port = container?.port ?? freePort();
+    this.port = fixed ?? container?.port ?? freePort();
     this.host = container?.host ?? HOST;
     this.listenHost = container === undefined ? HOST : EVERY_HOST;
     this.#earlier = new Set(socketsOf(tree.pids()[0]!));
@@ -48,7 +50,7 @@ export class ProgramPort {
     const own = this.#listeners().filter(({ inode }) => !this.#earlier.has(inode));
     if (own.some((one) => this.#isReached(one))) return undefined;
     const address = formatAddress(this.listenHost, this.port);
-    const wanted = this.container?.port === undefined ? `$PORT (${address})` : address;
+    const wanted = (this.fixed ?? this.container?.port) === undefined ? `$PORT (${address})` : address;
     if (own.length === 0) return this.tree.hasHiddenFiles() ? undefined : `it does not listen at ${wanted}`;
     const places = new Set(own.map((one) => one.port === this.port ? addressOf(one) : `port ${one.port}`));
     return `it listens at ${[...places].join(" and ")}, and not at ${wanted}. ${this.#advice()}`;
@@ -66,6 +68,7 @@ export class ProgramPort {
   }
 
   #advice(): string {
+    if (this.fixed !== undefined) return "Correct its own settings, or [cell.ports]";
     if (this.container === undefined) {
       return `Have it read HOST and PORT${this.hasChild ? ", or write {host} and {port} in its command" : ""}`;
     }

@@ -78,8 +78,11 @@ export async function startProgram(
   options: ProgramOptions,
   log: (line: string) => void,
 ): Promise<StartedProgram> {
-  const { settings: { command, stopSignal, http, isTcp, uses }, entry, container } = options;
+  const { settings: { command, stopSignal, http, isTcp, uses, ports }, entry, container } = options;
   if (command === undefined && entry === undefined) {
+    if (ports) {
+      throw new CellError("FAILED_PRECONDITION", "[cell.ports] needs a program, and this service has only files");
+    }
     return { handlers: (await httpFront(undefined, http!, options, log)).handlers, child: undefined, port: undefined };
   }
   if (options.exclusiveFolder !== undefined) await lockDataFolder(options.exclusiveFolder, options.readyByMs, log);
@@ -88,7 +91,10 @@ export async function startProgram(
   if (uses.length > 0) await openTunnels(service, uses, tree, options, log);
   if (container === undefined) fillTemplates(process.env);
   const isServer = http !== undefined || isTcp;
-  const port = isServer || command !== undefined ? new ProgramPort(tree, command !== undefined, container) : undefined;
+  const portAt = (fixed?: number): ProgramPort => new ProgramPort(tree, command !== undefined, container, fixed);
+  const port = isServer || command !== undefined ? portAt() : undefined;
+  const targets = ports && new (await import("./port_targets.ts")).PortTargets(ports, portAt);
+  const checked = isServer ? port : targets?.fixed[0] ?? port;
   if (port !== undefined && (isServer || container === undefined)) {
     Object.assign(container?.addresses ?? process.env, { HOST: port.listenHost, PORT: String(port.port) });
   }
@@ -103,21 +109,22 @@ export async function startProgram(
   const child = childOptions && new ChildProgram(childOptions);
   options.lastChance?.addEventListener("abort", () => child?.askToStop());
   const loaded = entry?.load();
-  const exports = loaded && await (entry!.handlersOf ? loaded : untilLoadedOrListening(loaded, port));
+  const exports = loaded && await (entry!.handlersOf ? loaded : untilLoadedOrListening(loaded, checked));
   const typed = entry?.handlersOf?.(exports!);
-  const front = await frontOf(exports, port, options, log);
+  const front = await frontOf(exports, checked, options, log);
   const errors = new StartErrors();
   try {
-    await untilReady(front, child, port, errors, options);
+    await untilReady(front, child, checked, errors, options);
   } finally {
     options.flushOutput();
   }
+  for (const mistake of await targets?.mistakes() ?? []) log(`warn: a public port leads nowhere: ${mistake}`);
   return {
     ...front,
     hadCleanStart: !errors.hasAny,
-    handlers: { ...typed, ...front.handlers },
+    handlers: { ...typed, ...front.handlers, ...targets?.handlers(front.usesPort ? port : undefined) },
     child,
-    port: child || front.usesPort ? port : undefined,
+    port: child || front.usesPort ? checked : undefined,
   };
 }
 
@@ -150,11 +157,11 @@ async function frontOf(
   options: ProgramOptions,
   log: (line: string) => void,
 ): Promise<Front> {
-  const { settings: { http, isTcp }, entry } = options;
-  if (isTcp) {
+  const { settings: { http, isTcp, ports }, entry } = options;
+  if (isTcp || (ports !== undefined && http === undefined)) {
     const { tcpHandlers } = await import("../tcp/mod.ts");
     return {
-      handlers: tcpHandlers(port!.port, port!.host),
+      handlers: isTcp ? tcpHandlers(port!.port, port!.host) : {},
       check: (signal) => tcpProblem(port!, signal),
       usesPort: true,
     };

@@ -1,6 +1,7 @@
 import { type Change, compareSchemas, type Schema } from "../../schema/mod.ts";
 import { PROXY_METHODS, withoutProxyMethods } from "./proxy_methods.ts";
 
+/** `[cell.ports]` is not among them: only gateways use it, and closing a port must not need `--force`. */
 const TABLES = [
   { path: "[cell.http]", method: PROXY_METHODS.get, traffic: "HTTP requests" },
   { path: "[cell.tcp]", method: PROXY_METHODS.tcp, traffic: "TCP connections" },

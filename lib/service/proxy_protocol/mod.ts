@@ -14,6 +14,7 @@
 export type {
   HttpSettings,
   ImageSettings,
+  PortTable,
   ProgramSettings,
   RequestHead,
   ResponseHead,

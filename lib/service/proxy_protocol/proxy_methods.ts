@@ -17,6 +17,8 @@ export const PROXY_METHODS = {
   webSocket: "$cell_websocket",
   /** `(bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>`. An empty item from the server closes its direction. */
   tcp: "$cell_tcp",
+  /** `(publicPort: number, bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>`: like `tcp`, for `[cell.ports]`. */
+  port: "$cell_port",
 } as const;
 
 /**
@@ -33,13 +35,22 @@ export function isProxyMethod(name: string): boolean {
 }
 
 /** The schema that a service with these settings serves. Throws INVALID_ARGUMENT if one of its methods has a reserved name. */
-export function withProxyMethods(schema: Schema, { http, isTcp }: Pick<ProgramSettings, "http" | "isTcp">): Schema {
-  if (http === undefined && !isTcp) return schema;
+export function withProxyMethods(
+  schema: Schema,
+  { http, isTcp, ports }: Pick<ProgramSettings, "http" | "isTcp" | "ports">,
+): Schema {
+  if (http === undefined && !isTcp && ports === undefined) return schema;
   const taken = Object.keys(schema.methods).find(isProxyMethod);
   if (taken !== undefined) {
     throw new CellError("INVALID_ARGUMENT", `${schema.name} exports ${taken}, and cell needs this name. Rename it.`);
   }
-  return finishSchema({ ...schema, methods: { ...schema.methods, ...isTcp ? tcpMethods() : httpMethods() } });
+  const methods = {
+    ...schema.methods,
+    ...http && httpMethods(),
+    ...isTcp && { [PROXY_METHODS.tcp]: connectionMethod() },
+    ...ports && { [PROXY_METHODS.port]: connectionMethod({ name: "publicPort", type: U16 }) },
+  };
+  return finishSchema({ ...schema, methods });
 }
 
 /** Returns a schema without the internal methods that carry HTTP and TCP, with its fingerprint recomputed. */
@@ -58,10 +69,8 @@ const BYTES: Type = { kind: "bytes" };
 const TEXT: Type = { kind: "string" };
 const U16: Type = { kind: "integer", format: "u16" };
 
-function tcpMethods(): Signatures {
-  return {
-    [PROXY_METHODS.tcp]: { params: [{ name: "bytes", type: BYTES, stream: true }], result: BYTES, resultStream: true },
-  };
+function connectionMethod(...first: Method["params"]): Signatures[string] {
+  return { params: [...first, { name: "bytes", type: BYTES, stream: true }], result: BYTES, resultStream: true };
 }
 
 function httpMethods(): Signatures {

@@ -30,6 +30,9 @@ export interface ImageSettings {
   readonly port?: number;
 }
 
+/** `[cell.ports]`: the program's port for each public port. "{port}" is that of `[cell.http]` or `[cell.tcp]`. */
+export type PortTable = { readonly [publicPort: string]: number | "{port}" };
+
 /** The keys of a `cell.toml` that concern a foreign program, HTTP and TCP. */
 export interface ProgramSettings {
   /** Every foreign program has one. It is empty if an image runs its own Cmd. */
@@ -43,7 +46,10 @@ export interface ProgramSettings {
   readonly retries?: number;
   readonly uses: readonly string[];
   readonly http?: HttpSettings;
+  /** Without `[cell.http]`, a "{port}" in `ports` implies `[cell.tcp]`. */
   readonly isTcp: boolean;
+  /** Absent if the table is empty. */
+  readonly ports?: PortTable;
 }
 
 /** An HTTP request without its body. */

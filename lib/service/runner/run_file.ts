@@ -84,7 +84,8 @@ export async function runFile(file: string, options: RunOptions): Promise<RunOut
   setRuntimeOptions(source.runtimeOptions ?? {});
   if (options.threadPreload !== undefined) passModulesToThreads(options.threadPreload, source.files);
   const program = options.program?.(name);
-  const hasPort = program !== undefined && (program.settings.http !== undefined || program.settings.isTcp);
+  const hasPort = program !== undefined &&
+    (program.settings.http !== undefined || program.settings.isTcp || program.settings.ports !== undefined);
   if (Object.keys(source.schema.methods).length === 0 && !hasPort) {
     if (program !== undefined) {
       const { openTunnels } = await import("../program/mod.ts");

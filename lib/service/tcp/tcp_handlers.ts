@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { CellError, errorCode } from "../../base/mod.ts";
+import type { ListenAddress } from "../../host/home/mod.ts";
 import { currentCall, type Handler, ownRefusal } from "../../rpc/mod.ts";
 import { PROXY_METHODS } from "../proxy_protocol/mod.ts";
 import { received, reset, send } from "./socket_streams.ts";
@@ -12,6 +13,16 @@ const END = new Uint8Array(0);
 export function tcpHandlers(port: number, host = LOOPBACK): Record<string, Handler> {
   const fn = (bytes: AsyncIterable<Uint8Array>) => relay(port, host, bytes, currentCall()?.signal);
   return { [PROXY_METHODS.tcp]: { fn } };
+}
+
+/** The handler of `$cell_port`. `targetOf` returns the program's address for a public port, or why it has none. */
+export function portHandlers(targetOf: (publicPort: number) => ListenAddress | string): Record<string, Handler> {
+  const fn = (publicPort: number, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> => {
+    const target = targetOf(publicPort);
+    if (typeof target === "string") throw ownRefusal(new CellError("UNAVAILABLE", target, { retryable: true }));
+    return relay(target.port, target.host, bytes, currentCall()?.signal);
+  };
+  return { [PROXY_METHODS.port]: { fn } };
 }
 
 /** Connects to a port of `host`. Throws UNAVAILABLE, as an error after which a call may be repeated. */

@@ -17,6 +17,8 @@ import { received, reset, send } from "./socket_streams.ts";
 const CALLS_PER_CLIENT_MAX = DEFAULT_LIMITS.connectionCallsMax - 24;
 /** The maximum number of bytes kept for retrying a call that no instance has started. */
 const REPLAY_BYTES_MAX = 512 * KIB;
+/** The same for a public port, where strangers choose the number of connections. */
+const PUBLIC_REPLAY_BYTES_MAX = 16 * KIB;
 const ATTEMPTS_MAX = 4;
 /** The minimum interval between identical warnings. */
 const QUIET_MS = 10 * SECOND;
@@ -26,6 +28,8 @@ export interface TunnelOptions {
   /** Makes a client of the service. */
   readonly open: () => RemoteService;
   readonly admit: Admission;
+  /** The line of `[cell.ports]` to which the tunnel leads. @default it leads to `[cell.tcp]` */
+  readonly publicPort?: number;
   /** Starts an HTTP server for a service with `[cell.http]`, and resolves to its Unix socket. @default such a service is refused */
   readonly serveSite?: () => Promise<string>;
   /** Called when a connection is refused or breaks. */
@@ -47,7 +51,7 @@ export function speaksHttp({ methods }: Schema): boolean {
   return Object.hasOwn(methods, PROXY_METHODS.get);
 }
 
-/** A loopback port that leads to a service with `[cell.tcp]` or `[cell.http]`. */
+/** A port that leads to a service with `[cell.tcp]`, `[cell.http]` or `[cell.ports]`. */
 export class Tunnel {
   readonly #server: Server;
   /** The number of calls of each client. */
@@ -69,9 +73,19 @@ export class Tunnel {
     return (this.#server.address() as AddressInfo).port;
   }
 
+  /** The clients that carry connections. */
+  busyClients(): RemoteService[] {
+    return [...this.#clients].flatMap(([client, calls]) => calls > 0 ? [client] : []);
+  }
+
+  /** Closes the port. The connections go on. */
+  stopListening(): void {
+    this.#server.close();
+  }
+
   /** Closes the port and all connections. */
   async close(): Promise<void> {
-    this.#server.close();
+    this.stopListening();
     await Promise.all([...this.#clients.keys()].map((client) => client.close()));
   }
 
@@ -82,8 +96,10 @@ export class Tunnel {
       [this.options.open(), 0];
     this.#clients.set(client, calls + 1);
     try {
-      const input = new ReplayableInput(received(socket));
-      await relay(socket, input, client).catch(async (error: unknown) => {
+      const { publicPort } = this.options;
+      const input = new ReplayableInput(received(socket), publicPort ? PUBLIC_REPLAY_BYTES_MAX : REPLAY_BYTES_MAX);
+      if (publicPort !== undefined) return await relay(socket, input, client, PROXY_METHODS.port, publicPort);
+      await relay(socket, input, client, PROXY_METHODS.tcp).catch(async (error: unknown) => {
         // The client refuses a method that the service lacks before it sends anything.
         const [schema, { serveSite }] = [client.connectedSchema(), this.options];
         if (schema && serveSite && speaksHttp(schema)) {
@@ -109,12 +125,18 @@ export class Tunnel {
   }
 }
 
-async function relay(socket: Socket, input: ReplayableInput, client: RemoteService): Promise<void> {
+async function relay(
+  socket: Socket,
+  input: ReplayableInput,
+  client: RemoteService,
+  method: string,
+  ...args: unknown[]
+): Promise<void> {
   const broken = new AbortController();
   socket.once("error", () => broken.abort());
   for (let attempt = 1;; attempt++) {
     try {
-      for await (const bytes of client.stream(PROXY_METHODS.tcp, [input.read()], { signal: broken.signal })) {
+      for await (const bytes of client.stream(method, [...args, input.read()], { signal: broken.signal })) {
         input.forget();
         await send(socket, bytes as Uint8Array);
       }
@@ -134,7 +156,7 @@ class ReplayableInput {
   #reads: Promise<IteratorResult<Uint8Array>>[] | undefined = [];
   #bytes = 0;
 
-  constructor(private readonly source: AsyncIterator<Uint8Array>) {}
+  constructor(private readonly source: AsyncIterator<Uint8Array>, private readonly bytesMax: number) {}
 
   get canReplay(): boolean {
     return this.#reads !== undefined && this.#reads.length > 0;
@@ -164,7 +186,7 @@ class ReplayableInput {
       this.#reads?.push(read);
       const { value, done } = await read;
       if (done) return;
-      if ((this.#bytes += value.length) > REPLAY_BYTES_MAX) this.forget();
+      if ((this.#bytes += value.length) > this.bytesMax) this.forget();
       yield value;
     }
   }

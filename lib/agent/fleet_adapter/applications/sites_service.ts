@@ -2,7 +2,7 @@ import { DAY, IMAGES_CONDITION, Notifier, programsIn, unmetText } from "../../..
 import { imageProblem } from "../../../image/container/mod.ts";
 import { type Fleet, ownMachineLabels, type SiteClaim } from "../../../cluster/fleet/mod.ts";
 import { hasProgram } from "../../../project/package/mod.ts";
-import type { HttpSite, SitesApi } from "../../../service/agent_api/mod.ts";
+import type { HttpSite, PortRoute, SitesApi } from "../../../service/agent_api/mod.ts";
 import type { ClusterSites, LocalServices } from "../../services/mod.ts";
 
 /** Publishes the HTTP hosts that this node's services claim, and answers queries for the hosts of all nodes. */
@@ -36,6 +36,10 @@ export class SitesService implements SitesApi, ClusterSites {
   async sites(): Promise<HttpSite[]> {
     await this.fleet.loaded();
     return this.local.sites.owners().sites();
+  }
+
+  async publicPorts(): Promise<PortRoute[]> {
+    return this.local.sites.owners().ports();
   }
 
   async unfitFor(conditions: string[], service?: string): Promise<string | null> {

@@ -63,7 +63,7 @@ export function readConflict(reader: ByteReader, kind: Conflict["kind"]): Confli
 }
 
 /** Checks the name of a service in a record's body, because the agent builds paths from such names. */
-function serviceName(word: string): string {
+export function serviceName(word: string): string {
   if (!SERVICE_NAME.test(word)) throw new MalformedError("a record has no valid name of a service");
   return word;
 }

@@ -339,7 +339,7 @@ export interface SecretRecord {
 /** A service's claim to a host and path. */
 export interface SiteClaim {
   readonly service: string;
-  /** The claimed host name. Empty in a claim that only announces that the service serves HTTP. */
+  /** The claimed host name, or ":PORT". Empty in a claim that only announces that the service serves HTTP. */
   readonly host: string;
   readonly path: string;
   /** The URL path at which the service's RPC methods are published; empty for none. */

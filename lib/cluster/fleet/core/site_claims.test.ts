@@ -1,7 +1,16 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../../base/mod.ts";
 import { lineOf } from "../../../service/findings/mod.ts";
-import { publishClaims, recordedClaims, type SiteClaim, SiteOwners } from "./mod.ts";
+import {
+  PORT_CLAIMS,
+  portClaim,
+  publishClaims,
+  publishPortClaims,
+  recordedClaims,
+  recordedPortClaims,
+  type SiteClaim,
+  SiteOwners,
+} from "./mod.ts";
 import { withHello } from "./testing/hello_service_fixture.ts";
 import { SAMPLE_SIZE } from "./testing/sample_records.ts";
 import type { SimulatedAgent } from "./testing/simulated_agent.ts";
@@ -104,4 +113,22 @@ test("the longest claim fits into a record", () => {
   const path = "/".repeat(200);
   claim(node!, { service: "s".repeat(63), host: "h".repeat(253), path, methods: path });
   expect(ownersAt(node!).sites()).toMatchObject([{ hosts: ["h".repeat(253)], methods: path }]);
+});
+
+test("a port belongs to its oldest claim, is no site, and is free once withdrawn", () => {
+  const world = new SimulatedFleet({ nodes: 2 });
+  const [ann, bob] = world.nodes as [SimulatedAgent, SimulatedAgent];
+  const ownersAfter = (node: SimulatedAgent, service: string, ...ports: number[]): SiteOwners => {
+    const claims = ports.map((port) => ({ ...portClaim(service, port), isKept: false }));
+    publishPortClaims(claims, node.core, node.gossip.machine.clock.nowMs);
+    world.settle();
+    return new SiteOwners(recordedPortClaims(ann.core));
+  };
+  ownersAfter(bob, "git", 2222);
+  bob.core.extensions.write(PORT_CLAIMS, "cut-off", Uint8Array.of(1, 2));
+  const owners = ownersAfter(ann, "broker", 2222, 1883);
+  expect(owners.ports()).toEqual([{ port: 1883, service: "broker" }, { port: 2222, service: "git" }]);
+  expect(owners.losses().map(lineOf)).toEqual(["broker: it gets no requests for port 2222, which belongs to git"]);
+  expect(owners.sites()).toEqual([]);
+  expect(ownersAfter(bob, "git").ports().map(({ service }) => service)).toEqual(["broker", "broker"]);
 });

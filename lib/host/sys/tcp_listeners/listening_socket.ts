@@ -31,6 +31,10 @@ export class ListeningSocket {
   constructor(original: number, readonly port: number) {
     this.fd = systemCall("copying a listening socket", "fcntl", original, DUPLICATE_CLOSING, 0);
     enlargeAcceptQueue(this.fd);
+  }
+
+  /** Accepts a connection only when its first bytes have arrived. That would delay a server that speaks first. */
+  deferAccept(): void {
     libc().setsockopt(this.fd, DEFER_ACCEPT.level, DEFER_ACCEPT.option, cInt(DEFER_ACCEPT.seconds), 4);
   }
 

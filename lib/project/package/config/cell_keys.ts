@@ -48,6 +48,7 @@ import {
   HOSTS,
   INNER_PATH,
   PATH_PREFIX,
+  PORT_TABLE,
   REQUEST_TARGET,
   STOP_SIGNAL,
   TCP_TABLE,
@@ -251,6 +252,10 @@ export const CELL_KEYS = {
     }),
     tcp: key("cell.tcp", TCP_TABLE, {
       doc: "The table `[cell.tcp]` says that the service speaks another protocol than HTTP at `$PORT`.",
+    }),
+    ports: key("cell.ports", PORT_TABLE, {
+      doc:
+        'Each line leads a [TCP port of the public nodes](../services/ports.md) to a port of the program. `"{port}"` means `$PORT`.',
     }),
   },
   http: {

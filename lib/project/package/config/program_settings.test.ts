@@ -73,3 +73,22 @@ test.each([
   expect(commandWarnings(parseServiceConfig("cell.toml", `[cell]\ncommand = ${text}`)))
     .toEqual(expected.map((part) => expect.stringContaining(part)));
 });
+
+test('"{port}" in [cell.ports] implies [cell.tcp], except beside [cell.http]', () => {
+  const table = '[cell.ports]\n2222 = "22"\n1883 = "{port}"';
+  expect(settingsOf(table)).toMatchObject({ isTcp: true, ports: { 2222: 22, 1883: "{port}" } });
+  expect(settingsOf(`[cell.http]\n${table}`).isTcp).toBe(false);
+  expect(settingsOf("[cell.ports]")).toEqual(settingsOf("[cell]"));
+});
+
+test.each([
+  ['"53/udp" = 53', "no UDP"],
+  ["ssh = 22", "the key is the public port"],
+  ["022 = 22", "the key is the public port"],
+  ["65536 = 22", "the key is the public port"],
+  ["22 = 0", "expected the program's port"],
+  ['22 = "$PORT"', 'or "{port}"'],
+  ['22 = 22\n[cell]\ncommand = ["x"]\ncron = "@daily"', "it has no [cell.ports]"],
+])("[cell.ports] refuses %j", (line, why) => {
+  expect(() => settingsOf(`[cell.ports]\n${line}`)).toThrow(why);
+});

@@ -12,21 +12,33 @@ const SHELL = /(?:^|\/)(?:a|ba|da|fi|k|z)?sh$/;
 
 /** The settings of a manifest or a configuration for a foreign program, HTTP and TCP. */
 export function programSettings({ settings }: { readonly settings?: WrittenSettings }): ProgramSettings {
-  const { tcp, ...program } = valuesOrDefaults(CELL_KEYS.program, settings);
+  const { tcp, ports = {}, ...program } = valuesOrDefaults(CELL_KEYS.program, settings);
   const hasHttp = settings?.[HTTP_TABLE] !== undefined;
   const image = imageSettings(settings);
   return {
     ...image && { image, command: [] },
     ...program,
-    isTcp: tcp === true,
+    ...Object.keys(ports).length > 0 && { ports },
+    isTcp: tcp === true || (!hasHttp && Object.values(ports).includes("{port}")),
     ...hasHttp && { http: valuesOrDefaults(CELL_KEYS.http, settings) },
   };
 }
 
 /** Whether the service uses program, HTTP or TCP settings, which a node must understand in order to run it. */
 export function needsProgramFormat(written: { readonly settings?: WrittenSettings }): boolean {
-  const { command, uses, http, isTcp } = programSettings(written);
-  return command !== undefined || uses.length > 0 || http !== undefined || isTcp;
+  const { command, uses, http, isTcp, ports } = programSettings(written);
+  return command !== undefined || uses.length > 0 || http !== undefined || isTcp || ports !== undefined;
+}
+
+/** The public ports of `[cell.ports]`, in ascending order. */
+export function publicPortsOf(written: { readonly settings?: WrittenSettings }): number[] {
+  return Object.keys(programSettings(written).ports ?? {}).map(Number);
+}
+
+/** Whether `[cell.ports]` names a port of the machine, at which only one instance can listen. An image has its own network. */
+export function hasFixedPort(written: { readonly settings?: WrittenSettings }): boolean {
+  const { ports = {}, image } = programSettings(written);
+  return image === undefined && Object.values(ports).some((target) => target !== "{port}");
 }
 
 /** Whether a service is treated as a database, so that only one process at a time may use its data folder. */
@@ -93,7 +105,7 @@ export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
 }
 
 function assertSchedule(reader: KeyReader, settings: WrittenSettings): void {
-  const { cron, timeZone, command, http, isTcp } = programSettings({ settings });
+  const { cron, timeZone, command, http, isTcp, ports } = programSettings({ settings });
   if (cron === undefined) {
     const stray = ["time_zone", "run_timeout", "retries"].find((name) => settings[`cell.${name}`] !== undefined);
     if (stray !== undefined) throw reader.refused(["cell", stray], "it means nothing without cron");
@@ -107,6 +119,9 @@ function assertSchedule(reader: KeyReader, settings: WrittenSettings): void {
       ["cell", "cron"],
       "a scheduled program runs to its end, so it has no [cell.http] or [cell.tcp]",
     );
+  }
+  if (ports !== undefined) {
+    throw reader.refused(["cell", "cron"], "a scheduled program runs to its end, so it has no [cell.ports]");
   }
   const problem = cronProblem({ cron, timeZone });
   if (problem !== undefined) {

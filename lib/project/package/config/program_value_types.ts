@@ -1,9 +1,22 @@
 import { CellError, tolerating } from "../../../base/mod.ts";
-import { isTable, listOf, refined, text, type ValueType } from "../../../host/toml/mod.ts";
+import {
+  EntryError,
+  isTable,
+  listOf,
+  refined,
+  showValue,
+  text,
+  type ValueType,
+  wholeNumber,
+} from "../../../host/toml/mod.ts";
+import type { PortTable } from "../../../service/proxy_protocol/mod.ts";
 import { isInnerName } from "../format/tree_manifest.ts";
 
 /** The maximum number of hosts of a service. Each is part of a record that all nodes store. */
 const HOSTS_MAX = 16;
+/** The maximum number of public ports of a service, for the same reason. */
+const PORTS_MAX = 16;
+const PORT = wholeNumber(1, 65535);
 const PATH_BYTES_MAX = 200;
 const HOST_NAME = /^(?:\*\.)?(?:[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9])?\.)*[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 /**
@@ -96,6 +109,25 @@ export const TCP_TABLE: ValueType<true> = {
   expected: "a table without keys, or with an image's port",
   read: (value) => isTable(value) && Object.keys(value).every((name) => name === "port") ? true : undefined,
 };
+
+/** The table `[cell.ports]`. */
+export const PORT_TABLE: ValueType<PortTable> = {
+  expected: `a table [cell.ports] with at most ${PORTS_MAX} lines such as 2222 = 22`,
+  read(value) {
+    if (!isTable(value) || Object.keys(value).length > PORTS_MAX) return undefined;
+    return Object.fromEntries(Object.entries(value).map(([name, target]) => [name, portTarget(name, target)]));
+  },
+};
+
+function portTarget(name: string, written: unknown): PortTable[string] {
+  if (/udp/i.test(`${name} ${showValue(written)}`)) throw new EntryError(name, "Cell forwards TCP only, and no UDP");
+  if (PORT.read(name)?.toString() !== name) {
+    throw new EntryError(name, `the key is the public port: expected ${PORT.expected}, as in 2222 = 22`);
+  }
+  const target = written === "{port}" ? written : PORT.read(written);
+  if (target !== undefined) return target;
+  throw new EntryError(name, `expected the program's port from 1 to 65535, or "{port}", found ${showValue(written)}`);
+}
 
 /** Normalizes a host name. Also accepts a URL without a path, as copied from a browser. */
 function hostName(written: string): string | undefined {

@@ -46,3 +46,13 @@ test("with a prefix, a shared service admits the stages of its own application o
   const app = { name: "blog", prefixed: ["web"] };
   expect(fullAccessList(["web--*", "web--qa", "ops--*"], { app })).toEqual(["blog-web--*", "blog-web--qa", "ops--*"]);
 });
+
+test("a stage has only the public ports of its own table, and keeps $PORT", () => {
+  const settingsWith = (ports: Record<number, string>) =>
+    programSettings(
+      parseServiceConfig("cell.toml", '[cell.ports]\n1883 = "{port}"', { ...STAGE, overrides: { ports } }),
+    );
+  expect(settingsWith({})).toEqual({ stopSignal: "SIGTERM", uses: [], isTcp: true });
+  expect(settingsWith({ 1884: "{port}" }).ports).toEqual({ 1884: "{port}" });
+  expect(() => settingsWith({ 1883: "{port}" })).toThrow("port 1883 belongs to production");
+});

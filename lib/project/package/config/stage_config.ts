@@ -11,6 +11,7 @@ import {
 import { assertUserServiceName, isServiceName } from "../../../host/home/mod.ts";
 import { isTable, type KeyReader, type TomlTable } from "../../../host/toml/mod.ts";
 import { type ServiceEvents, stagedEvent } from "../../../schema/mod.ts";
+import type { PortTable } from "../../../service/proxy_protocol/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 
 /** The stage that a service is built for. */
@@ -32,14 +33,18 @@ export function stagedServiceName(service: string, stage: Stage): string {
 }
 
 /**
- * Applies a stage's overrides to a service's `cell.toml`. The stage does not inherit the hosts, the backup destination
- * or `public`. Throws INVALID_ARGUMENT if the overrides name one of production's hosts or its backup destination.
+ * Applies a stage's overrides to a service's `cell.toml`. The stage does not inherit the hosts, the ports, the backup
+ * destination or `public`. Throws INVALID_ARGUMENT if the overrides name a host, port or destination of production.
  */
 export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildStage): void {
+  const ports = (): PortTable => reader.read(CELL_KEYS.program).ports ?? {};
   const claims = (): string[] =>
     [...reader.read(CELL_KEYS.http).hosts, ...[reader.read(CELL_KEYS.data).backup ?? []].flat()]
-      .map((claim) => claim.replace(/\/+$/, ""));
+      .map((claim) => claim.replace(/\/+$/, "")).concat(Object.keys(ports()).map((port) => `port ${port}`));
   const ofProduction = claims();
+  // Keep the `[cell.tcp]` that the ports imply, so that the program still gets `$PORT`, and `uses` reaches it.
+  if (Object.values(ports()).includes("{port}") && !reader.table("cell", "http")) reader.table("cell")!["tcp"] ??= {};
+  delete reader.table("cell")?.["ports"];
   delete reader.table("cell")?.["public"];
   delete reader.table("cell", "http")?.["hosts"];
   delete reader.table("cell", "data")?.["backup"];

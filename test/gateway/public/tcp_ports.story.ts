@@ -1,0 +1,104 @@
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
+import { CONNECTIONS_PER_ADDRESS_MAX } from "../../../lib/gateway/port/tcp_port.ts";
+import { ClusterNode, type Finished, until } from "../../harness/mod.ts";
+import { PUBLIC_OPTIONS } from "./public_setup.ts";
+
+const [PUBLIC, OWN, OTHER] = [21_883, 21_884, 21_885];
+/** A site whose second server speaks first, and answers when its client has closed its direction. */
+const PROGRAM = `require("http").createServer((_, response) => response.end()).listen(process.env.PORT, "127.0.0.1");
+require("net").createServer({ allowHalfOpen: true }, (socket) => {
+  let heard = "";
+  socket.on("error", () => {}).on("data", (bytes) => heard += bytes).on("end", () => socket.end(heard.toUpperCase()));
+  socket.write("hello ");
+}).listen(${OWN}, "127.0.0.1");`;
+const TABLE = `[cell.ports]\n${PUBLIC} = ${OWN}\n`;
+
+let node: ClusterNode;
+beforeAll(async () => {
+  node = new ClusterNode("vps");
+  await node.up();
+  await node.ok(["deploy", "gateway", "--http", "127.0.0.1:0", ...PUBLIC_OPTIONS]);
+});
+afterAll(() => node[Symbol.asyncDispose]());
+
+function deploy(service: string, tables: string): Promise<Finished> {
+  node.write(`${service}/app.cjs`, PROGRAM);
+  node.write(
+    `${service}/cell.toml`,
+    `[cell]\ncommand = ["node", "app.cjs"]\ndrain_timeout = "1s"\n[cell.http]\n${tables}`,
+  );
+  return node.cell(["deploy", service]);
+}
+
+/** Resolves when the program has spoken. */
+async function greeted(port = PUBLIC, localAddress = "127.0.0.1"): Promise<Socket> {
+  const socket = connect({ host: "127.0.0.1", port, localAddress, allowHalfOpen: true }).on("error", () => {});
+  await once(socket, "readable");
+  return socket;
+}
+
+async function answerOf(socket: Socket): Promise<string> {
+  return (await Array.fromAsync(socket.end("you"))).join("");
+}
+
+/** The whole answer to a visitor, or the code of the error. */
+function visit(port?: number, localAddress?: string): Promise<string> {
+  return greeted(port, localAddress).then(answerOf).catch((error) => error.code);
+}
+
+test("a deploy opens a port beside [cell.http], and the port has one owner", async () => {
+  const { stderr } = await deploy("git", TABLE);
+  expect(stderr).toContain(`git opens TCP port ${PUBLIC}`);
+  expect(stderr).toContain("trust loopback");
+  expect(stderr).toContain(`TCP port ${PUBLIC} of vps is open`);
+  expect(await visit()).toBe("hello YOU");
+  expect(await node.json(["status"])).toMatchObject({ ports: [{ port: PUBLIC, service: "git" }] });
+  expect((await deploy("rival", TABLE)).stderr).toContain(`port ${PUBLIC} belongs to git`);
+});
+
+test("a port never leads to another process of the machine", async () => {
+  const { exit, stderr } = await deploy("rival", `[cell.ports]\n${OTHER} = ${OWN}`);
+  expect([exit === 0, stderr]).toEqual([false, expect.stringContaining("in use by another process")]);
+  await node.cell(["rm", "rival"]);
+});
+
+test("one address has a bounded number of connections", async () => {
+  const crowd = await Promise.all(Array.from({ length: CONNECTIONS_PER_ADDRESS_MAX }, () => greeted()));
+  expect([await visit(), await visit(PUBLIC, "127.0.0.2")]).toEqual(["ECONNRESET", "hello YOU"]);
+  await Promise.all(crowd.map(answerOf));
+  expect(await visit()).toBe("hello YOU");
+});
+
+test.each(["gateway", "nucleus"])("a restart of %s refuses no visitor, and lets a connection finish", async (role) => {
+  const open = await greeted();
+  let isRestarted = false;
+  const restarted = node.ok(["restart", role]).finally(() => isRestarted = true);
+  await until(async () => (expect(await visit()).toBe("hello YOU"), isRestarted), "the restart");
+  await restarted;
+  expect([await answerOf(open), await visit()]).toEqual(["hello YOU", "hello YOU"]);
+});
+
+test("a port that is in use is named, and opens when it is free", async () => {
+  {
+    using _squatter = Bun.listen({ hostname: "127.0.0.1", port: OTHER, socket: { data() {} } });
+    expect((await deploy("git", `${TABLE}${OTHER} = ${OWN}`)).stderr).toContain(
+      `${OTHER} of vps is closed: it is in use`,
+    );
+    expect((await node.cell(["health"])).stdout).toContain(`TCP port ${OTHER} of git is closed`);
+  }
+  await until(async () => await visit(OTHER) === "hello YOU", "the port to open");
+});
+
+test("a release without the table closes the port, and a rollback opens it again", async () => {
+  expect(await deploy("git", "")).toMatchObject({ exit: 0 });
+  await until(async () => await visit() === "ECONNREFUSED", "the port to close");
+  expect((await node.ok(["rollback", "git"])).stderr).toContain(`${PUBLIC} = ${OWN}`);
+  await until(async () => await visit() === "hello YOU", "the port to open");
+});
+
+test("visitors obey [cell.access]", async () => {
+  expect((await deploy("git", `${TABLE}[cell.access]\nallow = ["shop"]`)).stderr).toContain('lacks "gateway"');
+  expect(await visit()).toBe("ECONNRESET");
+});
