@@ -49,6 +49,23 @@ test("no path leaves the folder or shows a dot file", async () => {
   for (const path of paths.split(" ")) expect([path, (await web.get(path)).status]).toEqual([path, 404]);
 });
 
+test("a download is not resumed with a piece of another file", async () => {
+  const web = serve(undefined, {}, site);
+  const etag = (await web.get("/app.js")).headers.get("etag")!;
+  const date = "Thu, 01 Jan 2015 00:00:00 GMT";
+  const cases: [number, ...string[]][] = [
+    [206, "if-match", `"a", ${etag}`, "if-unmodified-since", date],
+    [206, "if-match", "*"],
+    [412, "if-match", '"earlier"', "if-none-match", etag],
+    [412, "if-match", `W/${etag}`],
+    [200, "if-unmodified-since", date],
+    [200, "if-range", date],
+  ];
+  for (const [status, ...headers] of cases) {
+    expect([headers, (await web.get("/app.js", "range", "bytes=9-", ...headers)).status]).toEqual([headers, status]);
+  }
+});
+
 test("an ETag follows the content, and a known one gets 304", async () => {
   const web = serve(undefined, {}, site);
   const [plain, hashed] = [(await web.get("/app.js")).headers, (await web.get("/app.3f2a9c1b.js")).headers];

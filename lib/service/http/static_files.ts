@@ -109,13 +109,20 @@ export class StaticFiles {
       file.isKept || this.#hashed.has(name) ? "max-age=31536000, immutable" : "no-cache",
     ];
     if (varies) headers.push("vary", "Accept-Encoding");
+    const required = headerOf(asked, "if-match")?.split(",").map((tag) => tag.trim());
+    if (required?.every((tag) => tag !== etag && tag !== "*")) {
+      return reply.sendText(method, 412, "Precondition Failed");
+    }
     const known = headerOf(asked, "if-none-match");
     if (known === "*" || known?.includes(etag)) return reply.send(304, headers);
     headers.push("content-type", type, "x-content-type-options", "nosniff", "accept-ranges", "bytes");
     if (encoding !== undefined) headers.push("content-encoding", encoding);
     const isCached = encoding !== undefined || size <= CACHED_FILE_BYTES_MAX;
     const content = isCached ? await this.#cache.contentOf(file, encoding) : undefined;
-    const part = filePart((headerOf(asked, "if-range") ?? etag) === etag ? range : undefined, content?.length ?? size);
+    // A packed file has no date that could show it to be unchanged, so a client that relies on one gets the whole file.
+    const reliesOnDate = required === undefined && headerOf(asked, "if-unmodified-since") !== undefined;
+    const isSameFile = !reliesOnDate && (headerOf(asked, "if-range") ?? etag) === etag;
+    const part = filePart(isSameFile ? range : undefined, content?.length ?? size);
     const { status, start, end } = part;
     headers.push(...part.headers);
     if (method === "HEAD" || start === end) return reply.send(status, headers);
