@@ -47,6 +47,8 @@ test("the response to HEAD ends with its head", () => {
 
 test.each([
   ["-ERR unknown command\r\n", "it begins with"],
+  ["\0\0\0\x04\0\0\0\0\0", "[cell.ports]"],
+  ["\0\0\x0a\x07\0\0\0\0\0\n\n", "[cell.ports]"],
   [`${OK}no colon\r\n\r\n`, "it has the header"],
   [`${OK}A: b\rc\r\n\r\n`, "it has the header"],
   [`${OK}Content-Length: 1\r\nContent-Length: 2\r\n\r\n`, "content-length"],

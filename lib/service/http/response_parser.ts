@@ -10,6 +10,10 @@ const CHUNK_SIZE = /^[0-9a-f]{1,12}[ \t]*(?:;|$)/i;
 const CR = 13;
 const LF = 10;
 const EMPTY = Buffer.alloc(0);
+/** The types of the frames SETTINGS and GOAWAY, with which a server of HTTP/2 answers a request of HTTP/1.1. */
+const HTTP2_FIRST_FRAMES = [4, 7];
+const HTTP2_TEXT = "the program speaks only HTTP/2, as a gRPC server does, and [cell.http] needs HTTP/1.1. " +
+  'Replace that table by [cell.ports], with a line such as 50051 = "{port}"';
 
 type State = "head" | "body" | "size" | "chunk" | "chunkEnd" | "trailer" | "done";
 
@@ -41,6 +45,7 @@ export class ResponseParser {
   /** Parses more input, and returns the body bytes in it. Throws if the response is malformed. */
   read(chunk: Buffer): Uint8Array {
     const bytes = this.rest.length === 0 ? chunk : Buffer.concat([this.rest, chunk]);
+    if (this.#state === "head" && beginsHttp2(bytes)) throw new Error(HTTP2_TEXT);
     const pieces: Buffer[] = [];
     let at = 0;
     while (at < bytes.length && this.#state !== "done") {
@@ -121,6 +126,11 @@ export class ResponseParser {
       this.#state = this.#leftBytes === 0 ? "done" : "body";
     }
   }
+}
+
+/** Whether the bytes begin with the header of such a frame, whose stream is 0 (RFC 9113, 4.1). */
+function beginsHttp2(bytes: Buffer): boolean {
+  return bytes[0] === 0 && bytes.length >= 9 && HTTP2_FIRST_FRAMES.includes(bytes[3]!) && bytes.readUInt32BE(5) === 0;
 }
 
 /** The offset behind the first empty line; 0 without one. A line may end with a bare LF. */
