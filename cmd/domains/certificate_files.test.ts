@@ -65,3 +65,9 @@ test("of several certificates for one key, the one for the host that lasts longe
     expect(read(chain + other.chain, key).chain).toBe(chain);
   }
 });
+
+test("a chain lacks its intermediate unless it has the leaf's signer", async () => {
+  const [namesake, selfSigned] = await Promise.all([issue("issuer.example.net"), issue("shop.example.com")]);
+  const files = [[leaf, key], [leaf + namesake.chain, key], [chain, key], Object.values(selfSigned)];
+  expect(files.map((one) => read(...one).lacksIntermediate)).toEqual([true, true, false, false]);
+});

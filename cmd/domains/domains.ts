@@ -92,7 +92,10 @@ async function checkedFiles(host: string, paths: readonly string[]): Promise<Cer
   const { readCertificate } = await import("../../lib/gateway/certificates/mod.ts");
   const { chain, key, lacksIntermediate } = readCertificate(host, readCertificateFiles(paths));
   if (lacksIntermediate) {
-    warn([`${paths[0]} has no intermediate certificate, so clients may refuse it. Use the full chain`]);
+    warn([
+      `${paths[0]} has no intermediate certificate, so clients may refuse it. ` +
+      "Use the full chain, unless your clients trust its issuer directly",
+    ]);
   }
   return { chain, key };
 }

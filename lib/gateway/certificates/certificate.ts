@@ -13,7 +13,7 @@ export interface Certificate extends Readonly<CertificatePem> {
   readonly serial: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
-  /** Whether the leaf points to an issuer's certificate that the chain lacks. Many clients then refuse it. */
+  /** Whether the chain lacks the leaf's signer. Many clients then refuse it, unless the signer is a root that they trust. */
   readonly lacksIntermediate: boolean;
 }
 
@@ -56,7 +56,7 @@ export function readCertificate(host: string, pem: CertificatePem): Certificate 
     serial: leaf.serialNumber,
     notBeforeMs: leaf.validFromDate.getTime(),
     notAfterMs: leaf.validToDate.getTime(),
-    lacksIntermediate: path.length === 1 && /CA Issuers/.test(leaf.infoAccess ?? ""),
+    lacksIntermediate: !path.some((one) => orElse(() => leaf.verify(one.publicKey), false)),
   };
 }
 
