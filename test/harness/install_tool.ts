@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { lacksTools, PYTHON_VENV } from "../../lib/base/testing/mod.ts";
 
@@ -41,4 +41,15 @@ export function installPythonPackages(path: string, requirements: string): Promi
     await run(["python3", "-m", "venv", folder], folder);
     await run([join(folder, "bin/python"), "-m", "pip", "install", "--quiet", "--requirement", requirements], folder);
   });
+}
+
+/** Unpacks packages, and those of their dependencies that this machine lacks. */
+export async function unpackDebianPackages(packages: readonly string[], folder: string): Promise<void> {
+  const plan = await run(["apt-get", "--simulate", "install", "--no-install-recommends", ...packages], folder);
+  const lacking = [...plan.matchAll(/^Inst (\S+)/gm)].map(([, name]) => name!);
+  await run(["apt-get", "-qq", "download", ...new Set([...packages, ...lacking])], folder);
+  for (const file of readdirSync(folder)) {
+    await run(["dpkg-deb", "--extract", file, "."], folder);
+    rmSync(join(folder, file));
+  }
 }

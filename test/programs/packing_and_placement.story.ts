@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { HttpSite, KeptService } from "../../lib/service/agent_api/mod.ts";
+import type { HttpSite, KeptService, PortRoute } from "../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
 const LISTENER =
@@ -83,6 +83,20 @@ test("an installed service has only the hosts that its operator gives it", async
   await ann.ok(["registry", "publish", folder(ann, "wiki", `${config}\npath = "/login"`), "--no-mirror"]);
   expect((await ann.ok(["registry", "install", "wiki"])).stderr).toContain("wiki loses its hosts");
   expect(await hostsAfter()).toEqual([]);
+});
+
+test("an installed service has only the ports that its operator opens", async () => {
+  const config = '[cell]\ncommand = ["node", "a.js"]\n[cell.ports]\n1883 = "{port}"\n8883 = "{port}"';
+  await ann.ok(["registry", "publish", folder(ann, "broker", config, { "a.js": LISTENER }), "--no-mirror"]);
+  const portsAfter = async (...options: string[]): Promise<number[]> => {
+    await ann.ok(["registry", "install", "broker", ...options]);
+    return (await ann.call<PortRoute[]>("nucleus", "publicPorts")).map(({ port }) => port);
+  };
+  expect(await portsAfter()).toEqual([]);
+  expect(await portsAfter("--port", "8883")).toEqual([8883]);
+  expect(await portsAfter("--env", "A=1")).toEqual([8883]);
+  expect((await ann.cell(["registry", "install", "broker", "--port", "22"])).stderr).toContain("has 1883, 8883");
+  expect(await portsAfter("--no-port")).toEqual([]);
 });
 
 test("a database is built, writes into its data folder, and gets no second instance", async () => {

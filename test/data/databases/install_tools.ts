@@ -3,9 +3,9 @@
  *
  * @takes 60 seconds
  */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { installTool, run } from "../../harness/install_tool.ts";
+import { installTool, run, unpackDebianPackages } from "../../harness/install_tool.ts";
 import { TOOLS } from "./tools.ts";
 
 const SERVERS = ["redis-server", "redis-tools", "mariadb-server-core", "mariadb-client-core"];
@@ -13,19 +13,8 @@ const DJANGO = ["python3-django", "python3-asgiref", "python3-sqlparse", "python
 const BOLT = "go.etcd.io/bbolt@v1.3.10";
 const BOLT_SERVER = readFileSync(join(import.meta.dir, "programs/bolt_server.go"), "utf8");
 
-/** Unpacks packages, and those of their dependencies that this machine lacks. */
-async function unpack(packages: readonly string[], folder: string): Promise<void> {
-  const plan = await run(["apt-get", "--simulate", "install", "--no-install-recommends", ...packages], folder);
-  const lacking = [...plan.matchAll(/^Inst (\S+)/gm)].map(([, name]) => name!);
-  await run(["apt-get", "-qq", "download", ...new Set([...packages, ...lacking])], folder);
-  for (const file of readdirSync(folder)) {
-    await run(["dpkg-deb", "--extract", file, "."], folder);
-    rmSync(join(folder, file));
-  }
-}
-
-await installTool(TOOLS.debian, "apt-get", SERVERS, (folder) => unpack(SERVERS, folder));
-await installTool(TOOLS.django, "apt-get", DJANGO, (folder) => unpack(DJANGO, folder));
+await installTool(TOOLS.debian, "apt-get", SERVERS, (folder) => unpackDebianPackages(SERVERS, folder));
+await installTool(TOOLS.django, "apt-get", DJANGO, (folder) => unpackDebianPackages(DJANGO, folder));
 await installTool(TOOLS.bolt, "go", [BOLT, BOLT_SERVER], async (folder) => {
   writeFileSync(join(folder, "main.go"), BOLT_SERVER);
   for (const step of [["mod", "init", "server"], ["get", BOLT], ["build", "-buildvcs=false"]]) {

@@ -1,7 +1,11 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
+import { join } from "node:path";
+import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { CONNECTIONS_PER_ADDRESS_MAX } from "../../../lib/gateway/port/tcp_port.ts";
+import { writeLayout } from "../../../lib/image/testing/mod.ts";
 import { ClusterNode, type Finished, until } from "../../harness/mod.ts";
 import { PUBLIC_OPTIONS } from "./public_setup.ts";
 
@@ -102,3 +106,19 @@ test("visitors obey [cell.access]", async () => {
   expect((await deploy("git", `${TABLE}[cell.access]\nallow = ["shop"]`)).stderr).toContain('lacks "gateway"');
   expect(await visit()).toBe("ECONNRESET");
 });
+
+test.skipIf(lacksTools("bwrap", "busybox"))(
+  "an image needs no other table, and its visitors are not local",
+  async () => {
+    const layer = [
+      { path: "bin/sh", content: readFileSync(Bun.which("busybox")!) },
+      { path: "www/cgi-bin/peer", content: "#!/bin/sh\necho; echo $REMOTE_ADDR" },
+    ];
+    const config = { Cmd: ["sh", "-c", "exec httpd -f -p 0.0.0.0:22 -h /www"] };
+    writeLayout(join(node.folder, "image"), { layers: [layer], config });
+    node.write("boxed/cell.toml", `[cell]\nimage = "oci:../image"\n[cell.ports]\n${OTHER} = 22`);
+    expect((await node.ok(["deploy", "boxed"])).stderr).not.toContain("loopback");
+    const socket = connect(OTHER, "127.0.0.1").end("GET /cgi-bin/peer HTTP/1.0\r\n\r\n");
+    expect((await Array.fromAsync(socket)).join("")).toEndWith("10.0.2.100\n");
+  },
+);

@@ -1,0 +1,16 @@
+/**
+ * Unpacks Debian's mosquitto, and Gitea of conda-forge. It installs no system package.
+ *
+ * @takes 30 seconds
+ */
+import { join } from "node:path";
+import { installTool, run, unpackDebianPackages } from "../harness/install_tool.ts";
+import { TOOLS } from "./tools.ts";
+
+const MOSQUITTO = ["mosquitto", "mosquitto-clients"];
+const GITEA = "gitea=1.25.5";
+
+await installTool(TOOLS.mosquitto, "apt-get", MOSQUITTO, (folder) => unpackDebianPackages(MOSQUITTO, folder));
+await installTool(TOOLS.gitea, "micromamba", [GITEA], async (folder) => {
+  await run(["micromamba", "create", "-y", "--no-deps", "-p", join(folder, "env"), "-c", "conda-forge", GITEA], folder);
+});
