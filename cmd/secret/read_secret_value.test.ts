@@ -1,11 +1,19 @@
 import { expect, test } from "bun:test";
-import { secretsIn } from "./read_secret_value.ts";
+import { secretsIn, withoutErasures } from "./read_secret_value.ts";
 
-test("a file gives several secrets, and none of them is empty", () => {
+test("a file gives several secrets, also empty ones", () => {
   expect(secretsIn('# login\r\nUSER=ann\r\nKEY="a\nb"\r\n', "db.env")).toEqual([
     { name: "USER", value: "ann" },
     { name: "KEY", value: "a\nb" },
   ]);
   expect(() => secretsIn("# nothing\n", "db.env")).toThrow("db.env has no line NAME=VALUE");
-  expect(() => secretsIn("A=1\nB=\n", "db.env")).toThrow("the value of B is empty");
+  expect(secretsIn('A=1\nB=\nC=""\n', "db.env").map(({ value }) => value)).toEqual(["1", "", ""]);
+});
+
+test("an empty value erases no secret", () => {
+  expect(withoutErasures(secretsIn("A=1\nB=\nC=\n", ".env"), ["A", "B"])).toEqual({
+    secrets: [{ name: "A", value: "1" }, { name: "C", value: "" }],
+    warnings: ["set to an empty value: C", expect.stringContaining("replaces no secret: B")],
+  });
+  expect(() => withoutErasures([{ name: "B", value: "" }], ["B"])).toThrow("replaces no secret: B");
 });

@@ -1,5 +1,6 @@
-import { CellError, decodeText, UsageError } from "../../lib/base/mod.ts";
+import { CellError, decodeText, nameList, UsageError } from "../../lib/base/mod.ts";
 import { parseEnvironment } from "../../lib/project/package/mod.ts";
+import type { SecretSetting } from "../../lib/service/agent_api/mod.ts";
 import { ENV_FILE_BYTES_MAX } from "../options/env_file.ts";
 import { readBoundedFile, readStdin } from "../terminal/read_bounded.ts";
 import { readUnseen } from "../terminal/unseen_input.ts";
@@ -32,15 +33,31 @@ async function readSecretsFile(path: string): Promise<{ name: string; value: str
   }
 }
 
-/**
- * Parses secrets from the text of an environment file. Throws INVALID_ARGUMENT, also if a value is empty or the file
- * has no secrets.
- */
+/** Parses secrets from the text of an environment file. Throws INVALID_ARGUMENT, also if the file has no secrets. */
 export function secretsIn(text: string, source: string): { name: string; value: string }[] {
   const variables = parseEnvironment([], text, source, (line) => warn([line]));
   const secrets = Object.entries(variables).map(([name, value]) => ({ name, value }));
   if (secrets.length === 0) throw new CellError("INVALID_ARGUMENT", `${source} has no line NAME=VALUE`);
-  const empty = secrets.find(({ value }) => value === "");
-  if (empty !== undefined) throw new CellError("INVALID_ARGUMENT", `${source}: the value of ${empty.name} is empty`);
   return secrets;
+}
+
+/**
+ * Leaves out the empty values that would erase one of the `existing` secrets: a file from a framework's template has
+ * such lines, and nobody can read the old value. Throws UsageError if nothing is left.
+ */
+export function withoutErasures(
+  secrets: readonly SecretSetting[],
+  existing: readonly string[],
+): { secrets: SecretSetting[]; warnings: string[] } {
+  const names = secrets.filter(({ value }) => value === "").map(({ name }) => name);
+  const { kept = [], empty = [] } = Object.groupBy(names, (name) => existing.includes(name) ? "kept" : "empty");
+  const keptText = `an empty value replaces no secret: ${nameList(kept)}. To remove one: cell secret rm`;
+  if (kept.length === secrets.length) throw new UsageError(`--env-file: ${keptText}`);
+  return {
+    secrets: secrets.filter(({ name }) => !kept.includes(name)),
+    warnings: [
+      ...empty.length > 0 ? [`set to an empty value: ${nameList(empty)}`] : [],
+      ...kept.length > 0 ? [keptText] : [],
+    ],
+  };
 }

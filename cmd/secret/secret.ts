@@ -14,7 +14,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { assertOwnName, claimWaitingSecrets } from "./own_name.ts";
-import { readSecret, readSecretsFiles } from "./read_secret_value.ts";
+import { readSecret, readSecretsFiles, withoutErasures } from "./read_secret_value.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 import type { SettleOptions } from "../../lib/deploy/model/mod.ts";
 import { meansCluster, requireReleases, tooOldFor } from "../../lib/deploy/rollout/mod.ts";
@@ -90,10 +90,12 @@ function setCommand(): AnyCommand {
         error.message += "\nFor a secret before its first deploy, add --new.";
         throw error;
       });
-      const secrets = name === undefined
+      const given = name === undefined
         ? await readSecretsFiles(options.envFile!)
         : [{ name, value: await readSecret(name) }];
-      warn(replacedSecretWarnings(secrets.map((secret) => secret.name)));
+      const existing = given.some(({ value }) => value === "") ? await agent.secrets(service) : [];
+      const { secrets, warnings } = withoutErasures(given, existing.map((secret) => secret.name));
+      warn([...warnings, ...replacedSecretWarnings(secrets.map((secret) => secret.name))]);
       await change(agent, service, place, secrets, options);
       if (options.new) await claimWaitingSecrets(agent, service);
     });

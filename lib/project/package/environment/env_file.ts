@@ -22,7 +22,7 @@ const ESCAPES: { readonly [letter: string]: string } = {
  *
  * An unquoted value ends at ` #` or at the end of the line. A single-quoted value is literal, and a double-quoted value
  * supports \n \r \t \" \\ \$. Both may span lines. Curly quotes work within one line, with a warning. Nothing is
- * expanded. Throws INVALID_ARGUMENT with the line number.
+ * expanded, and a `${` that other programs would expand gets a warning. Throws INVALID_ARGUMENT with the line number.
  */
 export function parseEnvFile(
   text: string,
@@ -54,9 +54,23 @@ class EnvFileParser {
       const start = this.#offset;
       const line = this.text.slice(start, this.#lineEnd());
       if (/^\s*(?:#|$)/.test(line)) this.#offset = start + line.length + 1;
-      else this.#variables.push(this.#assignment(line));
+      else {
+        const [name, value] = this.#assignment(line);
+        if (value.includes("${")) this.#warnOfReference(name, start);
+        this.#variables.push([name, value]);
+      }
     }
     return this.#variables;
+  }
+
+  /** Warns of the assignment that was just read, unless its single quotes or a backslash ask for a literal `${`. */
+  #warnOfReference(name: string, start: number): void {
+    const written = this.text.slice(this.text.indexOf("=", start) + 1, this.#offset).trimStart();
+    if (written.startsWith("'") || (written.startsWith('"') && !/(?<!\\)\$\{/.test(written))) return;
+    this.warn(
+      `${this.#placeOf(start)}: the value of ${name} has a \${, which stays as it is. To have it filled in, ` +
+        `remove the line, and write ${name} = { template = "..." } below [cell.env]`,
+    );
   }
 
   #assignment(line: string): [name: string, value: string] {

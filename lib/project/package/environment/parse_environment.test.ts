@@ -141,3 +141,11 @@ test("a value that begins with # is a comment, with a warning that does not show
     .toEqual({ A: "", COLOR: "", B: "#b", C: "c" });
   expect(warnings).toEqual([`my.env:2: COLOR is empty, because # begins a comment. Write COLOR='#...' to keep it`]);
 });
+
+test("a reference in a file stays, with a warning unless it is written as a literal", () => {
+  const warnings: string[] = [];
+  const text = 'A=hush${X}\nB="hush\n${X}"\nC=\'${X}\'\nD="\\${X}"\nE=1 # ${X}\n';
+  expect(parseEnvironment([], text, ".env", (line) => warnings.push(line))).toMatchObject({ A: "hush${X}", D: "${X}" });
+  expect(warnings.map((line) => line.split(" has ")[0])).toEqual([".env:1: the value of A", ".env:2: the value of B"]);
+  expect(warnings.join()).not.toContain("hush");
+});
