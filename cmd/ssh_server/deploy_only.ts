@@ -1,12 +1,14 @@
 import { CellError } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { packageManifest, readArchive, roleOf } from "../../lib/project/package/mod.ts";
-import type { AgentMethods, DeployRequest } from "../../lib/service/agent_api/mod.ts";
+import type { AgentMethods, DeployRequest, SecretHolder } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { RunRequest } from "../remote/protocol.ts";
 import { isStageRemoval } from "../remote/stage_removal.ts";
 
 type AgentMethod = keyof AgentMethods;
+/** An argument that names a service. */
+type Subject = string | DeployRequest | SecretHolder;
 
 /**
  * The agent's methods that a deploy-only ssh key may call with any arguments, because they change no service. `secrets`
@@ -38,7 +40,14 @@ const CHANGES = [
  * The agent's methods whose last argument names one or more services of an application. A deploy-only ssh key may call
  * them, except on a built-in role.
  */
-const APP_CHANGES = ["beginAppStep", "finishAppDeploy", "cancelAppDeploy", "restoreAppMember"] as const;
+const APP_CHANGES = [
+  "beginAppStep",
+  "finishAppDeploy",
+  "cancelAppDeploy",
+  "restoreAppMember",
+  "findSecrets",
+  "provideSecrets",
+] as const;
 
 /** All methods that a deploy-only ssh key may call, by service. */
 const ALLOWED: ReadonlyMap<string, readonly string[]> = new Map([
@@ -73,7 +82,7 @@ export class DeployOnly {
   /** Returns wrappers that check the arguments of the restricted methods of `agent`. */
   checkedMethods(agent: AgentMethods): Pick<AgentMethods, "storePackage" | "storePackageChanges"> {
     const check = (method: AgentMethod, index: number) => [method, async (...args: unknown[]) => {
-      for (const subject of [args.at(index)].flat()) await this.#assertNoRole(agent, subject as string | DeployRequest);
+      for (const subject of [args.at(index)].flat()) await this.#assertNoRole(agent, subject as Subject);
       return await Reflect.apply(agent[method], agent, args);
     }];
     const checked = [...CHANGES.map((method) => check(method, 0)), ...APP_CHANGES.map((method) => check(method, -1))];
@@ -94,10 +103,10 @@ export class DeployOnly {
     };
   }
 
-  async #assertNoRole(agent: AgentMethods, subject: string | DeployRequest): Promise<void> {
+  async #assertNoRole(agent: AgentMethods, subject: Subject): Promise<void> {
     const service = typeof subject === "string" ? subject : subject.service;
     const isRole = [NUCLEUS, ...this.roles].includes(service) ||
-      (typeof subject !== "string" && await bringsRole(agent, subject));
+      (typeof subject !== "string" && "package" in subject && await bringsRole(agent, subject));
     if (isRole) throw refusal(`changing the role ${service}`);
   }
 }

@@ -9,6 +9,8 @@ export interface AppNames {
   readonly name: string;
   /** The sorted short names of its services if they have the prefix; otherwise empty. */
   readonly prefixed: readonly string[];
+  /** The names in `[app] generated_secrets`, if any. A manifest has them in a field of its own. */
+  readonly generatedSecrets?: readonly string[];
 }
 
 /** The application and the stage that give names their meaning in some code. */

@@ -13,6 +13,7 @@ import {
 import { type Plan, releasesIn } from "./planner/mod.ts";
 import { decommissionRole, removeKept } from "./rollout/mod.ts";
 import { applyRelease, provideStore } from "./targets/mod.ts";
+import { provideSecrets } from "./secrets/mod.ts";
 
 /** A wave of an application's deploy has failed, and the releases up to it were undone. */
 export class UndoneDeploy extends RolloutError {
@@ -54,6 +55,9 @@ async function runStep(context: DeployContext, plan: Plan, step: Step): Promise<
   switch (step.kind) {
     case "ship-image":
       return await (await import("./images/mod.ts")).shipImage(context, step.release);
+    case "provide-secrets":
+      await plan.lock?.confirm();
+      return await provideSecrets(context, step);
     case "install-dependencies":
       return await context.provideDependencies(step.path, step.name, {});
     case "found-store":

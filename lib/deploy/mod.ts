@@ -33,6 +33,7 @@
  *     packages/      builds and uploads a package, and makes the request for it
  *     targets/       previews and releases on one node, on all nodes, or in the cluster
  *     app/           an application's scope and lock; restores its services, removes its stages
+ *     secrets/       an application's generated secrets
  *     planner/       the checks, and the steps
  */
 export { execute, UndoneDeploy } from "./execute.ts";

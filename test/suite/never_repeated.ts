@@ -14,6 +14,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/agent/power_loss",
   "test/app/data_rollback",
   "test/app/deploy",
+  "test/app/generated_secrets",
   "test/cluster/counter_example",
   "test/cluster/fleet/exactly_one",
   "test/cluster/fleet/service_files",

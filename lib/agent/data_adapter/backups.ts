@@ -1,10 +1,12 @@
-import { answerWithin, CellError, MS, repeatAligned, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, MS, nameList, repeatAligned, SECOND, toCellError } from "../../base/mod.ts";
 import {
   Backup,
+  foreignSecrets,
   type LackingFiles,
   lackingText,
   Repository,
   s3Settings,
+  type Secrets,
   type Variables,
 } from "../../data/backup/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
@@ -38,6 +40,7 @@ export class OwnedBackup {
   constructor(
     private readonly owned: OwnedData,
     private readonly variables: () => Variables,
+    private readonly secrets: () => Promise<Secrets>,
     private readonly log: (line: string) => void,
   ) {
     repeatAligned(SECOND, this.#ending.signal, () => void this.#tick());
@@ -81,6 +84,18 @@ export class OwnedBackup {
     await this.#backup?.flush();
   }
 
+  /** Throws FAILED_PRECONDITION if the backup's data belongs to other generated secrets. A restore would supersede them. */
+  async assertSameSecrets(repository: Repository): Promise<void> {
+    const names = await foreignSecrets(repository, this.owned, await this.secrets());
+    if (names.length === 0) return;
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `the backup's data belongs to another value of ${nameList(names)}. Nothing was changed. To recover that value, ` +
+        "stop each service that has the secret, remove it there with cell secret rm, and deploy again. " +
+        "To keep the present value, use cell data pull --at and cell data push",
+    );
+  }
+
   /** Uploads the last writes and stops the backup. Await it before the `OwnedData` ends. */
   async end(): Promise<void> {
     this.#ending.abort();
@@ -118,6 +133,7 @@ export class OwnedBackup {
       if (this.#opened?.backup !== backup) throw new CellError("ABORTED", "its settings have just changed");
       return this.#backup = new Backup(repository, {
         ...owned,
+        secrets: this.secrets,
         keepMs: () => owned.settings().backupKeepMs,
         warn: (line) => this.log(`warn: ${owned.service}: ${line}`),
       });

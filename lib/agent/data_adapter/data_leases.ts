@@ -21,6 +21,8 @@ export interface DataOptions {
   fleet(): Fleet;
   /** Decrypts the variables and secrets of a release. `sealed` is the hash of the encrypted settings. */
   openSettings(service: string, sealed: string): Readonly<Record<string, string>>;
+  /** See `BackedUpSecrets`. */
+  generatedSecrets(service: string): { current(): Promise<ReadonlyMap<string, string>> };
   /** See `KeptImages.delaysMove`. */
   awaitsImage(service: string): boolean;
   log(line: string): void;

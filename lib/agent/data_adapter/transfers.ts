@@ -63,7 +63,8 @@ export class Transfers implements DataTransferApi {
    */
   onOwner(owned: OwnedData): () => Promise<void> {
     const { service } = owned;
-    const backup = new OwnedBackup(owned, this.#variablesOf(service), this.options.log);
+    const secrets = this.options.generatedSecrets(service);
+    const backup = new OwnedBackup(owned, this.#variablesOf(service), () => secrets.current(), this.options.log);
     const metaFolder = join(copiesFolder(), service);
     // Remove staged files that a crash may have left.
     if (!this.#replacing.has(service)) removeTreeSync(join(metaFolder, STAGED));
@@ -172,6 +173,7 @@ export class Transfers implements DataTransferApi {
   async *restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void> {
     const [entry, signal] = [this.#required(service), currentCall()?.signal];
     const repository = await entry.backup.flushed();
+    await entry.backup.assertSameSecrets(repository);
     const replaced = await this.#replace(service, readBackup(repository, at?.getTime()), signal);
     // Allow this node to append to the backup (`adopt`) only after the restore. Otherwise the files from before the
     // restore could become the backup's newest state.

@@ -29,6 +29,8 @@ import type { NodeImages } from "../images/mod.ts";
 import { ImagesService } from "./images/images_service.ts";
 import { KeptImages } from "./images/kept_images.ts";
 import { FailoverWait } from "./orders/failover_wait.ts";
+import { GeneratedSecretsService } from "./secrets/generated_secrets_service.ts";
+import { BackedUpSecrets } from "./secrets/backed_up_secrets.ts";
 
 /** The parts of the agent that the fleet is put together from. */
 export interface FleetWiringOptions {
@@ -84,6 +86,7 @@ export class FleetWiring {
       cluster,
       fleet: (): Fleet => this.fleet,
       awaitsImage: (service) => this.images.delaysMove(service),
+      generatedSecrets: (service) => new BackedUpSecrets(service, local, this, log),
       openSettings: (service, sealed) => artifacts.manager.settings.open(service, sealed),
       log,
     });
@@ -170,6 +173,7 @@ export class FleetWiring {
       this.#species,
       new AppsService(local, cluster, this),
       new SecretsService(local, this),
+      new GeneratedSecretsService(local, this, new SecretsService(local, this)),
       new ImagesService(this.options.images, this.images, fleet),
       new PreviewService(local, node, this),
     ];

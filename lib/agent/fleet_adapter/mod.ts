@@ -10,7 +10,7 @@
  *   says whether a service has files of its own, and `FirstFileWatcher` notices the first one.
  * - `applications/`: the agent's methods for the history, the lock, the stages and the hosts of an application.
  * - `images/`: the agent's methods for images, and the nodes that get a kept service's image before they need it.
- * - `secrets/`: the methods of `cell secret`, and the sealed settings of services that were deployed by hand.
+ * - `secrets/`: the methods of `cell secret`, generated secrets, and the sealed settings of services deployed by hand.
  * - `species/`: which API versions are still called, and the sockets that steer generated clients between them.
  */
 export { FleetWiring, heldBackOf } from "./fleet_wiring.ts";

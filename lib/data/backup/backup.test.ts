@@ -7,7 +7,7 @@ import { eachAtTime, eachInFolder, eachOnSteadyClock, inLongRun, rejection } fro
 import { openCapture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { BackupKey } from "./backup_key.ts";
-import { Backup, describeState, readBackup, replayFrames, Repository } from "./mod.ts";
+import { Backup, describeState, foreignSecrets, readBackup, readSecrets, replayFrames, Repository } from "./mod.ts";
 import { MemoryStorage } from "./testing/memory_storage.ts";
 
 const test = anyTest.skipIf(process.platform !== "linux");
@@ -44,6 +44,7 @@ function owner({ node = "ann", dataId = "shop", epoch = 1, key = KEY } = {}) {
     ended: new AbortController().signal,
     keepMs: () => 3 * DAY,
     mayPrune: () => true,
+    secrets: () => Promise.resolve(new Map<string, string>()),
   };
   const backup = opened.use(new Backup(new Repository("memory", storage, key), source));
   const write = async (word: string | Buffer, then: "flush" | "tick" = "flush"): Promise<number> => {
@@ -346,4 +347,24 @@ test("a probe fails at a place that is taken or read-only", async () => {
   await expect(repository.probe({ dataId: "new", epoch: 1 })).rejects.toThrow("other data");
   storage.beforePut = away;
   await expect(repository.probe(source)).rejects.toThrow("away");
+});
+
+test("a backup has the newest generated secrets, and other data does not supersede them", async () => {
+  const [ann, bob] = [owner(), owner({ node: "bob", dataId: "other" })];
+  const secrets = (values: Record<string, string>) => () => Promise.resolve(new Map(Object.entries(values)));
+  ann.source.secrets = secrets({ A: "1", B: "1" });
+  await ann.write("one", "tick");
+  ann.source.secrets = secrets({ A: "2" });
+  await ann.live(SECOND);
+  bob.source.secrets = secrets({ A: "3", B: "1" });
+  await bob.write("two");
+  expect(Object.fromEntries(await readSecrets(repository))).toEqual({ A: "2", B: "1" });
+  expect(storage.names("secrets")).toHaveLength(2);
+  expect(await foreignSecrets(repository, bob.source, await bob.source.secrets())).toEqual(["A"]);
+  expect(await foreignSecrets(repository, ann.source, await bob.source.secrets())).toEqual([]);
+
+  storage.beforePut = away;
+  ann.source.secrets = secrets({ A: "4" });
+  await ann.backup.flush();
+  expect(ann.backup.problem).toBe("fails: away");
 });

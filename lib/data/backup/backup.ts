@@ -8,6 +8,7 @@ import { type Author, type Generation, ignoreDamage, type Repository } from "./r
 import { SegmentWriter } from "./segment_writer.ts";
 import { verifyBackup } from "./verify_backup.ts";
 import { writeSnapshot } from "./write_snapshot.ts";
+import { type Secrets, storeSecrets } from "./secrets_note.ts";
 
 /**
  * The interval between uploads, each of which is a billed request. It leaves an upload about 4 s of the 10 s that a
@@ -31,6 +32,8 @@ export interface BackupSource extends Author {
   format?(): number;
   /** Whether old generations may be deleted. False while a command may be reading an old state. */
   mayPrune(): boolean;
+  /** The generated secrets to store beside the data. It is called every second. @default none */
+  secrets?(): Promise<Secrets>;
   /** Logs a fault that costs only downloads. */
   warn?(line: string): void;
 }
@@ -55,6 +58,7 @@ export class Backup implements Disposable {
   #readAtMs = 0;
   #clockOffsetMs = 0;
   #keepMs = 0;
+  #storedSecrets: Secrets | undefined;
   #format: number | undefined;
   #damage: { readonly message: string; isRepaired: boolean; readonly untilMs: number } | undefined;
   readonly #closed = new AbortController();
@@ -62,6 +66,7 @@ export class Backup implements Disposable {
     snapshot: new Job(10 * SECOND, 30 * SECOND, () => this.#beginGeneration()),
     upload: new Job(UPLOAD_MS, 10 * SECOND, () => this.#upload()),
     read: new Job(0, SECOND, () => this.#read()),
+    secrets: new Job(0, 10 * SECOND, () => this.#storeSecrets()),
     check: new Job(MINUTE, 30 * SECOND, () => this.#checkPlace()),
     trial: new Job(DAY, HOUR, () => this.#verify()),
     prune: new Job(0, HOUR, () => this.#prune()),
@@ -73,8 +78,8 @@ export class Backup implements Disposable {
 
   /** A warning for the operator, phrased to follow "its backup". Undefined if the backup is healthy. */
   get problem(): string | undefined {
-    const { snapshot, upload, read, check, trial, prune } = this.#jobs;
-    const error = snapshot.error ?? upload.error ?? read.error ?? check.error;
+    const { snapshot, upload, read, secrets, check, trial, prune } = this.#jobs;
+    const error = snapshot.error ?? upload.error ?? read.error ?? secrets.error ?? check.error;
     if (error !== undefined) return `fails: ${error}`;
     if (this.#damage !== undefined && performance.now() < this.#damage.untilMs) {
       const repair = this.#isDamaged ? "is being written" : "was written";
@@ -85,14 +90,14 @@ export class Backup implements Disposable {
 
   /** Starts the jobs that are due, and resolves when they have ended. Call it once a second, without awaiting it. */
   async tick(): Promise<void> {
-    const { snapshot, read, upload, check, trial, prune } = this.#jobs;
+    const { snapshot, read, upload, secrets, check, trial, prune } = this.#jobs;
     const before = Object.values(this.#jobs).map((job) => job.running);
     if (this.#needsGeneration()) snapshot.startIfDue();
     if (this.source.keepMs() < this.#keepMs && (snapshot.error ?? upload.error) !== undefined) trial.dueMs = 0;
     this.#keepMs = this.source.keepMs();
     // If snapshots fail, still verify and prune the backup: a full destination accepts no snapshot until it is pruned.
     const withoutWriter = snapshot.error === undefined ? [] : [trial, prune];
-    for (const job of this.#writer === undefined ? withoutWriter : [upload, read, check, trial, prune]) {
+    for (const job of this.#writer === undefined ? withoutWriter : [upload, read, secrets, check, trial, prune]) {
       if (job !== prune || this.source.mayPrune()) job.startIfDue();
     }
     await Promise.all(Object.values(this.#jobs).map((job) => job.running).filter((run) => !before.includes(run)));
@@ -111,6 +116,7 @@ export class Backup implements Disposable {
       await read.runNow();
       await upload.runNow();
     }
+    if (writer !== undefined) await this.#jobs.secrets.runNow();
   }
 
   /** Records up to when this owner has stored the writes, so that a quiet time before its end does not pass for a gap. */
@@ -149,6 +155,9 @@ export class Backup implements Disposable {
       reusesChunks: !this.#isDamaged,
       signal,
     });
+    // The place may have been emptied since the last snapshot.
+    this.#storedSecrets = undefined;
+    await this.#jobs.secrets.runNow();
     await this.#jobs.upload.runNow();
     signal.throwIfAborted();
     unused.move();
@@ -188,6 +197,13 @@ export class Backup implements Disposable {
     if (writer === this.#writer) this.#onStored(writer, readAtMs);
   }
 
+  async #storeSecrets(): Promise<void> {
+    const secrets = await this.source.secrets?.();
+    if (!secrets?.size || Bun.deepEquals(secrets, this.#storedSecrets)) return;
+    await storeSecrets(this.repository, this.source, secrets);
+    this.#storedSecrets = secrets;
+  }
+
   #onStored({ storedLacking: { count, paths } }: SegmentWriter, timeMs: number): void {
     this.storedAtMs = timeMs;
     this.lacking = count > 0 ? { count, paths } : undefined;
@@ -206,6 +222,8 @@ export class Backup implements Disposable {
 
   async #verify(): Promise<void> {
     const appended = this.#writer && { id: this.#writer.snapshot.id, names: [...this.#writer.storedNames] };
+    // This makes the next tick read the note of the secrets too, and replace a damaged one.
+    this.#storedSecrets = undefined;
     this.#verified = undefined;
     const generations = await this.repository.generations();
     const newest = generations.at(-1);

@@ -14,6 +14,7 @@
  * | `segments/NUMBER/EPOCH-…/ended-TIME`            | empty; the owner has stopped with all writes up to that time   |
  * | `verified/NUMBER-SEQUENCE`                      | the names of the objects that were downloaded and found intact |
  * | `probes/NUMBER-TIME`                            | empty; a deploy has tried the storage                          |
+ * | `secrets/SEQUENCE-RANDOM`                       | the application's generated secrets; the newest object counts  |
  * | `adoptions/DATA/HASH`                           | empty; a restore writes it so other data may continue a backup |
  *
  * **Objects are immutable.** So two concurrent owners, and requests that arrive late, need no lock and no conditional
@@ -40,5 +41,6 @@ export { finishReplacement, replaceFolder } from "./replace_folder.ts";
 export { type Author, Repository } from "./repository.ts";
 export { s3Settings } from "./s3_storage.ts";
 export { noteReleaseStart, schemaChangesSince } from "./schema_notes.ts";
+export { foreignSecrets, readSecrets, type Secrets } from "./secrets_note.ts";
 export { outwardLinks, truncatedDatabases } from "./source_warnings.ts";
 export type { Variables } from "./variables.ts";

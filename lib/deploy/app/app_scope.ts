@@ -29,6 +29,8 @@ export interface AppScope {
   readonly stage: Stage | undefined;
   /** The services in this scope. For a stage, this excludes the services shared with production. */
   readonly services: readonly ScopedService[];
+  /** The services of the folder that this stage shares with production. */
+  readonly shared: readonly Pick<ScopedService, "service" | "config">[];
 }
 
 /** The name under which the cluster knows an application in the command's stage. */
@@ -44,14 +46,16 @@ export function enterApp(path: string): AppScope {
   const app = readApp(path);
   const stageName = currentStage();
   const stage = stageName === undefined ? undefined : stageOfApp(app, stageName);
-  const names = { name: app.name, prefixed: app.prefixed };
+  const names = { name: app.name, prefixed: app.prefixed, generatedSecrets: app.generatedSecrets };
   Object.assign(process.env, stageVariables(stage), appVariables(names));
   const services = app.services.filter(({ name }) => !stage || !app.shared.includes(name)).map(({ name, folder }) => {
     const own = stage && stageOfApp(app, stage.name, name);
     const { name: service, config } = serviceIdentity(folder, prefixedName(name, names), own);
     return { service, name, folder, config, stage: own };
   });
-  return { app: scopedName(app.name), names, isNamed: app.isNamed, stage, services };
+  const shared = app.services.filter(({ name }) => stage && app.shared.includes(name))
+    .map(({ name, config }) => ({ service: prefixedName(name, names), config }));
+  return { app: scopedName(app.name), names, isNamed: app.isNamed, stage, services, shared };
 }
 
 /** Completes the release of a single source with its stage, the application around it, and that application's prefix. */

@@ -18,6 +18,7 @@ export {
   shownPath,
 } from "./app_scope.ts";
 export { checkApp, checkEntries, entriesOf, readAppTypes } from "./app_types.ts";
+export { findFiles, folderText, moveAdvice } from "./data_folders.ts";
 export { findByHand, keepAsItRuns } from "./hand_deployments.ts";
 export { assertOwn } from "./foreign_services.ts";
 export { withRecognizedApp } from "./other_checkout.ts";

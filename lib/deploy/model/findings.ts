@@ -95,6 +95,8 @@ export const FINDING_LEVELS = {
   // Applications
   "adopted": "note",
   "app-unnamed": "warning",
+  "generated-secret": "note",
+  "generated-secret-unfit": "warning",
   "stage-removal-incomplete": "warning",
   "stays-removed": "warning",
 } as const satisfies Record<string, FindingLevel>;

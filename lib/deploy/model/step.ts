@@ -1,4 +1,5 @@
 import type { BuiltPackage } from "../../project/package/mod.ts";
+import type { SecretReceiver } from "../../service/agent_api/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { PreviewedRelease } from "./release.ts";
 
@@ -13,6 +14,13 @@ export interface HandDeployment {
 export type Step =
   /** Makes the image of a release ready on its nodes. */
   | { readonly kind: "ship-image"; readonly release: PreviewedRelease }
+  /** Gives services their generated secrets. Only those in `made` may get a new value. */
+  | {
+    readonly kind: "provide-secrets";
+    readonly app: string;
+    readonly made: string[];
+    readonly receivers: SecretReceiver[];
+  }
   /** Installs the services from the registry that the build has chosen. */
   | { readonly kind: "install-dependencies"; readonly path: string; readonly name: string }
   /** Creates the store, which `service` needs, unless the cluster has one. */

@@ -3,9 +3,9 @@ import { currentStage } from "../../host/home/mod.ts";
 import { dataSettings } from "../../project/package/mod.ts";
 import { unlessTooOld, withoutStage } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
-import { findFiles, folderText, moveAdvice } from "./data_folders.ts";
 import type { Draft } from "./draft.ts";
 import { otherName } from "./prefix_checks.ts";
+import { findFiles, folderText, moveAdvice } from "../app/mod.ts";
 
 /** Reports the files with which each new service starts, and those that the application leaves behind. */
 export async function checkData(context: Context, draft: Draft): Promise<void> {

@@ -5,7 +5,7 @@ import type { Draft } from "./draft.ts";
 
 /**
  * Throws FAILED_PRECONDITION if secrets listed in `[cell] secrets` are not set, with the command that sets each. An
- * environment variable of the same name counts as set.
+ * environment variable of the same name counts as set. `planSecrets` checks the generated ones.
  */
 export async function checkSecrets({ agent, remote }: Context, draft: Draft): Promise<void> {
   const { variables: env, on } = draft.options;
@@ -14,6 +14,7 @@ export async function checkSecrets({ agent, remote }: Context, draft: Draft): Pr
   const options = Object.entries({ stage, on }).map(([name, value]) => value ? ` --${name} ${value}` : "").join("");
   const commands = (await Promise.all(services.map(async ({ service, config }) => {
     const needed = new Set(config.secrets).difference(new Set(Object.keys({ ...config.env, ...env })));
+    for (const name of draft.owner?.generatedSecrets ?? []) needed.delete(name);
     if (needed.size === 0) return [];
     for (const { name } of await agent.secrets(service)) needed.delete(name);
     const isNew = needed.size > 0 && await agent.kept(service) === null;

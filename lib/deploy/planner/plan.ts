@@ -1,5 +1,15 @@
 import { mapConcurrent, prefixedName } from "../../base/mod.ts";
-import { type AppLock, type AppScope, lockApp, readAppTypes, shownPath, withRecognizedApp } from "../app/mod.ts";
+import { appFolderAround } from "../../project/app/mod.ts";
+import {
+  type AppLock,
+  type AppScope,
+  enterApp,
+  lockApp,
+  readAppTypes,
+  scopedName,
+  shownPath,
+  withRecognizedApp,
+} from "../app/mod.ts";
 import { reportChanges } from "../consequences/mod.ts";
 import type {
   Context,
@@ -17,6 +27,7 @@ import { runChecks } from "./checks.ts";
 import type { AppOverview, Draft, PlannedService, Subject } from "./draft.ts";
 import { previewApp, reportOrder } from "./preview_app.ts";
 import { releasesIn, stepsOf } from "./steps.ts";
+import { generatedSecretsOf, planSecrets } from "../secrets/mod.ts";
 
 /** The number of services packed concurrently. Each may start a child process that test-loads npm packages. */
 const PACKS_AT_ONCE = 2;
@@ -29,7 +40,7 @@ export interface Plan extends AsyncDisposable {
   readonly options: DeployOptions;
   /** Undefined for a single service. */
   readonly app: AppOverview | undefined;
-  /** Undefined for a single service, and in a dry run. */
+  /** Undefined for a single service without generated secrets, and in a dry run. */
   readonly lock: AppLock | undefined;
 }
 
@@ -65,17 +76,27 @@ export async function plan(caller: DeployContext, subject: Subject, options: Dep
   await runChecks(context, "built", built);
 
   await using held = new AsyncDisposableStack();
-  const lock = scope && !options.dryRun ? held.use(await lockApp(context, scope.app)) : undefined;
+  const generating = generatingApp(built);
+  const locked = scope ?? generating;
+  const lock = locked && !options.dryRun ? held.use(await lockApp(context, locked.app)) : undefined;
   await runChecks(context, "locked", built);
 
   const previewed = await preview(context, built, releases);
   await runChecks(context, "previewed", previewed);
 
-  const steps = stepsOf(previewed);
+  const steps = stepsOf(previewed, generating ? await planSecrets(context, generating, built.packages, options) : []);
   await summarize(context, previewed, steps);
   const { services, app } = previewed;
   const owned = held.move();
   return { steps, findings, services, options, app, lock, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+}
+
+/** Returns the application, also around a single service, if a service of this deploy lists a generated secret. */
+function generatingApp({ scope, owner, packages }: Draft): AppScope | undefined {
+  const folder = packages.find(({ config }) => generatedSecretsOf(owner, config).length > 0)?.folder;
+  if (owner === undefined || folder === undefined) return undefined;
+  // The owner's name differs from the folder's in another checkout.
+  return scope ?? { ...enterApp(appFolderAround(folder)!), app: scopedName(owner.name), names: owner };
 }
 
 async function partsOf(

@@ -11,8 +11,8 @@ import {
   withoutStage,
 } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
-import { findFiles, folderText, moveAdvice } from "./data_folders.ts";
 import type { Draft } from "./draft.ts";
+import { deployedMembers, findFiles, folderText, membersOf, moveAdvice } from "../app/mod.ts";
 
 /** A service that gets a new name in this deploy. */
 interface Rename {
@@ -34,9 +34,11 @@ export async function checkPrefix(context: Context, { owner, scope, packages }: 
   const { agent } = context;
   const renames = await findRenames(agent, owner, (scope?.services ?? packages).map(({ service }) => service));
   const files = await findFiles(agent, renames.flatMap(({ from, to }) => [from, to]));
+  // `planSecrets` copies generated secrets from the members that have left the folder.
+  const copied = scope && renames.length > 0 ? deployedMembers(await membersOf(agent, scope.app)) : [];
   const refusals: string[] = [];
   for (const rename of renames) {
-    const lines = await strandedBy(agent, rename, files);
+    const lines = await strandedBy(agent, rename, files, copied.includes(rename.from) ? owner.generatedSecrets : []);
     if (rename.state !== "unknown") refusals.push(...lines);
     // An application is checked before and after its build, and warned once.
     else if (lines.length > 0 && packages.length > 0) {
@@ -100,9 +102,10 @@ async function strandedBy(
   agent: AgentClient,
   { from, to, state }: Rename,
   files: ReadonlyMap<string, string[]>,
+  copiedSecrets: readonly string[] = [],
 ): Promise<string[]> {
   const [had, has] = await Promise.all([agent.secrets(from), agent.secrets(to)]);
-  const secrets = had.filter(({ name }) => !has.some((one) => one.name === name));
+  const secrets = had.filter(({ name }) => !copiedSecrets.includes(name) && !has.some((one) => one.name === name));
   const nodes = files.get(from);
   // Files under both names are refused too: those under the new name may be old, or of another application.
   const aside = files.has(to) ? `move data/${to} aside, ` : "";

@@ -4,7 +4,7 @@ import type { DeployOptions, PreviewedRelease, Step } from "../model/mod.ts";
 import type { Draft, PlannedService } from "./draft.ts";
 
 /** Returns the steps of a deploy that has passed its checks. */
-export function stepsOf(draft: Draft): Step[] {
+export function stepsOf(draft: Draft, secretSteps: readonly Step[]): Step[] {
   const { app, services } = draft;
   const named = (name: string): PlannedService => services.find(({ built }) => built.service === name)!;
   const waves = app?.order.steps.map((names) => names.map(named)) ?? [services];
@@ -18,6 +18,7 @@ export function stepsOf(draft: Draft): Step[] {
     // An application founds the store first, or else two services of one wave would both found it.
     ...app === undefined ? [] : storeSteps(waves.flat()),
     ...waves.flat().flatMap((service) => preparingSteps(service, draft.options)),
+    ...secretSteps,
     ...waves.map((releases, wave): Step => ({ kind: "release", wave, releases })),
     ...closingSteps(draft),
   ];

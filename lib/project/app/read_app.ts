@@ -67,10 +67,11 @@ export function readAppName(path: string): string {
 export function appAround(path: string): AppNames | undefined {
   const folder = appFolderAround(path);
   if (folder === undefined || !inspectPath(configFile(folder), usersThatCount(path))?.isOwn) return undefined;
-  const { name, prefix } = parseAppTable(folder, configFile(folder));
-  if (prefix) return { name: name ?? nameOfFolder(folder), prefixed: readApp(folder).prefixed };
+  const { name, prefix, generatedSecrets } = parseAppTable(folder, configFile(folder));
+  const secrets = generatedSecrets.length > 0 && { generatedSecrets };
+  if (prefix) return { name: name ?? nameOfFolder(folder), prefixed: readApp(folder).prefixed, ...secrets };
   // A checkout in a folder such as 20261231 has no name, and still deploys single services.
-  return tolerating(CellError, () => ({ name: name ?? nameOfFolder(folder), prefixed: [] }));
+  return tolerating(CellError, () => ({ name: name ?? nameOfFolder(folder), prefixed: [], ...secrets }));
 }
 
 type AppTable = Pick<App, "shared" | "generatedSecrets"> & {

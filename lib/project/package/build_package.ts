@@ -25,6 +25,7 @@ import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_so
 import { packageHash, writePackage } from "./store/write_package.ts";
 import { type BuildStage, byStagedEvent, fullAccessList, stagedEvents } from "./config/stage_config.ts";
 import { sourceFolder } from "./source_folder.ts";
+import { dataSettings } from "./config/data_settings.ts";
 
 /** The options of `buildPackage`. */
 export interface BuildOptions {
@@ -230,6 +231,7 @@ async function store(
   const isExclusive = ownsDataFolder(config) || hasFixedPort(config);
   const { swap = isExclusive ? "after" : undefined, minReplicas = 1, maxReplicas = 1 } = config;
   const hasTemplates = Object.values(config.env ?? {}).some((value) => templateIn(value) !== undefined);
+  const generatedSecrets = dataSettings(config)?.backup === undefined ? [] : app?.generatedSecrets?.toSorted() ?? [];
   const manifest: Omit<PackageManifest, "files"> = {
     format: needsProgramFormat(config) ? PROGRAM_FORMAT : code.tree === undefined ? PACKAGE_FORMAT : TREE_FORMAT,
     service,
@@ -244,6 +246,7 @@ async function store(
     ...(isExclusive && Math.max(minReplicas, maxReplicas) <= 1 && { isSingle: true }),
     ...(config.settings === undefined ? {} : { settings: config.settings }),
     ...(deployedPackageOf && hasTemplates && { hasTemplates }),
+    ...(generatedSecrets.length > 0 && { generatedSecrets }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   };
   const secrets = deployedPackageOf && config.secrets?.length ? config.secrets.toSorted() : undefined;

@@ -90,6 +90,7 @@ export {
   parseEnvironment,
   REGISTRY_LOGIN_SECRET,
 } from "./environment/parse_environment.ts";
+export { randomSecret } from "./environment/random_secret.ts";
 export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
 export { serveMacroRun } from "./bun_macros/bundler_child.ts";
 export type { PinnedImage } from "./format/pinned_image.ts";

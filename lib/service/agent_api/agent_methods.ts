@@ -20,6 +20,7 @@ import type { PreviewApi } from "./preview_api.ts";
 import type { RegistryApi } from "./registry_api.ts";
 import type { SandboxApi } from "./sandbox_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";
+import type { GeneratedSecretsApi } from "./generated_secrets_api.ts";
 import type { SecretsApi } from "./secrets_api.ts";
 import type { SpeciesApi } from "./species_api.ts";
 import type { SitesApi } from "./sites_api.ts";
@@ -37,6 +38,7 @@ export type AgentMethods =
   & AppsApi
   & PreviewApi
   & SecretsApi
+  & GeneratedSecretsApi
   & DataApi
   & DataTransferApi
   & UpgradeApi

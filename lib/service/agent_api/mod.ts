@@ -61,6 +61,7 @@ export {
   MIGRATION_VARIABLE,
   originIn,
 } from "./release_variables.ts";
+export type * from "./generated_secrets_api.ts";
 export type * from "./secrets_api.ts";
 export type * from "./sites_api.ts";
 export type * from "./upgrade_api.ts";

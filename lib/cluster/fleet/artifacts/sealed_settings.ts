@@ -185,6 +185,15 @@ export class SealedSettings {
     return this.store.envelope(listed.envelope)?.open(this.key);
   }
 
+  /** Like `secretOf`, for all secrets of a release, or for those among `names`. */
+  async valuesOf(artifacts: ArtifactSet, names?: readonly string[]): Promise<Map<string, string | undefined>> {
+    const values = new Map<string, string | undefined>();
+    for (const { name } of await this.listedSecrets(artifacts)) {
+      if (names?.includes(name) ?? true) values.set(name, await this.secretOf(artifacts, name));
+    }
+    return values;
+  }
+
   /** Reports whether the secrets of a release differ from those of `before`. Throws UNAVAILABLE. */
   async changesSecrets(artifacts: ArtifactSet, before: ArtifactSet | undefined): Promise<boolean> {
     const secretsOf = async (one: ArtifactSet | undefined) =>

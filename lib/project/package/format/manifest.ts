@@ -100,6 +100,8 @@ export interface PackageManifest {
   secrets?: string[];
   /** Set if `[cell.env]` has a template, which Cell 0.2.0 would not fill in. */
   hasTemplates?: true;
+  /** The application's generated secrets, if the service has a backup. Cell 0.2.0 would leave them out of it. */
+  generatedSecrets?: string[];
   /** The remaining keys of the `cell.toml`, which `releaseSettings` reads. Absent if there are none. */
   settings?: { readonly [path: string]: unknown };
   /** The image that `[cell] image` named when the package was built. */
@@ -117,7 +119,7 @@ export function manifestText(manifest: PackageManifest): string {
     format: manifest.format,
     service: manifest.service,
     ...manifest.stage && { stage: manifest.stage },
-    ...manifest.app && { app: manifest.app },
+    ...manifest.app && { app: { name: manifest.app.name, prefixed: manifest.app.prefixed } },
     entry: manifest.entry,
     species: manifest.species,
     defaultClass: manifest.defaultClass,
@@ -133,6 +135,7 @@ export function manifestText(manifest: PackageManifest): string {
     ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
     ...(manifest.secrets === undefined ? {} : { secrets: manifest.secrets }),
     ...(manifest.hasTemplates && { hasTemplates: true }),
+    ...manifest.generatedSecrets && { generatedSecrets: manifest.generatedSecrets },
     ...(manifest.settings === undefined ? {} : { settings: sorted(manifest.settings) }),
     ...manifest.image && { image: manifest.image },
     ...(tree === undefined
@@ -171,8 +174,8 @@ export function hasSchedule({ events }: PackageManifest): boolean {
 }
 
 /** Whether a package has a setting that Cell 0.2.0 does not know. */
-export function needsFormat8({ settings, app, tree, image, hasTemplates }: PackageManifest): boolean {
-  if (hasTemplates) return true;
+export function needsFormat8({ settings, app, tree, image, hasTemplates, generatedSecrets }: PackageManifest): boolean {
+  if (hasTemplates || generatedSecrets !== undefined) return true;
   if (app?.prefixed.length || tree?.declared !== undefined || image !== undefined) return true;
   if (/true/i.test(String(settings?.["cell.data.open_files"]))) return true;
   if (settings?.["cell.ports"] !== undefined) return true;
@@ -240,6 +243,8 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["isSingle"] === true && { isSingle: true }),
     ...(fields["secrets"] === undefined ? {} : { secrets: nameList(fields["secrets"], "secrets") }),
     ...(fields["hasTemplates"] === true && { hasTemplates: true }),
+    ...(fields["generatedSecrets"] !== undefined &&
+      { generatedSecrets: nameList(fields["generatedSecrets"], "generatedSecrets") }),
     ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),
     ...(fields["image"] === undefined ? {} : { image: parsePinnedImage(fields["image"]) }),
     ...(isTree ? { tree: parseTree(fields["tree"], Object.keys(files)) } : {}),

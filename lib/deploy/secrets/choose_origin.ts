@@ -1,0 +1,77 @@
+import { nameList } from "../../base/mod.ts";
+import type { HeldSecret, SecretsBackup } from "../../service/agent_api/mod.ts";
+
+/** The facts about one service of the application. */
+export interface ServiceFacts {
+  readonly service: string;
+  /** The generated secrets that it lists. */
+  readonly names: readonly string[];
+  /** The cluster's names of the services in its `uses`. */
+  readonly uses: readonly string[];
+  /** A service `elsewhere` is deployed by hand on another node. A `shared` one belongs to production. */
+  readonly state: "new" | "deployed" | "removed" | "elsewhere" | "shared";
+  /** The nodes that have files of it. */
+  readonly filesOn: readonly string[];
+  /** `node` is set if only another node than the deploying one has the backup's folder. */
+  readonly backup?: SecretsBackup & { readonly node?: string } | undefined;
+}
+
+/** The source of a generated secret's value, or the reason why there is none. */
+export type Origin =
+  | { readonly kind: "new" }
+  | { readonly kind: "service" | "backup"; readonly service: string }
+  | { readonly kind: "refused"; readonly why: string };
+
+/** Says why the value that services have cannot be passed on; undefined if it can. */
+export function heldProblem({ services, value }: HeldSecret): string | undefined {
+  const names = nameList(services);
+  return {
+    same: undefined,
+    different: `${names} have different values`,
+    empty: `it is empty for ${services.join(" or ")}`,
+    unreadable: `this node cannot read the value of ${names}. Deploy through a node that cell secret ls names`,
+  }[value];
+}
+
+/** Decides where the services that lack the secret `name` get it from. */
+export function chooseOrigin(name: string, held: HeldSecret | undefined, all: readonly ServiceFacts[]): Origin {
+  const listing = all.filter(({ names, state }) => names.includes(name) && state !== "shared");
+  const hidden = listing.find(({ state }) => state === "elsewhere");
+  if (hidden !== undefined) {
+    return refused(`${hidden.service} is deployed on another node alone, and may have it. Deploy through that node`);
+  }
+  if (held !== undefined) {
+    const why = heldProblem(held);
+    return why === undefined ? { kind: "service", service: held.services[0]! } : refused(why);
+  }
+  const saved = all.find(({ backup }) => backup?.names.includes(name) && backup.node === undefined);
+  if (saved !== undefined) return { kind: "backup", service: saved.service };
+  const used = all.filter(({ service }) => listing.some(({ uses }) => uses.includes(service)));
+  for (const one of new Set([...listing, ...used])) {
+    // A running database does not depend on a secret that only its callers list, unless a caller has had it before.
+    const mayDepend = one.names.includes(name) || one.state === "new" || one.state === "removed" ||
+      (one.state !== "shared" && listing.some(({ state }) => state === "removed"));
+    const why = backupDoubt(name, one) ?? (mayDepend ? existingData(one) : undefined);
+    if (why !== undefined) return refused(why);
+  }
+  return { kind: "new" };
+}
+
+/** Says why a backup may have the secret although this node did not find it there. */
+function backupDoubt(name: string, { service, backup }: ServiceFacts): string | undefined {
+  if (backup === undefined || (backup.problem === "" && !backup.names.includes(name))) return undefined;
+  return backup.node === undefined
+    ? `the backup of ${service} may have it, and cannot be read: ${backup.problem}`
+    : `the backup of ${service} may have it, and lies on ${backup.node}. Set its key and deploy through that node`;
+}
+
+function existingData({ service, state, filesOn, backup }: ServiceFacts): string | undefined {
+  if (state === "shared") return `${service} is shared with production, and has production's value`;
+  const rest = "which may depend on an earlier value";
+  if (filesOn.length > 0) return `${service} has files in data/${service} on ${nameList(filesOn)}, ${rest}. To start it empty, move them away`;
+  return backup?.state === "read" ? `${service} has a backup without it, ${rest}` : undefined;
+}
+
+function refused(why: string): Origin {
+  return { kind: "refused", why };
+}

@@ -1,0 +1,20 @@
+import { findKept } from "../../service/agent_client/mod.ts";
+import type { Context, Step } from "../model/mod.ts";
+import { followProgress, settleSideRelease } from "../rollout/mod.ts";
+
+/**
+ * Gives services their generated secrets. A running service gets a release with them first, as from `cell secret set`.
+ * A failed deploy leaves them set, because data may depend on them by then.
+ */
+export async function provideSecrets(
+  context: Context,
+  { app, made, receivers }: Extract<Step, { kind: "provide-secrets" }>,
+): Promise<void> {
+  const { agent } = context;
+  const answers = await agent.provideSecrets(made, receivers);
+  for (const { service, lacks } of receivers) if (lacks.length > 0) await agent.setWaitingApp(service, app);
+  for (const answer of answers) {
+    if (await findKept(agent, answer.service) === null) await followProgress(context, answer.service);
+    else await settleSideRelease(context, answer);
+  }
+}
