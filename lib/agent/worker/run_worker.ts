@@ -27,7 +27,6 @@ import {
   PROGRAM_FORMAT,
   protectsPackages,
   roleOf,
-  serviceFiles,
   unshareFiles,
   usePackage,
   withPaths,
@@ -95,11 +94,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const fence = process.env[FENCE_VARIABLE];
   const lease = new AbortController();
   let gate: InstalledGate | undefined;
-  const untilAllowed = async (
-    species: string,
-    data: DataSettings | undefined,
-    hasEntry = true,
-  ): Promise<InstalledGate | undefined> => {
+  const untilAllowed = async (species: string, data: DataSettings | undefined): Promise<InstalledGate | undefined> => {
     if (data !== undefined && fence === undefined) {
       throw new CellError(
         "FAILED_PRECONDITION",
@@ -124,7 +119,6 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
       fence: Number(fence),
       exclude: data.exclude,
       hasOpenFiles: data.openFiles,
-      hasEntry,
       launcher: options.interceptCommand,
       hasLease,
       log: note,
@@ -157,7 +151,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
  */
 interface StartCondition extends Pick<Signals, "onEarlyStart"> {
   readonly isHeld: boolean;
-  untilAllowed(species: string, data: DataSettings | undefined, hasEntry?: boolean): Promise<InstalledGate | undefined>;
+  untilAllowed(species: string, data: DataSettings | undefined): Promise<InstalledGate | undefined>;
   /** Aborts when the worker's lease is about to expire. */
   readonly leaseEnding: AbortSignal;
 }
@@ -203,7 +197,7 @@ async function start(
   const settings = parser?.releaseSettings(manifest);
   const givesUpEarly = isHeld && manifest.format === PROGRAM_FORMAT &&
     await (await import("./early_give_up.ts")).givesUpEarly(worker, opened, note);
-  const gate = await untilAllowed(schema.species, parser?.dataSettings(manifest), serviceFiles(opened).hasEntry);
+  const gate = await untilAllowed(schema.species, parser?.dataSettings(manifest));
   const startedAtMs = isHeld ? performance.now() : 0;
   // The worker of an image has capabilities in its sandbox, so it must load nothing of the package.
   const isImage = manifest.image !== undefined;

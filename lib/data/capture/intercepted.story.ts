@@ -116,6 +116,8 @@ pwrite(f, b"row", 500000); assert libc.fdatasync(f) == 0`);
     await python.run(`${SET_UP}; assert libc.syscall(425, 1, 0) == -1 and ctypes.get_errno() == 38`);
     await python.run('m = mmap.mmap(f, 0); m[:6] = b"mapped"; m.close()');
     expect(python.copy.lacking).toEqual(["f"]);
+    await python.run('rename("f", "g"); fsync(log)');
+    expect(python.copy.lacking).toEqual(["g"]);
     await python.run("close(f); fsync(log)");
     expect([python.copy.lacking, await python.isCopied()]).toEqual([[], true]);
   });

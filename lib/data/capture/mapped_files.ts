@@ -1,6 +1,6 @@
 import { basename } from "node:path";
-import { orElse, SECOND, tolerating } from "../../base/mod.ts";
-import { IN, isOpenForWriting } from "../../host/sys/file_events/mod.ts";
+import { MINUTE, orElse, SECOND, tolerating } from "../../base/mod.ts";
+import { IN, isOpenForWriting, type Mapping } from "../../host/sys/file_events/mod.ts";
 import { statusOf } from "../changes/mod.ts";
 import { FileReplaced } from "./file_access.ts";
 import type { TrackedFile } from "./tracked_file.ts";
@@ -10,6 +10,8 @@ import type { TrackedFolder } from "./tracked_folder.ts";
 export const MAPPED = "the program has mapped it into memory for writing";
 /** The interval at which the caller should call `MappedFiles.review`. */
 export const MAPPINGS_REVIEW_MS: number = 2 * SECOND;
+/** The interval at which /proc is read although the write logs name each mapping. */
+const LOGGED_REVIEW_MS = MINUTE;
 
 /**
  * Tracks the files that the program can change through a shared mapping, which causes no event. Such a file is
@@ -18,12 +20,18 @@ export const MAPPINGS_REVIEW_MS: number = 2 * SECOND;
 export class MappedFiles {
   readonly files = new Set<TrackedFile>();
   #pageFaults = -1;
+  /** The mappings that /proc showed last, and `WriteLogs.losses` at that time. */
+  #found = { mappings: [] as readonly Mapping[], atMs: 0, losses: -1 };
 
   constructor(private readonly tracked: TrackedFolder) {}
 
   /** Adds the files that are mapped now, as far as their inodes are known. */
   addNew(): void {
-    for (const file of [...this.#find(), ...this.tracked.writeLogs.takeMapped()]) {
+    const { writeLogs } = this.tracked;
+    // Unless records were lost, the write logs name each mapping, so a commit need not look at all processes.
+    const isKnown = writeLogs.losses === this.#found.losses && performance.now() - this.#found.atMs < LOGGED_REVIEW_MS;
+    if (!writeLogs.isOn || !isKnown) this.#readMappings();
+    for (const file of [...this.#find(), ...writeLogs.mappedFiles()]) {
       if (this.files.has(file)) continue;
       this.files.add(file);
       this.tracked.announce(file.path);
@@ -33,6 +41,7 @@ export class MappedFiles {
   /** Removes the files that the program can no longer change, and has them read again. */
   removeClosed(): void {
     if (this.files.size === 0) return;
+    this.#readMappings();
     const mapped = new Set(this.#find());
     for (const file of this.files) {
       // A database stays open, and the question would disturb it.
@@ -40,6 +49,7 @@ export class MappedFiles {
       const isOpen = mayBeOpen ? tolerating(FileReplaced, () => isOpenForWriting(file.fd())) : undefined;
       if (isOpen ?? mapped.has(file)) continue;
       this.files.delete(file);
+      if (!file.isReplaced) this.tracked.writeLogs.forgetMapped(file.inode!);
       // Another mapping of the same size may have taken its place.
       this.tracked.processes.expire();
       this.#onUnseenWrite(file);
@@ -50,6 +60,7 @@ export class MappedFiles {
   review(): void {
     const { tracked } = this;
     this.removeClosed();
+    if (tracked.writeLogs.isOn) return this.addNew();
     const pageFaults = tracked.processes.pageFaults();
     if (pageFaults === this.#pageFaults) return;
     this.#pageFaults = pageFaults;
@@ -79,10 +90,17 @@ export class MappedFiles {
     }
   }
 
+  #readMappings(): void {
+    const { processes, writeLogs, hasProgramEnded } = this.tracked;
+    if (!hasProgramEnded) {
+      this.#found = { mappings: processes.mappings(), atMs: performance.now(), losses: writeLogs.losses };
+    }
+  }
+
   #find(): TrackedFile[] {
     const { tracked } = this;
     if (tracked.hasProgramEnded) return [];
-    return tracked.processes.mappings().flatMap(({ device, inode, path }) => {
+    return this.#found.mappings.flatMap(({ device, inode, path }) => {
       const links = tracked.linksOf(inode);
       const isSame = (file: TrackedFile): boolean =>
         basename(file.path) === basename(path) || tracked.folder.stat(file.path)?.dev === device;

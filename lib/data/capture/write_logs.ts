@@ -33,7 +33,7 @@ export class WriteLogs implements Disposable {
   readonly patches: BlockPatches = new BlockPatches();
   readonly counts: WriteCounts = new WriteCounts();
   readonly #logs = new Map<string, Log>();
-  /** The incarnations of the mapped files that have not been found in the folder yet, by inode. */
+  /** The incarnations of the mapped files, by inode. */
   readonly #mapped = new Map<number, number>();
   readonly #holders = new Set<object>();
   #heldUntilMs = 0;
@@ -92,15 +92,18 @@ export class WriteLogs implements Disposable {
     return calls;
   }
 
-  /** Returns the files that the program has mapped for writing, each once. */
-  takeMapped(): TrackedFile[] {
+  /** Returns the files that the program has mapped for writing, under their present names. */
+  mappedFiles(): TrackedFile[] {
     return [...this.#mapped].flatMap(([inode, incarnation]) => {
       const files = this.tracked.linksOf(inode);
       const found = files[0] && this.tracked.folder.stat(files[0].path);
-      if (found?.ino !== inode) return [];
-      this.#mapped.delete(inode);
-      return incarnationOf(found) === incarnation ? files : [];
+      return found?.ino === inode && incarnationOf(found) === incarnation ? files : [];
     });
+  }
+
+  /** Notes that a file is no longer mapped. */
+  forgetMapped(inode: number): void {
+    this.#mapped.delete(inode);
   }
 
   /** Deletes the logs of the programs that have ended. */

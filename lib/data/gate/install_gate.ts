@@ -29,8 +29,6 @@ export interface GateOptions extends InterceptOptions {
   /** The patterns of `[cell.data] exclude`. */
   readonly exclude: readonly string[];
   readonly hasOpenFiles: boolean;
-  /** Whether the worker itself runs code of the service. */
-  readonly hasEntry: boolean;
   hasLease(): boolean;
 }
 
@@ -47,11 +45,11 @@ export interface InstalledGate {
  * any service code runs.
  */
 export async function installGate(options: GateOptions): Promise<InstalledGate> {
-  const { service, fence, exclude, hasOpenFiles, hasEntry, hasLease, log } = options;
+  const { service, fence, exclude, hasOpenFiles, hasLease, log } = options;
   const folder = dataDirectory(service);
   const watch = new WriteWatch(folder, exclude, hasOpenFiles);
   // The interceptor learns of each mapping, so answers need not look at all processes.
-  const mappings = hasOpenFiles && !hasEntry ? undefined : new MappingWatch();
+  const mappings = hasOpenFiles ? undefined : new MappingWatch();
   const { gate, journals } = await install({ service, fence, folder }, { watch, mappings }, hasLease, log);
   for (const journal of journals) journal.resume();
   const drain = async (): Promise<void> => {

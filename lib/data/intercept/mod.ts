@@ -14,12 +14,18 @@
  * - Each call carries the file's size, so a truncation is noticed even if the file has grown again since.
  * - A call that cannot be described, a part of the ring that was overwritten, and a file event that no call explains all
  *   cost a reading of whole files, and never a change.
+ * - The capture counts each file's writes, and so notices those of outside processes (`capture/outside_writes.ts`). On a
+ *   full disk the program has no log, and counts as one of them.
+ * - A mapping that can change a file waits until the store has that file as unprotected.
  * - A sync never fails for want of copies, because databases abort then. It waits.
  * - A *hold* delays the program's writes, and expires by itself. Soundness does not depend on it: the capture checks by
  *   itself that the folder stood still (`capture/folder_reader.ts`).
  *
  * **Turned down.**
  * - Sending only the synced file. A power cut could leave that state too, but MariaDB does not always recover from it.
+ * - Letting answers pass a write whose sync is still waiting. A program may have answered between the two. `AnswerPause`
+ *   delays the write instead.
+ * - Several rounds in flight. A database syncs its log under one lock, so it would not ask for a second one.
  * - Hashing a whole file at each sync: a commit would cost more the larger the database is.
  * - FUSE, which needs a device and a mount that the sandbox refuses; and LD_PRELOAD, which misses Go and static programs.
  * - Filtering a thread of the worker and spawning from there: the runtime's own writes would wait for the runtime.
