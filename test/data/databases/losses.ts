@@ -79,7 +79,7 @@ class History {
     expect(sum, "a transaction is torn").toBe(ids.length);
     if (fault === undefined) return;
     const lost = parts.adopt(new AbortController(), (controller) => controller.abort());
-    this.#keepBusy(ledger, lost.signal);
+    this.#keepBusy(server, ledger, lost.signal);
     if (fault === "signals") parts.adopt(setInterval(() => server.signal(database.signal), SIGNAL_MS), clearInterval);
     await this.#disturb(fault);
     lost.abort();
@@ -98,7 +98,7 @@ class History {
   }
 
   /** The clients go on until the server dies, so an answer that comes after the copier's death counts too. */
-  #keepBusy(ledger: Ledger, lost: AbortSignal): void {
+  #keepBusy(server: Server, ledger: Ledger, lost: AbortSignal): void {
     const repeat = async (work: () => Promise<void>): Promise<void> => {
       try {
         for (;;) await work();
@@ -110,6 +110,7 @@ class History {
       void repeat(async () => {
         const id = ++this.#lastId;
         await ledger.add(id);
+        if (this.database.isGated) await retryWithin(MINUTE, () => server.gate.durable(), () => !lost.aborted);
         this.acknowledged.add(id);
       });
     }

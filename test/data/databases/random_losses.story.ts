@@ -11,7 +11,7 @@ import { canInterceptWrites } from "../../../lib/host/sys/file_calls/mod.ts";
 import { loseOwners, LOSSES_MIN } from "./losses.ts";
 import { bbolt } from "./programs/bolt.ts";
 import { mariadb } from "./programs/mariadb.ts";
-import { postgres } from "./programs/postgres.ts";
+import { postgres, postgresWithDsync } from "./programs/postgres.ts";
 import { redis } from "./programs/redis.ts";
 import { lacksDatabases } from "./tools.ts";
 
@@ -22,7 +22,7 @@ const isSkipped = !canInterceptWrites() || lacksDatabases() || lacksTools("mkfs.
   (!hasLoopDisks && skipsWithout("root and loop devices"));
 
 describe.skipIf(isSkipped)("random losses", () => {
-  test.each(Object.entries({ postgres, redis, mariadb, bbolt }))(
+  test.each(Object.entries({ postgres, redis, mariadb, bbolt, postgresWithDsync }))(
     "%s keeps every acknowledged write",
     async (name, database) => {
       console.log(`${name}: ${await loseOwners(database, LOSSES, SEED)}`);

@@ -12,7 +12,12 @@ import { postgresFolder } from "./tools.ts";
 async function deploy(node: ClusterNode, place: string): Promise<void> {
   const files = postgresService();
   node.write("pg/start.sh", files["start.sh"]);
-  node.write("pg/cell.toml", `${files["cell.toml"]}copies = 1\nbackup = "${place}"\n`);
+  // The first before_release on a node is intercepted too, so it has a write log.
+  const settings = files["cell.toml"].replace(
+    "\n",
+    '\nbefore_release = ["sh", "-c", "sync .; ls {data}/.writes.here/*"]\n',
+  );
+  node.write("pg/cell.toml", `${settings}copies = 1\nbackup = "${place}"\n`);
   await node.token();
   await node.ok(["secret", "set", "pg", "CELL_BACKUP_KEY", "--new"], { stdin: "the key of the lost cluster" });
   await node.ok(["deploy", "./pg"]);

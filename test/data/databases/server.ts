@@ -1,10 +1,9 @@
-import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { closeSync, openSync, readFileSync } from "node:fs";
 import { tolerating } from "../../../lib/base/mod.ts";
 import { OutputGate } from "../../../lib/data/gate/output_gate.ts";
 import { Interceptor, removePidFiles } from "../../../lib/data/intercept/mod.ts";
 import { LAUNCHER } from "../../../lib/data/intercept/testing/mod.ts";
-import { WRITE_LOGS, WriteWatch } from "../../../lib/data/watch/mod.ts";
+import { WriteWatch } from "../../../lib/data/watch/mod.ts";
 import { ENV } from "./programs/database.ts";
 
 /** Runs a program as a normal user in its own eyes, and as pid 1, so that one signal kills all its processes. */
@@ -17,16 +16,16 @@ export const ISOLATED: readonly string[] = [
   "--kill-child",
 ];
 
-/** A database under the filter, as a worker runs it. Its answers pass no gate, so only its syncs protect them. */
+/** A database under the filter, as a worker runs it. Its answers do not pass the gate by themselves. */
 export class Server implements AsyncDisposable {
+  readonly gate: OutputGate;
   readonly #process: Bun.Subprocess;
   readonly #watch: WriteWatch;
 
   constructor(folder: string, command: readonly string[], logPath: string, sync: () => Promise<void>) {
-    mkdirSync(join(folder, WRITE_LOGS), { recursive: true });
     removePidFiles(folder);
-    const watch = this.#watch = new WriteWatch(folder, []);
-    const gate = new OutputGate("ledger", {
+    const watch = this.#watch = new WriteWatch(folder, [], true);
+    const gate = this.gate = new OutputGate("ledger", {
       hasChanged: () => watch.hasChanged(),
       hasLease: () => true,
       sync,

@@ -14,6 +14,8 @@ export interface Database {
   command(port: number): string[];
   /** A signal that the server handles, and survives. */
   readonly signal: NodeJS.Signals;
+  /** Whether its answers pass the gate, as all do in a worker. Otherwise only its syncs protect them. */
+  readonly isGated?: boolean;
   /** Throws until the server has recovered. */
   connect(port: number): Promise<Ledger>;
 }

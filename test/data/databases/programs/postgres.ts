@@ -61,3 +61,10 @@ export const postgres: Database = {
     };
   },
 };
+
+/** PostgreSQL that commits by writes with O_DSYNC, and not by syncs. */
+export const postgresWithDsync: Database = {
+  ...postgres,
+  command: (port) => [...postgres.command(port), "--wal_sync_method=open_datasync"],
+  isGated: true,
+};
