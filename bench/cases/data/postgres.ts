@@ -1,5 +1,6 @@
 /** PostgreSQL with `open_files` on three nodes, beside PostgreSQL with two synchronous standbys on the same hosts. */
 import { readFileSync, writeFileSync } from "node:fs";
+import { cpus } from "node:os";
 import { join } from "node:path";
 import { KIB } from "../../../lib/base/mod.ts";
 import { postgresService } from "../../../test/data/databases/postgres_service.ts";
@@ -10,6 +11,8 @@ import { until } from "../consensus/mod.ts";
 import { DataCluster } from "./data_cluster.ts";
 
 const RUN_SECONDS = 4;
+/** The runtime compiles the code of a commit only after some hundred of them. */
+const WARM_UP_SECONDS = 10;
 const RATIO_MIN = 0.7;
 /** pgbench's scales for about 30 MB, 100 MB and 1 GB. */
 const SCALE = { small: 2, medium: 7, large: 67 };
@@ -42,12 +45,24 @@ async function sentBytes({ launcher }: Endpoint): Promise<number> {
   return links.reduce((sum, { ifname, stats64 }) => ifname === "lo" ? sum : sum + stats64.tx.bytes, 0);
 }
 
-/** Runs `pgbench -N`, and returns its rate, and the KiB that the host has sent for each transaction. */
-async function pgbench(endpoint: Endpoint, clients: number): Promise<{ rate: number; kib: number }> {
-  const before = await sentBytes(endpoint);
-  const output = await client(endpoint, "pgbench", "-nN", `--client=${clients}`, `--time=${RUN_SECONDS}`);
+function machineCpuMs(): number {
+  return cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0);
+}
+
+/** Runs `pgbench -N`. Returns its rate, and for each transaction the KiB that the host has sent and the CPU time of all. */
+async function pgbench(
+  endpoint: Endpoint,
+  clients: number,
+  seconds = RUN_SECONDS,
+): Promise<{ rate: number; kib: number; cpuMs: number }> {
+  const before = { bytes: await sentBytes(endpoint), cpuMs: machineCpuMs() };
+  const output = await client(endpoint, "pgbench", "-nN", `--client=${clients}`, `--time=${seconds}`);
   const count = Number(/processed: (\d+)/.exec(output)![1]);
-  return { rate: Number(/tps = ([\d.]+)/.exec(output)![1]), kib: (await sentBytes(endpoint) - before) / count / KIB };
+  return {
+    rate: Number(/tps = ([\d.]+)/.exec(output)![1]),
+    cpuMs: (machineCpuMs() - before.cpuMs) / count,
+    kib: (await sentBytes(endpoint) - before.bytes) / count / KIB,
+  };
 }
 
 /** Deploys PostgreSQL, and returns its ports on the owner: one of `cell forward`, and its own, which has no gate. */
@@ -109,6 +124,7 @@ function besideStandbys(rttMs: number): Case {
       const { gated, direct } = await startOurs(context, cluster, wan);
       await fill(gated, SCALE.small);
       const primary = await startStandbys(context, wan);
+      for (const endpoint of [gated, primary]) await pgbench(endpoint, 16, WARM_UP_SECONDS);
       const measurements: Measurement[] = [];
       for (const clients of [1, 16]) {
         await cluster.untilInSync("pg");
@@ -133,6 +149,13 @@ function besideStandbys(rttMs: number): Case {
             reference: STANDBYS,
             referenceValue: theirs.kib,
           },
+          {
+            metric: `CPU time for a commit, ${clients} at once`,
+            unit: "ms",
+            value: ours.cpuMs,
+            reference: STANDBYS,
+            referenceValue: theirs.cpuMs,
+          },
         );
       }
       return measurements;
@@ -151,6 +174,7 @@ const bySize: Case = {
     const rateAt = async (scale: number): Promise<number> => {
       await fill(gated, scale);
       await cluster.untilInSync("pg");
+      await pgbench(gated, 1, WARM_UP_SECONDS);
       return (await pgbench(gated, 1)).rate;
     };
     const [referenceValue, value] = [await rateAt(SCALE.medium), await rateAt(SCALE.large)];
