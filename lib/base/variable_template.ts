@@ -7,8 +7,8 @@ import { CellError } from "./errors.ts";
 
 /** The start of a value that is a template, with the version of the syntax. */
 const MARK = "\x1Fcell-template-1\x1F";
-/** Matches `$$`, `${NAME}`, and the start of a malformed reference. */
-const TOKEN = /\$\$|\$\{(?:([A-Za-z_]\w*)\})?/g;
+/** Matches `$$`, `${NAME}`, `${NAME:0:LENGTH}`, and the start of a malformed reference. */
+const TOKEN = /\$\$|\$\{(?:([A-Za-z_]\w*)(?::0:([1-9]\d*))?\})?/g;
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -47,14 +47,18 @@ export function filledTemplates(variables: Variables, values: Variables = variab
   for (const [variable, written] of Object.entries(variables)) {
     const template = templateIn(written);
     if (template === undefined) continue;
-    filled[variable] = template.replace(TOKEN, (_, name: string | undefined, index: number) => {
-      if (name === undefined) return "$";
-      const value = values[name];
-      if (typeof value !== "string" || templateIn(value) !== undefined) {
-        throw new CellError("FAILED_PRECONDITION", `the template of ${variable} needs ${name}, which is not set`);
-      }
-      return isUrlComponent(template.slice(0, index), template.slice(index)) ? percentEncoded(value) : value;
-    });
+    filled[variable] = template.replace(
+      TOKEN,
+      (_, name: string | undefined, length: string | undefined, index: number) => {
+        if (name === undefined) return "$";
+        const value = values[name];
+        if (typeof value !== "string" || templateIn(value) !== undefined) {
+          throw new CellError("FAILED_PRECONDITION", `the template of ${variable} needs ${name}, which is not set`);
+        }
+        const text = value.slice(0, Number(length ?? Infinity));
+        return isUrlComponent(template.slice(0, index), template.slice(index)) ? percentEncoded(text) : text;
+      },
+    );
   }
   return filled;
 }

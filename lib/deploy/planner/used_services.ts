@@ -1,4 +1,13 @@
-import { answerWithin, CellError, didYouMean, fullName, SECOND } from "../../base/mod.ts";
+import {
+  addressPrefix,
+  answerWithin,
+  CellError,
+  didYouMean,
+  fullName,
+  namesInTemplate,
+  SECOND,
+  templateIn,
+} from "../../base/mod.ts";
 import { programSettings } from "../../project/package/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { openService } from "../../service/mod.ts";
@@ -31,7 +40,10 @@ export async function checkUsedPorts(_: Context, { packages, owner, scope }: Dra
   for (const { service, config } of packages) {
     const { image, uses } = programSettings(config);
     if (image?.port === undefined) continue;
+    const named = Object.values(config.env ?? {}).flatMap((value) => namesInTemplate(templateIn(value) ?? ""));
     for (const used of uses) {
+      // Such a template gets the free port that leads to the service instead.
+      if (named.includes(`${addressPrefix(used)}PORT`)) continue;
       const sibling = packages.find((one) => one.service === fullName(used, { app: owner, stage: scope?.stage }));
       if (sibling?.service === service) continue;
       if (image.port !== (sibling ? programSettings(sibling.config).image?.port : await portOf(used))) continue;
