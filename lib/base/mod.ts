@@ -158,3 +158,4 @@ export {
   templateIn,
   templateValue,
 } from "./variable_template.ts";
+export { isSecretPlaceholder, withSecrets } from "./secret_placeholder.ts";

@@ -1,14 +1,15 @@
 import { CellError } from "../../base/mod.ts";
+import { COMPOSE, DOCKERFILE } from "./compose/mod.ts";
 import { LANGUAGE_KINDS } from "./languages/languages.ts";
 import { PROCFILE } from "./languages/procfile.ts";
 import type { ProjectFolder } from "./project_folder.ts";
 import type { ProjectKind, Proposal } from "./proposal.ts";
 
 /** The kinds whose file lists several processes. A deploy without settings would run only one of them. */
-const APPLICATION_KINDS: readonly ProjectKind[] = [PROCFILE];
+const APPLICATION_KINDS: readonly ProjectKind[] = [COMPOSE, PROCFILE];
 
 /** The table of kinds. The first row that proposes something wins. */
-const KINDS: readonly ProjectKind[] = [...APPLICATION_KINDS, ...LANGUAGE_KINDS];
+const KINDS: readonly ProjectKind[] = [...APPLICATION_KINDS, ...LANGUAGE_KINDS, DOCKERFILE];
 
 /** A proposal, with the name of its kind and the file that indicated it. */
 export interface Import extends Proposal {
@@ -18,6 +19,7 @@ export interface Import extends Proposal {
 
 /** Proposes the settings of a project. Throws INVALID_ARGUMENT if it is of no known kind, or has a malformed file. */
 export function proposeImport(project: ProjectFolder): Import {
+  let fallback: Import | undefined;
   for (const kind of KINDS) {
     const [from] = markersIn(project, [kind]);
     const proposal = from && kind.propose(project, from);
@@ -25,8 +27,11 @@ export function proposeImport(project: ProjectFolder): Import {
     const unused = processListsIn(project).filter((file) => file !== from)
       .map((at) => ({ at, text: `Cell imported ${from}, and runs nothing of this file.`, isEssential: false }));
     const todos = [...proposal.todos, ...unused].toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential));
-    return { ...proposal, kind: kind.name, from, todos };
+    const found = { ...proposal, kind: kind.name, from, todos };
+    if (!proposal.isFallback) return found;
+    fallback = found;
   }
+  if (fallback !== undefined) return fallback;
   throw new CellError("INVALID_ARGUMENT", `importing ${project.path}: ${whyUnknown(project)}`);
 }
 

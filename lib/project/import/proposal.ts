@@ -23,6 +23,13 @@ export interface SettingsFile {
   readonly settings: readonly Setting[];
 }
 
+/** A file that the settings refer to. */
+export interface OtherFile {
+  /** Relative to the project. */
+  readonly path: string;
+  readonly text: string;
+}
+
 /** Something that the import leaves to the user. It never contains the value of a secret. */
 export interface Todo {
   readonly text: string;
@@ -37,6 +44,9 @@ export interface Todo {
 /** The result of reading a project. */
 export interface Proposal {
   readonly files: readonly SettingsFile[];
+  readonly otherFiles?: readonly OtherFile[];
+  /** Whether it lacks the project's own program, so that any other kind is preferred. */
+  readonly isFallback?: boolean;
   /** The decisions of the import, one short sentence each. */
   readonly choices: readonly string[];
   readonly todos: readonly Todo[];

@@ -15,10 +15,13 @@ export interface PlannedFile {
 }
 
 /** Formats the files of a proposal, and compares them with the existing ones. */
-export function planFiles(project: ProjectFolder, { files }: Proposal): PlannedFile[] {
-  return files.map(({ folder, settings }) => {
-    const file = configFile(join(project.path, folder));
-    const [path, text] = [relative(project.path, file), tomlText(settings)];
+export function planFiles(project: ProjectFolder, { files, otherFiles = [] }: Proposal): PlannedFile[] {
+  const formatted = files.map(({ folder, settings }) => ({
+    path: relative(project.path, configFile(join(project.path, folder))),
+    text: tomlText(settings),
+  }));
+  return [...formatted, ...otherFiles].map(({ path, text }) => {
+    const file = join(project.path, path);
     if (orElse(() => lstatSync(file), undefined) === undefined) return { path, text, state: "new" };
     return { path, text, state: tolerating(CellError, () => project.text(path)) === text ? "same" : "differs" };
   });
@@ -41,7 +44,7 @@ export function writeFiles(project: ProjectFolder, files: readonly PlannedFile[]
       // A deploy ignores settings that other users can change, so the modes do not rely on the umask.
       const folder = mkdirSync(dirname(file), { recursive: true, mode: 0o755 });
       if (folder !== undefined) created.push(folder);
-      writeFileSync(file, text, { flag: "wx", mode: 0o644 });
+      writeFileSync(file, text, { flag: "wx", mode: text.startsWith("#!") ? 0o755 : 0o644 });
       created.push(file);
     }
   } catch (error) {

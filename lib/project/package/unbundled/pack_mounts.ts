@@ -1,6 +1,6 @@
 import { realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, counted, formatSize } from "../../../base/mod.ts";
+import { CellError, counted, formatSize, isSecretPlaceholder } from "../../../base/mod.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { CONFIG_FILE, type ServiceConfig } from "../config/service_config.ts";
 import type { PackedCode } from "../pack_bundle_or_tree.ts";
@@ -21,7 +21,9 @@ export function packMounts(folder: string, config: ServiceConfig, imagePath: str
   const isUnwanted = matcherOf(folder, [...exclusionsOf(patterns), ...exclude]);
   const isExcluded = (path: string): boolean => path === imagePath || isUnwanted(path);
   const content = new TreeContent();
-  const sources = Object.values(image!.mounts).map((name) => sourceOf(content, folder, name));
+  const sources = Object.values(image!.mounts).filter((name) => !isSecretPlaceholder(name)).map((name) =>
+    sourceOf(content, folder, name)
+  );
   const { file: files = [], folder: folders = [] } = Object.groupBy(sources, (path) => kindOf(path)!);
   const listings = folders.map((path) => listOwnFiles(path, isExcluded, []));
   if (http?.static !== undefined) {

@@ -1,0 +1,188 @@
+import { expect, test } from "bun:test";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { eachInFolder } from "../../../base/testing/mod.ts";
+import { parseToml } from "../../../host/toml/mod.ts";
+import { ProjectFolder } from "../project_folder.ts";
+import type { Proposal } from "../proposal.ts";
+import { tomlText } from "../toml_text.ts";
+import { COMPOSE, DOCKERFILE } from "./mod.ts";
+
+let folder: string;
+eachInFolder((path) => folder = path);
+
+interface Imported {
+  readonly proposal: Proposal;
+  /** The table `[cell]` or `[app]` of each folder. */
+  readonly tables: Record<string, unknown>;
+  readonly todos: string;
+}
+
+/** Imports a project whose first file is the marker. Essential work begins with "!". */
+function imported(files: Record<string, string | Uint8Array>, kind = COMPOSE): Imported {
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), content);
+  }
+  const proposal = kind.propose(new ProjectFolder(folder), Object.keys(files)[0]!)!;
+  const tables = proposal.files.map((
+    { folder, settings },
+  ) => [folder.replace("cells/", ""), Object.values(parseToml(tomlText(settings)))[0]]);
+  const todos = proposal.todos.map(({ isEssential, at, text, lines = [] }) =>
+    `${isEssential ? "!" : ""}${at} ${text} ${lines}`
+  );
+  return { proposal, tables: Object.fromEntries(tables), todos: todos.join("\n") };
+}
+
+test("a password becomes one secret wherever it stands", () => {
+  const { proposal, tables, todos } = imported({
+    "c.yml": `services:
+  web:
+    image: shop
+    env_file: web.env
+    command: serve --db-password 'hidden@1' --token=hidden5
+    environment:
+      - URL=postgres://app:hidden%401@db/app?a=$$b
+      - DSN=Server=db;Password=hidden@1
+      - CACHE=redis://:\${R:-hidden2}@cache
+      - MAX_TOKENS=100
+    secrets: [tls]
+  db: { image: "postgres:17", environment: { POSTGRES_PASSWORD: $DB_PASSWORD }, volumes: ["db:/data"] }
+  cache:
+    image: redis
+    command: redis-server --requirepass hidden2
+    healthcheck: { test: redis-cli -a hidden2 ping }`,
+    ".env": "DB_PASSWORD=hidden@1",
+    "web.env": "STRIPE_KEY=hidden3\nHOOK=https://example.com/hidden4a1b2c3d4e5f6a7b8c9d0\nBASIC_AUTH=ann:hidden6",
+  });
+  expect(JSON.stringify(proposal)).not.toMatch(/hidden|\\u0000/);
+  expect(tables).toMatchObject({
+    ".": { generated_secrets: ["DB_PASSWORD", "CACHE_PASSWORD"] },
+    web: {
+      uses: ["db", "cache"],
+      mounts: { "/run/secrets/tls": "{secret:TLS}" },
+      env: { URL: { template: "postgres://app:${DB_PASSWORD}@db/app?a=$$b" }, MAX_TOKENS: "100" },
+    },
+    db: { secrets: ["DB_PASSWORD"], tcp: { port: 5432 }, data: { open_files: true } },
+    cache: { command: ["redis-server", "--requirepass", "{secret:CACHE_PASSWORD}"] },
+  });
+  expect(todos).toContain("!web.env:1 set the secret STRIPE_KEY cell secret set web STRIPE_KEY --new");
+});
+
+test("one word may be the user, the password, the host and the database", () => {
+  const { tables } = imported({
+    "c.yml": `services:
+  web: { image: shop, environment: { URL: "postgres://my_db:my_db@my_db/my_db", DB_HOST: pg, DB_USER: my_db } }
+  my_db: { image: postgres, container_name: pg, environment: [POSTGRES_PASSWORD=my_db] }`,
+  });
+  const URL = { template: "postgres://my_db:${POSTGRES_PASSWORD}@my-db/my_db" };
+  expect(tables["web"]).toMatchObject({ uses: ["my-db"], env: { URL, DB_HOST: "my-db", DB_USER: "my_db" } });
+});
+
+test("ports come from the file and from mounted settings, and none becomes public", () => {
+  const { tables, todos } = imported({
+    "c.yml": `services:
+  gateway: { image: nginx, ports: [{ target: 80, published: 80 }], volumes: ["./site.conf:/etc/site.conf:ro"] }
+  web: { image: web, environment: ["API=http://api:3000/v1"], healthcheck: { test: "curl -f localhost:3000/up" } }
+  api: { image: api, privileged: true, colour: red }`,
+    "site.conf": "proxy_pass http://web:3000;",
+  });
+  expect(tables["app-gateway"]).toHaveProperty("http", { port: 80 });
+  expect(tables).toMatchObject({
+    "app-gateway": { uses: ["web"], source: "../..", mounts: { "/etc/site.conf": "site.conf" } },
+    web: {
+      http: { port: 3000, health: "/up" },
+      uses: ["api"],
+      env: { API: { template: "http://api:${API_PORT}/v1" } },
+    },
+  });
+  expect(todos).toMatch(/^c.yml:2 app-gateway is not public.*hosts = /m);
+  expect(todos).toMatch(/!c.yml:4 api: privileged is not.*\nc.yml:4 api: colour is not/);
+});
+
+test("anchors, overrides, extends, include, profiles and Windows files are read as Compose reads them", () => {
+  const text = `\ufeffx-a: &a { A: "\${NONE:-\${ONE}}", B: 2, C: 010 }
+include: [sub/more.yml]
+services:
+  web: { extends: { file: sub/more.yml, service: base }, environment: { <<: *a, B: true, TWO: }, user: ann }
+  debug: { image: debug, profiles: [debug] }`;
+  const { tables } = imported({
+    "c.yml": Buffer.from(text.replaceAll("\n", "\r\n"), "utf16le"),
+    "compose.override.yml": "services:\n  web:\n    command: b 'c d'\n    environment: [D=4]\n    user: !reset null",
+    "sub/more.yml": "services: { base: { image: base, command: [a], env_file: [{ path: e }] } }",
+    "sub/e": "E='$ONE'",
+    ".env": 'export ONE=1 # one\nTWO="$ONE\\n"',
+  });
+  expect(Object.keys(tables)).toEqual([".", "base", "web"]);
+  expect(tables["web"]).toEqual({
+    image: "base",
+    command: ["b", "c d"],
+    env: { A: "1", B: "true", C: "8", D: "4", E: "$ONE", TWO: "1\n" },
+  });
+});
+
+test("sources stay in the image, a migration runs before the release, and data is not left behind in silence", () => {
+  const { tables, todos } = imported({
+    "c.yml": `services:
+  web:
+    build: .
+    volumes: [".:/app", /app/node_modules, "./uploads:/uploads"]
+    depends_on: { schema: { condition: service_completed_successfully } }
+  worker: { build: { context: . }, volumes: [{ type: bind, source: ./uploads, target: /in }] }
+  schema: { build: ., command: ./migrate }`,
+    Dockerfile: "FROM node\nCOPY ./ /app",
+    "uploads/cat.jpg": "",
+  });
+  const image = "docker-archive:cells/web/image.tar";
+  expect(tables).toMatchObject({
+    web: { image, volumes: ["/uploads"], before_release: ["./migrate"] },
+    worker: { image },
+  });
+  expect(tables).not.toHaveProperty("schema");
+  expect(tables).not.toHaveProperty("web.mounts");
+  expect(todos).toMatch(/!c.yml:4 web: \/uploads starts without.*cell data push web/);
+  expect(todos).toContain("!c.yml:6 web and worker share ./uploads");
+});
+
+test("Coolify's variables and files are filled in", () => {
+  const { tables, proposal } = imported({
+    "c.yml": `services:
+  web:
+    image: web
+    environment: [SERVICE_URL_WEB_8000, APP_KEY=$SERVICE_BASE64_A, A=$NAMED, "B=\${NAMED:-b}"]
+    volumes: [{ type: bind, source: ../a, target: /etc/a.conf, content: $text }]`,
+  });
+  expect(tables["web"]).toMatchObject({
+    http: { port: 8000 },
+    env: { APP_KEY: { template: "${SERVICE_BASE64_A:0:32}" }, A: "b" },
+  });
+  expect(proposal.otherFiles).toEqual([{ path: "cells/web/a.conf", text: "$text" }]);
+});
+
+test.each([
+  ["", "c.yml: expected 1 to 100 services"],
+  ["services:\n\ta: 1", "c.yml:2: invalid YAML: indent with spaces"],
+  ["services:\n  a:\n    image: ${A", "c.yml:3: expected a }"],
+  ["services: { a: { extends: a } }", "form a circle"],
+  ["a: &a [*a]", "counting each use of an alias"],
+  [
+    `a: &a [${"1,".repeat(40)}]\nb: &b [${"*a,".repeat(40)}]\nc: [${"*b,".repeat(40)}]`,
+    "counting each use of an alias",
+  ],
+])("a malformed file is refused with its position: %#", (text, message) => {
+  expect(() => imported({ "c.yml": text })).toThrow(message);
+});
+
+test("variables that double each other are refused", () => {
+  expect(() => imported({ "c.yml": "", ".env": `A=a\n${"A=$A$A\n".repeat(40)}` })).toThrow("exceed 4 MiB");
+});
+
+test("the last stage of a Dockerfile gives the port, the check and the data", () => {
+  const Dockerfile = `FROM a AS base\nENV PORT 8080\nVOLUME ["/data"]\nFROM b\nEXPOSE 1\nFROM base
+expose 22 \${PORT}/tcp\nHEALTHCHECK CMD curl -f \\\n http://localhost:$PORT/up || exit 1`;
+  expect(imported({ Dockerfile }, DOCKERFILE).tables["."]).toMatchObject({
+    image: "docker-archive:cell-image.tar",
+    http: { port: 8080, health: "/up" },
+    data: {},
+  });
+});

@@ -1,0 +1,51 @@
+import { dirname } from "node:path";
+import type { ProjectFolder } from "../project_folder.ts";
+import type { OtherFile } from "../proposal.ts";
+import { chosenFiles, ComposeFiles } from "./compose_files.ts";
+import { coolifyVariables, templatePort } from "./coolify.ts";
+import type { Entry } from "./entry.ts";
+import { Notes } from "./notes.ts";
+import { Passwords } from "./passwords.ts";
+import { type Use, Variables } from "./variables.ts";
+
+/** The state that the steps of one import share. */
+export interface Context {
+  readonly project: ProjectFolder;
+  /** The merged Compose files. */
+  readonly root: Entry;
+  /** The port of the site in a template of Coolify. */
+  readonly sitePort: number | undefined;
+  readonly notes: Notes;
+  readonly passwords: Passwords;
+  /** The files whose text stands in the Compose file. */
+  readonly otherFiles: OtherFile[];
+}
+
+/** Reads a project's Compose files with the variables of the shell and of `.env`. Throws INVALID_ARGUMENT. */
+export function openContext(project: ProjectFolder, marker: string): Context {
+  const [notes, passwords] = [new Notes(), new Passwords()];
+  const shell = new Map(Object.entries({ ...process.env, PWD: project.path }));
+  const substitute = (use: Use): string => {
+    const { name, value, isRequired, at } = use;
+    const mark = passwords.ofUse(use);
+    if (mark !== undefined) return mark;
+    if (value === undefined && isRequired) {
+      notes.demand(at, `${name} is required and not set. Write its value into cell.toml`);
+    } else if (value === undefined) notes.mention(at, `${name} is not set, so it is empty`);
+    else if (name !== "PWD" && shell.has(name)) notes.mention(at, `${name} got its value from this shell`);
+    return value ?? "";
+  };
+  const ofShell = new Variables((name) => shell.get(name), substitute);
+  const dotEnv = ofShell.readFile(project.text(".env") ?? "", ".env");
+  const text = project.text(marker)!;
+  const variables = ofShell.or((name) => dotEnv.get(name)?.text).or(coolifyVariables(text, passwords))
+    .or((name) => name === "COMPOSE_PROJECT_NAME" ? project.name : undefined);
+
+  const [files, chosen] = [new ComposeFiles(project), chosenFiles(project, marker, variables)];
+  const root = files.load(chosen, { at: marker, folder: dirname(chosen[0]!), variables });
+  notes.choices.push(`read ${[...files.names, ...dotEnv.size > 0 ? [".env"] : []].join(", ")}`);
+  for (const other of project.list(".").filter((name) => /compose\b.*\.ya?ml$/.test(name) && !files.names.has(name))) {
+    notes.mention(undefined, `${other} is not read. To merge it, import with COMPOSE_FILE=${marker}:${other}`);
+  }
+  return { project, root, sitePort: templatePort(text), notes, passwords, otherFiles: [] };
+}

@@ -1,0 +1,78 @@
+import { posix } from "node:path";
+import { type Setting, setting } from "../proposal.ts";
+import { portNumber } from "./short_syntax.ts";
+
+/** The facts about an image that its Dockerfile states. */
+export interface Dockerfile {
+  /** The image on which it is built. */
+  readonly base: string;
+  /** The exposed TCP ports. */
+  readonly ports: number[];
+  readonly volumes: string[];
+  /** The paths that any stage copies from the context. */
+  readonly copied: string[];
+  /** The command of `HEALTHCHECK`. */
+  health: string;
+}
+
+/** Reads the stage `target` of a Dockerfile, or else its last. */
+export function readDockerfile(text: string, target?: string): Dockerfile {
+  const [stages, variables] = [new Map<string, Dockerfile>(), new Map<string, string>()];
+  const empty: Dockerfile = { base: "", ports: [], volumes: [], copied: [], health: "" };
+  let stage = structuredClone(empty);
+  const lines = text.replace(/^[ \t]*#.*\n/gm, "").replace(/\\[ \t]*\n/g, " ").replace(
+    /<<-?["']?(\w+)\b[^]*?^\t*\1$/gm,
+    "",
+  );
+  for (const [, instruction, written] of lines.matchAll(/^[ \t]*(\w+)[ \t]+(.*)/gm)) {
+    const rest = written!.replace(
+      /\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g,
+      (all, plain, braced, fallback) => variables.get(plain ?? braced) ?? fallback ?? all,
+    );
+    const words = [...rest.matchAll(/"([^"]*)"|[^\s,[\]]+/g)].map(([all, quoted]) => quoted ?? all).filter((word) =>
+      !word.startsWith("--")
+    );
+    switch (instruction!.toUpperCase()) {
+      case "FROM":
+        stage = {
+          ...structuredClone(stages.get(words[0] ?? "") ?? { ...empty, base: words[0] ?? "" }),
+          copied: empty.copied,
+        };
+        stages.set(words[2] ?? "", stage);
+        break;
+      case "ARG":
+      case "ENV":
+        for (const [, name, value] of rest.replace(/^(\w+) +/, "$1=").matchAll(/\b(\w+)=["']?([^\s"']{1,255})/g)) {
+          variables.set(name!, value!);
+        }
+        break;
+      case "EXPOSE":
+        stage.ports.push(...words.flatMap((word) => portNumber(word.replace(/\/tcp$/i, "")) ?? []));
+        break;
+      case "VOLUME":
+        stage.volumes.push(...words);
+        break;
+      case "ADD":
+      case "COPY":
+        if (!rest.includes("--from")) {
+          stage.copied.push(...words.slice(0, -1).map((path) => posix.join(".", path, ".")));
+        }
+        break;
+      case "HEALTHCHECK":
+        stage.health = rest;
+    }
+  }
+  return (target ? stages.get(target) : undefined) ?? stage;
+}
+
+/** The settings that build an image into `archive`, and run it. `options` end with the context. */
+export function buildSettings(name: string, archive: string, options: readonly string[]): Setting[] {
+  const isInstalled = (program: string): boolean => Bun.which(program, { PATH: process.env["PATH"] ?? "" }) !== null;
+  const tool = ["docker", "podman"].find(isInstalled) ?? "docker";
+  const tag = `localhost/cell/${name}`;
+  const build = [[tool, "build", "--platform={platform}", "-t", tag, ...options], [tool, "save", "-o", archive, tag]];
+  return [
+    ...setting("cell", "build", build, `Needs ${tool} on the machine that deploys. The nodes do not need it.`),
+    ...setting("cell", "image", `docker-archive:${archive}`),
+  ];
+}

@@ -1,0 +1,64 @@
+import type { ProjectFolder } from "../project_folder.ts";
+import { type ProjectKind, type Proposal, setting } from "../proposal.ts";
+import { buildSettings, readDockerfile } from "./dockerfile.ts";
+import { malformed } from "./entry.ts";
+import { healthRequest } from "./listeners.ts";
+import { Notes } from "./notes.ts";
+import { dataSettings, isHttpPort, serverOf } from "./servers.ts";
+
+/** A lone Dockerfile becomes a service that builds its image at each deploy. */
+export const DOCKERFILE: ProjectKind = {
+  name: "dockerfile",
+  markers: ["Dockerfile", "dockerfile", "Containerfile"],
+  propose,
+};
+
+function propose(project: ProjectFolder, marker: string): Proposal {
+  const { base, ports, volumes, health } = readDockerfile(project.text(marker)!);
+  if (base === "") throw malformed(marker, "expected a line that begins with FROM");
+  const [notes, server, check] = [new Notes(), serverOf(base), healthRequest(health)];
+  const port = ports.find((one) => one === check?.port) ?? ports.find(isHttpPort) ?? ports[0] ?? check?.port ??
+    server?.port;
+  const table = server === undefined && isHttpPort(port) ? "cell.http" : "cell.tcp";
+  const path = table === "cell.http" && check?.port === port ? check?.path : undefined;
+  const hasData = volumes.length > 0 || server?.openFiles !== undefined;
+  if (table === "cell.http") {
+    notes.mention(
+      undefined,
+      "to make it public, add your host name below [cell.http] in cell.toml",
+      `hosts = ["${project.name}.example.com"]`,
+    );
+  }
+  if (port === undefined) {
+    notes.mention(
+      marker,
+      "it has no EXPOSE, so Cell expects the port of its base image, or else $PORT. If it serves no HTTP, remove [cell.http]",
+    );
+  }
+  for (const other of ports.filter((one) => one !== port)) {
+    notes.mention(marker, `the port ${other} is not reachable, because a service has one port`);
+  }
+  if (health !== "" && path === undefined) {
+    notes.mention(marker, "HEALTHCHECK is not carried over: Cell checks that the port answers");
+  }
+  if (!hasData) {
+    notes.mention(
+      marker,
+      "it has no VOLUME. Files that the program writes are lost at each start, unless you add below [cell]",
+      'volumes = ["/data"]',
+    );
+  }
+  const settings = [
+    ...setting("cell", "name", project.name),
+    ...buildSettings(project.name, "cell-image.tar", marker === "Dockerfile" ? ["."] : ["-f", marker, "."]),
+    { table },
+    ...setting(table, "port", port),
+    ...setting(table, "health", path),
+    ...hasData ? dataSettings(server) : [],
+  ];
+  return {
+    files: [{ folder: ".", settings }],
+    choices: [`each deploy builds an image from ${marker}`],
+    todos: notes.todos,
+  };
+}

@@ -1,0 +1,148 @@
+import type { Context } from "./context.ts";
+import { SITE_VARIABLE } from "./coolify.ts";
+import type { Mention } from "./host_names.ts";
+import { isHttpPort } from "./servers.ts";
+import { folderOf, type Service } from "./service.ts";
+import { portNumber, portsOf } from "./short_syntax.ts";
+
+/** The one port of a service. */
+export interface Listener {
+  readonly table: "cell.http" | "cell.tcp";
+  /** Undefined leaves the port to the image. */
+  readonly port: number | undefined;
+  readonly health: string | undefined;
+  /** Whether visitors reached the port in Compose. */
+  readonly isSite: boolean;
+}
+
+/** A hint that a proxy sent visitors to a service. */
+interface Site {
+  readonly port: number | undefined;
+  readonly at: string;
+}
+
+/** Chooses the port of a service, and notes all others. Returns undefined if nothing suggests that it listens. */
+export function chooseListener(
+  context: Context,
+  service: Service,
+  mentions: readonly Mention[],
+  isNeeded: boolean,
+): Listener | undefined {
+  const { entry, server, build, env, commands } = service;
+  const check = healthRequest(
+    entry.get("healthcheck").get("disable").isTrue() ? "" : entry.get("healthcheck").get("test").texts().join(" "),
+  );
+  const tcpPorts = (key: string): number[] =>
+    portsOf(entry.get(key)).filter(({ isUdp }) => !isUdp).map(({ port }) => port);
+  const best = (ports: readonly number[]): number | undefined =>
+    ports.find((port) => port === 80) ?? ports.find(isHttpPort) ?? ports[0];
+  const [published, sites] = [tcpPorts("ports"), sitesOf(service)];
+  const named = mentions.flatMap(({ port }) => port ?? []);
+  const isUsed = isNeeded || mentions.length > 0;
+  const ofSite = sites[0] && (sites.find(({ port }) => port)?.port ?? check?.port ?? context.sitePort);
+  const ofServer = server &&
+    (portNumber(
+      /(?:--port|-p)[ =](\d+)/.exec(commands.get("command")?.join(" ") ?? "")?.[1] ?? env.get("PGPORT")?.text,
+    ) ?? server.port);
+  const port = server
+    ? named[0] ?? (isUsed ? undefined : ofSite) ?? ofServer
+    : ofSite ?? named.find((one) => published.includes(one)) ?? (sites[0] ? undefined : best(published)) ?? named[0] ??
+      best(tcpPorts("expose")) ?? check?.port ??
+      // A worker often shares the Dockerfile of a site, and differs only in its command.
+      (isUsed && !commands.has("command") ? best(build?.dockerfile.ports ?? []) : undefined);
+  const isSite = (sites.length > 0 && (ofSite ?? port) === port) ||
+    (!server && published.includes(port!) && isHttpPort(port));
+  const isChecked = check !== undefined && check.port === port;
+  const isHttp = isSite || (!server && (isChecked || (isHttpPort(port) && mentions.some((one) => one.isHttp))));
+  const listener: Listener | undefined = port !== undefined || isSite || mentions.length > 0
+    ? { table: isHttp ? "cell.http" : "cell.tcp", port, health: isHttp && isChecked ? check.path : undefined, isSite }
+    : undefined;
+  notePorts(context, service, listener, sites);
+  noteHealth(context, service, listener);
+  return listener;
+}
+
+/** The request of a health check's command. It has no `path` if Cell's plain GET might get another answer. */
+export function healthRequest(command: string): { port: number; path: string | undefined } | undefined {
+  const [found, written, path] =
+    /(?:http:\/\/|\b(?:curl|wget)\b[^:]{0,80}? )(?:localhost|127\.0\.0\.1|0\.0\.0\.0)(?::([^\s/"'`]*))?(\/[^\s"'`|;)\\]*)?/
+      .exec(command) ?? [];
+  const port = portNumber(written ?? "80");
+  if (found === undefined || port === undefined) return undefined;
+  const isPlain = !/\s(?:-[HuXd]|--header|--user|--post)|\0/.test(command) &&
+    !/\$|:\/\/|(?:token|key|secret|pass\w*)=/i.test(path ?? "");
+  return { port, path: isPlain ? path ?? "/" : undefined };
+}
+
+/** Finds the hints of Coolify, nginx-proxy and Traefik. */
+function sitesOf({ entry, env }: Service): Site[] {
+  const ofCoolify = [...entry.get("environment").fields()].filter(([name, value]) =>
+    SITE_VARIABLE.test(name) && /^(?:\/|$)/.test(value.text() ?? "")
+  )
+    .map(([name, { at }]) => ({ port: portNumber(SITE_VARIABLE.exec(name)![3]), at }));
+  const ofTraefik = [...entry.get("labels").fields()].filter(([name]) =>
+    /^traefik\.http\..*\.(?:rule|port)$/.test(name)
+  )
+    .map(([, value]) => ({ port: portNumber(value.text()), at: value.at }));
+  const host = env.get("VIRTUAL_HOST");
+  return [
+    ...ofCoolify,
+    ...ofTraefik,
+    ...host ? [{ port: portNumber(env.get("VIRTUAL_PORT")?.text), at: host.at }] : [],
+  ];
+}
+
+function notePorts({ notes }: Context, service: Service, listener: Listener | undefined, sites: readonly Site[]): void {
+  const { name, entry } = service;
+  const published = portsOf(entry.get("ports"));
+  if (listener?.isSite) {
+    const rules = [...entry.get("labels").fields().values()].map((label) => label.text()).join(" ");
+    const host = /Host\(`([\w.-]+)`/.exec(rules)?.[1] ?? service.env.get("VIRTUAL_HOST")?.text.split(",")[0] ??
+      `${name}.example.com`;
+    const { at } = sites[0] ?? published.find(({ port }) => port === listener.port)!;
+    notes.mention(
+      at,
+      `${name} is not public. To publish its port${
+        listener.port ? ` ${listener.port}` : ""
+      }, add your host name below [cell.http] in ${folderOf(service)}/cell.toml`,
+      `hosts = ["${host}"]`,
+    );
+  }
+  const others = sites.flatMap(({ port, at }) => port ? [{ text: String(port), isUdp: false, at }] : []);
+  for (const port of [...published, ...portsOf(entry.get("expose")), ...others]) {
+    const { text, isUdp, at } = port;
+    if (isUdp) {
+      notes[listener?.isSite && text === "443" ? "mention" : "demand"](
+        at,
+        `${name}: the port ${text}/udp is not reachable, because Cell forwards only TCP`,
+      );
+    } else if (text !== String(listener?.port)) {
+      notes.mention(at, `${name}: the port ${text} is not reachable, because a service has one port`);
+    } else if (!listener?.isSite && published.some((one) => one === port)) {
+      notes.mention(
+        at,
+        `${name}: the port ${text} is not published. To reach it from your machine, run`,
+        `cell forward ${name} ${text}`,
+      );
+    }
+  }
+}
+
+function noteHealth({ notes }: Context, { name, entry }: Service, listener: Listener | undefined): void {
+  const check = entry.get("healthcheck");
+  if (check.value === undefined) return;
+  const timing = [...check.fields().keys()].filter((key) => key !== "test" && key !== "start_period");
+  if (listener?.health === undefined) {
+    const instead = listener === undefined
+      ? "the program runs"
+      : listener.table === "cell.tcp"
+      ? "the port accepts connections"
+      : "/ answers with a status below 500";
+    notes.mention(check.at, `${name}: healthcheck is not carried over: Cell checks that ${instead}`);
+  } else if (timing.length > 0) {
+    notes.mention(
+      check.get(timing[0]!).at,
+      `${name}: Cell checks its health every 5 s, whatever the ${timing.join(", ")}`,
+    );
+  }
+}

@@ -1,0 +1,18 @@
+/**
+ * Imports a Compose file as an application of images, and a lone Dockerfile as one image.
+ *
+ * **Reading** follows Compose: `read_yaml.ts` gives each value its line, `compose_files.ts` merges files, and
+ * `variables.ts` replaces variables when a value is read.
+ *
+ * **Translating** is the list of steps in `compose_kind.ts`. A Compose file does not say which values are passwords,
+ * which words are hosts, or which folders are data. Each step guesses one of these, without asking a registry, and adds
+ * to `Notes` whatever it does not carry over.
+ *
+ * **A password is replaced by a mark** as soon as it is found (`passwords.ts`), so later steps cannot write or print it.
+ * The mark finally becomes a reference to a secret.
+ *
+ * **Turned down:** calling `docker compose config`. It needs Docker, and its output has neither line numbers nor the
+ * names of the variables that held the passwords.
+ */
+export { COMPOSE } from "./compose_kind.ts";
+export { DOCKERFILE } from "./dockerfile_kind.ts";

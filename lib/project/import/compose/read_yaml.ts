@@ -1,0 +1,86 @@
+import {
+  type Alias,
+  isAlias,
+  isMap,
+  isScalar,
+  LineCounter,
+  parseAllDocuments,
+  type ParsedNode,
+  type Scalar,
+  visit,
+  type YAMLMap,
+} from "yaml";
+import { Entry, type EntryValue, malformed, type Origin } from "./entry.ts";
+
+/** The limits of a file after its aliases are expanded. A few lines of nested aliases could otherwise fill the memory. */
+const VALUES_MAX = 20_000;
+const DEPTH_MAX = 32;
+
+/** Parses the documents of a file, and expands aliases and `<<`. Throws INVALID_ARGUMENT with the line of a mistake. */
+export function readYaml(text: string, file: string, origin: Omit<Origin, "at">): Entry[] {
+  const lineCounter = new LineCounter();
+  const atOffset = (offset: number): string => `${file}:${lineCounter.linePos(offset).line}`;
+  const targets = new Map<Alias, ParsedNode | undefined>();
+  let count = 0;
+
+  function entryOf(written: ParsedNode | null, at: string, depth: number): Entry {
+    if (++count > VALUES_MAX || depth > DEPTH_MAX) {
+      throw malformed(
+        at,
+        `expected at most ${VALUES_MAX} values in ${DEPTH_MAX} levels, counting each use of an alias`,
+      );
+    }
+    const node = isAlias(written) ? targets.get(written) : written;
+    if (node === undefined) {
+      throw malformed(at, "no anchor has the name of this alias. Put a text that begins with * in quotes");
+    }
+    return new Entry(valueOf(node, at, depth + 1), { ...origin, at, tag: node?.tag });
+  }
+
+  function valueOf(node: ParsedNode | null, at: string, depth: number): EntryValue {
+    if (node === null || isAlias(node)) return undefined;
+    if (isScalar(node)) return scalarText(node, at);
+    return isMap(node)
+      ? fieldsOf(node, depth)
+      : node.items.map((item) => entryOf(item, atOffset(item.range[0]), depth));
+  }
+
+  function fieldsOf(node: YAMLMap.Parsed, depth: number): Map<string, Entry> {
+    const fields = new Map<string, Entry>();
+    const inherited: Entry[] = [];
+    for (const { key, value } of node.items) {
+      const at = atOffset((key ?? node).range[0]);
+      if (!isScalar(key)) throw malformed(at, "expected a name before the colon");
+      if (fields.has(key.source)) throw malformed(at, `${key.source} is written twice`);
+      if (key.source === "<<") inherited.push(...entryOf(value, at, depth).items());
+      else fields.set(key.source, entryOf(value, at, depth));
+    }
+    return new Map([...inherited.reverse().flatMap((entry) => [...entry.fields()]), ...fields]);
+  }
+
+  return parseAllDocuments(text, { lineCounter, prettyErrors: false, uniqueKeys: false }).map((document) => {
+    const [error] = document.errors;
+    // Some of the library's messages quote the value.
+    if (error) throw malformed(atOffset(error.pos[0]), `invalid YAML: ${MISTAKES[error.code] ?? ANY_MISTAKE}`);
+    const anchors = new Map<string, ParsedNode>();
+    visit(document, {
+      Alias: (_, alias) => void targets.set(alias, anchors.get(alias.source)),
+      Value: (_, node) => void (node.anchor && anchors.set(node.anchor, node as ParsedNode)),
+    });
+    return entryOf(document.contents, atOffset(document.range[0]), 0);
+  });
+}
+
+const ANY_MISTAKE = 'check the indentation, and put a value with ": " or a special first character in quotes';
+const MISTAKES: { readonly [code: string]: string } = {
+  TAB_AS_INDENT: "indent with spaces, not with tabs",
+  MISSING_CHAR: "a quote, a bracket, a colon or a space is missing here or above",
+  BAD_DQ_ESCAPE: "put a value with backslashes in single quotes",
+};
+
+function scalarText({ value, source }: Scalar.Parsed, at: string): string | undefined {
+  if (source.includes("\0")) throw malformed(at, "a value cannot contain a zero byte");
+  if (typeof value !== "number") return value === null ? undefined : String(value);
+  // Compose reads a leading zero as octal, and keeps all digits of a long number.
+  return /^0[0-7]+$/.test(source) ? String(parseInt(source, 8)) : /^-?[1-9]\d*$/.test(source) ? source : String(value);
+}

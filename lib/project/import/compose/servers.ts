@@ -1,0 +1,67 @@
+import { type Setting, setting } from "../proposal.ts";
+
+/** A well-known server that other services connect to. */
+export interface Server {
+  /** Matches the name of its image, without the tag. */
+  readonly image: RegExp;
+  readonly port: number;
+  /** Whether the tests of `open_files` cover it; undefined if it does not need that key. */
+  readonly openFiles?: "tested" | "tested with fsync" | "untested";
+}
+
+const SERVERS: readonly Server[] = [
+  {
+    image: /(?:postgres(?:ql)?|postgis|pgvector|pgvecto-rs|pgautoupgrade|paradedb|timescaledb(?:-ha)?)$/,
+    port: 5432,
+    openFiles: "tested",
+  },
+  { image: /mariadb$/, port: 3306, openFiles: "tested" },
+  { image: /(?:mysql|percona)(?:-server)?$/, port: 3306, openFiles: "untested" },
+  { image: /(?:redis|redis-stack(?:-server)?)$/, port: 6379, openFiles: "tested with fsync" },
+  { image: /(?:valkey|keydb|dragonfly|redismod)$/, port: 6379, openFiles: "untested" },
+  { image: /mongo(?:db(?:-community-server)?)?$/, port: 27017, openFiles: "untested" },
+  { image: /(?:mssql\/server|azure-sql-edge)$/, port: 1433, openFiles: "untested" },
+  { image: /clickhouse(?:-server)?$/, port: 8123, openFiles: "untested" },
+  { image: /(?:elastic|open)search$/, port: 9200, openFiles: "untested" },
+  { image: /couchdb$/, port: 5984, openFiles: "untested" },
+  { image: /influxdb$/, port: 8086, openFiles: "untested" },
+  { image: /(?:cassandra|scylla)$/, port: 9042, openFiles: "untested" },
+  { image: /neo4j$/, port: 7687, openFiles: "untested" },
+  { image: /etcd$/, port: 2379, openFiles: "untested" },
+  { image: /meilisearch$/, port: 7700, openFiles: "untested" },
+  { image: /typesense$/, port: 8108, openFiles: "untested" },
+  { image: /qdrant$/, port: 6333, openFiles: "untested" },
+  { image: /rabbitmq$/, port: 5672, openFiles: "untested" },
+  { image: /kafka$/, port: 9092, openFiles: "untested" },
+  { image: /zookeeper$/, port: 2181, openFiles: "untested" },
+  { image: /nats$/, port: 4222, openFiles: "untested" },
+  { image: /memcached$/, port: 11211 },
+  { image: /minio$/, port: 9000 },
+  { image: /(?:mailpit|mailhog|maildev)$/, port: 1025 },
+];
+
+/** The usual ports of other protocols than plain HTTP. */
+const OTHER_PROTOCOLS: ReadonlySet<number> = new Set([
+  ...[21, 22, 25, 53, 110, 143, 389, 443, 465, 587, 636, 993, 995, 1025, 1433, 1883, 2181, 2222, 3306, 4222, 4317],
+  ...[5432, 5672, 6379, 7687, 7777, 8443, 8883, 9042, 9092, 9229, 9443, 11211, 25565, 27017, 50051],
+]);
+
+/** The server that an image contains, judging by its name. */
+export function serverOf(image: string): Server | undefined {
+  const name = image.replace(/(?::[^/@]*)?(?:@.*)?$/, "");
+  // An application may have its database in its name, as in `wiki-postgres`.
+  return SERVERS.find((server) => new RegExp(`(?:^|/|/cp-)${server.image.source}`).test(name));
+}
+
+/** The table `[cell.data]` for an image with volumes. */
+export function dataSettings(server: Server | undefined): Setting[] {
+  return [
+    { table: "cell.data", comment: "Other nodes keep copies of the volumes." },
+    ...setting("cell.data", "open_files", server?.openFiles && true, "A database server changes its files in place."),
+  ];
+}
+
+/** Whether a program at this port probably speaks plain HTTP. */
+export function isHttpPort(port: number | undefined): boolean {
+  return port === undefined || !OTHER_PROTOCOLS.has(port);
+}

@@ -1,0 +1,210 @@
+import { readdirSync } from "node:fs";
+import { homedir } from "node:os";
+import { basename, join, posix, relative } from "node:path";
+import { nameList, orElse } from "../../../base/mod.ts";
+import { CELL_KEYS, CONFIG_FILE } from "../../package/mod.ts";
+import { pathIn } from "./compose_files.ts";
+import type { Context } from "./context.ts";
+import { folderOf, type Service } from "./service.ts";
+import { type Volume, volumesOf } from "./short_syntax.ts";
+import { problemOf } from "./value_problem.ts";
+
+/** Matches the paths of folders that a program usually writes to. */
+const DATA_PATH =
+  /(?:data|\bdb|database|storage|uploads?|media|logs?|cache|backups?|state|files|letsencrypt|wp-content)$|^\/var\/(?:lib|log)\/|^\/(?:bitnami\/|config$)/i;
+const SETTINGS_PATH = /^\/docker-entrypoint|\/etc\/(?!letsencrypt)/;
+const DATA_FILE = /\.(?:db|sqlite3?)$|acme\.json$/;
+const SYSTEM_PATH = /^\/(?:$|(?:etc|proc|sys|dev|run|lib|usr|var\/(?:run|log|lib\/docker))(?:\/|$))/;
+
+/** The files of a service, by their paths in the image. */
+export interface Storage {
+  /** The value identifies the volume among all services, and is empty for an anonymous one. */
+  readonly volumes: Map<string, string>;
+  /** The value is a path in the project. */
+  readonly mounts: Map<string, string>;
+}
+
+/** Sorts the `volumes` and `configs` of each service into data and packed files. */
+export function readStorage(context: Context, services: readonly Service[]): Map<Service, Storage> {
+  const all = new Map(services.map((service) => [service, storageOf(context, service)]));
+  const uses = [...all].flatMap(([service, { volumes, mounts }]) =>
+    volumesOf(service.entry).map(({ target, entry }) => ({
+      name: service.name,
+      at: entry.at,
+      id: volumes.get(target) ?? `./${mounts.get(target)}`,
+      isData: volumes.has(target),
+    }))
+  );
+  for (const [id, group] of Map.groupBy(uses, ({ id }) => id)) {
+    if (id === "" || group.length === 1 || !group.some(({ isData }) => isData)) continue;
+    const names = [...new Set(group.map(({ name }) => name))];
+    if (names.length === 1) {
+      context.notes.mention(
+        group[1]!.at,
+        `${names[0]} has ${id} at several paths, and each is now a folder of its own`,
+      );
+    } else {
+      context.notes.demand(
+        group[1]!.at,
+        `${
+          nameList(names)
+        } share ${id}, but in Cell each has its own files. Run them as one service, or keep shared files in a database or a bucket`,
+      );
+    }
+  }
+  return all;
+}
+
+function storageOf(context: Context, service: Service): Storage {
+  const { notes, root } = context;
+  const storage: Storage = { volumes: new Map(), mounts: new Map() };
+  const volumes = volumesOf(service.entry);
+  for (const volume of volumes) {
+    const { type, source, target, entry } = volume;
+    const subject = `${service.name}: ${target}`;
+    notes.otherKeys(subject, entry, [
+      "type",
+      "source",
+      "target",
+      "read_only",
+      "content",
+      "volume",
+      "is_directory",
+      "isDirectory",
+    ]);
+    notes.otherKeys(subject, entry.get("volume"), []);
+    const problem = problemOf(CELL_KEYS.image.volumes.type, [target]);
+    const { value: content } = entry.get("content");
+    const isInBind = volumes.some((other) => other.type === "bind" && target.startsWith(`${other.target}/`));
+    if (type === "tmpfs" || target === "/dev/shm") {
+      notes.mention(entry.at, `${subject} is no tmpfs of its own, but its files are lost at each start`);
+    } else if (/^\/dev\/u?random$/.test(target)) {
+      notes.mention(entry.at, `${subject} is not mounted, because every image has it`);
+    } else if (problem !== undefined) notes.demand(entry.at, `${subject} is left out: ${problem}`);
+    else if (typeof content === "string") storage.mounts.set(target, addFile(context, service, target, content));
+    else if (type === "bind") addBind(context, service, volume, storage);
+    else if (type !== "volume") {
+      notes.demand(entry.at, `${subject} is left out: Cell has no mounts of the type ${type}`);
+    } // As a volume, node_modules would keep the packages of the first release for ever.
+    else if (service.build && ((isInBind && source === "") || target.endsWith("/node_modules"))) {
+      notes.mention(entry.at, `${subject} is no volume, so that each release has the files of its own image`);
+    } else {
+      const definition = root.get("volumes").get(source);
+      notes.otherKeys(`the volume ${source}`, definition, []);
+      const isFilled = ["external", "driver_opts"].some((key) => (definition.get(key).value ?? "false") !== "false");
+      if (isFilled) demandData(context, service, volume, "FOLDER_OF_THE_VOLUME");
+      storage.volumes.set(target, source);
+    }
+  }
+  addConfigs(context, service, storage);
+  return storage;
+}
+
+function addBind(context: Context, service: Service, volume: Volume, storage: Storage): void {
+  const { project, notes } = context;
+  const { source, target, isReadOnly, entry, entry: { at } } = volume;
+  const path = pathIn(project, entry, source.replaceAll("\\", "/"));
+  const subject = `${service.name}: ${source}`;
+  const looksLikeFile = /[^./]\.[a-z]{2,7}$|file$|\.env$/.test(source) && /\.|file$/.test(basename(target));
+  if (/^\/etc\/(?:localtime|timezone)$/.test(target)) {
+    return notes.mention(at, `${subject} is not mounted. For another time zone than UTC, set TZ below [cell.env]`);
+  }
+  if (/^\.\.(?:\/|$)/.test(path) || /^~|^\w:/.test(source)) {
+    if (isReadOnly || looksLikeFile || SYSTEM_PATH.test(source)) {
+      return notes.demand(
+        at,
+        `${subject} is left out: an image sees no path outside of the project. Copy the files here, and add them to mounts`,
+      );
+    }
+    storage.volumes.set(target, source);
+    if (project.hasFolder(source.startsWith("~") ? homedir() + source.slice(1) : path)) {
+      return demandData(context, service, volume, source);
+    }
+    return notes.mention(at, `${subject} does not exist on this machine, and becomes an empty volume`);
+  }
+  if (project.hasFile(path)) {
+    if (!isReadOnly && DATA_FILE.test(path)) {
+      return notes.demand(
+        at,
+        `${subject} is left out: only a folder can be writable. Have the program keep the file in a volume`,
+      );
+    }
+    if (/(?:^|\/)\.env|\.(?:key|pem)$/.test(path)) {
+      notes.mention(
+        at,
+        `${subject} is packed without encryption. To mount a secret instead, write "{secret:NAME}" in mounts`,
+      );
+    }
+    return void storage.mounts.set(target, path);
+  }
+  if (!project.hasFolder(path) && looksLikeFile) {
+    return notes.demand(at, `${subject} does not exist. Create it, and add it to mounts`);
+  }
+  // A database's folder often belongs to the user of its container, and cannot be listed.
+  const names = project.hasFolder(path) ? orElse(() => readdirSync(join(project.path, path)), undefined) : [];
+  const isEmpty = names?.every((name) => /^\.(?:git|keep)/.test(name));
+  const isData = names === undefined || (path !== "." && !SETTINGS_PATH.test(target) &&
+    (DATA_PATH.test(target) || DATA_PATH.test(path) ||
+      names.some((name) => /\.(?:db|sqlite3?)$|^PG_VERSION$/.test(name))));
+  if (isEmpty || (isData && !isReadOnly && path !== service.build?.context)) {
+    storage.volumes.set(target, `./${path}`);
+    if (!isEmpty) demandData(context, service, volume, path);
+  } else if (isInImage(service, path)) {
+    notes.mention(
+      at,
+      `${subject} is not mounted, because the Dockerfile copies it. Files that the program writes there need a volume`,
+    );
+  } else {
+    storage.mounts.set(target, path);
+    if (!isReadOnly) {
+      notes.mention(
+        at,
+        `${subject} is packed, and read-only. If the program writes there, move ${target} from mounts to volumes`,
+      );
+    }
+  }
+}
+
+function isInImage({ build }: Service, path: string): boolean {
+  if (build === undefined) return false;
+  const inner = relative(build.context, path);
+  return build.dockerfile.copied.some((copied) => copied === inner || (copied === "." && /^(?:src|app)?$/.test(inner)));
+}
+
+function demandData({ notes }: Context, { name }: Service, { source, target, entry }: Volume, path: string): void {
+  const folder = `../${name}-data`;
+  notes.demand(
+    entry.at,
+    `${name}: ${target} starts without the files of ${source}. To keep them, set the old passwords before the deploy, stop the container, and after the deploy run`,
+    `mkdir -p ${Bun.$.escape(`${folder}/volumes${target}`)}`,
+    `cp -a ${path.replace(/[^~].*/s, Bun.$.escape)}/. ${Bun.$.escape(`${folder}/volumes${target}`)}`,
+    `cell data push ${name} ${folder}`,
+  );
+}
+
+function addConfigs(context: Context, service: Service, storage: Storage): void {
+  for (const item of service.entry.get("configs").items()) {
+    const name = item.shortOr("source").text() ?? "";
+    const target = posix.resolve("/", item.get("target").text() ?? name);
+    const entry = context.root.get("configs").get(name);
+    const [source, content] = [entry.get("file").text(), entry.get("content").text()];
+    context.notes.otherKeys(`${service.name}: ${target}`, item, ["source", "target"]);
+    if (content !== undefined) storage.mounts.set(target, addFile(context, service, target, content));
+    else if (source) addBind(context, service, { type: "bind", source, target, isReadOnly: true, entry }, storage);
+    else {context.notes.demand(
+        item.at,
+        `${service.name}: the config ${name} is no file. Save it as one, and add it to mounts`,
+      );}
+  }
+}
+
+/** Adds a file beside the service's `cell.toml`, and returns its path. */
+function addFile({ otherFiles }: Context, service: Service, target: string, text: string): string {
+  let name = basename(target);
+  const isTaken = (): boolean =>
+    name.toLowerCase().startsWith(CONFIG_FILE) ||
+    otherFiles.some(({ path }) => path === `${folderOf(service)}/${name}`);
+  for (let count = 2; isTaken(); count++) name = `${count}-${basename(target)}`;
+  otherFiles.push({ path: `${folderOf(service)}/${name}`, text });
+  return otherFiles.at(-1)!.path;
+}
