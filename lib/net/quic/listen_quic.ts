@@ -2,6 +2,7 @@ import { constants } from "node:os";
 import { CellError, type Code, formatAddress } from "../../base/mod.ts";
 import { type Credentials, RefusalLog, type Trust } from "../identity/mod.ts";
 import { ignoreDatagramErrors, shareDatagramPort } from "../../host/sys/mod.ts";
+import { FloodGate } from "./flood_gate.ts";
 import { type CredentialsSource, type ListenTlsOptions, portsOf, type TlsListener } from "../tls/mod.ts";
 import { SecondAddressSockets } from "../udp/mod.ts";
 import { InboundHandshake } from "./inbound_handshake.ts";
@@ -65,6 +66,7 @@ class PortListener implements QuicListener, ListenerContext {
   address = "";
   private readonly handshakes = new Set<InboundHandshake>();
   private readonly refusals: RefusalLog;
+  private readonly gate = new FloodGate(() => this.port);
   /**
    * The credentials that all of the listener's sockets present, including sockets opened after the certificate was
    * renewed.
@@ -153,6 +155,7 @@ class PortListener implements QuicListener, ListenerContext {
   }
 
   private accept(session: QuicSession): void {
+    this.gate.onDatagram();
     // Open sockets for any new addresses of this machine. If the client sent to such an address, its next packet then
     // reaches the right socket.
     void this.seconds.refresh();

@@ -24,9 +24,10 @@
  * **Unauthenticated peers.** A client is unauthenticated from its first packet until its proof. A listener has at most
  * `unauthenticatedMax` such clients, each for at most `handshakeMs`; one more evicts the oldest. So a flood of
  * unfinished handshakes keeps a client out only if that many arrive during the client's own handshake. The runtime
- * answers each Initial packet (0.2 ms of CPU) before it calls our code, even when it is set to `busy`. An invalid
- * datagram costs 3 to 5 us and is not reported. Timers and existing connections continue during a flood of either, but
- * it keeps a core busy. A firewall's rate limit helps against both.
+ * answers each Initial packet (0.2 ms of CPU) before it calls our code, even when it is set to `busy`. So during a flood
+ * the kernel drops Initial packets for a while (`FloodGate`): existing connections continue, and new ones need several
+ * attempts or use TLS. An invalid datagram costs 3 to 5 us and is not reported; 200,000 a second would still keep a
+ * process busy. A firewall's rate limit helps against both floods.
  *
  * **Turned down.**
  * - Signing the TLS exporter as the proof: the runtime exposes it only in its key log, which is for debugging.

@@ -45,6 +45,8 @@ export interface DatagramPlatform {
   type: { level: number; option: number; datagram: number };
   /** `IP_RECVERR` and `IPV6_RECVERR` of ip(7) and ipv6(7). */
   errorReports: readonly { level: number; option: number }[];
+  /** `SO_ATTACH_FILTER` and `SO_DETACH_FILTER` of socket(7). */
+  filter: { level: number; attach: number; detach: number };
   /** `SO_RCVBUF` of socket(7). */
   receiveBuffer: { level: number; option: number };
   /** `SO_REUSEPORT` of socket(7). */
@@ -74,7 +76,7 @@ export interface Platform {
   signalMask: { block: number; unblock: number };
   memory: MemoryPlatform;
   /**
-   * The UDP constants; undefined if the kernel reports no errors on unconnected sockets.
+   * The UDP constants; undefined if the kernel neither reports errors on unconnected sockets nor has socket filters.
    */
   datagrams: DatagramPlatform | undefined;
   /** The TCP socket options; undefined if the kernel has none of them. */
@@ -131,6 +133,7 @@ const PLATFORMS: { [platform: string]: Platform } = {
       descriptors: "/proc/self/fd",
       type: { level: 1, /* SOL_SOCKET */ option: 3, /* SO_TYPE */ datagram: 2 /* SOCK_DGRAM */ },
       errorReports: [{ level: 0, option: 11 }, { level: 41, option: 25 }],
+      filter: { level: 1, attach: 26, detach: 27 },
       receiveBuffer: { level: 1, option: 8 },
       reusePort: { level: 1, option: 15 },
       segment: { level: 17, option: 103 },
