@@ -1,8 +1,14 @@
 import { describe, expect, test } from "bun:test";
 import * as fs from "node:fs";
-import { MIB } from "../../base/mod.ts";
-import { scanFolder } from "../changes/mod.ts";
+import { holdsWithin, MIB } from "../../base/mod.ts";
+import { lockOn } from "../../host/sys/file_events/mod.ts";
+import { FileTable, scanFolder } from "../changes/mod.ts";
+import { RESERVED_LOCK } from "./database_file.ts";
+import { syncWithin } from "./disk_sync.ts";
+import { FolderReader } from "./folder_reader.ts";
 import { foldLogs } from "./mod.ts";
+import { trackFolder } from "./open_capture.ts";
+import { runSteps } from "./steps.ts";
 import { CapturedFolder } from "./testing/captured_folder.ts";
 import { SqlProcess } from "./testing/sql_process.ts";
 
@@ -113,6 +119,47 @@ describe.skipIf(process.platform !== "linux")("capturing databases", () => {
       await program.run("PRAGMA journal_mode=OFF; UPDATE t SET a = 0 WHERE rowid = (SELECT min(rowid) + 500 FROM t)");
       await program.run("close", ROW, "close");
       await folder.expectEqual(copy);
+    },
+  );
+
+  test.each(["DELETE", "TRUNCATE", "PERSIST"])(
+    "delayed writers hold no write lock, with journal_mode=%s",
+    async (mode) => {
+      using folder = new CapturedFolder();
+      using tracked = trackFolder(folder.path, { exclude: () => [], maySwitchToWal: () => false, pids: () => [] });
+      using reader = new FolderReader(tracked, new FileTable());
+      await using first = new SqlProcess(folder.at("a.db"));
+      await using second = new SqlProcess(folder.at("a.db"));
+      for (const program of [first, second]) {
+        await program.run(`PRAGMA journal_mode=${mode}; PRAGMA busy_timeout=60000`);
+      }
+      for (const sql of [CREATE, rows(1100), ...Array<string>(20).fill(ROW)]) {
+        await first.run(sql);
+        await Array.fromAsync(reader.read());
+      }
+      const file = tracked.files.get("a.db")!;
+      const control = file.gapControl!;
+      const delay = async (): Promise<void> => {
+        while (!control.isDelayingProgram) {
+          file.journalWrittenAtMs = Infinity;
+          await runSteps(control.onInterrupted(Infinity));
+        }
+      };
+      const isLocked = (): boolean => lockOn(file.fd(), RESERVED_LOCK) !== undefined;
+      await delay();
+      const waiting = [first.run(ROW), second.run(ROW), syncWithin(tracked.folder, "a.db-journal")];
+      await holdsWithin(Infinity, () => isLocked() || (first.waitsForLease && second.waitsForLease));
+      expect(isLocked()).toBe(false);
+      await Promise.all([Array.fromAsync(reader.read()), ...waiting]);
+
+      // A transaction that has begun before the delay ends it.
+      await first.run(`BEGIN; ${COUNT}`);
+      await delay();
+      const begun = first.run(`${ROW}; COMMIT`);
+      await holdsWithin(Infinity, isLocked);
+      control.tick();
+      expect(control.isDelayingProgram).toBe(false);
+      await begun;
     },
   );
 

@@ -1,6 +1,6 @@
 import { closeSync, fsync } from "node:fs";
 import { promisify } from "node:util";
-import { tolerating } from "../../base/mod.ts";
+import { errorCode, retryWithin, SECOND, tolerating } from "../../base/mod.ts";
 import { folderOf } from "../../host/sys/file_events/mod.ts";
 import { syncPaths } from "../changes/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
@@ -10,12 +10,21 @@ import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
 
 /** The maximum number of sync rounds. A file that is renamed before its turn is synced in the next round. */
 const ROUNDS_MAX = 4;
+/** Longer than any lease of `GapControl`. */
+const LEASE_WAIT_MS = 5 * SECOND;
+
+/** Repeats `open` while a lease on the file makes it fail. */
+export function afterLease<T>(open: () => T): Promise<T> {
+  return retryWithin(LEASE_WAIT_MS, () => Promise.resolve(open()), (error) => errorCode(error) === "EAGAIN");
+}
 
 /** Syncs a file or folder off the event loop. One that is gone or unreadable is skipped. */
 export async function syncWithin(folder: ConfinedFolder, path: string): Promise<void> {
-  const fd = tolerating(
-    ["EACCES", "ENOENT", "ENOTDIR", "ELOOP"],
-    () => folder.stat(path)?.isDirectory() ? folder.openFolder(path).fd : folder.openFile(path),
+  const fd = await afterLease(() =>
+    tolerating(
+      ["EACCES", "ENOENT", "ENOTDIR", "ELOOP"],
+      () => folder.stat(path)?.isDirectory() ? folder.openFolder(path).fd : folder.openFile(path),
+    )
   );
   if (fd !== undefined) await promisify(fsync)(fd).finally(() => closeSync(fd));
 }

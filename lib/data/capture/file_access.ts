@@ -90,7 +90,12 @@ export class FileAccess {
   }
 
   logFd(suffix: Exclude<Suffix, "">): number | undefined {
-    return this.#fds[suffix] ?? this.#open(suffix);
+    // A journal that `JournalDelay` has leased cannot be opened, and has no records.
+    return this.#fds[suffix] ?? tolerating(suffix === "-journal" ? ["EAGAIN"] : [], () => this.#open(suffix));
+  }
+
+  closeJournal(): void {
+    this.#close("-journal");
   }
 
   /**

@@ -6,7 +6,7 @@ import { blockBytesOf } from "../changes/mod.ts";
 import { databaseOf, SIDE_SUFFIXES } from "../watch/mod.ts";
 import { ConfinedFolder, readAt } from "./confined_folder.ts";
 import { DATABASE_LOCK, HEADER, isDatabase } from "./database_file.ts";
-import { syncWithin } from "./disk_sync.ts";
+import { afterLease, syncWithin } from "./disk_sync.ts";
 import { JournalReader } from "./journal_reader.ts";
 import { runSteps, type Steps } from "./steps.ts";
 import { WalReader } from "./wal_reader.ts";
@@ -56,7 +56,7 @@ async function fold(folder: ConfinedFolder, path: string): Promise<void> {
       `checkpointing the log of ${path} in ${folder.path}: a process still uses the database`,
     );
   }
-  const [journalFd, walFd] = [open("-journal"), open("-wal")];
+  const [journalFd, walFd] = [await afterLease(() => open("-journal")), open("-wal")];
   const wal = WalReader.open(() => walFd);
   const log = JournalReader.open(() => journalFd) ??
     (wal?.pageBytes === blockBytesOf(readAt(main, 0, HEADER.length)) ? wal : undefined);

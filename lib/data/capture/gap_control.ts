@@ -10,7 +10,7 @@ import {
 import { readAt } from "./confined_folder.ts";
 import { DATABASE_LOCK, HEADER, isDatabase, RESERVED_LOCK, usesWal, WAL_VERSION } from "./database_file.ts";
 import type { FileAccess } from "./file_access.ts";
-import { tryLeaseJournal } from "./journal_lease.ts";
+import { JournalDelay } from "./journal_lease.ts";
 import { OrphanedLog } from "./orphaned_log.ts";
 import { RehashControl } from "./rehash_control.ts";
 import type { Steps } from "./steps.ts";
@@ -74,6 +74,8 @@ export class GapControl {
   #hasLeftWal = false;
   readonly #locks = new Map<ByteRange, number>();
   #lease: ExpiringLease | undefined;
+  /** Set from the first attempt to lease the journal until the readers are done. */
+  #delay: JournalDelay | undefined;
   #walRemovals = 0;
   #walRemovedAtMs = -Infinity;
   #hashedAtMs = 0;
@@ -130,7 +132,7 @@ export class GapControl {
     const { file, rehash } = this;
     const usesJournal = performance.now() - (file.journalWrittenAtMs ?? -Infinity) < PAUSE_WAIT_MS;
     if (waitedMs < PAUSE_WAIT_MS || !usesJournal || file.context.hasProgramEnded || usesWal(file.fd())) return;
-    yield* this.#takeLease(() => tryLeaseJournal(file), PAUSE_WAIT_MS);
+    yield* this.#takeLease(() => (this.#delay ??= new JournalDelay(file)).tryLease(), PAUSE_WAIT_MS);
     if (this.isDelayingProgram) rehash?.onProgramDelayed();
   }
 
@@ -141,9 +143,10 @@ export class GapControl {
     if (this.rehash !== undefined && usesWal(this.file.fd())) this.rehash = void this.rehash.stop();
   }
 
-  /** Ends a lease on the journal at once, because the waiting transaction holds the write lock against other writers. */
+  /** Ends a lease on the journal at once, because the program is waiting. */
   onReadersDone(): void {
     if (!this.#wasWal) this.#endLease();
+    this.#delay = undefined;
   }
 
   /** Releases the locks that are no longer needed. Returns whether the database has to be polled again soon. */
@@ -154,7 +157,8 @@ export class GapControl {
     if (isHashed) this.#unlock(BACKFILL_LOCK);
     const isExpired = this.#lease !== undefined && nowMs - this.#leasedAtMs > LEASE_MS_MAX;
     if (isExpired && this.#hashedAtMs === Infinity) this.#leaseExpiredAtMs = nowMs;
-    if (isHashed || isExpired) this.#endLease();
+    if (this.isDelayingProgram && (isHashed || isExpired)) this.#delay = void this.#endLease();
+    if (this.isDelayingProgram && this.#delay?.blocksOtherWriters) this.#endLease();
     this.#guardSwitch();
     this.orphanedLog?.observe();
     return this.#locks.size > 0 || this.#lease !== undefined ||

@@ -1,6 +1,6 @@
 /** The thread of a `JournalFollower`. Import it with `import()`, so that the compiled binary has it as a module of its own. */
 import { close, closeSync } from "node:fs";
-import { SECOND } from "../../base/mod.ts";
+import { SECOND, tolerating } from "../../base/mod.ts";
 import { IN, Inotify } from "../../host/sys/file_events/mod.ts";
 import { requestShortSlices } from "../../host/sys/mod.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
@@ -40,7 +40,7 @@ async function follow(job: JournalJob): Promise<void> {
   using folder = new ConfinedFolder(job.location);
   using watch = new JournalWatch({
     takeEvents: () => takeEvents(inotify, job),
-    openJournal: () => folder.openFile(job.journalName),
+    openJournal: () => tolerating(["EAGAIN"], () => folder.openFile(job.journalName)),
     // The last close of a removed journal frees its blocks, and may wait for the disk during the whole next commit.
     closeJournal: (fd) => {
       if (closing === CLOSING_MAX) return closeSync(fd);

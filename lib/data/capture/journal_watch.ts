@@ -44,6 +44,7 @@ export class JournalWatch implements Disposable {
   #write: "latest" | "outdated" | undefined;
   /** Whether the journal was written after its last close. A journal that a crash has left explains no write. */
   #hasWriter = false;
+  #lastEvent: JournalEvent | undefined;
 
   constructor(private readonly ports: JournalWatchPorts) {}
 
@@ -63,6 +64,8 @@ export class JournalWatch implements Disposable {
         events.find((event) => event === "journal written" || event === "journal removed") === "journal written";
       this.#accept(mayBeLaterTransaction ? undefined : found);
     }
+    // An open descriptor would prevent the lease of `JournalDelay`.
+    if (this.#lastEvent === "journal closed" && this.#transaction === undefined) this.#close();
   }
 
   [Symbol.dispose](): void {
@@ -70,6 +73,7 @@ export class JournalWatch implements Disposable {
   }
 
   #onEvent(event: JournalEvent): void {
+    this.#lastEvent = event;
     if (event === "database written") {
       if (this.#hasWriter) this.#write ??= "latest";
       else this.ports.written.addFrom(0);

@@ -11,6 +11,8 @@ const MAGIC = "SQLite format 3\0";
 const JOURNAL_MAGIC_BYTES = 8;
 const ATTEMPTS_MAX = 100;
 const PAUSE_MS = 5;
+/** The error of opening a journal on which the agent has a lease. Such a journal has no records. */
+export const LEASED = "EAGAIN";
 
 /**
  * Copies a SQLite database in rollback-journal mode between two transactions. A lock would make the service's writes
@@ -52,7 +54,7 @@ export function stampOf(path: string): string {
 
 /** Whether a SQLite database has a write transaction in progress, or one that a crash interrupted. */
 function isChanging(path: string): boolean {
-  return /[^\0]/.test(textAt(`${path}-journal`, 0, JOURNAL_MAGIC_BYTES));
+  return /[^\0]/.test(tolerating([LEASED], () => textAt(`${path}-journal`, 0, JOURNAL_MAGIC_BYTES)) ?? "");
 }
 
 /** Reads a range of a file as Latin-1. The result is empty for a missing file, and shorter at the end of the file. */

@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { tolerating } from "../../../base/mod.ts";
 import { GONE } from "../non_utf8_paths.ts";
 import { copyWithin } from "../open_within_folder.ts";
-import { stampOf, textAt } from "./copy_between_writes.ts";
+import { LEASED, stampOf, textAt } from "./copy_between_writes.ts";
 
 /**
  * The maximum number of copy attempts. A log is reset about every thousand pages, so one succeeds unless the service
@@ -49,7 +49,7 @@ function generationOf(path: string): string {
 
 function copyIfThere(source: string, target: string, within: string): void {
   rmSync(target, { force: true });
-  tolerating(GONE, () => copyWithin(source, target, within));
+  tolerating([...GONE, LEASED], () => copyWithin(source, target, within));
 }
 
 /**

@@ -1,5 +1,6 @@
 import { Database } from "bun:sqlite";
 import { expect } from "bun:test";
+import { readFileSync } from "node:fs";
 
 /** A connection in a process of its own. In the test's process, the capture's descriptors would drop its locks. */
 export class SqlProcess implements AsyncDisposable {
@@ -8,6 +9,11 @@ export class SqlProcess implements AsyncDisposable {
 
   constructor(path: string) {
     this.#child = Bun.spawn([process.execPath, import.meta.path, path], { ipc: (answer) => this.#onAnswer(answer) });
+  }
+
+  /** Whether a file lease blocks the process. */
+  get waitsForLease(): boolean {
+    return new RegExp(`BREAKER +\\w+ +${this.#child.pid} `).test(readFileSync("/proc/locks", "utf8"));
   }
 
   /** Runs each text, and expects no error. After "close" the next one opens the database again. */

@@ -2,7 +2,7 @@ import { closeSync } from "node:fs";
 import { orElse, SECOND } from "../../../base/mod.ts";
 
 /**
- * A read lease that ends in time even if this process freezes. Linux would keep a writer's `open` waiting for 45 s.
+ * A file lease that ends in time even if this process freezes. Linux would keep a writer's `open` waiting for 45 s.
  *
  * A lease lasts until the last descriptor of its open file is closed, so a `sleep` process gets the only one. If that
  * process cannot start, this one keeps the descriptor, and only disposing ends the lease.
@@ -11,7 +11,7 @@ export class ExpiringLease implements Disposable {
   #fd: number | undefined;
   readonly #sleep: Bun.Subprocess | undefined;
 
-  /** Takes ownership of `fd`, for which `tryLeaseShared` has succeeded. `limitMs` is rounded up to whole seconds. */
+  /** Takes ownership of `fd`, which has a lease. `limitMs` is rounded up to whole seconds. */
   constructor(fd: number, limitMs: number) {
     this.#fd = fd;
     const command = ["sleep", String(Math.ceil(limitMs / SECOND))];

@@ -12,6 +12,7 @@ export {
   type ByteRange,
   isOpenForWriting,
   lockOn,
+  tryLeaseExclusive,
   tryLeaseShared,
   tryLockShared,
 } from "./other_writers.ts";

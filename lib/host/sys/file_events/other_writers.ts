@@ -26,10 +26,19 @@ export function tryLockShared(fd: number, range: ByteRange): boolean {
 
 /** Takes a read lease, unless the file is open for writing. Until `fd` is closed, a process that opens it for writing waits. */
 export function tryLeaseShared(fd: number): boolean {
+  return tryLease(fd, F_RDLCK);
+}
+
+/** Takes a write lease, unless the file is open elsewhere. Until `fd` is closed, every `open` waits, or fails with O_NONBLOCK. */
+export function tryLeaseExclusive(fd: number): boolean {
+  return tryLease(fd, F_WRLCK);
+}
+
+function tryLease(fd: number, type: number): boolean {
   const { fcntl } = fileFunctions();
   // Use SIGURG, which is ignored, to signal a broken lease. The default, SIGIO, would kill this process.
   fcntl(fd, F_SETSIG, SIGURG);
-  return fcntl(fd, F_SETLEASE, F_RDLCK) === 0;
+  return fcntl(fd, F_SETLEASE, type) === 0;
 }
 
 /**
