@@ -39,7 +39,8 @@ export function bubblewrapConfiner(view: SandboxView, launcher: readonly string[
       if (view === "machine") return enclose(plan, { ...worker, command: withSignalsScoped(launcher, worker.command) });
       const isBounded = plan.limits.memoryBytes !== undefined && boundsTemporaryFiles();
       const launch = enclose(isBounded ? plan : { ...plan, limits: {} }, worker);
-      if (!guardsDevices(view)) return launch;
+      // The worker of an image guards the devices itself, which saves the start of a launcher.
+      if (plan.container !== undefined || !guardsDevices(view)) return launch;
       return { ...launch, command: [...launcher, DEVICES_ONLY, String(launch.files.length), ...launch.command] };
     },
   };

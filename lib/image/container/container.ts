@@ -2,8 +2,8 @@ import { lstatSync } from "node:fs";
 import { join, posix } from "node:path";
 import { filledTemplates, plainVariables, toCellError } from "../../base/mod.ts";
 import { FIRST_FILE, type Launch } from "../../host/sandbox/mod.ts";
-import { anonymousFile, type ProcessTree, seccompFilter } from "../../host/sys/mod.ts";
-import { mountProc } from "../../host/sys/namespaces/mod.ts";
+import { anonymousFile, ownsDevices, type ProcessTree, seccompFilter } from "../../host/sys/mod.ts";
+import { mountProc, remountDevicesReadOnly } from "../../host/sys/namespaces/mod.ts";
 import { holdRoot } from "../store/mod.ts";
 import { assertExecutable, containerOptions, type ContainerProcess, fullCommand } from "./container_command.ts";
 import { CONTAINER_ADDRESS, networkFiles, setUpNetwork, tunnelAddress } from "./container_network.ts";
@@ -65,6 +65,8 @@ export class Container {
     process.umask(0o022);
     holdRoot(order.root);
     mountProc();
+    // Under an agent of root, the image's user owns the machine's devices.
+    if (ownsDevices()) remountDevicesReadOnly();
     setUpNetwork(order.hasOutbound, log);
     await container.renewRoot();
     return container;

@@ -31,6 +31,11 @@ export function canMount(): boolean {
  */
 export function makeDevicesReadOnly(): void {
   systemCall("making a mount namespace", "unshare", CLONE_NEWNS);
+  remountDevicesReadOnly();
+}
+
+/** Like `makeDevicesReadOnly`, for a process that already has a mount namespace of its own. */
+export function remountDevicesReadOnly(): void {
   for (const [point, flags] of deviceMounts()) {
     systemCall(`making ${point} read-only`, "mount", 0, Buffer.from(`${point}\0`), 0, REMOUNT_READ_ONLY | flags);
   }

@@ -1,3 +1,4 @@
 /** Mounts and routes for a process that is root in namespaces of its own. Only on Linux. */
+export { remountDevicesReadOnly } from "../confinement/read_only_devices.ts";
 export { bindMount, makeMountReadOnly, mountOverlay, mountProc, unmount } from "./mounts.ts";
 export { addLocalAddress, allowLowPorts, rejectRoute } from "./network_setup.ts";
