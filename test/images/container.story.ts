@@ -13,6 +13,14 @@ import { type Finished, until } from "../harness/mod.ts";
 const isSkipped = lacksTools("bwrap", "busybox", "slirp4netns", "ip", "setpriv") ||
   (!canMount() && skipsWithout("root that may mount"));
 const MACHINE_ADDRESS = "192.0.2.1";
+/** Like systemd-resolved, it listens on the machine's loopback. It knows one name. */
+const RESOLVER = `await Bun.udpSocket({ hostname: "127.0.0.53", port: 53, socket: { data(socket, query, port, host) {
+  const end = query.indexOf(0, 12) + 5;
+  const isKnown = query.includes("\\x07machine\\x04home\\x04test\\0\\0\\x01");
+  const record = isKnown ? [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 0, 0, 4, ${MACHINE_ADDRESS.split(".")}] : [];
+  const header = [query[0], query[1], 0x81, 0x80, 0, 1, 0, Number(isKnown), 0, 0, 0, 0];
+  socket.send(Buffer.from([...header, ...query.subarray(12, end), ...record]), port, host);
+} } }); console.log("listening")`;
 const ENTRYPOINT = `#!/bin/sh -e
 chown 999:999 /data
 echo "started as $(id -un)" >/dev/stdout
@@ -72,8 +80,10 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
     writeImage(at("image"), at("outside"));
     copyFileSync(machine.binary, at("cell"));
     chownSync(machine.folder, uid, uid);
-    const network = `ip link set lo up && ip address add ${MACHINE_ADDRESS}/32 dev lo && exec "$@"`;
-    await machine.ok(["up"], { command: ["unshare", "-n", "sh", "-c", network, "-", ...asUser()] });
+    machine.write("resolv.conf", "nameserver 127.0.0.53\nsearch home.test\n");
+    const network = `mount --bind ${at("resolv.conf")} /etc/resolv.conf &&
+      ip link set lo up && ip address add ${MACHINE_ADDRESS}/32 dev lo && exec "$@"`;
+    await machine.ok(["up"], { command: ["unshare", "-mn", "sh", "-c", network, "-", ...asUser()] });
     machine.write("web/app/code", "packed\n");
     const settings = `volumes = ["/data", "/app/uploads"]
       mounts = { "/app" = "app", "/away/code" = "app/code" }
@@ -112,6 +122,10 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
     expect((await cell("deploy", source("db", server))).stderr).toContain("web:80 cannot lead to web");
     await ok("deploy", source("db", `${server}\nport = 5432`));
     expect(await sh("db", "echo $WEB_PORT; wget -qO- http://web/cgi-bin/peer")).toBe("80\n10.0.2.100 web\n");
+    // nc closes its direction at the end of its input.
+    expect(await sh("db", "printf 'GET /cgi-bin/peer HTTP/1.1\\r\\nHost: web\\r\\n\\r\\n' | nc web 80")).toContain(
+      "10.0.2.100 web",
+    );
     expect(await sh("web", "until wget -qO- http://db:5432/cgi-bin/peer; do sleep 0.1; done")).toBe("10.0.2.100 db\n");
   });
 
@@ -143,7 +157,7 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
   });
 
   test.skipIf(outboundProblem() !== undefined)(
-    "an image reaches the network, but not the machine's loopback",
+    "an image reaches the network and its names, but not the machine's loopback",
     async () => {
       machine.write(
         "plain/cell.toml",
@@ -151,9 +165,21 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
       );
       await ok("deploy", at("plain"));
       await ok("deploy", source("closed", '[cell.http]\n[cell.capsid]\nnetwork = "cluster"'));
-      const script = `for host in ${MACHINE_ADDRESS} 127.0.0.1 10.0.2.2 10.0.2.3; do
+      const workers = JSON.parse(await ok("ps", "plain", "--json")) as { pid: number }[];
+      await using resolver = Bun.spawn([
+        "nsenter",
+        "-n",
+        "-t",
+        String(workers[0]!.pid),
+        process.execPath,
+        "-e",
+        RESOLVER,
+      ]);
+      await resolver.stdout.getReader().read();
+      const reached = [MACHINE_ADDRESS, "machine.home.test", "machine"];
+      const script = `for host in ${reached.join(" ")} 127.0.0.1 10.0.2.2 10.0.2.3; do
       if timeout 5 wget -qO /dev/null http://$host:8099/cell.toml; then echo $host; fi; done`;
-      expect([await sh("web", script), await sh("closed", script)]).toEqual([`${MACHINE_ADDRESS}\n`, ""]);
+      expect([await sh("web", script), await sh("closed", script)]).toEqual([`${reached.join("\n")}\n`, ""]);
     },
   );
 
