@@ -4,7 +4,6 @@ import { machine } from "node:os";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
-import type { DataStatus } from "../../lib/service/agent_api/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { ADDRESSES } from "../harness/home_network.ts";
 import { run } from "../harness/install_tool.ts";
@@ -104,7 +103,7 @@ test.skipIf(whyNoHomeStage() !== undefined || lacksTools("git", "ssh", "curl") |
     const [lost, other] = await nodeOf("gitea") === "ann" ? ["ann", "bob"] as const : ["bob", "ann"] as const;
     if (await nodeOf("broker") !== lost) await vps.ok(["move", "broker", other, lost]);
     await until(async () => {
-      const { copies = [] } = await vps.json<DataStatus>(["data", "gitea"]);
+      const { copies = [] } = await vps.json<{ copies?: { node: string; state: string }[] }>(["data", "gitea"]);
       return copies.some(({ node, state }) => node === other && state === "in sync");
     }, "a copy on the other board");
     await stage.cutPower(lost);
