@@ -1,10 +1,10 @@
 import { holdsWithin, Notifier, orElse, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { buildHere, readBuild } from "../../lib/project/build/mod.ts";
 import {
   type BuiltPackage,
   type FoundImage,
   programSettings,
   REGISTRY_LOGIN_SECRET,
-  runBuildCommand,
   type ServiceIdentity,
   serviceSource,
 } from "../../lib/project/package/mod.ts";
@@ -139,7 +139,8 @@ export class DevService {
     const { log, inspected, services } = this.context;
     const { name, folder, config } = this.identity;
     const tell = (line: string): void => log.say(name, line);
-    await runBuildCommand(folder, tell, undefined, tell).finally(() => {
+    const output = { tell, onOutput: tell };
+    await buildHere(readBuild(folder, output), output, (reference) => this.#obtainImage(reference)).finally(() => {
       if (config.build !== undefined) this.#isStale = this.#outputs.needsRepeat(this.inputs.changes(this.identity));
     });
     const source = serviceSource(folder, name);

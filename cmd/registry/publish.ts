@@ -1,6 +1,7 @@
 import { counted, OutcomeError } from "../../lib/base/mod.ts";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
-import { runBuildCommand, sourceEntry } from "../../lib/project/package/mod.ts";
+import { buildHere, readBuild } from "../../lib/project/build/mod.ts";
+import { sourceEntry } from "../../lib/project/package/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { parseDeployedName } from "../options/service_name.ts";
@@ -33,7 +34,7 @@ export function publishCommand(): AnyCommand {
     .action(async (path, { mirror, noMirror, name, json }) => {
       const registry = await import("../../lib/registry/mod.ts");
       const mirrors = noMirror ? [] : mirror?.map((text) => registry.mirrorText(text));
-      await runBuildCommand(path, say);
+      await buildHere(readBuild(path, { tell: say }), { tell: say });
       const entry = sourceEntry(path, name);
       warn(await verifyPins([entry.file]));
       const { sayLacking, sayUnreadable, withProposal } = await import("./signed_history_update.ts");

@@ -1,11 +1,11 @@
 import { constants } from "node:os";
 import { UsageError } from "../../lib/base/mod.ts";
 import { assertUserServiceName, claimName, markDescendants } from "../../lib/host/home/mod.ts";
+import { buildHere, readBuild } from "../../lib/project/build/mod.ts";
 import {
   commandWarnings,
   programSettings,
   releaseSettings,
-  runBuildCommand,
   serviceIdentity,
   type ServiceSource,
   serviceSource,
@@ -24,7 +24,7 @@ export async function builtSource(folder: string, name: string | undefined): Pro
   if (programSettings(serviceIdentity(folder, name).config).image !== undefined) {
     throw new UsageError(`an image runs under an agent, and cell run has none. Use: cell dev ${folder}`);
   }
-  await runBuildCommand(folder, (line) => say(line));
+  await buildHere(readBuild(folder, { tell: say }), { tell: say });
   return serviceSource(folder, name);
 }
 

@@ -7,6 +7,8 @@ import { type Labels, unmetCondition } from "./node_labels.ts";
 
 const PROGRAMS = "_programs";
 const PLATFORM = "_platform";
+/** Names the processor and the C library on Linux, such as "x64-musl". Cell 0.2.0 lacks this label. */
+const LIBC = "_libc";
 const BEFORE_RELEASE = "_before";
 const DATA = "_data";
 const CRON = "_cron";
@@ -84,11 +86,42 @@ export function machineConditions({ platform, program = "", isOnePerNode }: Mach
   ];
 }
 
+/** The platforms that Cell runs on. */
+export const NODE_PLATFORMS: readonly string[] = ["x64", "arm64"].flatMap((
+  arch,
+) => [`linux-${arch}-glibc`, `linux-${arch}-musl`, `darwin-${arch}`]);
+
+/** Returns the conditions that select some of `NODE_PLATFORMS`. Conditions have no "or", so they exclude the others. */
+export function platformConditions(platforms: readonly string[]): string[] {
+  const systems = new Set(platforms.map(withoutLibc));
+  const conditions = NODE_PLATFORMS.filter((one) => !platforms.includes(one)).map((other) => {
+    if (systems.has(withoutLibc(other))) return `${LIBC}!=${other.replace("linux-", "")}`;
+    return systems.size === 1 ? `${PLATFORM}=${[...systems][0]}` : `${PLATFORM}!=${withoutLibc(other)}`;
+  });
+  return [...new Set(conditions)];
+}
+
+/** Returns the condition that the nodes of one platform have a program. */
+export function programCondition(program: string, platform: string): string {
+  return `${LACKS}${program}@${platform}!=1`;
+}
+
+/** Returns the program that a result of `programsIn` requires on a platform; undefined if it concerns another one. */
+export function programOn(platform: string, required: string): string | undefined {
+  const only = NODE_PLATFORMS.find((one) => required.endsWith(`@${one}`));
+  if (only === undefined) return required;
+  return only === platform ? required.slice(0, -`@${only}`.length) : undefined;
+}
+
+function withoutLibc(platform: string): string {
+  return platform.split("-", 2).join("-");
+}
+
 /** Returns the labels for a machine's platform, features and missing programs, the most important label first. */
 export function machineLabels(platform: string, lacking: readonly string[]): Labels {
   return {
     [PROGRAMS]: "1",
-    [PLATFORM]: platform,
+    [PLATFORM]: withoutLibc(platform),
     ...platform.startsWith("linux-") && { [DATA]: "1" },
     [BEFORE_RELEASE]: "1",
     [CRON]: "1",
@@ -96,6 +129,7 @@ export function machineLabels(platform: string, lacking: readonly string[]): Lab
     [SPECIES]: "1",
     [FORMAT_8]: "1",
     ...Object.fromEntries(lacking.map((name) => [LACKS + name, "1"])),
+    ...platform !== withoutLibc(platform) && { [LIBC]: platform.replace("linux-", "") },
   };
 }
 
@@ -163,10 +197,15 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
       ? "runs a cell that is too old for [cell.data]"
       : `is ${labels[PLATFORM]}, and [cell.data] needs Linux`;
   }
+  if (unmet.startsWith(`${PLATFORM}!=`) || unmet.startsWith(LIBC)) {
+    return `is ${unmet.split("=")[1]}, for which the release was not built`;
+  }
   if (unmet.startsWith(PLATFORM)) {
     return `is ${labels[PLATFORM]}, and the ${hasImage ? "image" : "program"} is for ${unmet.split("=")[1]}`;
   }
   if (unmet.startsWith("arch=") && labels["arch"]) return `does not meet ${unmet}: it has arch=${labels["arch"]}`;
   const [program] = programsIn([unmet]);
-  return program === undefined ? `does not meet ${unmet}` : `lacks the program ${program}`;
+  return program === undefined
+    ? `does not meet ${unmet}`
+    : `lacks the program ${program.replace(/@(?:linux|darwin)-[\w-]+$/, "")}`;
 }

@@ -5,6 +5,7 @@
  *
  *     codegen/       `cell generate`: clients and models in other languages
  *     package/       `cell deploy`: packs sources into a package that is named by its hash
+ *     build/         runs `[cell] build`, once or for each platform of the nodes
  *     editor_setup/  writes the files that editors, type checkers and Node need in the project
  *     app/           an application: a folder of services that are deployed together
  *     import/        `cell import`: writes the settings of a project that was not made for Cell

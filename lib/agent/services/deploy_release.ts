@@ -53,7 +53,8 @@ export async function codeOf(
       `deploying ${service} to one node: ${COPIES_TEXT}. Deploy its source with cell deploy FOLDER`,
     );
   }
-  if (use !== "kept" || programSettings(manifest).command === undefined) assertRunsHere(manifest);
+  const isPlacedByPlatform = programSettings(manifest).command !== undefined || manifest.parts !== undefined;
+  if (use !== "kept" || !isPlacedByPlatform) assertRunsHere(manifest);
   // Skip this check for a built-in role, whose code is in the binary and not in the home.
   const why = roleOf(sha256) === undefined ? whyUnloadable(home()) ?? whyUnloadable(realpathSync(home())) : undefined;
   if (why !== undefined) {

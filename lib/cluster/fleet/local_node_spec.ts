@@ -1,8 +1,8 @@
-import { IMAGE_SUPPORT, type Labels, machineLabels, OPEN_FILES_SUPPORT, orElse } from "../../base/mod.ts";
+import { IMAGE_SUPPORT, type Labels, machineLabels, OPEN_FILES_SUPPORT, orElse, programOn } from "../../base/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import { canInterceptChildren } from "../../host/sys/file_calls/mod.ts";
 import { imageProblem } from "../../image/container/mod.ts";
-import { hasProgram } from "../../project/package/mod.ts";
+import { hasProgram, ownPlatform } from "../../project/package/mod.ts";
 import { type FleetCoreOptions, MANAGERS_BYTES_MAX } from "./core/mod.ts";
 
 /**
@@ -35,9 +35,14 @@ export function ownMachineLabels(programs: readonly string[]): Labels {
       ? orElse(imageProblem, undefined)
       : !(program === OPEN_FILES_SUPPORT
         ? orElse(() => canInterceptChildren([process.execPath, "__intercept"]), true)
-        : hasProgram(program))
+        : isProvided(program))
   );
-  return { arch: process.arch, ...machineLabels(`${process.platform}-${process.arch}`, lacking) };
+  return { arch: process.arch, ...machineLabels(ownPlatform(), lacking) };
+}
+
+function isProvided(required: string): boolean {
+  const program = programOn(ownPlatform(), required);
+  return program === undefined || hasProgram(program);
 }
 
 /**

@@ -27,6 +27,6 @@ export async function findImage(agent: AgentClient, request: ImageRequest, folde
   return foundImage(summary!);
 }
 
-function foundImage({ digest, platforms, ...defaults }: ImageSummary): FoundImage {
-  return { pinned: { digest, platforms }, defaults };
+function foundImage({ digest, platforms, runtime, ...defaults }: ImageSummary): FoundImage {
+  return { pinned: { digest, platforms }, defaults, runtime };
 }

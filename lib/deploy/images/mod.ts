@@ -9,3 +9,4 @@
  */
 export { findImage } from "./find_image.ts";
 export { shipImage, shipToCopies, showingProgress } from "./ship_image.ts";
+export { joinImages } from "./join_images.ts";

@@ -12,6 +12,8 @@ export const FINDING_LEVELS = {
   "guards-kept": "note",
   "macro-expansion": "warning",
   "processes-ignored": "warning",
+  "native-misfit": "warning",
+  "platform-assumed": "warning",
   "untrusted-file": "warning",
   "variable-replaced": "warning",
 

@@ -1,63 +1,136 @@
 import { statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { shortName, UsageError } from "../../base/mod.ts";
+import { mapConcurrent, shortName, UsageError } from "../../base/mod.ts";
 import { findAbove, passedOver } from "../../host/file_trust/mod.ts";
 import { appVariables, stageVariables } from "../../host/home/mod.ts";
+import { type Build, buildOnce, buildVariables, readBuild } from "../../project/build/mod.ts";
 import { verifyPins } from "../../project/macros/mod.ts";
 import {
   buildPackage,
-  buildVariables,
   type BuiltPackage,
+  type FoundImage,
   isShortOfRoom,
+  ownPlatform,
   packRole,
+  programSettings,
   REGISTRY_LOGIN_SECRET,
-  runBuildCommand,
+  serviceIdentity,
   serviceSource,
+  sourceFolder,
 } from "../../project/package/mod.ts";
 import { connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { type RoleEntry, roleSchema } from "../../service/role/mod.ts";
 import { replacedVariableWarnings } from "../consequences/mod.ts";
-import { type DeployContext, type DeployOptions, type Release, report, TaskProgress } from "../model/mod.ts";
+import {
+  type DeployContext,
+  type DeployOptions,
+  type Release,
+  report,
+  type Target,
+  TaskProgress,
+} from "../model/mod.ts";
 import { carriesOver } from "./carry_over.ts";
 import { deployedPackage } from "./deployed_package.ts";
 import { ignoredConfigWarning } from "./ignored_config_warning.ts";
 import { InheritedGuards } from "./inherited_guards.ts";
+import { buildForPlatforms, type PlatformBuild } from "./platform_builds.ts";
+import { sizeOf } from "./request.ts";
+import { buildKey, withSharedVariables } from "./shared_builds.ts";
+
+/** The number of services packed concurrently. Each may start a child process that test-loads npm packages. */
+const PACKS_AT_ONCE = 2;
+
+/** The facts about a deploy that packing needs. */
+interface Packing {
+  readonly options: DeployOptions;
+  readonly target: Target;
+  readonly guards: InheritedGuards;
+}
 
 /**
- * Runs a source's `[cell] build` command, and installs its missing dependencies. For an application, the installation
- * is a step of the plan instead, so that it comes after the checks.
+ * Runs the sources' `[cell] build` as far as it is the same for all platforms, and returns the build of each. It also
+ * installs their missing dependencies. For an application, that is a step of the plan instead, after the checks.
  */
-export async function prepareSource(
+export async function prepareSources(
   context: DeployContext,
-  { source, name, stage, app, isInApp = false }: Release,
+  releases: readonly Release[],
   { on, dryRun, variables }: DeployOptions,
-): Promise<void> {
-  if (typeof source !== "string") return;
-  report(context, "untrusted-file", undefined, new Set(passedOver(source)));
-  // The build fetches the schemas of imported services, so it must know which services the stage shares with
-  // production, and which have a prefix.
-  Object.assign(process.env, stageVariables(stage), appVariables(app), buildVariables(variables));
-  await runBuildCommand(source, (line) => report(context, "build-command", undefined, line), stage);
-  await context.provideDependencies(source, name && shortName(name, { app }), {
-    dryRun,
-    node: on,
-    isDeferred: isInApp,
+): Promise<(Build | undefined)[]> {
+  const output = { tell: (line: string): void => report(context, "build-command", undefined, line) };
+  const builds = releases.map(({ source, stage }) => {
+    if (typeof source !== "string") return undefined;
+    report(context, "untrusted-file", undefined, new Set(passedOver(source)));
+    return readBuild(source, output, stage);
+  }).map((build, _, all) => build && withSharedVariables(build, all));
+  const due = new Set(builds.map((build) => build && buildKey(build)));
+  for (const [index, { source, name, stage, app, isInApp = false }] of releases.entries()) {
+    if (typeof source !== "string") continue;
+    // The build fetches the schemas of imported services, so it must know which services the stage shares with
+    // production, and which have a prefix.
+    Object.assign(process.env, stageVariables(stage), appVariables(app), buildVariables(variables));
+    const build = builds[index];
+    if (build !== undefined && due.delete(buildKey(build))) await buildOnce(build, output);
+    await context.provideDependencies(source, name && shortName(name, { app }), {
+      dryRun,
+      node: on,
+      isDeferred: isInApp,
+    });
+  }
+  return builds;
+}
+
+/** Builds the packages of prepared sources, and reports their warnings. Throws if a source has errors. */
+export async function buildReleases(
+  context: DeployContext,
+  releases: readonly Release[],
+  builds: readonly (Build | undefined)[],
+  packing: Packing,
+): Promise<BuiltPackage[]> {
+  const { options, guards } = packing;
+  assertNoLogin(options.variables);
+  if (context.remote === undefined && isShortOfRoom()) await makeRoom();
+  const planned = releases.map((release, index) => platformBuildOf(context, release, builds[index], builds, packing));
+  const wanted = planned.filter((one) => one !== undefined);
+  const joined = wanted.length === 0 ? [] : await buildForPlatforms(context, wanted);
+  return await mapConcurrent([...releases.entries()], PACKS_AT_ONCE, async ([index, release]) => {
+    const { source, name } = release;
+    const built = joined[wanted.findIndex((one) => one === planned[index])] ??
+      (typeof source === "string" ? await pack(context, source, release, guards) : await rolePackage(source, name));
+    reportWarnings(context, release, built, options);
+    return built;
   });
 }
 
-/** Builds the package of a prepared source, and reports its warnings. Throws if the source has errors. */
-export async function buildRelease(
+/** Returns undefined unless the source is built for each platform. A program without a build uses that of its folder. */
+function platformBuildOf(
   context: DeployContext,
   release: Release,
+  own: Build | undefined,
+  all: readonly (Build | undefined)[],
+  { options, target, guards }: Packing,
+): PlatformBuild | undefined {
+  const { source, name, stage, isInApp } = release;
+  if (typeof source !== "string" || !all.some((one) => one?.perTarget.length)) return undefined;
+  const identity = serviceIdentity(source, name, stage);
+  const { image, command } = programSettings(identity.config);
+  const build = own ??
+    all.find((one) =>
+      one?.folder === sourceFolder(identity) && one.image === image?.reference && (image ?? command) !== undefined
+    );
+  if (!build?.perTarget.length) return undefined;
+  return {
+    build,
+    choice: { service: identity.name, target, where: sizeOf(options, identity.config.cluster, isInApp).where },
+    pack: (platform, found) => pack(context, source, release, guards, platform, found),
+  };
+}
+
+function reportWarnings(
+  context: DeployContext,
+  { source, isInApp }: Release,
+  built: BuiltPackage,
   { variables }: DeployOptions,
-  guards: InheritedGuards,
-): Promise<BuiltPackage> {
-  const { source, name, isInApp } = release;
-  assertNoLogin(variables);
-  if (context.remote === undefined && isShortOfRoom()) await makeRoom();
-  const built = typeof source === "string"
-    ? await build(context, source, release, guards)
-    : await rolePackage(source, name);
+): void {
   const { service, config, folder } = built;
   report(context, "build-warning", service, built.warnings);
   if (!variables && !isInApp) report(context, "env-file-unread", service, unreadEnvFiles(built));
@@ -67,7 +140,6 @@ export async function buildRelease(
     report(context, "config-ignored", service, ignoredConfigWarning(source, folder));
   }
   report(context, "build-note", service, built.notes);
-  return built;
 }
 
 /** Builds the package of a built-in role. */
@@ -87,11 +159,13 @@ async function makeRoom(): Promise<void> {
   await unlessTooOld(agent.makeRoom());
 }
 
-async function build(
+async function pack(
   context: DeployContext,
   path: string,
   { name, stage, app, isInApp }: Release,
   guards: InheritedGuards,
+  platform: string = ownPlatform(),
+  image?: FoundImage,
 ): Promise<BuiltPackage> {
   const source = serviceSource(path, name, stage);
   assertNoLogin(source.config.env);
@@ -102,13 +176,15 @@ async function build(
   const built = await buildPackage(path, {
     schemaCommand: context.selfCommand("__schema"),
     macroCommand: context.selfCommand("__macros"),
-    trialCommand: context.selfCommand("__trial"),
+    // This machine cannot test-load the npm packages of another platform.
+    ...platform === ownPlatform() && { trialCommand: context.selfCommand("__trial") },
     ...(name === undefined ? {} : { name }),
     // The build asks for the guards only if the source has no cell.toml.
     ...carriesOver("guards", { hasConfig: false, isInApp }) && { guardsOf: (service: string) => guards.of(service) },
     deployedPackageOf: (service) => deployedPackage(context.agent, service),
-    findImage: async (reference, { name: service, folder }) =>
-      (await import("../images/mod.ts")).findImage(context.agent, { service, reference }, folder),
+    findImage: async (reference, { name: service }) =>
+      image ??
+        (await import("../images/mod.ts")).findImage(context.agent, { service, reference }, sourceFolder(source)),
     stage,
     app,
   });
@@ -124,7 +200,7 @@ async function build(
 function unreadEnvFiles({ service, folder, config }: BuiltPackage): string[] {
   if (folder === undefined || config.files?.includes(".env")) return [];
   const project = dirname(findAbove(folder, "package.json").path ?? join(folder, "package.json"));
-  const found = [folder, project].map((place) => join(place, ".env")).find((path) =>
+  const found = [folder, sourceFolder({ folder, config }), project].map((place) => join(place, ".env")).find((path) =>
     statSync(path, { throwIfNoEntry: false })?.isFile()
   );
   if (found === undefined) return [];

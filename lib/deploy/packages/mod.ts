@@ -1,6 +1,7 @@
 /** Builds and uploads a package, and makes the request for it. `carry_over.ts` says which settings a deploy keeps. */
-export { buildRelease, prepareSource } from "./build.ts";
+export { buildReleases, prepareSources } from "./build.ts";
 export { InheritedGuards } from "./inherited_guards.ts";
+export { checkNativeCode } from "./native_check.ts";
 export { requestOf, sizeOf } from "./request.ts";
 export { deployPackage, namingBreaks, previewPackage, refusalOf, startRole } from "./submit.ts";
 export { sendPackage } from "./upload.ts";

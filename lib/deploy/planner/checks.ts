@@ -3,6 +3,7 @@ import { assertCapsidPaths, programSettings } from "../../project/package/mod.ts
 import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn, membersOf } from "../app/mod.ts";
 import { type Context, report } from "../model/mod.ts";
+import { checkNativeCode, sizeOf } from "../packages/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
 import { checkData } from "./data_consequences.ts";
 import type { Draft } from "./draft.ts";
@@ -41,6 +42,7 @@ const CHECKS: readonly Check[] = [
   { run: checkPrefix, alone: ["built"], inApp: ["read", "locked"] },
   { run: checkGuards, alone: ["built"], inApp: [] },
   { run: checkDatabases, alone: ["built"], inApp: ["built"] },
+  { run: checkNativeFiles, alone: ["built"], inApp: ["built"] },
   { run: checkHosts, alone: [], inApp: ["built"] },
   { run: checkPublicPorts, alone: ["built"], inApp: ["built"] },
   { run: checkUses, alone: ["built"], inApp: ["built"] },
@@ -90,6 +92,13 @@ async function checkStopped(context: Context, { services, options }: Draft): Pro
     const isStopped = (kept ?? await findKept(agent, service))?.isStopped ??
       (await agent.status()).services.some(({ name, state }) => name === service && state === "stopped");
     if (isStopped) report(context, "starts-stopped", service, `${service} is stopped, and this deploy starts it`);
+  }
+}
+
+async function checkNativeFiles(context: Context, { scope, target, packages, options }: Draft): Promise<void> {
+  for (const built of packages) {
+    const { where } = sizeOf(options, built.config.cluster, scope !== undefined);
+    await checkNativeCode(context, built, { service: built.service, target, where }, options);
   }
 }
 

@@ -1,4 +1,4 @@
-import { mapConcurrent, prefixedName } from "../../base/mod.ts";
+import { prefixedName } from "../../base/mod.ts";
 import { appFolderAround } from "../../project/app/mod.ts";
 import {
   type AppLock,
@@ -21,16 +21,13 @@ import type {
   Step,
   Target,
 } from "../model/mod.ts";
-import { buildRelease, InheritedGuards, prepareSource, requestOf } from "../packages/mod.ts";
+import { buildReleases, InheritedGuards, prepareSources, requestOf } from "../packages/mod.ts";
 import { previewRelease, withGivenFlags } from "../targets/mod.ts";
 import { runChecks } from "./checks.ts";
 import type { AppOverview, Draft, PlannedService, Subject } from "./draft.ts";
 import { previewApp, reportOrder } from "./preview_app.ts";
 import { releasesIn, stepsOf } from "./steps.ts";
 import { generatedSecretsOf, planSecrets } from "../secrets/mod.ts";
-
-/** The number of services packed concurrently. Each may start a child process that test-loads npm packages. */
-const PACKS_AT_ONCE = 2;
 
 /** The steps of a deploy. An application's plan holds its lock, so that it stays valid until it is disposed. */
 export interface Plan extends AsyncDisposable {
@@ -119,10 +116,10 @@ async function partsOf(
 }
 
 async function build(context: DeployContext, draft: Draft, releases: readonly Release[]): Promise<Draft> {
-  const { scope, options, guards } = draft;
-  for (const release of releases) await prepareSource(context, release, options);
+  const { scope, options } = draft;
+  const builds = await prepareSources(context, releases, options);
   const schemas = scope === undefined ? draft.schemas : await readAppTypes(context, scope);
-  const packages = await mapConcurrent(releases, PACKS_AT_ONCE, (one) => buildRelease(context, one, options, guards));
+  const packages = await buildReleases(context, releases, builds, draft);
   return { ...draft, schemas, packages };
 }
 

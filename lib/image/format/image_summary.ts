@@ -1,5 +1,13 @@
 import type { Image } from "./survey_image.ts";
 
+/** The C library and the interpreters of an image, as far as its configuration tells them. */
+export interface ImageRuntime {
+  isMusl: boolean;
+  /** Such as "3.12". Like `node`, it is empty if it is unknown. */
+  python: string;
+  node: string;
+}
+
 /** The facts about an image that a deploy records in its package. */
 export interface ImageSummary {
   digest: string;
@@ -10,6 +18,7 @@ export interface ImageSummary {
   ports: number[];
   /** Empty if the image names none. */
   stopSignal: string;
+  runtime: ImageRuntime;
 }
 
 /** Sums an image up. A volume or a port of any platform counts for all, because a service may move between them. */
@@ -21,5 +30,11 @@ export function summaryOf({ digest, platforms }: Image): ImageSummary {
     volumes: [...new Set(configs.flatMap(({ volumes }) => volumes))],
     ports: [...new Set(configs.flatMap(({ ports }) => ports))],
     stopSignal: configs[0]!.stopSignal,
+    runtime: {
+      isMusl: platforms.some(({ isAlpine }) => isAlpine),
+      // The official images set these variables.
+      python: /^\d+\.\d+/.exec(configs[0]!.env["PYTHON_VERSION"] ?? "")?.[0] ?? "",
+      node: /\d+\.\d+\.\d+/.exec(configs[0]!.env["NODE_VERSION"] ?? "")?.[0] ?? "",
+    },
   };
 }

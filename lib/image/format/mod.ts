@@ -18,4 +18,4 @@ export {
   parseImageReference,
   type RegistryReference,
 } from "./reference.ts";
-export { type ImageSummary, summaryOf } from "./image_summary.ts";
+export { type ImageRuntime, type ImageSummary, summaryOf } from "./image_summary.ts";

@@ -6,6 +6,8 @@ import { IMAGE_BYTES_MAX, LAYERS_MAX, MANIFESTS_MAX } from "./limits.ts";
 import { CONFIG_TYPES, LAYER_TYPE, MANIFEST_TYPES } from "./media_types.ts";
 import { type Platform, PLATFORMS } from "./platform.ts";
 
+const ALPINE_STEP = /\balpine-minirootfs|\bapk (?:--\S+ )*add\b/;
+
 /** A tar archive of changes to the root. */
 export interface Layer extends Descriptor {
   readonly isCompressed: boolean;
@@ -16,6 +18,8 @@ export interface PlatformImage {
   readonly platform: Platform;
   readonly manifest: Descriptor;
   readonly config: ImageConfig;
+  /** Set if its history shows that it is based on Alpine Linux. */
+  readonly isAlpine?: true;
   /** The lowest comes first. */
   readonly layers: Layer[];
 }
@@ -87,6 +91,7 @@ export function surveyImage(
       platform,
       manifest: { digest: next.digest, size: document.size },
       config: parseImageConfig(fieldsOf(config["config"], "config")),
+      ...ALPINE_STEP.test(JSON.stringify(config["history"] ?? [])) && { isAlpine: true },
       layers: layersOf(document.fields),
     });
   }

@@ -11,6 +11,8 @@ import { type ImageDefaults, withImageDefaults } from "./config/image_defaults.t
 import type { StoredPackage } from "./store/package_draft.ts";
 import { packCode, type PackedCode } from "./pack_bundle_or_tree.ts";
 import { checkoutWarnings } from "./checkout_warnings.ts";
+import type { NativeCode } from "./native_code.ts";
+import type { ImageRuntime } from "../../image/format/mod.ts";
 import { recordImports } from "./record_imports.ts";
 import type { ServiceConfig } from "./config/service_config.ts";
 import { programEvents, programSchema, withProxyMethods } from "../../service/proxy_protocol/mod.ts";
@@ -74,6 +76,7 @@ export interface BuildOptions {
 export interface FoundImage {
   readonly pinned: PinnedImage;
   readonly defaults: ImageDefaults;
+  readonly runtime?: ImageRuntime | undefined;
   /** The real path of a local image's folder or archive. */
   readonly path?: string;
 }
@@ -93,6 +96,9 @@ export interface BuiltPackage extends StoredPackage, Pick<ReadResult, "events" |
   readonly notes: readonly string[];
   /** The folder that may hold the cell.toml; undefined for a role. */
   readonly folder?: string;
+  /** The native code that a deploy has yet to compare with the nodes. */
+  readonly nativeCode?: readonly NativeCode[];
+  readonly foundImage?: FoundImage | undefined;
 }
 
 /** The maximum number of build attempts while a file's types keep changing because it is being edited. */
@@ -175,7 +181,7 @@ async function buildFolder(source: ServiceIdentity, options: BuildOptions): Prom
   const events = programEvents(settings);
   const stored = await store(name, options, config, schema, code, {
     entry: settings.image?.reference ?? settings.command?.[0] ?? "",
-    ...image && { image },
+    ...image && { image: image.pinned },
     defaultClass: false,
     origins: {},
     remoteImports: {},
@@ -193,6 +199,7 @@ async function buildFolder(source: ServiceIdentity, options: BuildOptions): Prom
     warnings,
     notes,
     folder,
+    foundImage: image,
     ...events && { events },
   };
 }
@@ -201,7 +208,7 @@ async function buildFolder(source: ServiceIdentity, options: BuildOptions): Prom
 async function packProgram(
   source: ServiceIdentity,
   { findImage }: BuildOptions,
-): Promise<{ code: PackedCode; config: ServiceConfig; image?: PinnedImage }> {
+): Promise<{ code: PackedCode; config: ServiceConfig; image?: FoundImage }> {
   const { packFolder, packMounts } = await import("./unbundled/mod.ts");
   const folder = realpathSync(sourceFolder(source));
   const reference = programSettings(source.config).image?.reference;
@@ -209,10 +216,11 @@ async function packProgram(
   if (findImage === undefined) {
     throw new CellError("INVALID_ARGUMENT", `${source.name} has an image. Only cell deploy and cell dev take one`);
   }
-  const { pinned, defaults, path } = await findImage(reference, source);
+  const image = await findImage(reference, source);
+  const { defaults, path } = image;
   const { config, warnings } = withImageDefaults(source.config, defaults);
   const code = packMounts(folder, config, path);
-  return { code: { ...code, warnings: [...warnings, ...code.warnings] }, config, image: pinned };
+  return { code: { ...code, warnings: [...warnings, ...code.warnings] }, config, image };
 }
 
 async function store(
@@ -225,7 +233,7 @@ async function store(
     PackageManifest,
     "entry" | "defaultClass" | "origins" | "remoteImports" | "imports" | "events" | "image"
   >,
-): Promise<StoredPackage> {
+): Promise<StoredPackage & Pick<BuiltPackage, "nativeCode">> {
   const files = new Map(code.files);
   files.set(SCHEMA_FILE, new TextEncoder().encode(`${JSON.stringify(schema)}\n`));
   const isExclusive = ownsDataFolder(config) || hasFixedPort(config);
@@ -250,10 +258,23 @@ async function store(
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   };
   const secrets = deployedPackageOf && config.secrets?.length ? config.secrets.toSorted() : undefined;
-  // Cell 0.2.0 recorded neither secrets nor the application. Adding only those would restart an unchanged service.
-  const deployed = (secrets ?? app) && !app?.prefixed.length ? await deployedPackageOf?.(service) : undefined;
+  const nativeCode = deployedPackageOf && code.tree
+    ? (await import("./native_code.ts")).nativeCodeOf(code, programSettings(config).http?.static)
+    : [];
+  const tree = ofEntry.image === undefined ? withNativeModules(code.tree, nativeCode) : undefined;
+  // Cell 0.2.0 recorded none of these three. Adding only them would restart an unchanged service.
+  const deployed = (secrets ?? app ?? tree) && !app?.prefixed.length ? await deployedPackageOf?.(service) : undefined;
   const isDeployed = deployed !== undefined && deployed === packageHash(manifest, files);
-  return writePackage(isDeployed ? manifest : { ...manifest, ...secrets && { secrets }, ...app && { app } }, files);
+  const added = !isDeployed && { ...secrets && { secrets }, ...app && { app }, ...tree && { tree } };
+  return { ...writePackage({ ...manifest, ...added }, files), nativeCode };
+}
+
+/** Records the platforms of a foreign program's required modules, for placement. Undefined if there are none. */
+function withNativeModules(tree: PackedCode["tree"], code: readonly NativeCode[]): PackedCode["tree"] {
+  const modules = code.filter(({ isRequired }) => isRequired)
+    .map(({ owner, files }) => [owner, [...new Set(files.flatMap(({ platforms }) => platforms))].sort()]);
+  if (tree === undefined || tree.entry !== undefined || modules.length === 0) return undefined;
+  return { ...tree, native: { ...tree.native, ...Object.fromEntries(modules) } };
 }
 
 /** Returns a schema and code from the same version of the source, even while it is being edited. */

@@ -28,6 +28,10 @@
  * is packed as a tree: its original files below `app/`, which run as they do under `cell run` (`unbundled/`). Foreign
  * programs and sites are packed as trees too.
  *
+ * **A package may have a part for each platform** (`format/platform_parts.ts`). Every node stores all parts, so a release
+ * has one hash, and any node can hand it to any other. Turned down: a hash for each platform. Fetching, rollback, pruning
+ * and backups would each need a rule for it, and the last node of a platform would take its package with it.
+ *
  * **All releases of a service share one working directory**, the data folder (`working_directory/`). It has a link for
  * each packed file of each running release. While releases overlap, the links lead through a view, and each process has
  * the view of its own release mounted there. Workers change the links, since the agent must not write where a sandboxed
@@ -96,7 +100,7 @@ export { serveMacroRun } from "./bun_macros/bundler_child.ts";
 export type { PinnedImage } from "./format/pinned_image.ts";
 export { MANIFEST_FILE } from "./format/manifest.ts";
 export { assertHasProgram, conditionsOfPackage, hasProgram } from "./format/machine_needs.ts";
-export { assertRunsHere, ownPlatform, platformsOf } from "./format/native_platform.ts";
+export { assertRunsHere, ownPlatform, platformsOf, runsOn } from "./format/native_platform.ts";
 export {
   completePackage,
   isLargeAndFresh,
@@ -164,9 +168,12 @@ export {
   viewSharedAtMs,
 } from "./working_directory/release_view.ts";
 export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
-export { buildVariables, runBuildCommand } from "./run_build_command.ts";
+export type { NativeCode, NativeFile } from "./native_code.ts";
+export type { PlatformPart } from "./format/platform_parts.ts";
+export { sourceFile } from "./store/file_content.ts";
+export { writePackage } from "./store/write_package.ts";
 export { runTrial, TRIAL_LAUNCHER } from "./npm_trial_start_child.ts";
-export { withPaths } from "./format/tree_manifest.ts";
+export { PLATFORMS_FOLDER, PROJECT_FOLDER, type TreeManifest, withPaths } from "./format/tree_manifest.ts";
 export { settingTexts, type SettingValues } from "./config/setting_texts.ts";
 export { PROGRAM_FORMAT } from "./format/manifest.ts";
 export { type DataSettings, dataSettings } from "./config/data_settings.ts";

@@ -16,6 +16,26 @@ export interface PortRoute {
   service: string;
 }
 
+/** An installed Python or Node. */
+export interface Interpreter {
+  program: string;
+  /** Such as "3.11" for Python, and "22.1.0" for Node. */
+  version: string;
+  /** Node's NODE_MODULE_VERSION. */
+  abi?: string;
+  /** A program of the machine that only this version has, such as "python3.11". */
+  versionedName?: string;
+}
+
+/** The facts about a machine that native code depends on. */
+export interface Machine {
+  /** Such as "linux-arm64-glibc". */
+  platform: string;
+  /** The version of glibc, such as "2.36". */
+  glibc?: string;
+  interpreters: Interpreter[];
+}
+
 /** The agent's methods about sites. Older gateways poll every second, so the agent answers from memory. */
 export interface SitesApi {
   /**
@@ -29,4 +49,6 @@ export interface SitesApi {
    * it does. A required program is also searched on the `PATH` that `service` has here.
    */
   unfitFor(conditions: string[], service?: string): Promise<string | null>; // @remote @idempotent
+  /** Describes this machine, with those of the `interpreters` that it has, such as "python3" and "node". */
+  machine(interpreters: string[]): Promise<Machine>; // @remote @idempotent
 }

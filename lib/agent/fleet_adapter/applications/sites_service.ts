@@ -2,7 +2,7 @@ import { DAY, IMAGES_CONDITION, Notifier, programsIn, unmetText } from "../../..
 import { imageProblem } from "../../../image/container/mod.ts";
 import { type Fleet, ownMachineLabels, type SiteClaim } from "../../../cluster/fleet/mod.ts";
 import { hasProgram } from "../../../project/package/mod.ts";
-import type { HttpSite, PortRoute, SitesApi } from "../../../service/agent_api/mod.ts";
+import type { HttpSite, Machine, PortRoute, SitesApi } from "../../../service/agent_api/mod.ts";
 import type { ClusterSites, LocalServices } from "../../services/mod.ts";
 
 /** Publishes the HTTP hosts that this node's services claim, and answers queries for the hosts of all nodes. */
@@ -49,6 +49,10 @@ export class SitesService implements SitesApi, ClusterSites {
     const env = release && await this.local.sealed.variablesOf(service!, release);
     const programs = programsIn(conditions).filter((program) => !hasProgram(program, env));
     return unmetText(conditions, ownMachineLabels(programs)) ?? null;
+  }
+
+  async machine(interpreters: string[]): Promise<Machine> {
+    return await (await import("../../../project/build/mod.ts")).ownMachine(interpreters);
   }
 
   /** Schedules republishing the HTTP hosts that this node's services claim. */

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { buildVariables, parseEnvironment } from "../../package/mod.ts";
+import { buildVariables } from "../../build/mod.ts";
+import { parseEnvironment } from "../../package/mod.ts";
 import type { ProjectFolder } from "../project_folder.ts";
 import { type Proposal, type Setting, setting, type Todo } from "../proposal.ts";
 import { BUILD_FOLDER, type Recipe, when } from "./recipe.ts";

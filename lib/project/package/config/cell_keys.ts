@@ -44,6 +44,7 @@ import {
 import { IMAGE_KEYS } from "./image_keys.ts";
 import {
   COMMAND,
+  COMMANDS,
   EXCLUDED_PATTERN,
   HOSTS,
   INNER_PATH,
@@ -156,9 +157,10 @@ export const CELL_KEYS = {
       doc:
         "Paths beside the code that are [data](../services/packing.md#paths-that-are-data). The first start fills them.",
     }),
-    build: key("cell.build", COMMAND, {
+    build: key("cell.build", COMMANDS, {
       example: '["npm", "run", "build"]',
-      doc: "A command that a deploy runs in the folder before it packs the files.",
+      doc:
+        "A command that a deploy runs in the folder before it packs the files, or a list of commands, which can build [for each platform](../services/platforms.md).",
     }),
     env: key("cell.env", ENVIRONMENT, {
       option: "deploy --env <name=value>",

@@ -52,6 +52,16 @@ export const COMMAND: ValueType<string[]> = {
   },
 };
 
+/** The value type of one command, or of a list of commands. */
+export const COMMANDS: ValueType<string[] | string[][]> = {
+  expected: COMMAND.expected,
+  read(value) {
+    if (!Array.isArray(value) || value.length === 0 || !value.every(Array.isArray)) return COMMAND.read(value);
+    const commands = value.map((one) => COMMAND.read(one));
+    return commands.every((one) => one !== undefined) ? commands : undefined;
+  },
+};
+
 /** The name of a signal, in any letter case, with or without "SIG". */
 export const STOP_SIGNAL: ValueType<NodeJS.Signals> = refined(
   text(`one of ${STOP_SIGNALS.map(quoted).join(", ")}`),

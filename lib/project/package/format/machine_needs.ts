@@ -8,13 +8,17 @@ import {
   IMAGES_CONDITION,
   machineConditions,
   MANUAL_FAILOVER_CONDITION,
+  NODE_PLATFORMS,
   OPEN_FILES_CONDITION,
+  platformConditions,
+  programCondition,
   STAGE_CONDITION,
 } from "../../../base/mod.ts";
 import { beforeReleaseOf } from "../config/before_release.ts";
 import { dataSettings } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { hasSchedule, needsFormat8, type PackageManifest, PROGRAM_FORMAT } from "./manifest.ts";
+import { runsOn } from "./native_platform.ts";
 
 /** The variables of a service. */
 type Variables = { readonly [name: string]: string } | undefined;
@@ -34,16 +38,29 @@ export function conditionsOfPackage(manifest: PackageManifest, env?: Variables):
     ...hasSchedule(manifest) ? [CRON_CONDITION] : [],
     ...manifest.stage === undefined ? [] : [STAGE_CONDITION],
     ...needsFormat8(manifest) ? [FORMAT_8_CONDITION] : [],
+    ...conditionsOfNativeCode(manifest),
+  ];
+}
+
+/** Selects the platforms of a package's parts, or else those that can load all native modules of a program. */
+function conditionsOfNativeCode({ parts, tree, entry }: PackageManifest): string[] {
+  const modules = Object.entries(tree?.entry === undefined ? tree?.native ?? {} : {}).filter(([name]) =>
+    name !== entry
+  );
+  const needs = parts === undefined ? modules.map(([, found]) => found) : [parts.map(({ platform }) => platform)];
+  return [
+    ...platformConditions(NODE_PLATFORMS.filter((platform) => needs.every((found) => runsOn(platform, found)))),
+    ...(parts ?? []).flatMap(({ program, platform }) => program ? [programCondition(program, platform)] : []),
   ];
 }
 
 function conditionsOfProgram(manifest: PackageManifest, env: Variables): string[] {
   if (manifest.format !== PROGRAM_FORMAT) return [];
-  const { tree, entry, isSingle, image } = manifest;
+  const { tree, entry, isSingle, image, parts } = manifest;
   const [platform, ...others] = image?.platforms ?? (tree?.entry === undefined ? tree?.native[entry] ?? [] : []);
   const program = machineProgramOf(manifest);
   return machineConditions({
-    platform: others.length === 0 ? platform?.split("-", 2).join("-") : undefined,
+    platform: others.length === 0 && parts === undefined ? platform?.split("-", 2).join("-") : undefined,
     program: env?.["PATH"] === undefined || isAbsolute(program ?? "") ? program : undefined,
     isOnePerNode: isSingle,
   });

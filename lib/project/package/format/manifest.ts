@@ -4,8 +4,10 @@ import { assertServiceName } from "../../../host/home/mod.ts";
 import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents } from "../../../schema/mod.ts";
 import type { MethodOrigin, RemoteImports } from "../../../schema/typescript/mod.ts";
 import { type ServiceRouting, usableServiceRouting } from "../../../service/mod.ts";
+import { ownPart } from "./native_platform.ts";
 import { PACKAGE_FILES_MAX } from "./package_limits.ts";
 import { parsePinnedImage, type PinnedImage } from "./pinned_image.ts";
+import { parseParts, PARTS_MAX, type PlatformPart } from "./platform_parts.ts";
 import { isTreeName, parseTree, type TreeManifest } from "./tree_manifest.ts";
 
 /** The format number of a package with a bundle. */
@@ -106,8 +108,10 @@ export interface PackageManifest {
   settings?: { readonly [path: string]: unknown };
   /** The image that `[cell] image` named when the package was built. */
   image?: PinnedImage;
-  /** The layout of an unbundled package, which holds the original files. */
+  /** The layout of an unbundled package, which holds the original files. With `parts`, it is this machine's. */
   tree?: TreeManifest;
+  /** The only platforms that the package runs on, if it was built for its nodes. */
+  parts?: PlatformPart[];
   /** The SHA-256 of every other file of the package, by name. */
   files: { [name: string]: string };
 }
@@ -141,6 +145,7 @@ export function manifestText(manifest: PackageManifest): string {
     ...(tree === undefined
       ? {}
       : { tree: { ...tree, links: sorted(tree.links), native: sorted(tree.native), shown: sorted(tree.shown) } }),
+    ...manifest.parts && { parts: manifest.parts },
     files: sorted(files),
   };
   const format = guardFormat(manifest);
@@ -174,8 +179,10 @@ export function hasSchedule({ events }: PackageManifest): boolean {
 }
 
 /** Whether a package has a setting that Cell 0.2.0 does not know. */
-export function needsFormat8({ settings, app, tree, image, hasTemplates, generatedSecrets }: PackageManifest): boolean {
-  if (hasTemplates || generatedSecrets !== undefined) return true;
+export function needsFormat8(
+  { settings, app, tree, image, hasTemplates, generatedSecrets, parts }: PackageManifest,
+): boolean {
+  if (parts !== undefined || hasTemplates || generatedSecrets !== undefined) return true;
   if (app?.prefixed.length || tree?.declared !== undefined || image !== undefined) return true;
   if (/true/i.test(String(settings?.["cell.data.open_files"]))) return true;
   if (settings?.["cell.ports"] !== undefined) return true;
@@ -211,7 +218,8 @@ function checked(value: unknown, path: string): PackageManifest {
   assertServiceName(service);
   const files: PackageManifest["files"] = {};
   const names = Object.entries(record(fields["files"], "files"));
-  if (names.length > PACKAGE_FILES_MAX) throw wrong("files", `at most ${PACKAGE_FILES_MAX}`, names.length);
+  const filesMax = PACKAGE_FILES_MAX * (fields["parts"] === undefined ? 1 : PARTS_MAX);
+  if (names.length > filesMax) throw wrong("files", `at most ${filesMax}`, names.length);
   for (const [name, hash] of names) {
     const isInside = isFileName(name) || (isTree && isTreeName(name));
     if (!isInside || name === MANIFEST_FILE) throw wrong("files", "names of files in the package", name);
@@ -222,6 +230,8 @@ function checked(value: unknown, path: string): PackageManifest {
     if (!Object.hasOwn(files, name)) throw wrong("files", `${name} among them`, Object.keys(files));
   }
   if (typeof fields["defaultClass"] !== "boolean") throw wrong("defaultClass", "true or false", fields["defaultClass"]);
+  const tree = isTree ? parseTree(fields["tree"], Object.keys(files)) : undefined;
+  const parts = fields["parts"] === undefined ? undefined : parseParts(fields["parts"], Object.keys(files));
   return {
     format,
     service,
@@ -247,7 +257,8 @@ function checked(value: unknown, path: string): PackageManifest {
       { generatedSecrets: nameList(fields["generatedSecrets"], "generatedSecrets") }),
     ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),
     ...(fields["image"] === undefined ? {} : { image: parsePinnedImage(fields["image"]) }),
-    ...(isTree ? { tree: parseTree(fields["tree"], Object.keys(files)) } : {}),
+    ...tree && { tree: ownPart(parts ?? [])?.tree ?? tree },
+    ...parts && { parts },
     files,
   };
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { CellError } from "../../../base/mod.ts";
 import type { PackageManifest } from "./manifest.ts";
+import type { PlatformPart } from "./platform_parts.ts";
 
 /** The length of the number that begins a native file. */
 export const MAGIC_BYTES = 4;
@@ -51,10 +52,13 @@ export function hasNativeMagic(head: string): boolean {
     [ELF, MACH_O, MACH_O_UNIVERSAL].includes(Buffer.from(head, "latin1").readUInt32BE(0));
 }
 
+let isOwnMusl: boolean | undefined;
+
 /** The platform of this process. */
 export function ownPlatform(): string {
   if (process.platform !== "linux") return `${process.platform}-${process.arch}`;
-  return `linux-${process.arch}-${readFileSync("/proc/self/maps", "latin1").includes("/ld-musl-") ? "musl" : "glibc"}`;
+  isOwnMusl ??= readFileSync("/proc/self/maps", "latin1").includes("/ld-musl-");
+  return `linux-${process.arch}-${isOwnMusl ? "musl" : "glibc"}`;
 }
 
 /**
@@ -65,8 +69,17 @@ export function runsOn(platform: string, platforms: readonly string[]): boolean 
   return platforms.some((other) => `${platform}-`.startsWith(`${other}-`));
 }
 
+/** Returns the part of a package that runs on this machine. */
+export function ownPart(parts: readonly PlatformPart[]): PlatformPart | undefined {
+  return parts.find(({ platform }) => runsOn(ownPlatform(), [platform]));
+}
+
 /** Throws FAILED_PRECONDITION, which names the npm packages, the program or the image, if they are for other machines. */
-export function assertRunsHere({ service, tree, image, entry }: PackageManifest): void {
+export function assertRunsHere({ service, tree, image, entry, parts }: PackageManifest): void {
+  if (parts !== undefined && ownPart(parts) === undefined) {
+    const why = `it was built for ${parts.map(({ platform }) => platform).join(" and ")}. Deploy it again`;
+    throw new CellError("FAILED_PRECONDITION", `running ${service} on ${ownPlatform()}: ${why}`);
+  }
   if (image !== undefined && !runsOn(ownPlatform(), image.platforms)) {
     const why = `the image ${entry} is for ${image.platforms.join(" and ")}`;
     throw new CellError("FAILED_PRECONDITION", `running ${service} on ${process.platform}-${process.arch}: ${why}`);
@@ -76,7 +89,7 @@ export function assertRunsHere({ service, tree, image, entry }: PackageManifest)
   const platform = ownPlatform();
   const lacking = native.filter(([, platforms]) => !runsOn(platform, platforms));
   if (lacking.length === 0) return;
-  if (tree!.entry === undefined) {
+  if (tree!.entry === undefined && lacking[0]![0] === entry) {
     const [program, platforms] = lacking[0]!;
     throw new CellError(
       "FAILED_PRECONDITION",

@@ -6,9 +6,11 @@ import type { BunTsconfigOptions } from "../../../schema/typescript/mod.ts";
 export const PROJECT_FOLDER = "app";
 /** The folder in a package that holds the `node_modules` folders from outside the project. */
 export const LINKED_FOLDER = "linked";
+/** The folder in a package that holds the trees of its further platforms. */
+export const PLATFORMS_FOLDER = "platforms";
 /** The maximum length of a path in a package, so that it still fits after the home's path. */
 const NAME_LENGTH_MAX = 1024;
-const TOP_FOLDER = new RegExp(`^(?:${PROJECT_FOLDER}|${LINKED_FOLDER})(?:/|$)`);
+const TOP_FOLDER = new RegExp(`^(?:${PROJECT_FOLDER}|${LINKED_FOLDER}|${PLATFORMS_FOLDER})(?:/|$)`);
 /** Matches a path with a zero byte, or with a part that is empty, "." or "..". */
 const ODD_PART = /\0|(?:^|\/)\.{0,2}(?:\/|$)/;
 
@@ -24,7 +26,7 @@ export interface TreeManifest {
   links: { [name: string]: string };
   /** The files that may be executed. */
   executables: string[];
-  /** For each npm package with native files: the platforms that it has them for, such as "linux-x64-glibc". */
+  /** For each program, npm package or Python module with native files: their platforms, such as "linux-x64-glibc". */
   native: { [npmPackage: string]: string[] };
   /** The package's files that appear in the service's working directory, by their path there. */
   shown: { [name: string]: string };

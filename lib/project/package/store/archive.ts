@@ -5,6 +5,7 @@ import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
 import { MANIFEST_FILE, type PackageManifest, parseManifest } from "../format/manifest.ts";
+import { duplicatesIn } from "../format/platform_parts.ts";
 import { type DiskSteps, inTurns } from "./disk_steps.ts";
 import { BasePackage, EarlierPackages } from "./earlier_packages.ts";
 import { packageManifest, packagePath, verification } from "./open_package.ts";
@@ -18,13 +19,14 @@ type FileHashes = PackageManifest["files"];
 
 /**
  * Streams a stored package to another machine: `manifest.json` and then the files in manifest order, each with a length
- * prefix. It leaves out the files that are unchanged since `baseFiles`, the files of a package that the receiver has.
+ * prefix. It leaves out duplicates, and the files that are unchanged since `baseFiles`, which the receiver has.
  * Throws NOT_FOUND for a missing package and DATA_LOSS for a damaged one, before the first byte.
  */
 export async function* readArchive(sha256: string, baseFiles: FileHashes = {}): AsyncGenerator<Uint8Array, void, void> {
   const path = packagePath(sha256);
   const { files } = packageManifest(sha256);
-  const names = Object.keys(files).filter((name) => files[name] !== baseFiles[name]);
+  const duplicates = duplicatesIn(files);
+  const names = Object.keys(files).filter((name) => files[name] !== baseFiles[name] && !duplicates.has(name));
   await inTurns(verification(path, sha256, names));
   const step = periodicYield();
   // Read the files again in chunks, so that they need not stay in memory during the transfer.
@@ -62,10 +64,11 @@ export async function storeArchive(
   const manifest = receivedManifest(manifestBytes);
   const omitted = base === undefined ? undefined : new BasePackage(base, manifest, { trustsBase });
   const earlier = new EarlierPackages(manifest);
-  const names = Object.keys(manifest.files);
+  const duplicates = duplicatesIn(manifest.files);
+  const names = Object.keys(manifest.files).filter((name) => !duplicates.has(name));
   const step = periodicYield();
-  let roomBytes = PACKAGE_BYTES_MAX;
-  if (omitted !== undefined) roomBytes -= await inTurns(takeOmitted(names, omitted, draft));
+  let roomBytes = PACKAGE_BYTES_MAX * (manifest.parts?.length ?? 1);
+  if (omitted !== undefined) roomBytes -= await inTurns(takeOmitted(names, omitted, draft, roomBytes));
   for (const name of names.filter((name) => !omitted?.has(name))) {
     await step();
     const byteCount = await reader.length(name, roomBytes);
@@ -81,12 +84,21 @@ export async function storeArchive(
     if (hasher.digest("hex") !== manifest.files[name]) throw different(name, "what its manifest says");
   }
   await reader.end();
+  for (const [name, original] of duplicates) {
+    draft.duplicate(name, original);
+    await step();
+  }
   draft.add(MANIFEST_FILE, manifestBytes);
   return await inTurns(draft.place(sha256));
 }
 
 /** Gives the draft the files that the sender has left out, and returns their size in bytes. */
-function* takeOmitted(names: readonly string[], base: BasePackage, draft: PackageDraft): DiskSteps<number> {
+function* takeOmitted(
+  names: readonly string[],
+  base: BasePackage,
+  draft: PackageDraft,
+  bytesMax: number,
+): DiskSteps<number> {
   let totalBytes = 0;
   for (const name of names.filter((name) => base.has(name))) {
     const byteCount = yield* base.give(name, draft);
@@ -94,7 +106,7 @@ function* takeOmitted(names: readonly string[], base: BasePackage, draft: Packag
       throw new CellError("DATA_LOSS", `storing a package that was sent: ${name} is damaged in the earlier package`);
     }
     totalBytes += byteCount;
-    if (totalBytes > PACKAGE_BYTES_MAX) throw tooLarge(name);
+    if (totalBytes > bytesMax) throw tooLarge(name, bytesMax);
     yield;
   }
   return totalBytes;
@@ -129,10 +141,10 @@ function* part(folder: string, name: string): Generator<Uint8Array, void, void> 
   }
 }
 
-function tooLarge(name: string): CellError {
+function tooLarge(name: string, bytesMax: number): CellError {
   return new CellError(
     "RESOURCE_EXHAUSTED",
-    `storing a package that was sent: with ${name} it has more than ${PACKAGE_BYTES_MAX} bytes`,
+    `storing a package that was sent: with ${name} it has more than ${bytesMax} bytes`,
   );
 }
 

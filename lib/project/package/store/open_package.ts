@@ -103,9 +103,14 @@ export function verifiedPackage(path: string, sha256: string): PackageManifest {
 export function* verification(path: string, sha256: string, names?: readonly string[]): DiskSteps<PackageManifest> {
   const manifest = verifiedManifest(path, sha256);
   const [last, startedAtMs] = [verified.of(path), Date.now()];
+  // The parts of a package share most files, which need to be read only once.
+  const hashesByInode = new Map<number, string | undefined>();
   for (const name of names ?? Object.keys(manifest.files)) {
     const found = readPart(path, name, PACKAGE_BYTES_MAX, (_, stats) => stats);
-    if (!isUntouchedSince(last, found) && (yield* hashOfPart(path, name, found.size)) !== manifest.files[name]) {
+    const isKnown = isUntouchedSince(last, found) ||
+      (found.nlink > 1 && hashesByInode.get(found.ino) === manifest.files[name]);
+    if (manifest.parts !== undefined) hashesByInode.set(found.ino, manifest.files[name]);
+    if (!isKnown && (yield* hashOfPart(path, name, found.size)) !== manifest.files[name]) {
       throw changed(path, name);
     }
     yield;

@@ -128,6 +128,15 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     return undefined;
   }
 
+  /** Gives a file of the draft a second name. */
+  duplicate(name: string, original: string): void {
+    const [from, path] = [join(this.#folder, original), join(this.#folder, name)];
+    this.#attempt(() => {
+      this.#makeFolder(dirname(path));
+      if (process.platform !== "linux" || !succeeds(() => linkSync(from, path))) this.#copy(from, path);
+    });
+  }
+
   /** Replaces files of a stored package with copies of themselves. Each file is whole at any time. */
   *replaceWithCopies(names: readonly string[], packageFolder: string): DiskSteps<void> {
     const moves = names.map((name, index) => [join(this.#folder, String(index)), join(packageFolder, name)] as const);

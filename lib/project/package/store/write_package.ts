@@ -2,6 +2,7 @@ import { CellError, MIB } from "../../../base/mod.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/package_limits.ts";
 import { MANIFEST_FILE, manifestText, type PackageManifest } from "../format/manifest.ts";
+import { duplicatesIn } from "../format/platform_parts.ts";
 import { atOnce } from "./disk_steps.ts";
 import { EarlierPackages } from "./earlier_packages.ts";
 import { type FileContent, hashing } from "./file_content.ts";
@@ -17,7 +18,8 @@ export function writePackage(
   manifest: Omit<PackageManifest, "files">,
   files: ReadonlyMap<string, FileContent>,
 ): StoredPackage {
-  assertSize(manifest.service, files);
+  // Each part was a package within the limits.
+  if (manifest.parts === undefined) assertSize(manifest.service, files);
   collectGarbage(files);
   const whole = withHashes(manifest, files);
   let manifestBytes = encode(whole);
@@ -42,12 +44,14 @@ export function fillDraft(
 ): Map<string, string> {
   const earlier = new EarlierPackages(manifest);
   const edited = new Map<string, string>();
+  const duplicates = duplicatesIn(manifest.files);
   for (const [name, content] of files) {
-    if (atOnce(earlier.give(name, content.length, draft))) continue;
+    if (duplicates.has(name) || atOnce(earlier.give(name, content.length, draft))) continue;
     using file = draft.create(name);
     const hash = atOnce(hashing(content, file.write));
     if (hash !== manifest.files[name]) edited.set(name, hash);
   }
+  for (const [name, original] of duplicates) draft.duplicate(name, original);
   return edited;
 }
 

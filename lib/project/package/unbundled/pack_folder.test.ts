@@ -2,7 +2,6 @@ import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
 import {
   chmodSync,
-  chownSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -21,7 +20,6 @@ import {
   linkFiles,
   openPackage,
   type Package,
-  runBuildCommand,
   serviceFiles,
   serviceSource,
   sourceEntry,
@@ -282,35 +280,6 @@ test.each<[Record<string, string>, string]>([
   const source = serviceSource(folder, undefined);
   expect(source.kind === "typescript" ? source.file.slice(folder.length + 1) : source.kind).toBe(expected);
   if (source.kind !== "typescript") expect(() => sourceEntry(folder, undefined)).toThrow("needs a TypeScript entry");
-});
-
-test("the build runs in the folder, and its failure is thrown", async () => {
-  await using place = new TestHome();
-  const folder = write(place, { "cell.toml": '[cell]\nbuild = ["sh", "-c", "touch built; exit 3"]' });
-  await expect(runBuildCommand(folder, () => {})).rejects.toThrow("exit code 3");
-  expect(existsSync(join(folder, "built"))).toBe(true);
-});
-
-test.if(process.geteuid!() === 0)("the build of another user does not run", async () => {
-  await using place = new TestHome();
-  const folder = write(place, { "cell.toml": '[cell]\nbuild = ["false"]' });
-  for (const path of [folder, join(folder, "cell.toml")]) chownSync(path, 65534, 65534);
-  const lines: string[] = [];
-  await runBuildCommand(folder, (line) => lines.push(line));
-  expect(lines).toEqual([expect.stringContaining("does not run")]);
-});
-
-test("the build gets the variables that bundlers put into pages, and no others of [cell.env]", async () => {
-  await using place = new TestHome();
-  const folder = write(place, {
-    "cell.toml": `[cell]\nbuild = ["sh", "-c", "echo $VITE_API,$NEXT_PUBLIC_ID,$SHOP_DATABASE > seen"]\n` +
-      '[cell.env]\nVITE_API = "api"\nNEXT_PUBLIC_ID = "7"\nSHOP_DATABASE = "production"',
-  });
-  const seen = (): string => readFileSync(join(folder, "seen"), "utf8");
-  await runBuildCommand(folder, () => {});
-  expect(seen()).toBe("api,7,\n");
-  await runBuildCommand(folder, () => {}, { name: "pr", shared: [], overrides: { env: { VITE_API: "staged" } } });
-  expect(seen()).toBe("staged,7,\n");
 });
 
 test("pointers of Git LFS and shell scripts with Windows line ends are warned of", async () => {

@@ -1,0 +1,65 @@
+import { SECOND, toCellError, unmetCondition, withBuiltInLabels } from "../../base/mod.ts";
+import { type BuildTarget, type Interpreters, machineTarget } from "../../project/build/mod.ts";
+import {
+  type AgentClient,
+  answeringMembers,
+  askNodes,
+  findKept,
+  unlessTooOld,
+} from "../../service/agent_client/mod.ts";
+import type { Target } from "../model/mod.ts";
+
+/** A busy board may need seconds to start an interpreter. */
+const MACHINE_MS_MAX = 15 * SECOND;
+
+/** The nodes that may run a service, now or after a failover. */
+export interface NodeChoice {
+  readonly service: string;
+  readonly target: Target;
+  /** The user's conditions; undefined if the service keeps its own. */
+  readonly where: readonly string[] | undefined;
+}
+
+/** The machine of one node. */
+export interface NodeMachine extends BuildTarget {
+  /** An older Cell tells only its platform. Of an absent node, the cluster knows only the processor. */
+  readonly source: "node" | "older-node" | "absent-node";
+}
+
+/** Asks the nodes for their machines. A node of which not even the processor is known is left out. */
+export async function nodeMachines(
+  agent: AgentClient,
+  { service, target, where }: NodeChoice,
+  programs: Interpreters,
+): Promise<NodeMachine[]> {
+  const ask = async (node: AgentClient, name: string): Promise<NodeMachine[]> => {
+    const machine = await unlessUnsupported(node.machine(Object.values(programs)));
+    if (machine !== undefined) return [{ ...machineTarget(name, machine, programs), source: "node" }];
+    const platform = (await unlessUnsupported(node.upgradeStatus()))?.platform;
+    return platform === undefined ? [] : [{ nodes: [name], platform, source: "older-node" }];
+  };
+  if (target.kind === "node") return await ask(agent, (await agent.status()).node);
+  const isKept = target.kind === "cluster";
+  const known = isKept ? (await agent.fleet()).nodes : [];
+  const conditions = isKept ? where ?? (await findKept(agent, service))?.where ?? [] : [];
+  const members = (await agent.members()).filter(({ id, name, region, zone }) => {
+    const { labels = {}, capacity, canKeep } = known.find((one) => one.id === id) ?? {};
+    const unmet = unmetCondition(conditions, withBuiltInLabels(labels, { node: name, region, zone }));
+    return unmet === undefined && !(canKeep && capacity === 0);
+  });
+  const answers = await askNodes(answeringMembers(members), (node, { name }) => ask(node, name), MACHINE_MS_MAX);
+  return members.flatMap(({ id, name }): NodeMachine[] => {
+    const answer = answers.find(({ member }) => member.id === id)?.value;
+    const arch = known.find((one) => one.id === id)?.labels["arch"];
+    if (answer !== undefined || (arch !== "x64" && arch !== "arm64")) return answer ?? [];
+    return [{ nodes: [name], platform: `linux-${arch}-glibc`, source: "absent-node" }];
+  });
+}
+
+/** An older ssh server refuses the methods that it does not know to a deploy-only key. */
+function unlessUnsupported<T>(call: Promise<T>): Promise<T | undefined> {
+  return unlessTooOld(call).catch((error: unknown) => {
+    if (toCellError(error).code === "PERMISSION_DENIED") return undefined;
+    throw error;
+  });
+}

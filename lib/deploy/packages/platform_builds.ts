@@ -1,0 +1,112 @@
+/** Builds services for each platform of their nodes. */
+import { amended, CellError, toCellError } from "../../base/mod.ts";
+import {
+  type Build,
+  buildFor,
+  type BuildTarget,
+  imageTarget,
+  joinPackages,
+  joinTargets,
+  machineTarget,
+  ownMachine,
+  targetCommands,
+  type TargetPackage,
+} from "../../project/build/mod.ts";
+import { type BuiltPackage, type FoundImage, runsOn } from "../../project/package/mod.ts";
+import { type Context, report } from "../model/mod.ts";
+import { assertFit } from "./native_check.ts";
+import { type NodeChoice, nodeMachines } from "./node_machines.ts";
+
+/** A service whose build has commands for each platform. */
+export interface PlatformBuild {
+  readonly build: Build;
+  readonly choice: NodeChoice;
+  /** Packs the service's folder as it is now. */
+  pack(platform: string, image: FoundImage | undefined): Promise<BuiltPackage>;
+}
+
+/**
+ * Returns the package of each service. Services that would run the same commands in the same folder share that run.
+ * Throws FAILED_PRECONDITION if a command fails, or if its result does not fit the nodes.
+ */
+export async function buildForPlatforms(context: Context, services: readonly PlatformBuild[]): Promise<BuiltPackage[]> {
+  const programs = services.some(({ build }) => build.interpreters.node) ? { node: "node" } : {};
+  const own = machineTarget("this machine", await ownMachine(Object.values(programs)), programs);
+  const jobs = (await Array.fromAsync(services, async (service) => {
+    const { perTarget, interpreters } = service.build;
+    const image = await givenImageOf(context, service);
+    const nodes = await targetsOf(context, service, image);
+    return joinTargets(nodes, interpreters.python !== undefined).map((target) => (
+      { service, image, nodes, target, run: targetCommands(perTarget, target, own) }
+    ));
+  })).flat();
+  // This machine's platform comes last, so that a compiled program in the folder runs here afterwards.
+  const isOwn = ({ target }: { target: BuildTarget }): number => Number(target.platform === own.platform);
+  const runs = Map.groupBy(
+    jobs.toSorted((one, other) => isOwn(one) - isOwn(other)),
+    ({ service: { build }, run }) => JSON.stringify([build.folder, build.variables, run]),
+  );
+  const tell = (line: string): void => report(context, "build-command", undefined, line);
+  const packages = new Map<BuildTarget, BuiltPackage>();
+  for (const sharing of runs.values()) {
+    const { service: { build }, target: { platform }, run } = sharing[0]!;
+    const names = [...new Set(sharing.flatMap(({ target }) => target.nodes))].join(", ");
+    tell(`building for ${platform} (${names})`);
+    await buildFor(build, run, { tell }, async () => {
+      for (const { service, image, target } of sharing) packages.set(target, await service.pack(platform, image));
+    }).catch((thrown: unknown) => {
+      if (runs.size === 1 || platform === own.platform) throw thrown;
+      const error = toCellError(thrown);
+      const advice = `This build was for ${platform}. [cell.cluster] where can leave out ${names}`;
+      throw amended(error, { message: `${error.message}\n${advice}` });
+    });
+    for (const { target, nodes } of sharing) {
+      assertFit(context, packages.get(target)!, nodes.filter((node) => node.platform === platform), "all");
+    }
+  }
+  return await Array.fromAsync(services, async (service) => {
+    const parts = jobs.filter((job) => job.service === service)
+      .map(({ target }): TargetPackage => ({ target, built: packages.get(target)! }));
+    return joinPackages(
+      parts,
+      service.build.image ? await (await import("../images/mod.ts")).joinImages(parts) : undefined,
+    );
+  });
+}
+
+async function givenImageOf({ agent }: Context, { build, choice }: PlatformBuild): Promise<FoundImage | undefined> {
+  const { image: reference, makesImage, folder } = build;
+  if (reference === undefined || makesImage) return undefined;
+  return await (await import("../images/mod.ts")).findImage(agent, { service: choice.service, reference }, folder);
+}
+
+/** Returns a target for each node that can run the service. Throws FAILED_PRECONDITION if there is none. */
+async function targetsOf(
+  context: Context,
+  { build, choice }: PlatformBuild,
+  image: FoundImage | undefined,
+): Promise<BuildTarget[]> {
+  const [{ service }, hasImage] = [choice, build.image !== undefined];
+  const all = await nodeMachines(context.agent, choice, hasImage ? {} : build.interpreters);
+  const able = all.filter(({ platform }) => !hasImage || runsOn(platform, image?.pinned.platforms ?? ["linux"]));
+  const answered = able.filter(({ source }) => source === "node");
+  if (answered.length === 0) {
+    const older = able.filter(({ source }) => source === "older-node").flatMap(({ nodes }) => nodes);
+    const why = older.length === 0
+      ? "no node that could run it has told its platform. See cell members, and the service's conditions"
+      : `the cell on ${older.join(", ")} is too old for a build for each platform. Upgrade it first: cell upgrade`;
+    throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}`);
+  }
+  // A node without Python gets no replica. If all lack it, `targetCommands` says so.
+  const withPython = answered.filter(({ python }) => python !== undefined);
+  const targets: BuildTarget[] = withPython.length > 0 ? withPython : answered;
+  for (const { nodes, platform, source } of able) {
+    const isCovered = targets.some((one) => one.platform.split("-")[1] === platform.split("-")[1]);
+    if (source !== "absent-node" || isCovered) continue;
+    const text = `${nodes[0]} does not answer, so its build assumes ${platform} and the interpreters of ` +
+      `${targets[0]!.nodes[0]}. Deploy again when it is back`;
+    if (!hasImage) report(context, "platform-assumed", service, text);
+    targets.push({ ...targets[0]!, nodes, platform, glibc: undefined });
+  }
+  return hasImage ? targets.map((target) => imageTarget(target, image?.runtime)) : targets;
+}

@@ -1,0 +1,80 @@
+import { expect, test } from "bun:test";
+import { chownSync, existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { TestHome } from "../../service/testing/mod.ts";
+import type { BuildStage } from "../package/mod.ts";
+import { buildFor, buildHere, buildOnce, readBuild } from "./mod.ts";
+
+const SILENT = { tell: (): void => {} };
+const INSTALL = ["sh", "-c", ": npm ci {arch}; mkdir node_modules ../node_modules && touch ../node_modules/foreign"];
+
+function write(place: TestHome, files: Record<string, string>): string {
+  return dirname(Object.entries(files).map(([name, text]) => place.write(`project/web/${name}`, text))[0]!);
+}
+
+function runBuild(folder: string, tell: (line: string) => void, stage?: BuildStage): Promise<void> {
+  return buildHere(readBuild(folder, { tell }, stage), { tell });
+}
+
+test("a single command keeps its braces", async () => {
+  await using place = new TestHome();
+  const folder = write(place, { "cell.toml": '[cell]\nbuild = ["touch", "{arch}"]' });
+  await runBuild(folder, SILENT.tell);
+  expect(readdirSync(folder)).toContain("{arch}");
+});
+
+test("the user's node_modules come back after a killed build, and after a failed one", async () => {
+  await using place = new TestHome();
+  const folder = write(place, {
+    "cell.toml": `[cell]\nbuild = ${JSON.stringify([INSTALL])}`,
+    "../package.json": '{"workspaces": ["web"]}',
+    "../node_modules/unfinished": "",
+    "../.cell/own-node_modules/mine": "",
+  });
+  const modules = (): string[] => readdirSync(join(folder, "../node_modules"));
+  const build = readBuild(folder, SILENT)!;
+  await buildOnce(build, SILENT);
+  expect(modules()).toEqual(["mine"]);
+  const failing = buildFor(build, { commands: build.perTarget, env: {} }, SILENT, () => {
+    expect(modules()).toEqual(["foreign"]);
+    return buildOnce(build, SILENT);
+  });
+  await expect(failing).rejects.toThrow("another build runs there");
+  expect([modules(), readdirSync(folder)]).toEqual([["mine"], ["cell.toml"]]);
+});
+
+test.each([".", "src", "../other"])("pip's target cannot be %s", async (target) => {
+  await using place = new TestHome();
+  const settings = `[cell]\nbuild = [["pip", "install", "-t", "${target}", "{python}"]]`;
+  await expect(runBuild(write(place, { "cell.toml": settings, "src/app.py": "" }), SILENT.tell))
+    .rejects.toThrow("only installed packages");
+});
+
+test("the build runs in the folder, and its failure is thrown", async () => {
+  await using place = new TestHome();
+  const folder = write(place, { "cell.toml": '[cell]\nbuild = ["sh", "-c", "touch built; exit 3"]' });
+  await expect(runBuild(folder, () => {})).rejects.toThrow("exit code 3");
+  expect(existsSync(join(folder, "built"))).toBe(true);
+});
+
+test.if(process.geteuid!() === 0)("the build of another user does not run", async () => {
+  await using place = new TestHome();
+  const folder = write(place, { "cell.toml": '[cell]\nbuild = ["false"]' });
+  for (const path of [folder, join(folder, "cell.toml")]) chownSync(path, 65534, 65534);
+  const lines: string[] = [];
+  await runBuild(folder, (line) => lines.push(line));
+  expect(lines).toEqual([expect.stringContaining("does not run")]);
+});
+
+test("the build gets the variables that bundlers put into pages, and no others of [cell.env]", async () => {
+  await using place = new TestHome();
+  const folder = write(place, {
+    "cell.toml": `[cell]\nbuild = ["sh", "-c", "echo $VITE_API,$NEXT_PUBLIC_ID,$SHOP_DATABASE > seen"]\n` +
+      '[cell.env]\nVITE_API = "api"\nNEXT_PUBLIC_ID = "7"\nSHOP_DATABASE = "production"',
+  });
+  const seen = (): string => readFileSync(join(folder, "seen"), "utf8");
+  await runBuild(folder, () => {});
+  expect(seen()).toBe("api,7,\n");
+  await runBuild(folder, () => {}, { name: "pr", shared: [], overrides: { env: { VITE_API: "staged" } } });
+  expect(seen()).toBe("staged,7,\n");
+});

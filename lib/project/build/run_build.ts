@@ -1,0 +1,201 @@
+import { existsSync, statSync } from "node:fs";
+import { CellError, orElse, plainVariables, toCellError } from "../../base/mod.ts";
+import { describeUser } from "../../host/file_trust/mod.ts";
+import { parseImageReference } from "../../image/format/mod.ts";
+import {
+  type BuildStage,
+  configFile,
+  type FoundImage,
+  programSettings,
+  serviceIdentity,
+  sourceFolder,
+} from "../package/mod.ts";
+import { imageTarget, type Interpreters, interpretersOf, machineTarget } from "./build_target.ts";
+import { installedFolders, isNpmInstall, lockAndRecover, removeSavedImages, setAside } from "./own_folders.ts";
+import { ownMachine } from "./own_machine.ts";
+import { type Command, placeholdersIn, type TargetCommands, targetCommands } from "./target_commands.ts";
+
+const ROOT = 0;
+const STDERR = 2;
+const ENDING_SIGNALS = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
+/** Matches the variables that Vite, Next.js, Astro and similar tools write into the pages that they build. */
+const PAGE_VARIABLE = /^(?:VITE|(?:NEXT_|NUXT_|EXPO_)?PUBLIC|REACT_APP|VUE_APP|GATSBY)_/;
+
+/** The `[cell] build` of a service. */
+export interface Build {
+  readonly folder: string;
+  readonly variables: Readonly<Record<string, string>>;
+  readonly once: readonly Command[];
+  readonly perTarget: readonly Command[];
+  /** The interpreters whose versions `perTarget` depends on. */
+  readonly interpreters: Interpreters;
+  /** The value of `[cell] image`. */
+  readonly image: string | undefined;
+  readonly makesImage: boolean;
+}
+
+/** The receivers of a build's lines. */
+export interface BuildOutput {
+  /** Gets warnings, and a line before each command. */
+  tell(line: string): void;
+  /** Gets the commands' output. @default stderr */
+  onOutput?(line: string): void;
+}
+
+/**
+ * The variables of a service that its build gets. The others describe the server: with NODE_ENV=production, for
+ * example, `npm ci` would leave out the tools of the build.
+ */
+export function buildVariables(env: Readonly<Record<string, string>> = {}): Record<string, string> {
+  return Object.fromEntries(Object.entries(plainVariables(env)).filter(([name]) => PAGE_VARIABLE.test(name)));
+}
+
+/**
+ * Reads the build of a file or folder. Undefined if it has none, or, with a warning, if another user owns the folder or
+ * its `cell.toml`.
+ */
+export function readBuild(fileOrFolder: string, { tell }: BuildOutput, stage?: BuildStage): Build | undefined {
+  const identity = serviceIdentity(fileOrFolder, "unnamed", stage);
+  const { build, env } = identity.config;
+  if (build === undefined) return undefined;
+  const folder = sourceFolder(identity);
+  const isList = Array.isArray(build[0]);
+  const commands = isList ? build.map((command) => [command].flat()) : [build.flat()];
+  for (const path of [configFile(identity.folder), identity.folder, folder]) {
+    const { uid } = statSync(path);
+    if (uid === ROOT || uid === process.geteuid?.()) continue;
+    const text = commands.map((command) => command.join(" ")).join(" && ");
+    return void tell(`warning: ${path} belongs to ${describeUser(uid)}, so its [cell] build does not run: ${text}`);
+  }
+  const names = placeholdersIn(commands);
+  if (!isList && names.length > 0) {
+    tell(`warning: Cell fills in {${names[0]}} only in a list of commands: build = [${JSON.stringify(build)}]`);
+  }
+  const first = isList ? commands.findIndex((command) => placeholdersIn([command]).length > 0) : -1;
+  const perTarget = first === -1 ? [] : commands.splice(first);
+  const { command, image } = programSettings(identity.config);
+  const { python = "python3", node = "node" } = interpretersOf(command);
+  const interpreters = {
+    ...names.includes("python") && { python },
+    ...(names.includes("node") || perTarget.some(isNpmInstall)) && { node },
+  };
+  // A build that only installs dependencies takes a local image as it is.
+  const makesImage = image !== undefined && parseImageReference(image.reference).kind !== "registry" &&
+    (names.includes("platform") || Object.keys(interpreters).length === 0);
+  const variables = buildVariables(env);
+  return { folder, variables, once: commands, perTarget, interpreters, image: image?.reference, makesImage };
+}
+
+/** Runs the commands before the first placeholder. Throws FAILED_PRECONDITION if one fails. */
+export async function buildOnce(build: Build, output: BuildOutput): Promise<void> {
+  const paths = installedFolders(build.folder, build.perTarget);
+  if (paths.length > 0) lockAndRecover(build.folder, paths)[Symbol.dispose]();
+  for (const command of build.once) await start(build, command, {}, output).ended;
+}
+
+/**
+ * Runs the commands for one target, and then `pack`. The user's own dependencies are back afterwards, also after a
+ * failure or Ctrl-C. Throws like `buildOnce` and `setAside`.
+ */
+export async function buildFor(
+  build: Build,
+  { commands, env }: TargetCommands,
+  output: BuildOutput,
+  pack: () => Promise<void>,
+): Promise<void> {
+  using held = setAside(build.folder, installedFolders(build.folder, commands));
+  removeSavedImages(build.folder, commands);
+  held.defer(() => removeSavedImages(build.folder, commands));
+  let running: RunningCommand | undefined;
+  let ending: Promise<void> | undefined;
+  const endBy = async (signal: NodeJS.Signals): Promise<void> => {
+    // npm undoes its install when it is interrupted, and must not find the user's folder then.
+    running?.child.kill(signal);
+    await running?.child.exited;
+    held.dispose();
+    process.kill(process.pid, signal);
+  };
+  for (const signal of ENDING_SIGNALS) {
+    const listener = (): void => void (ending = endBy(signal));
+    process.once(signal, listener);
+    held.defer(() => void process.off(signal, listener));
+  }
+  for (const command of commands) {
+    running = start(build, command, env, output);
+    await running.ended.finally(() => ending);
+  }
+  await pack();
+}
+
+/** Runs a whole build, if any, for this machine. Its results stay in the folder. Throws like `buildOnce`. */
+export async function buildHere(
+  build: Build | undefined,
+  output: BuildOutput,
+  findImage?: (reference: string) => Promise<FoundImage>,
+): Promise<void> {
+  if (build === undefined) return;
+  await buildOnce(build, output);
+  const { folder, perTarget, interpreters, image, makesImage } = build;
+  if (perTarget.length === 0) return;
+  const own = machineTarget("this machine", await ownMachine(Object.values(interpreters)), interpreters);
+  const target = image === undefined || makesImage ? own : imageTarget(own, (await findImage?.(image))?.runtime);
+  const { commands, env } = targetCommands(perTarget, target, own);
+  removeSavedImages(folder, commands);
+  for (const command of commands) {
+    // An install for production would remove the user's tools.
+    if (isNpmInstall(command) && installedFolders(folder, [command]).some((path) => existsSync(path))) continue;
+    await start(build, command, env, output).ended;
+  }
+}
+
+interface RunningCommand {
+  readonly child: Bun.Subprocess;
+  /** Rejects if the command fails. */
+  readonly ended: Promise<void>;
+}
+
+function start(
+  { folder, variables }: Build,
+  command: Command,
+  ofTarget: TargetCommands["env"],
+  { tell, onOutput }: BuildOutput,
+): RunningCommand {
+  const text = command.join(" ");
+  tell(`running ${text}`);
+  const failed = (why: string): CellError => new CellError("FAILED_PRECONDITION", `[cell] build in ${folder}: ${why}`);
+  const searchPath = `${folder}/node_modules/.bin:${process.env["PATH"] ?? ""}`;
+  const nodeOptions = [process.env, ofTarget].flatMap((env) => env["NODE_OPTIONS"] ?? []).join(" ");
+  const env = { ...variables, ...process.env, ...ofTarget, ...nodeOptions && { NODE_OPTIONS: nodeOptions } };
+  if (orElse(() => Bun.which(command[0]!, { cwd: folder, PATH: searchPath }), null) === null) {
+    throw failed(`the program ${command[0]} was not found, or may not be executed`);
+  }
+  const output = onOutput === undefined ? STDERR : "pipe";
+  let child: Bun.Subprocess;
+  try {
+    child = Bun.spawn([...command], {
+      cwd: folder,
+      env: { ...env, PWD: folder, PATH: searchPath },
+      stdio: ["ignore", output, output],
+    });
+  } catch (error) {
+    throw failed(`${text} did not start: ${toCellError(error).message}`);
+  }
+  for (const stream of [child.stdout, child.stderr]) {
+    if (stream instanceof ReadableStream) void readLines(stream, onOutput!);
+  }
+  const ended = child.exited.then((code) => {
+    if (code !== 0) throw failed(`${text} ended with ${child.signalCode ?? `exit code ${code}`}`);
+  });
+  return { child, ended };
+}
+
+async function readLines(stream: ReadableStream<Uint8Array>, onLine: (line: string) => void): Promise<void> {
+  const decoder = new TextDecoder();
+  let rest = "";
+  for await (const bytes of stream) {
+    const lines = (rest + decoder.decode(bytes, { stream: true })).split(/[\r\n]+/);
+    rest = lines.pop()!;
+    for (const line of lines) onLine(Bun.stripANSI(line));
+  }
+  if (rest !== "") onLine(Bun.stripANSI(rest));
+}

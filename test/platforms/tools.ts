@@ -1,0 +1,7 @@
+import { join } from "node:path";
+
+/** A Python environment with uv, and in `wheels/` the `REQUIREMENTS` for x64 and arm64. */
+export const TOOLS: string = join(import.meta.dir, "../../node_modules/.cache/platform-tools");
+
+/** The dependencies of the FastAPI project. */
+export const REQUIREMENTS: readonly string[] = ["fastapi==0.115.6", "pydantic==2.10.4", "uvicorn==0.34.0"];
