@@ -51,7 +51,7 @@ export function connect(
     for (const { port, at } of own.filter(({ port }) => port !== undefined && port !== listener.port)) {
       notes.demand(
         at,
-        `${from.name} cannot reach ${to.name}:${port}, because a service has one port, and that is ${listener.port}`,
+        `${from.name} cannot reach ${to.name}:${port}, because uses leads to one port, and that is ${listener.port}`,
       );
     }
     const isInVariables = own.length > 0 &&

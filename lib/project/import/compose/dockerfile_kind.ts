@@ -36,7 +36,12 @@ function propose(project: ProjectFolder, marker: string): Proposal {
     );
   }
   for (const other of ports.filter((one) => one !== port)) {
-    notes.mention(marker, `the port ${other} is not reachable, because a service has one port`);
+    notes.mention(
+      marker,
+      `the port ${other} is not published. To open it to the whole internet, add`,
+      "[cell.ports]",
+      `${other} = ${other}`,
+    );
   }
   if (health !== "" && path === undefined) {
     notes.mention(marker, "HEALTHCHECK is not carried over: Cell checks that the port answers");

@@ -108,22 +108,27 @@ function notePorts({ notes }: Context, service: Service, listener: Listener | un
       `hosts = ["${host}"]`,
     );
   }
-  const others = sites.flatMap(({ port, at }) => port ? [{ text: String(port), isUdp: false, at }] : []);
-  for (const port of [...published, ...portsOf(entry.get("expose")), ...others]) {
+  for (const port of published) {
     const { text, isUdp, at } = port;
-    if (isUdp) {
-      notes[listener?.isSite && text === "443" ? "mention" : "demand"](
-        at,
-        `${name}: the port ${text}/udp is not reachable, because Cell forwards only TCP`,
-      );
-    } else if (text !== String(listener?.port)) {
-      notes.mention(at, `${name}: the port ${text} is not reachable, because a service has one port`);
-    } else if (!listener?.isSite && published.some((one) => one === port)) {
+    const subject = `${name}: the port ${text}`;
+    if (listener?.isSite && text === "443") {
+      notes.mention(at, `${subject} is left out, because the gateway serves HTTPS`);
+    } else if (isUdp) notes.demand(at, `${subject}/udp is not reachable, because Cell forwards only TCP`);
+    else if (!listener?.isSite || text !== String(listener.port)) {
+      const forward = port.port === listener?.port ? ` You reach it with: cell forward ${name} ${port.published}.` : "";
       notes.mention(
         at,
-        `${name}: the port ${text} is not published. To reach it from your machine, run`,
-        `cell forward ${name} ${text}`,
+        `${subject} is not published.${forward} To open it to the whole internet, add to ${
+          folderOf(service)
+        }/cell.toml`,
+        "[cell.ports]",
+        `${port.published} = ${port.port}`,
       );
+    }
+  }
+  for (const { port, at } of [...portsOf(entry.get("expose")), ...sites]) {
+    if (port && port !== listener?.port) {
+      notes.mention(at, `${name}: the port ${port} is not reachable, because hosts and uses lead to one port`);
     }
   }
 }

@@ -1,15 +1,4 @@
-import {
-  type Alias,
-  isAlias,
-  isMap,
-  isScalar,
-  LineCounter,
-  parseAllDocuments,
-  type ParsedNode,
-  type Scalar,
-  visit,
-  type YAMLMap,
-} from "yaml";
+import type { Alias, ParsedNode, Scalar, YAMLMap } from "yaml";
 import { Entry, type EntryValue, malformed, type Origin } from "./entry.ts";
 
 /** The limits of a file after its aliases are expanded. A few lines of nested aliases could otherwise fill the memory. */
@@ -18,6 +7,8 @@ const DEPTH_MAX = 32;
 
 /** Parses the documents of a file, and expands aliases and `<<`. Throws INVALID_ARGUMENT with the line of a mistake. */
 export function readYaml(text: string, file: string, origin: Omit<Origin, "at">): Entry[] {
+  // A deploy without settings loads the table of kinds too, and must not pay for the parser.
+  const { isAlias, isMap, isScalar, LineCounter, parseAllDocuments, visit }: typeof import("yaml") = require("yaml");
   const lineCounter = new LineCounter();
   const atOffset = (offset: number): string => `${file}:${lineCounter.linePos(offset).line}`;
   const targets = new Map<Alias, ParsedNode | undefined>();

@@ -10,6 +10,8 @@ const WORD = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^\s'"\\])+/gs;
 export interface Port {
   /** The port in the container, or the first of a range. */
   readonly port: number;
+  /** The port of the machine that leads to it. */
+  readonly published: number;
   /** The port or the range, as written. */
   readonly text: string;
   readonly isUdp: boolean;
@@ -39,12 +41,19 @@ export function wordsOf(entry: Entry): string[] {
 /** Reads `ports` or `expose`, except the items whose variables are not set. */
 export function portsOf(list: Entry): Port[] {
   return list.items().flatMap((item) => {
-    const [text = "", protocol = item.get("protocol").text()] = (item.shortOr("target").text() ?? "").split(":").at(-1)!
-      .split("/");
+    const [inner = "", outer = item.get("published").text()] = (item.shortOr("target").text() ?? "").split(":")
+      .reverse();
+    const [text = "", protocol = item.get("protocol").text()] = inner.split("/");
     if (text === "") return [];
     const port = portNumber(text.split("-")[0]);
     if (port === undefined) throw item.refused(`expected a port from 1 to ${PORT_MAX}, as in "8080:80"`);
-    return [{ port, text, isUdp: protocol?.toLowerCase() === "udp", at: item.at }];
+    return [{
+      port,
+      published: portNumber(outer?.split("-")[0]) ?? port,
+      text,
+      isUdp: protocol?.toLowerCase() === "udp",
+      at: item.at,
+    }];
   });
 }
 
