@@ -89,7 +89,7 @@ export function replicasOf(entry: Entry): Entry {
 }
 
 function isActive({ notes, root }: Context, key: string, entry: Entry): boolean {
-  const chosen = root.origin.variables.find("COMPOSE_PROFILES")?.split(/ *, */) ?? [];
+  const chosen = root.origin.variables.find("COMPOSE_PROFILES")?.split(/ *, */) ?? [""];
   const profiles = entry.get("profiles").texts();
   if (profiles.length > 0 && ![...profiles, "*"].some((profile) => chosen.includes(profile))) {
     notes.mention(

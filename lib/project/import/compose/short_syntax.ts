@@ -70,7 +70,7 @@ export function volumesOf(service: Entry): Volume[] {
       // The colon of a Windows drive separates nothing.
       : (entry.text() ?? "").split(/(?<!^[A-Za-z](?=:[\\/].*:\/)):/);
     const [source = "", target = "", options = ""] = parts.length === 1 ? ["", ...parts] : parts;
-    const type = entry.get("type").text() ?? (/^[.~]|[/\\]/.test(source) ? "bind" : "volume");
+    const type = entry.get("type").text() ?? (/^(?:[.~/\\]|\w:)/.test(source) ? "bind" : "volume");
     return { type, source, target: posix.resolve("/", target), isReadOnly: options.split(",").includes("ro"), entry };
   });
   return [...new Map(volumes.map((volume) => [volume.target, volume])).values()];
