@@ -10,6 +10,7 @@ test.each([
   ["jdbc:mysql://${H}/app?user=a@b&password=${P}", `jdbc:mysql://db:5432/app?user=a@b&password=${ENCODED}`],
   ["http://${H}/${H}/@me --password=${P}", `http://db:5432/db:5432/@me --password=${VALUES.P}`],
   ["app:${P}@tcp(${H})/app", `app:${VALUES.P}@tcp(db:5432)/app`],
+  ["${H:0:2} ${H:0:99}", "db db:5432"],
   ["$H $${H} $$${H}", "$H ${H} $db:5432"],
 ])("the template %s is filled in", (template, filled) => {
   expect(filledTemplates({ ...VALUES, URL: templateValue(template) })).toEqual({ URL: filled });

@@ -120,6 +120,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/project/build": ["test/platforms"],
   "lib/project/codegen": ["test/project/clients", "test/release/previous/generated_clients"],
   "lib/project/import": ["test/import"],
+  "lib/project/import/compose": ["test/images/compose"],
   "lib/project/macros": ["test/project/macros"],
   "lib/project/package": [
     "test/project/service_bundling",

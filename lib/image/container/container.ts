@@ -1,6 +1,6 @@
 import { lstatSync } from "node:fs";
 import { join, posix } from "node:path";
-import { filledTemplates, plainVariables, toCellError } from "../../base/mod.ts";
+import { filledTemplates, plainVariables, toCellError, withSecrets } from "../../base/mod.ts";
 import { FIRST_FILE, type Launch } from "../../host/sandbox/mod.ts";
 import { anonymousFile, ownsDevices, type ProcessTree, seccompFilter } from "../../host/sys/mod.ts";
 import { mountProc, remountDevicesReadOnly } from "../../host/sys/namespaces/mod.ts";
@@ -106,8 +106,9 @@ export class Container {
     const launcher = hasTerminal
       ? [...TERMINAL_LAUNCHER, bubblewrap]
       : [bubblewrap, "--unshare-pid", "--new-session", ...this.#programPid() === 1 ? ["--as-pid-1"] : []];
+    const words = command.map((word) => withSecrets(word, described.env));
     return {
-      command: [...launcher, "--args", String(FIRST_FILE), "--seccomp", String(FIRST_FILE + 1), "--", ...command],
+      command: [...launcher, "--args", String(FIRST_FILE), "--seccomp", String(FIRST_FILE + 1), "--", ...words],
       env: { PATH: DEFAULT_PATH },
       files: [anonymousFile(containerOptions(described)), anonymousFile(seccompFilter({ hasOneUser: true }))],
       folder: "/",
@@ -128,6 +129,7 @@ export class Container {
     this.#mounted = await mountRoot({
       ...settings,
       imageRoot: root,
+      secrets: plainVariables(this.order.env),
       scratchFolder,
       user: settings.user ?? config.user,
       workdir: this.#workdir,

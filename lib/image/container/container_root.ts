@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join, relative } from "node:path";
-import { CellError, MIB, toCellError } from "../../base/mod.ts";
+import { CellError, isSecretPlaceholder, MIB, toCellError, withSecrets } from "../../base/mod.ts";
 import { isWithin, removeTree } from "../../host/sandbox/mod.ts";
 import { bindMount, makeMountReadOnly, mountOverlay, unmount } from "../../host/sys/namespaces/mod.ts";
 import { resolveInRoot } from "../store/mod.ts";
@@ -30,6 +30,8 @@ export interface RootOptions {
   readonly filesFolder: string;
   readonly volumes: readonly string[];
   readonly mounts: { readonly [target: string]: string };
+  /** The values for `{secret:NAME}` in `mounts`. */
+  readonly secrets: Readonly<Record<string, string>>;
   readonly user: string;
   readonly workdir: string;
   /** Files to replace in /etc, by name, even if /etc is a volume or a mount. */
@@ -103,6 +105,7 @@ async function mountTargets(root: string, options: RootOptions, overlay: (lower:
   for (const { target, place } of targets) {
     await explaining(`mounting ${target}`, async () => {
       const packed = mounts[target];
+      if (packed && isSecretPlaceholder(packed)) return mountSecret(root, target, withSecrets(packed, options.secrets));
       using volume = packed === undefined ? await openVolume(dataFolder, target, imageRoot) : undefined;
       const source = volume?.path ?? packedPath(filesFolder, packed!);
       using point = pinTarget(root, target, statSync(source).isDirectory() ? "folder" : "file");
@@ -118,6 +121,15 @@ async function mountTargets(root: string, options: RootOptions, overlay: (lower:
       }
     });
   }
+}
+
+/** Mounts a file that exists only in memory, and has no other name. */
+function mountSecret(root: string, target: string, value: string): void {
+  using cleanup = new DisposableStack();
+  const file = join(cleanup.adopt(mkdtempSync("/dev/shm/"), removeTree), "secret");
+  writeFileSync(file, value, { mode: 0o400 });
+  using point = pinTarget(root, target, "file");
+  bindMount(file, point.path);
 }
 
 function packedPath(filesFolder: string, name: string): string {
