@@ -75,6 +75,27 @@ story("a run that a restart of the agent interrupts begins again, and a rollback
   expect(runs()).toBe("aabcc!");
 });
 
+story("a release that fails after a restart of the agent still warns of its before_release", async () => {
+  machine.write("late/late.ts", "export function ping(): void {}");
+  await deploy("late");
+  machine.write("late/cell.toml", '[cell]\nbefore_release = ["true"]');
+  machine.write(
+    "late/late.ts",
+    `import * as fs from "node:fs";
+export function ping(): void {}
+if (process.env.IS_BROKEN) {
+  fs.writeFileSync("began", "");
+  while (!fs.existsSync("fail")) await Bun.sleep(20);
+  throw new Error("broken");
+}`,
+  );
+  await deploy("late", "--detach", "--env", "IS_BROKEN=1");
+  await until(() => existsSync(pathOf("late/began")), "the new instance");
+  await ok("restart", "nucleus");
+  writeFileSync(pathOf("late/fail"), "");
+  await until(async () => (await ok("logs", "nucleus")).includes("late: The data may have changed"), "the warning");
+});
+
 story("a program's command sees the new files in its sandbox, and is ended at its timeout", async () => {
   const config = (more: string): string =>
     `[cell]\ncommand = ["sleep", "9999"]\nbefore_release = ["sh", "migrate.sh"]\n${more}\n[cell.capsid]\n`;

@@ -83,6 +83,8 @@ export interface ReleaseMarks {
    * another, or has failed.
    */
   readonly beforeRelease?: "due" | "awaited" | { readonly failure: string } | undefined;
+  /** Set once `before_release` has succeeded on this node. The backup has the data from before it at `restoreAtMs`. */
+  readonly migrated?: { readonly restoreAtMs?: number | undefined } | undefined;
   /** Set if the service is kept as `exactly-one`: its worker runs only while the node has the lease. */
   readonly isLeased?: true | undefined;
   /**

@@ -29,10 +29,11 @@ export function beforeReleaseRunsOf(supervisor: Supervision, store: StateStore, 
     tell: (service, level, message) =>
       supervisor.apply([{ kind: "event", service, number: undefined, level, message }]),
     lacksImage: (release) => images.missingFor(release.package) !== undefined,
-    settle(service, { number, role }, failure) {
+    settle(service, { number, role }, failure, restoreAt) {
       const isGivenUp = failure !== undefined && role === "candidate";
       if (isGivenUp) store.abort(service, number, failure.split("\n")[0]!);
-      else store.mark(service, { beforeRelease: failure === undefined ? undefined : { failure } }, number);
+      else if (failure !== undefined) store.mark(service, { beforeRelease: { failure } }, number);
+      else store.mark(service, { beforeRelease: undefined, migrated: { restoreAtMs: restoreAt?.getTime() } }, number);
       supervisor.reload(service);
       if (isGivenUp) deployed.failed(service, new CellError("ABORTED", `${service}: ${failure}`));
     },

@@ -403,7 +403,10 @@ export class Supervisor {
   /** Records a failed change. It reads the log now, because the failed instance may be restarted soon. */
   #undone(service: string, failure: Failure, advice?: string): void {
     const error = this.#failure("ABORTED", service, failure);
-    if (advice !== undefined) error.message += `\n${advice}`;
+    if (advice !== undefined) {
+      error.message += `\n${advice}`;
+      this.options.log(`${service}: ${advice}`);
+    }
     this.deployed.failed(service, error);
   }
 

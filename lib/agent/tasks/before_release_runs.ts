@@ -23,14 +23,12 @@ export interface BeforeReleaseHost {
   /**
    * Stores the result of a `before_release` hook, and lets the release start or aborts it. Throws like `StateStore`.
    */
-  settle(service: string, release: StoredRelease, failure: string | undefined): void;
+  settle(service: string, release: StoredRelease, failure: string | undefined, restoreAt: Date | undefined): void;
 }
 
 /** Runs `before_release` for each release that is marked as due. An interrupted run leaves the mark, and so begins again. */
 export class BeforeReleaseRuns {
   readonly #runs = new Map<string, { readonly release: StoredRelease; task?: Task }>();
-  /** The last successful run of each service. */
-  readonly #succeeded = new Map<string, { readonly release: StoredRelease; readonly restoreAt: Date | undefined }>();
   #marked = { revision: -1, services: [] as string[] };
 
   constructor(
@@ -47,7 +45,6 @@ export class BeforeReleaseRuns {
     const { revision } = this.deployed;
     if (revision !== this.#marked.revision) {
       const marked = this.deployed.all().filter(({ releases }) => releases.at(-1)?.marks.beforeRelease === "due");
-      for (const name of this.#succeeded.keys()) if (!this.deployed.get(name)) this.#succeeded.delete(name);
       this.#marked = { revision, services: marked.map(({ name }) => name) };
     }
     for (const [service, { release, task }] of this.#runs) {
@@ -61,11 +58,11 @@ export class BeforeReleaseRuns {
     }
   }
 
-  /** Returns the advice for a failure of this stored release, if its `before_release` has succeeded under this agent. */
+  /** Returns the advice for a failure of this stored release, if its `before_release` has succeeded on this node. */
   adviceAfterSuccess(service: string, number: number): string | undefined {
-    const run = this.#succeeded.get(service);
     const release = this.deployed.get(service)?.releases.find((one) => one.number === number);
-    return run && isSame(release, run.release) ? changedDataAdvice(service, run.restoreAt) : undefined;
+    const atMs = release?.marks.migrated?.restoreAtMs;
+    return release?.marks.migrated && changedDataAdvice(service, atMs === undefined ? undefined : new Date(atMs));
   }
 
   #dueOf(service: string): StoredRelease | undefined {
@@ -106,15 +103,18 @@ export class BeforeReleaseRuns {
     }).catch((error: unknown) => toCellError(error).message);
     const isCut = this.tasks.isEnding || started?.hasLease() === false || started?.task.stopReason === INTERRUPTED;
     if (failure !== undefined && isCut) return host.tell(service, "info", `before_release ${INTERRUPTED}`);
-    if (failure === undefined) this.#succeeded.set(service, { release, restoreAt });
     const headline = failure && `before_release has failed: ${failure}`;
     host.tell(service, headline ? "error" : "info", headline ?? "before_release has succeeded");
     const advice = failure !== undefined && started !== undefined ? changedDataAdvice(service, restoreAt) : undefined;
     if (advice !== undefined) host.tell(service, "info", advice);
+    // The release may still be undone because of another node or service.
+    else if (failure === undefined && restoreAt !== undefined) {
+      host.tell(service, "info", rewindAdvice(service, restoreAt));
+    }
     const details = lastLines(output.tail) + (advice === undefined ? "" : `\n${advice}`);
     const store = async (): Promise<void> => {
       const current = this.deployed.get(service)?.releases.find((one) => isSame(one, release));
-      if (current !== undefined) host.settle(service, current, headline && headline + details);
+      if (current !== undefined) host.settle(service, current, headline && headline + details, restoreAt);
     };
     await retryWithin(Infinity, store, (error) => {
       host.tell(service, "error", `storing the outcome of before_release: ${toCellError(error).message}`);
@@ -146,8 +146,11 @@ async function follow(started: Task, timeoutMs: number, output: { tail: string }
 
 function changedDataAdvice(service: string, restoreAt: Date | undefined): string {
   const changed = "The data may have changed: the writes of before_release are not undone";
-  if (restoreAt === undefined) return changed;
-  return `${changed}. To rewind the data to the moment before it, and lose all later writes: ` +
+  return restoreAt === undefined ? changed : `${changed}. ${rewindAdvice(service, restoreAt)}`;
+}
+
+function rewindAdvice(service: string, restoreAt: Date): string {
+  return "To rewind the data to the moment before it, and lose all later writes: " +
     `cell data restore ${service} --at ${restoreAt.toISOString()}`;
 }
 

@@ -10,6 +10,6 @@ export function reportLastingMigration(context: Reporter, { built: { service }, 
   if (beforeReleaseOf(manifest) === undefined) return;
   const advice = dataSettings(manifest)?.backup === undefined
     ? ""
-    : ". The node that ran it has logged how to rewind the data: cell logs NODE/nucleus";
+    : ". For the command that rewinds the data, see cell logs nucleus on the node that ran it";
   report(context, "data-not-rewound", service, `${service}: if before_release has run, its changes remain${advice}`);
 }
