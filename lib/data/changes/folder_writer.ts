@@ -11,7 +11,7 @@ import {
   writeSync,
 } from "node:fs";
 import { open } from "node:fs/promises";
-import { errorCode, MalformedError, SECOND } from "../../base/mod.ts";
+import { errorCode, MalformedError, MIB, SECOND } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
@@ -28,6 +28,8 @@ import {
 import { syncPaths } from "./sync_paths.ts";
 
 const { O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
+/** A large file is flushed in parts of this size. One flush of all of it would delay every other sync of that disk. */
+const FLUSH_BYTES = 32 * MIB;
 
 /** Applies changes to a folder that no program is using. It follows no link, so no change reaches a file outside of the folder. */
 export class FolderWriter implements Disposable {
@@ -35,6 +37,9 @@ export class FolderWriter implements Disposable {
   /** The files of this batch. Each gets its mode and its time when it is closed, because writing changes both. */
   readonly #files = new Map<string, Extract<Change, { kind: "file" }>>();
   #open: { readonly path: string; readonly fd: number } | undefined;
+  #unflushedBytes = 0;
+  /** The running flush, or a failed one, because the kernel reports a failed write only to one sync. */
+  #flush: Promise<PromiseSettledResult<void>[]> | undefined;
 
   constructor(private readonly folder: string) {}
 
@@ -47,6 +52,9 @@ export class FolderWriter implements Disposable {
       }
       const [fd, { bytes, offset }] = [this.#file(path), change];
       for (let at = 0; at < bytes.length;) at += writeSync(fd, bytes, at, bytes.length - at, offset + at);
+      if ((this.#unflushedBytes += bytes.length) >= FLUSH_BYTES) {
+        this.#flush ??= Promise.allSettled([this.#flushFile(path)]);
+      }
     } else if (change.kind === "file") {
       this.#files.set(path, change);
       ftruncateSync(this.#file(path), change.size);
@@ -78,12 +86,21 @@ export class FolderWriter implements Disposable {
   /** Makes all changes so far durable. */
   async sync(): Promise<void> {
     this.#close();
+    const [flushed] = await this.#flush ?? [];
+    if (flushed?.status === "rejected") throw flushed.reason;
+    this.#unflushedBytes = 0;
     await syncPaths(this.folder, this.#unsynced, (path) => this.#sync(path));
     this.#unsynced.clear();
   }
 
   [Symbol.dispose](): void {
     this.endBatch();
+  }
+
+  async #flushFile(path: string): Promise<void> {
+    this.#unflushedBytes = 0;
+    await this.#sync(path);
+    this.#flush = undefined;
   }
 
   async #sync(path: string): Promise<void> {
