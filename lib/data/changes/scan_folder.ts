@@ -90,15 +90,15 @@ function isComplete(entry: TableEntry, { hardLinks }: FileTable): boolean {
 
 /**
  * Returns the path of a file that differs from the table, if any. Batches may be applied meanwhile, so each comparison
- * runs through `betweenBatches`. The search ends without a result once `isWanted` returns false.
+ * runs through `betweenBatches`. `skips` is asked before each read, and can leave out the rest of that file.
  */
 export async function findDamage(
   folder: string,
   table: FileTable,
   betweenBatches: <T>(work: () => T) => Promise<T>,
-  isWanted: () => boolean,
+  skips: (entry: FileEntry) => boolean,
 ): Promise<string | undefined> {
-  for (const comparisons = compareFiles(folder, table); isWanted(); await new Promise(setImmediate)) {
+  for (const comparisons = compareFiles(folder, table, skips);; await new Promise(setImmediate)) {
     const { done, value } = await betweenBatches(() => {
       for (const endMs = performance.now() + YIELD_INTERVAL_MS;;) {
         const next = comparisons.next();
@@ -107,19 +107,23 @@ export async function findDamage(
     });
     if (done) return value;
   }
-  return undefined;
 }
 
-/** Yields after each read, and returns the path of the first file that differs. */
-function* compareFiles(folder: string, table: FileTable): Generator<void, string | undefined, void> {
+/** Yields after each file and each read, and returns the path of the first file that differs. */
+function* compareFiles(
+  folder: string,
+  table: FileTable,
+  skips: (entry: FileEntry) => boolean,
+): Generator<void, string | undefined, void> {
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
   for (const path of [...table.entries.keys()]) {
     for (let offset = 0;; offset += buffer.length) {
       const entry = table.entries.get(path);
-      if (entry?.kind !== "file" || offset > entry.size) break;
+      if (entry?.kind !== "file" || offset > entry.size || skips(entry)) break;
       if (!orElse(() => matches(entry, offset, readAt(`${folder}/${path}`, offset, buffer)), false)) return path;
       yield;
     }
+    yield;
   }
   return undefined;
 }

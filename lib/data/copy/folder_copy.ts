@@ -2,16 +2,16 @@ import { existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KeyedMutex, MINUTE, orElse } from "../../base/mod.ts";
 import { type Capture, type CaptureOptions, foldLogs, openCapture, PreparedCapture } from "../capture/mod.ts";
+import { decodeChanges, type FileTable, FolderWriter, namesIn, removeTree, scanFolder } from "../changes/mod.ts";
 import {
-  decodeChanges,
-  type FileTable,
-  findDamage,
-  FolderWriter,
-  namesIn,
-  removeTree,
-  scanFolder,
-} from "../changes/mod.ts";
-import { type CopyDisk, type CopyState, counterOfOwner, type Position, reservationOf } from "../replication/mod.ts";
+  type CheckPace,
+  type CopyDisk,
+  type CopyState,
+  counterOfOwner,
+  type Position,
+  reservationOf,
+} from "../replication/mod.ts";
+import { DamageCheck } from "./damage_check.ts";
 import { isForked, type Takeover } from "./forks.ts";
 import { FormerOwner } from "./former_owner.ts";
 import { Journal } from "./journal.ts";
@@ -42,6 +42,7 @@ export interface FolderCopyOptions extends Pick<CaptureOptions, "pids"> {
 /** The open files and in-memory state of a copy that receives changes from the data's owner (a follower). */
 interface Loaded extends JournaledFiles {
   readonly table: FileTable;
+  readonly check: DamageCheck;
   position: Position | undefined;
   /** Whether the follower accepts batches, which it does once `follow` has given the owner its id and table. */
   hasSession: boolean;
@@ -136,7 +137,7 @@ export class FolderCopy implements CopyDisk {
           ? { epoch: before?.epoch ?? 0, counter: before ? counterOfOwner(before) : 0, checksum: table.checksum }
           : undefined;
         this.#write({ ...state, position, journalSalt: newSalt(), setAsideIn });
-        this.#loaded = { ...this.#openFiles(), table, position, hasSession: false };
+        this.#setLoaded(this.#openFiles(), table, position);
       }
       this.#loaded!.journal.dropUnfinished();
       this.#loaded!.hasSession = true;
@@ -156,13 +157,16 @@ export class FolderCopy implements CopyDisk {
       if (!isFirst) await loaded.journal.append({ changes, position });
       for (const frame of isFirst ? [{ changes, position }] : loaded.journal.take()) {
         const decoded = decodeChanges(frame.changes);
-        for (const change of decoded) loaded.table.apply(change);
+        for (const change of decoded) {
+          loaded.check.beforeChange(change);
+          loaded.table.apply(change);
+        }
         if (isFirst) { for (const change of decoded) loaded.writer.apply(change); }
         else await loaded.applier.apply(decoded);
         if (frame.position === undefined) await new Promise(setImmediate);
       }
       if (position === undefined) return;
-      loaded.writer.endBatch();
+      for (const one of [loaded.writer, loaded.check]) one.endBatch();
       if (!loaded.table.matches(position.checksum)) {
         throw new CellError("DATA_LOSS", "its copy differs from the owner's");
       }
@@ -173,14 +177,13 @@ export class FolderCopy implements CopyDisk {
     });
   }
 
-  async verify(isChosen = false, isWanted: () => boolean = () => true): Promise<void> {
+  async verify(isChosen = false, pace: () => CheckPace = () => "thorough"): Promise<void> {
     const wasLoaded = this.#loaded !== undefined;
     const loaded = await this.#exclusively(() => this.#load());
     if (loaded?.position === undefined) return;
     // If the copy was loaded just now, all its files have already been verified.
-    const damaged = wasLoaded &&
-      await findDamage(this.options.folder, loaded.table, (work) => this.#exclusively(work), isWanted);
-    if (!damaged) return isChosen && isWanted() ? await this.#prepare(loaded) : undefined;
+    const isDamaged = wasLoaded && await loaded.check.isDamaged((work) => this.#exclusively(work), pace);
+    if (!isDamaged) return isChosen && pace() !== "cancelled" ? await this.#prepare(loaded) : undefined;
     await this.#exclusively(async () => {
       if (this.#loaded === loaded) this.#unload();
       await this.#load();
@@ -265,8 +268,7 @@ export class FolderCopy implements CopyDisk {
     takePrepared(loaded)?.[Symbol.dispose]();
     // `own` tries again, and reports the error.
     loaded.prepared = orElse(() => new PreparedCapture(this.options.folder, loaded.table, this.options), undefined);
-    await loaded.prepared?.list();
-    await this.#exclusively(() => this.#loaded?.writer.sync());
+    await Promise.all([loaded.prepared?.list(), this.#exclusively(() => this.#loaded?.writer.sync())]);
     this.#preparedTimer = setTimeout(() => takePrepared(this.#loaded)?.[Symbol.dispose](), PREPARED_MS).unref();
   }
 
@@ -322,7 +324,12 @@ export class FolderCopy implements CopyDisk {
     // A copy without a position was filled without the journal, so its next checkpoint has to sync all files.
     if (isDamaged || position === undefined) writer.markUnsynced(table.entries.values());
     files.move();
-    return this.#loaded = { ...opened, table, position: isDamaged ? undefined : position, hasSession: false };
+    return this.#setLoaded(opened, table, isDamaged ? undefined : position);
+  }
+
+  #setLoaded(files: JournaledFiles, table: FileTable, position: Position | undefined): Loaded {
+    const check = new DamageCheck(this.options.folder, table);
+    return this.#loaded = { ...files, table, check, position, hasSession: false };
   }
 
   #openFiles(): JournaledFiles {

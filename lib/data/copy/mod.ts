@@ -7,7 +7,8 @@
  * rename or a hard link may cost further syncs, because a replay must not cross it (`replay_window.ts`).
  *
  * **Checksums detect damage**: at each start, before a takeover, and daily. A damaged copy gets a new id, and then
- * receives the blocks that differ, like any copy that is behind.
+ * receives the blocks that differ, like any copy that is behind. A failover reads only part of a large folder
+ * (`damage_check.ts`).
  *
  * **A move pauses only for the files that have changed**, and for listing the names. The chosen node verifies, syncs and
  * watches its copy beforehand (`PreparedCapture`). The former owner keeps its last table (`former_owner.ts`), and each

@@ -20,7 +20,11 @@ export class CopyCheck {
   }
 
   async runIfDue(): Promise<void> {
-    if (this.ports.clock.steadyMs() - this.#checkedAtMs > ROUTINE_MS) await this.#run(false);
+    if (this.ports.clock.steadyMs() - this.#checkedAtMs > ROUTINE_MS) {
+      // A takeover waits for this check too.
+      await this.ports.disk.verify(false, () => this.follower.silentSinceMs === undefined ? "thorough" : "urgent");
+      this.#checkedAtMs = this.ports.clock.steadyMs();
+    }
   }
 
   /** Runs once in each silence of the owner, and ends when an owner is heard. */
@@ -28,17 +32,13 @@ export class CopyCheck {
     const { follower, follower: { silentSinceMs }, ports: { disk, clock } } = this;
     if (silentSinceMs === undefined || silentSinceMs === this.#early?.silentSinceMs) return;
     const early = this.#early = { silentSinceMs, validUntilMs: -Infinity };
-    await disk.verify(true, () => follower.silentSinceMs === silentSinceMs);
+    await disk.verify(true, () => follower.silentSinceMs === silentSinceMs ? "urgent" : "cancelled");
     early.validUntilMs = clock.steadyMs() + EARLY_VALID_MS;
   }
 
   async runForTakeover(): Promise<void> {
     const early = this.#early?.silentSinceMs === this.follower.silentSinceMs ? this.#early : undefined;
-    if (early === undefined || this.ports.clock.steadyMs() > early.validUntilMs) await this.#run(true);
-  }
-
-  async #run(isChosen: boolean): Promise<void> {
-    await this.ports.disk.verify(isChosen);
-    this.#checkedAtMs = this.ports.clock.steadyMs();
+    if (early !== undefined && this.ports.clock.steadyMs() <= early.validUntilMs) return;
+    await this.ports.disk.verify(true, () => this.follower.isInSync ? "thorough" : "urgent");
   }
 }

@@ -57,6 +57,7 @@ export {
 } from "./owner_record.ts";
 export type { Owner } from "./owner.ts";
 export type {
+  CheckPace,
   CopyDisk,
   CopyMessage,
   CopyPeer,

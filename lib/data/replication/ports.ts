@@ -91,10 +91,9 @@ export interface CopyDisk {
   receive(changes: Uint8Array, position: Position | undefined): Promise<void>;
   /**
    * Compares a follower's files with their checksums, while batches go on. A damaged copy gets a new id. With
-   * `isChosen`, it also does the work of `own` that grows with the number of files. It gives up once `isWanted`
-   * returns false.
+   * `isChosen`, it also does the work of `own` that grows with the number of files.
    */
-  verify(isChosen?: boolean, isWanted?: () => boolean): Promise<void>;
+  verify(isChosen?: boolean, pace?: () => CheckPace): Promise<void>;
   /**
    * Makes this copy the owner of the data, and starts capturing its folder's changes. The returned `checksum` is empty
    * unless the copy was a follower. Throws if the copy is damaged.
@@ -158,3 +157,6 @@ export interface ReplicaPorts {
   randomId(): string;
   log(line: string): void;
 }
+
+/** How a running `CopyDisk.verify` goes on. It is "urgent" while the service has no owner that answers. */
+export type CheckPace = "thorough" | "urgent" | "cancelled";
