@@ -1,21 +1,15 @@
 import { open } from "node:fs/promises";
 import { join } from "node:path";
-import { SECOND } from "../../../lib/base/mod.ts";
+import { holdsWithin, MINUTE, SECOND } from "../../../lib/base/mod.ts";
 import { LockRegister } from "../../../lib/host/sys/mod.ts";
 import { killHomeProcesses } from "../../../test/harness/mod.ts";
 import type { Case, ClusterHome, Measurement } from "../../harness/mod.ts";
 import { until } from "../consensus/mod.ts";
 import { DataCluster, NORMAL, rowsSource, startCaller } from "./data_cluster.ts";
 import { longestCallMs } from "./moves.ts";
+import { plantFiles } from "./planted_files.ts";
 
-const FILES_PER_FOLDER = 1000;
-const SOURCE = `${rowsSource(NORMAL)}
-import { mkdirSync, writeFileSync } from "node:fs";
-export function addFolder(folder: number): void {
-  mkdirSync(String(folder));
-  for (let file = 0; file < ${FILES_PER_FOLDER}; file++) writeFileSync(folder + "/" + file, "x".repeat(500));
-}
-`;
+const READ_MS_MAX = 10 * MINUTE;
 
 /** A move and a failover of a service that writes in each call, before and after it has got many files. */
 export const MANY_FILES_CASES: readonly Case[] = [manyFiles(20_000, 1), manyFiles(200_000, 5)];
@@ -35,14 +29,19 @@ function manyFiles(files: number, moreSecondsMax: number): Case {
     needsBinary: true,
     async measure(context) {
       const cluster = await DataCluster.start(context, 3);
-      await cluster.deploy("rows", SOURCE);
+      await cluster.deploy("rows", rowsSource(NORMAL));
       const empty = await measureOutages(cluster);
       await empty.killed.cell("up");
-      const owner = await cluster.untilInSync("rows");
+      await cluster.untilInSync("rows");
       context.progress("writing the files");
-      for (let folder = 0; folder < files / FILES_PER_FOLDER; folder++) {
-        await owner.cell("call", "rows", "addFolder", `${folder}`, "--timeout", "60s");
-      }
+      await Promise.all(cluster.homes.map(({ home }) => killHomeProcesses(home)));
+      await Promise.all(cluster.homes.map(({ home }) => plantFiles(home, "rows", files)));
+      context.progress("the nodes read the files");
+      await Promise.all(cluster.homes.map((home) => home.cell("up")));
+      await holdsWithin(READ_MS_MAX, async () => await cluster.ownerInSync("rows") !== undefined, {
+        intervalMs: 2 * SECOND,
+      });
+      context.progress("a move and a failover");
       const full = await measureOutages(cluster);
       return [
         row("longest call during a move", full.moveMs, empty.moveMs),
