@@ -1,11 +1,13 @@
-import { toCellError } from "../../lib/base/mod.ts";
-import { findServiceFolders, readApp } from "../../lib/project/app/mod.ts";
-import { configFile, type ServiceIdentity, serviceIdentity } from "../../lib/project/package/mod.ts";
+import { CellError, toCellError, tolerating } from "../../lib/base/mod.ts";
+import { appAround, findServiceFolders, readApp } from "../../lib/project/app/mod.ts";
+import { configFile, type ServiceIdentity, serviceIdentity, sourceFolder } from "../../lib/project/package/mod.ts";
 import { assertTrusted } from "./dev_variables.ts";
 
 /** The services of a project whose `cell.toml` can be read, and the errors of the others. */
 export interface DevProject {
   readonly services: readonly ServiceIdentity[];
+  /** See `App.generatedSecrets`. Undefined if the application's `cell.toml` cannot be read. */
+  readonly generatedSecrets: readonly string[] | undefined;
   /** The configuration errors, by the folder of the service or application. */
   readonly problems: ReadonlyMap<string, string>;
 }
@@ -25,10 +27,14 @@ export function readDevProject(root: string, isApp: boolean): DevProject {
     for (const folder of isApp ? findServiceFolders(root) : [root]) {
       attempt(folder, () => {
         assertTrusted(configFile(folder), root);
-        services.push(serviceIdentity(folder, undefined));
+        const service = serviceIdentity(folder, undefined);
+        // This throws if the folder is missing.
+        sourceFolder(service);
+        services.push(service);
       });
     }
     if (isApp && problems.size === 0) readApp(root);
   });
-  return { services, problems };
+  const generatedSecrets = tolerating(CellError, () => appAround(root)?.generatedSecrets ?? []);
+  return { services, generatedSecrets, problems };
 }

@@ -1,5 +1,5 @@
 import { holdsWithin, Notifier, orElse, SECOND, toCellError } from "../../lib/base/mod.ts";
-import { buildHere, readBuild } from "../../lib/project/build/mod.ts";
+import { buildHere, buildVariables, readBuild } from "../../lib/project/build/mod.ts";
 import {
   type BuiltPackage,
   type FoundImage,
@@ -7,6 +7,7 @@ import {
   REGISTRY_LOGIN_SECRET,
   type ServiceIdentity,
   serviceSource,
+  sourceFolder,
 } from "../../lib/project/package/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
@@ -18,9 +19,10 @@ import { buildForDev } from "./dev_build.ts";
 import { devUrls } from "./dev_config.ts";
 import { DevImage } from "./dev_image.ts";
 import type { DevLog } from "./dev_log.ts";
-import { devVariables } from "./dev_variables.ts";
+import { type DevVariables, devVariables } from "./dev_variables.ts";
 import { MigrationId } from "./migration_id.ts";
 import { ServiceInputs } from "./service_inputs.ts";
+import { generateSecret } from "./dev_secrets.ts";
 
 /** The maximum wait for another service's build or start. It is shorter after a save, when the developer is waiting. */
 const WAIT_MS_MAX = { first: 30 * SECOND, later: 2 * SECOND };
@@ -32,6 +34,8 @@ export interface DevContext {
   readonly log: DevLog;
   readonly inspected: string | undefined;
   readonly services: ReadonlyMap<string, DevService>;
+  /** The names in `[app] generated_secrets`. */
+  generatedSecrets(): readonly string[];
   /** Resolves to the gateway's port once the node is ready for deploys. */
   ready(): Promise<number>;
   /** Called when a service finishes a step, after which it or its callers may be out of date. */
@@ -54,7 +58,8 @@ export class DevService {
    * The environment variables and the schemas of called services that the last build used. A change in them triggers a
    * new release.
    */
-  #used: { variables?: Record<string, string> | undefined; callees?: Map<string, Schema> } = {};
+  #used: { variables?: DevVariables | undefined; callees?: Map<string, Schema> } = {};
+  #variableWarnings: readonly string[] = [];
   #attempts = 0;
   #isStale = false;
   #isHostTaken = false;
@@ -64,16 +69,40 @@ export class DevService {
     this.#image = new DevImage(context.agent, (line) => context.log.say(identity.name, line));
   }
 
-  /** Makes a new release if an input has changed. It replaces a release that is still starting. */
-  refresh(): void {
-    if (this.phase === "building" || this.phase === "deploying") return;
+  /**
+   * Makes new releases if an input has changed, and replaces those that are still starting. A `group` has the services
+   * of one built folder. They move together, so that none packs the folder during a build, or takes a build's output
+   * for an edit.
+   */
+  static refresh(group: readonly DevService[]): void {
+    if (group.some(({ phase }) => phase === "building" || phase === "deploying")) return;
+    if (group.filter((service) => service.#takeChanges()).length === 0) return;
+    const building = DevService.#runBuilds(group);
+    for (const service of group) void service.#release(++service.#attempts, building);
+  }
+
+  /** Runs each distinct `[cell] build` of a group once. */
+  static async #runBuilds(group: readonly DevService[]): Promise<void> {
+    const builders = group.filter(({ identity }) => identity.config.build !== undefined);
+    if (builders.length === 0) return;
+    try {
+      for (const same of Map.groupBy(builders, ({ identity }) => JSON.stringify(identity.config.build)).values()) {
+        await same[0]!.#runBuild(Object.assign({}, ...same.map(({ identity }) => identity.config.env)));
+      }
+    } finally {
+      for (const one of group) one.#isStale = one.#outputs.needsRepeat(one.inputs.changes(one.identity));
+    }
+  }
+
+  /** Records the present inputs, and returns whether they need a new release. */
+  #takeChanges(): boolean {
     const changed = this.inputs.changes(this.identity);
     if (this.#attempts > 0) this.#outputs.onEdited(changed);
     this.#migration.onChanged(changed);
     const now = { variables: orElse(() => this.#variables(), undefined), callees: this.#callees() };
-    if (changed.length === 0 && !this.#isStale && Bun.deepEquals(now, this.#used)) return;
+    if (changed.length === 0 && !this.#isStale && Bun.deepEquals(now, this.#used)) return false;
     [this.#used, this.#isStale] = [now, false];
-    void this.#release(++this.#attempts);
+    return true;
   }
 
   /**
@@ -92,7 +121,7 @@ export class DevService {
     this.#phases.notify();
   }
 
-  async #release(attempt: number): Promise<void> {
+  async #release(attempt: number, building: Promise<void>): Promise<void> {
     const { agent, log, services } = this.context;
     const { name } = this.identity;
     const [startedAtMs, wasUp] = [performance.now(), this.phase === "up"];
@@ -105,8 +134,9 @@ export class DevService {
     };
     try {
       enter("building");
+      await building;
       const built = await this.#build();
-      const env = this.#used.variables = this.#variables();
+      const env = await this.#completeVariables();
       if (!enter("deploying")) return;
       await this.#waitForDependencies(built);
       const port = await this.context.ready();
@@ -135,14 +165,19 @@ export class DevService {
     }
   }
 
+  /** Runs `[cell] build`. `env` has the variables of all services that share it. */
+  async #runBuild(env: Readonly<Record<string, string>>): Promise<void> {
+    const { name, folder } = this.identity;
+    const tell = (line: string): void => this.context.log.say(name, line);
+    const output = { tell, onOutput: tell };
+    const build = readBuild(folder, output);
+    await buildHere(build && { ...build, variables: buildVariables(env) }, output, (image) => this.#obtainImage(image));
+  }
+
   async #build(): Promise<BuiltPackage> {
     const { log, inspected, services } = this.context;
-    const { name, folder, config } = this.identity;
+    const { name, folder } = this.identity;
     const tell = (line: string): void => log.say(name, line);
-    const output = { tell, onOutput: tell };
-    await buildHere(readBuild(folder, output), output, (reference) => this.#obtainImage(reference)).finally(() => {
-      if (config.build !== undefined) this.#isStale = this.#outputs.needsRepeat(this.inputs.changes(this.identity));
-    });
     const source = serviceSource(folder, name);
     if (source.kind === "typescript") this.#addImports(scanImports(source.file).services);
     for (const callee of this.#imports) {
@@ -166,8 +201,8 @@ export class DevService {
   }
 
   async #obtainImage(reference: string): Promise<FoundImage> {
-    const { name: service, folder } = this.identity;
-    const login = this.#variables()[REGISTRY_LOGIN_SECRET];
+    const [service, folder] = [this.identity.name, sourceFolder(this.identity)];
+    const login = this.#variables().values[REGISTRY_LOGIN_SECRET];
     await this.context.ready();
     return await this.#image.obtain({ service, reference, ...login !== undefined && { login } }, folder);
   }
@@ -206,8 +241,21 @@ export class DevService {
     return new Map(packages.map(({ service, schema }) => [service, withoutProxyMethods(schema)]));
   }
 
-  #variables(): Record<string, string> {
+  /** Returns the variables for a release, after generating the secrets that they lack. */
+  async #completeVariables(): Promise<Record<string, string>> {
+    const { agent, log, services } = this.context;
+    const identities = [...services.values()].map(({ identity }) => identity);
+    for (const name of this.#variables().ungenerated) await generateSecret(agent, name, identities);
+    const { values, warnings } = this.#used.variables = this.#variables();
+    for (const line of warnings.filter((line) => !this.#variableWarnings.includes(line))) {
+      log.say(this.identity.name, `${stderrStyle().yellow("warning:")} ${line}`);
+    }
+    this.#variableWarnings = warnings;
+    return values;
+  }
+
+  #variables(): DevVariables {
     const secrets = [...this.context.services.values()].flatMap(({ identity }) => identity.config.secrets ?? []);
-    return devVariables(this.context.root, this.identity, secrets);
+    return devVariables(this.context.root, this.identity, secrets, this.context.generatedSecrets());
   }
 }

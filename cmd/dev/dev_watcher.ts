@@ -1,6 +1,6 @@
 import { join, relative } from "node:path";
 import { MS } from "../../lib/base/mod.ts";
-import { configFile } from "../../lib/project/package/mod.ts";
+import { configFile, sourceFolder } from "../../lib/project/package/mod.ts";
 import { FileWatcher } from "../../lib/service/watch/mod.ts";
 import { warn } from "../terminal/warn.ts";
 import { readDevProject } from "./dev_project.ts";
@@ -30,6 +30,7 @@ export class DevWatcher implements Disposable {
   readonly #settled = Promise.withResolvers<readonly DevService[]>();
   readonly #context: DevContext;
   #problems: ReadonlyMap<string, string> = new Map();
+  #generatedSecrets: readonly string[] = [];
   #removals: Promise<unknown> = Promise.resolve();
   #watched = new Set<string>();
   #timer: Timer | undefined;
@@ -39,6 +40,7 @@ export class DevWatcher implements Disposable {
     this.#context = {
       ...options,
       services: this.#services,
+      generatedSecrets: () => this.#generatedSecrets,
       ready: () => this.#removals.then(() => options.port),
       onProgress: () => this.#timer ??= setTimeout(() => this.#refresh(), SETTLE_MS),
     };
@@ -60,7 +62,8 @@ export class DevWatcher implements Disposable {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     const { root, isApp, log } = this.options;
-    const { services: found, problems } = readDevProject(root, isApp);
+    const { services: found, generatedSecrets, problems } = readDevProject(root, isApp);
+    this.#generatedSecrets = generatedSecrets ?? this.#generatedSecrets;
     for (const [folder, text] of problems) {
       if (this.#problems.get(folder) !== text) log.error(relative(root, folder) || "cell", text);
     }
@@ -77,13 +80,19 @@ export class DevWatcher implements Disposable {
     // Remove nothing while a cell.toml is invalid: its service's name is unknown, and a removed service loses its
     // pending events.
     if (problems.size === 0) { for (const name of this.#deployed.difference(names)) this.#remove(name); }
-    for (const name of names) this.#services.get(name)!.refresh();
+    const builtFolders = found.filter(({ config }) => config.build !== undefined).map(sourceFolder);
+    const groups = Map.groupBy(
+      [...names].map((name) => this.#services.get(name)!),
+      ({ identity }) => builtFolders.find((folder) => folder === sourceFolder(identity)) ?? identity.name,
+    );
+    for (const group of groups.values()) DevService.refresh(group);
     const services = [...this.#services.values()];
     if (services.every(({ phase }) => phase === "up" || phase === "failed")) this.#settled.resolve(services);
 
     const places = [root, ...found.map(({ folder }) => folder), ...problems.keys()];
     const watched = new Set([
       ...places.flatMap((folder) => [configFile(folder), join(folder, ".env")]),
+      ...found.map((service) => join(sourceFolder(service), ".env")),
       ...services.flatMap(({ inputs }) => [...inputs.files, ...inputs.folders]),
       ...isApp ? listSources(root, places).folders : [],
     ]);

@@ -2,7 +2,7 @@ import { fstatSync, readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { orElse } from "../../lib/base/mod.ts";
 import { parseImageReference } from "../../lib/image/format/mod.ts";
-import { configFile, programSettings, type ServiceIdentity } from "../../lib/project/package/mod.ts";
+import { configFile, programSettings, type ServiceIdentity, sourceFolder } from "../../lib/project/package/mod.ts";
 import { filesMatching, gitignoreFilter } from "../../lib/project/package/unbundled/mod.ts";
 import { scanImports } from "../../lib/service/loader/mod.ts";
 import type { ImageSettings } from "../../lib/service/proxy_protocol/mod.ts";
@@ -67,7 +67,8 @@ export class ServiceInputs {
     return changed;
   }
 
-  #ownFiles({ folder, config }: ServiceIdentity): string[] {
+  #ownFiles(service: ServiceIdentity): string[] {
+    const [folder, { config }] = [sourceFolder(service), service];
     const { command = [], http, image } = programSettings(config);
     const site = http?.static === undefined ? [] : [join(folder, http.static)];
     const isBuilt = config.build !== undefined;
@@ -82,7 +83,7 @@ export class ServiceInputs {
     ];
     const named = patterns.flatMap((pattern) => orElse(() => filesMatching(resolve(folder, pattern)), []));
     return [
-      configFile(folder),
+      configFile(service.folder),
       ...listings.flatMap(({ files }) => files),
       ...named.filter((path) => !NO_SOURCE.test(basename(path))),
       ...PACKAGE_FILES.flatMap((name) => [join(this.root, name), join(folder, name)]),

@@ -39,3 +39,30 @@ test("a save waits neither for an unchanged migration nor for an open stream", a
   machine.save({ ".env": "#".repeat(2 ** 21) });
   await machine.untilSaid(`error: ${machine.root}/.env: the file is too long`);
 }, TEST_MS_MAX);
+
+test("the services of one source share a build, and a generated secret that outlasts the session", async () => {
+  await using machine = new DevMachine();
+  const settings =
+    `[cell]\nsource = "../.."\nbuild = ["sh", "build.sh"]\nfiles = ["out"]\ncommand = ["sh", "out/run.sh"]
+    env = { URL = { template = "pg://:\${KEY}@db" } }\n`;
+  const program = (word: string): string => `touch rows; echo "${word} $URL"; exec sleep 999`;
+  machine.save({
+    "cell.toml": '[app]\ngenerated_secrets = ["KEY"]\n',
+    ".gitignore": "out\n",
+    ".env": "KEY=\nOTHER=${KEY}\n",
+    "build.sh": "mkdir -p out; cp run.sh out; printf x >>out/builds",
+    "run.sh": program("one"),
+    "services/web/cell.toml": settings,
+    "services/worker/cell.toml": settings,
+  });
+  const dev = await machine.dev();
+  await machine.untilSaid(".env:2: the value of OTHER has a ${");
+  machine.save({ "run.sh": program("two") });
+  const urls = (): string[] => (dev.stdout + dev.stderr).match(/two pg:\/\/:[0-9a-f]{64}@db/g) ?? [];
+  await dev.until(() => urls().length === 2, "both services");
+  expect(urls()[0]).toBe(urls()[1]!);
+  expect(await Bun.file(`${machine.root}/out/builds`).text()).toBe("xx");
+  await dev.kill();
+  await machine.dev();
+  await machine.untilSaid(urls()[0]!);
+}, TEST_MS_MAX);
