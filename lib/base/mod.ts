@@ -156,7 +156,6 @@ export { minorityWarning, NOT_REACHABLE, ONLY_IF_GONE, type Reach, takeoverAdvic
 export {
   addressPrefix,
   filledTemplates,
-  fillTemplates,
   namesInTemplate,
   plainVariables,
   templateIn,

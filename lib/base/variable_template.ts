@@ -63,11 +63,6 @@ export function filledTemplates(variables: Variables, values: Variables = variab
   return filled;
 }
 
-/** Replaces the templates in an environment with their results. Throws like `filledTemplates`. */
-export function fillTemplates(environment: Record<string, string | undefined>): void {
-  Object.assign(environment, filledTemplates(environment));
-}
-
 /** Whether the place between two texts lies in the user, the password or a query value of a URL. */
 function isUrlComponent(before: string, after: string): boolean {
   const start = before.lastIndexOf("://");

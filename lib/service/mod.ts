@@ -51,6 +51,7 @@ export {
   describeFailure,
   endProcess,
   failedStart,
+  fillTemplates,
   guardStart,
   onEndingSignal,
   OPENING_MS,

@@ -120,7 +120,11 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
   test("uses leads to ports and sites by name, in any order of deploys, and not from loopback", async () => {
     const server = 'command = ["httpd", "-f", "-p", "{host}:{port}", "-h", "/www"]\nuses = ["web"]\n[cell.tcp]';
     expect((await cell("deploy", source("db", server))).stderr).toContain("web:80 cannot lead to web");
-    await ok("deploy", source("db", `${server}\nport = 5432`));
+    await ok(
+      "deploy",
+      source("db", `${server}\nport = 5432\n[cell.env]\nURL = { template = "http://web:\${WEB_PORT}" }`),
+    );
+    expect(await sh("db", "echo $URL")).toBe("http://web:80\n");
     expect(await sh("db", "echo $WEB_PORT; wget -qO- http://web/cgi-bin/peer")).toBe("80\n10.0.2.100 web\n");
     // nc closes its direction at the end of its input.
     expect(await sh("db", "printf 'GET /cgi-bin/peer HTTP/1.1\\r\\nHost: web\\r\\n\\r\\n' | nc web 80")).toContain(

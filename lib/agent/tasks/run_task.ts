@@ -1,6 +1,6 @@
 import { existsSync, realpathSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { CellError, fillTemplates, holdsWithin, MS, succeeds } from "../../base/mod.ts";
+import { CellError, holdsWithin, MS, succeeds } from "../../base/mod.ts";
 import {
   dataDirectory,
   ENDLESS_MS,
@@ -23,7 +23,7 @@ import {
   serviceFiles,
 } from "../../project/package/mod.ts";
 import { FENCE_VARIABLE } from "../../service/agent_api/mod.ts";
-import { importFile } from "../../service/mod.ts";
+import { fillTemplates, importFile } from "../../service/mod.ts";
 import { findProgram, localLaunch, openTunnels, spawnProblem, spawnProgram } from "../../service/program/mod.ts";
 import {
   enterPackage,
@@ -63,7 +63,7 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   const container = await openContainer(opened, "task", warn);
   const uses = container?.isShared ? [] : programSettings(opened.manifest).uses;
   await openTunnels(service, uses, tree, { container, serveSite }, warn);
-  if (container === undefined) fillTemplates(process.env);
+  if (container === undefined) fillTemplates();
   const hasLease = followLease(service);
   if (!hasLease()) throw new CellError("FAILED_PRECONDITION", `this node has lost the lease of ${service}`);
   const temporary = !container && (order.hasOwnFolder || (order.isBeforeRelease && !seesOwnFiles(opened)))

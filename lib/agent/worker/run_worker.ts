@@ -7,7 +7,7 @@ import {
   type Origin,
   originIn,
 } from "../../service/agent_api/mod.ts";
-import { answerWithin, CellError, fillTemplates, shortName } from "../../base/mod.ts";
+import { answerWithin, CellError, shortName } from "../../base/mod.ts";
 import {
   claimInstance,
   currentStage,
@@ -35,6 +35,7 @@ import type { RoleEntry } from "../../service/role/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import {
   endProcess,
+  fillTemplates,
   guardStart,
   handlersOf,
   importFile,
@@ -233,7 +234,7 @@ async function start(
       note,
     });
   }
-  fillTemplates(process.env);
+  fillTemplates();
   if (Object.keys(schema.methods).length === 0) {
     // Wait only briefly for the import: a program's top-level `await` may last for as long as it runs.
     const loaded = importFile(entry, { log: () => {}, name: manifest.entry });

@@ -10,5 +10,6 @@
  */
 export { type DataOwner, dataOwner, ownInstance, ownService, setDataOwner, setOwnService } from "./service_identity.ts";
 export { describeFailure, failedStart, guardStart, OPENING_MS } from "./listen_failure_guard.ts";
+export { fillTemplates } from "./fill_templates.ts";
 export { logUncaughtErrors } from "./uncaught_errors.ts";
 export { callHandlersAfter, endProcess, onEndingSignal, watchSignalHandlers } from "./user_signal_handlers.ts";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { answerWithin, CellError, fillTemplates, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { TreeWatcher } from "../../host/sys/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
@@ -11,6 +11,7 @@ import { scheduledProgram } from "./scheduled_program.ts";
 import { awaitHealth, BROKEN_AFTER_MS, type HealthCheck, StartErrors } from "./health_checks.ts";
 import { ProgramPort } from "./program_port.ts";
 import { openTunnels, type TunnelsOptions } from "./used_services.ts";
+import { fillTemplates } from "../process/mod.ts";
 
 /** A program without a port counts as ready after running for this long. */
 const SETTLE_MS = 1 * SECOND;
@@ -89,7 +90,7 @@ export async function startProgram(
   const watcher = options.watcher();
   const tree = watcher.addTree();
   if (uses.length > 0) await openTunnels(service, uses, tree, options, log);
-  if (container === undefined) fillTemplates(process.env);
+  if (container === undefined) fillTemplates();
   const isServer = http !== undefined || isTcp;
   const portAt = (fixed?: number): ProgramPort => new ProgramPort(tree, command !== undefined, container, fixed);
   const port = isServer || command !== undefined ? portAt() : undefined;

@@ -1,8 +1,8 @@
-import { fillTemplates, orElse } from "../../base/mod.ts";
+import { orElse } from "../../base/mod.ts";
 import { assertUserServiceName, type Claim, claimName, markDescendants, serviceNameOf } from "../../host/home/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult, SchemaErrors } from "../../schema/typescript/mod.ts";
-import { guardStart, logUncaughtErrors, setOwnService, watchSignalHandlers } from "../process/mod.ts";
+import { fillTemplates, guardStart, logUncaughtErrors, setOwnService, watchSignalHandlers } from "../process/mod.ts";
 import { handlersOf } from "./method_handlers.ts";
 import {
   importFile,
@@ -91,11 +91,11 @@ export async function runFile(file: string, options: RunOptions): Promise<RunOut
       const { openTunnels } = await import("../program/mod.ts");
       await openTunnels(undefined, program.settings.uses, program.watcher().addTree(), program, options.log);
     }
-    fillTemplates(process.env);
+    fillTemplates();
     await runScript(path, source, options);
     return { kind: "script" };
   }
-  if (program === undefined) fillTemplates(process.env);
+  if (program === undefined) fillTemplates();
   const { service, port } = await runService(path, options.name ?? serviceNameOf(path), source, program, options);
   await options.onReady?.(service, port);
   return { kind: "service", service };

@@ -1,4 +1,4 @@
-import { answerWithin, MINUTE, SECOND, toCellError } from "../../../base/mod.ts";
+import { answerWithin, MINUTE, orElse, SECOND, toCellError } from "../../../base/mod.ts";
 import type { ArtifactSet } from "../../../cluster/fleet/artifacts/mod.ts";
 import { packageManifest } from "../../../project/package/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
@@ -29,7 +29,10 @@ export class BackedUpSecrets {
     const own = this.local.supervisor.deployed.get(service)?.releases.at(-1);
     if (own === undefined) return this.#last.secrets;
     if (this.#manifest?.sha256 !== own.package) {
-      const { app, stage, generatedSecrets: names = [] } = packageManifest(own.package);
+      // The worker of a damaged package reports it, and the backup of the data goes on.
+      const manifest = orElse(() => packageManifest(own.package), undefined);
+      if (manifest === undefined) return this.#last.secrets;
+      const { app, stage, generatedSecrets: names = [] } = manifest;
       this.#manifest = { sha256: own.package, app: [app?.name, stage?.name ?? []].flat().join("/"), names };
     }
     const { app, names } = this.#manifest;
