@@ -6,7 +6,14 @@
  */
 import { describe, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
-import { lacksTools, propertySeeds, skipsWithout, SOAK_LIMIT_MS, soakSize } from "../../../lib/base/testing/mod.ts";
+import {
+  IS_SOAK,
+  lacksTools,
+  propertySeeds,
+  skipsWithout,
+  SOAK_LIMIT_MS,
+  soakSize,
+} from "../../../lib/base/testing/mod.ts";
 import { canInterceptWrites } from "../../../lib/host/sys/file_calls/mod.ts";
 import { loseOwners, LOSSES_MIN } from "./losses.ts";
 import { bbolt } from "./programs/bolt.ts";
@@ -22,7 +29,7 @@ const isSkipped = !canInterceptWrites() || lacksDatabases() || lacksTools("mkfs.
   (!hasLoopDisks && skipsWithout("root and loop devices"));
 
 describe.skipIf(isSkipped)("random losses", () => {
-  test.each(Object.entries({ postgres, redis, mariadb, bbolt, postgresWithDsync }))(
+  test.each(Object.entries({ postgres, redis, mariadb, bbolt, ...IS_SOAK && { postgresWithDsync } }))(
     "%s keeps every acknowledged write",
     async (name, database) => {
       console.log(`${name}: ${await loseOwners(database, LOSSES, SEED)}`);
