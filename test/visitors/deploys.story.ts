@@ -23,6 +23,30 @@ export default {
   },
 };`;
 
+/** Each client asks for its instance by long polling, and again after the upgrade to a WebSocket. */
+const CHAT_PAGE = `<!doctype html><script src="/socket.io/socket.io.js"></script><script>
+async function chat(origin) {
+  const socket = io(origin, { withCredentials: true, reconnection: false });
+  const upgraded = new Promise((resolve, reject) => socket.io.engine.on("upgrade", resolve).on("close", reject));
+  const [first] = await Promise.all([socket.emitWithAck("who"), upgraded]);
+  return [first, await socket.emitWithAck("who")];
+}</script>`;
+const CHAT = `const id = require("node:crypto").randomUUID();
+const server = require("node:http").createServer((_, response) =>
+  response.setHeader("content-type", "text/html").end(${JSON.stringify(CHAT_PAGE)}));
+require(${
+  JSON.stringify(`${VITE_FOLDER}/node_modules/socket.io`)
+})(server, { cors: { origin: true, credentials: true } })
+  .on("connection", (socket) => socket.on("who", (answer) => answer(id)));
+server.listen(process.env.PORT, "127.0.0.1");`;
+const CHAT_SETTINGS = `[cell]
+command = ["node", "server.cjs"]
+[cell.http]
+hosts = ["chat.localhost"]
+sticky = true
+[cell.routing]
+strategy = "round-robin"`;
+
 const cluster = TestCluster.ofHomes({ ann: {}, bob: {}, cyd: {} });
 const ann = cluster.node("ann");
 let gateways: TestGateway[];
@@ -127,4 +151,32 @@ test.skipIf(lacksTools("chromium") || (!existsSync(VITE_FOLDER) && skipsWithout(
     }
   },
   15 * MINUTE,
+);
+
+test.skipIf(lacksTools("chromium") || (!existsSync(VITE_FOLDER) && skipsWithout("socket.io")))(
+  "twenty socket.io clients stay with their instances of a sticky site, at every gateway",
+  async () => {
+    for (const [node, instances] of [[ann, "2"], [cluster.node("bob"), "1"]] as const) {
+      node.write("chat/server.cjs", CHAT);
+      node.write("chat/cell.toml", CHAT_SETTINGS);
+      await node.ok(["deploy", "chat", "--instances", instances]);
+    }
+    for (const node of cluster.nodes) await until(async () => (await node.discover("chat")).length === 3, "instances");
+    const origins = gateways.map((gateway) => `http://chat.localhost:${gateway.portOf("http")}`);
+    for (const gateway of gateways) {
+      await until(async () => (await gateway.fetch("/", { headers: { host: "chat.localhost" } })).ok, "the site");
+    }
+    const { view, errors } = await openTab();
+    await view.cdp("Network.emulateNetworkConditions", { ...SLOW_LINE, latency: 0 });
+    const seen = new Set<string>();
+    for (let visitor = 0; visitor < 20; visitor++) {
+      await view.cdp("Network.clearBrowserCookies");
+      await view.navigate(origins[visitor % origins.length]!);
+      const answers = await view.evaluate<string[][]>(`Promise.all(${JSON.stringify(origins)}.map(chat))`);
+      expect(new Set(answers.flat()).size).toBe(1);
+      seen.add(answers[0]![0]!);
+    }
+    expect({ instances: seen.size, errors }).toEqual({ instances: 3, errors: [] });
+  },
+  5 * MINUTE,
 );

@@ -28,6 +28,7 @@ export const FINDING_LEVELS = {
   "majority-behind-router": "warning",
   "opens-port": "note",
   "owned-by-app": "note",
+  "not-sticky": "warning",
   "port-warning": "warning",
   "secrets-deleted": "warning",
   "service-problem": "warning",

@@ -15,6 +15,7 @@ import { checkPruning } from "./prune.ts";
 import { checkPublicPorts } from "./public_ports.ts";
 import { checkSharedEvents } from "./shared_events.ts";
 import { assertOneDatabase } from "./single_database.ts";
+import { checkSticky } from "./sticky_advice.ts";
 import { checkTypes } from "./type_check.ts";
 import { checkUsedPorts, checkUses } from "./used_services.ts";
 
@@ -45,6 +46,7 @@ const CHECKS: readonly Check[] = [
   { run: checkNativeFiles, alone: ["built"], inApp: ["built"] },
   { run: checkHosts, alone: [], inApp: ["built"] },
   { run: checkPublicPorts, alone: ["built"], inApp: ["built"] },
+  { run: checkSticky, alone: ["built"], inApp: ["built"] },
   { run: checkUses, alone: ["built"], inApp: ["built"] },
   { run: checkUsedPorts, alone: ["built"], inApp: ["built"] },
   { run: checkHomeMajority, alone: ["built"], inApp: ["built"] },

@@ -108,3 +108,13 @@ test("pruning comes last and names lost secrets, and its refusal releases the lo
   expect(outline(planned)).toEqual(["release web", "commit", "remove"]);
   expect(planned.findings).toContainEqual(expect.objectContaining({ code: "secrets-deleted", service: "old" }));
 });
+
+test.each([false, true])("a site with consistent-hash is warned unless it is sticky: %p", async (sticky) => {
+  await using cluster = new FakeCluster();
+  const web = `[cell.http]
+sticky = ${sticky}
+[cell.routing]
+strategy = "consistent-hash"`;
+  await using planned = await plan(cluster.context, cluster.app({ web }), {});
+  expect(planned.findings.some(({ code }) => code === "not-sticky")).toBe(!sticky);
+});

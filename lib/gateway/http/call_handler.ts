@@ -117,7 +117,7 @@ export class CallHandler {
     const asking = this.clients.schemaOf(service, grant);
     const schema = await (http === undefined ? asking : asking.catch((error) => throwSiteOutage(error, service)));
     // An idle client has not yet seen the release from which the visitor has its page.
-    if (affinity?.lot !== undefined) await this.clients.clientOf(service).releases();
+    if ((affinity?.lot ?? affinity?.instance) !== undefined) await this.clients.clientOf(service).releases();
     // Hide the internal methods that carry proxied HTTP requests. A client that called one directly could forge its
     // address and Host.
     if (Object.hasOwn(schema.methods, name) && !isProxyMethod(name)) {

@@ -5,7 +5,7 @@ import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
 import { assertListAdmits, type Gate, withoutToken } from "../access/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import { errorResponse, HttpError } from "../http_mapping/mod.ts";
-import { type HttpProxy, visitOf } from "../proxy/mod.ts";
+import { type HttpProxy, rememberInstance, visitOf } from "../proxy/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
 import type { CallHandler, CallRequest } from "./call_handler.ts";
 import { allowOrigin, preflightResponse } from "./cors.ts";
@@ -66,8 +66,11 @@ export class SiteHandler {
     if (origin !== undefined && request.method === "OPTIONS") return preflightResponse(request, origin);
     this.gate.assertOwnPage(request);
     const http = stampOf(head);
-    const call = (affinity?: ReleaseAffinity): Promise<Response | undefined> =>
-      this.calls.answer({ ...asked, http, affinity }).catch(errorResponse);
+    const call = async (affinity: ReleaseAffinity = {}): Promise<Response | undefined> => {
+      const response = await this.calls.answer({ ...asked, http, affinity }).catch(errorResponse);
+      if (response !== undefined) rememberInstance(asked.service, affinity, response);
+      return response;
+    };
     const visit = visitOf(asked.service, sitePath, request, head.target);
     const response = await (visit === undefined ? call() : this.proxy.withRelease(visit, call));
     return origin === undefined || response === undefined ? response : allowOrigin(response, origin);

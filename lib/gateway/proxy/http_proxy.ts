@@ -30,6 +30,7 @@ import { ProxyCall } from "./proxy_call.ts";
 import { mayHaveBody, requestHead } from "./request_head.ts";
 import { RequestUpload } from "./request_upload.ts";
 import { withProgramTags } from "./response_compression.ts";
+import { rememberInstance } from "./sticky_cookie.ts";
 import { TrustedProxies } from "./trusted_proxies.ts";
 import { type Visit, visitOf } from "./visit.ts";
 import { lacksAsset, VisitorRouter } from "./visitor_router.ts";
@@ -110,7 +111,11 @@ export class HttpProxy {
       const isSocket = request.method === "GET" && request.headers.get("upgrade")?.toLowerCase() === "websocket";
       const visit = visitOf(asked.service, asked.sitePath, request, asked.head.target);
       if (visit !== undefined) return await this.#answerVisitor(asked, visit, isSocket);
-      return await (isSocket ? this.#openSocket(asked) : this.#request(asked));
+      const affinity: ReleaseAffinity = {};
+      if (isSocket) return await this.#openSocket({ ...asked, affinity });
+      const response = await this.#request({ ...asked, affinity });
+      rememberInstance(asked.service, affinity, response);
+      return response;
     } catch (thrown) {
       server.timeout(request, IDLE_SECONDS);
       if (request.signal.aborted) return new Response(null, { status: CLIENT_CLOSED });
@@ -125,7 +130,7 @@ export class HttpProxy {
     call: (affinity: ReleaseAffinity) => Promise<Response | undefined>,
   ): Promise<Response | undefined> {
     const releases = await this.#lanes.runningReleases(visit.service, "request");
-    const affinity = this.#visitors.affinityOf(visit, releases);
+    const affinity = { ...this.#visitors.affinityOf(visit, releases), instance: visit.instance };
     const response = await call(affinity);
     if (response !== undefined) this.#visitors.mark(visit, releases, affinity, response);
     return response;
@@ -142,7 +147,7 @@ export class HttpProxy {
   async #answerVisitor(asked: SiteRequest, visit: Visit, isSocket: boolean): Promise<Response | undefined> {
     const kind = isSocket || bodyLength(asked.request) > INLINE_BODY_BYTES_MAX ? "stream" : "request";
     const before = await this.#lanes.runningReleases(asked.service, kind);
-    const affinity = this.#visitors.affinityOf(visit, before);
+    const affinity = { ...this.#visitors.affinityOf(visit, before), instance: visit.instance };
     if (isSocket) return await this.#openSocket({ ...asked, affinity });
     const response = await this.#request({ ...asked, affinity });
     const { picked } = affinity;
@@ -150,6 +155,7 @@ export class HttpProxy {
     const isListed = before.some(({ key, state }) => key === picked?.key && state !== "unknown");
     const releases = isListed ? before : await this.#lanes.runningReleases(asked.service, kind);
     this.#visitors.mark(visit, releases, affinity, response);
+    if (visit.kind !== "asset") rememberInstance(asked.service, affinity, response);
     if (picked === undefined || !lacksAsset(visit, response)) return response;
     const site: SearchedSite = {
       releases: () => this.#lanes.runningReleases(asked.service, kind),
@@ -217,6 +223,7 @@ export class HttpProxy {
       if (this.options.stopping.aborted) return statusResponse(503, RETRY_AFTER);
       const headers = headersOf(response.head);
       for (const name of ["sec-websocket-accept", "sec-websocket-extensions", "content-length"]) headers.delete(name);
+      rememberInstance(asked.service, asked.affinity, { headers });
       // Remove the client's list of WebSocket subprotocols. Otherwise the runtime would accept the first of them if the
       // service has chosen none.
       request.headers.delete("sec-websocket-protocol");

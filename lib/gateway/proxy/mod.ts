@@ -16,6 +16,9 @@
  * meaning changes with each wave of a roll-out. Other clients are split by request. If a release lacks a hashed asset, the
  * gateway asks the others.
  *
+ * **A sticky site's visitor stays with one instance** (`sticky_cookie.ts`). The cookie names the instance. With a
+ * consistent hash, each new instance would take sessions from the others.
+ *
  * **Clients learn nothing of the cluster.** A failure is a status and its usual words; the reason goes to the gateway's log.
  *
  * **Nothing is buffered without a bound.** A body moves at the pace of its slower end. The requests in flight, and the
@@ -28,6 +31,7 @@ export { CALLS_MAX } from "./lanes.ts";
 export { GZIP_BYTES_MIN, takesGzip } from "./response_compression.ts";
 export { SiteDirectory } from "./site_directory.ts";
 export { hostName, type SiteMatch } from "./site_table.ts";
+export { rememberInstance } from "./sticky_cookie.ts";
 export { visitOf } from "./visit.ts";
 export { requestHead } from "./request_head.ts";
 export { TrustedProxies } from "./trusted_proxies.ts";

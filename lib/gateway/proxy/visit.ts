@@ -1,6 +1,7 @@
 import { looksHashed } from "../../service/assets/mod.ts";
 import { type CanaryCookie, readCookie } from "./canary_cookie.ts";
 import { isBelow } from "./site_table.ts";
+import { readInstance } from "./sticky_cookie.ts";
 
 /** The facts of a request that decide which release should answer it. */
 export interface Visit {
@@ -9,19 +10,22 @@ export interface Visit {
   /** An "asset" is a script, a style or an image. A "call" is any other request that a page makes. */
   readonly kind: "page" | "asset" | "call";
   readonly cookie: CanaryCookie | undefined;
+  /** See `ReleaseAffinity.instance`. */
+  readonly instance?: string | undefined;
   /** Whether a page of this same service has made the request. */
   readonly isFromOwnPage: boolean;
 }
 
 /**
  * Classifies a request for the site below `sitePath`. `target` is its path and query. Returns undefined for a client
- * that is no browser, unless it has the cookie or asks for a hashed asset.
+ * that is no browser, unless it has a cookie of Cell or asks for a hashed asset.
  */
 export function visitOf(service: string, sitePath: string, request: Request, target: string): Visit | undefined {
   const path = target.split("?", 1)[0]!;
   const cookie = readCookie(service, request.headers);
-  const kind = kindOf(request, path) ?? (cookie && "call");
-  return kind && { service, path, kind, cookie, isFromOwnPage: isFromSite(request.headers, sitePath) };
+  const instance = readInstance(service, request.headers);
+  const kind = kindOf(request, path) ?? (cookie ?? instance ? "call" : undefined);
+  return kind && { service, path, kind, cookie, instance, isFromOwnPage: isFromSite(request.headers, sitePath) };
 }
 
 /** Browsers name the destination only over HTTPS and on localhost. */

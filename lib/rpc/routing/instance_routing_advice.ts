@@ -20,6 +20,8 @@ export interface SiteAdvice {
   readonly tag: string;
   /** Whether the instance serves static files, and with them the hashed assets of its node's other releases. */
   readonly hasStaticFiles: boolean;
+  /** Whether a visitor should stay with one instance. */
+  readonly isSticky?: true;
 }
 
 /** A release that gets only a share of the calls, while one of the releases that it replaces runs on its node. */
@@ -45,12 +47,12 @@ export function adviceIn(hello: Hello): InstanceAdvice & SelfReport {
   };
   const { share, replaces, species } = (canary ?? {}) as { [name in keyof Canary]?: unknown };
   const isCanary = typeof share === "number" && share > 0 && share <= 1 && Array.isArray(replaces);
-  const { tag, hasStaticFiles } = (site ?? {}) as { [name in keyof SiteAdvice]?: unknown };
+  const { tag, hasStaticFiles, isSticky } = (site ?? {}) as { [name in keyof SiteAdvice]?: unknown };
   const isSite = typeof tag === "string" && /^\w{1,32}$/.test(tag);
   return {
     options: usableRouting(options),
     canary: isCanary ? { share, replaces, ...typeof species === "string" && { species } } : undefined,
-    site: isSite ? { tag, hasStaticFiles: hasStaticFiles === true } : undefined,
+    site: isSite ? { tag, hasStaticFiles: hasStaticFiles === true, ...isSticky === true && { isSticky } } : undefined,
     weight,
     uptimeMs,
     cpu,

@@ -1,4 +1,4 @@
-/** The types with which the gateway keeps a visitor's requests on one release. */
+/** The types with which the gateway keeps a visitor's requests on one release or instance. */
 import type { SiteAdvice } from "./instance_routing_advice.ts";
 
 /** One release on one node. */
@@ -18,7 +18,7 @@ export interface RunningRelease extends NodeRelease {
   readonly state: "settled" | "on trial" | "superseded" | "unknown";
 }
 
-/** Steers a call while several releases run. */
+/** Steers a call while several releases or instances run. */
 export interface ReleaseAffinity {
   /** A number in [0, 1). It decides whether the call falls into the share of a release on trial. */
   readonly lot?: number | undefined;
@@ -26,4 +26,8 @@ export interface ReleaseAffinity {
   readonly keys?: readonly string[] | undefined;
   /** The client sets this to the release of the latest attempt. */
   picked?: NodeRelease;
+  /** The `stickyInstance` of an earlier call. That instance gets the call while it can answer, whatever `keys` says. */
+  readonly instance?: string | undefined;
+  /** The client sets this if the latest attempt went to a sticky site. It names the instance on all nodes. */
+  stickyInstance?: string | undefined;
 }

@@ -250,3 +250,18 @@ test("arguments that are no array are refused with the form that is expected", a
   const error = await rejection(fleet.open().call("once", JSON.parse('{ "name": "World" }')));
   expect(error).toMatchObject({ code: "INVALID_ARGUMENT", message: expect.stringContaining("as an array") });
 });
+
+test("a sticky instance keeps its visitor, also from afar and beside new instances, until it ends", async () => {
+  await using fleet = new TestFleet();
+  const advice = { options: {}, site: { tag: "a", hasStaticFiles: false, isSticky: true } } as const;
+  const [far] = fleet.start(1, { advice, distance: 3 });
+  const first: ReleaseAffinity = {};
+  await fleet.open().call("once", [], { affinity: first });
+  fleet.start(2, { advice });
+  const client = await fleet.connect(inTurn);
+  const affinity: ReleaseAffinity = { instance: first.stickyInstance };
+  expect(await tally(10, () => client.call("once", [], { affinity }))).toEqual({ "s@1": 10 });
+  fleet.kill(far!);
+  expect(await client.call("safe", [], { affinity })).not.toBe("s@1");
+  expect(affinity.stickyInstance).not.toBe(first.stickyInstance!);
+});

@@ -9,6 +9,8 @@ export interface HttpSettings {
   /** The folder of static files, relative to the service's folder. */
   readonly static?: string;
   readonly spa: boolean;
+  /** Whether a visitor stays with one instance. */
+  readonly sticky?: boolean;
   /** The path below which the typed methods answer. */
   readonly methods?: string;
 }

@@ -280,6 +280,10 @@ export const CELL_KEYS = {
       default: false,
       doc: "Whether `index.html` answers for pages that have no file.",
     }),
+    sticky: key("cell.http.sticky", BOOLEAN, {
+      unset: "`false`",
+      doc: "Whether a cookie keeps each visitor with one instance.",
+    }),
     methods: key("cell.http.methods", PATH_PREFIX, { doc: "The path below which browsers call the typed methods." }),
   },
   image: IMAGE_KEYS,

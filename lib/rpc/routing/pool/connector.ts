@@ -71,8 +71,8 @@ export class Connector {
    * Connects to a call's preferred instance. If that fails or takes long, returns undefined and marks the instance as
    * unreachable.
    */
-  async reachIfSoon(endpoint: Endpoint): Promise<PooledConnection | undefined> {
-    const connection = await answerWithin(this.#dial(endpoint, "spread"), DIAL_STAGGER_MS).catch(() => undefined);
+  async reachIfSoon(endpoint: Endpoint, withinMs: number = DIAL_STAGGER_MS): Promise<PooledConnection | undefined> {
+    const connection = await answerWithin(this.#dial(endpoint, "spread"), withinMs).catch(() => undefined);
     const nowMs = this.options.clock.now();
     if (connection === undefined && !this.unreachable.has(endpoint.id, nowMs)) this.unreachable.add(endpoint.id, nowMs);
     return connection;

@@ -141,7 +141,7 @@ export class EndpointSet {
     const missing = wanted.filter(({ id }) => !settled.has(id));
     const wantedIds = new Set(wanted.map(({ id }) => id));
     const isReplaced = (connection: PooledConnection): boolean =>
-      missing.length === 0 && !this.isKeyed && this.preferred.includes(connection);
+      missing.length === 0 && !this.isKeyed && !connection.advice.site?.isSticky && this.preferred.includes(connection);
     this.retire((connection) => {
       const wasUnused = connection.endPeriod();
       return wanted.length > 0 && !wantedIds.has(connection.id) && (wasUnused || isReplaced(connection));

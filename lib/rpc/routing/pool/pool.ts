@@ -9,7 +9,7 @@ import { type Greeted, PooledConnection } from "./connection.ts";
 import { Connector } from "./connector.ts";
 import { ReleasePicker } from "./release_picker.ts";
 import { nodeOf } from "./trial_releases.ts";
-import { EndpointSet, listedFirst } from "./endpoint_set.ts";
+import { DOUBT_MS, EndpointSet, listedFirst } from "./endpoint_set.ts";
 import { SchemaMismatches, type Species, speciesInOrder, speciesToReach } from "./species_preference.ts";
 import { type Clock, TrafficStats } from "./traffic_stats.ts";
 
@@ -148,7 +148,8 @@ export class Pool {
    */
   async acquire(need: Need, tried: ReadonlySet<string> = NONE): Promise<PooledConnection | undefined> {
     const connecting = this.#acquireFrom("near", need, tried);
-    const isSilent = await answerWithin(connecting.then(() => false, () => false), NEAR_MS_MAX, () => true);
+    const patienceMs = need.options?.affinity?.instance === undefined ? NEAR_MS_MAX : DOUBT_MS;
+    const isSilent = await answerWithin(connecting.then(() => false, () => false), patienceMs, () => true);
     // Also try other nodes if connecting to a nearby instance is slow. If no connection attempt is in progress, keep
     // waiting, because the service is still starting.
     if (isSilent && this.#connector.dialing.length > 0) return await this.#acquireBeside(connecting, need, tried);
@@ -288,7 +289,7 @@ export class Pool {
     this.#learn(endpoints);
     const affinity = need.options?.affinity;
     // List again to find a release on another node, because the first listing may have only this machine's instances.
-    if (this.endpointSet.hasKeptCanary || affinity?.keys !== undefined) await this.#list();
+    if (this.endpointSet.hasKeptCanary || (affinity?.keys ?? affinity?.instance) !== undefined) await this.#list();
     if (this.#asleep !== undefined) await this.#wake(this.#asleep, tried);
     let reached: PooledConnection | undefined;
     try {
@@ -297,10 +298,13 @@ export class Pool {
         if (keyHash !== undefined && !this.#hasListed) await this.#list();
         const picked = this.pick(need.method, keyHash, tried, affinity);
         if (picked !== undefined) return picked.weight > 0 ? picked : await this.#insteadOfStandby(picked, need, tried);
-        const wished = this.releases.missing(affinity?.keys ?? [], tried) ?? this.#missingOwner(keyHash, tried) ??
+        const sticky = this.releases.missingInstance(affinity?.instance, tried);
+        const wished = sticky ?? this.releases.missing(affinity?.keys ?? [], tried) ??
+          this.#missingOwner(keyHash, tried) ??
           (step === 0 ? this.#unaskedTrial(tried) : undefined);
         if (wished !== undefined) {
-          reached = await this.#connector.reachIfSoon(wished) ?? reached;
+          // A visitor who moves loses the session, which is worth a longer wait.
+          reached = await this.#connector.reachIfSoon(wished, sticky && DOUBT_MS) ?? reached;
           continue;
         }
         const candidates = this.#toDial(need.method, tried).filter(({ id }) => id !== reached?.id);

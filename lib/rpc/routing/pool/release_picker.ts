@@ -1,4 +1,4 @@
-import { answerWithin, MS } from "../../../base/mod.ts";
+import { answerWithin, hashText, MS } from "../../../base/mod.ts";
 import type { SiteAdvice } from "../instance_routing_advice.ts";
 import type { ReleaseAffinity, RunningRelease } from "../release_affinity.ts";
 import type { Endpoint } from "../service_directory.ts";
@@ -51,7 +51,7 @@ export class ReleasePicker {
 
   /**
    * Picks a connection to a release that the call asks for. It is `usual`, the balancer's choice, if that is such a
-   * connection or if none can answer. Undefined if the instance from `missing` has to be dialed first.
+   * connection or if none can answer. Undefined if the instance from `missing` or `missingInstance` has to be dialed first.
    */
   pick(
     affinity: ReleaseAffinity,
@@ -59,9 +59,11 @@ export class ReleasePicker {
     tried: ReadonlySet<string>,
     keyHash: number | undefined,
   ): PooledConnection | undefined {
-    const { keys } = affinity;
-    let picked = usual;
-    if (keys !== undefined && (usual === undefined || !keys.includes(releaseKeyOf(usual)))) {
+    const { keys, instance } = affinity;
+    if (this.missingInstance(instance, tried) !== undefined) return undefined;
+    const sticky = instance === undefined ? undefined : this.#connectionTo(instance, tried);
+    let picked = sticky ?? usual;
+    if (sticky === undefined && keys !== undefined && (usual === undefined || !keys.includes(releaseKeyOf(usual)))) {
       const fit = this.endpoints.usable.filter((one) =>
         keys.includes(releaseKeyOf(one)) && !tried.has(one.id) && one.health === "up" && !one.isSilent
       );
@@ -69,18 +71,23 @@ export class ReleasePicker {
       else if (this.missing(keys, tried) !== undefined) return undefined;
     }
     if (picked !== undefined) affinity.picked = { key: releaseKeyOf(picked), site: picked.advice.site };
+    affinity.stickyInstance = picked?.advice.site?.isSticky && stickyNameOf(picked.globalId ?? picked.id);
     return picked;
   }
 
   /** The nearest instance of the releases `keys` that has no connection and is worth a dial. */
   missing(keys: readonly string[], tried?: ReadonlySet<string>): Endpoint | undefined {
-    const { listed, usable } = this.endpoints;
-    const nowMs = this.traffic.clock.now();
-    const isWorthDial = ({ id, isSilent, health = "up" }: Endpoint): boolean =>
-      !isSilent && health === "up" && !tried?.has(id) && !this.connector.unreachable.has(id, nowMs) &&
-      !usable.some((connection) => connection.id === id);
-    return listed.filter((one) => keys.includes(releaseKeyOf(one)) && isWorthDial(one))
+    return this.endpoints.listed
+      .filter((one) =>
+        keys.includes(releaseKeyOf(one)) && (one.health ?? "up") === "up" && this.#isWorthDial(one, tried)
+      )
       .sort((one, other) => one.distance - other.distance)[0];
+  }
+
+  /** The instance that a visitor stays with, if it has no connection and is worth a dial. */
+  missingInstance(instance: string | undefined, tried: ReadonlySet<string>): Endpoint | undefined {
+    const endpoint = instance === undefined ? undefined : this.#listedAs(instance);
+    return endpoint && this.#isWorthDial(endpoint, tried) ? endpoint : undefined;
   }
 
   /** Forgets the releases that have ended. A service that is removed and deployed again reuses their keys. */
@@ -106,6 +113,25 @@ export class ReleasePicker {
     }));
   }
 
+  /** Finds a visitor's instance. A degraded one keeps its visitors, because their sessions are nowhere else. */
+  #listedAs(instance: string): Endpoint | undefined {
+    // A client's first answer may come before it knows the global ids.
+    const found = this.endpoints.listed.find(({ id, globalId = id }) =>
+      [globalId, id].map(stickyNameOf).includes(instance)
+    );
+    return found && found.health !== "down" && this.#stateOf(found) !== "superseded" ? found : undefined;
+  }
+
+  #connectionTo(instance: string, tried: ReadonlySet<string>): PooledConnection | undefined {
+    const id = this.#listedAs(instance)?.id;
+    return this.endpoints.usable.find((one) => one.id === id && !tried.has(id) && one.advice.site?.isSticky);
+  }
+
+  #isWorthDial({ id, isSilent }: Endpoint, tried: ReadonlySet<string> | undefined): boolean {
+    return !isSilent && !tried?.has(id) && !this.connector.unreachable.has(id, this.traffic.clock.now()) &&
+      !this.endpoints.usable.some((connection) => connection.id === id);
+  }
+
   #learn(): void {
     for (const one of this.endpoints.usable) if (one.isListed) this.#sites.set(releaseKeyOf(one), one.advice.site);
   }
@@ -115,4 +141,9 @@ export class ReleasePicker {
     if (releaseGroups.onTrial.includes(endpoint)) return "on trial";
     return endpoint.species === order[0] || kept?.newest?.includes(endpoint.species!) ? "settled" : "superseded";
   }
+}
+
+/** A hash, because visitors see it and must not learn a node's id. */
+function stickyNameOf(id: string): string {
+  return (hashText(id) >>> 0).toString(36);
 }
