@@ -1,0 +1,32 @@
+import { expect, test } from "bun:test";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { ClusterNode, CommandMachine } from "../harness/mod.ts";
+
+test("a dry run prints the settings that an import writes, and no import replaces an edit", async () => {
+  await using machine = new CommandMachine();
+  machine.write("shop/public/index.php", "");
+  const file = join(machine.folder, "shop/cell.toml");
+  const preview = await machine.cell(["import", "shop", "--dry-run"]);
+  expect(preview.stderr).toContain('hosts = ["example.com"]');
+  expect(existsSync(file)).toBe(false);
+
+  const { stdout } = await machine.cell(["import", "shop", "--json"]);
+  const text = readFileSync(file, "utf8");
+  expect(JSON.parse(stdout)).toMatchObject({ kind: "php", files: [{ path: "cell.toml", text, state: "new" }] });
+  expect(preview.stdout).toContain(text);
+
+  machine.write("shop/cell.toml", "# mine\n");
+  expect(await machine.cell(["import", "shop"])).toMatchObject({ exit: 1, stderr: expect.stringContaining("exist") });
+  expect(readFileSync(file, "utf8")).toBe("# mine\n");
+});
+
+test("a failed deploy names the import, after which the project runs", async () => {
+  await using node = new ClusterNode("node");
+  await node.up();
+  node.write("shop/Procfile", "jobs: sleep 600\nrelease: echo migrated >state\n");
+  expect((await node.cell(["deploy", "shop"])).stderr).toMatch(/ignores Procfile[^]*error: [^]*cell import shop\n$/);
+  await node.ok(["import", "shop"]);
+  await node.ok(["deploy", "shop"]);
+  expect((await node.ok(["exec", "jobs", "--", "cat", "state"])).stdout).toBe("migrated\n");
+});
