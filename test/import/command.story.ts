@@ -24,9 +24,12 @@ test("a dry run prints the settings that an import writes, and no import replace
 test("a failed deploy names the import, after which the project runs", async () => {
   await using node = new ClusterNode("node");
   await node.up();
-  node.write("shop/Procfile", "jobs: sleep 600\nrelease: echo migrated >state\n");
+  node.write("shop/Procfile", "jobs: sleep 600\nrelease: echo $WORD >state\n");
+  node.write("shop/.env", "WORD=migrated\n");
   expect((await node.cell(["deploy", "shop"])).stderr).toMatch(/ignores Procfile[^]*error: [^]*cell import shop\n$/);
-  await node.ok(["import", "shop"]);
+  const cwd = join(node.folder, "shop");
+  const { stderr } = await node.ok(["import"], { cwd });
+  await node.ok(/cell (secret set .*)/.exec(stderr)![1]!.split(" "), { cwd });
   await node.ok(["deploy", "shop"]);
   expect((await node.ok(["exec", "jobs", "--", "cat", "state"])).stdout).toBe("migrated\n");
 });

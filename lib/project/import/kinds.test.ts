@@ -48,7 +48,12 @@ test.each<[string, Files, string[]]>([
     "package.json": { packageManager: "yarn@1.22.0", scripts: BUILD, devDependencies: { vite: "8" } },
     "vite.config.ts": '// outDir: "old"\nexport default { build: { outDir: "./www" } }',
     "vitest.setup.ts": "",
+    "index.html": "",
   }, ["yarn run build", 'static = "www"', 'exclude = ["vitest.setup.ts"]']],
+  ["a server that Vite builds", {
+    "package.json": { scripts: { ...BUILD, start: "node .output/server/index.mjs" }, devDependencies: { vite: "8" } },
+  }, ['files = [".output"]', "\n[cell.http]"]],
+  ["Angular", { "package.json": { scripts: { start: "ng serve" } } }, ["must  The command is a development server"]],
   ["NestJS", {
     "package.json": { scripts: { ...BUILD, start: "nest start", "start:prod": "node dist/main" } },
     "src/main.ts": `${LISTEN}join(__dirname, "..", "uploads", "a");\nopen(join(__dirname, "app.db"));`,
@@ -152,5 +157,7 @@ test.each([
   ["serve 'a b' --host 0.0.0.0 --port=${PORT:-80}", ["serve", "a b", "--host", "{host}", "--port={port}"]],
   ["PORT=3000 serve -b :8000", ["serve", "-b", "{host}:{port}"]],
   ['wait -p 5432 && A="b c" serve -p 80', ["sh", "-c", 'wait -p 5432 && A="b c" exec serve -p {port}']],
+  ['cd "$(a)" && b', ["sh", "-c", 'cd "$(a)" && exec b']],
+  ['a "$B && c"', ["sh", "-c", 'a "$B && c"']],
   ["a || b", ["sh", "-c", "a || b"]],
 ])("the command of %s", (line, words) => expect(commandOf(withAssignedAddress(line))).toEqual(words));

@@ -1,7 +1,7 @@
 /**
  * Projects of real frameworks go through `cell import` and `cell deploy . --remote` without an edit.
  *
- * @network
+ * @network the builds install packages
  * @exclusive
  * @not in CI
  */
@@ -72,6 +72,8 @@ describe.skipIf(process.geteuid?.() !== 0 || lacksSsh() || lacksTools("unshare")
     const env = {
       // The package managers need the user's mirrors and caches.
       ...process.env,
+      // The test runner sets "test", with which bundlers build for development.
+      NODE_ENV: "",
       CELL_HOME: laptop.home,
       PATH: existsSync(join(cwd, "uv.lock")) ? `${ssh.env.PATH}:${installedFolder("uv/bin")}` : ssh.env.PATH,
       NEXT_TELEMETRY_DISABLED: "1",
@@ -85,7 +87,6 @@ describe.skipIf(process.geteuid?.() !== 0 || lacksSsh() || lacksTools("unshare")
     };
     for (const args of [["import"], ["deploy", ".", "--remote", "vps", "--observe", "0s"]]) {
       const { exit, stderr } = await laptop.cell(args, { cwd, env });
-      console.error(stderr);
       expect(exit, stderr).toBe(0);
     }
     rmSync(cwd, { recursive: true });

@@ -24,8 +24,8 @@ export function commandOf(line: string): Command {
     return (line.match(WORD) ?? []).map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, "$1$2"));
   }
   // Without `exec` the shell ends at the stop signal, before the server has finished its requests.
-  const isSequence = !/[|&;()`\n]/.test(line.replaceAll("&&", "")) && !/\bexec\b|["'].*&&.*["']/.test(line);
-  return ["sh", "-c", isSequence ? line.replace(/^(?:.*&&\s*)?(?:\w+=(?:"[^"]*"|'[^']*'|\S*) +)*/, "$&exec ") : line];
+  const endsPlainly = !/[|&;()`\n"']|\bexec\b/.test(line.split("&&").at(-1)!.replace(/'[^']*'|"[^"]*"/g, ""));
+  return ["sh", "-c", endsPlainly ? line.replace(/^(?:.*&&\s*)?(?:\w+=(?:"[^"]*"|'[^']*'|\S*) +)*/, "$&exec ") : line];
 }
 
 /** Rewrites each command of a sequence such as `a && X=1 b`. `rewrite` gets it without the variables before it. */

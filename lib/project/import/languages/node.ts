@@ -12,6 +12,7 @@ const WEB_PACKAGES = ["express", "fastify", "koa", "next", "nuxt", "astro", "vit
 const BUILT_FOLDER = /(?<=[ =](?:\.\/)?)(?:[\w-]+\/)*?(?:dist|build|out|lib|\.output)(?=\/| |$)/g;
 /** A server has no `.env`, and its files do not change. */
 const DEVELOPMENT_OPTIONS = / --env-file[= ]\S+| --watch(?= |$)| --hot\b|(?<=^tsx) watch\b/g;
+const DEVELOPMENT_SERVER = /^(?:(?:ng|webpack|vue-cli-service) serve|gatsby develop|docusaurus start|parcel|vite)\b/;
 /** The large parts of Next.js that only a build needs. */
 const NEXT_TOOLS = [".next/cache", ".next/dev", "node_modules/**/@next/swc-*", "node_modules/**/next/**/*.map"];
 
@@ -33,10 +34,9 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     : written;
   const sources = readSources(project, /(?<!\.config)\.[cm]?[jt]sx?$|^bin\/www$/);
   const framework = FRAMEWORKS.find(({ dependency }) => npm.has(dependency));
-  const line = start || (framework && !project.hasFile("server.js") ? "" : entryLine(npm));
-  const stock = line === "" || STOCK_SERVER.test(line)
-    ? framework?.recipe(npm, writtenPaths(project, sources))
-    : undefined;
+  const isStock = start === "" ? !project.hasFile("server.js") : STOCK_SERVER.test(start);
+  const stock = isStock ? framework?.recipe(npm, writtenPaths(project, sources)) : undefined;
+  const line = start || entryLine(npm);
   const found = stock ?? (line === "" ? undefined : ownServer(npm, line, sources));
   return found && {
     ...found,
@@ -88,6 +88,10 @@ function ownServer(npm: NpmProject, script: string, sources: readonly Source[]):
     http: listens ? {} : undefined,
     todos: [
       ...when(!line.includes("{port}"), ...fixedPortTodos(sources, LISTENS, "Number(process.env.PORT ?? 3000)")),
+      ...when(DEVELOPMENT_SERVER.test(line), {
+        text: "The command is a development server. Replace it with [cell.http] static, and the folder of the build.",
+        isEssential: true,
+      }),
       ...tools.map((name) => ({
         text: `The command needs ${name}, and a node gets no devDependencies. Move it to dependencies.`,
         at: "package.json",

@@ -13,7 +13,7 @@ interface Framework {
 
 /** Matches the start scripts that only run a framework's own server. Any other script is the project's own server. */
 export const STOCK_SERVER =
-  /^(?:\w+=\S* +)*(?:next|nux[ti]|astro|vite|serve|http-server|react-scripts|react-router-serve|ng|node (?:\.\/)?(?:\.next\/\S+|\.output\/\S+))(?: [^&;]*)?$/;
+  /^(?:\w+=\S* +)*(?:next|nux[ti]|astro|vite|serve|http-server|react-scripts|react-router-serve|node (?:\.\/)?(?:\.next\/\S+|\.output\/\S+))(?: [^&;]*)?$/;
 
 /** The frameworks. Several build with Vite, so that comes last. */
 export const FRAMEWORKS: readonly Framework[] = [
@@ -27,7 +27,7 @@ export const FRAMEWORKS: readonly Framework[] = [
       /\bssr:\s*false/.test(npm.config("react-router")) ? site(npm, "React Router", "build/client", true) : undefined,
   },
   { dependency: "react-scripts", recipe: (npm) => site(npm, "Create React App", "build", true) },
-  { dependency: "vite", recipe: (npm) => site(npm, "Vite", outputFolder(npm.config("vite"), "outDir", "dist"), true) },
+  { dependency: "vite", recipe: vite },
 ];
 
 /** The folder that an option of a configuration file names. */
@@ -40,6 +40,13 @@ function site(npm: NpmProject, framework: string, folder: string, spa?: true): R
   // A deploy would take any other source at the top for the site's server.
   const exclude = npm.project.list(".").filter((name) => /(?<!\.config|\.d)\.(?:m?[jt]s|tsx)$/.test(name));
   return { title: `${framework} as a static site`, build: npm.build(), exclude, http: { static: folder, spa } };
+}
+
+/** A project without a page uses Vite for a server, for tests, or for the assets of another language. */
+function vite(npm: NpmProject): Recipe | undefined {
+  const root = outputFolder(npm.config("vite"), "root", ".");
+  if (!npm.project.hasFile(join(root, "index.html"))) return undefined;
+  return site(npm, "Vite", join(root, outputFolder(npm.config("vite"), "outDir", "dist")), true);
 }
 
 function next(npm: NpmProject, data: readonly string[]): Recipe {

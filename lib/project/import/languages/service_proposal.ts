@@ -3,7 +3,7 @@ import { buildVariables } from "../../build/mod.ts";
 import { parseEnvironment } from "../../package/mod.ts";
 import type { ProjectFolder } from "../project_folder.ts";
 import { type Proposal, type Setting, setting, type Todo } from "../proposal.ts";
-import { BUILD_FOLDER, type Recipe, when } from "./recipe.ts";
+import { BUILD_FOLDER, type Command, type Recipe, when } from "./recipe.ts";
 
 /** The service that runs a recipe. */
 export interface Placement {
@@ -42,9 +42,9 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
   ];
   const choices = [
     `${name}: ${title}`,
-    command === undefined ? `${name} serves ${http?.static}` : `${name} runs ${command.join(" ")}`,
-    ...when(http === undefined, `${name} gets no HTTP requests`),
-    ...when(beforeRelease !== undefined, `${name} runs ${beforeRelease?.join(" ")} before each release`),
+    command === undefined ? `${name} serves ${http?.static}` : `${name} runs ${recipe.entry ?? shown(command)}`,
+    ...when(http === undefined, `${name} has no [cell.http], so it gets no requests`),
+    ...beforeRelease === undefined ? [] : [`${name} runs ${shown(beforeRelease)} before each release`],
     ...when(data.length > 0, `${name} keeps ${data.join(", ")} across deploys`),
   ];
   const hasOnlyExample = command !== undefined && envFile === undefined && project.hasFile(".env.example");
@@ -54,12 +54,12 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
     ...when(envFile !== undefined, {
       text:
         `A deploy does not read ${envFile}. Check that its values suit the server, and set them with the deploy's --remote:`,
-      lines: [`cell secret set ${name} --env-file ${envFile}`],
+      lines: [`cell secret set ${name} --env-file ${envFile} --new`],
       isEssential: true,
     }),
     ...when(
       hasOnlyExample,
-      optional("Set each variable of .env.example that the program needs:", `cell secret set ${name} NAME`),
+      optional("Set each variable of .env.example that the program needs:", `cell secret set ${name} NAME --new`),
     ),
     ...when(
       http !== undefined,
@@ -69,9 +69,18 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
       data.length > 0,
       optional(`The data lies on one node. For copies on others, add to ${file}:`, "[cell.data]"),
     ),
+    ...when(project.hasFile("Dockerfile"), {
+      text: "These settings use no image. If this file installs system packages, each node needs them.",
+      at: "Dockerfile",
+      isEssential: false,
+    }),
     ...when(isUnignored, optional("Add the build's folder to .gitignore:", `${BUILD_FOLDER}/`)),
   ];
   return { files: [{ folder, settings }], choices, todos };
+}
+
+function shown(command: Command): string {
+  return command.map((word) => word.includes(" ") ? JSON.stringify(word) : word).join(" ");
 }
 
 function optional(text: string, line: string): Todo {
