@@ -354,6 +354,15 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../upgrade/upgrade.ts"),
   },
   {
+    name: "import",
+    group: "Services",
+    usage: "import [FOLDER]",
+    summary: "write cell.toml for an existing project",
+    operands: ["file"],
+    remote: "local",
+    load: () => import("../project/import.ts"),
+  },
+  {
     name: "doctor",
     group: "Node",
     usage: "doctor",
@@ -560,15 +569,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     operands: ["new"],
     remote: "local",
     load: () => import("../project/new.ts"),
-  },
-  {
-    name: "import",
-    group: "Development",
-    usage: "import [FOLDER]",
-    summary: "write cell.toml for an existing project",
-    operands: ["file"],
-    remote: "local",
-    load: () => import("../project/import.ts"),
   },
   {
     name: "bench",
