@@ -84,7 +84,7 @@ test("ports come from the file and from mounted settings, and none becomes publi
     "c.yml": `services:
   gateway: { image: nginx, ports: [{ target: 80, published: 80 }, "[::1]:2222:22"], volumes: ["./site.conf:/etc/site.conf:ro"] }
   web: { image: web, environment: ["API=http://api:3000/v1"], healthcheck: { test: "curl -f localhost:3000/up" } }
-  api: { image: api, privileged: true, colour: red }`,
+  api: { image: api, privileged: true, colour: red, platform: linux/amd64 }`,
     "site.conf": "proxy_pass http://web:3000;",
   });
   expect(tables["app-gateway"]).toHaveProperty("http", { port: 80 });
@@ -96,6 +96,7 @@ test("ports come from the file and from mounted settings, and none becomes publi
       env: { API: { template: "http://api:${API_PORT}/v1" } },
     },
   });
+  expect(tables["api"]).toHaveProperty("cluster.where", ["arch=x64"]);
   expect(todos).toContain("[cell.ports],2222 = 22");
   expect(todos).toMatch(/^c.yml:2 app-gateway is not public.*hosts = /m);
   expect(todos).toMatch(/!c.yml:4 api: privileged is not.*\nc.yml:4 api: colour is not/);

@@ -7,6 +7,7 @@ import type { Connections } from "./connections.ts";
 import type { Context } from "./context.ts";
 import { SITE_VARIABLE, UNCHOSEN_DOMAIN } from "./coolify.ts";
 import { buildSettings } from "./dockerfile.ts";
+import type { Entry } from "./entry.ts";
 import type { Secrets } from "./secrets.ts";
 import { dataSettings } from "./servers.ts";
 import { folderOf, replicasOf, type Service, textsOf } from "./service.ts";
@@ -84,6 +85,12 @@ export function serviceSettings(context: Context, service: Service, translated: 
     ...variableSettings(context, service, translated),
     ...listenerSettings(service, translated),
     ...volumes.size > 0 ? dataSettings(service.server) : [],
+    ...setting(
+      "cell.cluster",
+      "where",
+      archOf(entry) && [`arch=${archOf(entry)}`],
+      "From platform. Cell emulates no processor.",
+    ),
     ...replicas > 1 && canScale ? checked(CELL_KEYS.cluster.keep, "deploy", replicas) : [],
   ];
 }
@@ -176,11 +183,19 @@ function noteDataRisks({ notes }: Context, service: Service): void {
   }
 }
 
+function archOf(service: Entry): string | undefined {
+  return /^linux\/(amd64|x86_64|arm64)\b/.exec(service.get("platform").text() ?? "")?.[1]?.replace(
+    /amd64|x86_64/,
+    "x64",
+  );
+}
+
 function noteOtherKeys({ notes }: Context, { name, entry }: Service): void {
   const isRestarted = /^(?:always|unless-stopped)$/.test(entry.get("restart").text() ?? "");
   const isNamedSo = entry.get("container_name").text() === name;
   notes.otherKeys(name, entry, [
     ...HANDLED_KEYS,
+    ...archOf(entry) ? ["platform"] : [],
     ...isRestarted ? ["restart"] : [],
     ...isNamedSo ? ["container_name"] : [],
   ]);

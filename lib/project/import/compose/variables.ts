@@ -65,7 +65,7 @@ export class Variables {
       line += whole.split("\n").length - 1;
       if (name === undefined) continue;
       const written = quoted?.replace(/\\(.)/g, (all, letter) => ESCAPES[letter] ?? all) ??
-        plain?.split(" #")[0]!.trimEnd();
+        plain?.replace(/ #.*/, "").trimEnd();
       const value = (isRaw ? literal : literal?.replaceAll("\\'", "'")) ?? (written && scope.expand(written, at)) ??
         this.find(name);
       if (value !== undefined) found.set(name, { text: value, at });
