@@ -102,10 +102,16 @@ test.skipIf(whyNoHomeStage() !== undefined || lacksTools("git", "ssh", "curl") |
     const nodeOf = async (service: string): Promise<string | undefined> => (await vps.discover(service))[0]?.node;
     const [lost, other] = await nodeOf("gitea") === "ann" ? ["ann", "bob"] as const : ["bob", "ann"] as const;
     if (await nodeOf("broker") !== lost) await vps.ok(["move", "broker", other, lost]);
-    await until(async () => {
-      const { copies = [] } = await vps.json<{ copies?: { node: string; state: string }[] }>(["data", "gitea"]);
-      return copies.some(({ node, state }) => node === other && state === "in sync");
-    }, "a copy on the other board");
+    for (const service of SERVICES) {
+      await until(async () => {
+        const { copies = [] } = await vps.json<{ copies?: { node: string; state: string }[] }>([
+          "data",
+          service,
+          "--json",
+        ]);
+        return copies.some(({ node, state }) => node === other && state === "in sync");
+      }, "a copy on the other board");
+    }
     await stage.cutPower(lost);
     for (const service of SERVICES) {
       await until(async () => await nodeOf(service) === other, `${service} to move`, BACK_MS_MAX);

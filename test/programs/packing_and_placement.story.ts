@@ -86,8 +86,9 @@ test("an installed service has only the hosts that its operator gives it", async
 });
 
 test("an installed service has only the ports that its operator opens", async () => {
-  const config = '[cell]\ncommand = ["node", "a.js"]\n[cell.ports]\n1883 = "{port}"\n8883 = "{port}"';
-  await ann.ok(["registry", "publish", folder(ann, "broker", config, { "a.js": LISTENER }), "--no-mirror"]);
+  const config = '[cell.ports]\n1883 = "{port}"\n8883 = "{port}"';
+  const files = { "index.ts": "export const f = () => 1;" };
+  await ann.ok(["registry", "publish", folder(ann, "broker", config, files), "--no-mirror"]);
   const portsAfter = async (...options: string[]): Promise<number[]> => {
     await ann.ok(["registry", "install", "broker", ...options]);
     return (await ann.call<PortRoute[]>("nucleus", "publicPorts")).map(({ port }) => port);

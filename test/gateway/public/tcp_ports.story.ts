@@ -31,7 +31,7 @@ function deploy(service: string, tables: string): Promise<Finished> {
   node.write(`${service}/app.cjs`, PROGRAM);
   node.write(
     `${service}/cell.toml`,
-    `[cell]\ncommand = ["node", "app.cjs"]\ndrain_timeout = "1s"\n[cell.http]\n${tables}`,
+    `[cell]\ncommand = ["node", "app.cjs"]\ndrain_timeout = "1m"\n[cell.http]\n${tables}`,
   );
   return node.cell(["deploy", service]);
 }
@@ -58,7 +58,7 @@ test("a deploy opens a port beside [cell.http], and the port has one owner", asy
   expect(stderr).toContain("trust loopback");
   expect(stderr).toContain(`TCP port ${PUBLIC} of vps is open`);
   expect(await visit()).toBe("hello YOU");
-  expect(await node.json(["status"])).toMatchObject({ ports: [{ port: PUBLIC, service: "git" }] });
+  expect(await node.json(["status", "--json"])).toMatchObject({ ports: [{ port: PUBLIC, service: "git" }] });
   expect((await deploy("rival", TABLE)).stderr).toContain(`port ${PUBLIC} belongs to git`);
 });
 
@@ -75,13 +75,23 @@ test("one address has a bounded number of connections", async () => {
   expect(await visit()).toBe("hello YOU");
 });
 
-test.each(["gateway", "nucleus"])("a restart of %s refuses no visitor, and lets a connection finish", async (role) => {
+/** Visits the port again and again until `work` is done. */
+async function visitDuring(work: Promise<unknown>): Promise<void> {
+  let isDone = false;
+  await Promise.all([
+    work.finally(() => isDone = true),
+    until(async () => (expect(await visit()).toBe("hello YOU"), isDone), "the restart"),
+  ]);
+}
+
+test("restarts of the agent and the gateway refuse no visitor, and let a connection finish", async () => {
   const open = await greeted();
-  let isRestarted = false;
-  const restarted = node.ok(["restart", role]).finally(() => isRestarted = true);
-  await until(async () => (expect(await visit()).toBe("hello YOU"), isRestarted), "the restart");
-  await restarted;
-  expect([await answerOf(open), await visit()]).toEqual(["hello YOU", "hello YOU"]);
+  await visitDuring(node.ok(["restart", "nucleus"]));
+  const isReplaced = async (): Promise<boolean> =>
+    /gateway@2 .* is up/.test((await node.ok(["logs", "gateway"])).stdout);
+  const answer = until(isReplaced, "the next gateway").then(() => answerOf(open));
+  await visitDuring(Promise.all([node.ok(["restart", "gateway"]), answer]));
+  expect([await answer, await visit()]).toEqual(["hello YOU", "hello YOU"]);
 });
 
 test("a port that is in use is named, and opens when it is free", async () => {
@@ -90,7 +100,7 @@ test("a port that is in use is named, and opens when it is free", async () => {
     expect((await deploy("git", `${TABLE}${OTHER} = ${OWN}`)).stderr).toContain(
       `${OTHER} of vps is closed: it is in use`,
     );
-    expect((await node.cell(["health"])).stdout).toContain(`TCP port ${OTHER} of git is closed`);
+    expect((await node.cell(["health", "--json"])).stdout).toContain(`TCP port ${OTHER} of git is closed`);
   }
   await until(async () => await visit(OTHER) === "hello YOU", "the port to open");
 });

@@ -1,6 +1,6 @@
 set -e
 export GITEA_WORK_DIR="$1" HOME="$1" USER=nobody
-mkdir -p custom/conf
+mkdir -p custom/conf data/gitea-repositories
 cat >custom/conf/app.ini <<END
 [server]
 HTTP_ADDR = $HOST
