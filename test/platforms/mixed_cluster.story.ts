@@ -31,7 +31,7 @@ describe.skipIf(ownPlatform() !== "linux-x64-glibc" || lacksTools(UV) || lacksSs
     await cluster.node("board").ok(["down"]);
     await until(async () => (await nodes()).some(({ isLive }) => !isLive), "ann to miss the board");
     laptop = cleanup.use(new CommandMachine());
-    env = { ...cleanup.use(SshServer.of(ann)).env, CELL_REMOTE: "ann", UV_NO_CACHE: "1" };
+    env = { ...cleanup.use(SshServer.of(ann)).env, CELL_REMOTE: "vps", UV_NO_CACHE: "1" };
   });
   afterAll(() => cleanup.disposeAsync());
 
