@@ -17,7 +17,10 @@ export const PROXY_METHODS = {
   webSocket: "$cell_websocket",
   /** `(bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>`. An empty item from the server closes its direction. */
   tcp: "$cell_tcp",
-  /** `(publicPort: number, bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>`: like `tcp`, for `[cell.ports]`. */
+  /**
+   * `(publicPort: number, bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>`: like `tcp`, for `[cell.ports]`.
+   * A first, empty item confirms the connection.
+   */
   port: "$cell_port",
 } as const;
 

@@ -8,6 +8,8 @@ import { received, reset, send } from "./socket_streams.ts";
 
 const LOOPBACK = "127.0.0.1";
 const END = new Uint8Array(0);
+/** The first item of `$cell_port`. */
+const CONFIRMATION = new Uint8Array(0);
 
 /** The handler of `$cell_tcp` for a program that listens at a port of `host`. */
 export function tcpHandlers(port: number, host = LOOPBACK): Record<string, Handler> {
@@ -20,7 +22,7 @@ export function portHandlers(targetOf: (publicPort: number) => ListenAddress | s
   const fn = (publicPort: number, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> => {
     const target = targetOf(publicPort);
     if (typeof target === "string") throw ownRefusal(new CellError("UNAVAILABLE", target, { retryable: true }));
-    return relay(target.port, target.host, bytes, currentCall()?.signal);
+    return relay(target.port, target.host, bytes, currentCall()?.signal, CONFIRMATION);
   };
   return { [PROXY_METHODS.port]: { fn } };
 }
@@ -43,6 +45,7 @@ async function* relay(
   host: string,
   bytes: AsyncIterable<Uint8Array>,
   signal: AbortSignal | undefined,
+  firstItem?: Uint8Array,
 ): AsyncGenerator<Uint8Array> {
   const socket = await connectToPort(port, signal, host);
   const closed = new Promise((resolve) => socket.once("close", resolve));
@@ -54,6 +57,7 @@ async function* relay(
   };
   forward().catch(abort);
   try {
+    if (firstItem !== undefined) yield firstItem;
     yield* received(socket);
     yield END;
     await closed;

@@ -11,7 +11,7 @@ import { openService } from "../client/mod.ts";
 import { PROXY_METHODS, withProxyMethods } from "../proxy_protocol/mod.ts";
 import { serve } from "../server/mod.ts";
 import { serveHandlers, TestHome } from "../testing/mod.ts";
-import { connectToPort, ownUser, tcpHandlers, Tunnel } from "./mod.ts";
+import { connectToPort, ownUser, portHandlers, tcpHandlers, Tunnel } from "./mod.ts";
 import { received, send } from "./socket_streams.ts";
 
 /** Serves a program as "db". Its handler refuses the first `refusals` calls after their first bytes. */
@@ -120,4 +120,23 @@ test("a service without [cell.tcp] is named", async () => {
   const warned = Promise.withResolvers<string>();
   await (await openTunnel(home, warned.resolve))();
   expect(await warned.promise).toBe("db takes no TCP connections: its cell.toml has no [cell.tcp]");
+});
+
+test("a visitor of a public port outlasts a call that breaks before its confirmation", async () => {
+  await using home = new TestHome();
+  const server = createServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket));
+  await once(server.listen({ host: "127.0.0.1", port: 0 }), "listening");
+  let calls = 0;
+  const handlers = portHandlers(() => {
+    if (++calls === 1) throw new CellError("UNAVAILABLE", "the call may have started");
+    return { host: "127.0.0.1", port: (server.address() as AddressInfo).port };
+  });
+  const typed = finishSchema({ name: "db", methods: {}, types: {} });
+  const schema = withProxyMethods(typed, { isTcp: false, ports: { 2222: 22 } });
+  const service = await serve(schema, handlers, await claimName("db"), () => {});
+  home.defer(() => (server.close(), service.drain(0)));
+  const tunnel = new Tunnel({ open: () => openService("db"), admit: () => undefined, warn() {}, publicPort: 2222 });
+  home.defer(() => tunnel.close());
+  const socket = await connectToPort(await tunnel.listen(0), undefined);
+  expect([await textOf(socket.end("once")), calls]).toEqual(["once", 2]);
 });

@@ -17,8 +17,6 @@ import { received, reset, send } from "./socket_streams.ts";
 const CALLS_PER_CLIENT_MAX = DEFAULT_LIMITS.connectionCallsMax - 24;
 /** The maximum number of bytes kept for retrying a call that no instance has started. */
 const REPLAY_BYTES_MAX = 512 * KIB;
-/** The same for a public port, where strangers choose the number of connections. */
-const PUBLIC_REPLAY_BYTES_MAX = 16 * KIB;
 const ATTEMPTS_MAX = 4;
 /** The minimum interval between identical warnings. */
 const QUIET_MS = 10 * SECOND;
@@ -97,9 +95,9 @@ export class Tunnel {
     this.#clients.set(client, calls + 1);
     try {
       const { publicPort } = this.options;
-      const input = new ReplayableInput(received(socket), publicPort ? PUBLIC_REPLAY_BYTES_MAX : REPLAY_BYTES_MAX);
-      if (publicPort !== undefined) return await relay(socket, input, client, PROXY_METHODS.port, publicPort);
-      await relay(socket, input, client, PROXY_METHODS.tcp).catch(async (error: unknown) => {
+      if (publicPort !== undefined) return await relayVisitor(socket, client, publicPort);
+      const input = new ReplayableInput(received(socket));
+      await relay(socket, input, client).catch(async (error: unknown) => {
         // The client refuses a method that the service lacks before it sends anything.
         const [schema, { serveSite }] = [client.connectedSchema(), this.options];
         if (schema && serveSite && speaksHttp(schema)) {
@@ -125,18 +123,12 @@ export class Tunnel {
   }
 }
 
-async function relay(
-  socket: Socket,
-  input: ReplayableInput,
-  client: RemoteService,
-  method: string,
-  ...args: unknown[]
-): Promise<void> {
+async function relay(socket: Socket, input: ReplayableInput, client: RemoteService): Promise<void> {
   const broken = new AbortController();
   socket.once("error", () => broken.abort());
   for (let attempt = 1;; attempt++) {
     try {
-      for await (const bytes of client.stream(method, [...args, input.read()], { signal: broken.signal })) {
+      for await (const bytes of client.stream(PROXY_METHODS.tcp, [input.read()], { signal: broken.signal })) {
         input.forget();
         await send(socket, bytes as Uint8Array);
       }
@@ -151,12 +143,40 @@ async function relay(
   }
 }
 
+/**
+ * Like `relay`, but sends nothing until an instance has confirmed the connection. Until then every failure may be retried,
+ * also that of a call to a node that has just died, and no bytes of strangers are kept for it.
+ */
+async function relayVisitor(socket: Socket, client: RemoteService, publicPort: number): Promise<void> {
+  const broken = new AbortController();
+  socket.once("error", () => broken.abort());
+  for (let attempt = 1;; attempt++) {
+    const confirmed = Promise.withResolvers<boolean>();
+    let [wasSent, isConfirmed] = [false, false];
+    const input = async function* (): AsyncGenerator<Uint8Array> {
+      wasSent = true;
+      if (await confirmed.promise) yield* received(socket);
+    };
+    try {
+      for await (const bytes of client.stream(PROXY_METHODS.port, [publicPort, input()], { signal: broken.signal })) {
+        if (isConfirmed) await send(socket, bytes as Uint8Array);
+        else confirmed.resolve(isConfirmed = true);
+      }
+      return socket.destroySoon();
+    } catch (error) {
+      confirmed.resolve(false);
+      // The RPC client has already retried a call that it could not send.
+      if (isConfirmed || !wasSent || toCellError(error).code !== "UNAVAILABLE" || attempt === ATTEMPTS_MAX) throw error;
+    }
+  }
+}
+
 /** Buffers the first bytes of a TCP connection, so that a retry on another instance can send them again. */
 class ReplayableInput {
   #reads: Promise<IteratorResult<Uint8Array>>[] | undefined = [];
   #bytes = 0;
 
-  constructor(private readonly source: AsyncIterator<Uint8Array>, private readonly bytesMax: number) {}
+  constructor(private readonly source: AsyncIterator<Uint8Array>) {}
 
   get canReplay(): boolean {
     return this.#reads !== undefined && this.#reads.length > 0;
@@ -186,7 +206,7 @@ class ReplayableInput {
       this.#reads?.push(read);
       const { value, done } = await read;
       if (done) return;
-      if ((this.#bytes += value.length) > this.bytesMax) this.forget();
+      if ((this.#bytes += value.length) > REPLAY_BYTES_MAX) this.forget();
       yield value;
     }
   }
