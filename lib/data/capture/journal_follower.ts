@@ -6,7 +6,7 @@ import type { JournalJob } from "./journal_thread.ts";
 import { PAUSE, type Steps } from "./steps.ts";
 import { type PageSet, WrittenPages } from "./written_pages.ts";
 
-/** The maximum number of threads in this process. Each takes some megabytes of memory and an inotify instance. */
+/** The maximum number of threads in this process. Each takes some megabytes of memory and two inotify instances. */
 const THREADS_MAX = 8;
 /** After this long without a commit, a database gives up its thread if another one needs it. */
 const IDLE_MS = MINUTE;
@@ -48,8 +48,9 @@ export class JournalFollower {
    * Returns the pages that may have been written since the previous result, of the first `count` pages. Returns undefined
    * if the thread is behind or does not run.
    */
-  *takeWritten(count: number): Steps<PageSet | undefined> {
+  *takeWritten(count: number, isUrgent: boolean): Steps<PageSet | undefined> {
     const written = this.#written;
+    written.isUrgent = isUrgent;
     for (this.#usedAtMs = performance.now(); written.state !== "starting" && !this.isStopped; yield PAUSE) {
       // The order matters: the thread leaves "waiting" before it takes events from the queue.
       if (!this.#inotify!.hasEventsWithin(0) && written.state === "waiting") return written.take(count);

@@ -1,6 +1,6 @@
 /** The thread of a `JournalFollower`. Import it with `import()`, so that the compiled binary has it as a module of its own. */
 import { close, closeSync } from "node:fs";
-import { SECOND, tolerating } from "../../base/mod.ts";
+import { MS, SECOND, tolerating } from "../../base/mod.ts";
 import { IN, Inotify } from "../../host/sys/file_events/mod.ts";
 import { requestShortSlices } from "../../host/sys/mod.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
@@ -9,6 +9,11 @@ import { WrittenPages } from "./written_pages.ts";
 
 /** The longest time in one system call, during which the runtime cannot end the thread. */
 const WAIT_MS_MAX = SECOND;
+/**
+ * How long the thread ignores the writes of a commit whose new journal it has opened. Waking for each of them uses up
+ * its share of a busy processor, so that it comes too late for the next journal.
+ */
+const COMMIT_WAIT_MS = 2 * MS;
 /**
  * The maximum number of journals that are being closed in the background. Only a turn of the event loop reports the
  * finished ones, and a turn may outlast a journal, so the number is large.
@@ -35,11 +40,17 @@ declare const self: Worker;
 
 async function follow(job: JournalJob): Promise<void> {
   requestShortSlices();
-  let closing = 0;
+  let [closing, hasNewJournal] = [0, false];
+  using names = new Inotify();
+  names.add(job.location, IN.CREATE | IN.DELETE);
   const [inotify, written] = [new Inotify(job.inotifyFd), new WrittenPages(job.memory)];
   using folder = new ConfinedFolder(job.location);
   using watch = new JournalWatch({
-    takeEvents: () => takeEvents(inotify, job),
+    takeEvents: () => {
+      const events = takeEvents(inotify, job);
+      hasNewJournal ||= events.includes("journal created");
+      return events;
+    },
     openJournal: () => tolerating(["EAGAIN"], () => folder.openFile(job.journalName)),
     // The last close of a removed journal frees its blocks, and may wait for the disk during the whole next commit.
     closeJournal: (fd) => {
@@ -52,9 +63,12 @@ async function follow(job: JournalJob): Promise<void> {
   });
   while (written.state !== "stopped") {
     written.enter("reading");
+    names.drain(() => {});
+    hasNewJournal = false;
     watch.catchUp();
     written.enter("waiting");
     if (closing >= CLOSING_MAX / 2) await new Promise(setImmediate);
+    if (hasNewJournal && !written.isUrgent && names.hasEventsWithin(COMMIT_WAIT_MS)) continue;
     inotify.hasEventsWithin(WAIT_MS_MAX);
   }
 }

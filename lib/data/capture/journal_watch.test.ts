@@ -106,7 +106,7 @@ test("a watch that is late at any point records every written page", () => {
 
 test("the next transaction's journal does not explain a write", () => {
   // The watch learns of the second transaction's write, but opens the journal only after the third has begun.
-  const leads = [...Array<number>(12).fill(0), 2, 4];
+  const leads = [...Array<number>(8).fill(0), 2, 4];
   expect(countMisses(["OFF", "DELETE", "DELETE"], () => leads.shift() ?? 0)).toBe(3);
 });
 

@@ -51,15 +51,18 @@ export class JournalWatch implements Disposable {
   /** Records the pages of all writes whose events are waiting. */
   catchUp(): void {
     for (let events = this.ports.takeEvents(); events.length > 0;) {
+      // A new journal is opened first, because it may be gone soon. The files may be ahead of the handled events, and
+      // the events right after each access show whether they were.
+      const opened = this.#fd === undefined || events.includes("journal removed")
+        ? this.ports.openJournal()
+        : undefined;
+      const later = opened === undefined ? [] : this.ports.takeEvents();
       for (const event of events) this.#onEvent(event);
       if (this.#isCurrent) return this.#explainWrite();
-      // The files may be ahead of the handled events. The events right after each access show whether they were.
-      const wasOpen = this.#fd !== undefined;
-      this.#fd ??= this.ports.openJournal();
-      events = wasOpen ? [] : this.ports.takeEvents();
-      if (events.includes("journal removed")) this.#close();
+      this.#fd ??= opened;
+      if (later.includes("journal removed")) this.#close();
       const found = this.#read();
-      events = events.concat(this.ports.takeEvents());
+      events = later.concat(this.ports.takeEvents());
       const mayBeLaterTransaction = found !== this.#transaction &&
         events.find((event) => event === "journal written" || event === "journal removed") === "journal written";
       this.#accept(mayBeLaterTransaction ? undefined : found);

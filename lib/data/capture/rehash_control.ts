@@ -1,4 +1,4 @@
-import { HOUR, MIB, SECOND } from "../../base/mod.ts";
+import { HOUR, MIB, MS, SECOND } from "../../base/mod.ts";
 import type { DatabaseImage } from "./database_image.ts";
 import type { FileAccess } from "./file_access.ts";
 import { JournalFollower } from "./journal_follower.ts";
@@ -8,6 +8,8 @@ import type { Steps } from "./steps.ts";
 const FOLLOWED_BYTES_MIN = 4 * MIB;
 /** The minimum time between two starts of a database's thread. */
 const RESTART_MS = 10 * SECOND;
+/** After attempts have failed for this long, the thread follows each write at once. */
+const URGENT_MS = 100 * MS;
 /** An attempt makes progress if it gets this much further through the file than the attempts before it. */
 const PROGRESS_BYTES = 4 * MIB;
 /** Hashing this much for one answer counts as slow. It takes 10 ms on a server, and several times that on a board. */
@@ -52,7 +54,7 @@ export class RehashControl {
       [this.#follower, this.#startedAtMs] = [JournalFollower.start(this.file, image.blockBytes), performance.now()];
     }
     if (this.#follower === undefined) return;
-    const written = yield* this.#follower.takeWritten(image.blockCount);
+    const written = yield* this.#follower.takeWritten(image.blockCount, this.stuckMs > URGENT_MS);
     if (written === undefined) return;
     if (this.#previous !== undefined) image.inherit(this.#previous, written);
     this.#previous = image;

@@ -1,7 +1,7 @@
 import { BLOCKS_MAX } from "../changes/mod.ts";
 
-/** The positions in the shared words. A bitmap with one bit for each page follows the two numbers. */
-const [STATE_AT, FROM_AT, BITS_AT] = [0, 1, 2];
+/** The positions in the shared words. A bitmap with one bit for each page follows the three numbers. */
+const [STATE_AT, FROM_AT, URGENT_AT, BITS_AT] = [0, 1, 2, 3];
 const STATES = ["starting", "reading", "waiting", "stopped"] as const;
 
 /** The state of the thread that reads journals. While it is "waiting", it has recorded all writes that it has seen. */
@@ -23,6 +23,15 @@ export class WrittenPages {
 
   get state(): ThreadState {
     return STATES[Atomics.load(this.#words, STATE_AT)]!;
+  }
+
+  /** Whether a reader needs the pages in the middle of a commit, because it finds no pause between commits. */
+  get isUrgent(): boolean {
+    return Atomics.load(this.#words, URGENT_AT) === 1;
+  }
+
+  set isUrgent(value: boolean) {
+    Atomics.store(this.#words, URGENT_AT, Number(value));
   }
 
   /** Changes the state, unless it is "stopped". */
