@@ -42,6 +42,7 @@ export const GUIDES: { readonly [page: string]: readonly string[] } = {
   "services/data": ["data"],
   "services/dev": ["dev"],
   "services/events": ["publish", "events"],
+  "services/import": ["import"],
   "services/macros": ["expand"],
   "services/programs": ["forward"],
   "services/testing": ["test"],
