@@ -2,9 +2,9 @@ import { CAPSID_DEFAULTS } from "../../lib/host/sandbox/mod.ts";
 import { CELL_KEYS, dataSettings, programSettings, type ServiceConfig } from "../../lib/project/package/mod.ts";
 
 /**
- * Adapts a service's configuration for `cell dev`. Its hosts end in `.localhost`, and it is not public. `[cell.data]`
- * is dropped, because its backup would write into production's backup. `inspectedEntry` is the entry file if a debugger
- * may attach to the service.
+ * Adapts a service's configuration for `cell dev`. Its hosts end in `.localhost`, none redirects, and it is not public.
+ * `[cell.data]` is dropped, because its backup would write into production's backup. `inspectedEntry` is the entry file
+ * if a debugger may attach to the service.
  */
 export function devConfig(given: ServiceConfig, inspectedEntry?: string): ServiceConfig {
   const { isPublic: _, ...config } = given;
@@ -14,6 +14,7 @@ export function devConfig(given: ServiceConfig, inspectedEntry?: string): Servic
     [CELL_KEYS.settings.drainTimeoutMs.path]: "1s",
     ...Object.fromEntries(Object.entries(config.settings ?? {}).filter(([path]) => !/^cell\.data\b/.test(path))),
     ...hosts && { [CELL_KEYS.http.hosts.path]: hosts },
+    ...programSettings(config).http?.redirectFrom && { [CELL_KEYS.http.redirectFrom.path]: [] },
   };
   const isAlone = dataSettings(config) !== undefined || config.cluster?.keep === "exactly-one";
   if (inspectedEntry === undefined) return { ...config, settings, ...isAlone && { swap: "after" } };

@@ -92,6 +92,7 @@ export {
 export { LatencyHistogram, serverLatencySummary } from "./stats/mod.ts";
 export {
   createServer,
+  currentActiveCall,
   currentCall,
   detached,
   type Handler,

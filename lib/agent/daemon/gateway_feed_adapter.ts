@@ -32,6 +32,7 @@ export class GatewayFeedAdapter implements GatewayFeedApi {
       watch: () => overview.watch(undefined, ended),
       services: async () => local.statuses(),
       sites: () => this.#unlessEnding(sites.sites()),
+      rules: () => sites.rules(),
       ports: () => this.#unlessEnding(fleet.loaded().then(() => sites.publicPorts())),
       certificates: (gateway, loaded) => this.#unlessEnding(domains.certificatesFor(gateway, loaded, ended)),
       changes: [sites.changed, domains.changed],

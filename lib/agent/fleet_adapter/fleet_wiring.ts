@@ -100,7 +100,7 @@ export class FleetWiring {
     this.#monitor = new SpeciesMonitor(local, cluster, fleet, this.#standIns, log);
     this.#species = new SpeciesService(local, cluster, fleet, this.#monitor, heldBack);
     this.images = new KeptImages(fleet, artifacts, options.images);
-    this.sites = new SitesService(local, fleet);
+    this.sites = new SitesService(local, fleet, cluster, log);
     this.sealed = new LocalSealedSettings({ fleet, artifacts });
     this.takeover = new TakeoverSettings(local, cluster, { fleet, artifacts });
     this.scope = new ClusterScope(fleet, deployed, () => cluster.network?.coordinates?.report().nodes ?? [], log);
@@ -122,6 +122,7 @@ export class FleetWiring {
         artifacts.manager.hold({ service, package: sha256, settings: sealed || undefined }, caller.node),
       keptPackage: (_caller, sha256) => artifacts.manager.servePackage(sha256),
       keptChanges: (_caller, sha256, base) => artifacts.manager.servePackage(sha256, base),
+      errorPage: (_caller, service) => local.sites.errorPage(service),
       imageBlob: (_caller, digest, offset) => readBlob(digest, offset),
       sealedFile: (caller, id) => artifacts.manager.serveFile(id, caller.node),
     });

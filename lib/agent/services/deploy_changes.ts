@@ -121,7 +121,7 @@ function textsOf(description: ServiceDescription): Map<string, string> {
       [isTcp ? "tcpPort" : "httpPort"]: image.port,
     },
     data,
-    http: marks.origin === undefined ? http : { ...http, hosts: marks.origin.hosts },
+    http: marks.origin === undefined ? http : { ...http, hosts: marks.origin.hosts, redirectFrom: undefined },
     scaling: rules,
     access: { allow: manifest === undefined ? UNKNOWN_VALUE : manifest.allow },
     routing: manifest?.routing?.own,

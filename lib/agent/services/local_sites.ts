@@ -1,6 +1,22 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
-import { portClaim, portOf, type SiteClaim, SiteOwners, siteText } from "../../cluster/fleet/mod.ts";
-import { packageManifest, programSettings, publicPortsOf } from "../../project/package/mod.ts";
+import {
+  portClaim,
+  portOf,
+  type SiteClaim,
+  SiteOwners,
+  type SiteStatement,
+  siteText,
+} from "../../cluster/fleet/mod.ts";
+import {
+  claimedHosts,
+  ERROR_PAGE_FILE,
+  packageManifest,
+  packagePath,
+  programSettings,
+  publicPortsOf,
+} from "../../project/package/mod.ts";
 import type { Origin } from "../../service/agent_api/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 
@@ -20,6 +36,7 @@ export class LocalSites {
    * The HTTP hosts and paths that each service claims. Read on first use, because that opens every service's manifest.
    */
   #claims: Map<string, readonly SiteClaim[]> | undefined;
+  #statements: Map<string, readonly SiteStatement[]> | undefined;
 
   constructor(private readonly store: StateStore, private readonly cluster: () => ClusterSites) {}
 
@@ -29,10 +46,24 @@ export class LocalSites {
     return [...this.#claims.values()].flat();
   }
 
+  /** Returns a statement for each site with a password, redirects or an error page. */
+  statements(): SiteStatement[] {
+    this.#statements ??= new Map(this.store.services().map((service) => [service.name, statementsOf(service)]));
+    return [...this.#statements.values()].flat();
+  }
+
+  /** Reads the error page of a service's newest release; empty if it has none. */
+  errorPage(service: string): Uint8Array {
+    if (!this.statements().some((one) => one.service === service && one.pageSha256 !== "")) return new Uint8Array();
+    return readFileSync(join(packagePath(this.store.service(service)!.releases.at(-1)!.package), ERROR_PAGE_FILE));
+  }
+
   /** Reloads a service that has changed. Returns whether its claims may have changed. */
   reload(name: string): boolean {
-    if (this.#claims === undefined) return true;
     const service = this.store.service(name);
+    if (service === undefined) this.#statements?.delete(name);
+    else this.#statements?.set(name, statementsOf(service));
+    if (this.#claims === undefined) return true;
     const [before, after] = [this.#claims.get(name) ?? [], service === undefined ? [] : claimsOfService(service)];
     if (after.length === 0) this.#claims.delete(name);
     else this.#claims.set(name, after);
@@ -93,6 +124,26 @@ function claimsOfPackage(service: string, sha256: string, origin: Origin | undef
     .filter((port) => origin === undefined || origin.ports?.includes(port)).map((port) => portClaim(service, port));
   const http = orElse(() => programSettings(packageManifest(sha256)).http, undefined);
   if (http === undefined) return ports;
-  const hosts = origin === undefined ? http.hosts : origin.hosts ?? [];
+  const hosts = origin === undefined ? claimedHosts(http) : origin.hosts ?? [];
   return ["", ...hosts].map((host) => ({ service, host, path: http.path, methods: http.methods ?? "" })).concat(ports);
+}
+
+/** Returns at most one statement. A site has a password while any release has one. The newest release decides the rest. */
+function statementsOf({ name: service, releases }: StoredService): SiteStatement[] {
+  const sites = releases.flatMap(({ package: sha256, marks }) =>
+    orElse(() => {
+      const manifest = packageManifest(sha256);
+      return [{ ...programSettings(manifest).http, marks, pageSha256: manifest.files[ERROR_PAGE_FILE] ?? "" }];
+    }, [])
+  );
+  if (!sites.some(({ password, redirectFrom, errorPage }) => password ?? redirectFrom ?? errorPage)) return [];
+  const { marks, pageSha256, hosts = [], redirectFrom = [] } = sites.at(-1)!;
+  return [{
+    service,
+    isKept: marks.kept !== undefined,
+    hasPassword: sites.some(({ password }) => password !== undefined),
+    pageSha256,
+    redirectTo: hosts[0] ?? "",
+    redirectFrom: marks.origin === undefined ? redirectFrom : [],
+  }];
 }

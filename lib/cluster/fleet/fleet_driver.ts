@@ -13,6 +13,7 @@ import {
   type Plan,
   PORT_CLAIMS,
   serviceOf,
+  SITE_RULES,
   type SupervisorPort,
 } from "./core/mod.ts";
 import { FleetSession, type SessionOptions } from "./core_io_session.ts";
@@ -342,7 +343,9 @@ export class FleetDriver {
       isPublic,
       onRecord: (record) => {
         if (record.body.kind === "site") this.#tellSites();
-        if (record.body.kind === "extension" && record.body.type === PORT_CLAIMS.name) this.#tellSites();
+        if (record.body.kind === "extension" && [PORT_CLAIMS.name, SITE_RULES.name].includes(record.body.type)) {
+          this.#tellSites();
+        }
         if (record.body.kind === "code" || record.body.kind === "size" || record.body.kind === "secret") {
           this.#isRetained = false;
           this.#changed?.add(serviceOf(record));

@@ -11,13 +11,16 @@ import {
   portOf,
   publishClaims,
   publishPortClaims,
+  publishStatements,
   reachOf,
   recordedClaims,
   recordedPortClaims,
+  recordedStatements,
   type ServiceChanges,
   type ServiceStatusReport,
   type Signed,
   type SiteClaim,
+  type SiteStatement,
 } from "./core/mod.ts";
 import { readRepair } from "./read_repair.ts";
 import { sha256OfText } from "./sha256_of_text.ts";
@@ -105,8 +108,14 @@ export class FleetView {
     return [...recordedClaims(this.core.context, this.self.id), ...recordedPortClaims(this.core)];
   }
 
-  /** Replaces this node's claims to HTTP hosts and public ports. */
-  publishClaims(claims: readonly SiteClaim[]): void {
+  /** See `recordedStatements`. */
+  siteStatements(): SiteStatement[] {
+    return recordedStatements(this.core);
+  }
+
+  /** Replaces this node's claims to HTTP hosts and public ports, and its statements about their sites. */
+  publishClaims(claims: readonly SiteClaim[], statements: readonly SiteStatement[]): void {
+    publishStatements(statements, this.core);
     const { hosts = [], ports = [] } = Object.groupBy(
       claims,
       (claim) => portOf(claim) === undefined ? "hosts" : "ports",

@@ -84,6 +84,7 @@ export {
   type Signed,
   type SiteClaim,
   SiteOwners,
+  type SiteStatement,
   siteText,
   type Sizing,
   type SupervisorPort,

@@ -2,6 +2,7 @@ import { KIB, MIB, MINUTE, MS, SECOND } from "../../base/mod.ts";
 import { EXCHANGE_BYTES_MAX, EXCHANGE_TIMEOUT_MS } from "../gossip/mod.ts";
 import { NODE_REQUEST_BYTES_MAX, PUBLIC_KEY_BYTES, ROOTS_BYTES_MAX } from "../../net/identity/mod.ts";
 import type { Method } from "../../schema/mod.ts";
+import { ERROR_PAGE_BYTES_MAX } from "../../service/proxy_protocol/mod.ts";
 
 /** One method between agents. `params`, `result`, `resultStream` and `idempotent` are on the wire. */
 export interface PeerMethod extends Pick<Method, "params" | "result" | "resultStream" | "idempotent"> {
@@ -235,6 +236,13 @@ export const PEER_METHODS = {
     params: [{ name: "sha256", type: name }, { name: "base", type: name }],
     result: bytes(1 * MIB),
     resultStream: true,
+  },
+  /** The `[cell.http] error_page` of a service's newest release on this node; empty if it has none. */
+  errorPage: {
+    from: "agent",
+    params: [{ name: "service", type: name }],
+    result: bytes(ERROR_PAGE_BYTES_MAX),
+    idempotent: true,
   },
   /** A blob of an image, from an offset on. Throws NOT_FOUND if this node does not have all of it. */
   imageBlob: {

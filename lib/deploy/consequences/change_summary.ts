@@ -158,6 +158,9 @@ function warningsOf(service: string, changes: readonly NamedChange[], why: strin
       ),
     }),
     ...new Set(changes.flatMap(({ key, opens }) => opens ? [`${service} loses ${key}, and may then ${opens}`] : [])),
+    ...changes.some(({ key, after }) => key === "http.password" && after === null)
+      ? [`${service} ${isUnknown ? "may lose" : "loses"} its password, so that every visitor gets in`]
+      : [],
     ...losses,
     ...isUnknown ? [] : droppedVolumeWarnings(service, changes),
   ];

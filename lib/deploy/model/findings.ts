@@ -29,6 +29,7 @@ export const FINDING_LEVELS = {
   "opens-port": "note",
   "owned-by-app": "note",
   "not-sticky": "warning",
+  "password-missing": "warning",
   "port-warning": "warning",
   "secrets-deleted": "warning",
   "service-problem": "warning",

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { assertCapsidPaths, programSettings } from "../../project/package/mod.ts";
+import { assertCapsidPaths, claimedHosts, programSettings } from "../../project/package/mod.ts";
 import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn, membersOf } from "../app/mod.ts";
 import { type Context, report } from "../model/mod.ts";
@@ -9,7 +9,7 @@ import { checkData } from "./data_consequences.ts";
 import type { Draft } from "./draft.ts";
 import { checkEvents } from "./event_compatibility.ts";
 import { checkHomeMajority } from "./home_majority.ts";
-import { checkSecrets } from "./missing_secrets.ts";
+import { checkPasswords, checkSecrets } from "./missing_secrets.ts";
 import { checkAppName, checkLeftCallees, checkPrefix } from "./prefix_checks.ts";
 import { checkPruning } from "./prune.ts";
 import { checkPublicPorts } from "./public_ports.ts";
@@ -46,6 +46,7 @@ const CHECKS: readonly Check[] = [
   { run: checkNativeFiles, alone: ["built"], inApp: ["built"] },
   { run: checkHosts, alone: [], inApp: ["built"] },
   { run: checkPublicPorts, alone: ["built"], inApp: ["built"] },
+  { run: checkPasswords, alone: ["built"], inApp: ["built"] },
   { run: checkSticky, alone: ["built"], inApp: ["built"] },
   { run: checkUses, alone: ["built"], inApp: ["built"] },
   { run: checkUsedPorts, alone: ["built"], inApp: ["built"] },
@@ -124,8 +125,8 @@ function checkSandboxPaths(context: Context, { target, packages, options }: Draf
 function checkHosts(_: Context, { scope, packages }: Draft): void {
   const owners = new Map<string, string>();
   for (const { service, config } of packages) {
-    const { hosts = [], path = "/" } = programSettings(config).http ?? {};
-    for (const site of new Set(hosts.map((host) => host + path))) {
+    const { http } = programSettings(config);
+    for (const site of new Set(claimedHosts(http).map((host) => host + http!.path))) {
       if (owners.has(site)) {
         throw new CellError(
           "ALREADY_EXISTS",

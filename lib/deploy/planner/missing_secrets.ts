@@ -1,26 +1,23 @@
 import { CellError, counted, plainName } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
-import type { Context } from "../model/mod.ts";
+import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
+import { programSettings } from "../../project/package/mod.ts";
 
 /**
  * Throws FAILED_PRECONDITION if secrets listed in `[cell] secrets` are not set, with the command that sets each. An
  * environment variable of the same name counts as set. `planSecrets` checks the generated ones.
  */
 export async function checkSecrets({ agent, remote }: Context, draft: Draft): Promise<void> {
-  const { variables: env, on } = draft.options;
+  const { variables: env } = draft.options;
   const services = draft.scope?.services ?? draft.packages;
-  const stage = currentStage();
-  const options = Object.entries({ stage, on }).map(([name, value]) => value ? ` --${name} ${value}` : "").join("");
   const commands = (await Promise.all(services.map(async ({ service, config }) => {
     const needed = new Set(config.secrets).difference(new Set(Object.keys({ ...config.env, ...env })));
     for (const name of draft.owner?.generatedSecrets ?? []) needed.delete(name);
     if (needed.size === 0) return [];
     for (const { name } of await agent.secrets(service)) needed.delete(name);
     const isNew = needed.size > 0 && await agent.kept(service) === null;
-    return [...needed].map((name) =>
-      `cell secret set ${plainName(service, stage)} ${name}${isNew ? " --new" : ""}${options}`
-    );
+    return [...needed].map((name) => settingCommand(draft, service, name, isNew));
   }))).flat();
   if (commands.length === 0) return;
   const how = remote?.hostOption === undefined ? "" : ", with the same --remote";
@@ -28,4 +25,22 @@ export async function checkSecrets({ agent, remote }: Context, draft: Draft): Pr
     counted(commands.length, "secret is", "secrets are")
   } missing, so nothing was changed. Run${how}:`;
   throw new CellError("FAILED_PRECONDITION", [headline, ...commands].join("\n  "));
+}
+
+/** Warns of each site whose `password` names a secret that is not set. `checkSecrets` checks the listed ones. */
+export async function checkPasswords(context: Context, draft: Draft): Promise<void> {
+  for (const { service, config } of draft.packages) {
+    const name = programSettings(config).http?.password;
+    if (name === undefined || config.secrets?.includes(name)) continue;
+    if ({ ...config.env, ...draft.options.variables }[name]) continue;
+    if ((await context.agent.secrets(service)).some((secret) => secret.name === name)) continue;
+    const command = settingCommand(draft, service, name, false);
+    report(context, "password-missing", service, `${service} is closed until its password is set: ${command}`);
+  }
+}
+
+function settingCommand({ options: { on } }: Draft, service: string, name: string, isNew: boolean): string {
+  const stage = currentStage();
+  const options = Object.entries({ stage, on }).map(([name, value]) => value ? ` --${name} ${value}` : "").join("");
+  return `cell secret set ${plainName(service, stage)} ${name}${isNew ? " --new" : ""}${options}`;
 }

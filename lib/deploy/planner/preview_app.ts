@@ -2,6 +2,7 @@ import { CellError, fullName, mapConcurrent, nameList } from "../../base/mod.ts"
 import { planDeploy, type ServiceLinks } from "../../project/app/mod.ts";
 import {
   type BuiltPackage,
+  claimedHosts,
   dataSettings,
   packageManifest,
   programSettings,
@@ -146,7 +147,7 @@ function linksOf(
     publishes: Object.keys(events.publishes),
     handles: Object.values(events.handles).map(({ on }) => on),
     hostOwners: sites.filter(({ hosts, path }) =>
-      path === http?.path && hosts.some((host) => http.hosts.includes(host))
+      path === http?.path && hosts.some((host) => claimedHosts(http).includes(host))
     )
       .map((site) => site.service).concat(
         routes.filter(({ port }) => publicPortsOf(config).includes(port)).map((route) => route.service),

@@ -56,7 +56,8 @@ export async function beginRollback(
   }
   const ports = preview?.changes.find(({ key }) => key === "ports")?.after;
   if (ports) report(context, "opens-port", service, `${service} opens these TCP ports to the internet again: ${ports}`);
-  const changesHosts = preview?.changes.some(({ key }) => key === "http.hosts") ?? false;
+  const changesHosts = preview?.changes.some(({ key }) => key === "http.hosts" || key === "http.redirect_from") ??
+    false;
   if (before.copies === undefined || answer.action === "unchanged") {
     return { answer, changesHosts, meetsNewerData: false };
   }

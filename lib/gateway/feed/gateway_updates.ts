@@ -7,6 +7,7 @@ import type {
   GatewayUpdate,
   HttpSite,
   PortRoute,
+  SiteRules,
 } from "../../service/agent_api/mod.ts";
 
 /** How often the state is read without a notification. This node's instances change without one, and an older agent has none. */
@@ -21,6 +22,8 @@ export interface FeedSource extends Pick<AgentMethods, "members" | "discover" | 
   sites(): Promise<HttpSite[]>;
   /** Like `sites`. An older agent has none. */
   ports?(): Promise<PortRoute[]>;
+  /** Like `ports`. */
+  rules?(): Promise<SiteRules[]>;
   readonly certificates: AgentMethods["pollCertificates"];
   /** These notify when the sites or the certificates may have changed. */
   readonly changes: readonly Notifier[];
@@ -126,12 +129,14 @@ class UpdateStream {
   async #readRoutes(): Promise<void> {
     if (this.#report === undefined) return;
     const { gateway, loaded, sentAtMs } = this.#report;
-    const [sites, ports, certificates] = await Promise.allSettled([
+    const [sites, rules, ports, certificates] = await Promise.allSettled([
       this.source.sites(),
+      this.source.rules?.(),
       gateway && this.source.ports?.(),
       gateway && this.source.certificates(gateway, loaded),
     ]);
     if (sites.status === "fulfilled") this.#queue("sites", sites.value);
+    if (rules.status === "fulfilled" && rules.value) this.#queue("rules", rules.value);
     if (ports.status === "fulfilled" && ports.value) this.#queue("ports", ports.value);
     if (certificates.status === "fulfilled" && certificates.value !== null) {
       this.#queue("certificates", certificates.value);

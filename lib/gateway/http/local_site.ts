@@ -50,7 +50,13 @@ export function serveLocalSite({ service, settings, port, log }: LocalSiteOption
   const recorder = new RequestRecorder(process.env[TRACES_VARIABLE]);
   const proxy = new HttpProxy({ name: service, trustedProxies: [], tracer: undefined, recorder, stopping, log });
   const handler = new SiteHandler(view, gate, new CallHandler(clients, stopping, undefined, recorder), proxy);
-  const site = { service, hosts: [...settings.hosts], path: settings.path, methods: settings.methods ?? null };
+  const site = {
+    service,
+    hosts: [...settings.hosts],
+    path: settings.path,
+    methods: settings.methods ?? null,
+    hasPassword: settings.password !== undefined,
+  };
   try {
     const server = Bun.serve({
       hostname: "127.0.0.1",

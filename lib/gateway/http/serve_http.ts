@@ -140,12 +140,14 @@ class Dispatcher {
     request: Request,
     server: Server,
     target: RequestTarget,
-    { site, isPublished }: SiteMatch,
+    { site, isPublished, redirectTo }: SiteMatch,
   ): Promise<Response | undefined> {
     if (site === undefined) return statusResponse(404);
     let response: Response | undefined;
     try {
-      response = await this.siteHandler.answer(request, server, site, isPublished, target);
+      response = redirectTo === undefined
+        ? await this.siteHandler.answer(request, server, site, isPublished, target)
+        : this.siteHandler.redirect(request, server, redirectTo, target);
     } catch (error) {
       response = errorResponse(error);
     }

@@ -1,15 +1,22 @@
 import { HTTP_REQUEST_BYTES_MAX, type HttpRequestStamp } from "../../net/wire/mod.ts";
 import type { ReleaseAffinity } from "../../rpc/routing/mod.ts";
-import type { HttpSite } from "../../service/agent_api/mod.ts";
-import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
-import { assertListAdmits, type Gate, withoutToken } from "../access/mod.ts";
+import { type RequestHead, withProof } from "../../service/proxy_protocol/mod.ts";
+import { assertListAdmits, type Gate, type Grant, withoutToken } from "../access/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import { errorResponse, HttpError } from "../http_mapping/mod.ts";
-import { type HttpProxy, rememberInstance, visitOf } from "../proxy/mod.ts";
+import {
+  type HttpProxy,
+  redirectResponse,
+  rememberInstance,
+  type Site,
+  type SiteRequest,
+  visitOf,
+} from "../proxy/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
 import type { CallHandler, CallRequest } from "./call_handler.ts";
 import { allowOrigin, preflightResponse } from "./cors.ts";
 import { decodedSegment, type RequestTarget } from "./request_target.ts";
+import { answerWithPassword } from "./site_password.ts";
 
 /**
  * Answers the requests for a service with `[cell.http]`. A path below the prefix in its `methods` setting calls a typed
@@ -27,36 +34,58 @@ export class SiteHandler {
   answer(
     request: Request,
     server: Bun.Server<ClientSocket>,
-    { service, methods, path: sitePath }: HttpSite,
+    site: Site,
     isPublished: boolean,
-    { path, query, text }: RequestTarget,
+    target: RequestTarget,
   ): Promise<Response | undefined> {
+    const { service, path: sitePath, errorPage } = site;
     const grant = this.gate.admitToSite(request, server, service, isPublished);
-    const hasToken = !isPublished && this.gate.needsToken;
-    const forwarded = this.proxy.headOf(request, server, text);
-    const head = hasToken ? withoutToken(forwarded) : forwarded;
-    const method = methodIn(path, methods);
-    if (method !== undefined) return this.#call({ request, server, grant, service, method, query }, head, sitePath);
-    const signal = hasToken ? AbortSignal.any([request.signal, grant.revoked]) : request.signal;
-    const answer = (): Promise<Response | undefined> =>
-      this.proxy.answer({ request, server, service, sitePath, head, signal });
-    return grant.caller === undefined ? answer() : assertListAdmits(grant.caller, service, this.view).then(answer);
+    const head = this.proxy.headOf(request, server, target.text);
+    const asked = { request, server, service, sitePath, errorPage, head, signal: request.signal };
+    if (isPublished || !this.gate.needsToken) return this.#answerVisitor(asked, site, target, grant);
+    // The token has taken the Authorization header, and stands for the password.
+    const own = site.hasPassword ? withProof(withoutToken(head), "trusted") : withoutToken(head);
+    const signal = AbortSignal.any([request.signal, grant.revoked]);
+    return this.#forward({ ...asked, head: own, signal }, site, target, grant);
   }
 
   /** Like `answer`, for a published host at a public listener. `head` is from `HttpProxy.headOf`. Never throws. */
   answerPublic(
     request: Request,
     server: Bun.Server<ClientSocket>,
-    { service, methods, path: sitePath }: HttpSite,
-    { path, query }: RequestTarget,
+    site: Site,
+    target: RequestTarget,
     head: RequestHead,
   ): Promise<Response | undefined> {
-    const method = methodIn(path, methods);
-    if (method === undefined) {
-      return this.proxy.answer({ request, server, service, sitePath, head, signal: request.signal, compresses: true });
+    const { service, path: sitePath, errorPage } = site;
+    const asked = { request, server, service, sitePath, errorPage, head, signal: request.signal, compresses: true };
+    return this.#answerVisitor(asked, site, target, this.gate.admitToSite(request, server, service, true));
+  }
+
+  /** Answers a request for a name in `redirect_from`. */
+  redirect(request: Request, server: Bun.Server<ClientSocket>, host: string, { text }: RequestTarget): Response {
+    return redirectResponse(this.proxy.headOf(request, server, text), request.headers.get("host") ?? "", host);
+  }
+
+  #answerVisitor(asked: SiteRequest, site: Site, target: RequestTarget, grant: Grant): Promise<Response | undefined> {
+    if (!site.hasPassword) return this.#forward(asked, site, target, grant);
+    const checker = methodIn(target.path, site.methods) === undefined ? undefined : this.proxy;
+    return answerWithPassword(asked, checker, (head) => this.#forward({ ...asked, head }, site, target, grant));
+  }
+
+  #forward(
+    asked: SiteRequest,
+    site: Site,
+    { path, query }: RequestTarget,
+    grant: Grant,
+  ): Promise<Response | undefined> {
+    const { request, server, service, head } = asked;
+    const method = methodIn(path, site.methods);
+    if (method !== undefined) {
+      return this.#call({ request, server, grant, service, method, query }, head, site.path).catch(errorResponse);
     }
-    const grant = this.gate.admitToSite(request, server, service, true);
-    return this.#call({ request, server, grant, service, method, query }, head, sitePath).catch(errorResponse);
+    if (grant.caller === undefined) return this.proxy.answer(asked);
+    return assertListAdmits(grant.caller, service, this.view).then(() => this.proxy.answer(asked));
   }
 
   /** Calls a site's typed method. The pages in `[gateway] origins` may call it, as at the gateway's own names. */

@@ -7,6 +7,7 @@ import { errorResponse, RequestRecorder } from "../http_mapping/mod.ts";
 import { HttpProxy, requestHead, TrustedProxies } from "../proxy/mod.ts";
 import { SOCKET_HANDLER } from "../websocket/mod.ts";
 import { requestTarget } from "./request_target.ts";
+import { withProof } from "../../service/proxy_protocol/mod.ts";
 
 const O_PATH = 0o10000000;
 /** The client's address that the site is told. It is not loopback, which programs trust. */
@@ -35,7 +36,7 @@ export function serveUsedSite(service: string, caller: string | undefined, log: 
     development: false,
     maxRequestBodySize: Number.MAX_SAFE_INTEGER,
     fetch(request, server) {
-      const head = requestHead(request, requestTarget(request.url).text, CLIENT_ADDRESS, trusted);
+      const head = withProof(requestHead(request, requestTarget(request.url).text, CLIENT_ADDRESS, trusted), "trusted");
       return proxy.answer({ request, server, service, sitePath: "/", head, signal: request.signal });
     },
     websocket: SOCKET_HANDLER,

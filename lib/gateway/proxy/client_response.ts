@@ -1,7 +1,7 @@
 import { STATUS_CODES } from "node:http";
 import { answerWithin, CellError, KIB, MS } from "../../base/mod.ts";
-import type { ResponseHead, ResponsePart } from "../../service/proxy_protocol/mod.ts";
-import { HOP_BY_HOP } from "./request_head.ts";
+import type { RequestHead, ResponseHead, ResponsePart } from "../../service/proxy_protocol/mod.ts";
+import { cameByHttps, HOP_BY_HOP } from "./request_head.ts";
 import { GZIP_LEVEL, gzipEncoder, negotiateGzip } from "./response_compression.ts";
 
 /**
@@ -136,6 +136,12 @@ export function headersOf({ headers }: ResponseHead): Headers {
 export function statusResponse(status: number, headers: Record<string, string> = {}): Response {
   const own = { "Content-Type": "text/plain; charset=utf-8", "Cache-Control": "no-store", ...headers };
   return new Response(`${status} ${STATUS_CODES[status]}\n`, { status, headers: own });
+}
+
+/** Redirects a request to another host. The scheme, the target, and the port of its Host header `authority` stay. */
+export function redirectResponse(head: RequestHead, authority: string, host: string): Response {
+  const origin = `${cameByHttps(head) ? "https" : "http"}://${host}${/:\d+$/.exec(authority)?.[0] ?? ""}`;
+  return statusResponse(308, { Location: origin + (head.target.startsWith("/") ? head.target : "/") });
 }
 
 /** The error for a malformed response from a service. */

@@ -80,6 +80,8 @@ export interface SiteRequest {
   readonly signal: AbortSignal;
   /** Whether text is compressed for a client that accepts it. @default false */
   readonly compresses?: boolean;
+  /** The body of the proxy's own 502 and 503. */
+  readonly errorPage?: Uint8Array | undefined;
   /** The releases that should answer a browser. `HttpProxy.answer` sets it. */
   readonly affinity?: ReleaseAffinity;
 }
@@ -120,7 +122,7 @@ export class HttpProxy {
       server.timeout(request, IDLE_SECONDS);
       if (request.signal.aborted) return new Response(null, { status: CLIENT_CLOSED });
       this.#logFailure(asked, thrown);
-      return failureResponse(toCellError(thrown));
+      return failureResponse(toCellError(thrown), asked.errorPage);
     }
   }
 
@@ -297,8 +299,11 @@ function incompleteBody({ request, server }: SiteRequest): Response {
   return statusResponse(408, { Connection: "close" });
 }
 
-function failureResponse(error: CellError): Response {
+function failureResponse(error: CellError, page: Uint8Array | undefined): Response {
   if (error.code === "PERMISSION_DENIED") return statusResponse(403);
   if (error.code === "INVALID_ARGUMENT") return statusResponse(400);
-  return certainlyNotStarted(error) ? statusResponse(503, RETRY_AFTER) : statusResponse(502);
+  const plain = certainlyNotStarted(error) ? statusResponse(503, RETRY_AFTER) : statusResponse(502);
+  if (page === undefined) return plain;
+  plain.headers.set("Content-Type", "text/html; charset=utf-8");
+  return new Response(page, { status: plain.status, headers: plain.headers });
 }

@@ -19,19 +19,20 @@
  * **A sticky site's visitor stays with one instance** (`sticky_cookie.ts`). The cookie names the instance. With a
  * consistent hash, each new instance would take sessions from the others.
  *
- * **Clients learn nothing of the cluster.** A failure is a status and its usual words; the reason goes to the gateway's log.
+ * **Clients learn nothing of the cluster.** A failure is a status and its usual words, or the site's error page. The
+ * reason goes to the gateway's log.
  *
  * **Nothing is buffered without a bound.** A body moves at the pace of its slower end. The requests in flight, and the
  * responses that wait for their client, each have a limit.
  */
-export { statusResponse } from "./client_response.ts";
-export { FIRST_HEADERS_SECONDS, HttpProxy, IDLE_SECONDS, RETRY_AFTER } from "./http_proxy.ts";
+export { redirectResponse, statusResponse } from "./client_response.ts";
+export { FIRST_HEADERS_SECONDS, HttpProxy, IDLE_SECONDS, RETRY_AFTER, type SiteRequest } from "./http_proxy.ts";
 export { ClientWaits, heldBytesOf } from "./client_waits.ts";
 export { CALLS_MAX } from "./lanes.ts";
 export { GZIP_BYTES_MIN, takesGzip } from "./response_compression.ts";
 export { SiteDirectory } from "./site_directory.ts";
-export { hostName, type SiteMatch } from "./site_table.ts";
+export { hostName, type Site, type SiteMatch } from "./site_table.ts";
 export { rememberInstance } from "./sticky_cookie.ts";
 export { visitOf } from "./visit.ts";
-export { requestHead } from "./request_head.ts";
+export { cameByHttps, requestHead } from "./request_head.ts";
 export { TrustedProxies } from "./trusted_proxies.ts";

@@ -53,6 +53,11 @@ export function requestHead(
   return { method, target, headers: forwarded, address: before ? proxies.clientOf(address, before) : address };
 }
 
+/** Whether the client has used HTTPS. A head has the client's X-Forwarded-Proto only from a trusted proxy. */
+export function cameByHttps({ headers }: RequestHead): boolean {
+  return /^(?:https|wss)\b/i.test(headers[headers.lastIndexOf("x-forwarded-proto") + 1]!);
+}
+
 /** Whether the runtime passes on the body of a request with this method. */
 export function mayHaveBody(method: string): boolean {
   return method !== "GET" && method !== "HEAD" && method !== "TRACE";

@@ -1,5 +1,5 @@
 import { MS } from "../../base/mod.ts";
-import type { HttpSite } from "../../service/agent_api/mod.ts";
+import type { HttpSite, SiteRules } from "../../service/agent_api/mod.ts";
 import type { AgentFeed } from "../feed/mod.ts";
 import { hostName, type SiteMatch, SiteTable } from "./site_table.ts";
 
@@ -15,6 +15,7 @@ const REFRESH_WAIT_MS = 250 * MS;
 export class SiteDirectory {
   #table = new SiteTable([]);
   #sites: readonly HttpSite[] | undefined;
+  #rules: readonly SiteRules[] | undefined;
 
   constructor(private readonly feed: AgentFeed) {}
 
@@ -39,8 +40,10 @@ export class SiteDirectory {
   }
 
   #current(): SiteTable {
-    const { sites } = this.feed.state;
-    if (sites !== this.#sites) [this.#table, this.#sites] = [new SiteTable(sites ?? []), sites];
+    const { sites, rules } = this.feed.state;
+    if (sites !== this.#sites || rules !== this.#rules) {
+      [this.#table, this.#sites, this.#rules] = [new SiteTable(sites ?? [], rules), sites, rules];
+    }
     return this.#table;
   }
 }

@@ -1,11 +1,16 @@
-import type { HttpSite } from "../../service/agent_api/mod.ts";
+import type { HttpSite, SiteRules } from "../../service/agent_api/mod.ts";
+
+/** A site with its rules. */
+export type Site = HttpSite & Partial<SiteRules>;
 
 /** The site that a Host names. */
 export interface SiteMatch {
   /** The matching site; undefined if the Host has sites but none matches the path. */
-  readonly site: HttpSite | undefined;
+  readonly site: Site | undefined;
   /** Whether the Host is in the site's `hosts`. Otherwise it is one of the names that the gateway has for every service. */
   readonly isPublished: boolean;
+  /** The host to which this Host redirects. */
+  readonly redirectTo?: string | undefined;
 }
 
 const NO_PATH: SiteMatch = { site: undefined, isPublished: true };
@@ -17,11 +22,14 @@ export class SiteTable {
   readonly #byHost = new Map<string, SiteMatch[]>();
   readonly #byService = new Map<string, SiteMatch>();
 
-  constructor(sites: readonly HttpSite[]) {
-    for (const site of sites.toSorted((one, other) => other.path.length - one.path.length)) {
+  constructor(sites: readonly HttpSite[], rules: readonly SiteRules[] = []) {
+    const rulesOf = new Map(rules.map((one) => [one.service, one]));
+    for (const listed of sites.toSorted((one, other) => other.path.length - one.path.length)) {
+      const site: Site = { ...listed, ...rulesOf.get(listed.service) };
       this.#byService.set(site.service, { site, isPublished: false });
       for (const host of site.hosts) {
-        this.#byHost.set(host, [...this.#byHost.get(host) ?? [], { site, isPublished: true }]);
+        const redirectTo = site.redirectFrom?.includes(host) ? site.redirectTo : undefined;
+        this.#byHost.set(host, [...this.#byHost.get(host) ?? [], { site, isPublished: true, redirectTo }]);
       }
     }
   }

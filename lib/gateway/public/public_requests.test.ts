@@ -44,7 +44,10 @@ function listenerWith(state: GatewayUpdate): PortHandlers {
 }
 
 test("a gateway that has not heard of the sites yet answers 503, not 404", async () => {
-  const response = await listenerWith({}).fetch(new Request("http://a.example/"), { pendingRequests: 1 } as never);
+  const response = await listenerWith({}).fetch(
+    new Request("http://a.example/"),
+    { pendingRequests: 1, timeout() {} } as never,
+  );
   expect([response?.status, response?.headers.has("Retry-After")]).toEqual([503, true]);
 });
 
@@ -52,7 +55,7 @@ test("no limit holds up a valid challenge", async () => {
   const http = listenerWith({ sites: [] });
   const statusOf = async (token: string, pendingRequests = 1): Promise<number | undefined> => {
     const request = new Request(`http://a.example/.well-known/acme-challenge/${token}`);
-    return (await http.fetch(request, { pendingRequests } as never))?.status;
+    return (await http.fetch(request, { pendingRequests, timeout() {} } as never))?.status;
   };
   for (let count = 0; count < 100; count++) expect(await statusOf("other")).toBe(404);
   expect([await statusOf("other"), await statusOf("valid")]).toEqual([429, 200]);

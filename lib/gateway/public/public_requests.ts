@@ -7,11 +7,13 @@ import { type RequestTarget, requestTarget, type SiteServing } from "../http/mod
 import type { PortHandlers } from "../port/mod.ts";
 import {
   CALLS_MAX,
+  cameByHttps,
   ClientWaits,
   FIRST_HEADERS_SECONDS,
   heldBytesOf,
   hostName,
   IDLE_SECONDS,
+  redirectResponse,
   RETRY_AFTER,
   type SiteMatch,
   statusResponse,
@@ -117,7 +119,10 @@ export class PublicRequests {
       visit.match = this.#published(authority, target);
     }
     if (visit.match === undefined) return statusResponse(404);
-    if (this.#needsHttps(visit)) return this.#redirect(visit);
+    const { redirectTo } = visit.match;
+    const host = redirectTo ?? hostName(authority);
+    if (!visit.isSecure && !cameByHttps(head) && !this.feed.isPlain(host)) return this.#redirectToHttps(visit, host);
+    if (redirectTo !== undefined) return redirectResponse(head, authority, redirectTo);
     if (visit.match.site === undefined) return statusResponse(404);
     return await this.#handler.answerPublic(request, server, visit.match.site, target, head);
   }
@@ -127,20 +132,12 @@ export class PublicRequests {
     return match?.isPublished ? match : undefined;
   }
 
-  /**
-   * Whether a request must be redirected to HTTPS. `head` has the client's X-Forwarded-Proto only from a trusted proxy.
-   */
-  #needsHttps({ isSecure, head, authority }: Visit): boolean {
-    return !isSecure && !/^(?:https|wss)\b/i.test(head.headers[head.headers.lastIndexOf("x-forwarded-proto") + 1]!) &&
-      !this.feed.isPlain(hostName(authority));
-  }
-
-  #redirect({ authority, target }: Visit): Response {
+  #redirectToHttps({ authority, target }: Visit, host: string): Response {
     // Name the HTTPS port only if the client named a port other than 80. Otherwise assume that port 443 is forwarded
     // here, as port 80 is.
     const port = /:(?!80$)\d+$/.test(authority) ? this.gateway.listeners.addressOf("public_https")?.port : undefined;
     const path = target.text.startsWith("/") ? target.text : "/";
-    return statusResponse(308, { Location: `https://${hostName(authority)}${port ? `:${port}` : ""}${path}` });
+    return statusResponse(308, { Location: `https://${host}${port ? `:${port}` : ""}${path}` });
   }
 
   #failure(error: unknown): Response {

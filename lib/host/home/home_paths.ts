@@ -127,6 +127,11 @@ export function sealedFolder(): string {
   return join(home(), "sealed");
 }
 
+/** The copy of a site's error page for this node's gateways. Its folder may not exist. */
+export function errorPageFile(service: string): string {
+  return join(home(), "error-pages", `${service}.html`);
+}
+
 /** The folder that describes this node's copies of services' data. It need not exist. */
 export function copiesFolder(): string {
   return join(home(), "copies");

@@ -64,6 +64,7 @@ export {
   copiesFolder,
   dataDirectory,
   dhtKeyFile,
+  errorPageFile,
   eventsFolder,
   existingRunDirectory,
   HERE_SUFFIX,

@@ -82,6 +82,11 @@ export class Container {
     return this.settings.isTask && !this.isShared ? undefined : this.settings.port;
   }
 
+  /** The service's secrets and plain variables, without the image's own. */
+  get secrets(): Record<string, string> {
+    return plainVariables(this.order.env);
+  }
+
   /** The address to which the name of a service in `uses` resolves. */
   hostOf(used: string): string {
     return tunnelAddress(this.settings.uses, used);
@@ -129,7 +134,7 @@ export class Container {
     this.#mounted = await mountRoot({
       ...settings,
       imageRoot: root,
-      secrets: plainVariables(this.order.env),
+      secrets: this.secrets,
       scratchFolder,
       user: settings.user ?? config.user,
       workdir: this.#workdir,

@@ -4,6 +4,7 @@ import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
 import { assertUserServiceName, isServiceName, serviceNameOf } from "../../host/home/mod.ts";
 import { KeyReader, rowsOf } from "../../host/toml/mod.ts";
 import {
+  claimedHosts,
   CONFIG_FILE,
   configFile,
   programSettings,
@@ -47,7 +48,7 @@ export interface App extends AppNames {
 export function readApp(path: string): App {
   const { reader, prefix, ...app } = readAppTable(path);
   const services = readServices(app.folder);
-  const hosts = services.flatMap(({ config }) => programSettings(config).http?.hosts ?? []);
+  const hosts = services.flatMap(({ config }) => claimedHosts(programSettings(config).http));
   const ports = services.flatMap(({ config }) => publicPortsOf(config));
   const names = services.map(({ name }) => name);
   const prefixed = prefix ? names : [];

@@ -35,10 +35,12 @@ export function readStageTables(
       }
       // Refuse a host name that production uses. Even under another path prefix, the stage would get some of
       // production's requests.
-      const place = [...keys, "http", "hosts"];
-      const { hosts } = reader.read({ hosts: { ...CELL_KEYS.http.hosts, path: place.join(".") } });
-      const taken = hosts.find((host) => productionHosts.includes(host));
-      if (taken !== undefined) throw reader.refused(place, `${taken} belongs to production. Give the stage its own`);
+      for (const key of ["hosts", "redirect_from"]) {
+        const place = [...keys, "http", key];
+        const { hosts } = reader.read({ hosts: { ...CELL_KEYS.http.hosts, path: place.join(".") } });
+        const taken = hosts.find((host) => productionHosts.includes(host));
+        if (taken !== undefined) throw reader.refused(place, `${taken} belongs to production. Give the stage its own`);
+      }
       const port = Object.keys(reader.table(...keys, "ports") ?? {}).find((one) =>
         productionPorts.includes(Number(one))
       );

@@ -28,6 +28,7 @@ import { packageHash, writePackage } from "./store/write_package.ts";
 import { type BuildStage, byStagedEvent, fullAccessList, stagedEvents } from "./config/stage_config.ts";
 import { sourceFolder } from "./source_folder.ts";
 import { dataSettings } from "./config/data_settings.ts";
+import { withErrorPage } from "./error_page.ts";
 
 /** The options of `buildPackage`. */
 export interface BuildOptions {
@@ -130,7 +131,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     remoteImports: source.remoteImports,
     services: code.services,
   });
-  const stored = await store(name, options, config, schema, code, {
+  const stored = await store(name, options, config, schema, withErrorPage(code, { ...entry, config }), {
     entry: basename(file),
     defaultClass,
     origins,
@@ -179,7 +180,7 @@ async function buildFolder(source: ServiceIdentity, options: BuildOptions): Prom
   const settings = programSettings(config);
   const schema = programSchema(name, settings);
   const events = programEvents(settings);
-  const stored = await store(name, options, config, schema, code, {
+  const stored = await store(name, options, config, schema, withErrorPage(code, source), {
     entry: settings.image?.reference ?? settings.command?.[0] ?? "",
     ...image && { image: image.pinned },
     defaultClass: false,

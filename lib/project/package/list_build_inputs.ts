@@ -10,6 +10,7 @@ import { bundle } from "./bundler/bundle.ts";
 import { type Edge, isPackageName } from "./bundler/import_graph.ts";
 import { needsTree } from "./pack_bundle_or_tree.ts";
 import type { SourceEntry } from "./find_source_entry.ts";
+import { findErrorPage } from "./error_page.ts";
 
 /** Everything that a build of a source reads. Paths are absolute. */
 export interface BuildInputs {
@@ -56,6 +57,8 @@ export async function listBuildInputs(
     ? await (await import("./unbundled/mod.ts")).listTreeInputs(request)
     : undefined;
   const read = new Set([...evidence.texts.keys(), ...graph.files, ...tree?.files ?? []]);
+  const errorPage = findErrorPage({ folder, config });
+  if (errorPage !== undefined) read.add(errorPage);
   const folders = new Set([...new Set([...read].map(dirname))].flatMap(foldersAbove));
   const files = [...new Set([...read, ...[...folders].map((above) => join(above, "package.json"))])].filter(existsSync);
   const followed = new Set([...files, ...graph.edges.flatMap(pathsOf)]);

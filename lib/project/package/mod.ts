@@ -84,6 +84,9 @@ export {
   programSettings,
   publicPortsOf,
 } from "./config/program_settings.ts";
+export { claimedHosts } from "./config/site_settings.ts";
+export { ERROR_PAGE_FILE } from "./error_page.ts";
+export { sha256Of } from "./format/sha256.ts";
 export { portWarnings } from "./config/port_warnings.ts";
 export { parseHosts } from "./config/program_value_types.ts";
 export { beforeReleaseOf, scriptOf } from "./config/before_release.ts";

@@ -21,10 +21,21 @@ export interface GatewayCluster {
   services: { name: string; state: string }[];
 }
 
+/** The `password`, `redirect_from` and `error_page` of a site. */
+export interface SiteRules {
+  service: string;
+  hasPassword: boolean;
+  /** The names among `HttpSite.hosts` that redirect to the host `redirectTo`. */
+  redirectFrom: string[];
+  redirectTo: string;
+  errorPage?: Uint8Array;
+}
+
 /** The parts of a gateway's state that have changed, each in full. An empty update shows that the agent is alive. */
 export interface GatewayUpdate {
   cluster?: GatewayCluster;
   sites?: HttpSite[];
+  rules?: SiteRules[];
   ports?: PortRoute[];
   /** Only for a public gateway that has not loaded them. */
   certificates?: CertificateSet;

@@ -9,7 +9,11 @@
  * An export is called directly (`fetch_source.ts`). Its WebSockets and `routes` need a `Bun.serve`, which the same
  * client reaches at a Unix socket (`private_server.ts`).
  *
+ * **The worker checks a site's password** (`password_guard.ts`), before it looks at host or path. The gateway only moves the
+ * visitor's credentials into a header of its own. A request without that header, as from an older gateway, is refused.
+ *
  * **Rejected alternatives.**
+ * - Comparing the password in the gateway: every node would need the secret, and a late record would leave the site open.
  * - `fetch` as the client: it adds headers, joins repeated ones, and resolves `..` in the path.
  * - The runtime's `WebSocket` as the client: it hides the program's refusal of a handshake, and has no backpressure.
  */

@@ -17,6 +17,8 @@ const SERVER_ERROR = new CellError("UNKNOWN", "the response has a status of 500 
 export class Reply extends PushedStream<ResponsePart | SocketPart> {
   /** The response's status; undefined until `start`. */
   status: number | undefined = undefined;
+  /** Whether a status of 500 or more counts as an error of the release. */
+  mayCountAsError = true;
   #head: ResponseHead | undefined = undefined;
 
   /** With `isSocket` the parts are those of `$cell_websocket`. */
@@ -37,7 +39,8 @@ export class Reply extends PushedStream<ResponsePart | SocketPart> {
       this.#pushPart(rest.subarray(0, PART_BYTES_MAX), false);
     }
     if (rest.length > 0 || isLast || this.#head !== undefined) this.#pushPart(rest, isLast);
-    if (isLast && !(this.isSocket && this.status === 101)) this.end(this.status! >= 500 ? SERVER_ERROR : undefined);
+    const isError = this.mayCountAsError && this.status! >= 500;
+    if (isLast && !(this.isSocket && this.status === 101)) this.end(isError ? SERVER_ERROR : undefined);
     else this.flush();
   }
 

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { answerWithin, CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, MS, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
 import type { TreeWatcher } from "../../host/sys/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
@@ -80,11 +80,13 @@ export async function startProgram(
   log: (line: string) => void,
 ): Promise<StartedProgram> {
   const { settings: { command, stopSignal, http, isTcp, uses, ports }, entry, container } = options;
+  const protect = await protectionOf(options, log);
   if (command === undefined && entry === undefined) {
     if (ports) {
       throw new CellError("FAILED_PRECONDITION", "[cell.ports] needs a program, and this service has only files");
     }
-    return { handlers: (await httpFront(undefined, http!, options, log)).handlers, child: undefined, port: undefined };
+    const { handlers } = await httpFront(undefined, http!, options, log);
+    return { handlers: protect(handlers), child: undefined, port: undefined };
   }
   if (options.exclusiveFolder !== undefined) await lockDataFolder(options.exclusiveFolder, options.readyByMs, log);
   const watcher = options.watcher();
@@ -123,10 +125,23 @@ export async function startProgram(
   return {
     ...front,
     hadCleanStart: !errors.hasAny,
-    handlers: { ...typed, ...front.handlers, ...targets?.handlers(front.usesPort ? port : undefined) },
+    handlers: { ...protect({ ...typed, ...front.handlers }), ...targets?.handlers(front.usesPort ? port : undefined) },
     child,
     port: child || front.usesPort ? checked : undefined,
   };
+}
+
+/** Returns the function that puts `[cell.http] password` before handlers. It reads the secret before the entry can change it. */
+async function protectionOf(
+  { settings: { http }, container }: ProgramOptions,
+  log: (line: string) => void,
+): Promise<(handlers: Front["handlers"]) => Front["handlers"]> {
+  const name = http?.password;
+  if (name === undefined) return (handlers) => handlers;
+  const { PasswordGuard } = await import("../http/password_guard.ts");
+  const variables = container?.secrets ?? plainVariables({ [name]: process.env[name] ?? "" });
+  const guard = new PasswordGuard(name, variables[name], log);
+  return (handlers) => guard.protect(handlers);
 }
 
 /** Returns `[cell] command` with its placeholders replaced, and behind the entrypoint of an image. */

@@ -22,6 +22,7 @@ export type {
   SocketMessage,
   SocketPart,
 } from "./types.ts";
+export { ERROR_PAGE_BYTES_MAX } from "./types.ts";
 export { compareServedSchemas } from "./compare_served_schemas.ts";
 export {
   INLINE_BODY_BYTES_MAX,
@@ -32,3 +33,4 @@ export {
 } from "./proxy_methods.ts";
 export { type ProgramReport, programReportIn } from "./program_report.ts";
 export { programEvents, programSchema } from "./program_schema.ts";
+export { PASSWORD_CHALLENGE, PASSWORD_HEADER, withProof } from "./password_header.ts";

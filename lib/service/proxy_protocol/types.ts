@@ -1,7 +1,18 @@
+import { KIB } from "../../base/mod.ts";
+
+/** The maximum size of `[cell.http] error_page`. */
+export const ERROR_PAGE_BYTES_MAX: number = 256 * KIB;
+
 /** `[cell.http]` of a `cell.toml`. */
 export interface HttpSettings {
   /** The published host names, in lower-case ASCII. A name may begin with "*.". */
   readonly hosts: readonly string[];
+  /** The host names that redirect to the first of `hosts`. */
+  readonly redirectFrom?: readonly string[];
+  /** The name of the secret that visitors need. */
+  readonly password?: string;
+  /** The path of the page for a gateway's own 502 and 503. */
+  readonly errorPage?: string;
   /** The prefix of the paths that belong to the service: "/", or a path without a slash at its end. */
   readonly path: string;
   /** The path of the health check. Without it, any answer below 500 to `GET path` passes. */

@@ -1,9 +1,11 @@
-import { DAY, IMAGES_CONDITION, Notifier, programsIn, unmetText } from "../../../base/mod.ts";
+import { CellError, DAY, IMAGES_CONDITION, Notifier, programsIn, unmetText } from "../../../base/mod.ts";
 import { imageProblem } from "../../../image/container/mod.ts";
 import { type Fleet, ownMachineLabels, type SiteClaim } from "../../../cluster/fleet/mod.ts";
+import type { Cluster } from "../../../cluster/mod.ts";
 import { hasProgram } from "../../../project/package/mod.ts";
-import type { HttpSite, Machine, PortRoute, SitesApi } from "../../../service/agent_api/mod.ts";
+import type { HttpSite, Machine, PortRoute, SiteRules, SitesApi } from "../../../service/agent_api/mod.ts";
 import type { ClusterSites, LocalServices } from "../../services/mod.ts";
+import { GatewayRules } from "./gateway_rules.ts";
 
 /** Publishes the HTTP hosts that this node's services claim, and answers queries for the hosts of all nodes. */
 export class SitesService implements SitesApi, ClusterSites {
@@ -11,8 +13,22 @@ export class SitesService implements SitesApi, ClusterSites {
   readonly changed: Notifier = new Notifier();
   /** The value of `fleet.view` when this node last published the HTTP hosts that its services claim. */
   #published: unknown;
+  readonly #rules: GatewayRules;
 
-  constructor(private readonly local: LocalServices, private readonly fleet: Fleet) {
+  constructor(
+    private readonly local: LocalServices,
+    private readonly fleet: Fleet,
+    cluster: Cluster,
+    log: (line: string) => void,
+  ) {
+    this.#rules = new GatewayRules({
+      fetchPage: async ({ service, node }) =>
+        node === undefined || node === fleet.view?.self.id || cluster.network === undefined
+          ? local.sites.errorPage(service)
+          : await cluster.network.remoteNodes.agentOf(node).errorPage(service),
+      onFetched: () => this.changed.notify(),
+      log,
+    });
     fleet.subscribe({ onSites: () => this.#review() });
     setInterval(() => this.#review(), DAY).unref();
   }
@@ -36,6 +52,14 @@ export class SitesService implements SitesApi, ClusterSites {
   async sites(): Promise<HttpSite[]> {
     await this.fleet.loaded();
     return this.local.sites.owners().sites();
+  }
+
+  /** Returns the rules of `sites` for a gateway. Throws UNAVAILABLE once the agent has dropped the other nodes' records. */
+  async rules(): Promise<SiteRules[]> {
+    await this.fleet.loaded();
+    if (this.local.isEnding) throw new CellError("UNAVAILABLE", "the agent is ending");
+    this.#publish();
+    return this.#rules.of(this.fleet.view?.siteStatements() ?? this.local.sites.statements());
   }
 
   async publicPorts(): Promise<PortRoute[]> {
@@ -86,7 +110,7 @@ export class SitesService implements SitesApi, ClusterSites {
   #publish(): void {
     const { view } = this.fleet;
     if (view === undefined || view === this.#published || this.local.isEnding) return;
-    view.publishClaims(this.local.sites.claims());
+    view.publishClaims(this.local.sites.claims(), this.local.sites.statements());
     this.#published = view;
   }
 }

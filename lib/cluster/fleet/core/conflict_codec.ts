@@ -21,7 +21,8 @@ const SITE_CHANGE = "site";
 const APP_CHANGE = "app";
 const EXTENSION_CHANGE = "extension";
 const SECRET_PHASES = ["rolling", "undone", "done"] as const;
-const HOST_BYTES_MAX = 253;
+/** The maximum length of a host name. */
+export const HOST_BYTES_MAX = 253;
 const PATH_BYTES_MAX = 200;
 const EXTENSION_TYPE_PATTERN = /^[a-z][a-z0-9-]{0,31}$/;
 const EXTENSION_KEY_PATTERN = /^[ -~]{0,128}$/;

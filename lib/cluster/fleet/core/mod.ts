@@ -34,6 +34,7 @@ export { type DesiredState, desiredStateOf, type Plan, reportsOf } from "./servi
 export { isPersonal, isRecordSubject, readRecord, serviceOf } from "./signed_record.ts";
 export { PORT_CLAIMS, publishPortClaims, recordedPortClaims } from "./port_claims.ts";
 export { portClaim, portOf, publishClaims, recordedClaims, SiteOwners, siteText } from "./site_claims.ts";
+export { publishStatements, recordedStatements, SITE_RULES, type SiteStatement } from "./site_rules.ts";
 export type { FleetKeys, RecordWriter } from "./writer_certificates.ts";
 export type { ServiceStatusReport } from "./service_status_report.ts";
 export type { Extensions, ExtensionType } from "./extensions.ts";

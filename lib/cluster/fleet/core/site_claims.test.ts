@@ -6,8 +6,10 @@ import {
   portClaim,
   publishClaims,
   publishPortClaims,
+  publishStatements,
   recordedClaims,
   recordedPortClaims,
+  recordedStatements,
   type SiteClaim,
   SiteOwners,
 } from "./mod.ts";
@@ -131,4 +133,22 @@ test("a port belongs to its oldest claim, is no site, and is free once withdrawn
   expect(owners.losses().map(lineOf)).toEqual(["broker: it gets no requests for port 2222, which belongs to git"]);
   expect(owners.sites()).toEqual([]);
   expect(ownersAfter(bob, "git").ports().map(({ service }) => service)).toEqual(["broker", "broker"]);
+});
+
+test("the rules of a site with the longest names fit into a record, and can be withdrawn", () => {
+  const node = new SimulatedFleet({ nodes: 1 }).nodes[0]!;
+  const [redirectTo = "", ...redirectFrom] = [..."abcdefghijklmnopq"].map((letter) => letter.repeat(253));
+  claim(node, ...[redirectTo, ...redirectFrom].map((host) => ({ service: "web", host })));
+  const rules = {
+    service: "web",
+    isKept: false,
+    hasPassword: true,
+    pageSha256: "0".repeat(64),
+    redirectTo,
+    redirectFrom,
+  };
+  publishStatements([rules], node.core);
+  expect(recordedStatements(node.core)).toEqual([{ ...rules, node: node.id }]);
+  publishStatements([], node.core);
+  expect(recordedStatements(node.core)).toEqual([]);
 });

@@ -111,7 +111,7 @@ export function recordedClaims(context: PlanContext, self: string): SiteRecord[]
  * of its own.
  */
 export function isStanding(
-  { service, isKept }: SiteClaim,
+  { service, isKept }: Pick<SiteClaim, "service" | "isKept">,
   claimant: string,
   { records, membership }: PlanContext,
 ): boolean {

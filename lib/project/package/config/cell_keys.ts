@@ -265,6 +265,15 @@ export const CELL_KEYS = {
       default: [],
       doc: "The host names under which gateways [publish the service](../services/http.md). One may begin with `*.`.",
     }),
+    redirectFrom: key("cell.http.redirect_from", HOSTS, {
+      doc: "Host names that [redirect](../services/sites.md#redirects) to the first name in `hosts`.",
+    }),
+    password: key("cell.http.password", { ...SECRET_NAME, expected: 'the name of a secret, such as "SITE_PASSWORD"' }, {
+      doc: "The name of the secret that visitors need as their [password](../services/sites.md#a-password).",
+    }),
+    errorPage: key("cell.http.error_page", INNER_PATH, {
+      doc: "An HTML file that gateways show [while the service cannot answer](../services/sites.md#an-error-page).",
+    }),
     path: key("cell.http.path", PATH_PREFIX, {
       default: "/",
       doc: "The prefix of the service's paths at its hosts. The longest prefix wins. The program sees the whole path.",

@@ -7,6 +7,7 @@ import { dataSettings } from "./data_settings.ts";
 import { IMAGE_KEYS } from "./image_keys.ts";
 import { programSettings } from "./program_settings.ts";
 import type { ServiceConfig } from "./service_config.ts";
+import { passwordBypass } from "./site_settings.ts";
 
 /** The parts of an image's configuration that a deploy needs. */
 export interface ImageDefaults {
@@ -30,7 +31,7 @@ const LINUX_SIGNALS: { readonly [number: string]: NodeJS.Signals } = {
 
 /**
  * Fills in `volumes`, `port` and `stop_signal` from the image, so that a node that has only the package knows them.
- * Throws INVALID_ARGUMENT if the volumes contradict another setting.
+ * Throws INVALID_ARGUMENT if the volumes or the port contradict another setting.
  */
 export function withImageDefaults(
   written: ServiceConfig,
@@ -63,6 +64,8 @@ export function withImageDefaults(
 
   const config = { ...written, settings };
   assertOneInstance(config);
+  const bypass = passwordBypass(programSettings(config));
+  if (bypass !== undefined) throw new CellError("INVALID_ARGUMENT", bypass);
   return { config, warnings: [...warnings, ...checkCopiedData(written, programSettings(config).image!.volumes)] };
 }
 

@@ -4,6 +4,7 @@ import { cronProblem } from "../../../schema/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { imageSettings, writtenImageSettings } from "./image_settings.ts";
 import type { WrittenSettings } from "./release_settings.ts";
+import { assertSiteSettings } from "./site_settings.ts";
 
 /** The key among the written settings which records that `[cell.http]` is present, even if it is empty. */
 const HTTP_TABLE = "cell.http";
@@ -85,6 +86,7 @@ export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
   assertSchedule(reader, settings);
   if (http === undefined) return settings;
   if (isTcp) throw reader.errorAt(["cell", "tcp"], "a service has [cell.http] or [cell.tcp], and this one has both");
+  assertSiteSettings(reader, programSettings({ settings }), http);
   if (http.spa && http.static === undefined) {
     throw reader.refused(
       ["cell", "http", "spa"],

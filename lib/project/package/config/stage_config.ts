@@ -13,6 +13,7 @@ import { isTable, type KeyReader, type TomlTable } from "../../../host/toml/mod.
 import { type ServiceEvents, stagedEvent } from "../../../schema/mod.ts";
 import type { PortTable } from "../../../service/proxy_protocol/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
+import { claimedHosts } from "./site_settings.ts";
 
 /** The stage that a service is built for. */
 export interface BuildStage extends Stage {
@@ -39,7 +40,7 @@ export function stagedServiceName(service: string, stage: Stage): string {
 export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildStage): void {
   const ports = (): PortTable => reader.read(CELL_KEYS.program).ports ?? {};
   const claims = (): string[] =>
-    [...reader.read(CELL_KEYS.http).hosts, ...[reader.read(CELL_KEYS.data).backup ?? []].flat()]
+    [...claimedHosts(reader.read(CELL_KEYS.http)), ...[reader.read(CELL_KEYS.data).backup ?? []].flat()]
       .map((claim) => claim.replace(/\/+$/, "")).concat(Object.keys(ports()).map((port) => `port ${port}`));
   const ofProduction = claims();
   // Keep the `[cell.tcp]` that the ports imply, so that the program still gets `$PORT`, and `uses` reaches it.
@@ -47,6 +48,7 @@ export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildSta
   delete reader.table("cell")?.["ports"];
   delete reader.table("cell")?.["public"];
   delete reader.table("cell", "http")?.["hosts"];
+  delete reader.table("cell", "http")?.["redirect_from"];
   delete reader.table("cell", "data")?.["backup"];
   mergeOverrides(reader.table()!, { cell: overrides });
   const taken = claims().find((claim) => ofProduction.includes(claim));

@@ -186,6 +186,7 @@ export function needsFormat8(
   if (app?.prefixed.length || tree?.declared !== undefined || image !== undefined) return true;
   if (/true/i.test(String(settings?.["cell.data.open_files"]))) return true;
   if (settings?.["cell.ports"] !== undefined) return true;
+  if (["redirect_from", "password", "error_page"].some((key) => settings?.[`cell.http.${key}`])) return true;
   if (/true/i.test(String(settings?.["cell.http.sticky"]))) return true;
   // Cell 0.2.0 always behaves as with `wal = true`.
   if (/false/i.test(String(settings?.["cell.data.wal"]))) return true;

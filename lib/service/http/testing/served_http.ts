@@ -13,6 +13,7 @@ import {
   type SocketPart,
   withProxyMethods,
 } from "../../proxy_protocol/mod.ts";
+import type { PasswordGuard } from "../password_guard.ts";
 import { type HttpOptions, type HttpService, serveHttp } from "../serve_http.ts";
 
 /** `[cell.http]` without a key. */
@@ -61,12 +62,17 @@ export class ServedHttp {
   readonly server: RpcServer;
   readonly client: RpcClient;
 
-  constructor(source: HttpOptions["source"], settings: Partial<HttpSettings>, staticFolder: string | undefined) {
+  constructor(
+    source: HttpOptions["source"],
+    settings: Partial<HttpSettings>,
+    staticFolder: string | undefined,
+    guard?: PasswordGuard,
+  ) {
     const log = (line: string) => void this.lines.push(line);
     this.http = serveHttp({ source, settings: { ...SETTINGS, ...settings }, staticFolder, log });
     this.server = createServer({
       schema: SCHEMA,
-      handlers: this.http.handlers,
+      handlers: guard?.protect(this.http.handlers) ?? this.http.handlers,
       instance: "web@1",
       shedsLoad: true,
       log: ({ level, message }) => level === "debug" || log(message),
@@ -109,8 +115,13 @@ export function httpFixtures() {
     for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
   });
   return {
-    serve(source: HttpOptions["source"], settings: Partial<HttpSettings> = {}, staticFolder?: string): ServedHttp {
-      const served = new ServedHttp(source, settings, staticFolder);
+    serve(
+      source: HttpOptions["source"],
+      settings: Partial<HttpSettings> = {},
+      staticFolder?: string,
+      guard?: PasswordGuard,
+    ): ServedHttp {
+      const served = new ServedHttp(source, settings, staticFolder, guard);
       cleanUps.push(() => served.http.close(), () => served.client.close());
       return served;
     },

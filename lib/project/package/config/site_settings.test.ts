@@ -1,0 +1,30 @@
+import { expect, test } from "bun:test";
+import { withImageDefaults } from "./image_defaults.ts";
+import { programSettings } from "./program_settings.ts";
+import { parseServiceConfig } from "./service_config.ts";
+
+test.each([
+  ['http.redirect_from = ["b.example"]', "the first name in hosts"],
+  ['http = { hosts = ["*.a.example"], redirect_from = ["b.example"] }', "the first name in hosts"],
+  ['http = { hosts = ["a.example"], redirect_from = ["A.example"] }', "a.example is in hosts too"],
+  ['http.password = "open sesame"', "the name of a secret"],
+  ['http.password = "WORD"\nports.8000 = "{port}"', "port 8000 of [cell.ports] leads to the site"],
+  ['http.password = "WORD"\npublic = true', "other clusters"],
+])("%j is refused", (text, why) => {
+  expect(() => parseServiceConfig("cell.toml", `[cell]\n${text}`)).toThrow(why);
+});
+
+test("a public port may not lead to the port that a protected image exposes", () => {
+  const config = parseServiceConfig("cell.toml", '[cell]\nimage = "nginx"\nhttp.password = "WORD"\nports.8000 = 80');
+  expect(() => withImageDefaults(config, { volumes: [], ports: [80] })).toThrow("without its password");
+  expect(withImageDefaults(config, { volumes: [], ports: [81] }).warnings).toEqual([]);
+});
+
+test("a stage inherits the password, and cannot have production's redirects", () => {
+  const text = '[cell.http]\nhosts = ["a.example"]\nredirect_from = ["b.example"]\npassword = "WORD"';
+  const stage = { name: "test", shared: [] };
+  const { http } = programSettings(parseServiceConfig("cell.toml", text, stage));
+  expect([http?.password, http?.redirectFrom]).toEqual(["WORD", undefined]);
+  const overrides = { http: { hosts: ["b.example"] } };
+  expect(() => parseServiceConfig("cell.toml", text, { ...stage, overrides })).toThrow("belongs to production");
+});
