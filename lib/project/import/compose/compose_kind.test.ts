@@ -69,6 +69,67 @@ test("a password becomes one secret wherever it stands", () => {
   expect(todos).toContain("!web.env:1 set the secret STRIPE_KEY cell secret set web STRIPE_KEY --new");
 });
 
+test.each([
+  "environment: [PUBLIC_DB_PASSWORD=hidden, PASS_ADMIN=hiddena, API_KEY_MAPS=hiddenb, DBPW=hiddenc, REDIS_AUTH=hiddend]",
+  "environment: [DOOR=X7hidden9q]",
+  'environment: ["A=postgres://ann:$$hidden@db", "B=amqp://ann:hidden/a@mq", "C=https://hidden@example.com"]',
+  'environment: ["A=open $DOOR"]',
+  "env_file: .env",
+  "build: { args: [A=$DOOR] }",
+  `command: [sh, -c, "DB_PASS=hiddena run; curl -u ann:hiddenb -H 'Authorization: Bearer hiddenc'"]`,
+  `command: [psql, -c, "create user ann password 'hidden'"]`,
+  "command: curl -u ann:hidden",
+  "command: mongosh -u ann -p hidden",
+  "command: mc alias set s3 http://s3 ann hidden",
+  'command: [redis-server, --requirepass, "a hidden"]',
+  "environment: [PASSWORD=hidden], volumes: [{ target: /a, content: login hidden }]",
+  'working_dir: "/${A_KEY:-hidden}", volumes: ["a:/${A_KEY:-hidden}"]',
+])("no password is written or printed: %s", (keys) => {
+  const { proposal, todos } = imported({ "c.yml": `services: { a: { image: a, ${keys} } }`, ".env": "DOOR=hidden2" });
+  expect(JSON.stringify(proposal)).not.toMatch(/hidden|\\u0000/);
+  expect(todos).toMatch(/^!/m);
+});
+
+test("settings from a .env stay plain, and are named", () => {
+  const env = {
+    A: "hello",
+    B: "1024MB",
+    C: "s3.example.com",
+    CHARSET: "utf8mb4",
+    TLS_KEY: "./a",
+    AI_KEY: "user_provided",
+  };
+  const { tables, todos } = imported({
+    "c.yml": "services: { a: { image: a, env_file: .env } }",
+    ".env": Object.entries(env).map((pair) => pair.join("=")).join("\n"),
+  });
+  expect(tables["a"]).toEqual({ image: "a", env });
+  expect(todos).toMatch(/plain text.*: A, B, C, CHARSET/);
+});
+
+test("a program's own login is generated, and is never a fixed name", () => {
+  const { tables, proposal } = imported({
+    "c.yml": `services:
+  a: { image: shop, environment: [SHOP_ADMIN_KEY=one, OTHER_ADMIN_KEY=two, PASSWORD=changeme] }
+  b: { image: b, environment: [INIT_PASSWORD=$SERVICE_USER_B, SERVICE_BASE64_B, APP_KEY=$SERVICE_BASE64_B] }`,
+  });
+  expect(tables["."]).toHaveProperty("generated_secrets", ["SERVICE_BASE64_B_2", "SHOP_ADMIN_KEY", "PASSWORD"]);
+  expect(tables["b"]).toHaveProperty("env.APP_KEY.template", "${SERVICE_BASE64_B_2:0:32}");
+  expect(JSON.stringify(proposal)).not.toContain("userb");
+});
+
+test.each([
+  ['env_file: "a;b"', '--env-file "a;b"'],
+  [`environment: { VIRTUAL_HOST: 'a"b' }`, `hosts = ['a"b']`],
+  ['volumes: ["v:/v:ro"]', "/v is writable"],
+  ["depends_on: [b]", "depends_on b is not carried over"],
+  ['ports: ["21-23:21-23"]', "each further port"],
+  ['command: [echo, "{host}"]', "Cell replaces {host}"],
+  ["volumes: [{ target: /a.conf, content: resolver 127.0.0.11 }]", "Docker's name server"],
+])("a difference is named, with lines that are safe to paste: %s", (keys, text) => {
+  expect(imported({ "c.yml": `services: { a: { image: a, ${keys} } }` }).todos).toContain(text);
+});
+
 test("one word may be the user, the password, the host and the database", () => {
   const { tables } = imported({
     "c.yml": `services:

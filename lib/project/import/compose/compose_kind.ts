@@ -7,7 +7,7 @@ import { type Context, openContext } from "./context.ts";
 import { findHosts } from "./host_names.ts";
 import { withoutJobs } from "./jobs.ts";
 import { hasMark } from "./passwords.ts";
-import { chooseSecrets, hidePasswords } from "./secrets.ts";
+import { chooseSecrets, hidePasswords, hideRepeatedPasswords } from "./secrets.ts";
 import { folderOf, readServices, type Service } from "./service.ts";
 import { serviceSettings } from "./service_settings.ts";
 import { readStorage } from "./storage.ts";
@@ -22,6 +22,7 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   hidePasswords(context, written);
   const services = withoutJobs(context, written);
   const storage = readStorage(context, services);
+  hideRepeatedPasswords(context, services);
   const connections = connect(context, services, findHosts(context, storage));
   const secrets = chooseSecrets(context, services);
   const files = services.map((service): SettingsFile => ({

@@ -32,11 +32,15 @@ export function openContext(project: ProjectFolder, marker: string): Context {
     if (value === undefined && isRequired) {
       notes.demand(at, `${name} is required and not set. Write its value into cell.toml`);
     } else if (value === undefined) notes.mention(at, `${name} is not set, so it is empty`);
-    else if (name !== "PWD" && shell.has(name)) notes.mention(at, `${name} got its value from this shell`);
+    else if (name !== "PWD" && shell.has(name)) {
+      passwords.addPrivate(name, value, at);
+      notes.mention(at, `${name} got its value from this shell`);
+    }
     return value ?? "";
   };
   const ofShell = new Variables((name) => shell.get(name), substitute);
   const dotEnv = ofShell.readFile(project.text(".env") ?? "", ".env");
+  for (const [name, { text, at }] of dotEnv) passwords.addPrivate(name, text, at);
   const text = project.text(marker)!;
   const variables = ofShell.or((name) => dotEnv.get(name)?.text).or(coolifyVariables(text, passwords))
     .or((name) => name === "COMPOSE_PROJECT_NAME" ? project.name : undefined);
@@ -45,7 +49,10 @@ export function openContext(project: ProjectFolder, marker: string): Context {
   const root = files.load(chosen, { at: marker, folder: dirname(chosen[0]!), variables });
   notes.choices.push(`read ${[...files.names, ...dotEnv.size > 0 ? [".env"] : []].join(", ")}`);
   for (const other of project.list(".").filter((name) => /compose\b.*\.ya?ml$/.test(name) && !files.names.has(name))) {
-    notes.mention(undefined, `${other} is not read. To merge it, import with COMPOSE_FILE=${marker}:${other}`);
+    notes.mention(
+      undefined,
+      `${other} is not read. To merge it, import with COMPOSE_FILE=${marker}:${Bun.$.escape(other)}`,
+    );
   }
   return { project, root, sitePort: templatePort(text), notes, passwords, otherFiles: [] };
 }

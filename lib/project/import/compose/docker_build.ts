@@ -41,7 +41,7 @@ export function readBuild(
 
   const args = [...build.get("args").fields()].map(([key, entry]) => {
     const value = entry.text() ?? entry.origin.variables.find(key);
-    const isSecret = value !== undefined && hasMark(passwords.hideValue(key, value, entry.at));
+    const isSecret = value !== undefined && hasMark(passwords.hideValue(key, passwords.hideKnown(value), entry.at));
     if (isSecret) {
       notes.demand(entry.at, `${name}: the build argument ${key} is a secret. Export it in the shell that deploys`);
     }

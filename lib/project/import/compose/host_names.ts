@@ -58,6 +58,12 @@ export function findHosts(context: Context, storage: ReadonlyMap<Service, Storag
       return search(value, label);
     });
     for (const line of settingsLines(context, from, [...mounts.values()])) {
+      if (/\b127\.0\.0\.11\b/.test(line.text)) {
+        context.notes.demand(
+          line.at,
+          `${from.name}: Docker's name server does not exist. The names of uses are in /etc/hosts`,
+        );
+      }
       if (search(line, "") !== line.text) {
         context.notes.demand(
           line.at,

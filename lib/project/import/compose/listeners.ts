@@ -1,3 +1,4 @@
+import { tomlValue } from "../toml_text.ts";
 import type { Context } from "./context.ts";
 import { SITE_VARIABLE } from "./coolify.ts";
 import type { Mention } from "./host_names.ts";
@@ -105,7 +106,7 @@ function notePorts({ notes }: Context, service: Service, listener: Listener | un
       `${name} is not public. To publish its port${
         listener.port ? ` ${listener.port}` : ""
       }, add your host name below [cell.http] in ${folderOf(service)}/cell.toml`,
-      `hosts = ["${host}"]`,
+      `hosts = ${tomlValue([host])}`,
     );
   }
   for (const port of published) {
@@ -123,6 +124,7 @@ function notePorts({ notes }: Context, service: Service, listener: Listener | un
         }/cell.toml`,
         "[cell.ports]",
         `${port.published} = ${port.port}`,
+        ...text.includes("-") ? ["# and a line for each further port"] : [],
       );
     }
   }

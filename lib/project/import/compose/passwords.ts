@@ -1,26 +1,17 @@
 import { orElse } from "../../../base/mod.ts";
+import { hasSecretShape, isMixedWord, isNamedPassword, isPlain, PASSWORD_PLACES } from "./password_signs.ts";
 import type { Use } from "./variables.ts";
 
 /** Matches the mark that stands for a password in a text. No Compose file can contain its zero bytes. */
 const MARK = /\0(\d+)\0/g;
-const SECRET_NAME =
-  /(?:PASSW(?:OR)?D|PASSPHRASE|(?<!BY|COM|PROXY_)PASS|.PWD|_PW|SECRET|TOKEN|KEY|KEY_BASE|SALT|PEPPER|CREDENTIAL)S?(?:_HASH|_BASE64|_?\d)?$|(?:^|_)(?:PASSWORD|SECRET)_/i;
-/** Matches the names of public values, and of settings about passwords. */
-const PLAIN_NAME =
-  /PUBLI(?:C|SHABLE)|SITE_?KEY|PREFIX|_(?:FILE|PATH|DIR|D?ID|NAME|URL|TYPE|METHOD|POLICY|LENGTH|ENCRYPTION|PROVIDER|SHA|VERSION|IMAGE|TAG)$/i;
-const PLAIN_VALUE = /^(?:|true|false|yes|no|on|off|null|none|[01]|(?:file:\/\/|\.)?(?:\/[a-z_.][a-z\d_.-]*){2,})$/;
 /** Matches the names of logins that somebody else has issued. */
 const FOREIGN_NAME = /SMTP|MAIL|LDAP|OAUTH|OIDC|STRIPE|GITHUB|GOOGLE|LICENSE/i;
-const EXAMPLE_VALUE = /^(?:test|example|change_?me|[a-z_]*password|your[-_].*)$/;
-/** Each matches the text before a password, and the password. */
-const PASSWORD_PLACES: readonly RegExp[] = [
-  /(:\/\/[^\s:/@]*:)([^\s/"']+)(?=@)/g,
-  /(^\w+:)(\S+)(?=@tcp\()/g,
-  /((?:password|passwd|pwd|secret|token|api[-_]?key|master[-_]key)(?:=|": ?(?="))["']?)((?<=")[^"]+|(?<=')[^']+|[^\s;&"']+)/gi,
-  /((?:\brequirepass|\bmasterauth|--(?!no-|skip-)[\w.-]{0,40}(?:pass|password|secret|token))[ =]["']?)((?<=")[^"]+|(?<=')[^']+|[^\s;"'-][^\s;"']*)/gi,
-  /(\b(?:(?:redis|valkey)-cli\b.{0,200}? -a |(?:mysql|mariadb)[\w-]* (?:.{0,200}? )?-p)["']?)([^\s;"']+)/g,
-  /(^neo4j\/)(.+)/g,
-];
+/** Matches the passwords that a file's author wrote as an example. */
+export const EXAMPLE_VALUE: RegExp = /^(?:test|example|change_?me|[a-z_]*password|your[-_].*)$/;
+/** Matches the passwords that may stand elsewhere with another meaning. */
+const COMMON_WORD = /^(?:.{0,5}|\d+|password|secret|example|default|production|development)$/i;
+/** The number of words before a password that can announce it. */
+const WORDS_BEFORE_MAX = 20;
 
 /** The demands on a random value. */
 export interface Form {
@@ -49,7 +40,8 @@ export interface Password extends Form {
 export class Passwords {
   readonly all: Password[] = [];
   readonly #byIdentity = new Map<string, Password>();
-  readonly #exempt = new Set<string>();
+  readonly #userNames = new Set<string>();
+  readonly #private = new Set<string>();
 
   /** The mark for a use of a variable, if that is a password. */
   ofUse({ name, value, isRequired, at }: Use): string | undefined {
@@ -66,23 +58,34 @@ export class Passwords {
     return this.#intern(value === undefined ? name : `${isForeign}=${value}`, { name, value, at });
   }
 
+  /** Records a value of the shell or of an env file. These are rarely committed, so a weaker sign makes it a password. */
+  addPrivate(name: string, value: string, at: string): void {
+    if (this.#isPassword(name, value) || isPlain(value)) return;
+    if (isMixedWord(name, value)) this.add(name, value, at);
+    else this.#private.add(value);
+  }
+
+  /** Whether a text shows a value of `addPrivate`. */
+  showsPrivate(text: string): boolean {
+    return this.#private.values().some((value) => COMMON_WORD.test(value) ? text === value : text.includes(value));
+  }
+
   /** The mark for a random value. */
   random(name: string, form: Form): string {
     return this.#intern(name, { name, isRandom: true, ...form }).mark;
   }
 
-  /** Returns `value`, and never takes it for a password. */
-  exempt(value: string): string {
-    this.#exempt.add(value);
+  /** Returns `value`, and does not take it for a password where it is an access key. */
+  userName(value: string): string {
+    this.#userNames.add(value);
     return value;
   }
 
   /** Hides the value of a variable, or the passwords within it. */
   hideValue(name: string, value: string, at: string): string {
     if (this.#isPassword(name, value)) return this.add(name, value, at).mark;
-    if (/AUTH$|LOGIN$/i.test(name) && /^[\w.@-]+:[^/\0][^\0]*$/.test(value)) return this.add(name, value, at).mark;
     const text = this.hideWithin(`${name.replace(/_(?:UR[LI]|DSN)$/, "")}_PASSWORD`, value, at);
-    return !hasMark(text) && hasToken(name, text) ? this.add(name, text, at).mark : text;
+    return !hasMark(text) && hasSecretShape(name, text) ? this.add(name, text, at).mark : text;
   }
 
   /** Hides the passwords in a URL, a connection string or a script. `name` names those that are new. */
@@ -91,7 +94,8 @@ export class Passwords {
       (result, place) =>
         result.replace(place, (all, before: string, found: string, index: number) => {
           // A shell replaces `$NAME` itself.
-          if (hasMark(found) || /^\\?(?:[$`]|$)/.test(found) || isPlain(found)) return all;
+          const isOfShell = /^\\?(?:\$[{(A-Z_\d]|`|$)/.test(found) || (found.startsWith("$") && /\s/.test(text));
+          if (hasMark(found) || isOfShell || isPlain(found)) return all;
           const value = before.startsWith("://") ? orElse(() => decodeURIComponent(found), found) : found;
           const isForeign = /^@[\w-]+\.[a-z]/.test(result.slice(index + all.length));
           return before + this.add(name, value, at, isForeign).mark;
@@ -103,16 +107,25 @@ export class Passwords {
   /** Hides the passwords in the words of a command, in which an option may announce the next word. */
   hideInWords(name: string, words: readonly string[], at: string): string[] {
     return words.map((word, index) => {
-      const previous = words[index - 1] ?? "";
-      const isValue =
-        /^--?(?!no-|skip-)[\w.-]*(?:pass|password|secret|token|masterauth|(?:api|master|secret)-?key)$/i.test(
-          previous,
-        ) ||
-        (previous === "-a" && words[0]!.endsWith("-cli"));
-      if (isValue && !word.startsWith("-")) return this.hideValue(name, word, at);
-      const isOfMysql = /^(?:mysql|mariadb)/.test(words[0]!) && word.startsWith("-p");
-      return isOfMysql ? `-p${this.hideValue(name, word.slice(2), at)}` : this.hideWithin(name, word, at);
+      const before = `${words.slice(Math.max(0, index - WORDS_BEFORE_MAX), index).join(" ")} `;
+      const start = PASSWORD_PLACES.flatMap((place) => [...(before + word).matchAll(place)])
+        .filter((match) => match.index < before.length)
+        .map((match) => match.index + match[1]!.length - before.length).find((offset) => offset >= 0);
+      return start === undefined || /\s/.test(word.slice(0, start))
+        ? this.hideWithin(name, word, at)
+        : word.slice(0, start) + this.hideValue(name, word.slice(start), at);
     });
+  }
+
+  /** Hides the passwords that were found elsewhere, unless they occur in `otherWords`. */
+  hideKnown(text: string, otherWords = ""): string {
+    return this.all.reduce(
+      (result, { value, mark }) =>
+        value === undefined || !result.includes(value) || COMMON_WORD.test(value) || otherWords.includes(value)
+          ? result
+          : result.replace(new RegExp(`(?<![A-Za-z\\d])${RegExp.escape(value)}(?![A-Za-z\\d])`, "g"), mark),
+      text,
+    );
   }
 
   /** The passwords whose marks are in a text. */
@@ -126,10 +139,8 @@ export class Passwords {
   }
 
   #isPassword(name: string, value: string | undefined): boolean {
-    if (!SECRET_NAME.test(name) || PLAIN_NAME.test(name)) return false;
-    if (value === undefined) return true;
-    const isAmount = /^\d{1,6}[a-z]?$/.test(value) && !/(?:PASS|WORD|WD|PW|SECRET|KEY|TOKEN)$/i.test(name);
-    return !hasMark(value) && !isPlain(value) && !isAmount && !this.#exempt.has(value);
+    const isUserName = this.#userNames.has(value ?? "") && !/PASS(?:WORD)?$|SECRET/i.test(name);
+    return isNamedPassword(name, value) && !hasMark(value ?? "") && !isUserName;
   }
 
   #intern(identity: string, found: Omit<Password, "mark">): Password {
@@ -144,15 +155,4 @@ export class Passwords {
 /** Whether a password is hidden in a text. */
 export function hasMark(text: string): boolean {
   return text.includes("\0");
-}
-
-function isPlain(value: string): boolean {
-  return PLAIN_VALUE.test(value.includes("/") ? value : value.toLowerCase());
-}
-
-/** Whether a value has a private key, a password's hash, or a long random part as the URL of a webhook has. */
-function hasToken(name: string, value: string): boolean {
-  if ((PLAIN_NAME.test(name) && !name.endsWith("URL")) || /sha256:|^ssh-|BEGIN CERT/.test(value)) return false;
-  return /PRIVATE KEY-|\$(?:2[aby]|apr1|argon2\w*)\$|^[sr]k[-_]\w/.test(value) ||
-    (value.match(/[a-z\d]{24,}/gi) ?? []).some((part) => /\d\D+\d/.test(part));
 }

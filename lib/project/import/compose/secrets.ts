@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import { CellError, tolerating } from "../../../base/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
-import type { Password } from "./passwords.ts";
+import { EXAMPLE_VALUE, type Password } from "./passwords.ts";
 import { rewriteTexts, type Service, textsOf } from "./service.ts";
 
 /** Matches the variables with which a server sets its own password. */
@@ -13,8 +13,6 @@ const SERVER_VARIABLE =
 const SIGNING_KEY =
   /^(?:(?:DJANGO_|FLASK_|APP_|JWT_)?SECRET(?:_KEY)?|(?:\w+_)?SECRET_KEY_BASE|(?:SESSION|COOKIE|AUTH|NEXTAUTH)_SECRET)$/;
 const ADMIN_LOGIN = /^(?:(?:GF_SECURITY_)?ADMIN|PGADMIN_DEFAULT)_PASSWORD$/;
-/** Matches the passwords that may stand elsewhere with another meaning. */
-const COMMON_WORD = /^(?:.{0,5}|\d+|password|secret|example|default|production|development)$/i;
 
 /** The secrets of an application. A password without a name is not set, and stays empty. */
 export interface Secrets {
@@ -36,16 +34,32 @@ export function hidePasswords(context: Context, services: readonly Service[]): v
       commands.set(key, passwords.hideInWords(`${name.toUpperCase()}_PASSWORD`, words, entry.get(key).at));
     }
   }
+}
+
+/** Hides the passwords wherever else they stand, and names the private values that remain. */
+export function hideRepeatedPasswords({ passwords, notes, otherFiles }: Context, services: readonly Service[]): void {
   // `postgres` may be the password, the user, the database and the host at once.
   const otherWords = services.flatMap(({ key, image, env }) => [
     key,
     image,
     ...[...env].filter(([name]) => /(?:USER|NAME|DB|DATABASE)$/i.test(name)).map(([, { text }]) => text),
   ]).join(" ");
-  for (const { value, mark } of passwords.all) {
-    if (value === undefined || COMMON_WORD.test(value) || otherWords.includes(value)) continue;
-    const pattern = new RegExp(`(?<![A-Za-z\\d])${RegExp.escape(value)}(?![A-Za-z\\d])`, "g");
-    for (const service of services) rewriteTexts(service, ({ text }) => text.replace(pattern, mark));
+  for (const [index, { path, text }] of otherFiles.entries()) {
+    otherFiles[index] = { path, text: passwords.hideKnown(text, otherWords) };
+  }
+  for (const service of services) {
+    rewriteTexts(service, ({ text }) => passwords.hideKnown(text, otherWords));
+    const shown = [
+      ...service.env.entries().filter(([, { text }]) => passwords.showsPrivate(text)),
+      ...service.commands.entries().filter(([, words]) => words.some((word) => passwords.showsPrivate(word))),
+    ].map(([key]) => key);
+    if (shown.length === 0) continue;
+    notes.mention(
+      service.entry.at,
+      `${service.name}: cell.toml has values of an env file or the shell in plain text. Check that none is secret: ${
+        shown.join(", ")
+      }`,
+    );
   }
 }
 
@@ -63,9 +77,11 @@ export function chooseSecrets({ passwords, notes }: Context, services: readonly 
       notes.mention(at, `${password.name} is not set, so it is left out. If it is needed, set it with cell secret set`);
       continue;
     }
-    const name = freeName(password, holders, new Set(names.values()));
+    const isCut = needsCut(password, holders);
+    // A variable with the secret's own name would get its whole value.
+    const taken = new Set([...names.values(), ...isCut ? holders.flatMap(({ env }) => [...env.keys()]) : []]);
+    const name = freeName(password, holders, taken);
     names.set(password, name);
-    const isCut = needsCut(password, holders) && holders.every(({ env }) => !env.has(name));
     references.set(password, isCut ? `\${${name}:0:${cut!.length}}${cut!.suffix}` : `\${${name}}`);
     const commands = holders.map((one) => `cell secret set ${one.name} ${name} --new`);
     if (isGenerated) generated.push(name);
@@ -84,16 +100,22 @@ export function chooseSecrets({ passwords, notes }: Context, services: readonly 
 }
 
 /** Whether a service decides a password itself, so that any value will do. */
-function isOwnedBy({ server, env, commands, secretFiles }: Service, { mark, value, isRequired }: Password): boolean {
+function isOwnedBy(
+  { image, server, env, commands, secretFiles }: Service,
+  { mark, value, isRequired }: Password,
+): boolean {
   if (server && [...commands.values()].flat().some((word) => word.includes(mark))) return true;
   const names = [...env].filter(([, { text }]) => text.includes(mark) || secretFiles.get(text) === mark).map(([name]) =>
     name.replace(/_FILE$/, "")
   );
   if (server) return names.some((name) => SERVER_VARIABLE.test(name));
-  // An administrator's login that is not set often means that there is none.
-  return names.some((name) =>
-    SIGNING_KEY.test(name) || ((value !== undefined || isRequired) && ADMIN_LOGIN.test(name))
-  );
+  const program = image?.split("/").at(-1)!.toUpperCase() ?? "";
+  const isOwnLogin = (name: string): boolean =>
+    ADMIN_LOGIN.test(name) || (name === "PASSWORD" && EXAMPLE_VALUE.test(value ?? "")) ||
+    (/^[A-Z]+_ADMIN_(?:PASSWORD|KEY)$/.test(name) &&
+      new RegExp(`^${name.split("_")[0]}[A-Z]*(?:[:@]|$)`).test(program));
+  // A login that is not set often means that there is none.
+  return names.some((name) => SIGNING_KEY.test(name) || ((value !== undefined || isRequired) && isOwnLogin(name)));
 }
 
 /** Whether a password is a key with an exact length. Only a template can cut a secret, and all uses have to agree. */

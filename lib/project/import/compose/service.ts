@@ -55,6 +55,12 @@ export function readServices(context: Context): Service[] {
     }
     return readService(context, key, name, entry);
   });
+  for (const { name, needs } of services) {
+    for (const [needed, { at }] of needs) {
+      if (services.some(({ key }) => key === needed)) continue;
+      context.notes.mention(at, `${name}: depends_on ${needed} is not carried over, because no such service starts`);
+    }
+  }
   // A service may name the image that another one builds.
   return services.map((one) => ({
     ...one,
@@ -94,7 +100,9 @@ function isActive({ notes, root }: Context, key: string, entry: Entry): boolean 
   if (profiles.length > 0 && ![...profiles, "*"].some((profile) => chosen.includes(profile))) {
     notes.mention(
       entry.get("profiles").at,
-      `${key} is left out, because it has profiles. To have it, import with COMPOSE_PROFILES=${profiles[0]}`,
+      `${key} is left out, because it has profiles. To have it, import with COMPOSE_PROFILES=${
+        Bun.$.escape(profiles[0]!)
+      }`,
     );
     return false;
   }
@@ -129,7 +137,7 @@ function readService(context: Context, key: string, name: string, entry: Entry):
   return { key, name, entry, image, build, server, env, commands, needs, secretFiles: new Map() };
 }
 
-function readEnvironment({ project, notes }: Context, service: string, entry: Entry): Map<string, Placed> {
+function readEnvironment({ project, notes, passwords }: Context, service: string, entry: Entry): Map<string, Placed> {
   const env = new Map<string, Placed>();
   for (const item of entry.get("env_file").items()) {
     const file = pathIn(project, item, item.shortOr("path").text() ?? "");
@@ -138,11 +146,12 @@ function readEnvironment({ project, notes }: Context, service: string, entry: En
       notes.demand(
         item.at,
         `${service}: the env_file ${file} does not exist. Once it does, run`,
-        `cell secret set ${service} --env-file ${file} --new`,
+        `cell secret set ${service} --env-file ${Bun.$.escape(file)} --new`,
       );
     }
     const variables = item.origin.variables.or((name) => env.get(name)?.text);
     for (const [name, value] of variables.readFile(text ?? "", file, item.get("format").text() === "raw")) {
+      passwords.addPrivate(name, value.text, value.at);
       env.set(name, value);
     }
   }

@@ -8,6 +8,7 @@ import type { Context } from "./context.ts";
 import { SITE_VARIABLE, UNCHOSEN_DOMAIN } from "./coolify.ts";
 import { buildSettings } from "./dockerfile.ts";
 import type { Entry } from "./entry.ts";
+import { hasMark } from "./passwords.ts";
 import type { Secrets } from "./secrets.ts";
 import { dataSettings } from "./servers.ts";
 import { folderOf, replicasOf, type Service, textsOf } from "./service.ts";
@@ -42,7 +43,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
     value: SettingValue | undefined = entry.get(key).text() || undefined,
   ): Setting[] => {
     if (value === undefined) return [];
-    const problem = problemOf(row.type, value);
+    const problem = hasMark(String(value)) ? "it contains a password" : problemOf(row.type, value);
     const dot = row.path.lastIndexOf(".");
     if (problem === undefined) return [{ table: row.path.slice(0, dot), key: row.path.slice(dot + 1), value }];
     notes.demand(entry.get(key).at, `${name}: ${key} is not carried over: ${problem}`);
@@ -190,7 +191,11 @@ function archOf(service: Entry): string | undefined {
   );
 }
 
-function noteOtherKeys({ notes }: Context, { name, entry }: Service): void {
+function noteOtherKeys({ notes }: Context, { name, entry, commands }: Service): void {
+  for (const [key, words] of commands) {
+    const [found] = /\{(?:host|port|data|secret:\w+)\}/.exec(words.join(" ")) ?? [];
+    if (found) notes.demand(entry.get(key).at, `${name}: Cell replaces ${found} in ${key}. Write it in another way`);
+  }
   const isRestarted = /^(?:always|unless-stopped)$/.test(entry.get("restart").text() ?? "");
   const isNamedSo = entry.get("container_name").text() === name;
   notes.otherKeys(name, entry, [

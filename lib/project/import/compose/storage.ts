@@ -5,6 +5,7 @@ import { nameList, orElse } from "../../../base/mod.ts";
 import { CELL_KEYS, CONFIG_FILE } from "../../package/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
+import { hasMark } from "./passwords.ts";
 import { folderOf, type Service } from "./service.ts";
 import { type Volume, volumesOf } from "./short_syntax.ts";
 import { problemOf } from "./value_problem.ts";
@@ -73,7 +74,9 @@ function storageOf(context: Context, service: Service): Storage {
       "isDirectory",
     ]);
     notes.otherKeys(subject, entry.get("volume"), []);
-    const problem = problemOf(CELL_KEYS.image.volumes.type, [target]);
+    const problem = hasMark(source + target)
+      ? "its path has a variable that is named like a password"
+      : problemOf(CELL_KEYS.image.volumes.type, [target]);
     const { value: content } = entry.get("content");
     const isInBind = volumes.some((other) => other.type === "bind" && target.startsWith(`${other.target}/`));
     if (type === "tmpfs" || target === "/dev/shm") {
@@ -93,6 +96,7 @@ function storageOf(context: Context, service: Service): Storage {
       notes.otherKeys(`the volume ${source}`, definition, []);
       const isFilled = ["external", "driver_opts"].some((key) => (definition.get(key).value ?? "false") !== "false");
       if (isFilled) demandData(context, service, volume, "FOLDER_OF_THE_VOLUME");
+      if (volume.isReadOnly) notes.mention(entry.at, `${subject} is writable, because Cell has no read-only volumes`);
       storage.volumes.set(target, source);
     }
   }
@@ -177,7 +181,7 @@ function demandData({ notes }: Context, { name }: Service, { source, target, ent
     entry.at,
     `${name}: ${target} starts without the files of ${source}. To keep them, set the old passwords before the deploy, stop the container, and after the deploy run`,
     `mkdir -p ${Bun.$.escape(`${folder}/volumes${target}`)}`,
-    `cp -a ${path.replace(/[^~].*/s, Bun.$.escape)}/. ${Bun.$.escape(`${folder}/volumes${target}`)}`,
+    `cp -a -- ${path.replace(/[^~/].*/s, Bun.$.escape)}/. ${Bun.$.escape(`${folder}/volumes${target}`)}`,
     `cell data push ${name} ${folder}`,
   );
 }
