@@ -249,3 +249,17 @@ expose 22 \${PORT}/tcp\nHEALTHCHECK CMD curl -f \\\n http://localhost:$PORT/up |
     data: {},
   });
 });
+
+test("Coolify merges a list of variables into a mapping", () => {
+  const { tables } = imported({
+    "c.yml": `# slogan: a
+x-a: &a [A=1]
+services: { a: { image: a, environment: { <<: *a, SERVICE_URL_A_81: $SERVICE_URL_A_81 } } }`,
+  });
+  expect(tables["a"]).toMatchObject({ env: { A: "1" }, http: { port: 81 } });
+});
+
+test("the time zone's file does not become a folder", () => {
+  const { tables } = imported({ "c.yml": 'services: { a: { image: a, volumes: ["zone:/etc/localtime:ro"] } }' });
+  expect(tables["a"]).toEqual({ image: "a" });
+});

@@ -78,7 +78,7 @@ export function healthRequest(command: string): { port: number; path: string | u
 /** Finds the hints of Coolify, nginx-proxy and Traefik. */
 function sitesOf({ entry, env }: Service): Site[] {
   const ofCoolify = [...entry.get("environment").fields()].filter(([name, value]) =>
-    SITE_VARIABLE.test(name) && /^(?:\/|$)/.test(value.text() ?? "")
+    SITE_VARIABLE.test(name) && (/_\d+$/.test(name) || /^(?:\/|$)/.test(value.text() ?? ""))
   )
     .map(([name, { at }]) => ({ port: portNumber(SITE_VARIABLE.exec(name)![3]), at }));
   const ofTraefik = [...entry.get("labels").fields()].filter(([name]) =>

@@ -46,7 +46,9 @@ export function readYaml(text: string, file: string, origin: Omit<Origin, "at">)
       if (key.source === "<<") inherited.push(...entryOf(value, at, depth).items());
       else fields.set(key.source, entryOf(value, at, depth));
     }
-    return new Map([...inherited.reverse().flatMap((entry) => [...entry.fields()]), ...fields]);
+    // Coolify also merges a list of NAME=VALUE.
+    const mappings = inherited.map((one) => /^\w+=/.test(String(one.value)) ? one.with([one]) : one);
+    return new Map([...mappings.reverse().flatMap((entry) => [...entry.fields()]), ...fields]);
   }
 
   return parseAllDocuments(text, { lineCounter, prettyErrors: false, uniqueKeys: false }).map((document) => {

@@ -109,7 +109,7 @@ function isOwnedBy(
     name.replace(/_FILE$/, "")
   );
   if (server) return names.some((name) => SERVER_VARIABLE.test(name));
-  const program = image?.split("/").at(-1)!.toUpperCase() ?? "";
+  const program = image?.split("/").at(-1)?.toUpperCase() ?? "";
   const isOwnLogin = (name: string): boolean =>
     ADMIN_LOGIN.test(name) || (name === "PASSWORD" && EXAMPLE_VALUE.test(value ?? "")) ||
     (/^[A-Z]+_ADMIN_(?:PASSWORD|KEY)$/.test(name) &&

@@ -83,6 +83,8 @@ function storageOf(context: Context, service: Service): Storage {
       notes.mention(entry.at, `${subject} is no tmpfs of its own, but its files are lost at each start`);
     } else if (/^\/dev\/u?random$/.test(target)) {
       notes.mention(entry.at, `${subject} is not mounted, because every image has it`);
+    } else if (/^\/etc\/(?:localtime|timezone)$/.test(target)) {
+      notes.mention(entry.at, `${subject} is not mounted. For another time zone than UTC, set TZ below [cell.env]`);
     } else if (problem !== undefined) notes.demand(entry.at, `${subject} is left out: ${problem}`);
     else if (typeof content === "string") storage.mounts.set(target, addFile(context, service, target, content));
     else if (type === "bind") addBind(context, service, volume, storage);
@@ -110,9 +112,6 @@ function addBind(context: Context, service: Service, volume: Volume, storage: St
   const path = pathIn(project, entry, source.replaceAll("\\", "/"));
   const subject = `${service.name}: ${source}`;
   const looksLikeFile = /[^./]\.[a-z]{2,7}$|file$|\.env$/.test(source) && /\.|file$/.test(basename(target));
-  if (/^\/etc\/(?:localtime|timezone)$/.test(target)) {
-    return notes.mention(at, `${subject} is not mounted. For another time zone than UTC, set TZ below [cell.env]`);
-  }
   if (/^\.\.(?:\/|$)/.test(path) || /^~|^\w:/.test(source)) {
     if (isReadOnly || looksLikeFile || SYSTEM_PATH.test(source)) {
       return notes.demand(
