@@ -41,6 +41,7 @@ export function writeFiles(project: ProjectFolder, files: readonly PlannedFile[]
   try {
     for (const { path, text } of files.filter(({ state }) => state === "new")) {
       const file = join(project.path, path);
+      assertNoLink(project, dirname(path));
       // A deploy ignores settings that other users can change, so the modes do not rely on the umask.
       const folder = mkdirSync(dirname(file), { recursive: true, mode: 0o755 });
       if (folder !== undefined) created.push(folder);
@@ -52,5 +53,15 @@ export function writeFiles(project: ProjectFolder, files: readonly PlannedFile[]
     throw new CellError("FAILED_PRECONDITION", `importing ${project.path}: ${toCellError(error).message}`, {
       cause: error,
     });
+  }
+}
+
+function assertNoLink(project: ProjectFolder, folder: string): void {
+  for (let path = folder; path !== dirname(path); path = dirname(path)) {
+    if (!lstatSync(join(project.path, path), { throwIfNoEntry: false })?.isSymbolicLink()) continue;
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `${path} is a link, which may lead out of the project. Make it a folder`,
+    );
   }
 }
