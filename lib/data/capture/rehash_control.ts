@@ -2,7 +2,7 @@ import { HOUR, MIB, MS, SECOND } from "../../base/mod.ts";
 import type { DatabaseImage } from "./database_image.ts";
 import type { FileAccess } from "./file_access.ts";
 import { JournalFollower } from "./journal_follower.ts";
-import type { Steps } from "./steps.ts";
+import { PAUSE, type Steps } from "./steps.ts";
 
 /** The minimum size of a database whose journals are followed. Hashing a smaller one takes about a millisecond. */
 const FOLLOWED_BYTES_MIN = 4 * MIB;
@@ -10,6 +10,12 @@ const FOLLOWED_BYTES_MIN = 4 * MIB;
 const RESTART_MS = 10 * SECOND;
 /** After attempts have failed for this long, the thread follows each write at once. */
 const URGENT_MS = 100 * MS;
+/** A burst of commits has ended when the journal has not been written for this long. */
+const BURST_GAP_MS = 4 * MS;
+/** The maximum wait for the end of bursts in one update. */
+const BURST_WAIT_MS_MAX = 200 * MS;
+/** After a wait in vain, no update waits for this long, because the program may never pause. */
+const BURST_RETRY_MS = 2 * SECOND;
 /** An attempt makes progress if it gets this much further through the file than the attempts before it. */
 const PROGRESS_BYTES = 4 * MIB;
 /** Hashing this much for one answer counts as slow. It takes 10 ms on a server, and several times that on a board. */
@@ -31,6 +37,9 @@ export class RehashControl {
   #cost = { hashedBytes: 0, hasDelayedProgram: false };
   /** The furthest failed attempt of this update. `size` is the database's size at the first one. */
   #furthest: { readonly atMs: number; readonly bytes: number; readonly size: number } | undefined;
+  /** The time that this update has spent in `awaitBurstEnd`. */
+  #waitedMs = 0;
+  #waitedInVainAtMs = -Infinity;
   #slowShare = 0;
   #updatedAtMs = -Infinity;
 
@@ -44,6 +53,25 @@ export class RehashControl {
   /** For how long the attempts have failed without making progress. */
   get stuckMs(): number {
     return this.#furthest === undefined ? 0 : performance.now() - this.#furthest.atMs;
+  }
+
+  /**
+   * Waits until the commits pause, as they do once all callers await their answers. Attempts during a burst mostly fail,
+   * and take the processor from the program and from the thread, which then misses journals.
+   */
+  *awaitBurstEnd(): Steps {
+    const { file } = this;
+    while (performance.now() - this.#waitedInVainAtMs > BURST_RETRY_MS) {
+      file.drain();
+      const beganAtMs = performance.now();
+      if (beganAtMs - (file.journalWrittenAtMs ?? -Infinity) >= BURST_GAP_MS) return;
+      yield PAUSE;
+      yield PAUSE;
+      const passedMs = performance.now() - beganAtMs;
+      // The wait must not count as being stuck, which would delay the program.
+      this.#furthest &&= { ...this.#furthest, atMs: this.#furthest.atMs + passedMs };
+      if ((this.#waitedMs += passedMs) >= BURST_WAIT_MS_MAX) this.#waitedInVainAtMs = performance.now();
+    }
   }
 
   /** Gives a new image the hashes of the pages that have not been written, as far as the journals tell. */
@@ -68,7 +96,7 @@ export class RehashControl {
       const isSlow = cost.hashedBytes >= SLOW_BYTES || cost.hasDelayedProgram;
       this.#slowShare += LATEST_WEIGHT * (Number(isSlow) - this.#slowShare);
       this.#cost = { hashedBytes: 0, hasDelayedProgram: false };
-      [this.#furthest, this.#updatedAtMs] = [undefined, nowMs];
+      [this.#furthest, this.#updatedAtMs, this.#waitedMs] = [undefined, nowMs, 0];
     } else if (furthest === undefined || Math.min(knownBytes, furthest.size) >= furthest.bytes + PROGRESS_BYTES) {
       this.#furthest = { atMs: nowMs, bytes: knownBytes, size: furthest?.size ?? size };
     }

@@ -213,6 +213,7 @@ export class TrackedFile extends FileAccess {
         return false;
       }
       yield attempts < 2 ? undefined : PAUSE;
+      if (attempts > 0 && this.gapControl?.rehash) yield* this.gapControl.rehash.awaitBurstEnd();
     }
   }
 
