@@ -28,6 +28,8 @@ const STEPS = [
   "lseek(f, 0, 0); sendfile(f, log, 0, 150000); copy_file_range(log, f, 150000)",
   "copy_file_range(log, f, 10, 0, 800000)",
   "libc.fallocate(f, 3, ctypes.c_long(8192), ctypes.c_long(300000))",
+  `${BEGIN_LATE_WRITE}\nftruncate(f, 100); ${END_LATE_WRITE}`,
+  "pwrite(f, urandom(1000000), 0)",
   "ftruncate(f, 500001); ftruncate(f, 1000000)",
   'truncate("g", 400001); truncate("g", 1000000)',
   'pwrite(open("g", O_WRONLY | O_TRUNC), b"x", 999999)',

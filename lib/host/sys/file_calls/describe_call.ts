@@ -50,11 +50,11 @@ export function describeCall(notification: Notification): FileCall | undefined {
   if (file === undefined) return UNKNOWN_WRITE;
   if (!file.isFile()) return undefined;
   if (name === "mmap" && SHARED_MEMORY.test(orElse(() => readlinkSync(link), ""))) return undefined;
-  const range = orElse(() => rangeOf(notification, `/proc/${thread}/fdinfo/${fd}`), EVERYTHING);
+  const range = orElse(() => rangeOf(notification, `/proc/${thread}/fdinfo/${fd}`, file.size), EVERYTHING);
   return { inode: file.ino, incarnation: incarnationOf(file), size: file.size, ...range };
 }
 
-function rangeOf({ thread, name, args }: Notification, fdinfo: string): Range {
+function rangeOf({ thread, name, args }: Notification, fdinfo: string, size: number): Range {
   const argument = (index: number): number => Number(args[index]);
   const vectorBytes = (): number => orElse(() => sumOfVectors(thread, argument(1), argument(2)), Infinity);
   switch (name) {
@@ -76,7 +76,8 @@ function rangeOf({ thread, name, args }: Notification, fdinfo: string): Range {
     case "fallocate":
       return atOffset(argument(2), argument(1) & ~LOCAL_MODES ? Infinity : argument(3));
     case "ftruncate":
-      return atOffset(argument(1), 0);
+      // A running write may extend the file again before any call has shown the smaller size.
+      return atOffset(argument(1), Math.max(0, size - argument(1)));
     default:
       return EVERYTHING;
   }
