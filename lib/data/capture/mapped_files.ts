@@ -27,7 +27,8 @@ export class MappedFiles {
 
   /** Adds the files that are mapped now, as far as their inodes are known. */
   addNew(): void {
-    const { writeLogs } = this.tracked;
+    const { writeLogs, hasProgramEnded } = this.tracked;
+    if (hasProgramEnded) return;
     // Unless records were lost, the write logs name each mapping, so a commit need not look at all processes.
     const isKnown = writeLogs.losses === this.#found.losses && performance.now() - this.#found.atMs < LOGGED_REVIEW_MS;
     if (!writeLogs.isOn || !isKnown) this.#readMappings();
@@ -54,6 +55,12 @@ export class MappedFiles {
       this.tracked.processes.expire();
       this.#onUnseenWrite(file);
     }
+  }
+
+  /** Has all mapped files read again, also those that only the write logs have named so far. */
+  onProgramEnd(): void {
+    for (const file of this.tracked.writeLogs.mappedFiles()) this.files.add(file);
+    this.removeClosed();
   }
 
   /** Keeps `files` current between batches. */

@@ -1,12 +1,13 @@
 import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
-import { fstatSync, writeSync } from "node:fs";
+import { fstatSync, ftruncateSync, renameSync, writeSync } from "node:fs";
 import { holdsWithin, MINUTE } from "../../base/mod.ts";
-import { incarnationOf, UNKNOWN_WRITE } from "../../host/sys/file_calls/mod.ts";
+import { type FileCall, incarnationOf, UNKNOWN_WRITE } from "../../host/sys/file_calls/mod.ts";
 import { PLAIN_BLOCK_BYTES as BLOCK } from "../changes/mod.ts";
 import { RECORDS, WriteLogWriter } from "../intercept/mod.ts";
 import { inLongRun } from "../../base/testing/mod.ts";
 import { MarkedImage } from "./marked_image.ts";
 import { CapturedFolder, type TestCopy } from "./testing/captured_folder.ts";
+import { WriteLogs } from "./write_logs.ts";
 
 describe.skipIf(process.platform !== "linux")("a file with a write log", () => {
   let folder: CapturedFolder;
@@ -23,16 +24,13 @@ describe.skipIf(process.platform !== "linux")("a file with a write log", () => {
   });
   afterEach(() => (log[Symbol.dispose](), folder[Symbol.dispose]()));
 
-  function begin(thread: number, start: number, usesPosition = false): void {
+  function callOf(start: number, end: number): FileCall {
     const found = fstatSync(fd);
-    log.begin(thread, {
-      inode: found.ino,
-      incarnation: incarnationOf(found),
-      size: found.size,
-      start,
-      end: start + 1,
-      usesPosition,
-    });
+    return { inode: found.ino, incarnation: incarnationOf(found), size: found.size, start, end };
+  }
+
+  function begin(thread: number, start: number, usesPosition = false): void {
+    log.begin(thread, { ...callOf(start, start + 1), usesPosition });
   }
 
   async function expectCopied(offset: number): Promise<void> {
@@ -77,6 +75,34 @@ describe.skipIf(process.platform !== "linux")("a file with a write log", () => {
     log.end(2);
     await copy.pull();
     await expectCopied(2 * BLOCK);
+  });
+
+  test("an append is copied if the file was emptied just after its size was taken", async () => {
+    const [{ read }, { refresh }] = [WriteLogs.prototype, MarkedImage.prototype];
+    using reads = spyOn(WriteLogs.prototype, "read");
+    using refreshes = spyOn(MarkedImage.prototype, "refresh");
+    refreshes.mockImplementationOnce(function* (this: MarkedImage) {
+      reads.mockImplementationOnce(function (this: WriteLogs) {
+        ftruncateSync(fd);
+        log.begin(2, callOf(0, 0));
+        read.call(this);
+      });
+      yield* refresh.call(this);
+      writeSync(fd, "x".repeat(4 * BLOCK), 0);
+    });
+    begin(1, 0);
+    await copy.pull();
+    expect(copy.text("table")[2 * BLOCK]).toBe("x");
+  });
+
+  test("the last batch lacks no file that the program has mapped and renamed before its end", async () => {
+    log.map(1, callOf(0, Infinity));
+    await copy.pull();
+    expect(copy.lacking).toEqual(["table"]);
+    renameSync(folder.at("table"), folder.at("saved"));
+    await folder.capture.onProgramEnd();
+    await copy.pull();
+    expect([copy.lacking, folder.capture.unprotected]).toEqual([[], []]);
   });
 
   inLongRun("a running call outlasts the ring", async () => {

@@ -21,8 +21,8 @@ export class OutsideWrites {
   }
 
   /**
-   * Reads the write logs. Returns the file's size before that, and whether they explain all changes since the last call.
-   * Throws FileReplaced.
+   * Reads the write logs. Returns the smaller of the file's sizes before and after that, and whether they explain all
+   * changes since the last call. Throws FileReplaced.
    */
   check(): { size: number; isExplained: boolean } {
     const [{ file }, { writeLogs }, before] = [this, this.file.context, this.#seen];
@@ -42,7 +42,9 @@ export class OutsideWrites {
     // A call that has failed has no write, so the calls that had ended leave nothing behind.
     this.#calls = Math.max(0, Math.min(calls - writes, wereRunning + calls - earlierCalls));
     const isIdle = calls === 0 && writes === 0;
-    this.#seen = { counted, events: file.writes, modifiedMs: isIdle ? mtimeMs : fstatSync(file.fd()).mtimeMs };
-    return { size, isExplained: isIdle ? mtimeMs === before.modifiedMs : writes <= calls };
+    const after = isIdle ? { size, mtimeMs } : fstatSync(file.fd());
+    this.#seen = { counted, events: file.writes, modifiedMs: after.mtimeMs };
+    // An append has no range. After a truncation that the logs have just shown, only the smaller size reveals it.
+    return { size: Math.min(size, after.size), isExplained: isIdle ? mtimeMs === before.modifiedMs : writes <= calls };
   }
 }
