@@ -1,8 +1,9 @@
 import { expect, test } from "bun:test";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removePidFiles } from "./pid_files.ts";
+import { WriteLogWriter } from "./write_log.ts";
 
 test("only a file that has both the name and the contents of a pid file is removed", () => {
   using stack = new DisposableStack();
@@ -12,4 +13,16 @@ test("only a file that has both the name and the contents of a pid file is remov
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, "db", name), text);
   expect(removePidFiles(folder).sort()).toEqual(["db/new.pid", "db/server.pid"]);
   expect(readdirSync(join(folder, "db")).sort()).toEqual(["count", "plant.pid"]);
+});
+
+test.skipIf(process.platform !== "linux")("a pid file stays while a task runs that may have written it", () => {
+  using stack = new DisposableStack();
+  const folder = stack.adopt(mkdtempSync(join(tmpdir(), "cell-test-")), (path) => rmSync(path, { recursive: true }));
+  {
+    using _task = new WriteLogWriter(folder);
+    for (const name of ["earlier.pid", "task.pid"]) writeFileSync(join(folder, name), "12\n");
+    utimesSync(join(folder, "earlier.pid"), 1, 1);
+    expect(removePidFiles(folder)).toEqual(["earlier.pid"]);
+  }
+  expect(removePidFiles(folder)).toEqual(["task.pid"]);
 });

@@ -1,5 +1,6 @@
 import { lstatSync, readdirSync, readFileSync, unlinkSync } from "node:fs";
 import { KIB, tolerating } from "../../base/mod.ts";
+import { interceptedSinceMs } from "./write_log.ts";
 
 const PID_FILE_BYTES_MAX = KIB;
 /** The search ends after so many names, the nearest to the top first, so that many files do not delay a start. */
@@ -9,9 +10,12 @@ const UNUSABLE = ["ENOENT", "EACCES"];
 /**
  * Removes the pid files of a data folder whose program does not run, and returns their paths. On another machine or in
  * another sandbox their numbers belong to other processes, so the program would think that it is running already.
+ *
+ * A file that a running `cell exec` may have written stays, because it keeps a second server away from the data.
  */
 export function removePidFiles(folder: string): string[] {
   const [parents, removed] = [[""], [] as string[]];
+  const beforeMs = interceptedSinceMs(folder);
   let names = 0;
   for (const parent of parents) {
     for (const entry of tolerating(UNUSABLE, () => readdirSync(`${folder}/${parent}`, { withFileTypes: true })) ?? []) {
@@ -19,15 +23,16 @@ export function removePidFiles(folder: string): string[] {
       const path = parent + entry.name;
       if (entry.isDirectory()) parents.push(`${path}/`);
       if (!entry.isFile() || !path.endsWith(".pid")) continue;
-      if (tolerating(UNUSABLE, () => removeIfPid(`${folder}/${path}`))) removed.push(path);
+      if (tolerating(UNUSABLE, () => removeIfPid(`${folder}/${path}`, beforeMs))) removed.push(path);
     }
   }
   return removed;
 }
 
 /** A pid file is empty if the crash came just after its creation. */
-function removeIfPid(path: string): boolean {
-  const isPid = lstatSync(path).size <= PID_FILE_BYTES_MAX &&
+function removeIfPid(path: string, beforeMs: number): boolean {
+  const { size, mtimeMs } = lstatSync(path);
+  const isPid = mtimeMs < beforeMs && size <= PID_FILE_BYTES_MAX &&
     /^(?:-?\d{1,7}(?:\n|$)|$)/.test(readFileSync(path, "latin1"));
   if (isPid) unlinkSync(path);
   return isPid;

@@ -1,8 +1,11 @@
 import {
   closeSync,
+  constants,
   existsSync,
+  fstatSync,
   mkdirSync,
   openSync,
+  readdirSync,
   readSync,
   renameSync,
   rmSync,
@@ -12,7 +15,7 @@ import {
 } from "node:fs";
 import { assert, tolerating } from "../../base/mod.ts";
 import type { FileCall } from "../../host/sys/file_calls/mod.ts";
-import { bootMs, tryLockExclusive } from "../../host/sys/mod.ts";
+import { bootMs, tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
 import { WRITE_LOGS } from "../watch/mod.ts";
 
 /** The end of a log's name, with the version of its format. An agent must read the logs of older workers. */
@@ -54,6 +57,20 @@ function createWriteLog(folder: string): number {
     rmSync(draft, { force: true });
     throw error;
   }
+}
+
+/** Returns the wall time at which the oldest program with a log in a data folder began; Infinity if none runs. */
+export function interceptedSinceMs(folder: string): number {
+  const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
+  let sinceMs = Infinity;
+  for (const name of tolerating(["ENOENT"], () => readdirSync(`${folder}/${WRITE_LOGS}`)) ?? []) {
+    if (!name.endsWith(LOG_SUFFIX)) continue;
+    const fd = tolerating(["ENOENT", "EACCES", "ELOOP"], () => openSync(`${folder}/${WRITE_LOGS}/${name}`, flags));
+    if (fd === undefined) continue;
+    using log = new WriteLogReader(fd);
+    if (!log.hasEnded) sinceMs = Math.min(sinceMs, fstatSync(fd).birthtimeMs);
+  }
+  return sinceMs;
 }
 
 /**
@@ -155,7 +172,7 @@ export class WriteLogReader implements Disposable {
 
   /** Whether the writer has gone. */
   get hasEnded(): boolean {
-    return tryLockExclusive(this.fd);
+    return tryLockShared(this.fd);
   }
 
   /** Yields the new records, and "lost" in place of overwritten ones. A record that is being written has no call yet. */
