@@ -70,6 +70,9 @@ export class SiteHandler {
   #answerVisitor(asked: SiteRequest, site: Site, target: RequestTarget, grant: Grant): Promise<Response | undefined> {
     if (!site.hasPassword) return this.#forward(asked, site, target, grant);
     const checker = methodIn(target.path, site.methods) === undefined ? undefined : this.proxy;
+    // A preflight never has a password. Its answer is the same for any name of a method.
+    const origin = checker && asked.request.method === "OPTIONS" ? this.gate.listedOrigin(asked.request) : undefined;
+    if (origin !== undefined) return Promise.resolve(preflightResponse(asked.request, origin));
     return answerWithPassword(asked, checker, (head) => this.#forward({ ...asked, head }, site, target, grant));
   }
 
@@ -97,7 +100,7 @@ export class SiteHandler {
     const http = stampOf(head);
     const call = async (affinity: ReleaseAffinity = {}): Promise<Response | undefined> => {
       const response = await this.calls.answer({ ...asked, http, affinity }).catch(errorResponse);
-      if (response !== undefined) rememberInstance(asked.service, affinity, response);
+      if (response !== undefined) rememberInstance(asked, affinity, response);
       return response;
     };
     const visit = visitOf(asked.service, sitePath, request, head.target);

@@ -116,7 +116,7 @@ export class HttpProxy {
       const affinity: ReleaseAffinity = {};
       if (isSocket) return await this.#openSocket({ ...asked, affinity });
       const response = await this.#request({ ...asked, affinity });
-      rememberInstance(asked.service, affinity, response);
+      rememberInstance(asked, affinity, response);
       return response;
     } catch (thrown) {
       server.timeout(request, IDLE_SECONDS);
@@ -157,7 +157,7 @@ export class HttpProxy {
     const isListed = before.some(({ key, state }) => key === picked?.key && state !== "unknown");
     const releases = isListed ? before : await this.#lanes.runningReleases(asked.service, kind);
     this.#visitors.mark(visit, releases, affinity, response);
-    if (visit.kind !== "asset") rememberInstance(asked.service, affinity, response);
+    if (visit.kind !== "asset") rememberInstance(asked, affinity, response);
     if (picked === undefined || !lacksAsset(visit, response)) return response;
     const site: SearchedSite = {
       releases: () => this.#lanes.runningReleases(asked.service, kind),
@@ -225,7 +225,7 @@ export class HttpProxy {
       if (this.options.stopping.aborted) return statusResponse(503, RETRY_AFTER);
       const headers = headersOf(response.head);
       for (const name of ["sec-websocket-accept", "sec-websocket-extensions", "content-length"]) headers.delete(name);
-      rememberInstance(asked.service, asked.affinity, { headers });
+      rememberInstance(asked, asked.affinity, { headers });
       // Remove the client's list of WebSocket subprotocols. Otherwise the runtime would accept the first of them if the
       // service has chosen none.
       request.headers.delete("sec-websocket-protocol");
