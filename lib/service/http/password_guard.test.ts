@@ -25,6 +25,10 @@ test("only the whole password gets in, under any user name, and the program does
   expect((await site.webSocket("/", ...proof(":no")).next())?.response?.head?.status).toBe(401);
 });
 
+test("a password may arrive in Latin-1, as Python's requests sends it", async () => {
+  expect((await siteWith("sé").get("/", PASSWORD_HEADER, `visit ${btoa("ann:sé")}`)).status).toBe(200);
+});
+
 test("a missing secret or an old gateway closes the site, without errors that would roll it back", async () => {
   const closed = { status: 503, error: undefined };
   for (const secret of [undefined, ""]) expect(await siteWith(secret).get("/", ...proof(":"))).toMatchObject(closed);

@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { timingSafeEqual } from "node:crypto";
 import { CellError, KeyedBuckets, LineQuota, MINUTE } from "../../base/mod.ts";
 import { networkOf } from "../../net/tls/mod.ts";
@@ -100,6 +101,7 @@ export class PasswordGuard {
 }
 
 /** Digests have one length, so the time of a comparison does not tell the password's. */
-function digestOf(password: Uint8Array): Uint8Array {
-  return Bun.CryptoHasher.hash("sha256", password);
+function digestOf(password: Buffer): Uint8Array {
+  // Some clients send Latin-1, whatever the challenge asks for.
+  return Bun.CryptoHasher.hash("sha256", isUtf8(password) ? password : password.toString("latin1"));
 }
