@@ -95,6 +95,30 @@ test.each<[string, Files, string[]]>([
     "shop/settings.py": `BASE_DIR = Path(__file__).resolve().parent.parent\nALLOWED_HOSTS = []\n"WhiteNoiseMiddleware"
 "NAME": BASE_DIR / "db.sqlite3"\nMEDIA_ROOT = os.path.join(BASE_DIR, "media")\nSTATIC_ROOT = BASE_DIR / "all"`,
   }, ["--noinput && exec python3 -m gunicorn shop.wsgi", '["db.sqlite3 media/ all/"]', "settings.py:2 Add", '["env"]']],
+  ["Django with only ASGI", { "manage.py": "", "shop/asgi.py": "import django" }, [
+    "django uvicorn websockets",
+    "uvicorn shop.asgi:application --host={host} --port={port}",
+  ]],
+  ["Django with Channels and static files", {
+    ...DJANGO,
+    "shop/asgi.py": "import django\napplication = ProtocolTypeRouter({})",
+    "shop/settings.py": "django.contrib.staticfiles",
+  }, ["from uvicorn import main; main()", "shop.asgi:application"]],
+  ["a package manager in devEngines, and a version of Node", {
+    "package.json": { scripts: BUILD, devEngines: { packageManager: [{ name: "pnpm" }] }, engines: { node: "23" } },
+    "index.js": LISTEN,
+  }, ["pnpm run build", "may package.json The project asks for node 23"]],
+  ["a pnpm without --cpu", {
+    "package.json": { packageManager: "pnpm@9.0.0+sha512.ab", dependencies: { express: "5" } },
+    "index.js": LISTEN,
+  }, ['["env npm_config_cpu={arch} pnpm install --prod"]']],
+  ["a version of Python", { ...DJANGO, ".python-version": "# Ours\n3.13\n" }, ["asks for python3 3.13"]],
+  ["a Procfile that leaves web to the start script", {
+    "package.json": { scripts: { start: "node index.js" } },
+    "index.js": LISTEN,
+    "Procfile": "worker: node jobs.js",
+  }, ["may Procfile No process is named web"]],
+  ["a Procfile that Notepad has named", { ...DJANGO, "Procfile.txt": "jobs: celery worker" }, ['name = "jobs"']],
   ["Go below cmd", {
     "go.mod": "module example.com/shop",
     "cmd/admin/main.go": "package main",

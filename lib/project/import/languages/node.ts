@@ -5,6 +5,7 @@ import { FRAMEWORKS, outputFolder, STOCK_SERVER } from "./node_frameworks.ts";
 import { NpmProject } from "./npm_project.ts";
 import { type Language, type Recipe, when } from "./recipe.ts";
 import { fixedPortTodos, readSources, type Source } from "./sources.ts";
+import { versionTodos } from "./wanted_version.ts";
 import { writtenPaths } from "./written_paths.ts";
 
 const LISTENS = /\.listen\(|\bserve\(|\bcreateServer\(|\bnew Hono\b|\bHapi\.server\(/;
@@ -42,7 +43,20 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     ...found,
     title: `${found.title}, with ${npm.manager}`,
     ...found.command && { env: { NODE_ENV: "production", ...found.env } },
-    todos: [...found.todos ?? [], ...when(given === undefined && !start.includes("migrat"), ...migrationTodos(npm))],
+    todos: [
+      ...found.todos ?? [],
+      ...when(given === undefined && !start.includes("migrat"), ...migrationTodos(npm)),
+      ...when(
+        found.command && !found.entry,
+        ...versionTodos(project, "node", { at: "package.json", version: npm.nodeVersions }),
+      ),
+      ...when(found.command && npm.hasOldPnpm, {
+        text:
+          "This pnpm installs native addons only for this machine. For other platforms, import with pnpm 10.14 or later.",
+        at: "package.json",
+        isEssential: false,
+      }),
+    ],
   };
 }
 

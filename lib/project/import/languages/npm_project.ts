@@ -1,6 +1,7 @@
 import { join, relative } from "node:path";
 import { CellError, toCellError } from "../../../base/mod.ts";
 import { foldersAbove } from "../../../host/file_trust/mod.ts";
+import { valueAt } from "../../../host/toml/mod.ts";
 import type { ProjectFolder } from "../project_folder.ts";
 import { mapSteps } from "./command_line.ts";
 import { type Command, when } from "./recipe.ts";
@@ -23,6 +24,10 @@ export class NpmProject {
   readonly dependencies: ReadonlyMap<string, string>;
   readonly main: string | undefined;
   readonly manager: string;
+  /** Whether the project pins a pnpm that refuses the options for a platform. */
+  readonly hasOldPnpm: boolean;
+  /** The versions of Node that `engines` allows. */
+  readonly nodeVersions: string | undefined;
   /** The path from the topmost folder with a lock file to the project. It is empty outside a workspace. */
   readonly pathInWorkspace: string;
   readonly #devDependencies: ReadonlyMap<string, string>;
@@ -39,7 +44,11 @@ export class NpmProject {
       Object.entries(LOCK_FILES).filter(([name]) => project.hasFile(join(folder, name)))
         .map(([, manager]) => ({ folder, manager }))
     );
-    const declared = /^(?:npm|pnpm|yarn|bun)(?=@)/.exec(stringsOf(json).get("packageManager") ?? "")?.[0];
+    const [engine] = [valueAt(json, ["devEngines", "packageManager"])].flat();
+    const pinned = stringsOf(json).get("packageManager") ?? stringsOf(engine).get("name") ?? "";
+    const [, declared, version = ""] = /^(npm|pnpm|yarn|bun)(?:@([\d.]*)|$)/.exec(pinned) ?? [];
+    this.hasOldPnpm = declared === "pnpm" && version !== "" && Bun.semver.satisfies(version, "<10.14");
+    this.nodeVersions = stringsOf(json["engines"]).get("node");
     this.manager = declared ?? locks[0]?.manager ?? "npm";
     this.pathInWorkspace = relative(locks.at(-1)?.folder ?? folders[0]!, folders[0]!);
   }
@@ -78,6 +87,9 @@ export class NpmProject {
     const omitsTools = !["prepare", "postinstall"].some((name) => this.scripts.has(name));
     switch (this.manager) {
       case "pnpm":
+        if (this.hasOldPnpm) {
+          return [["env", "npm_config_cpu={arch}", "pnpm", "install", ...when(omitsTools, "--prod")]];
+        }
         return [["pnpm", "install", ...when(omitsTools, "--prod"), "--os={os}", "--cpu={arch}", "--libc={libc}"]];
       case "bun":
         return [["bun", "install", ...when(omitsTools, "--production"), "--os={os}", "--cpu={arch}"]];

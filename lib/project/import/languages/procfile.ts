@@ -7,7 +7,7 @@ import { type Recipe, when } from "./recipe.ts";
 import { serviceProposal } from "./service_proposal.ts";
 
 /** An application with a service for each process. Only `web` gets requests, as on Heroku. */
-export const PROCFILE: ProjectKind = { name: "procfile", markers: ["Procfile"], propose };
+export const PROCFILE: ProjectKind = { name: "procfile", markers: ["Procfile", "procfile", "Procfile.txt"], propose };
 
 function propose(project: ProjectFolder, marker: string): Proposal | undefined {
   const lines = parseProcfile(project.text(marker)!);
@@ -46,6 +46,12 @@ function propose(project: ProjectFolder, marker: string): Proposal | undefined {
     ...when(recipes.size > 1 && data.length > 0, {
       text: `Each service has its own ${data.join(", ")}. Processes that share data need a database server.`,
       isEssential: true,
+    }),
+    ...when(first !== "web" && project.text("package.json")?.includes('"start"'), {
+      text: "No process is named web, so none gets requests. If the start script serves a site, import again with:",
+      lines: ["web: npm start"],
+      at: marker,
+      isEssential: false,
     }),
     ...release?.todos ?? [],
     ...services.flatMap(({ todos }) => todos),

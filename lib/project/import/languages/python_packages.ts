@@ -4,6 +4,7 @@ import { isTable, parseToml, valueAt } from "../../../host/toml/mod.ts";
 import type { ProjectFolder } from "../project_folder.ts";
 import type { Todo } from "../proposal.ts";
 import { BUILD_FOLDER, type Command, when } from "./recipe.ts";
+import { versionTodos } from "./wanted_version.ts";
 
 /** The folder into which the build installs the dependencies. */
 export const PACKAGES_FOLDER = `${BUILD_FOLDER}/site-packages`;
@@ -52,7 +53,9 @@ export class PythonPackages {
 
   /** The user's remaining work on the dependencies. */
   todos(): Todo[] {
+    const version = this.#valueIn("pyproject.toml", "project.requires-python");
     return [
+      ...versionTodos(this.project, "python3", { at: "pyproject.toml", version }),
       ...when(this.#file === undefined && this.#requirements.length > 0, {
         text:
           `${this.installer} cannot read this project's list of dependencies, so [cell] build repeats it. Keep both up to date.`,

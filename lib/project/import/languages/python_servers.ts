@@ -23,9 +23,23 @@ export interface PythonServer {
 }
 
 const GUNICORN_OPTIONS = "--bind={host}:{port} --threads=8";
-const GUNICORN_WITH_WHITENOISE = "from django.conf import settings as s; s.WHITENOISE_USE_FINDERS = True; " +
-  "s.MIDDLEWARE = ['whitenoise.middleware.WhiteNoiseMiddleware', *s.MIDDLEWARE]; " +
-  "from gunicorn.app.wsgiapp import run; run()";
+const ADD_WHITENOISE = "from django.conf import settings as s; s.WHITENOISE_USE_FINDERS = True; " +
+  "s.MIDDLEWARE = ['whitenoise.middleware.WhiteNoiseMiddleware', *s.MIDDLEWARE];";
+/** The servers of Django. `code` starts one from Python, and `options` follow the name of the module. */
+const DJANGO_SERVERS = {
+  wsgi: {
+    title: "Gunicorn",
+    packages: ["gunicorn"],
+    code: "from gunicorn.app.wsgiapp import run; run()",
+    options: ` ${GUNICORN_OPTIONS}`,
+  },
+  asgi: {
+    title: "Uvicorn",
+    packages: ["uvicorn", "websockets"],
+    code: "from uvicorn import main; main()",
+    options: ":application --host={host} --port={port}",
+  },
+};
 const ENTRY_NAME = /(?:^|\/)(?:main|app|[aw]sgi|server|run)\.py$/;
 
 /** Finds the web application among the sources. */
@@ -34,24 +48,29 @@ export function findServer(project: ProjectFolder, sources: readonly Source[]): 
 }
 
 function django(sources: readonly Source[]): PythonServer | undefined {
-  const [manage, wsgi] = ["manage.py", "wsgi.py"].map((name) => sources.find(({ path }) => basename(path) === name));
-  if (manage === undefined || !wsgi?.text.includes("django")) return undefined;
+  const [manage, wsgi, asgi] = ["manage.py", "wsgi.py", "asgi.py"].map((name) =>
+    sources.find(({ path }) => basename(path) === name)
+  );
+  // The WebSockets of Channels work only through ASGI.
+  const entry = asgi?.text.includes("ProtocolTypeRouter") ? asgi : wsgi ?? asgi;
+  const server = DJANGO_SERVERS[entry === asgi ? "asgi" : "wsgi"];
+  if (manage === undefined || !entry?.text.includes("django")) return undefined;
   const root = dirname(manage.path);
-  const module = /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)/.exec(wsgi.text)?.[1];
+  const module = /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)/.exec(entry.text)?.[1];
   const settings = sources.filter(({ path }) => path.includes("settings"));
   const staticRoot =
     settings.flatMap((file) => pathBesideCode(file, /^STATIC_ROOT.*/m.exec(file.text)?.[0] ?? "") ?? [])[0];
   const has = (pattern: RegExp): boolean => settings.some(({ text }) => pattern.test(text));
   const servesFiles = has(/WhiteNoiseMiddleware/) || !has(/contrib\.staticfiles/);
-  const options = `${moduleOf(wsgi.path, root)} ${GUNICORN_OPTIONS}`;
+  const options = moduleOf(entry.path, root) + server.options;
   const advice = (pattern: RegExp, text: string): Todo[] => todoAt(settings, pattern, { text, isEssential: false });
   return {
     title: "Django",
     root,
-    ...servesFiles ? { line: `gunicorn ${options}`, packages: ["gunicorn"] } : {
-      line: `python3 -c "${GUNICORN_WITH_WHITENOISE}" ${options}`,
-      comment: "Gunicorn, with WhiteNoise added to serve the static files.",
-      packages: ["gunicorn", "whitenoise"],
+    ...servesFiles ? { line: `${server.packages[0]} ${options}`, packages: server.packages } : {
+      line: `python3 -c "${ADD_WHITENOISE} ${server.code}" ${options}`,
+      comment: `${server.title}, with WhiteNoise added to serve the static files.`,
+      packages: [...server.packages, "whitenoise"],
     },
     ...staticRoot !== undefined && !staticRoot.startsWith("..") && has(/WhiteNoiseMiddleware|ManifestStatic/) &&
       { prepare: `python3 ${manage.path} collectstatic --noinput`, caches: [`${staticRoot}/`] },
