@@ -10,9 +10,10 @@ test("only a file that has both the name and the contents of a pid file is remov
   const folder = stack.adopt(mkdtempSync(join(tmpdir(), "cell-test-")), (path) => rmSync(path, { recursive: true }));
   mkdirSync(join(folder, "db"));
   const files = { "server.pid": "12\n/data\n", "new.pid": "", "plant.pid": "12 valves", "count": "12\n" };
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, "db", name), text);
-  expect(removePidFiles(folder).sort()).toEqual(["db/new.pid", "db/server.pid"]);
-  expect(readdirSync(join(folder, "db")).sort()).toEqual(["count", "plant.pid"]);
+  const locks = { ".s.PGSQL.5432.lock": "", "mongod.lock": "12\n" };
+  for (const [name, text] of Object.entries({ ...files, ...locks })) writeFileSync(join(folder, "db", name), text);
+  expect(removePidFiles(folder).sort()).toEqual(["db/.s.PGSQL.5432.lock", "db/new.pid", "db/server.pid"]);
+  expect(readdirSync(join(folder, "db")).sort()).toEqual(["count", "mongod.lock", "plant.pid"]);
 });
 
 test.skipIf(process.platform !== "linux")("a pid file stays while a task runs that may have written it", () => {

@@ -2,6 +2,8 @@ import { lstatSync, readdirSync, readFileSync, unlinkSync } from "node:fs";
 import { KIB, tolerating } from "../../base/mod.ts";
 import { interceptedSinceMs } from "./write_log.ts";
 
+/** The lock of a numbered socket is a pid file too. Another `*.lock` may tell its program that it has to recover. */
+const PID_FILE_NAME = /\.pid$|^\..+\.\d+\.lock$/;
 const PID_FILE_BYTES_MAX = KIB;
 /** The search ends after so many names, the nearest to the top first, so that many files do not delay a start. */
 const NAMES_MAX = 10_000;
@@ -22,7 +24,7 @@ export function removePidFiles(folder: string): string[] {
       if (++names > NAMES_MAX) return removed;
       const path = parent + entry.name;
       if (entry.isDirectory()) parents.push(`${path}/`);
-      if (!entry.isFile() || !path.endsWith(".pid")) continue;
+      if (!entry.isFile() || !PID_FILE_NAME.test(entry.name)) continue;
       if (tolerating(UNUSABLE, () => removeIfPid(`${folder}/${path}`, beforeMs))) removed.push(path);
     }
   }
