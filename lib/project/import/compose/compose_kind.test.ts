@@ -224,6 +224,7 @@ test("Coolify's variables and files are filled in", () => {
 
 test.each([
   ["", "c.yml: expected 1 to 100 services"],
+  ["services:\n  a:\n    image:\u00a0b\n    user: c", "c.yml:3: invalid YAML: replace the no-break space"],
   ["services:\n\ta: 1", "c.yml:2: invalid YAML: indent with spaces"],
   ["services:\n  a:\n    image: ${A", "c.yml:3: expected a }"],
   ["services: { a: { extends: a } }", "form a circle"],

@@ -54,7 +54,11 @@ export function readYaml(text: string, file: string, origin: Omit<Origin, "at">)
   return parseAllDocuments(text, { lineCounter, prettyErrors: false, uniqueKeys: false }).map((document) => {
     const [error] = document.errors;
     // Some of the library's messages quote the value.
-    if (error) throw malformed(atOffset(error.pos[0]), `invalid YAML: ${MISTAKES[error.code] ?? ANY_MISTAKE}`);
+    if (error) {
+      const pasted = text.search(/^ *(?:[\w-]+:|-)?\u00a0/m);
+      if (pasted !== -1) throw malformed(atOffset(pasted), "invalid YAML: replace the no-break space with a plain one");
+      throw malformed(atOffset(error.pos[0]), `invalid YAML: ${MISTAKES[error.code] ?? ANY_MISTAKE}`);
+    }
     const anchors = new Map<string, ParsedNode>();
     visit(document, {
       Alias: (_, alias) => void targets.set(alias, anchors.get(alias.source)),
