@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { on } from "node:events";
 import { chownSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { TestHome } from "../../service/testing/mod.ts";
@@ -77,4 +78,17 @@ test("the build gets the variables that bundlers put into pages, and no others o
   expect(seen()).toBe("api,7,\n");
   await runBuild(folder, () => {}, { name: "pr", shared: [], overrides: { env: { VITE_API: "staged" } } });
   expect(seen()).toBe("staged,7,\n");
+});
+
+test("no command follows a signal, even if the interrupted one succeeds and the process lives on", async () => {
+  await using place = new TestHome();
+  const interrupted = ["sh", "-c", ": npm ci {arch}; trap 'exit 0' HUP; kill -HUP $PPID; while :; do :; done"];
+  const settings = `[cell]\nbuild = ${JSON.stringify([interrupted, ["rm", "-r", "node_modules"]])}`;
+  const build = readBuild(write(place, { "cell.toml": settings, "node_modules/mine": "" }), SILENT)!;
+  const signals = on(process, "SIGHUP");
+  const building = buildFor(build, { commands: build.perTarget, env: {} }, SILENT, () => Promise.resolve());
+  // The build raises the signal a second time.
+  const [{ status }] = await Promise.allSettled([building, signals.next(), signals.next()]);
+  await signals.return!();
+  expect([status, existsSync(join(build.folder, "node_modules/mine"))]).toEqual(["rejected", true]);
 });

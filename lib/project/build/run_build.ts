@@ -123,6 +123,8 @@ export async function buildFor(
   for (const command of commands) {
     running = start(build, command, env, output);
     await running.ended.finally(() => ending);
+    // With another listener, as under `--remote`, the process outlives the signal. The user's folders are back by now.
+    if (ending !== undefined) throw new CellError("CANCELLED", `[cell] build in ${build.folder}: it was interrupted`);
   }
   await pack();
 }
