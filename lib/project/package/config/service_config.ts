@@ -263,3 +263,11 @@ export function readConfigText(path: string): string | undefined {
     closeSync(fd);
   }
 }
+
+/**
+ * Whether a service has a list of build commands, or a `source` that another service may build. Cell 0.2.0 knew
+ * neither, so the rules for such a service cannot break an earlier project.
+ */
+export function hasBuildListOrSource({ build, source }: ServiceConfig): boolean {
+  return Array.isArray(build?.[0]) || source !== undefined;
+}

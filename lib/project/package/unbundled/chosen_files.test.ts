@@ -41,3 +41,12 @@ test("a command that names code outside of the package gets a warning", async ()
   const { warnings } = await pack(place, 'command = ["node", "../jobs.js"]\nfiles = ["../jobs.js"]');
   expect(warnings).toMatch(/jobs\.js.*\[cell\] source/);
 });
+
+test("a built folder brings no logins, and a single build command adds no dot files", async () => {
+  await using place = new TestHome();
+  writeProject(place, [".libs/a", ".npmrc", ".ssh/id_rsa", "a"].map((name) => `web/out/${name}`));
+  place.write("repo/web/.gitignore", "*");
+  const settings = 'command = ["true"]\nfiles = ["out"]\n';
+  expect((await pack(place, `${settings}build = [["make"]]`)).names).toEqual(["out/.libs/a", "out/a"]);
+  expect((await pack(place, `${settings}build = ["make"]`)).names).toEqual(["out/a"]);
+});

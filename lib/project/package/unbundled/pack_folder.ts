@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { CellError, counted, formatSize } from "../../../base/mod.ts";
 import { programSettings } from "../config/program_settings.ts";
-import { CONFIG_FILE, configFile, type ServiceConfig } from "../config/service_config.ts";
+import { CONFIG_FILE, configFile, hasBuildListOrSource, type ServiceConfig } from "../config/service_config.ts";
 import { platformsOf } from "../format/native_platform.ts";
 import type { TreeManifest } from "../format/tree_manifest.ts";
 import type { PackedCode } from "../pack_bundle_or_tree.ts";
@@ -23,6 +23,9 @@ import { commandPaths, commandPathWarnings, packingAdvice } from "./command_path
  * Matches the part of a path that gets a link in the working directory: a whole npm package, or else the file itself.
  */
 const SHOWN_PART = /^node_modules\/(?:@[^/]+\/)?[^/]+|^.*/s;
+/** Matches the dot names in which tools keep passwords and keys. A build may copy them into its output. */
+const LOGIN_FILE =
+  /\/\.(?:npmrc|yarnrc(?:\.yml)?|pypirc|netrc|pgpass|env(?:rc|[-_][^/]*)|dev\.vars|git-credentials|ssh|aws|docker|kube|gnupg)$/;
 const NO_FILES = { files: [], links: [], emptyFolders: [], databases: [] };
 
 /**
@@ -37,7 +40,7 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
   const own = command === undefined ? NO_FILES : listOwnFiles(folder, isExcluded, ignored);
   const ofCommand = commandPaths(folder, command ?? []);
   const outputs = command === undefined ? [] : outputFolders(folder, config, ofCommand);
-  const built = outputs.map((path) => listFolder(path, isExcluded));
+  const built = outputs.map((output) => listFolder(output, (path) => isExcluded(path) || LOGIN_FILE.test(path)));
   const served = http?.static === undefined ? NO_FILES : listStaticFolder(folder, http.static);
   if (command === undefined && served.files.length === 0) {
     throw new CellError("INVALID_ARGUMENT", `[cell.http] static: ${join(folder, http!.static!)} has no files to serve`);
@@ -114,14 +117,10 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
  * Returns the folders of `files` that hold a built program. These are packed whole, since tools write dot names, links
  * and a `node_modules` there.
  */
-function outputFolders(
-  folder: string,
-  { files = [], build, source }: ServiceConfig,
-  ofCommand: readonly string[],
-): string[] {
-  return files.map((pattern) => resolve(folder, pattern.replace(/\/\*\*(?:\/\*)?$/, "")))
+function outputFolders(folder: string, config: ServiceConfig, ofCommand: readonly string[]): string[] {
+  return (config.files ?? []).map((pattern) => resolve(folder, pattern.replace(/\/\*\*(?:\/\*)?$/, "")))
     .filter((path) => path !== folder && isInside(path, folder) && kindOf(path) === "folder")
-    .filter((path) => (build ?? source) !== undefined || ofCommand.some((named) => isInside(named, path)));
+    .filter((path) => hasBuildListOrSource(config) || ofCommand.some((named) => isInside(named, path)));
 }
 
 /** Adds the npm packages that a folder's package.json needs. Returns a warning if some are not installed. */
