@@ -1,7 +1,5 @@
-import { statSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
 import { mapConcurrent, shortName, UsageError } from "../../base/mod.ts";
-import { findAbove, passedOver } from "../../host/file_trust/mod.ts";
+import { passedOver } from "../../host/file_trust/mod.ts";
 import { appVariables, stageVariables } from "../../host/home/mod.ts";
 import { type Build, buildOnce, buildVariables, readBuild } from "../../project/build/mod.ts";
 import { verifyPins } from "../../project/macros/mod.ts";
@@ -36,6 +34,7 @@ import { InheritedGuards } from "./inherited_guards.ts";
 import { buildForPlatforms, type PlatformBuild } from "./platform_builds.ts";
 import { sizeOf } from "./request.ts";
 import { buildKey, withSharedVariables } from "./shared_builds.ts";
+import { unreadEnvFiles } from "./unread_env_file.ts";
 
 /** The number of services packed concurrently. Each may start a child process that test-loads npm packages. */
 const PACKS_AT_ONCE = 2;
@@ -191,21 +190,4 @@ async function pack(
   // Verify the recorded macro expansions, because the user may have edited a type during the build.
   await verifyPins(files);
   return built;
-}
-
-/**
- * Returns a warning if there is a `.env` file beside the source or at its project's root. A deploy does not read that
- * file, although users expect it to.
- */
-function unreadEnvFiles({ service, folder, config }: BuiltPackage): string[] {
-  if (folder === undefined || config.files?.includes(".env")) return [];
-  const project = dirname(findAbove(folder, "package.json").path ?? join(folder, "package.json"));
-  const found = [folder, sourceFolder({ folder, config }), project].map((place) => join(place, ".env")).find((path) =>
-    statSync(path, { throwIfNoEntry: false })?.isFile()
-  );
-  if (found === undefined) return [];
-  const shown = relative(process.cwd(), found);
-  return [
-    `${shown} is neither packed nor read. To give its variables to the service: cell secret set ${service} --env-file ${shown}`,
-  ];
 }

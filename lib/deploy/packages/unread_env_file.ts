@@ -1,0 +1,30 @@
+import { readFileSync, statSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { orElse } from "../../base/mod.ts";
+import { findAbove } from "../../host/file_trust/mod.ts";
+import { buildVariables } from "../../project/build/mod.ts";
+import { type BuiltPackage, parseEnvironment, type ServiceConfig, sourceFolder } from "../../project/package/mod.ts";
+
+/**
+ * Returns a warning if there is a `.env` file beside the source or at its project's root. A deploy does not read that
+ * file, although users expect it to.
+ */
+export function unreadEnvFiles({ service, folder, config }: BuiltPackage): string[] {
+  if (folder === undefined || config.files?.includes(".env")) return [];
+  const project = dirname(findAbove(folder, "package.json").path ?? join(folder, "package.json"));
+  const found = [folder, sourceFolder({ folder, config }), project].map((place) => join(place, ".env")).find((path) =>
+    statSync(path, { throwIfNoEntry: false })?.isFile()
+  );
+  if (found === undefined || orElse(() => providesAll(config, found), false)) return [];
+  const shown = relative(process.cwd(), found);
+  return [
+    `${shown} is neither packed nor read. To give its variables to the service: cell secret set ${service} --env-file ${shown}`,
+  ];
+}
+
+/** Whether the settings, the build or Cell provide each variable that has a value in a file. Throws if it is malformed. */
+function providesAll({ secrets = [], env, build }: ServiceConfig, path: string): boolean {
+  const variables = parseEnvironment([], readFileSync(path, "utf8"), path);
+  const provided = ["HOST", "PORT", ...secrets, ...Object.keys({ ...env, ...build && buildVariables(variables) })];
+  return Object.entries(variables).every(([name, value]) => value === "" || provided.includes(name));
+}
