@@ -27,6 +27,13 @@ export function lackingProblem(lacking: LackingFiles): string {
   return `lacks ${lackingText(lacking, NAMED_FILES_MAX)}, so the service may not work after a restore`;
 }
 
+/** The generated secrets for the backup of one service. */
+export interface SecretsSource {
+  current(): Promise<Secrets>;
+  /** The names that `current` has left out, because their values are not sealed for this node. */
+  readonly unreadable: readonly string[];
+}
+
 /** Backs up a service's data while this node owns it. It uses the settings and secrets of the newest release. */
 export class OwnedBackup {
   /** Resolves when the uploads that `end` has left running are over. */
@@ -40,7 +47,7 @@ export class OwnedBackup {
   constructor(
     private readonly owned: OwnedData,
     private readonly variables: () => Variables,
-    private readonly secrets: () => Promise<Secrets>,
+    private readonly secrets: SecretsSource,
     private readonly log: (line: string) => void,
   ) {
     repeatAligned(SECOND, this.#ending.signal, () => void this.#tick());
@@ -56,7 +63,7 @@ export class OwnedBackup {
     const lag = storedAtMs === undefined
       ? "is behind: a snapshot is being written"
       : `is ${Math.round(behindMs / SECOND)} s behind`;
-    const failure = problem ?? (behindMs > BEHIND_MS_MAX ? lag : null);
+    const failure = problem ?? (behindMs > BEHIND_MS_MAX ? lag : this.#secretsProblem());
     return {
       place,
       completeAt: completeAtMs === undefined ? null : new Date(completeAtMs),
@@ -86,7 +93,7 @@ export class OwnedBackup {
 
   /** Throws FAILED_PRECONDITION if the backup's data belongs to other generated secrets. A restore would supersede them. */
   async assertSameSecrets(repository: Repository): Promise<void> {
-    const names = await foreignSecrets(repository, this.owned, await this.secrets());
+    const names = await foreignSecrets(repository, this.owned, await this.secrets.current());
     if (names.length === 0) return;
     throw new CellError(
       "FAILED_PRECONDITION",
@@ -105,6 +112,13 @@ export class OwnedBackup {
       () => this.#close(),
     );
     await answerWithin(this.lastUpload, END_MS_MAX);
+  }
+
+  #secretsProblem(): string | null {
+    const { unreadable } = this.secrets;
+    if (unreadable.length === 0 || this.#backup?.storedAtMs === undefined) return null;
+    return `gets no value of ${nameList(unreadable)}, which this node cannot read. ` +
+      `List each in [cell] secrets of ${this.owned.service}, and deploy through a node that cell secret ls names`;
   }
 
   async #tick(): Promise<void> {
@@ -133,7 +147,7 @@ export class OwnedBackup {
       if (this.#opened?.backup !== backup) throw new CellError("ABORTED", "its settings have just changed");
       return this.#backup = new Backup(repository, {
         ...owned,
-        secrets: this.secrets,
+        secrets: () => this.secrets.current(),
         keepMs: () => owned.settings().backupKeepMs,
         warn: (line) => this.log(`warn: ${owned.service}: ${line}`),
       });

@@ -9,6 +9,7 @@ import { type Copy, Ownership } from "../ownership/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import type { DataNode } from "./data_node.ts";
 import { LoneFenceFile } from "./lone_fence_file.ts";
+import type { SecretsSource } from "./backups.ts";
 
 const NO_COPIES: ReadonlyMap<string, Copy> = new Map();
 /** How long a join waits for the leases. The joining node waits 10 s for its answer. */
@@ -22,7 +23,7 @@ export interface DataOptions {
   /** Decrypts the variables and secrets of a release. `sealed` is the hash of the encrypted settings. */
   openSettings(service: string, sealed: string): Readonly<Record<string, string>>;
   /** See `BackedUpSecrets`. */
-  generatedSecrets(service: string): { current(): Promise<ReadonlyMap<string, string>> };
+  generatedSecrets(service: string): SecretsSource;
   /** See `KeptImages.delaysMove`. */
   awaitsImage(service: string): boolean;
   log(line: string): void;

@@ -5,3 +5,4 @@
  */
 export { DataLeases } from "./data_leases.ts";
 export { SyncService } from "./sync_service.ts";
+export type { SecretsSource } from "./backups.ts";

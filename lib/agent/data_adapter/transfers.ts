@@ -64,7 +64,7 @@ export class Transfers implements DataTransferApi {
   onOwner(owned: OwnedData): () => Promise<void> {
     const { service } = owned;
     const secrets = this.options.generatedSecrets(service);
-    const backup = new OwnedBackup(owned, this.#variablesOf(service), () => secrets.current(), this.options.log);
+    const backup = new OwnedBackup(owned, this.#variablesOf(service), secrets, this.options.log);
     const metaFolder = join(copiesFolder(), service);
     // Remove staged files that a crash may have left.
     if (!this.#replacing.has(service)) removeTreeSync(join(metaFolder, STAGED));

@@ -5,9 +5,9 @@ import {
   INSTALLED_VARIABLE,
   KEPT_RELEASE_VARIABLE,
 } from "../../../service/agent_api/mod.ts";
-import { CellError } from "../../../base/mod.ts";
+import { CellError, orElse } from "../../../base/mod.ts";
 import type { Variables } from "../../../cluster/fleet/artifacts/mod.ts";
-import { REGISTRY_LOGIN_SECRET } from "../../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET, packageManifest, REGISTRY_LOGIN_SECRET } from "../../../project/package/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
 
 /** Supplies the worker variables that are not in `state.db`: decrypted settings, and the lease's fencing token. */
@@ -20,14 +20,16 @@ export interface KeptSources {
  * Returns the environment variables for a worker that is about to start. Throws FAILED_PRECONDITION if the release's
  * settings cannot be decrypted, or if the release needs a lease that this node does not have.
  */
-export function workerVariables(service: string, { env, marks }: ReleaseCode, sources: KeptSources): Variables {
+export function workerVariables(service: string, release: ReleaseCode, sources: KeptSources): Variables {
+  const { env, marks } = release;
   const { sealed, origin, canary, kept, isLeased } = marks;
-  const { [REGISTRY_LOGIN_SECRET]: _, ...ofUser } = {
+  const { [REGISTRY_LOGIN_SECRET]: _, [BACKUP_KEY_SECRET]: backupKey, ...ofUser } = {
     ...env,
     ...sealed !== undefined && sources.open(service, sealed),
   };
   const opened = {
     ...ofUser,
+    ...backupKey !== undefined && mayReadBackup(release) && { [BACKUP_KEY_SECRET]: backupKey },
     ...origin && { [INSTALLED_VARIABLE]: JSON.stringify(origin) },
     ...kept && { [KEPT_RELEASE_VARIABLE]: String(kept.number) },
     ...canary && { [CANARY_VARIABLE]: [canary.share, ...canary.replaces].join(" ") },
@@ -39,4 +41,9 @@ export function workerVariables(service: string, { env, marks }: ReleaseCode, so
     throw new CellError("FAILED_PRECONDITION", "it is kept as exactly-one, and this node has no lease");
   }
   return { ...opened, [FENCE_VARIABLE]: String(fence) };
+}
+
+/** A backup with generated secrets has those of other services too. The worker of a damaged package reports the damage. */
+function mayReadBackup(release: ReleaseCode): boolean {
+  return orElse(() => packageManifest(release.package).generatedSecrets === undefined, false);
 }

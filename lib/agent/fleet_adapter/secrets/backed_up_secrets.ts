@@ -1,6 +1,7 @@
 import { answerWithin, MINUTE, orElse, SECOND, toCellError } from "../../../base/mod.ts";
 import type { ArtifactSet } from "../../../cluster/fleet/artifacts/mod.ts";
 import { packageManifest } from "../../../project/package/mod.ts";
+import type { SecretsSource } from "../../data_adapter/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import type { SecretsParts } from "./secrets_service.ts";
 
@@ -12,7 +13,8 @@ const RETRY_MS = 1 * MINUTE;
  * Collects the generated secrets for the backup of one service. They include those of its application's other
  * services: a web service without files may encrypt the rows of the database.
  */
-export class BackedUpSecrets {
+export class BackedUpSecrets implements SecretsSource {
+  unreadable: readonly string[] = [];
   #manifest: { readonly sha256: string; readonly app: string; readonly names: readonly string[] } | undefined;
   #last = { releases: "", retryAtMs: 0, secrets: new Map<string, string>() };
 
@@ -36,7 +38,11 @@ export class BackedUpSecrets {
       this.#manifest = { sha256: own.package, app: [app?.name, stage?.name ?? []].flat().join("/"), names };
     }
     const { app, names } = this.#manifest;
-    if (names.length === 0) return new Map();
+    if (names.length === 0) {
+      this.unreadable = [];
+      this.#last.releases = "";
+      return new Map();
+    }
     const others = (fleet.view?.apps().members() ?? [])
       .filter((one) => one.app === app && one.isKept && one.service !== service)
       .flatMap((one) => fleet.current(one.service) ?? []);
@@ -45,7 +51,8 @@ export class BackedUpSecrets {
     const releases = [own.package, ...all.map(({ settings }) => settings)].join();
     const isNew = releases !== this.#last.releases;
     if (!isNew && performance.now() < this.#last.retryAtMs) return this.#last.secrets;
-    const { secrets, gaps } = await this.#collect(all, names);
+    const { secrets, gaps, unreadable } = await this.#collect(all, names);
+    this.unreadable = unreadable;
     for (const gap of isNew ? gaps : []) this.log(`warn: ${service}: its backup may lack a generated secret of ${gap}`);
     this.#last = { releases, retryAtMs: gaps.length > 0 ? performance.now() + RETRY_MS : Infinity, secrets };
     return secrets;
@@ -54,7 +61,7 @@ export class BackedUpSecrets {
   async #collect(
     releases: readonly ArtifactSet[],
     names: readonly string[],
-  ): Promise<{ secrets: Map<string, string>; gaps: string[] }> {
+  ): Promise<{ secrets: Map<string, string>; gaps: string[]; unreadable: string[] }> {
     const { settings } = this.parts.artifacts.manager;
     const answers = await Promise.all(releases.map((release) => {
       const values = settings.valuesOf(release, names).catch((error: unknown) => toCellError(error).message);
@@ -68,6 +75,6 @@ export class BackedUpSecrets {
         : [...answer.keys()].filter((name) => !secrets.has(name)).map((name) => `${name} is not sealed for this node`);
       return whys.map((why) => `${releases[index]!.service}: ${why}`);
     });
-    return { secrets, gaps };
+    return { secrets, gaps, unreadable: [...new Set(entries.map(([name]) => name)).difference(secrets)] };
   }
 }

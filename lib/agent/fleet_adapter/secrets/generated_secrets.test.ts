@@ -1,0 +1,36 @@
+import { expect, test } from "bun:test";
+import { dirname } from "node:path";
+import { buildPackage } from "../../../project/package/mod.ts";
+import { TestHome } from "../../../service/testing/mod.ts";
+import type { ReleaseCode } from "../../state/mod.ts";
+import { workerVariables } from "../orders/worker_variables.ts";
+import { BackedUpSecrets } from "./backed_up_secrets.ts";
+
+/** Returns a release of a service with a backup, in an application with these generated secrets. */
+async function database(place: TestHome, generatedSecrets: string[]): Promise<ReleaseCode> {
+  const file = place.write("db/cell.toml", '[cell]\ncommand = ["true"]\n[cell.data]\nbackup = "/backup"');
+  const { sha256 } = await buildPackage(dirname(file), { app: { name: "shop", prefixed: [], generatedSecrets } });
+  return { package: sha256, env: {}, marks: { sealed: "db" } } as ReleaseCode;
+}
+
+test("a service does not get the key of a backup that has its application's generated secrets", async () => {
+  await using place = new TestHome();
+  const sources = { open: () => ({ CELL_BACKUP_KEY: "key", OWN: "1" }), fenceOf: () => undefined };
+  expect(workerVariables("db", await database(place, ["SESSION"]), sources)).toEqual({ OWN: "1" });
+  expect(workerVariables("db", await database(place, []), sources)).toEqual(sources.open());
+});
+
+test("a backup names the generated secrets that its node cannot read", async () => {
+  await using place = new TestHome();
+  const deployed = new Map([["db", { releases: [await database(place, ["PASSWORD", "SESSION"])] }]]);
+  const fleet = {
+    view: { apps: () => ({ members: () => [{ app: "shop", service: "web", isKept: true }] }) },
+    current: (service: string) => ({ service }),
+  };
+  const valuesOf = async ({ service }: { service: string }): Promise<Map<string, string | undefined>> =>
+    new Map(Object.entries(service === "db" ? { PASSWORD: "1" } : { PASSWORD: undefined, SESSION: undefined }));
+  const parts = { fleet, artifacts: { manager: { settings: { valuesOf } } } };
+  const secrets = new BackedUpSecrets("db", Object({ supervisor: { deployed } }), Object(parts), () => {});
+  expect(Object.fromEntries(await secrets.current())).toEqual({ PASSWORD: "1" });
+  expect(secrets.unreadable).toEqual(["SESSION"]);
+});
