@@ -9,6 +9,7 @@ import {
   conditionsOfPackage,
   openPackage,
   ownPlatform,
+  packageManifest,
   readArchive,
   serviceFiles,
   storeArchive,
@@ -28,12 +29,24 @@ function boardCluster(): FakeCluster {
   return cluster;
 }
 
-test.each(["", 'build = [["true", "{arch}"]]'])("an addon of another processor is refused: %s", async (settings) => {
+test.each(['build = [["true"]]', 'build = [["true", "{arch}"]]'])(
+  "an addon of another processor is refused: %s",
+  async (settings) => {
+    await using cluster = boardCluster();
+    const subject = cluster.service("web", settings, { kind: "node" });
+    writeFileSync(join(cluster.appFolder, "web/thumbs.node"), X64_ADDON);
+    await expect(cluster.deploy(subject)).rejects.toThrow("thumbs.node has native files for linux-x64, and ann needs");
+    expect(cluster.changes).toEqual([]);
+  },
+);
+
+test("with the settings of Cell 0.2.0, a foreign addon gets a warning, and restricts no node", async () => {
   await using cluster = boardCluster();
-  const subject = cluster.service("web", settings, { kind: "node" });
+  const subject = cluster.service("web", 'build = ["true"]', { kind: "node" });
   writeFileSync(join(cluster.appFolder, "web/thumbs.node"), X64_ADDON);
-  await expect(cluster.deploy(subject)).rejects.toThrow("thumbs.node has native files for linux-x64, and ann needs");
-  expect(cluster.changes).toEqual([]);
+  await cluster.deploy(subject);
+  expect(JSON.stringify(cluster.events)).toContain("thumbs.node has native files for linux-x64");
+  expect(packageManifest(cluster.running.get("web")!).tree?.native).toEqual({});
 });
 
 test("a package with two parts sends equal files once, opens as this machine's, and avoids other nodes", async () => {

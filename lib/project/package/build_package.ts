@@ -14,7 +14,7 @@ import { checkoutWarnings } from "./checkout_warnings.ts";
 import type { NativeCode } from "./native_code.ts";
 import type { ImageRuntime } from "../../image/format/mod.ts";
 import { recordImports } from "./record_imports.ts";
-import type { ServiceConfig } from "./config/service_config.ts";
+import { hasBuildListOrSource, type ServiceConfig } from "./config/service_config.ts";
 import { programEvents, programSchema, withProxyMethods } from "../../service/proxy_protocol/mod.ts";
 import {
   commandWarnings,
@@ -259,9 +259,12 @@ async function store(
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   };
   const secrets = deployedPackageOf && config.secrets?.length ? config.secrets.toSorted() : undefined;
-  const nativeCode = deployedPackageOf && code.tree
+  const found = deployedPackageOf && code.tree
     ? (await import("./native_code.ts")).nativeCodeOf(code, programSettings(config).http?.static)
     : [];
+  // Cell 0.2.0 ran a program with a foreign module that it never loads, so its settings lead only to warnings.
+  const isStrict = hasBuildListOrSource(config) || ofEntry.image !== undefined;
+  const nativeCode = isStrict ? found : found.map((one) => ({ ...one, isRequired: false }));
   const tree = ofEntry.image === undefined ? withNativeModules(code.tree, nativeCode) : undefined;
   // Cell 0.2.0 recorded none of these three. Adding only them would restart an unchanged service.
   const deployed = (secrets ?? app ?? tree) && !app?.prefixed.length ? await deployedPackageOf?.(service) : undefined;
