@@ -12,7 +12,7 @@ import { appNameOf, isAppOperand } from "../remote/app_operand.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { confirmKeyRemoval } from "./kept/confirm_key_removal.ts";
+import { confirmKeyRemoval, confirmSecretLoss } from "./kept/confirm_key_removal.ts";
 
 /** `cell rm` */
 export function command(program: Program): AnyCommand {
@@ -32,7 +32,7 @@ export function command(program: Program): AnyCommand {
     .option("--on <node>", ON_NODE)
     .option("--app <name>", "only this application's (default: this folder's)", parseServiceName)
     .option("--delete-data", "delete the stage's files in data/, on all nodes")
-    .option("--yes", "do not ask about an application or a backup's key")
+    .option("--yes", "do not ask about an application, a key or a secret")
     .action(async (service, { species, on, yes, app, deleteData }, rm) => {
       if (service === undefined) {
         // Require an explicit `--stage` and ignore CELL_STAGE, or `cell rm $NAME` with an unset variable would remove a
@@ -80,6 +80,7 @@ async function removeApp(
     async approve(agent, services) {
       for (const service of services) {
         await confirmKeyRemoval(agent, service, yes);
+        await confirmSecretLoss(agent, service, services, yes);
         const secrets = (await agent.secrets(service)).map(({ name }) => name);
         if (secrets.length > 0) warn([`removing ${service} deletes its secrets: ${secrets.join(", ")}`]);
       }
@@ -93,6 +94,7 @@ async function removeApp(
 async function remove(program: Program, service: string, { species, on, yes }: RemoveOptions): Promise<void> {
   await using agent = await connectToAgent({ node: on });
   if (species === undefined && on === undefined) warn(await removalWarnings(printingContext(agent), service));
+  if (species === undefined) await confirmSecretLoss(agent, service, [], yes);
   if (await meansCluster(agent, service, on)) {
     if (species === undefined) await confirmKeyRemoval(agent, service, yes);
     return await removeKept(printingContext(agent), service, species);

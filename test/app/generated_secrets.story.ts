@@ -74,6 +74,13 @@ test("a template follows a changed secret, which no deploy replaces", async () =
   expect(await echo(ann, "mail", "$LOGIN ${UNUSED-unset}")).toBe("smtp://app:p%40ss%2F1@mail");
 });
 
+test("a service cannot read its backup, and a removal asks about the last copy of a secret", async () => {
+  expect(await echo(ann, "db", "${CELL_BACKUP_KEY-unset}")).toBe("unset");
+  expect((await ann.cell(["rm", "web"])).stderr).toMatch(/printenv SESSION\n.*nothing was changed/);
+  expect(await ann.call<string[]>("nucleus", "secretsLostWith", "mail", "[]")).toEqual([]);
+  expect(await ann.call<string[]>("nucleus", "secretsLostWith", "mail", '["db", "web"]')).toEqual(["PASSWORD"]);
+});
+
 test("a stage has its own value, and gets no other for the files that it has left", async () => {
   const deploy = ["deploy", "shop/db", "--stage", "qa", "--observe", "0"];
   await ann.ok(deploy);

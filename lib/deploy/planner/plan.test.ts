@@ -118,3 +118,11 @@ strategy = "consistent-hash"`;
   await using planned = await plan(cluster.context, cluster.app({ web }), {});
   expect(planned.findings.some(({ code }) => code === "not-sticky")).toBe(!sticky);
 });
+
+test("pruning does not delete the last copy of a generated secret", async () => {
+  await using cluster = new FakeCluster();
+  await cluster.deploy(cluster.app({ web: "", old: "" }));
+  cluster.secrets.add("old KEY");
+  cluster.context.agent.secretsLostWith = async () => ["KEY"];
+  await expect(plan(cluster.context, cluster.app({ web: "" }), { prune: true })).rejects.toThrow("printenv KEY");
+});

@@ -1,20 +1,33 @@
 import { type AppNames, CellError, nameList } from "../../base/mod.ts";
 import type { ServiceLinks } from "../../project/app/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
+import { ignoreOlderServer } from "../../service/agent_client/mod.ts";
 import { deployedMembers } from "../app/mod.ts";
 import { removalWarnings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
+import { generatedSecretsOf } from "../secrets/mod.ts";
 import type { Draft } from "./draft.ts";
 import { callersOf } from "./outside_callers.ts";
 import { otherName } from "./prefix_checks.ts";
 
 /** Throws FAILED_PRECONDITION if `--prune` would remove a service that is still needed, and warns of what it deletes. */
-export async function checkPruning(context: Context, { app, owner, options: { prune, force } }: Draft): Promise<void> {
+export async function checkPruning(context: Context, draft: Draft): Promise<void> {
+  const { app, owner, packages, options: { prune, force } } = draft;
   if (app === undefined || owner === undefined || !prune) return;
   if (!force) assertSameApp(app.name, owner, app.links, deployedMembers(app.members));
   for (const service of app.order.left) {
     const siblings = app.links.filter(({ calls }) => calls.includes(service)).map(({ name }) => name);
     await assertPrunable(context, service, force ? [] : [...siblings, ...callersOf(service, await app.outside())]);
+    // The deploy copies a generated secret to the services that list it, as after a renaming.
+    const copied = packages.flatMap(({ config }) => generatedSecretsOf(owner, config));
+    const lost = (await context.agent.secretsLostWith(service, [...app.order.left]).catch(ignoreOlderServer) ?? [])
+      .filter((name) => !copied.includes(name));
+    if (lost.length === 0) continue;
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `--prune: only ${service} has the generated ${nameList(lost)}, on which data may depend. Nothing was changed. ` +
+        `Save the output of cell exec ${service} -- printenv ${lost.join(" ")}, and then run cell rm ${service}`,
+    );
   }
 }
 

@@ -108,6 +108,7 @@ export class FakeCluster implements AsyncDisposable {
       releases: none,
       discover: none,
       serviceImports: none,
+      secretsLostWith: none,
       scaling: async () => null,
       status: async () => ({
         node: "ann",

@@ -240,7 +240,8 @@ async function store(
   const isExclusive = ownsDataFolder(config) || hasFixedPort(config);
   const { swap = isExclusive ? "after" : undefined, minReplicas = 1, maxReplicas = 1 } = config;
   const hasTemplates = Object.values(config.env ?? {}).some((value) => templateIn(value) !== undefined);
-  const generatedSecrets = dataSettings(config)?.backup === undefined ? [] : app?.generatedSecrets?.toSorted() ?? [];
+  const generatedSecrets = (app?.generatedSecrets ?? []).toSorted()
+    .filter((name) => dataSettings(config)?.backup !== undefined || config.secrets?.includes(name));
   const manifest: Omit<PackageManifest, "files"> = {
     format: needsProgramFormat(config) ? PROGRAM_FORMAT : code.tree === undefined ? PACKAGE_FORMAT : TREE_FORMAT,
     service,

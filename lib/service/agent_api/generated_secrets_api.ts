@@ -52,4 +52,6 @@ export interface GeneratedSecretsApi {
    * is no such value. The caller holds the application's lock.
    */
   provideSecrets(made: string[], receivers: SecretReceiver[]): Promise<KeepAnswer[]>; // @remote
+  /** Names the generated secrets of `service` that its application would lose if it and `others` were removed. */
+  secretsLostWith(service: string, others: string[]): Promise<string[]>; // @remote @idempotent
 }

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { isAbsolute } from "node:path";
-import { answerWithin, CellError, SECOND, toCellError } from "../../../base/mod.ts";
+import { answerWithin, CellError, orElse, SECOND, toCellError } from "../../../base/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
-import { BACKUP_KEY_SECRET, randomSecret } from "../../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET, packageManifest, randomSecret } from "../../../project/package/mod.ts";
 import type {
   FoundSecrets,
   GeneratedSecretsApi,
@@ -18,6 +18,7 @@ import { deployedByHand } from "../orders/takeover.ts";
 import type { SecretsParts } from "./secrets_service.ts";
 
 const BACKUP_MS_MAX = 7 * SECOND;
+const DOWNLOAD_MS_MAX = 3 * SECOND;
 
 /** Variables and secrets by name. A value is undefined if this node cannot read it. */
 type Values = ReadonlyMap<string, string | undefined>;
@@ -29,7 +30,7 @@ export class GeneratedSecretsService implements GeneratedSecretsApi {
   constructor(
     private readonly local: LocalServices,
     private readonly parts: SecretsParts,
-    private readonly setter: Pick<SecretsApi, "setSecrets">,
+    private readonly ordinary: Pick<SecretsApi, "secrets" | "setSecrets">,
   ) {}
 
   async findSecrets(holders: SecretHolder[]): Promise<FoundSecrets> {
@@ -71,9 +72,34 @@ export class GeneratedSecretsService implements GeneratedSecretsApi {
     });
     const answers: (KeepAnswer | null)[] = [];
     for (const { service, secrets } of changes) {
-      if (secrets.length > 0) answers.push(await this.setter.setSecrets(service, secrets));
+      if (secrets.length > 0) answers.push(await this.ordinary.setSecrets(service, secrets));
     }
     return answers.filter((answer) => answer !== null);
+  }
+
+  async secretsLostWith(service: string, others: string[]): Promise<string[]> {
+    const generated = await this.#generatedNames(service);
+    if (generated.length === 0) return [];
+    const members = this.parts.fleet.view?.apps().members() ?? [];
+    const app = members.find((one) => one.service === service)?.app;
+    const staying = members.filter((one) => one.app === app && one.isKept).map((one) => one.service)
+      .filter((name) => name !== service && !others.includes(name));
+    const namesOf = async (one: string): Promise<string[]> =>
+      (await this.ordinary.secrets(one)).map(({ name }) => name);
+    const kept = (await Promise.all(staying.map(namesOf))).flat();
+    return (await namesOf(service)).filter((name) => generated.includes(name) && !kept.includes(name));
+  }
+
+  /** Returns none if the package is damaged or out of reach, since such a service must stay removable. */
+  async #generatedNames(service: string): Promise<readonly string[]> {
+    const { fleet, artifacts } = this.parts;
+    const kept = fleet.current(service);
+    if (kept?.settings !== undefined) {
+      const download = artifacts.obtain({ ...kept, settings: undefined }, { trustsStored: true });
+      await answerWithin(Promise.allSettled([download]), DOWNLOAD_MS_MAX);
+    }
+    const release = kept ?? this.local.store.service(service)?.releases.at(-1);
+    return orElse(() => release && packageManifest(release.package).generatedSecrets, undefined) ?? [];
   }
 
   async #read(

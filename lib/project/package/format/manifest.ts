@@ -102,7 +102,7 @@ export interface PackageManifest {
   secrets?: string[];
   /** Set if `[cell.env]` has a template, which Cell 0.2.0 would not fill in. */
   hasTemplates?: true;
-  /** The application's generated secrets, if the service has a backup. Cell 0.2.0 would leave them out of it. */
+  /** The generated secrets that the service lists. With a backup, these are all of its application's. */
   generatedSecrets?: string[];
   /** The remaining keys of the `cell.toml`, which `releaseSettings` reads. Absent if there are none. */
   settings?: { readonly [path: string]: unknown };
@@ -182,7 +182,8 @@ export function hasSchedule({ events }: PackageManifest): boolean {
 export function needsFormat8(
   { settings, app, tree, image, hasTemplates, generatedSecrets, parts }: PackageManifest,
 ): boolean {
-  if (parts !== undefined || hasTemplates || generatedSecrets !== undefined) return true;
+  if (parts !== undefined || hasTemplates) return true;
+  if (generatedSecrets !== undefined && settings?.["cell.data.backup"] !== undefined) return true;
   if (app?.prefixed.length || tree?.declared !== undefined || image !== undefined) return true;
   if (/true/i.test(String(settings?.["cell.data.open_files"]))) return true;
   if (settings?.["cell.ports"] !== undefined) return true;
