@@ -1,5 +1,6 @@
 import { nameList, SECOND } from "../../lib/base/mod.ts";
 import type { PublicNodeStatus, TcpPortState } from "../../lib/service/agent_api/mod.ts";
+import { ignoreOlderServer } from "../../lib/service/agent_client/mod.ts";
 import { GO_PUBLIC, PublicNodes } from "../domains/public_nodes.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
@@ -7,7 +8,10 @@ import { warn } from "../terminal/warn.ts";
 /** The maximum wait for the public nodes to hear of a port and open it. That usually takes a second or two. */
 const OPEN_MS_MAX = 10 * SECOND;
 
-/** Waits until the public nodes have tried to open a service's `[cell.ports]`, and prints the results. */
+/**
+ * Waits until the public nodes have tried to open a service's `[cell.ports]`, and prints the results. A port that another
+ * program has freed is tried again.
+ */
 export async function sayPortAddresses(service: string, ports: readonly number[]): Promise<void> {
   if (ports.length === 0) return;
   await using nodes = await PublicNodes.connect();
@@ -19,6 +23,13 @@ export async function sayPortAddresses(service: string, ports: readonly number[]
   const stateAt = ({ gateway }: PublicNodeStatus, port: number): TcpPortState | undefined =>
     gateway.tcpPorts?.find((one) => one.port === port && one.service === service);
   await nodes.until((status) => !status.gateway.tcpPorts || ports.every((port) => stateAt(status, port)), OPEN_MS_MAX);
+  for (const { agent, status } of nodes.nodes) {
+    for (const port of ports) {
+      const before = stateAt(status, port)?.problem;
+      if (!before || !await agent.retryPort(port).catch(ignoreOlderServer)) continue;
+      await nodes.until((now) => now.node !== status.node || stateAt(now, port)?.problem !== before, OPEN_MS_MAX);
+    }
+  }
   for (const { status } of nodes.nodes) {
     const unknown = status.gateway.tcpPorts === undefined
       ? "that node runs a cell that is too old for [cell.ports]. Upgrade it"

@@ -54,8 +54,8 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
   for (const { built } of releasesIn(planned.steps)) {
     sayNextRuns(built.service, built.events);
     await saySiteAddresses(agent, built.service, false);
-    await sayPortAddresses(built.service, publicPortsOf(built.config));
   }
+  for (const { built } of planned.services) await sayPortAddresses(built.service, publicPortsOf(built.config));
 }
 
 /** Executes a plan and prints its events. Ctrl-C during a roll-out prints `onInterrupt` before it ends the command. */

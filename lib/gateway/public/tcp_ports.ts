@@ -4,7 +4,7 @@ import type { PortRoute, TcpPortState } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { openService } from "../../service/mod.ts";
 import { type BusyClient, type Gateway, type ListenerGroup, lowPortProblem } from "../context/mod.ts";
-import { TcpPort } from "../port/mod.ts";
+import { forgetHolder, isOthersPort, recordHolder, TcpPort } from "../port/mod.ts";
 import { wantedListeners } from "../settings/mod.ts";
 import { ClientRates } from "./client_rates.ts";
 
@@ -12,6 +12,8 @@ import { ClientRates } from "./client_rates.ts";
 const RETRY_MS = 2 * SECOND;
 /** The maximum number of log lines a minute about the connections of one port. */
 const LOG_LINES_MAX = 10;
+const OTHERS_PORT =
+  "it is in use by another program, or was. Choose another one in [cell.ports], or free it and deploy again";
 
 /** Keeps the ports of `[cell.ports]` open, as the agent lists them. While no agent answers, the last list stays. */
 export class TcpPorts implements ListenerGroup {
@@ -72,6 +74,7 @@ export class TcpPorts implements ListenerGroup {
       if (routes.some((route) => route.port === port && route.service === service)) continue;
       this.#open.delete(port);
       await listener.close(Promise.resolve());
+      this.#tryToWrite(() => forgetHolder(port));
       log(`TCP port ${port} no longer leads to ${service}`);
     }
     const states: TcpPortState[] = [];
@@ -95,6 +98,7 @@ export class TcpPorts implements ListenerGroup {
     ) {
       return "it is in use by Cell itself. Choose another one in [cell.ports]";
     }
+    if (isOthersPort(port)) return OTHERS_PORT;
     const quota = new LineQuota(LOG_LINES_MAX, MINUTE);
     try {
       const listener = await TcpPort.open({ host: settings.publicHttps.host, port }, {
@@ -105,10 +109,22 @@ export class TcpPorts implements ListenerGroup {
         },
       });
       this.#open.set(port, { service, listener });
+      this.#tryToWrite(() => recordHolder(port, true));
       return null;
     } catch (error) {
+      this.#tryToWrite(() => recordHolder(port, false));
+      if (isOthersPort(port)) return OTHERS_PORT;
       if (errorCode(error) !== "EADDRINUSE") return lowPortProblem(port, error) ?? toCellError(error).message;
-      return "it is in use by another program. Choose another one in [cell.ports], or the gateway takes it as soon as it is free";
+      return "it is in use by another process. The gateway keeps trying";
+    }
+  }
+
+  /** Logs a failure of `write`, because a full disk must not close the ports. */
+  #tryToWrite(write: () => void): void {
+    try {
+      write();
+    } catch (error) {
+      this.gateway.log(`warn: recording the holder of a TCP port: ${toCellError(error).message}`);
     }
   }
 }

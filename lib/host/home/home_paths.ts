@@ -132,6 +132,11 @@ export function errorPageFile(service: string): string {
   return join(home(), "error-pages", `${service}.html`);
 }
 
+/** The file that says whether a port of `[cell.ports]` is Cell's or another program's. Its folder may not exist. */
+export function portHolderFile(port: number): string {
+  return join(home(), "ports", String(port));
+}
+
 /** The folder that describes this node's copies of services' data. It need not exist. */
 export function copiesFolder(): string {
   return join(home(), "copies");

@@ -76,6 +76,7 @@ export {
   notifyFile,
   ownAuthorFile,
   packagesDirectory,
+  portHolderFile,
   recordsFile,
   registryDirectory,
   runDirectory,

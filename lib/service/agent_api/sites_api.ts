@@ -44,6 +44,8 @@ export interface SitesApi {
   sites(): Promise<HttpSite[]>; // @remote @idempotent
   /** Lists the ports of `[cell.ports]` in the whole cluster, as far as this node knows them, in ascending order. */
   publicPorts(): Promise<PortRoute[]>; // @remote @idempotent
+  /** Lets this node's gateway take a port that another program had. Returns false unless it is such a port, and free now. */
+  retryPort(port: number): Promise<boolean>; // @remote
   /**
    * Returns why this machine does not meet a package's requirements, as a phrase that follows the node's name; null if
    * it does. A required program is also searched on the `PATH` that `service` has here.

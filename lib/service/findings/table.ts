@@ -172,8 +172,8 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     isPerNode: true,
-    meaning: "The gateway cannot open a port of `[cell.ports]`, and keeps trying.",
-    advice: "Free the port on that node, or choose another one.",
+    meaning: "The gateway cannot open a port of `[cell.ports]`.",
+    advice: "Free the port on that node and deploy again, or choose another one.",
   },
   "listener-closed": {
     group: "node",

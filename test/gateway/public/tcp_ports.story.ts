@@ -94,7 +94,7 @@ test("restarts of the agent and the gateway refuse no visitor, and let a connect
   expect([await answer, await visit()]).toEqual(["hello YOU", "hello YOU"]);
 });
 
-test("a port that is in use is named, and opens when it is free", async () => {
+test("a port that is in use is named, and opens when a deploy finds it free", async () => {
   {
     using _squatter = Bun.listen({ hostname: "127.0.0.1", port: OTHER, socket: { data() {} } });
     expect((await deploy("git", `${TABLE}${OTHER} = ${OWN}`)).stderr).toContain(
@@ -102,7 +102,8 @@ test("a port that is in use is named, and opens when it is free", async () => {
     );
     expect((await node.cell(["health", "--json"])).stdout).toContain(`TCP port ${OTHER} of git is closed`);
   }
-  await until(async () => await visit(OTHER) === "hello YOU", "the port to open");
+  expect((await deploy("git", `${TABLE}${OTHER} = ${OWN}`)).stderr).toContain(`${OTHER} of vps is open`);
+  expect(await visit(OTHER)).toBe("hello YOU");
 });
 
 test("a release without the table closes the port, and a rollback opens it again", async () => {

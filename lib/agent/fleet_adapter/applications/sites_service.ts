@@ -66,6 +66,10 @@ export class SitesService implements SitesApi, ClusterSites {
     return this.local.sites.owners().ports();
   }
 
+  async retryPort(port: number): Promise<boolean> {
+    return (await import("../../../gateway/port/mod.ts")).retryPort(port);
+  }
+
   async unfitFor(conditions: string[], service?: string): Promise<string | null> {
     const problem = conditions.includes(IMAGES_CONDITION) ? imageProblem() : undefined;
     if (problem !== undefined) return `cannot run images: ${problem}`;
