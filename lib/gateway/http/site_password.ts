@@ -1,9 +1,8 @@
 /** The gateway's part of `[cell.http] password`. The site's workers compare it: see `lib/service/http`. */
 import { PASSWORD_CHALLENGE, type RequestHead, withProof } from "../../service/proxy_protocol/mod.ts";
-import { type HttpProxy, type SiteRequest, statusResponse } from "../proxy/mod.ts";
+import { type HttpProxy, makePrivate, type SiteRequest, statusResponse } from "../proxy/mod.ts";
 
 const BASIC = /^basic +([a-z0-9+/]+=*)$/i;
-const FOR_SHARED_CACHES = /^(?:public|private|s-maxage=.*|)$/i;
 /** A release without a password passes a check to its program, which answers like this or below 400. */
 const NO_SUCH_PAGE = [404, 405];
 
@@ -29,13 +28,7 @@ export async function answerWithPassword(
   if (checked && checked.status >= 400 && !NO_SUCH_PAGE.includes(checked.status)) return checked;
   await checked?.body?.cancel();
   const response = await answer(withProof(head, `visit ${credentials}`));
-  if (response !== undefined) keepFromSharedCaches(response.headers);
+  // A cache in front of the gateway would give a public response, such as a hashed asset, to everybody.
+  if (response !== undefined) makePrivate(response.headers);
   return response;
-}
-
-/** A cache in front of the gateway would give a public response, such as a hashed asset, to everybody. */
-function keepFromSharedCaches(headers: Headers): void {
-  const directives = (headers.get("cache-control") ?? "").split(",").map((one) => one.trim());
-  if (directives.includes("no-store")) return;
-  headers.set("cache-control", ["private", ...directives.filter((one) => !FOR_SHARED_CACHES.test(one))].join(", "));
 }

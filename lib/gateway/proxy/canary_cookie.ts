@@ -35,7 +35,7 @@ export function setCookie(service: string, { overlap, lot, tag }: CanaryCookie, 
   makePrivate(headers);
 }
 
-/** Keeps a response out of shared caches, which would give one visitor's release to all. */
+/** Keeps a response out of shared caches, which would give one visitor's response to all. */
 export function makePrivate(headers: Headers): void {
   const kept = (headers.get("cache-control") ?? "").split(",").map((directive) => directive.trim())
     .filter((directive) => !/^(?:public|private|s-maxage=.*|)$/i.test(directive));

@@ -25,6 +25,7 @@
  * **Nothing is buffered without a bound.** A body moves at the pace of its slower end. The requests in flight, and the
  * responses that wait for their client, each have a limit.
  */
+export { makePrivate } from "./canary_cookie.ts";
 export { redirectResponse, statusResponse } from "./client_response.ts";
 export { FIRST_HEADERS_SECONDS, HttpProxy, IDLE_SECONDS, RETRY_AFTER, type SiteRequest } from "./http_proxy.ts";
 export { ClientWaits, heldBytesOf } from "./client_waits.ts";
