@@ -4,6 +4,7 @@ import type { ListenAddress } from "../../host/home/mod.ts";
 import { HTTP_STATUS } from "../http_mapping/mod.ts";
 import type { Gateway, Listener } from "../context/mod.ts";
 import { assertObserves, type Grant } from "../access/mod.ts";
+import { FIRST_HEADERS_SECONDS } from "../proxy/mod.ts";
 import { BlockingQueries, type Indexed } from "./blocking_queries.ts";
 import { answererOf, SelectedListing } from "./consul_responses.ts";
 import { readConsulQuery } from "./consul_query.ts";
@@ -25,6 +26,7 @@ export function listenConsul(address: ListenAddress, gateway: Gateway, listing: 
   const queries = new BlockingQueries(listing.changed, gateway.stopping, heldMax());
 
   const answer = async (request: Request, server: Bun.Server<unknown>): Promise<Response> => {
+    server.timeout(request, IDLE_SECONDS);
     const grant = gate.admit(request, server);
     assertObserves(grant);
     if (gate.serviceInHost(request) !== undefined) {
@@ -61,7 +63,7 @@ export function listenConsul(address: ListenAddress, gateway: Gateway, listing: 
     port: address.port,
     development: false,
     reusePort: false,
-    idleTimeout: IDLE_SECONDS,
+    idleTimeout: FIRST_HEADERS_SECONDS,
     maxRequestBodySize: BODY_BYTES_MAX,
     fetch: (request, server) => answer(request, server).catch(plainError),
   });

@@ -7,6 +7,8 @@ export const DOWNLOADS_MAX = 256;
 export const ADDRESS_DOWNLOADS_MAX = 32;
 /** The idle timeout after which a peer that reads nothing is disconnected. */
 const IDLE_SECONDS = 30;
+/** The time for the headers of a connection's first request, which the runtime rounds up to 12 s. */
+const FIRST_HEADERS_SECONDS = 10;
 
 /** The options of the HTTP server that offers packages and histories to peers. */
 export interface ItemServerOptions {
@@ -47,10 +49,13 @@ export function startItemServer({ host, port, log }: ItemServerOptions): ItemSer
     const server = Bun.serve({
       hostname: host,
       port,
-      idleTimeout: IDLE_SECONDS,
+      idleTimeout: FIRST_HEADERS_SECONDS,
       development: false,
       maxRequestBodySize: 1,
-      fetch: (request, self) => answer(request, self.requestIP(request)?.address ?? ""),
+      fetch(request, self) {
+        self.timeout(request, IDLE_SECONDS);
+        return answer(request, self.requestIP(request)?.address ?? "");
+      },
     });
     return { port: server.port!, [Symbol.asyncDispose]: () => server.stop(true) };
   } catch (error) {
