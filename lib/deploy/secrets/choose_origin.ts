@@ -68,7 +68,11 @@ function backupDoubt(name: string, { service, backup }: ServiceFacts): string | 
 function existingData({ service, state, filesOn, backup }: ServiceFacts): string | undefined {
   if (state === "shared") return `${service} is shared with production, and has production's value`;
   const rest = "which may depend on an earlier value";
-  if (filesOn.length > 0) return `${service} has files in data/${service} on ${nameList(filesOn)}, ${rest}. To start it empty, move them away`;
+  if (filesOn.length > 0) {
+    return `${service} has files in data/${service} on ${
+      nameList(filesOn)
+    }, ${rest}. To start it empty, move them away`;
+  }
   return backup?.state === "read" ? `${service} has a backup without it, ${rest}` : undefined;
 }
 

@@ -36,7 +36,12 @@ export async function planSecrets(
   }));
   // A service that has left the folder may only have been renamed.
   const left = deployedMembers(members).filter((service) => !configs.has(service))
-    .map((service): SecretHolder => ({ service, names: [...scope.names.generatedSecrets ?? []], env: {}, backup: null }));
+    .map((service): SecretHolder => ({
+      service,
+      names: [...scope.names.generatedSecrets ?? []],
+      env: {},
+      backup: null,
+    }));
   const found = await unlessTooOld(agent.findSecrets([...own, ...left]));
   if (found === undefined) throw tooOldFor((await agent.status()).node, "generated secrets");
   const held = new Map(found.held.map((secret) => [secret.name, secret]));
@@ -66,7 +71,9 @@ export async function planSecrets(
     services: own.filter((one) => lacksOf(one).includes(name)).map(({ service }) => service),
   }));
   const refusals = choices.flatMap(({ name, origin, services }) =>
-    origin.kind === "refused" ? [refusalText(name, origin.why, held.has(name) ? services : services.slice(0, 1), on)] : []
+    origin.kind === "refused"
+      ? [refusalText(name, origin.why, held.has(name) ? services : services.slice(0, 1), on)]
+      : []
   );
   if (refusals.length > 0) throw new CellError("FAILED_PRECONDITION", [...refusals, "Nothing was changed"].join("\n"));
   for (const { name, origin, services } of choices) {

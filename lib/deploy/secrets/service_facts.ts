@@ -31,7 +31,11 @@ export async function serviceFacts(
   }));
 }
 
-async function stateOf(agent: AgentClient, service: string, members: readonly AppMember[]): Promise<ServiceFacts["state"]> {
+async function stateOf(
+  agent: AgentClient,
+  service: string,
+  members: readonly AppMember[],
+): Promise<ServiceFacts["state"]> {
   if ((await findKept(agent, service))?.releases.length) return "deployed";
   const byHand = await findByHand(agent, service);
   if (byHand !== undefined) return byHand.node === undefined ? "deployed" : "elsewhere";
@@ -45,7 +49,9 @@ async function backupOf(agent: AgentClient, holder: SecretHolder): Promise<Servi
   if (!isAbsolute(holder.backup) || here?.state === "read" || here?.state === "unreadable") return here;
   const others = answeringMembers(await agent.members()).filter(({ isSelf }) => !isSelf);
   const answers = await askNodes(others, (node) => node.findSecrets([{ ...holder, env: {} }]), ANSWER_MS_MAX);
-  const there = answers.flatMap(({ member, value }) => value?.backups.map((one) => ({ ...one, node: member.name })) ?? [])
+  const there = answers.flatMap(({ member, value }) =>
+    value?.backups.map((one) => ({ ...one, node: member.name })) ?? []
+  )
     .filter(({ state }) => state !== "missing");
   return there.find(({ state }) => state !== "empty") ?? there[0] ?? here;
 }
