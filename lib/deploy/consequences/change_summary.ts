@@ -114,7 +114,7 @@ export function changedNames(
     .map((name) => name === "*" ? "those that this node cannot read" : name);
 }
 
-/** Returns the warnings for a rollback: those of a deploy with these changes, and one for the loss of a backup. */
+/** Returns the warnings for a rollback: those of a deploy with these changes, and those about its backup and ports. */
 export function lossWarnings(
   { service, changes, turnsOff = [] }: DeployPreview,
   role: RoleEntry | undefined,
@@ -124,6 +124,7 @@ export function lossWarnings(
   return [
     ...warningsOf(service, withOptionNames(changes, role, turnsOff), why),
     ...backupWarnings(service, changes),
+    ...portWarnings(service, changes),
     ...lost.map(({ flags, loss }) => `the earlier release has no ${flags}, so this rollback may ${loss}`),
   ];
 }
@@ -136,6 +137,18 @@ function backupWarnings(service: string, changes: readonly SettingChange[]): str
     `${service} will no longer back up to ${before}, because the earlier release names ${after ?? "no backup"}. ` +
     "To continue that backup, deploy the earlier code with the newer [cell.data]",
   ];
+}
+
+/** Returns warnings for the lines of `[cell.ports]` that a rollback adds or removes. */
+function portWarnings(service: string, changes: readonly SettingChange[]): string[] {
+  const change = changes.find(({ key }) => key === "ports");
+  const [before, after] = [new Set(change?.before?.split(", ")), new Set(change?.after?.split(", "))];
+  const [opened, closed] = [[...after.difference(before)], [...before.difference(after)]];
+  return [
+    opened.length > 0 && `${service} opens these TCP ports to the internet again: ${opened.join(", ")}`,
+    closed.length > 0 && !hasUnknown(changes) &&
+    `${service} loses these public TCP ports, because the earlier release lacks them: ${closed.join(", ")}`,
+  ].filter((line) => line !== false);
 }
 
 function hasUnknown(changes: readonly SettingChange[]): boolean {

@@ -54,8 +54,6 @@ export async function beginRollback(
   if (earlier !== undefined && answer.action !== "unchanged") {
     answer.warnings.push(...await rollbackWarnings(agent, service, earlier.package, parties));
   }
-  const ports = preview?.changes.find(({ key }) => key === "ports")?.after;
-  if (ports) report(context, "opens-port", service, `${service} opens these TCP ports to the internet again: ${ports}`);
   const changesHosts = preview?.changes.some(({ key }) => key === "http.hosts" || key === "http.redirect_from") ??
     false;
   if (before.copies === undefined || answer.action === "unchanged") {
