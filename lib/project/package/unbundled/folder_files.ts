@@ -30,6 +30,7 @@ export function listFolder(root: string, staysOut: PathFilter): FolderListing {
   const walk = (folder: string): void => {
     const entries = readdirSync(folder, { withFileTypes: true })
       .filter((entry) => !PRIVATE_NAME.test(entry.name) && !isJournal(join(folder, entry.name)))
+      .filter((entry) => !(entry.isFile() && isBackupKey(join(folder, entry.name))))
       .filter((entry) => !staysOut(join(folder, entry.name), entry.isDirectory()));
     if (folder !== root && entries.every(({ name }) => PLACEHOLDER.test(name))) {
       return void listing.emptyFolders.push(folder);
@@ -49,6 +50,11 @@ export function listFolder(root: string, staysOut: PathFilter): FolderListing {
   };
   walk(root);
   return listing;
+}
+
+/** Whether this is the file that a deploy tells the user to make. A site that serves its folder would publish it. */
+function isBackupKey(file: string): boolean {
+  return basename(file) === "backup.key" && /^[0-9a-f]{48}\s*$/.test(textIfReadable(file) ?? "");
 }
 
 /**

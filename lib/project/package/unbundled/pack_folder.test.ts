@@ -74,6 +74,13 @@ test("a program's folder is packed without its secrets and what git ignores", as
   expect(Object.keys(opened.schema.methods)).toContain(PROXY_METHODS.get);
 });
 
+test("the key of a backup is left out, but not a program's own file of that name", async () => {
+  await using place = new TestHome();
+  const files = { "cell.toml": PROGRAM, "app.py": "", "backup.key": `${"a1".repeat(24)}\n`, "tls/backup.key": "PEM" };
+  const { sha256 } = await buildPackage(write(place, files));
+  expect(namesIn(await openPackage(sha256))).toEqual(["app.py", "tls/backup.key"]);
+});
+
 test("the command's own file is packed although git ignores it, and a missing one is refused", async () => {
   await using place = new TestHome();
   const folder = write(place, { "cell.toml": '[cell]\ncommand = ["./server"]', "../.gitignore": "server" });
