@@ -160,9 +160,18 @@ test("the names of .env become secrets, and its values go nowhere", () => {
   expect(text).not.toContain("s3cret");
 });
 
+test("the printed commands do not let .env override NODE_ENV", () => {
+  imported({ "package.json": {}, "index.js": LISTEN, ".env": "KEY=1\nNODE_ENV=development" });
+  expect(proposeImport(project).todos[0]!.lines).toEqual([
+    "cell secret set my-shop --env-file .env --new",
+    "cell secret rm my-shop NODE_ENV",
+  ]);
+});
+
 test("an import can be repeated, and writes nothing if a file differs or cannot be written", () => {
   expect(imported({ Procfile: "web: a" })).toBe(imported({}));
   expect(() => imported({ Procfile: "jobs: b\nweb: c" })).toThrow("already exist in cells/web/cell.toml");
+  expect(() => imported({})).toThrow("remove those files");
   symlinkSync("nowhere", join(project.path, "cells/mail"));
   expect(() => imported({ Procfile: "web: a\njobs: b\nmail: c" })).toThrow("cells/mail");
   expect(project.list("cells")).toEqual(["mail", "web"]);

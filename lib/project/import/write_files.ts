@@ -34,7 +34,7 @@ export function writeFiles(project: ProjectFolder, files: readonly PlannedFile[]
     throw new CellError(
       "ALREADY_EXISTS",
       `importing ${project.path}: other settings already exist in ${differing.join(", ")}, so nothing was written. ` +
-        "To compare them: cell import --dry-run",
+        "To replace them, remove those files and import again. To compare them: cell import --dry-run",
     );
   }
   const created: string[] = [];

@@ -54,7 +54,7 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
     ...when(envFile !== undefined, {
       text:
         `A deploy does not read ${envFile}. Check that its values suit the server, and set them with the deploy's --remote:`,
-      lines: [`cell secret set ${name} --env-file ${envFile} --new`],
+      lines: envFile === undefined ? [] : secretCommands(project, recipe, name, envFile),
       isEssential: true,
     }),
     ...when(
@@ -85,6 +85,16 @@ function shown(command: Command): string {
 
 function optional(text: string, line: string): Todo {
   return { text, lines: [line], isEssential: false };
+}
+
+/** The commands that make a file's variables secrets. A secret NODE_ENV would override that of the recipe. */
+function secretCommands(project: ProjectFolder, { env = {} }: Recipe, service: string, file: string): string[] {
+  const variables = parseEnvironment([], project.text(file), file);
+  const isForLaptop = "NODE_ENV" in env && (variables["NODE_ENV"] ?? "production") !== "production";
+  return [
+    `cell secret set ${service} --env-file ${file} --new`,
+    ...when(isForLaptop, `cell secret rm ${service} NODE_ENV`),
+  ];
 }
 
 /** The variables of a file that have a value, and that neither Cell, the recipe nor the build provides. */
