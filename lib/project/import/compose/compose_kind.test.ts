@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { withSecrets } from "../../../base/mod.ts";
 import { eachInFolder } from "../../../base/testing/mod.ts";
 import { parseToml } from "../../../host/toml/mod.ts";
 import { ProjectFolder } from "../project_folder.ts";
@@ -263,4 +264,24 @@ services: { a: { image: a, environment: { <<: *a, SERVICE_URL_A_81: $SERVICE_URL
 test("the time zone's file does not become a folder", () => {
   const { tables } = imported({ "c.yml": 'services: { a: { image: a, volumes: ["zone:/etc/localtime:ro"] } }' });
   expect(tables["a"]).toEqual({ image: "a" });
+});
+
+test.each([
+  `command: [sh, -c, "printf '%s|' $A_KEY 'a $A_KEY' \\"it's $A_KEY\\""]`,
+  `command: ["printf '%s|' $A_KEY 'a $A_KEY' \\"it's $A_KEY\\""], entrypoint: /bin/sh -u -ec`,
+])("a shell does not interpret a secret in its script: %s", (keys) => {
+  const { tables } = imported({ "c.yml": `services: { a: { image: a, ${keys} } }`, ".env": "A_KEY=hidden" });
+  const { entrypoint = [], command } = tables["a"] as { entrypoint?: string[]; command: string[] };
+  const env = { A_KEY: `two  words $b'"` };
+  const { stdout } = Bun.spawnSync([...entrypoint, ...command].map((word) => withSecrets(word, env)), { env });
+  expect(String(stdout)).toBe(`${env.A_KEY}|a ${env.A_KEY}|it's ${env.A_KEY}|`);
+});
+
+test("a secret in a script whose quotes are unclear is named", () => {
+  const { tables, todos } = imported({
+    "c.yml": `services: { a: { image: a, command: [sh, -c, "cat <<'E'\\n$A_KEY\\nE"] } }`,
+    ".env": "A_KEY=hidden",
+  });
+  expect(tables["a"]).toMatchObject({ command: ["sh", "-c", "cat <<'E'\n{secret:A_KEY}\nE"] });
+  expect(todos).toContain("a shell interprets the value of A_KEY");
 });

@@ -134,8 +134,8 @@ export class Passwords {
   }
 
   /** Replaces the marks in a text. */
-  replace(text: string, by: (password: Password) => string): string {
-    return text.replace(MARK, (_, index) => by(this.all[Number(index)]!));
+  replace(text: string, by: (password: Password, offset: number) => string): string {
+    return text.replace(MARK, (_, index, offset) => by(this.all[Number(index)]!, offset));
   }
 
   #isPassword(name: string, value: string | undefined): boolean {

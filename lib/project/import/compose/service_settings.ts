@@ -3,6 +3,7 @@ import type { ValueType } from "../../../host/toml/mod.ts";
 import { parseImageReference } from "../../../image/format/mod.ts";
 import { CELL_KEYS } from "../../package/mod.ts";
 import { type Setting, setting, type SettingValue } from "../proposal.ts";
+import { commandWithSecrets } from "./command_secrets.ts";
 import type { Connections } from "./connections.ts";
 import type { Context } from "./context.ts";
 import { SITE_VARIABLE, UNCHOSEN_DOMAIN } from "./coolify.ts";
@@ -73,7 +74,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
     ),
     ...imageSettings(context, service, builder),
     ...[...commands].filter(([key, words]) => words.length > 0 || key === "entrypoint").flatMap(([key, words]) =>
-      checked(rows[key], key, words.map(withSecrets))
+      checked(rows[key], key, commandWithSecrets(context, service, key, words, names))
     ),
     ...checked(image.user, "user"),
     ...checked(image.workdir, "working_dir"),

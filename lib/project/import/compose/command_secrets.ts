@@ -1,0 +1,43 @@
+/** Writes the secrets into a command. A shell's script reads them from variables, so that it does not interpret them. */
+import type { Context } from "./context.ts";
+import type { Secrets } from "./secrets.ts";
+import type { Service } from "./service.ts";
+
+/** Matches the words before a shell's script. */
+const SHELL_CALL = /(?:^|[ /])(?:ba|da|a|z)?sh(?: -[\w-]+| pipefail)* -[a-z]*c[a-z]*(?: -[a-z-]+)*$/;
+/** Matches the syntax that has other rules for quotes: here-documents, substitutions, comments and escapes. */
+const OTHER_QUOTING = /<<|\$[('"]|`|#.*['"]|[\\$]$/;
+/** Matches a script up to its first quote that is not closed. */
+const CLOSED_PART = /^(?:[^\\'"]|\\.|'[^']*'|"(?:[^\\"]|\\.)*")*/s;
+
+/** Returns the words of a service's command `key`, with secrets in place of the marks of passwords. */
+export function commandWithSecrets(
+  { passwords, notes }: Context,
+  service: Service,
+  key: string,
+  words: readonly string[],
+  names: Secrets["names"],
+): string[] {
+  const entrypoint = key === "command" ? service.commands.get("entrypoint") ?? [] : [];
+  return words.map((word, index) =>
+    passwords.replace(word, (password, offset) => {
+      const name = names.get(password);
+      if (name === undefined) return "";
+      if (SHELL_CALL.test([...entrypoint, ...words.slice(0, index)].join(" "))) {
+        const before = word.slice(0, offset);
+        if (!OTHER_QUOTING.test(before)) return variableAfter(before, name);
+        notes.mention(
+          service.entry.get(key).at,
+          `${service.name}: a shell interprets the value of ${name} in ${key}. Give it only letters and digits`,
+        );
+      }
+      return `{secret:${name}}`;
+    })
+  );
+}
+
+/** Quotes a variable for its place in a script. The `?` ends the script if the image's entrypoint has removed it. */
+function variableAfter(script: string, name: string): string {
+  const openQuote = script.replace(CLOSED_PART, "").charAt(0);
+  return openQuote === '"' ? `\${${name}?}` : `${openQuote}"\${${name}?}"${openQuote}`;
+}
