@@ -156,6 +156,7 @@ export { minorityWarning, NOT_REACHABLE, ONLY_IF_GONE, type Reach, takeoverAdvic
 export {
   addressPrefix,
   filledTemplates,
+  isHiddenFromTemplates,
   namesInTemplate,
   plainVariables,
   templateIn,

@@ -36,6 +36,11 @@ export function namesInTemplate(template: string): string[] {
   });
 }
 
+/** Whether Cell sets or withholds a variable, differently for instances and for tasks. */
+export function isHiddenFromTemplates(name: string): boolean {
+  return /^(?:HOST$|PORT$|CELL_)/.test(name);
+}
+
 /** Returns the start of the names NAME_HOST and NAME_PORT for a service in `uses`. */
 export function addressPrefix(used: string): string {
   return `${used.toUpperCase().replaceAll("-", "_")}_`;

@@ -1,4 +1,4 @@
-import { addressPrefix, namesInTemplate, templateIn } from "../../../base/mod.ts";
+import { addressPrefix, isHiddenFromTemplates, namesInTemplate, templateIn } from "../../../base/mod.ts";
 import type { KeyReader } from "../../../host/toml/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 
@@ -6,8 +6,6 @@ import { CELL_KEYS } from "./cell_keys.ts";
 const READ_EARLY = /^(?:PATH$|CELL_)/;
 /** Matches the variables from which the agent reads the bucket of a backup. */
 const OF_BACKUP = /^(?:AWS|S3)_(?:ACCESS_KEY_ID|SECRET_ACCESS_KEY|SESSION_TOKEN|(?:DEFAULT_)?REGION|ENDPOINT\w*)$/;
-/** Matches the variables that Cell sets or withholds, differently for instances and for tasks. */
-const UNAVAILABLE = /^(?:HOST$|PORT$|CELL_)/;
 
 /**
  * Returns the secrets that the templates of `[cell.env]` need: each name that is neither a variable nor an address of
@@ -28,7 +26,7 @@ export function templateSecrets(reader: KeyReader, env: Readonly<Record<string, 
     const names = namesInTemplate(template).filter((name) => !addresses.includes(name));
     for (const name of names) {
       if (name === variable) throw refused(`it refers to itself. To require the secret, write secrets = ["${name}"]`);
-      if (Object.hasOwn(env, name) ? templateIn(env[name]) !== undefined : UNAVAILABLE.test(name)) {
+      if (Object.hasOwn(env, name) ? templateIn(env[name]) !== undefined : isHiddenFromTemplates(name)) {
         throw refused(`a template takes secrets, plain variables and the addresses of uses, and ${name} is none`);
       }
     }

@@ -1,4 +1,4 @@
-import { CellError, MIB } from "../../../base/mod.ts";
+import { CellError, isHiddenFromTemplates, MIB } from "../../../base/mod.ts";
 import { curlyQuotesTaken, inCurlyQuotes } from "./curly_quotes.ts";
 
 /** The maximum length of an environment file. */
@@ -67,10 +67,11 @@ class EnvFileParser {
   #warnOfReference(name: string, start: number): void {
     const written = this.text.slice(this.text.indexOf("=", start) + 1, this.#offset).trimStart();
     if (written.startsWith("'") || (written.startsWith('"') && !/(?<!\\)\$\{/.test(written))) return;
-    this.warn(
-      `${this.#placeOf(start)}: the value of ${name} has a \${, which stays as it is. To have it filled in, ` +
-        `remove the line, and write ${name} = { template = "..." } below [cell.env]`,
-    );
+    const hidden = written.match(/(?<=\$\{)\w+/g)?.find(isHiddenFromTemplates);
+    const advice = hidden === undefined
+      ? `To have it filled in, remove the line, and write ${name} = { template = "..." } below [cell.env]`
+      : `A template cannot have ${hidden} either. Write the value out, or have the program read ${hidden}`;
+    this.warn(`${this.#placeOf(start)}: the value of ${name} has a \${, which stays as it is. ${advice}`);
   }
 
   #assignment(line: string): [name: string, value: string] {

@@ -149,3 +149,13 @@ test("a reference in a file stays, with a warning unless it is written as a lite
   expect(warnings.map((line) => line.split(" has ")[0])).toEqual([".env:1: the value of A", ".env:2: the value of B"]);
   expect(warnings.join()).not.toContain("hush");
 });
+
+test.each([
+  ["${DB_PORT}", "{ template ="],
+  ["http://localhost:${PORT}", "A template cannot have PORT"],
+  ["${A}${HOST:-a}", "A template cannot have HOST"],
+])("a template is recommended only where it works: %s", (value, advice) => {
+  const warnings: string[] = [];
+  parseEnvironment([], `URL=${value}`, ".env", (line) => warnings.push(line));
+  expect(warnings).toEqual([expect.stringContaining(advice)]);
+});
