@@ -214,6 +214,7 @@ export class FleetWiring {
     return workerVariables(service, release, {
       open: (name, settings) => this.artifacts.manager.settings.open(name, settings),
       fenceOf: (name) => this.leases.fenceOf(name),
+      packagesOf: (name) => this.fleet.desiredState(name)?.code.releases.map((one) => one.package) ?? [],
     });
   }
 

@@ -14,6 +14,8 @@ import type { ReleaseCode } from "../../state/mod.ts";
 export interface KeptSources {
   open(service: string, settings: string): Variables;
   fenceOf(service: string): number | undefined;
+  /** The packages of the releases that the cluster remembers. */
+  packagesOf(service: string): string[];
 }
 
 /**
@@ -29,7 +31,8 @@ export function workerVariables(service: string, release: ReleaseCode, sources: 
   };
   const opened = {
     ...ofUser,
-    ...backupKey !== undefined && mayReadBackup(release) && { [BACKUP_KEY_SECRET]: backupKey },
+    ...backupKey !== undefined && mayReadBackup(release, sources.packagesOf(service)) &&
+      { [BACKUP_KEY_SECRET]: backupKey },
     ...origin && { [INSTALLED_VARIABLE]: JSON.stringify(origin) },
     ...kept && { [KEPT_RELEASE_VARIABLE]: String(kept.number) },
     ...canary && { [CANARY_VARIABLE]: [canary.share, ...canary.replaces].join(" ") },
@@ -43,7 +46,11 @@ export function workerVariables(service: string, release: ReleaseCode, sources: 
   return { ...opened, [FENCE_VARIABLE]: String(fence) };
 }
 
-/** A backup with generated secrets has those of other services too. The worker of a damaged package reports the damage. */
-function mayReadBackup(release: ReleaseCode): boolean {
-  return orElse(() => packageManifest(release.package).generatedSecrets === undefined, false);
+/**
+ * A backup with generated secrets has those of other services too, and keeps them after a rollback. The worker of a
+ * damaged package reports the damage, and this node may lack a package of `history`.
+ */
+function mayReadBackup(release: ReleaseCode, history: readonly string[]): boolean {
+  const hasNone = (sha256: string): boolean => packageManifest(sha256).generatedSecrets === undefined;
+  return orElse(() => hasNone(release.package), false) && history.every((one) => orElse(() => hasNone(one), true));
 }

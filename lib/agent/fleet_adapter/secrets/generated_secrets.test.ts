@@ -15,9 +15,16 @@ async function database(place: TestHome, generatedSecrets: string[]): Promise<Re
 
 test("a service does not get the key of a backup that has its application's generated secrets", async () => {
   await using place = new TestHome();
-  const sources = { open: () => ({ CELL_BACKUP_KEY: "key", OWN: "1" }), fenceOf: () => undefined };
-  expect(workerVariables("db", await database(place, ["SESSION"]), sources)).toEqual({ OWN: "1" });
-  expect(workerVariables("db", await database(place, []), sources)).toEqual(sources.open());
+  const sources = {
+    open: () => ({ CELL_BACKUP_KEY: "key", OWN: "1" }),
+    fenceOf: () => undefined,
+    packagesOf: () => ["0".repeat(64)],
+  };
+  const [earlier, later] = [await database(place, []), await database(place, ["SESSION"])];
+  expect(workerVariables("db", later, sources)).toEqual({ OWN: "1" });
+  expect(workerVariables("db", earlier, sources)).toEqual(sources.open());
+  const afterRollback = { ...sources, packagesOf: () => [earlier.package, later.package] };
+  expect(workerVariables("db", earlier, afterRollback)).toEqual({ OWN: "1" });
 });
 
 test("a backup names the generated secrets that its node cannot read", async () => {
