@@ -72,7 +72,7 @@ export function command({ roles }: Program): AnyCommand {
       const { answer } = begun;
       if (begun.meetsNewerData) {
         const { sayIfSchemaChanged } = await import("../data/restore_advice.ts");
-        await sayIfSchemaChanged(service, answer.again ?? answer.release);
+        await sayIfSchemaChanged(service, answer.again ?? answer.release, begun.leavesBackup);
       }
       const up = await showRelease(agent, answer, before.isKept, options);
       if (up === undefined) return;

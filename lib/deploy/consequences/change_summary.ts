@@ -129,10 +129,14 @@ export function lossWarnings(
   ];
 }
 
-/** Returns a warning if a rollback ends the backup or changes its place. It needs the packages of both releases. */
+/** Returns the change that ends a backup or changes its place, if any. It needs the packages of both releases. */
+export function leftBackup(changes: readonly SettingChange[]): SettingChange | undefined {
+  return hasUnknown(changes) ? undefined : changes.find(({ key, before }) => key === "data.backup" && before !== null);
+}
+
 function backupWarnings(service: string, changes: readonly SettingChange[]): string[] {
-  const { before = null, after } = changes.find(({ key }) => key === "data.backup") ?? {};
-  if (before === null || hasUnknown(changes)) return [];
+  const { before, after } = leftBackup(changes) ?? {};
+  if (before === undefined) return [];
   return [
     `${service} will no longer back up to ${before}, because the earlier release names ${after ?? "no backup"}. ` +
     "To continue that backup, deploy the earlier code with the newer [cell.data]",

@@ -2,6 +2,7 @@
 export { warnOfBackup } from "./backup_warning.ts";
 export {
   changedNames,
+  leftBackup,
   lossWarnings,
   mergedChanges,
   NAMED_PREFIXES,

@@ -1,7 +1,7 @@
 import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
 import { type AgentClient, requireKept } from "../../service/agent_client/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
-import { droppedTableWarning, knownParties, lossWarnings, rollbackWarnings } from "../consequences/mod.ts";
+import { droppedTableWarning, knownParties, leftBackup, lossWarnings, rollbackWarnings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { meansCluster } from "./means_cluster.ts";
 import { requireReleases } from "./node_release.ts";
@@ -16,6 +16,8 @@ export interface BegunRollback {
   /** Its warnings include what the service loses. */
   readonly answer: KeepAnswer;
   readonly changesHosts: boolean;
+  /** Whether the replaced release has a backup that the earlier one does not name. */
+  readonly leavesBackup: boolean;
   /** Whether the earlier code goes on with copied data that a later release has written. */
   readonly meetsNewerData: boolean;
 }
@@ -56,11 +58,12 @@ export async function beginRollback(
   }
   const changesHosts = preview?.changes.some(({ key }) => key === "http.hosts" || key === "http.redirect_from") ??
     false;
+  const leavesBackup = preview !== undefined && leftBackup(preview.changes) !== undefined;
   if (before.copies === undefined || answer.action === "unchanged") {
-    return { answer, changesHosts, meetsNewerData: false };
+    return { answer, changesHosts, leavesBackup, meetsNewerData: false };
   }
   report(context, "data-not-rewound", service, `${service}: the data is not rewound`);
   const isCopied = (await agent.kept(service))?.copies !== undefined;
   if (!isCopied) answer.warnings.push(droppedTableWarning(service));
-  return { answer, changesHosts, meetsNewerData: isCopied };
+  return { answer, changesHosts, leavesBackup, meetsNewerData: isCopied };
 }
