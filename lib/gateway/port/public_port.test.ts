@@ -33,7 +33,10 @@ async function certificate(host: string): Promise<ServedCertificate> {
 }
 
 /** A port that answers with `text`, and echoes on WebSockets. */
-async function open(certificates?: ServedCertificate[], { port = 0, text = "hello" } = {}): Promise<PublicPort> {
+async function open(
+  certificates?: ServedCertificate[],
+  { port = 0, text = "hello", firstHeadersMs = 0 } = {},
+): Promise<PublicPort> {
   const opened = await PublicPort.open({ host: HOST, port }, {
     fetch: (request, server) =>
       Promise.resolve(
@@ -44,6 +47,7 @@ async function open(certificates?: ServedCertificate[], { port = 0, text = "hell
     error: () => Response.error(),
     websocket: { message: (socket, message) => void socket.send(message) },
     idleTimeout: 30,
+    firstHeadersMs,
   }, certificates);
   ports.push(opened);
   return opened;
@@ -80,6 +84,23 @@ test("pipelined requests are all answered, also behind a body with a trailer", a
   );
   expect((await socket.toArray()).join("").match(/hello/g)).toHaveLength(3);
 });
+
+test.if(tcpListeners.canShareListeningSockets())(
+  "slow headers end a connection, unless it has brought a request",
+  async () => {
+    const { port } = await open([SHOP], { firstHeadersMs: 500 });
+    const served = await dialTls(port);
+    await ask(served);
+    const slow: Socket = (await dialTls(port)).resume().on("error", () => slow.destroy());
+    for (const socket of [served, slow]) socket.write("GET / HTTP/1.1\r\nHost: a\r\nSlow: ");
+    await until(() => {
+      for (const socket of [served, slow]) socket.write("a");
+      return slow.closed;
+    });
+    served.write("\r\n\r\n");
+    expect(String(await once(served, "data"))).toContain("hello");
+  },
+);
 
 test("a name gets its own certificate, else a wildcard, else none", async () => {
   const opened = await open([]);

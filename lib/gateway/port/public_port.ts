@@ -8,6 +8,7 @@ import {
 } from "../../host/sys/tcp_listeners/mod.ts";
 import type { Listener } from "../../net/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
+import { FirstHeadersLimit } from "./first_headers.ts";
 import { RetiredServers } from "./retired_servers.ts";
 import { SocketHandover } from "./socket_handover.ts";
 
@@ -32,6 +33,8 @@ export interface PortHandlers {
   error(error: unknown): Response;
   readonly websocket: Bun.WebSocketHandler<ClientSocket>;
   readonly idleTimeout: number;
+  /** A shorter limit for the headers of a connection's first request. */
+  readonly firstHeadersMs?: number;
 }
 
 /** The server that gets the new connections. */
@@ -47,6 +50,7 @@ export class PublicPort {
   /** The server that accepts new connections; undefined once the port is closing. */
   #accepting: AcceptingServer | undefined;
   #offer: Listener | undefined;
+  readonly #firstHeaders: FirstHeadersLimit | undefined;
 
   private constructor(
     private readonly address: ListenAddress,
@@ -57,6 +61,9 @@ export class PublicPort {
   ) {
     this.#accepting = this.#accept(address.port, certificates);
     this.port = socket?.port ?? this.#accepting.server.port!;
+    if (socket && handlers.firstHeadersMs) {
+      this.#firstHeaders = new FirstHeadersLimit(this.port, handlers.firstHeadersMs);
+    }
   }
 
   /**
@@ -102,6 +109,7 @@ export class PublicPort {
   /** Leaves new connections to the next gateway, if there is one. Resolves when busy clients have had time to move there. */
   async stopAccepting(): Promise<void> {
     if (this.#accepting === undefined) return;
+    this.#firstHeaders?.[Symbol.dispose]();
     void this.#offer?.close();
     this.socket?.close();
     this.#retire(this.#accepting);
@@ -139,6 +147,7 @@ export class PublicPort {
     return Bun.serve({
       ...this.handlers,
       fetch: async (request, server) => {
+        this.#firstHeaders?.onRequest(server.requestIP(request));
         const response = await this.handlers.fetch(request, server);
         // Ask clients to reconnect while the port is closing. This is safe on HTTP/2, where the runtime omits the
         // header.

@@ -1,4 +1,4 @@
-import { LineQuota, MIB, MINUTE, toCellError } from "../../base/mod.ts";
+import { LineQuota, MIB, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { AccessLogs } from "../../host/logs/mod.ts";
 import { networkOf } from "../../net/tls/mod.ts";
 import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
@@ -80,7 +80,8 @@ export class PublicRequests {
       fetch: (request, server) => this.#answer(request, server, isSecure),
       error: (error) => this.#failure(error),
       websocket: SOCKET_HANDLER,
-      idleTimeout: FIRST_HEADERS_SECONDS,
+      idleTimeout: isSecure ? IDLE_SECONDS : FIRST_HEADERS_SECONDS,
+      ...isSecure && { firstHeadersMs: FIRST_HEADERS_SECONDS * SECOND },
     };
   }
 

@@ -23,6 +23,12 @@ export interface PeerConnection {
   shutDown(): void;
 }
 
+interface TimedConnection extends PeerConnection {
+  readonly peerPort: number;
+  /** The time since data was last sent. */
+  readonly sentMsAgo: number;
+}
+
 /** This process's limit of open files. */
 export function descriptorLimit(): number {
   const limits = new BigUint64Array(2);
@@ -39,20 +45,35 @@ export function isDescriptorFreeBelow(number: number): boolean {
   }, false);
 }
 
-/** The connections at these local ports. It tries every descriptor up to the limit. */
-export function peerConnections(ports: readonly number[]): PeerConnection[] {
+/** The connections at these local ports. By default it tries every descriptor up to the limit. */
+export function peerConnections(
+  ports: readonly number[],
+  descriptors: Iterable<number> = everyDescriptor(),
+): TimedConnection[] {
   const { getsockname, getsockopt, shutdown } = libc();
   const value = Buffer.alloc(INFO.receivedAt + 4);
-  const found: PeerConnection[] = [];
-  for (let fd = descriptorLimit() - 1; fd >= 0; fd--) {
+  const found: TimedConnection[] = [];
+  for (const fd of descriptors) {
     if (getsockname(fd, value, cInt(value.length)) !== 0 || !ports.includes(value.readUInt16BE(PORT_AT))) continue;
     if (getsockopt(fd, INFO.level, INFO.option, value, cInt(value.length)) !== 0) continue;
-    const idleMs = Math.min(value.readUInt32LE(INFO.sentAt), value.readUInt32LE(INFO.receivedAt));
+    const sentMsAgo = value.readUInt32LE(INFO.sentAt);
+    const idleMs = Math.min(sentMsAgo, value.readUInt32LE(INFO.receivedAt));
     // A listener has no peer.
     if (!succeeds(() => systemCall("reading a peer's address", "getpeername", fd, value, cInt(value.length)))) continue;
-    found.push({ network: networkIn(value), idleMs, shutDown: () => void shutdown(fd, SHUT_RDWR) });
+    const peerPort = value.readUInt16BE(PORT_AT);
+    found.push({
+      network: networkIn(value),
+      peerPort,
+      idleMs,
+      sentMsAgo,
+      shutDown: () => void shutdown(fd, SHUT_RDWR),
+    });
   }
   return found;
+}
+
+function* everyDescriptor(): Generator<number> {
+  for (let fd = descriptorLimit() - 1; fd >= 0; fd--) yield fd;
 }
 
 /** `address` is a `sockaddr_in` or a `sockaddr_in6`. */

@@ -3,5 +3,5 @@
  * because only the gateway loads it.
  */
 export { canShareListeningSockets, ListeningSocket, PLACEHOLDER_ADDRESS } from "./listening_socket.ts";
-export { connectionsAt, isStillOpen, type OwnSocket } from "./own_sockets.ts";
+export { connectionsAt, isStillOpen, ownDescriptors, type OwnSocket } from "./own_sockets.ts";
 export { descriptorLimit, isDescriptorFreeBelow, type PeerConnection, peerConnections } from "./descriptor_limit.ts";
