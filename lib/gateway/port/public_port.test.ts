@@ -96,7 +96,7 @@ test.if(tcpListeners.canShareListeningSockets())(
     await until(() => {
       for (const socket of [served, slow]) socket.write("a");
       return slow.closed;
-    });
+    }, "the slow connection to end");
     served.write("\r\n\r\n");
     expect(String(await once(served, "data"))).toContain("hello");
   },
