@@ -10,6 +10,8 @@ const SWEEP_MS = 2 * SECOND;
 export class FirstHeadersLimit implements Disposable {
   /** The peers' ports of the connections that have brought a request. A peer with the same port is spared too. */
   #served = new Set<number>();
+  /** Those with unanswered bytes at the last sweep. One sweep proves nothing, because the bytes may have just come. */
+  #unanswered = new Set<number>();
   readonly #timer: ReturnType<typeof setInterval>;
 
   constructor(private readonly port: number, private readonly limitMs: number) {
@@ -29,11 +31,12 @@ export class FirstHeadersLimit implements Disposable {
     // Listing needs a free descriptor.
     const descriptors = orElse(ownDescriptors, undefined);
     if (descriptors === undefined) return;
-    const served = new Set<number>();
+    const [served, unanswered] = [new Set<number>(), new Set<number>()];
     for (const { peerPort, idleMs, sentMsAgo, shutDown } of peerConnections([this.port], descriptors)) {
       if (this.#served.has(peerPort)) served.add(peerPort);
-      else if (sentMsAgo >= this.limitMs && idleMs < sentMsAgo) shutDown();
+      else if (this.#unanswered.has(peerPort) && sentMsAgo >= this.limitMs) shutDown();
+      else if (idleMs < sentMsAgo) unanswered.add(peerPort);
     }
-    this.#served = served;
+    [this.#served, this.#unanswered] = [served, unanswered];
   }
 }
