@@ -162,8 +162,10 @@ export class StoreClient implements AsyncDisposable {
         () => true,
       );
       if (isAnswered) return await answer.promise as Answer<Method>;
-      if (isHanging) hedgeAfterMs *= 2;
       members = await this.#others();
+      // The timer of the deadline may fire early, and further attempts would have less than a millisecond.
+      if (isHanging && leftMs <= hedgeAfterMs) throw silence;
+      if (isHanging) hedgeAfterMs *= 2;
     }
   }
 
