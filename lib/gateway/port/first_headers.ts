@@ -10,7 +10,7 @@ const SWEEP_MS = 2 * SECOND;
 export class FirstHeadersLimit implements Disposable {
   /** The peers' ports of the connections that have brought a request. A peer with the same port is spared too. */
   #served = new Set<number>();
-  /** Those with unanswered bytes at the last sweep. One sweep proves nothing, because the bytes may have just come. */
+  /** The ports with unanswered bytes at the last sweep. One sweep proves nothing, because the bytes may have just come. */
   #unanswered = new Set<number>();
   readonly #timer: ReturnType<typeof setInterval>;
 

@@ -11,11 +11,11 @@
  * **A new gateway gets the socket from the old one** (`socket_handover.ts`), and accepts before the old one is told to end.
  *
  * A port of `[cell.ports]` (`tcp_port.ts`) is passed on in the same way. Its server is a tunnel to the service.
- * The gateway leaves another program's port alone, also while that program restarts (`port_holder.ts`).
+ * The gateway leaves another program's port alone, also while that program restarts (`port_owner.ts`).
  *
  * Outside of Linux each server has a socket of its own. New certificates close idle connections there, and a restart closes
  * the port for a moment. `docs/internals/decisions/0121-a-public-port-is-one-socket.md` has the alternatives.
  */
-export { forgetHolder, isOthersPort, recordHolder, retryPort } from "./port_holder.ts";
+export { forgetOwner, isOthersPort, recordOwner, retryPort } from "./port_owner.ts";
 export { type PortHandlers, PublicPort, type ServedCertificate } from "./public_port.ts";
 export { TcpPort } from "./tcp_port.ts";

@@ -4,7 +4,7 @@ import type { PortRoute, TcpPortState } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { openService } from "../../service/mod.ts";
 import { type BusyClient, type Gateway, type ListenerGroup, lowPortProblem } from "../context/mod.ts";
-import { forgetHolder, isOthersPort, recordHolder, TcpPort } from "../port/mod.ts";
+import { forgetOwner, isOthersPort, recordOwner, TcpPort } from "../port/mod.ts";
 import { wantedListeners } from "../settings/mod.ts";
 import { ClientRates } from "./client_rates.ts";
 
@@ -74,7 +74,7 @@ export class TcpPorts implements ListenerGroup {
       if (routes.some((route) => route.port === port && route.service === service)) continue;
       this.#open.delete(port);
       await listener.close(Promise.resolve());
-      this.#tryToWrite(() => forgetHolder(port));
+      this.#tryToWrite(() => forgetOwner(port));
       log(`TCP port ${port} no longer leads to ${service}`);
     }
     const states: TcpPortState[] = [];
@@ -109,10 +109,10 @@ export class TcpPorts implements ListenerGroup {
         },
       });
       this.#open.set(port, { service, listener });
-      this.#tryToWrite(() => recordHolder(port, true));
+      this.#tryToWrite(() => recordOwner(port, true));
       return null;
     } catch (error) {
-      this.#tryToWrite(() => recordHolder(port, false));
+      this.#tryToWrite(() => recordOwner(port, false));
       if (isOthersPort(port)) return OTHERS_PORT;
       if (errorCode(error) !== "EADDRINUSE") return lowPortProblem(port, error) ?? toCellError(error).message;
       return "it is in use by another process. The gateway keeps trying";

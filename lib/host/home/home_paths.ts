@@ -133,7 +133,7 @@ export function errorPageFile(service: string): string {
 }
 
 /** The file that says whether a port of `[cell.ports]` is Cell's or another program's. Its folder may not exist. */
-export function portHolderFile(port: number): string {
+export function portOwnerFile(port: number): string {
   return join(home(), "ports", String(port));
 }
 

@@ -76,7 +76,7 @@ export {
   notifyFile,
   ownAuthorFile,
   packagesDirectory,
-  portHolderFile,
+  portOwnerFile,
   recordsFile,
   registryDirectory,
   runDirectory,

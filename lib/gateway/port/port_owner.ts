@@ -4,34 +4,34 @@
  */
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { portHolderFile } from "../../host/home/mod.ts";
+import { portOwnerFile } from "../../host/home/mod.ts";
 import { replaceFile, tcpListeners, textIfReadable } from "../../host/sys/mod.ts";
 
 /** Whether the gateway has to leave a port alone, even while it is free. */
 export function isOthersPort(port: number): boolean {
-  return textIfReadable(portHolderFile(port)) === "other";
+  return textIfReadable(portOwnerFile(port)) === "other";
 }
 
 /**
- * Records the first holder of a port, after an attempt to open it. A port that a gateway has had stays Cell's, because its
+ * Records the first owner of a port, after an attempt to open it. A port that a gateway has had stays Cell's, because its
  * listener may be that gateway. Throws like `replaceFile`.
  */
-export function recordHolder(port: number, isOpened: boolean): void {
-  const path = portHolderFile(port);
+export function recordOwner(port: number, isOpened: boolean): void {
+  const path = portOwnerFile(port);
   if (textIfReadable(path) === "cell" || !(isOpened || hasListener(port))) return;
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   replaceFile(path, isOpened ? "cell" : "other");
 }
 
 /** Makes the next attempt to open a port count as the first. */
-export function forgetHolder(port: number): void {
-  rmSync(portHolderFile(port), { force: true });
+export function forgetOwner(port: number): void {
+  rmSync(portOwnerFile(port), { force: true });
 }
 
 /** See `SitesApi.retryPort`. */
 export function retryPort(port: number): boolean {
   if (!isOthersPort(port) || hasListener(port)) return false;
-  forgetHolder(port);
+  forgetOwner(port);
   return true;
 }
 
