@@ -26,6 +26,7 @@ export const FINDING_LEVELS = {
   "events-waiting": "warning",
   "imports-unknown": "warning",
   "majority-behind-router": "warning",
+  "mixed-machines": "warning",
   "opens-port": "note",
   "owned-by-app": "note",
   "not-sticky": "warning",

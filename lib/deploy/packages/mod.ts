@@ -2,6 +2,7 @@
 export { buildReleases, prepareSources } from "./build.ts";
 export { InheritedGuards } from "./inherited_guards.ts";
 export { checkNativeCode } from "./native_check.ts";
+export { type NodeMachine, nodeMachines } from "./node_machines.ts";
 export { requestOf, sizeOf } from "./request.ts";
 export { deployPackage, namingBreaks, previewPackage, refusalOf, startRole } from "./submit.ts";
 export { sendPackage } from "./upload.ts";

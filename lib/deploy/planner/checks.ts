@@ -10,6 +10,7 @@ import type { Draft } from "./draft.ts";
 import { checkEvents } from "./event_compatibility.ts";
 import { checkHomeMajority } from "./home_majority.ts";
 import { checkPasswords, checkSecrets } from "./missing_secrets.ts";
+import { checkMixedMachines } from "./mixed_machines.ts";
 import { checkAppName, checkLeftCallees, checkPrefix } from "./prefix_checks.ts";
 import { checkPruning } from "./prune.ts";
 import { checkPublicPorts } from "./public_ports.ts";
@@ -51,6 +52,7 @@ const CHECKS: readonly Check[] = [
   { run: checkUses, alone: ["built"], inApp: ["built"] },
   { run: checkUsedPorts, alone: ["built"], inApp: ["built"] },
   { run: checkHomeMajority, alone: ["built"], inApp: ["built"] },
+  { run: checkMixedMachines, alone: ["built"], inApp: ["built"] },
   { run: checkTypes, alone: [], inApp: ["built"] },
   { run: checkSecrets, alone: ["built"], inApp: ["read", "locked"] },
   // Only the preview tells which services of an application change.
