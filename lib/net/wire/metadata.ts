@@ -58,6 +58,8 @@ export interface Metadata {
   http?: Uint8Array | undefined;
   /** The id of the caller's span, if the call is recorded for the dashboard. */
   span?: string | undefined;
+  /** The id that a gateway has given to the HTTP request that caused the call. */
+  requestId?: string | undefined;
 }
 
 /** Writes the metadata of one client's calls; what is the same for all of them is encoded once. */
@@ -91,11 +93,13 @@ export class MetadataWriter {
     event?: EventStamp,
     http?: Uint8Array,
     span?: string,
+    requestId?: string,
   ): void {
     const { serviceEntry } = this;
     const count = (deadlineMs === undefined ? 0 : 1) + (trace === undefined ? 0 : 1) +
       (serviceEntry.length === 0 ? 0 : 1) + (priority === undefined ? 0 : 1) + (isTimed ? 1 : 0) +
-      (event === undefined ? 0 : 1) + (http === undefined ? 0 : 1) + (span === undefined ? 0 : 1);
+      (event === undefined ? 0 : 1) + (http === undefined ? 0 : 1) + (span === undefined ? 0 : 1) +
+      (requestId === undefined ? 0 : 1);
     writer.reserve(1 + DEADLINE_KEY.length + UINT_BYTES_MAX + serviceEntry.length + TRACE_KEY.length);
     writer.bytes[writer.length++] = 0x80 | count;
     if (deadlineMs !== undefined) {
@@ -114,6 +118,10 @@ export class MetadataWriter {
     if (span !== undefined) {
       writeAscii(writer, "span");
       writeAscii(writer, span);
+    }
+    if (requestId !== undefined) {
+      writeAscii(writer, "request");
+      writeAscii(writer, requestId);
     }
   }
 }
@@ -181,6 +189,7 @@ function appendShort(writer: GrowableBuffer, source: Uint8Array): void {
 const DEADLINE_KEY = keyBytes("deadline");
 const SERVICE_KEY = keyBytes("service");
 const TRACE_KEY = keyBytes("trace");
+const REQUEST_KEY = keyBytes("request");
 
 /**
  * Reads the metadata map at [start, end) into `into` and returns where it ends. Keys that are not known are skipped.
@@ -196,6 +205,7 @@ export function readMetadata(bytes: Uint8Array, start: number, end: number, into
     into.event =
     into.http =
     into.span =
+    into.requestId =
       undefined;
   const cursor = new Cursor(bytes, start, Math.min(end, start + METADATA_BYTES_MAX));
   try {
@@ -203,6 +213,7 @@ export function readMetadata(bytes: Uint8Array, start: number, end: number, into
       if (takes(cursor, DEADLINE_KEY)) into.deadlineMs = readUint(cursor);
       else if (takes(cursor, SERVICE_KEY)) into.service = readAscii(cursor, previousService);
       else if (takes(cursor, TRACE_KEY)) into.trace = readAscii(cursor);
+      else if (takes(cursor, REQUEST_KEY)) into.requestId = readAscii(cursor);
       else readOther(cursor, into);
     }
   } catch (error) {
@@ -217,6 +228,7 @@ function readOther(cursor: Cursor, into: Metadata): void {
   const key = readAscii(cursor);
   if (key === "deadline") into.deadlineMs = readUint(cursor);
   else if (key === "trace" || key === "service" || key === "span") into[key] = readAscii(cursor);
+  else if (key === "request") into.requestId = readAscii(cursor);
   else if (key === "priority") into.priority = PRIORITIES[readUint(cursor)];
   else if (key === "timed") into.isTimed = readUint(cursor) > 0 || undefined;
   else if (key === "event") into.event = readEvent(cursor);

@@ -51,6 +51,8 @@ export interface CallOptions {
   http?: Uint8Array;
   /** See `Metadata.span`. @default a new span, if this call is part of a recorded one */
   span?: string;
+  /** See `Metadata.requestId`. @default that of the parent call */
+  requestId?: string;
   /** The flow control window of the result stream. @default STREAM_WINDOW_BYTES, which is also the minimum */
   windowBytes?: number;
 }
@@ -147,6 +149,10 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
   /** The `traceparent` to send: that of the call's own span, or else from its options or its parent call. */
   get trace(): string | undefined {
     return this.span?.traceparent ?? this.options?.trace ?? this.parent?.trace;
+  }
+
+  get requestId(): string | undefined {
+    return this.options?.requestId ?? this.parent?.receivedRequestId;
   }
 
   get priority(): Priority | undefined {

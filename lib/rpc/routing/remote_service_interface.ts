@@ -45,6 +45,8 @@ export interface RemoteCallOptions {
   http?: Uint8Array;
   /** See `Metadata.span`. @default a new span, if this call is part of a recorded one */
   span?: string;
+  /** See `Metadata.requestId`. @default that of the parent call */
+  requestId?: string;
   /** For "consistent-hash": the call's key, in place of the one in its arguments. */
   key?: string;
   /** Steers the call to the old or the new release during a canary or rollout. */

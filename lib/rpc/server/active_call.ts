@@ -32,6 +32,7 @@ import type { ServerConnection } from "./connection.ts";
 
 /** An HTTP request counts as unanswered if its client disconnects after waiting at least this long. */
 const UNANSWERED_MS_MIN = 3000;
+const REQUEST_ID = /^[0-9a-f]{16}$/;
 
 /** A nested call or other work that is aborted together with its parent call. */
 export interface Child {
@@ -68,6 +69,8 @@ export class ActiveCall
   /** The HTTP request behind the call, as it arrived and as it was parsed. */
   declare http: Uint8Array | undefined;
   declare private parsedHttp: HttpRequestContext | undefined;
+  /** `Metadata.requestId` as it arrived. `requestId` checks its form, which most calls never need. */
+  declare receivedRequestId: string | undefined;
   /** The time at which the handler started, if the call was queued first. */
   declare ranAt: number | undefined;
   /** The time at which a proxy method sent its first item. */
@@ -194,6 +197,10 @@ export class ActiveCall
 
   get request(): HttpRequestContext | undefined {
     return this.http && (this.parsedHttp ??= parseHttpRequest(this.http));
+  }
+
+  get requestId(): string | undefined {
+    return REQUEST_ID.test(this.receivedRequestId ?? "") ? this.receivedRequestId : undefined;
   }
 
   get trace(): string {

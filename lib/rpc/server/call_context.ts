@@ -27,6 +27,8 @@ export interface ServerCall {
   readonly event?: EventStamp | undefined;
   /** The HTTP request, if a gateway has made this call for a path under `[cell.http] methods`. */
   readonly request?: HttpRequestContext | undefined;
+  /** The id of the HTTP request that caused this call: 16 hex digits. Nested calls inherit it. */
+  readonly requestId?: string | undefined;
   /** The call's dashboard span, if it is recorded. */
   readonly recorded?: OpenSpan | undefined;
 }

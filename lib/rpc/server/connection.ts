@@ -12,6 +12,7 @@ import {
   readUint,
 } from "../../net/wire/mod.ts";
 import { ActiveCall, deliveryError, handlerError } from "./active_call.ts";
+import { runAs } from "./call_context.ts";
 import {
   type CallTiming,
   type Hello,
@@ -296,12 +297,14 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     // A part of Cell has no errors of an application, so its UNAVAILABLE is an outage.
     if (error.code === "UNAVAILABLE" && (role !== undefined || name === NUCLEUS)) unserved(error, name);
     const isBug = error.code === "UNKNOWN" || error.code === "INTERNAL" || error.code === "DATA_LOSS";
-    this.server.log({
-      level: isBug && call.served.proxyKind !== "http" ? "error" : "debug",
-      message: `${call.method} failed: ${error.code}: ${error.message}`,
-      method: call.method,
-      error: thrown instanceof Error ? thrown : error,
-    });
+    // The log takes the request's id from the current call.
+    runAs(call, () =>
+      this.server.log({
+        level: isBug && call.served.proxyKind !== "http" ? "error" : "debug",
+        message: `${call.method} failed: ${error.code}: ${error.message}`,
+        method: call.method,
+        error: thrown instanceof Error ? thrown : error,
+      }));
     this.frames.failure(call, error);
     this.finish(call, error.code);
   }
@@ -399,6 +402,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     if (isTimed !== undefined) call.isTimed = isTimed;
     if (event !== undefined) call.event = event;
     if (metadata.http !== undefined) call.http = metadata.http;
+    if (metadata.requestId !== undefined) call.receivedRequestId = metadata.requestId;
     if (!isSwept) call.fixDeadline(arrivedAt);
     this.caller ??= server.callers.of(call.namedCaller);
     this.calls.add(call);

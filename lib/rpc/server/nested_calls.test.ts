@@ -241,3 +241,11 @@ testOverTransports("a detached call keeps the trace, and outlives the cancellati
   expect(seen[0]!.deadline! - Date.now()).toBeGreaterThan(500_000);
   expect(seen[0]!.trace.slice(0, 35)).toBe(seen[1]!.trace.slice(0, 35));
 });
+
+testOverTransports("a nested call inherits a well-formed request id, and the next call does not", async () => {
+  await using inner = connect({ id: unary([], STRING, () => currentCall()!.requestId ?? "none") });
+  await using outer = connect({ run: unary([], STRING, () => inner.client.call("id", [])) });
+  expect(await outer.client.call("run", [], { requestId: "0123456789abcdef" })).toBe("0123456789abcdef");
+  expect(await outer.client.call("run", [])).toBe("none");
+  expect(await outer.client.call("run", [], { requestId: "two words" })).toBe("none");
+});

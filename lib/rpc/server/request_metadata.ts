@@ -16,6 +16,7 @@ export class RequestMetadata implements Metadata {
   event: EventStamp | undefined = undefined;
   http: Uint8Array | undefined = undefined;
   span: string | undefined = undefined;
+  requestId: string | undefined = undefined;
 
   /** The bytes of the last metadata map that held only the caller's service name. `rememberedService` is that name. */
   private rememberedBytes = new Uint8Array(0);
@@ -32,6 +33,7 @@ export class RequestMetadata implements Metadata {
         this.event =
         this.http =
         this.span =
+        this.requestId =
           undefined;
       return start;
     }
@@ -43,13 +45,15 @@ export class RequestMetadata implements Metadata {
         this.event =
         this.http =
         this.span =
+        this.requestId =
           undefined;
       this.service = this.rememberedService;
       return start + this.rememberedBytes.length;
     }
     const argsStart = readMetadata(bytes, start, end, this);
-    const { deadlineMs, trace, service, priority, isTimed, event, http, span } = this;
-    const isConstant = (deadlineMs ?? trace ?? priority ?? isTimed ?? event ?? http ?? span) === undefined &&
+    const { deadlineMs, trace, service, priority, isTimed, event, http, span, requestId } = this;
+    const isConstant =
+      (deadlineMs ?? trace ?? priority ?? isTimed ?? event ?? http ?? span ?? requestId) === undefined &&
       service !== undefined;
     if (isConstant && argsStart - start <= REMEMBERED_BYTES_MAX) {
       this.rememberedBytes = bytes.slice(start, argsStart);
