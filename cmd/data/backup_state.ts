@@ -2,7 +2,7 @@ import { counted, toCellError } from "../../lib/base/mod.ts";
 import { lackingFilesOf, lackingText } from "../../lib/data/backup/mod.ts";
 import type { BackupState } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, isTooOld } from "../../lib/service/agent_client/mod.ts";
-import { localTime } from "./restore_time.ts";
+import { localTime } from "../options/time.ts";
 
 const NAMED_FILES_MAX = 20;
 

@@ -21,7 +21,7 @@ import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { askBackupState, ignoreUnreadable, stateWarnings } from "./backup_state.ts";
 import { stateText } from "./restore_report.ts";
-import { parsePastTime, TIME_FORMS } from "./restore_time.ts";
+import { parsePastTime, TIME_FORMS } from "../options/time.ts";
 
 const ENDING_SIGNALS = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
 

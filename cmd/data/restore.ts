@@ -7,7 +7,7 @@ import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { askBackupState, stateWarnings } from "./backup_state.ts";
 import { reportReplacement } from "./restore_report.ts";
-import { localTime, parsePastTime, TIME_FORMS } from "./restore_time.ts";
+import { localTime, parsePastTime, TIME_FORMS } from "../options/time.ts";
 
 const POLL_MS = 200 * MS;
 

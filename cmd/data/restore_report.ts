@@ -3,7 +3,7 @@ import type { BackupStatus, ReplacedData } from "../../lib/service/agent_api/mod
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
-import { localTime } from "./restore_time.ts";
+import { localTime } from "../options/time.ts";
 
 /** Describes a state of the data: "2 files (12 KiB) as of 2026-03-01 10:42:07 +01:00". */
 export function stateText({ fileCount, bytes, time }: Pick<ReplacedData, "fileCount" | "bytes" | "time">): string {

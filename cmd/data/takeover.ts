@@ -12,7 +12,7 @@ import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { localTime } from "./restore_time.ts";
+import { localTime } from "../options/time.ts";
 
 /**
  * How long `cell data takeover` waits for the service to start on the new node. It allows for the lease of the data's

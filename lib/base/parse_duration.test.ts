@@ -13,6 +13,8 @@ test("durations are read as people and the product write them", () => {
     ["1h30m", 5_400_000],
     ["12 d 4 h", 1_051_200_000],
     ["1d", 86_400_000],
+    ["2w", 14 * 86_400_000],
+    ["1Y 1 week 1d", 373 * 86_400_000],
     [" 2 Minutes 1 Sec ", 121_000],
   ];
   for (const [text, ms] of cases) expect(parseDurationMs(text), text).toBeCloseTo(ms, 6);

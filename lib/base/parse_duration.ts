@@ -2,6 +2,8 @@ import { DAY, HOUR, MINUTE, MS, SECOND } from "./unit_constants.ts";
 
 /** The units from the largest to the smallest, as people write them. */
 const UNITS: readonly (readonly [names: readonly string[], ms: number])[] = [
+  [["y", "yr", "yrs", "year", "years"], 365 * DAY],
+  [["w", "wk", "wks", "week", "weeks"], 7 * DAY],
   [["d", "day", "days"], DAY],
   [["h", "hr", "hrs", "hour", "hours"], HOUR],
   [["m", "min", "mins", "minute", "minutes"], MINUTE],
@@ -16,7 +18,7 @@ export const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
  * Parses a duration such as `500ms`, `2s`, `1.5 m`, `1h30m` or `5 minutes` into milliseconds. Units must be in
- * descending order. Returns undefined for invalid or empty text.
+ * descending order. A year has 365 days. Returns undefined for invalid or empty text.
  */
 export function parseDurationMs(text: string): number | undefined {
   let total = 0;
