@@ -6,6 +6,8 @@ import { STDERR, STDOUT } from "../terminal/tty.ts";
 import { FORWARDED_VARIABLES, type RunOutput, type RunRequest } from "./protocol.ts";
 
 const STDIN = 0;
+/** The commands that take times, and get this machine's zone. `cell up` would pass it on to all services. */
+const COMMANDS_WITH_TIMES: readonly string[] = ["logs", "history"];
 
 /**
  * Runs `cell ...words` on the server with this process's streams and signals, and sets the exit code. Unless `needsStdin`, stdin
@@ -16,9 +18,12 @@ export async function runOnServer(session: RpcClient, words: readonly string[], 
   const screens = [STDOUT, STDERR].filter(isatty);
   const isRaw = hasInput && isatty(STDIN) && screens.length > 0;
   const screen = isatty(STDOUT) ? process.stdout : process.stderr;
+  const env = FORWARDED_VARIABLES.filter((name) => name in process.env)
+    .map((name) => ({ name, value: process.env[name]! }));
+  if (COMMANDS_WITH_TIMES.includes(words[0] ?? "")) env.push({ name: "TZ", value: Temporal.Now.timeZoneId() });
   const request: RunRequest = {
     words,
-    env: FORWARDED_VARIABLES.filter((name) => name in process.env).map((name) => ({ name, value: process.env[name]! })),
+    env,
     terminals: isRaw ? [STDIN, ...screens] : screens,
     columns: screen.columns || 80,
     rows: screen.rows || 24,

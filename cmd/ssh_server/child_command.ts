@@ -24,6 +24,7 @@ export class ChildCommand {
     // passed as arguments, not as shell code.
     const moves = pipes.map(({ fd }, index) => `${fd}>&${3 + index} ${3 + index}>&-`).join(" ");
     const forwarded = FORWARDED_VARIABLES.map((name) => [name, env.find((one) => one.name === name)?.value]);
+    const zone = env.find(({ name }) => name === "TZ")?.value ?? process.env["TZ"];
     const terminalClosed = Promise.withResolvers<void>();
     const terminal: Bun.TerminalOptions = {
       cols: columns,
@@ -32,7 +33,7 @@ export class ChildCommand {
       exit: () => terminalClosed.resolve(),
     };
     this.#child = Bun.spawn(["/bin/sh", "-c", `exec "$@" ${moves}`, "sh", ...selfCommand(...words)], {
-      env: { ...process.env, ...Object.fromEntries(forwarded) },
+      env: { ...process.env, ...Object.fromEntries(forwarded), TZ: zone },
       stdio: ["ignore", "ignore", "ignore", ...childEnds],
       // The child leads its own process group, whether it gets a terminal or is detached.
       ...terminals.length > 0 ? { terminal } : { detached: true },

@@ -43,6 +43,12 @@ describe.skipIf(lacksSsh())("--remote", () => {
     expect((await vps.status()).node).toBe("vps");
   });
 
+  test("a time is read in the laptop's zone", async () => {
+    const args = ["logs", "nucleus", "--since", "2999-01-01 2pm"];
+    const { stderr } = await laptop.cell(args, { env: { ...env, TZ: "Asia/Kathmandu" } });
+    expect(stderr).toContain("2999-01-01 14:00:00 +05:45 is in the future");
+  });
+
   test("a deploy takes one login and local files, and leaves nothing but a cache", async () => {
     const logins = ssh.logins();
     await ok([
