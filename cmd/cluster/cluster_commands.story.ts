@@ -491,6 +491,7 @@ test("logs of another node are its agent's; a name that runs only elsewhere is a
   ]);
   const options = ["-n", "5", "--instance", "1", "--since", "1h"];
   expect(await cluster.cell(["logs", "hello", "--on", "vps", ...options])).toEqual(shown);
+  expect(await cluster.cell(["logs", "vps/hello", "--until", "yesterday"])).toEqual(shown);
   expect(await cluster.cell(["logs", "pi/hello", "--on", "vps"])).toMatchObject({ exit: 2 });
   const following = cluster.start(["logs", "vps/hello", "-f", "--json"]);
   await following.until(() => following.stdout.includes("greeting"), "the line");

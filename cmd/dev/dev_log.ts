@@ -1,3 +1,4 @@
+import { withoutColors } from "../../lib/base/mod.ts";
 import { ALL_SERVICES, followLogs } from "../../lib/host/logs/mod.ts";
 import { describeError } from "../command/report_error.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
@@ -30,8 +31,9 @@ export class DevLog {
   /** Prints the services' logs until `signal` aborts. For `roles` it prints only errors. */
   async follow(roles: readonly string[], signal: AbortSignal): Promise<void> {
     const [output, style] = [new StreamOutput(), stdoutStyle()];
-    for await (const { instance, stream, text } of followLogs(ALL_SERVICES, { signal })) {
+    for await (const { instance, stream, text: raw } of followLogs(ALL_SERVICES, { signal })) {
       const name = instance.split("@")[0]!;
+      const text = withoutColors(raw);
       if (stream !== "system") await output.writeData(`${style.cyan(this.#prefix(name))} ${text}\n`);
       else if (roles.includes(name) ? text.startsWith("error") : !ROUTINE.test(text)) this.say(name, text);
     }

@@ -1,12 +1,13 @@
 /** `cell logs --access`: the access logs of a service at all gateways, merged. */
 import { CellError, didYouMean, jsonText, toCellError } from "../../lib/base/mod.ts";
 import { accessLogName, LINES_MAX, parseAccess } from "../../lib/host/logs/mod.ts";
-import type { LogQuery, RemoteLogLine } from "../../lib/service/agent_api/mod.ts";
+import type { RemoteLogLine } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent, otherNodesWith, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
 import { say } from "../terminal/stderr.ts";
 import { StreamOutput } from "../terminal/stdout.ts";
+import { agentQuery, isSelected, type LogSelection } from "./merged_logs/log_selection.ts";
 
 const GATEWAY = "gateway";
 
@@ -16,7 +17,7 @@ type NodeLine = RemoteLogLine & { readonly node: string };
  * Prints the access log of the node `on`, or of this node and all gateway nodes. A failing node is reported and does
  * not stop the others.
  */
-export async function printAccessLog(query: LogQuery, on: string | undefined, isJson: boolean): Promise<void> {
+export async function printAccessLog(query: LogSelection, on: string | undefined, isJson: boolean): Promise<void> {
   await using agent = await connectToAgent();
   const own = (await agent.members()).find(({ isSelf }) => isSelf)!.name;
   const nodes = on === undefined ? [own, ...await otherNodesWith(GATEWAY)] : [on];
@@ -29,11 +30,11 @@ export async function printAccessLog(query: LogQuery, on: string | undefined, is
   const errors: CellError[] = [];
   const read = async (node: string): Promise<void> => {
     await using source = await connectToAgent(node === own ? {} : { node });
-    const stream = source.logs({ ...query, service: accessLogName(query.service) });
+    const stream = source.logs({ ...agentQuery(query), service: accessLogName(query.service) });
     aborted.addEventListener("abort", () => void stream.return());
     for await (const line of stream) {
       if (query.follow) await output.writeData(format({ ...line, node }));
-      else lines.push({ ...line, node });
+      else if (isSelected(line, query)) lines.push({ ...line, node });
     }
   };
   await Promise.all(nodes.map((node) =>
@@ -47,7 +48,7 @@ export async function printAccessLog(query: LogQuery, on: string | undefined, is
     })
   ));
   lines.sort((one, other) => one.time.getTime() - other.time.getTime());
-  await output.writeData(lines.slice(-query.last).map(format).join(""));
+  await output.writeData(lines.slice(Math.max(0, lines.length - query.last)).map(format).join(""));
   await output.end();
   if (query.last === LINES_MAX && lines.length > LINES_MAX) say(`only the last ${LINES_MAX} requests are listed`);
   if (lines.length > 0 || query.follow) return;

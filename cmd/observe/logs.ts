@@ -1,4 +1,4 @@
-import { abridged, CellError, didYouMean, jsonText, UsageError } from "../../lib/base/mod.ts";
+import { abridged, CellError, didYouMean, jsonText, UsageError, withoutColors } from "../../lib/base/mod.ts";
 import { INSTANCE_NUMBER_MAX, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   ALL_SERVICES,
@@ -14,15 +14,15 @@ import { assertAppOptions } from "../options/app_options.ts";
 import { isAppOperand } from "../remote/app_operand.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { parseCount } from "../options/parse_count.ts";
-import { durationWithin } from "../options/duration.ts";
+import { parseTimeRange, TIME_FORMS } from "../options/time.ts";
 import { parseObservedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { StreamOutput } from "../terminal/stdout.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
-import type { LogQuery } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { NodeLine } from "./merged_logs/line_order.ts";
 import { type LogNodes, namedNode, nodesFor } from "./merged_logs/log_nodes.ts";
+import { agentQuery, isSelected, type LogSelection } from "./merged_logs/log_selection.ts";
 import { mergedLines } from "./merged_logs/merged_lines.ts";
 
 const LINES_DEFAULT = 100;
@@ -44,21 +44,25 @@ export function command(): AnyCommand {
     .option("--all", "of all nodes; without a name, of all services")
     .option("-f, --follow", "keep printing new lines")
     .option("-n, --lines <count>", `how many (default: ${LINES_DEFAULT}, all with --since)`, parseLines)
-    .option("--since <duration>", "only lines newer than this, such as 5m", durationWithin(0, Infinity))
+    .option("--since <time>", TIME_FORMS)
+    .option("--until <time>", "only lines up to this time")
     .option("--instance <number>", "only one instance", parseNumber)
     .option("--access", "the requests at the public listeners of all nodes")
     .option("--on <node>", "of another node of the cluster, as NODE/SERVICE")
     .option("--json", "print { instance, time, stream, text, node } lines")
-    .action(async (placed, { all, follow, lines, since, instance, access, on, json }, command) => {
+    .action(async (placed, { all, follow, lines, instance, access, on, json, ...times }, command) => {
       if (placed === undefined && (!all || access || instance !== undefined)) {
         throw new UsageError(all ? "--access and --instance need a service's name" : "name a service, or give --all");
       }
       const { node: named, service } = placed ?? { service: ALL_SERVICES };
       if (named !== undefined && on !== undefined) throw new UsageError(`--on ${on}: ${named}/ names a node already`);
       const node = named ?? on;
+      const { since, until } = parseTimeRange(times);
+      if (follow && until !== undefined) throw new UsageError("give either --until or --follow");
       const wanted = {
         last: lines ?? (since === undefined ? LINES_DEFAULT : LINES_MAX),
-        ...(since === undefined ? {} : { sinceMs: Date.now() - since }),
+        ...(since === undefined ? {} : { sinceMs: since.getTime() }),
+        ...(until === undefined ? {} : { untilMs: until.getTime() }),
         ...(instance === undefined ? {} : { instance }),
       };
       const { sinceMs, ...rest } = wanted;
@@ -69,7 +73,7 @@ export function command(): AnyCommand {
         ...sinceMs !== undefined && { since: new Date(sinceMs) },
       };
       if (isAppOperand(service)) {
-        assertAppOptions(command, ["all", "follow", "lines", "since", "on", "json"]);
+        assertAppOptions(command, ["all", "follow", "lines", "since", "until", "on", "json"]);
         const only = await (await import("../options/app_services.ts")).servicesOfApp(service);
         const nodes = await (node === undefined ? nodesFor(ALL_SERVICES) : namedNode(node));
         return await printMerged({ ...query, service: ALL_SERVICES }, nodes, { all, json }, only);
@@ -102,8 +106,9 @@ export function command(): AnyCommand {
 /** Formats a log line as `2026-11-21T12:00:00.123Z hello@2 text`, with the prefix dimmed. */
 export function textLine({ instance, time, stream, text }: LogLine, style: Style): string {
   const prefix = style.dim(`${time.toISOString()} ${instance}`);
+  const plain = withoutColors(text);
   // Set the agent's messages apart from the service's own output.
-  return `${prefix} ${stream === "system" ? style.yellow(`-- ${text}`) : text}\n`;
+  return `${prefix} ${stream === "system" ? style.yellow(`-- ${plain}`) : plain}\n`;
 }
 
 function jsonLine(line: NodeLine): string {
@@ -115,7 +120,7 @@ function jsonLine(line: NodeLine): string {
  * name; local lines get that label only with `--all`.
  */
 async function printMerged(
-  query: LogQuery,
+  query: LogSelection,
   { nodes, isCluster, note }: LogNodes,
   { all, json }: Record<"all" | "json", true | undefined>,
   only?: readonly string[],
@@ -132,7 +137,10 @@ async function printMerged(
   const output = new StreamOutput();
   const signal = query.follow ? outputAbortSignal() : undefined;
   for await (const lines of mergedLines(query, nodes, laterNodes, signal, only)) {
-    if (lines.length === 0 && query.last > 0 && query.since === undefined && query.service !== ALL_SERVICES) {
+    if (
+      lines.length === 0 && query.last > 0 && (query.since ?? query.untilMs) === undefined &&
+      query.service !== ALL_SERVICES
+    ) {
       const name = query.instance === undefined ? query.service : `${query.service}@${query.instance}`;
       const text = `no node that answers has a log of ${name}`;
       const isKnown = query.instance === undefined && (!all || loggedServices().includes(query.service));
@@ -167,13 +175,18 @@ async function nothingLogged(service: string): Promise<void> {
 }
 
 /** Prints another node's log lines, fetched from its agent. */
-async function printRemote(node: string, query: LogQuery, format: (line: LogLine) => string): Promise<void> {
+async function printRemote(node: string, query: LogSelection, format: (line: LogLine) => string): Promise<void> {
   await using agent = await connectToAgent({ node });
-  const lines = agent.logs(query);
+  const lines = agent.logs(agentQuery(query));
   const output = new StreamOutput();
   const aborted = outputAbortSignal();
   aborted.addEventListener("abort", () => void lines.return());
-  for await (const line of lines) await output.writeData(format(line));
+  if (query.untilMs === undefined) {
+    for await (const line of lines) await output.writeData(format(line));
+  } else {
+    const selected = (await Array.fromAsync(lines)).filter((line) => isSelected(line, query));
+    await output.writeData(selected.slice(Math.max(0, selected.length - query.last)).map(format).join(""));
+  }
   await output.end();
 }
 

@@ -86,7 +86,7 @@ export {
   TOO_OLD_FOR_IMAGES,
   unmetText,
 } from "./machine_conditions.ts";
-export { CONTROLS, escapeControl } from "./control_characters.ts";
+export { CONTROLS, escapeControl, withoutColors } from "./control_characters.ts";
 export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";

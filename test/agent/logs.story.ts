@@ -48,9 +48,20 @@ test("-n limits the lines, --since the time", async () => {
   expect(last).toContain("gamma");
   expect(last).not.toContain("alpha");
   expect(await logs("talker", "--since", "10m")).toContain("alpha");
+  const printed = /^(\S+) .*beta$/m.exec(last)![1]!;
+  expect(await logs("talker", "--since", printed, "--until", printed)).toBe(`${printed} talker@1 beta\n`);
+  expect(await logs("talker", "--all", "--until", printed, "-n", "1")).toBe(`${printed} talker@1 beta\n`);
+  expect((await machine.cell(["logs", "talker", "--until", "1h", "-f"])).exit).toBe(2);
   for (const wrong of [["-n", "-1"], ["-n", "1.5"], ["-n", "many"], ["--since", "yesterday-ish"]]) {
     expect((await machine.cell(["logs", "talker", ...wrong])).exit, wrong.join(" ")).toBe(2);
   }
+});
+
+test("only --json keeps a program's colours", async () => {
+  await machine.ok(["call", "talker", "say", "\x1b[31mcrimson\x1b[0m"]);
+  await until(async () => (await logs("talker")).includes("crimson"), "the line");
+  expect(await logs("talker")).toContain("talker@1 crimson\n");
+  expect(await logs("talker", "--json")).toContain("\\u001b[31mcrimson");
 });
 
 test("-f goes on while the process is replaced and while the agent is dead", async () => {

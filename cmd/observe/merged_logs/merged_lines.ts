@@ -1,7 +1,7 @@
 import { CellError, mapConcurrent, MS, Notifier, SECOND } from "../../../lib/base/mod.ts";
-import type { LogQuery } from "../../../lib/service/agent_api/mod.ts";
 import { NODES_AT_ONCE_MAX } from "../../../lib/service/agent_client/mod.ts";
 import { LineOrder, type NodeLine } from "./line_order.ts";
+import type { LogSelection } from "./log_selection.ts";
 import { type LogNode, NodeLogs } from "./node_logs.ts";
 
 /** How often to check for new or returning nodes and services while following logs. */
@@ -16,7 +16,7 @@ const HELD_LINES_MAX = 10_000;
  * the process exits. `only` limits a query of all services to these.
  */
 export async function* mergedLines(
-  query: LogQuery,
+  query: LogSelection,
   nodes: readonly LogNode[],
   laterNodes: () => Promise<readonly LogNode[]>,
   signal: AbortSignal | undefined,

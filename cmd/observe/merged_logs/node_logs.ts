@@ -8,11 +8,12 @@ import {
   type LogLine,
   readLogs,
 } from "../../../lib/host/logs/mod.ts";
-import type { LogQuery, Member } from "../../../lib/service/agent_api/mod.ts";
+import type { Member } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, ANSWER_MS_MAX, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { say } from "../../terminal/stderr.ts";
 import type { NodeLine } from "./line_order.ts";
 import { LogCursor } from "./log_cursor.ts";
+import { agentQuery, isSelected, type LogSelection } from "./log_selection.ts";
 
 /** A node whose logs are read. */
 export type LogNode = Pick<Member, "id" | "name" | "isSelf">;
@@ -34,7 +35,7 @@ export class NodeLogs {
   /** `sinceMs` is the time from which to follow a log that `history` has not read. */
   constructor(
     private readonly node: LogNode,
-    private readonly query: LogQuery,
+    private readonly query: LogSelection,
     private sinceMs: number,
     private readonly only?: readonly string[],
   ) {}
@@ -105,7 +106,7 @@ export class NodeLogs {
     // the next millisecond then.
     const isCut = lines.length === last && lines[0]!.time.getTime() === cursor.sinceMs;
     this.#cursors.set(service, isCut ? new LogCursor(cursor.sinceMs + 1) : cursor);
-    return lines;
+    return lines.filter((line) => isSelected(line, this.query));
   }
 
   async #follow(service: string, take: (line: NodeLine) => Promise<void>): Promise<void> {
@@ -126,11 +127,11 @@ export class NodeLogs {
   }
 
   /** Opens a stream of log lines. It is empty if the node has no such log. */
-  async *#open(query: LogQuery): AsyncGenerator<LogLine, void, void> {
+  async *#open(query: LogSelection): AsyncGenerator<LogLine, void, void> {
     const wanted = { ...query, ...query.since && { sinceMs: query.since.getTime() } };
     try {
       if (this.node.isSelf) yield* (query.follow ? followLogs : readLogs)(query.service, wanted);
-      else yield* (await this.#agent)?.logs(query) ?? [];
+      else yield* (await this.#agent)?.logs(agentQuery(query)) ?? [];
     } catch (error) {
       if (toCellError(error).code !== "NOT_FOUND") throw error;
     }

@@ -43,7 +43,7 @@ export {
   loggedServices,
   removeLogs,
 } from "./log_paths.ts";
-export { lastLines, LINES_MAX, readLogs } from "./read_logs.ts";
+export { isCutNote, lastLines, LINES_MAX, readLogs } from "./read_logs.ts";
 export { makeLogFiles } from "./copy_truncate.ts";
 export { SandboxLogWatcher } from "./sandbox_log_watcher.ts";
 export { appendSystemLine } from "./append_system_line.ts";

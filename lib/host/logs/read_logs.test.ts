@@ -52,9 +52,12 @@ test("the lines of all instances are merged by time", () => {
   expect(texts(readLogs("hello", { last: 2 }))).toEqual(["d", "e"]);
   expect(texts(readLogs("hello", { sinceMs: NINE + 3 * SECOND }))).toEqual(["c", "d", "e"]);
   expect(texts(readLogs("hello", { last: 1, sinceMs: NINE }))).toEqual(["e"]);
+  expect(texts(readLogs("hello", { last: 2, untilMs: NINE + 3 * SECOND }))).toEqual(["b", "c"]);
   expect(texts(readLogs("hello", { last: 0 }))).toEqual([]);
   expect(texts(readLogs("nobody"))).toEqual([]);
   expect(lastLines("hello@1", 1)).toEqual(["d"]);
+  write("hello@1", [[6, "\x1b[31mfailed\x1b[0m"]]);
+  expect(lastLines("hello@1", 1)).toEqual(["failed"]);
 });
 
 test("lines of equal time come in the order of instances, and of the file", () => {

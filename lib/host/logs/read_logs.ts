@@ -1,4 +1,4 @@
-import { MIB } from "../../base/mod.ts";
+import { MIB, withoutColors } from "../../base/mod.ts";
 import type { LogSegment } from "./log_segment.ts";
 import type { LogLine } from "./log_line.ts";
 import { loggedInstances } from "./log_paths.ts";
@@ -23,6 +23,8 @@ export interface ReadLogsOptions {
   readonly last?: number;
   /** Return only the lines at or after this time, in milliseconds since 1970. @default all */
   readonly sinceMs?: number;
+  /** Return only the lines at or before this time. @default all */
+  readonly untilMs?: number;
   /** Return only the lines of the instance with this number. @default of all instances */
   readonly instance?: number;
 }
@@ -41,9 +43,9 @@ export function readLogs(service: string, options: ReadLogsOptions = {}): LogLin
   return mergeLast(snapshots(service, options.instance), options);
 }
 
-/** Returns the text of an instance's last `count` lines, for example to show why it exited. */
+/** Returns the text of an instance's last `count` lines without colours, for example to show why it exited. */
 export function lastLines(instance: string, count: number): string[] {
-  return mergeLast([{ instance, parts: segmentsOf(instance) }], { last: count }).map(({ text }) => text);
+  return mergeLast([{ instance, parts: segmentsOf(instance) }], { last: count }).map(({ text }) => withoutColors(text));
 }
 
 /** Returns snapshots of the logs of a service's instances, or of the instance with this number. */
@@ -52,9 +54,12 @@ export function snapshots(service: string, number?: number): LogSnapshot[] {
 }
 
 /** The last lines of several logs, merged by time, the oldest first. */
-export function mergeLast(logs: readonly LogSnapshot[], { last, sinceMs }: ReadLogsOptions): LogLine[] {
+export function mergeLast(
+  logs: readonly LogSnapshot[],
+  { last, sinceMs, untilMs = Infinity }: ReadLogsOptions,
+): LogLine[] {
   const cursors = logs.map(({ instance, parts }) => {
-    const lines = newestFirst(instance, parts);
+    const lines = newestFirst(instance, parts).filter(({ time }) => time.getTime() <= untilMs);
     return new Cursor(sinceMs === undefined ? lines : since(lines, sinceMs));
   });
   const found: LogLine[] = [];
@@ -70,6 +75,11 @@ export function mergeLast(logs: readonly LogSnapshot[], { last, sinceMs }: ReadL
   const isCut = (found.length < countMax || countMax === LINES_MAX) && newestOf(cursors) !== undefined;
   if (isCut) found.push({ ...found.pop()!, stream: "system", text: CUT_NOTE });
   return found.reverse();
+}
+
+/** Whether a line is the note that replaces the older lines of a listing that is too long. */
+export function isCutNote({ stream, text }: LogLine): boolean {
+  return stream === "system" && text === CUT_NOTE;
 }
 
 /** The position of the merge in one log. */

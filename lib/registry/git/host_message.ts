@@ -1,16 +1,14 @@
-import { CONTROLS, escapeControl, KIB, shortened } from "../../base/mod.ts";
+import { CONTROLS, escapeControl, KIB, shortened, withoutColors } from "../../base/mod.ts";
 import { COMPLAINT_LENGTH_MAX } from "./git_limits.ts";
 
 /** The maximum number of bytes read from the body of an error response. */
 const BODY_BYTES_MAX = 16 * KIB;
 const HIDDEN = "(hidden)";
 const CONTROL = new RegExp(`[${CONTROLS}]`, "gu");
-/** Matches the colour escapes that some hosts put in their messages. */
-const COLOR = new RegExp(`${String.fromCharCode(0x1b)}\\[[\\d;]*m`, "g");
 
 /** A git host's message as one short line, without control characters, `secrets` and the passwords of URLs. */
 export function hostMessage(text: string, secrets: readonly string[] = []): string {
-  const plain = withoutSecrets(text.replace(COLOR, ""), secrets).replace(/\/\/[^/\s:@]*:[^/\s]*@/g, `//${HIDDEN}@`);
+  const plain = withoutSecrets(withoutColors(text), secrets).replace(/\/\/[^/\s:@]*:[^/\s]*@/g, `//${HIDDEN}@`);
   return shortened(plain.replace(/\s+/g, " ").trim().replace(CONTROL, escapeControl), COMPLAINT_LENGTH_MAX);
 }
 
