@@ -34,6 +34,7 @@
  *     supervisor/     passes events to the core, and performs its effects
  *     services/       deploys services on this node, and reports their status
  *     health/         collects the node's findings, for `cell health` and the dashboard
+ *     history/        records what the node does and sees, for `cell history`
  *     api/            the handlers of the agent's RPC methods
  *     ownership/      decides, without I/O, whether this node may run a service and own its data
  *     data_adapter/   ties that decision to the copies on disk, the store and the other nodes

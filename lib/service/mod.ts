@@ -23,6 +23,7 @@
  *     role/           built-in services
  *     agent_client/   connects to an agent, or starts one
  *     findings/       what can be wrong, by code, and what follows from it
+ *     history/        a node's journal, and the timeline of all nodes
  *     inspect/        the processes of this machine, for `cell ps` and `cell top`
  *     watch/          `cell run --watch`, and the file watcher that `cell dev` shares
  */

@@ -3,6 +3,8 @@ import { type Claim, keysDirectory, type NodeSettings } from "../../host/home/mo
 import { type AgentProcess, AgentService, RegistryInstallService, ServiceTrustService } from "../api/mod.ts";
 import { SyncService } from "../data_adapter/mod.ts";
 import { FleetWiring, heldBackOf, peerSources } from "../fleet_adapter/mod.ts";
+import { Journal } from "../../service/history/mod.ts";
+import { HistoryService } from "../history/mod.ts";
 import { NodeImages } from "../images/mod.ts";
 import { ReleaseSandboxes } from "../process/mod.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
@@ -146,6 +148,7 @@ export class AgentParts {
       new SyncService(supervisor, (service, fence) => leases.sync(service, fence)),
       new ExecService(supervisor.tasks, supervisor.deployed, log),
       new AuthorityService(cluster),
+      new HistoryService(new Journal(log)),
       new ReachRpcHandler(this.bridges),
     ];
   }

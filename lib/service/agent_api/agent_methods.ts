@@ -11,6 +11,7 @@ import type { DataTransferApi } from "./data_transfer_api.ts";
 import type { UpgradeApi } from "./upgrade_api.ts";
 import type { ExecApi } from "./exec_api.ts";
 import type { FindingsApi } from "./findings_api.ts";
+import type { HistoryApi } from "./history_api.ts";
 import type { ImagesApi } from "./images_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
@@ -29,6 +30,7 @@ import type { SitesApi } from "./sites_api.ts";
 export type AgentMethods =
   & AgentApi
   & FindingsApi
+  & HistoryApi
   & SandboxApi
   & DataGateApi
   & ScalingApi

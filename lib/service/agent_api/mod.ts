@@ -36,6 +36,7 @@ export type * from "./exec_api.ts";
 export type * from "./findings_api.ts";
 export type * from "./fleet_api.ts";
 export type * from "./gateway_feed_api.ts";
+export type * from "./history_api.ts";
 export type * from "./images_api.ts";
 export type * from "./notify_api.ts";
 export * from "./preview_api.ts";

@@ -1,0 +1,33 @@
+import { type CellError, NOT_REACHABLE } from "../../base/mod.ts";
+import type { HistoryQuery, Member } from "../agent_api/mod.ts";
+import { type AgentClient, ANSWER_MS_MAX, answeringMembers, askNodes, isTooOld } from "../agent_client/mod.ts";
+import { selectEntries } from "./entry.ts";
+import { mergeHistories, type TimelineEntry } from "./merge.ts";
+
+/** The history of a cluster. */
+export interface Timeline {
+  /** Oldest first. */
+  readonly entries: TimelineEntry[];
+  /** The nodes whose own entries are missing. */
+  readonly unasked: { readonly node: string; readonly reason: string }[];
+}
+
+/** Asks all `members` for their entries, and merges them. Never throws. `connect` is that of `askNodes`. */
+export async function askHistory(
+  members: readonly Member[],
+  query: HistoryQuery,
+  connect?: (node: string) => Promise<AgentClient>,
+): Promise<Timeline> {
+  const answering = new Set([...answeringMembers(members), ...members.filter(({ isSelf }) => isSelf)]);
+  const answers = await askNodes([...answering], (agent) => agent.history(query), ANSWER_MS_MAX, connect);
+  const merged = mergeHistories(answers.map(({ member, value }) => ({ node: member.name, entries: value ?? [] })));
+  const away = members.filter((member) => !answering.has(member)).map(({ name, state }) => (
+    { node: name, reason: state === "left" ? "it was shut down, or has left" : `it is ${NOT_REACHABLE}` }
+  ));
+  const silent = answers.flatMap(({ member, error }) => error ? { node: member.name, reason: reasonOf(error) } : []);
+  return { entries: selectEntries(merged, query), unasked: [...away, ...silent] };
+}
+
+function reasonOf(error: CellError): string {
+  return isTooOld(error) ? "its version of Cell keeps no history" : error.message;
+}
