@@ -38,7 +38,6 @@ export function command(): AnyCommand {
       ["cell logs --all -f", "every service on every node"],
       ["cell logs pi-kitchen/hello -f -n 10", "10 lines of another node, then more"],
     ],
-    notes: "A service under `cell run` prints to its own terminal instead.",
   })
     .argument("[service]", "a service, nucleus, NODE/SERVICE, or . (the application)", parsePlacedName)
     .option("--all", "of all nodes; without a name, of all services")
