@@ -3,7 +3,17 @@ import type { Tracer } from "../../rpc/mod.ts";
 import type { ReleaseAffinity } from "../../rpc/routing/mod.ts";
 import { parseLongJson } from "../../schema/json/mod.ts";
 import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
-import { HttpError, JSON_HEADERS, quoted, refusal, type RequestRecorder, takesStream } from "../http_mapping/mod.ts";
+import {
+  causedBy,
+  HttpError,
+  JSON_HEADERS,
+  quoted,
+  refusal,
+  REQUEST_ID_HEADER,
+  requestIdOf,
+  type RequestRecorder,
+  takesStream,
+} from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
 import { RETRY_AFTER } from "../proxy/mod.ts";
 import { argumentsOfBody, argumentsOfQuery, valuesOfQuery } from "./call_arguments.ts";
@@ -184,7 +194,10 @@ export class CallHandler {
       const place = this.clients.slotForStream(target.service, target.grant, STREAMS_PER_SOCKET);
       return beginStreaming(target, args, { options: { ...options, signal }, span }, place, this.stopping);
     });
-    if (!server.upgrade(request, { data })) throw refusal("INVALID_ARGUMENT", "the WebSocket handshake is not valid");
+    const headers = { [REQUEST_ID_HEADER]: requestIdOf(request) };
+    if (!server.upgrade(request, { data, headers })) {
+      throw refusal("INVALID_ARGUMENT", "the WebSocket handshake is not valid");
+    }
     return undefined;
   }
 }
@@ -192,7 +205,7 @@ export class CallHandler {
 /** Rethrows a missing service as 503, because a site exists even while it has no instance. */
 function throwSiteOutage(error: CellError, service: string): never {
   if (error.code !== "NOT_FOUND" && error.code !== "UNAVAILABLE") throw error;
-  throw new HttpError(503, "UNAVAILABLE", `${service} is not available`, RETRY_AFTER);
+  throw causedBy(new HttpError(503, "UNAVAILABLE", `${service} is not available`, RETRY_AFTER), error);
 }
 
 /**

@@ -2,7 +2,7 @@ import { CellError, certainlyNotStarted, type Code, GrowableBuffer, jsonText, to
 import type { ReleaseAffinity } from "../../rpc/routing/mod.ts";
 import { toJson } from "../../schema/json/mod.ts";
 import { compileMethod, describeMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
-import { exampleBody, HttpError } from "../http_mapping/mod.ts";
+import { causedBy, exampleBody, HttpError } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
 import type { CallContext } from "./call_headers.ts";
 import { nestedError, unstartedError, withoutQuotes } from "./outage_errors.ts";
@@ -90,6 +90,10 @@ export function beginStreaming(
 /** The error of a call as its HTTP client gets it. */
 export function forClient(thrown: unknown, target: Target): CellError {
   const error = toCellError(thrown, "INTERNAL");
+  return causedBy(shownError(error, target), error);
+}
+
+function shownError(error: CellError, target: Target): CellError {
   const isUnstarted = certainlyNotStarted(error);
   if (error instanceof HttpError) return error;
   if (!isUnstarted) return nestedError(error, target.grant);

@@ -1,3 +1,5 @@
+import { REQUEST_ID_HEADER } from "../http_mapping/mod.ts";
+
 /** How long browsers may cache the answer to a preflight. */
 const MAX_AGE_SECONDS = 600;
 
@@ -20,7 +22,7 @@ export function preflightResponse({ headers }: Request, origin: string): Respons
 /** Lets a listed origin read an answer, errors included. */
 export function allowOrigin(response: Response, origin: string): Response {
   response.headers.set("Access-Control-Allow-Origin", origin);
-  response.headers.set("Access-Control-Expose-Headers", "Retry-After");
+  response.headers.set("Access-Control-Expose-Headers", `Retry-After, ${REQUEST_ID_HEADER}`);
   response.headers.append("Vary", "Origin");
   return response;
 }

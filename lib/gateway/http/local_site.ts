@@ -65,10 +65,12 @@ export function serveLocalSite({ service, settings, port, log }: LocalSiteOption
       reusePort: false,
       idleTimeout: IDLE_SECONDS,
       maxRequestBodySize: Number.MAX_SAFE_INTEGER,
-      fetch: (request, server) => {
+      fetch: async (request, server) => {
         const host = request.headers.get("host") ?? "";
-        if (!LOCAL_HOST.test(host) && !site.hosts.includes(host.replace(/:\d+$/, ""))) return statusResponse(403);
-        return handler.answer(request, server, site, true, requestTarget(request.url));
+        const response = LOCAL_HOST.test(host) || site.hosts.includes(host.replace(/:\d+$/, ""))
+          ? await handler.answer(request, server, site, true, requestTarget(request.url))
+          : statusResponse(403);
+        return response && proxy.finish(request, response);
       },
       websocket: SOCKET_HANDLER,
       error: errorResponse,

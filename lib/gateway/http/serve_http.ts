@@ -1,10 +1,11 @@
 import { orElse } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
+import { LogFile, repeatsLogName } from "../../host/logs/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { tracerFromEnvironment } from "../../rpc/tracing/mod.ts";
 import { EMPTY_GRANT, type Gate } from "../access/mod.ts";
 import { DEV_VARIABLE } from "../../service/agent_api/mod.ts";
-import { errorResponse, HttpError, quoted, refusal, RequestRecorder } from "../http_mapping/mod.ts";
+import { causedBy, errorResponse, HttpError, quoted, refusal, RequestRecorder } from "../http_mapping/mod.ts";
 import type { Gateway, StartedPart } from "../context/mod.ts";
 import { serveOpenApi } from "../openapi/mod.ts";
 import { finishRoute } from "./compression.ts";
@@ -45,7 +46,10 @@ export async function serveHttp(gateway: Gateway): Promise<StartedPart & SiteSer
   const clients = new ServiceClients(gateway);
   const tracer = await tracerFromEnvironment({ service: name, instance: name, release: undefined, env, log });
   const recorder = new RequestRecorder(env[TRACES_VARIABLE]);
-  const proxy = new HttpProxy({ name, trustedProxies: settings.trustedProxies, tracer, recorder, stopping, log });
+  let repeats: LogFile | undefined;
+  const logRepeat = (line: string): void => (repeats ??= new LogFile(repeatsLogName(name))).line("system", line);
+  const { trustedProxies } = settings;
+  const proxy = new HttpProxy({ name, trustedProxies, tracer, recorder, stopping, log, logRepeat });
   const sites = new SiteDirectory(view.feed);
   // Anonymous visitors of sites get their own memory budget for request bodies, so that they cannot use up the budget
   // of clients with tokens.
@@ -54,7 +58,8 @@ export async function serveHttp(gateway: Gateway): Promise<StartedPart & SiteSer
   const dispatcherAt = (address: ListenAddress): Dispatcher => {
     const gate = gateway.gateAt(address);
     serveOpenApi(gateway, (service, grant) => clients.schemaOf(service, grant), gate.needsToken);
-    return new Dispatcher(gateway, gate, new CallHandler(clients, stopping, tracer, recorder), sites, handlerFor(gate));
+    const calls = new CallHandler(clients, stopping, tracer, recorder);
+    return new Dispatcher(gateway, gate, calls, sites, handlerFor(gate), proxy);
   };
   let made: Dispatcher | undefined;
   await gateway.listeners.open("http", (address) => {
@@ -83,7 +88,10 @@ export async function serveHttp(gateway: Gateway): Promise<StartedPart & SiteSer
     proxy,
     handlerFor,
     busyClients: () => [...clients.busy(), ...proxy.busyClients()],
-    stop: async () => void await Promise.all([clients.close(), proxy.close(), tracer?.close()]),
+    async stop(): Promise<void> {
+      await Promise.all([clients.close(), proxy.close(), tracer?.close()]);
+      repeats?.close();
+    },
   };
 }
 
@@ -98,10 +106,12 @@ class Dispatcher {
     private readonly calls: CallHandler,
     private readonly sites: SiteDirectory,
     private readonly siteHandler: SiteHandler,
+    private readonly proxy: HttpProxy,
   ) {
     const { routes } = gateway;
     this.#routed = new Set(routes.routes.map(({ path }) => path));
-    routes.onError(errorResponse);
+    // Log a route's error here, because `finishRoute` replaces its response.
+    routes.onError((error, { req }) => proxy.finish(req.raw, errorResponse(error)));
     routes.notFound(({ req: { method, path } }) => {
       if (!this.#routed.has(path) || method === "GET") return errorResponse(noSuchPath(path, "/SERVICE/METHOD"));
       return errorResponse(new HttpError(405, "UNIMPLEMENTED", `${path} takes GET`, { Allow: "GET, HEAD" }));
@@ -130,7 +140,7 @@ class Dispatcher {
     // release.
     if (DEV_VARIABLE in process.env && hostName(host).endsWith(".localhost")) {
       const why = `no service answers at ${quoted(hostName(host))}. The output of cell dev has the errors and the URLs`;
-      return errorResponse(refusal("UNAVAILABLE", why));
+      return this.proxy.finish(request, errorResponse(refusal("UNAVAILABLE", why)));
     }
     return await this.#answerOwn(request, server, target);
   }
@@ -142,7 +152,7 @@ class Dispatcher {
     target: RequestTarget,
     { site, isPublished, redirectTo }: SiteMatch,
   ): Promise<Response | undefined> {
-    if (site === undefined) return statusResponse(404);
+    if (site === undefined) return this.proxy.finish(request, statusResponse(404));
     let response: Response | undefined;
     try {
       response = redirectTo === undefined
@@ -152,12 +162,14 @@ class Dispatcher {
       response = errorResponse(error);
     }
     this.gateway.requests.onAnswer(site.service, response?.status ?? UPGRADED);
-    return response;
+    return response && this.proxy.finish(request, response, site.service);
   }
 
   async #answerOwn(request: Request, server: Server, target: RequestTarget): Promise<Response | undefined> {
     const origin = this.gate.listedOrigin(request);
-    if (origin !== undefined && request.method === "OPTIONS") return preflightResponse(request, origin);
+    if (origin !== undefined && request.method === "OPTIONS") {
+      return this.proxy.finish(request, preflightResponse(request, origin));
+    }
     const asked: { service?: string } = {};
     let response: Response | undefined;
     try {
@@ -167,6 +179,7 @@ class Dispatcher {
       response = errorResponse(error);
     }
     if (asked.service !== undefined) this.gateway.requests.onAnswer(asked.service, response?.status ?? UPGRADED);
+    response &&= this.proxy.finish(request, response, asked.service);
     return origin === undefined || response === undefined ? response : allowOrigin(response, origin);
   }
 
@@ -217,7 +230,8 @@ function noSuchPath(path: string, form: string): Error {
 function probeResponse(path: "/healthz" | "/readyz", gateway: Gateway): Response {
   const problem = path === "/readyz" ? readinessProblem(gateway) : undefined;
   const headers = { "Cache-Control": "no-store" };
-  return new Response(`${problem ?? "ok"}\n`, { status: problem === undefined ? 200 : 503, headers });
+  if (problem === undefined) return new Response("ok\n", { headers });
+  return causedBy(new Response(`${problem}\n`, { status: 503, headers }), problem);
 }
 
 function readinessProblem({ stopping, view, services }: Gateway): string | undefined {

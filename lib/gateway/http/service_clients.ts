@@ -3,7 +3,7 @@ import { isServiceName, NUCLEUS } from "../../host/home/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { openService } from "../../service/mod.ts";
-import { quoted, refusal } from "../http_mapping/mod.ts";
+import { causedBy, quoted, refusal } from "../http_mapping/mod.ts";
 import { assertListAdmits, type Grant } from "../access/mod.ts";
 import type { ClusterView, UserServices } from "../cluster/mod.ts";
 import type { BusyClient } from "../context/mod.ts";
@@ -67,7 +67,8 @@ export class ServiceClients {
       if (!this.#admitted.has(schema)) await this.#admit(service, schema);
     } catch (thrown) {
       const error = toCellError(thrown);
-      throw error.code === "NOT_FOUND" ? this.#noService(service, grant) : unstartedError(error, service, grant);
+      const isMissing = error.code === "NOT_FOUND";
+      throw causedBy(isMissing ? this.#noService(service, grant) : unstartedError(error, service, grant), error);
     }
     if (schema.role !== undefined) throw notForHttp(service);
     return schema;

@@ -1,5 +1,6 @@
 /** The gateway's part of `[cell.http] password`. The site's workers compare it: see `lib/service/http`. */
 import { PASSWORD_CHALLENGE, type RequestHead, withProof } from "../../service/proxy_protocol/mod.ts";
+import { requestIdOf, withRequestId } from "../http_mapping/mod.ts";
 import { type HttpProxy, makePrivate, type SiteRequest, statusResponse } from "../proxy/mod.ts";
 
 const BASIC = /^basic +([a-z0-9+/]+=*)$/i;
@@ -21,7 +22,7 @@ export async function answerWithPassword(
   const head = { ...asked.head, headers };
   const checked = await proxy?.answer({
     ...asked,
-    request: new Request("http://localhost/"),
+    request: withRequestId(new Request("http://localhost/"), requestIdOf(asked.request)),
     head: withProof({ ...head, method: "GET" }, `check ${credentials}`),
     errorPage: undefined,
   });

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { COMMAND_SERVICE } from "../../base/mod.ts";
 import { makeTemporaryFolder } from "../../host/sys/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
-import { errorResponse, RequestRecorder } from "../http_mapping/mod.ts";
-import { HttpProxy, requestHead, TrustedProxies } from "../proxy/mod.ts";
+import { errorResponse, REQUEST_ID_HEADER, RequestRecorder, withRequestId } from "../http_mapping/mod.ts";
+import { HttpProxy } from "../proxy/mod.ts";
 import { SOCKET_HANDLER } from "../websocket/mod.ts";
 import { requestTarget } from "./request_target.ts";
 import { withProof } from "../../service/proxy_protocol/mod.ts";
@@ -20,14 +20,13 @@ const CLIENT_ADDRESS = "10.0.2.100";
 export function serveUsedSite(service: string, caller: string | undefined, log: (line: string) => void): string {
   const proxy = new HttpProxy({
     name: caller ?? COMMAND_SERVICE,
-    trustedProxies: [],
+    // The caller is often a reverse proxy, so its X-Forwarded-* headers pass.
+    trustedProxies: [CLIENT_ADDRESS],
     tracer: undefined,
     recorder: new RequestRecorder(process.env[TRACES_VARIABLE]),
     stopping: new AbortController().signal,
     log,
   });
-  // The caller is often a reverse proxy, so its X-Forwarded-* headers pass.
-  const trusted = new TrustedProxies([CLIENT_ADDRESS]);
   const folder = makeTemporaryFolder("cell-");
   const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
   const unix = join(folder, "http");
@@ -35,9 +34,11 @@ export function serveUsedSite(service: string, caller: string | undefined, log: 
     unix,
     development: false,
     maxRequestBodySize: Number.MAX_SAFE_INTEGER,
-    fetch(request, server) {
-      const head = withProof(requestHead(request, requestTarget(request.url).text, CLIENT_ADDRESS, trusted), "trusted");
-      return proxy.answer({ request, server, service, sitePath: "/", head, signal: request.signal });
+    async fetch(request, server) {
+      withRequestId(request, request.headers.get(REQUEST_ID_HEADER));
+      const head = withProof(proxy.headOf(request, server, requestTarget(request.url).text, CLIENT_ADDRESS), "trusted");
+      const response = await proxy.answer({ request, server, service, sitePath: "/", head, signal: request.signal });
+      return response && proxy.finish(request, response, service);
     },
     websocket: SOCKET_HANDLER,
     error: errorResponse,

@@ -1,5 +1,6 @@
 import { CellError, type Code, jsonText, SECOND, toCellError } from "../../base/mod.ts";
 import { toJson } from "../../schema/json/mod.ts";
+import { causedBy } from "./failure_reason.ts";
 
 /** The HTTP status of each code, as in google/rpc/code.proto. */
 export const HTTP_STATUS: { readonly [code in Code]: number } = {
@@ -53,7 +54,7 @@ export function errorResponse(thrown: unknown): Response {
   if (Number.isFinite(waitMs)) headers.set("Retry-After", String(Math.max(1, Math.ceil(Number(waitMs) / SECOND))));
   if (error.code === "UNAUTHENTICATED") headers.set("WWW-Authenticate", 'Bearer realm="cell"');
   const status = error instanceof HttpError ? error.status : HTTP_STATUS[error.code];
-  return new Response(`${jsonText(errorBody(error))}\n`, { status, headers });
+  return causedBy(new Response(`${jsonText(errorBody(error))}\n`, { status, headers }), error);
 }
 
 /** Text of a request, quoted and cut, for a message. */

@@ -5,5 +5,7 @@
  */
 export { bodyForms, exampleBody, takesStream } from "./argument_body_shapes.ts";
 export { errorBody, errorResponse, HTTP_STATUS, HttpError, JSON_HEADERS, quoted, refusal } from "./error_response.ts";
+export { causedBy, reasonFor } from "./failure_reason.ts";
+export { REQUEST_ID_HEADER, requestIdOf, withRequestId } from "./request_id.ts";
 export { RequestRecorder } from "./request_recorder.ts";
 export { traceOf } from "./trace_header.ts";

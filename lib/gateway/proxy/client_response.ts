@@ -1,6 +1,7 @@
-import { STATUS_CODES } from "node:http";
-import { answerWithin, CellError, KIB, MS } from "../../base/mod.ts";
-import type { RequestHead, ResponseHead, ResponsePart } from "../../service/proxy_protocol/mod.ts";
+import { answerWithin, CellError, KIB, MS, OUTAGE_TEXT } from "../../base/mod.ts";
+import { failureIn, type RequestHead, type ResponseHead, type ResponsePart } from "../../service/proxy_protocol/mod.ts";
+import { causedBy } from "../http_mapping/mod.ts";
+import { errorPage, statusResponse } from "./error_page.ts";
 import { cameByHttps, HOP_BY_HOP } from "./request_head.ts";
 import { GZIP_LEVEL, gzipEncoder, negotiateGzip } from "./response_compression.ts";
 
@@ -19,6 +20,7 @@ export const WAITING_RESPONSES_MAX = 1024;
  */
 const SILENT_EVENTS_MS = 100 * MS;
 const EMPTY_LINE = Uint8Array.of(0x0a);
+const OUTAGE_BYTES = Buffer.from(OUTAGE_TEXT);
 const WITHOUT_BODY: ReadonlySet<number> = new Set([204, 205, 304]);
 
 /** The parts of a service's HTTP response, as they arrive over the proxy's RPC stream. */
@@ -49,6 +51,11 @@ export class ClientResponses {
     const status = first?.head?.status ?? 0;
     if (first?.head === undefined || status < 200 || status > 599) throw brokenResponse(`its status is ${status}`);
     const init = { status, headers: headersOf(first.head) };
+    const failure = status >= 500 && first.isLast ? instanceFailure(first.head, first.bytes) : undefined;
+    if (failure !== undefined) {
+      source.finish();
+      return causedBy(target.isHead ? new Response(null, init) : errorPage(first.bytes, init), failure);
+    }
     const length = init.headers.get("content-length");
     const bodyBytes = first.isLast && !target.isHead ? first.bytes.length : Number(length ?? Infinity);
     const isGzip = target.compressFor !== undefined &&
@@ -132,10 +139,10 @@ export function headersOf({ headers }: ResponseHead): Headers {
   return own;
 }
 
-/** Returns a plain-text response with only the status and its reason phrase. */
-export function statusResponse(status: number, headers: Record<string, string> = {}): Response {
-  const own = { "Content-Type": "text/plain; charset=utf-8", "Cache-Control": "no-store", ...headers };
-  return new Response(`${status} ${STATUS_CODES[status]}\n`, { status, headers: own });
+/** The reason for an error page that Cell has made inside an instance; undefined for the program's own. */
+function instanceFailure(head: ResponseHead, body: Uint8Array): string | undefined {
+  const isOutage = head.status === 503 && OUTAGE_BYTES.equals(body);
+  return failureIn(head) ?? (isOutage ? "a service that it needs is not available. See its own log" : undefined);
 }
 
 /** Redirects a request to another host. The scheme, the target, and the port of its Host header `authority` stay. */

@@ -1,12 +1,4 @@
-import {
-  answerWithin,
-  type CellError,
-  certainlyNotStarted,
-  LineQuota,
-  MINUTE,
-  SECOND,
-  toCellError,
-} from "../../base/mod.ts";
+import { answerWithin, type CellError, certainlyNotStarted, SECOND, toCellError } from "../../base/mod.ts";
 import { notStarted, type Tracer } from "../../rpc/mod.ts";
 import type { ReleaseAffinity, RemoteCallOptions } from "../../rpc/routing/mod.ts";
 import { openService } from "../../service/mod.ts";
@@ -18,12 +10,21 @@ import {
   type SocketPart,
 } from "../../service/proxy_protocol/mod.ts";
 import type { BusyClient } from "../context/mod.ts";
-import { type RequestRecorder, traceOf } from "../http_mapping/mod.ts";
+import {
+  causedBy,
+  reasonFor,
+  REQUEST_ID_HEADER,
+  requestIdOf,
+  type RequestRecorder,
+  traceOf,
+} from "../http_mapping/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
 import { findAsset, type SearchedSite } from "./asset_search.ts";
-import { ClientResponses, headersOf, type ResponseSource, statusResponse } from "./client_response.ts";
+import { ClientResponses, headersOf, type ResponseSource } from "./client_response.ts";
 import { ClientWaits } from "./client_waits.ts";
 import { afterUpload } from "./early_response.ts";
+import { errorPage, statusResponse, withIdOnPage } from "./error_page.ts";
+import { FailureLog, type FailureLogOptions } from "./failure_log.ts";
 import { type LaneKind, Lanes } from "./lanes.ts";
 import { ProxiedSocket } from "./proxied_socket.ts";
 import { ProxyCall } from "./proxy_call.ts";
@@ -47,8 +48,6 @@ export const IDLE_SECONDS = 65;
 export const FIRST_HEADERS_SECONDS = 10;
 /** The header that the proxy adds to its 503 responses, which tells clients when to retry. */
 export const RETRY_AFTER: Record<string, string> = { "Retry-After": "5" };
-/** The maximum number of log lines about failed requests per minute. */
-const LOG_LINES_MAX = 20;
 /** How long a 404 waits for each further release that may have the asset. */
 const OTHER_RELEASE_MS_MAX = 5 * SECOND;
 const UPGRADED = 101;
@@ -56,15 +55,12 @@ const UPGRADED = 101;
 const CLIENT_CLOSED = 499;
 
 /** The settings of a proxy. */
-export interface ProxyOptions {
+export interface ProxyOptions extends FailureLogOptions {
   /** The service name that the proxy calls as. */
   readonly name: string;
   readonly trustedProxies: readonly string[];
   readonly tracer: Tracer | undefined;
   readonly recorder: RequestRecorder;
-  /** Aborts when the gateway begins to stop. */
-  readonly stopping: AbortSignal;
-  log(line: string): void;
 }
 
 /** A request for a site. */
@@ -93,17 +89,34 @@ export class HttpProxy {
   readonly #responses = new ClientResponses();
   readonly #bodies = new ClientWaits();
   readonly #sockets = new Set<ProxiedSocket>();
-  readonly #logQuota = new LineQuota(LOG_LINES_MAX, MINUTE);
+  readonly #failures: FailureLog;
   readonly #proxies: TrustedProxies;
 
   constructor(private readonly options: ProxyOptions) {
     this.#proxies = new TrustedProxies(options.trustedProxies);
+    this.#failures = new FailureLog(options);
     options.stopping.addEventListener("abort", () => this.#sockets.forEach((socket) => socket.restart()));
   }
 
   /** The head that a service gets for a request. `target` is its path and query. */
-  headOf(request: Request, server: Bun.Server<ClientSocket>, target: string): RequestHead {
-    return requestHead(request, target, server.requestIP(request)?.address ?? "", this.#proxies);
+  headOf(
+    request: Request,
+    server: Bun.Server<ClientSocket>,
+    target: string,
+    peer: string = server.requestIP(request)?.address ?? "",
+  ): RequestHead {
+    return requestHead(request, target, peer, this.#proxies, requestIdOf(request));
+  }
+
+  /** Returns the response with the request's id, and logs a 5xx that Cell has made. */
+  finish(request: Request, response: Response, service: string = this.options.name): Response {
+    const { status } = response;
+    const id = requestIdOf(request);
+    response.headers.set(REQUEST_ID_HEADER, id);
+    if (status < 400) return response;
+    const reason = reasonFor(response);
+    if (status >= 500 && reason !== undefined) this.#failures.add(request, service, reason, status);
+    return withIdOnPage(response, request, id);
   }
 
   /** Forwards a request and returns the response, or undefined after a WebSocket upgrade. Never throws. */
@@ -121,8 +134,9 @@ export class HttpProxy {
     } catch (thrown) {
       server.timeout(request, IDLE_SECONDS);
       if (request.signal.aborted) return new Response(null, { status: CLIENT_CLOSED });
-      this.#logFailure(asked, thrown);
-      return failureResponse(toCellError(thrown), asked.errorPage);
+      const response = failureResponse(toCellError(thrown), asked.errorPage);
+      if (response.status < 500) this.#logFailure(asked, thrown);
+      return causedBy(response, thrown);
     }
   }
 
@@ -143,6 +157,7 @@ export class HttpProxy {
   }
 
   close(): Promise<void> {
+    this.#failures.flush();
     return this.#lanes.close();
   }
 
@@ -222,9 +237,10 @@ export class HttpProxy {
     }
     let isUpgraded = false;
     try {
-      if (this.options.stopping.aborted) return statusResponse(503, RETRY_AFTER);
+      if (this.options.stopping.aborted) return causedBy(statusResponse(503, RETRY_AFTER), "the gateway is stopping");
       const headers = headersOf(response.head);
       for (const name of ["sec-websocket-accept", "sec-websocket-extensions", "content-length"]) headers.delete(name);
+      headers.set(REQUEST_ID_HEADER, requestIdOf(request));
       rememberInstance(asked, asked.affinity, { headers });
       // Remove the client's list of WebSocket subprotocols. Otherwise the runtime would accept the first of them if the
       // service has chosen none.
@@ -278,13 +294,9 @@ export class HttpProxy {
     }
   }
 
-  /** Logs a failed request, without the query, which may hold a secret. */
-  #logFailure({ service, head }: SiteRequest, error: unknown): void {
-    const untold = this.#logQuota.take(performance.now());
-    if (untold === undefined) return;
-    const path = head.target.split("?")[0]!.slice(0, 200);
-    const others = untold === 0 ? "" : ` (${untold} more requests failed before)`;
-    this.options.log(`warn: ${head.method} ${path} for ${service}: ${toCellError(error).message}${others}`);
+  /** Logs a failure that leads to no 5xx. */
+  #logFailure({ request, service }: SiteRequest, error: unknown): void {
+    this.#failures.add(request, service, toCellError(error).message);
   }
 }
 
@@ -305,5 +317,5 @@ function failureResponse(error: CellError, page: Uint8Array | undefined): Respon
   const plain = certainlyNotStarted(error) ? statusResponse(503, RETRY_AFTER) : statusResponse(502);
   if (page === undefined) return plain;
   plain.headers.set("Content-Type", "text/html; charset=utf-8");
-  return new Response(page, { status: plain.status, headers: plain.headers });
+  return errorPage(page, { status: plain.status, headers: plain.headers });
 }

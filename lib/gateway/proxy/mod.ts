@@ -20,13 +20,15 @@
  * consistent hash, each new instance would take sessions from the others.
  *
  * **Clients learn nothing of the cluster.** A failure is a status and its usual words, or the site's error page. The
- * reason goes to the gateway's log.
+ * reason goes to the gateway's log (`failure_log.ts`). The request's id connects the two: every listener passes its
+ * responses through `HttpProxy.finish`.
  *
  * **Nothing is buffered without a bound.** A body moves at the pace of its slower end. The requests in flight, and the
  * responses that wait for their client, each have a limit.
  */
 export { makePrivate } from "./canary_cookie.ts";
-export { redirectResponse, statusResponse } from "./client_response.ts";
+export { redirectResponse } from "./client_response.ts";
+export { statusResponse } from "./error_page.ts";
 export { FIRST_HEADERS_SECONDS, HttpProxy, IDLE_SECONDS, RETRY_AFTER, type SiteRequest } from "./http_proxy.ts";
 export { ClientWaits, heldBytesOf } from "./client_waits.ts";
 export { CALLS_MAX } from "./lanes.ts";
@@ -35,5 +37,4 @@ export { SiteDirectory } from "./site_directory.ts";
 export { hostName, type Site, type SiteMatch } from "./site_table.ts";
 export { rememberInstance } from "./sticky_cookie.ts";
 export { visitOf } from "./visit.ts";
-export { cameByHttps, requestHead } from "./request_head.ts";
-export { TrustedProxies } from "./trusted_proxies.ts";
+export { cameByHttps } from "./request_head.ts";

@@ -1,4 +1,5 @@
 import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
+import { REQUEST_ID_HEADER } from "../http_mapping/mod.ts";
 import { plainAddress, type TrustedProxies } from "./trusted_proxies.ts";
 
 /** The hop-by-hop headers, which apply to one connection only (RFC 9110, 7.6.1). */
@@ -32,6 +33,7 @@ export function requestHead(
   target: string,
   peer: string,
   proxies: TrustedProxies,
+  requestId?: string,
 ): RequestHead {
   const address = plainAddress(peer);
   const isTrusted = proxies.has(address);
@@ -41,7 +43,7 @@ export function requestHead(
     if (NOT_FORWARDED.has(name) || name === "x-forwarded-for" || ofConnection?.includes(name)) return;
     // Omit Content-Length for GET, HEAD and TRACE, because the runtime drops their bodies.
     if (name === "content-length" && !mayHaveBody(method)) return;
-    if (FROM_PROXY.test(name) && (!isTrusted || name.includes("_"))) return;
+    if (FROM_PROXY.test(name) && (!isTrusted || name.includes("_") || name === REQUEST_ID_HEADER)) return;
     forwarded.push(name, value);
   });
   const before = isTrusted ? headers.get("x-forwarded-for") : null;
@@ -50,6 +52,7 @@ export function requestHead(
     forwarded.push("x-forwarded-proto", url.startsWith("https:") ? "https" : "http");
   }
   if (!isTrusted || !headers.has("x-forwarded-host")) forwarded.push("x-forwarded-host", headers.get("host") ?? "");
+  if (requestId !== undefined) forwarded.push(REQUEST_ID_HEADER, requestId);
   return { method, target, headers: forwarded, address: before ? proxies.clientOf(address, before) : address };
 }
 

@@ -35,7 +35,10 @@ function listenerWith(state: GatewayUpdate): PortHandlers {
     requests: { onAnswer() {} },
     gateAt() {},
   };
-  const proxy = { headOf: () => ({ method: "GET", address: "192.0.2.1" }) };
+  const proxy = {
+    headOf: () => ({ method: "GET", address: "192.0.2.1" }),
+    finish: (_: Request, response: Response) => response,
+  };
   const serving = { sites: new SiteDirectory({ state, confirm() {} } as never), proxy, handlerFor() {} };
   return new PublicRequests(gateway as never, serving as never, {
     isPlain: () => false,

@@ -4,6 +4,7 @@ import { networkOf } from "../../net/tls/mod.ts";
 import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import { type RequestTarget, requestTarget, type SiteServing } from "../http/mod.ts";
+import { causedBy, requestIdOf } from "../http_mapping/mod.ts";
 import type { PortHandlers } from "../port/mod.ts";
 import {
   CALLS_MAX,
@@ -97,8 +98,9 @@ export class PublicRequests {
     try {
       response = await this.#route(visit, beganAtMs);
     } catch (error) {
-      response = this.#failure(error);
+      response = causedBy(statusResponse(500), error);
     }
+    response &&= this.serving.proxy.finish(request, response, visit.match?.site?.service);
     this.#record(visit, response?.status ?? UPGRADED, performance.now() - beganAtMs);
     const sending = server.pendingRequests - this.#countUnanswered(server, -1);
     if (response === undefined || head.method === "HEAD") return response;
@@ -112,11 +114,16 @@ export class PublicRequests {
       const answer = await this.feed.challengeAnswer(target.path.slice(CHALLENGE_PATH.length));
       if (answer !== undefined) return new Response(answer);
     }
-    if (server.pendingRequests > CALLS_MAX) return new Response(null, { status: 503, headers: RETRY_AFTER });
+    if (server.pendingRequests > CALLS_MAX) {
+      const reason = `more than ${CALLS_MAX} requests are open at this listener`;
+      return causedBy(new Response(null, { status: 503, headers: RETRY_AFTER }), reason);
+    }
     if (!this.#rates.admits(head.address, nowMs)) return statusResponse(429, { "Retry-After": "1" });
     if (visit.match?.site === undefined) {
       await this.serving.sites.refresh();
-      if (!this.serving.sites.isKnown) return statusResponse(503, RETRY_AFTER);
+      if (!this.serving.sites.isKnown) {
+        return causedBy(statusResponse(503, RETRY_AFTER), "this node's agent has not named the sites yet");
+      }
       visit.match = this.#published(authority, target);
     }
     if (visit.match === undefined) return statusResponse(404);
@@ -141,6 +148,7 @@ export class PublicRequests {
     return statusResponse(308, { Location: `https://${host}${port ? `:${port}` : ""}${path}` });
   }
 
+  /** Answers an error that the runtime reports without its request. */
   #failure(error: unknown): Response {
     if (this.#logQuota.take(performance.now()) !== undefined) {
       this.gateway.log(`warn: a request at a public listener failed: ${toCellError(error).message}`);
@@ -167,6 +175,6 @@ export class PublicRequests {
       durationMs,
       referrer: request.headers.get("referer") ?? "",
       userAgent: request.headers.get("user-agent") ?? "",
-    });
+    }, requestIdOf(request));
   }
 }

@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { DAY, HOUR, KIB, MS, succeeds } from "../../base/mod.ts";
 import { type AccessEntry, formatAccess } from "./access_line.ts";
 import { LogFile } from "./log_file.ts";
-import { linePrefix } from "./log_line.ts";
+import { endLine, linePrefix } from "./log_line.ts";
 import { accessLoggedServices, accessLogName, logPaths, removeLog } from "./log_paths.ts";
 
 /** Lines are written after this time, or when they reach this length. */
@@ -31,10 +31,11 @@ export class AccessLogs {
     stopping.addEventListener("abort", () => (clearInterval(sweeping), this.#batches.forEach(write)));
   }
 
-  add(service: string, entry: AccessEntry): void {
+  /** `request` is the id of the request. */
+  add(service: string, entry: AccessEntry, request?: string): void {
     let batch = this.#batches.get(service);
     if (!batch) this.#batches.set(service, batch = { file: new LogFile(accessLogName(service)), text: "", lines: 0 });
-    batch.text += `${linePrefix(Date.now(), "stdout")}${formatAccess(entry)}\n`;
+    batch.text += linePrefix(Date.now(), "stdout") + endLine(formatAccess(entry), request);
     batch.lines++;
     if (batch.text.length >= BATCH_LENGTH_MAX || this.stopping.aborted) write(batch);
     this.#timer ??= setInterval(() => this.#flush(), BATCH_MS).unref();

@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync, readSync, writeSync } from "node:fs";
 import { truncateLine } from "./truncate_line.ts";
-import { linePrefix } from "./log_line.ts";
+import { endLine, linePrefix } from "./log_line.ts";
 import { logPaths } from "./log_paths.ts";
 
 const APPEND = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT;
@@ -12,7 +12,7 @@ const LOG_MODE = 0o600;
  */
 export function appendSystemLine(instance: string, message: string): boolean {
   const prefix = linePrefix(Date.now(), "system");
-  const text = message.split("\n").map((line) => `${prefix}${truncateLine(line, 0, line.length)}\n`).join("");
+  const text = message.split("\n").map((line) => prefix + endLine(truncateLine(line, 0, line.length))).join("");
   try {
     const fd = openSync(logPaths(instance).current, APPEND, LOG_MODE);
     try {

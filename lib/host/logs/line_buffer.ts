@@ -1,9 +1,9 @@
-import { LINE_BYTES_MAX, PREFIX_LENGTH } from "./log_line.ts";
+import { LINE_BYTES_MAX, PREFIX_LENGTH, SUFFIX_LENGTH } from "./log_line.ts";
 
 /**
  * The length of the longest line that Cell writes, including the truncation note. Native code may write longer lines.
  */
-const RAW_BYTES_MAX = LINE_BYTES_MAX + PREFIX_LENGTH + 64;
+const RAW_BYTES_MAX = LINE_BYTES_MAX + PREFIX_LENGTH + SUFFIX_LENGTH + 64;
 const NOTHING = new Uint8Array(0);
 
 /** Assembles a line from chunks. Bytes beyond the maximum length are dropped. */

@@ -2,7 +2,7 @@ import { closeSync, constants, fstatSync, openSync, renameSync, statSync, trunca
 import { KIB, MIB, tolerating } from "../../base/mod.ts";
 import { redirect } from "../sys/mod.ts";
 import { truncateLine } from "./truncate_line.ts";
-import { LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
+import { endLine, isRequestId, LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
 import { assertLogName, type LogPaths, logPaths } from "./log_paths.ts";
 import { copyTruncate, LOG_MODE } from "./copy_truncate.ts";
 
@@ -41,6 +41,8 @@ export class LogFile {
   beforeLine: (() => void) | undefined;
   /** Called with each message of this process after it is logged. */
   afterLines: ((text: string) => void) | undefined;
+  /** Returns the id of the HTTP request that this process is working on, for each of its messages. */
+  currentRequest: (() => string | undefined) | undefined;
   /** The paths of the log's files; undefined until the logs folder exists. */
   #paths: LogPaths | undefined;
   readonly #takesOutput: boolean;
@@ -67,23 +69,29 @@ export class LogFile {
   /** Appends a message of one or more lines, all with the same timestamp. Pass it without a trailing newline. */
   line(stream: WrittenStream, message: string): void {
     this.beforeLine?.();
-    this.childLine(stream, message);
+    const request = this.currentRequest?.();
+    // Any caller of a service can send an id.
+    this.#writeMessage(stream, message, request !== undefined && isRequestId(request) ? request : undefined);
     this.afterLines?.(message);
   }
 
   /** As `line`, for a message of a child process. */
   childLine(stream: WrittenStream, message: string): void {
+    this.#writeMessage(stream, message, undefined);
+  }
+
+  #writeMessage(stream: WrittenStream, message: string, request: string | undefined): void {
     const prefix = linePrefix(Date.now(), stream);
     // The fast path, for one short line. A UTF-16 code unit takes at most three bytes.
     if (message.length * 3 <= LINE_BYTES_MAX && !message.includes("\n")) {
-      return this.writeLines(`${prefix}${message}\n`, 1);
+      return this.writeLines(prefix + endLine(message, request), 1);
     }
     let batch = "";
     let lines = 0;
     for (let start = 0; start <= message.length;) {
       const newline = message.indexOf("\n", start);
       const end = newline === -1 ? message.length : newline;
-      batch += `${prefix}${truncateLine(message, start, end)}\n`;
+      batch += prefix + endLine(truncateLine(message, start, end), request);
       lines++;
       if (batch.length >= BATCH_LENGTH_MAX) {
         this.writeLines(batch, lines);

@@ -21,6 +21,36 @@ export interface LogLine {
   readonly stream: LogStream;
   /** The raw text without its newline. Escape control characters before printing it on a terminal. */
   readonly text: string;
+  /** The id of the HTTP request during which the line was written. */
+  readonly request?: string;
+}
+
+/** The number of hex digits in the id of an HTTP request. */
+export const REQUEST_ID_LENGTH = 16;
+const REQUEST_ID = /^[0-9a-f]{16}$/;
+const NO_REQUEST = "-".repeat(REQUEST_ID_LENGTH);
+const REQUEST_MARK = "\trequest=";
+/** The length of the suffix with which a line names its request. */
+export const SUFFIX_LENGTH: number = REQUEST_MARK.length + REQUEST_ID_LENGTH;
+
+/** Whether text has the form of a request's id. */
+export function isRequestId(text: string): boolean {
+  return REQUEST_ID.test(text);
+}
+
+/**
+ * Returns a line's text with the suffix for `request`, and its newline. Without a request, text that itself ends like a
+ * suffix gets an empty one, so that it is read back unchanged.
+ */
+export function endLine(text: string, request?: string): string {
+  if (request === undefined && idInSuffix(text) === undefined) return `${text}\n`;
+  return `${text}${REQUEST_MARK}${request ?? NO_REQUEST}\n`;
+}
+
+function idInSuffix(text: string): string | undefined {
+  if (!text.endsWith(REQUEST_MARK, text.length - REQUEST_ID_LENGTH)) return undefined;
+  const id = text.slice(-REQUEST_ID_LENGTH);
+  return id === NO_REQUEST || isRequestId(id) ? id : undefined;
 }
 
 /** How the streams are marked in the file. */
@@ -37,11 +67,14 @@ export function linePrefix(timeMs: number, stream: keyof typeof MARKS): string {
 }
 
 /** Parses a line of a log file. Native output has no prefix, so its time is undefined. */
-export function parseLine(line: string): { timeMs: number | undefined; stream: LogStream; text: string } {
+export function parseLine(line: string): { timeMs: number | undefined } & Omit<LogLine, "instance" | "time"> {
   const match = PREFIX.exec(line);
   const timeMs = match === null ? NaN : Date.parse(match[1]!);
   if (match === null || Number.isNaN(timeMs)) return { timeMs: undefined, stream: "native", text: line };
-  return { timeMs, stream: STREAMS[match[2]!]!, text: line.slice(PREFIX_LENGTH) };
+  const stream = STREAMS[match[2]!]!;
+  const request = idInSuffix(line);
+  if (request === undefined) return { timeMs, stream, text: line.slice(PREFIX_LENGTH) };
+  return { timeMs, stream, text: line.slice(PREFIX_LENGTH, -SUFFIX_LENGTH), ...request !== NO_REQUEST && { request } };
 }
 
 let textMs = NaN;

@@ -14,6 +14,7 @@ import {
 const SUFFIX = ".log";
 /** The suffix of an access log's name. It cannot collide with a service's name, which has no dot. */
 const ACCESS = ".access";
+const REPEATS = ".repeats";
 /** More instances than this are not listed in an error. */
 const INSTANCES_SHOWN_MAX = 10;
 
@@ -45,14 +46,30 @@ export function isAccessLogName(name: string): boolean {
   return name.endsWith(ACCESS) && isServiceName(name.slice(0, -ACCESS.length));
 }
 
+/** The name of the log with the failed requests that a gateway's own log only counts. */
+export function repeatsLogName(gateway: string): string {
+  return gateway + REPEATS;
+}
+
+/** The names of all logs that a service, or `ALL_SERVICES`, may have: of instances, of accesses and of repeats. */
+export function logsOf(service: string): string[] {
+  if (service === ALL_SERVICES) return logNames().filter(isLogName).sort();
+  return [...loggedInstances(service), accessLogName(service), repeatsLogName(service)];
+}
+
 /** The services that have an access log. */
 export function accessLoggedServices(): string[] {
   return logNames().filter(isAccessLogName).map((name) => name.slice(0, -ACCESS.length));
 }
 
-/** Throws INVALID_ARGUMENT unless this is an instance's id or the name of an access log. */
+/** Throws INVALID_ARGUMENT unless this is an instance's id or the name of another log. */
 export function assertLogName(instance: string): void {
-  if (parseInstanceId(instance) === undefined && !isAccessLogName(instance)) assertServiceName(instance);
+  if (!isLogName(instance)) assertServiceName(instance);
+}
+
+function isLogName(name: string): boolean {
+  const isOfRepeats = name.endsWith(REPEATS) && isServiceName(name.slice(0, -REPEATS.length));
+  return parseInstanceId(name) !== undefined || isAccessLogName(name) || isOfRepeats;
 }
 
 /**
@@ -77,9 +94,9 @@ export function loggedServices(): string[] {
   return [...new Set(loggedInstances().map((instance) => parseInstanceId(instance)!.service))];
 }
 
-/** Removes the logs of a service's instances, and its access log. A writer that still runs begins a new file. */
+/** Removes all logs of a service. A writer that still runs begins a new file. */
 export function removeLogs(service: string): void {
-  [...loggedInstances(service), accessLogName(service)].forEach(removeLog);
+  logsOf(service).forEach(removeLog);
 }
 
 /** Removes both files of a log. */

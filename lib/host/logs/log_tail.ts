@@ -133,9 +133,9 @@ export class LogTail implements Disposable {
   }
 
   #add(lines: LogLine[]): void {
-    const { timeMs, stream, text } = parseLine(this.#line.take());
+    const { timeMs, ...rest } = parseLine(this.#line.take());
     if (timeMs !== undefined) this.#time = new Date(timeMs);
-    lines.push({ instance: this.instance, time: this.#time, stream, text });
+    lines.push({ instance: this.instance, time: this.#time, ...rest });
   }
 }
 

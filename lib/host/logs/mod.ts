@@ -8,6 +8,10 @@
  * crashing runtime), and gets the time of the previous line. The files are text, so `tail`, `grep` and `sort` work on
  * them.
  *
+ * **A line of an HTTP request** ends with a tab and `request=ID`. Readers return the id apart from the text. It is a
+ * suffix, so that earlier versions and other tools still find each field in its place. `find_request_lines.ts` searches
+ * all logs for an id, among them `logs/gateway.repeats.log`, with the failures that the gateway's log only counts.
+ *
  * **The process writes its own log** (docs/internals/decisions/0013). It writes synchronously, so that a crash loses no
  * lines. It uses O_APPEND and one system call per message, so that the lines of two writers never mix. Descriptors 1
  * and 2 point to the same file, to catch output that bypasses this module. The writer also rotates the log, so the size
@@ -34,7 +38,7 @@
  */
 export { followLogs } from "./follow_logs.ts";
 export { LOG_BYTES_MAX, LogFile } from "./log_file.ts";
-export { LINE_BYTES_MAX, type LogLine } from "./log_line.ts";
+export { isRequestId, LINE_BYTES_MAX, type LogLine, REQUEST_ID_LENGTH } from "./log_line.ts";
 export {
   accessLogName,
   ALL_SERVICES,
@@ -42,6 +46,7 @@ export {
   isAccessLogName,
   loggedServices,
   removeLogs,
+  repeatsLogName,
 } from "./log_paths.ts";
 export { isCutNote, lastLines, LINES_MAX, readLogs } from "./read_logs.ts";
 export { makeLogFiles } from "./copy_truncate.ts";
@@ -50,3 +55,4 @@ export { appendSystemLine } from "./append_system_line.ts";
 export { ChildOutput } from "./child_output.ts";
 export { parseAccess } from "./access_line.ts";
 export { AccessLogs } from "./access_logs.ts";
+export { findRequestLines } from "./find_request_lines.ts";

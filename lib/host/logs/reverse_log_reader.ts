@@ -32,7 +32,7 @@ export function* newestFirst(instance: string, parts: readonly LogSegment[]): Ge
   }
   for (const part of parts) {
     for (const line of linesBackwards(part)) {
-      const { timeMs, stream, text } = parseLine(line);
+      const { timeMs, stream, text, request } = parseLine(line);
       if (timeMs === undefined) {
         native.push(text);
         nativeLength += text.length;
@@ -41,7 +41,7 @@ export function* newestFirst(instance: string, parts: readonly LogSegment[]): Ge
       }
       laterMs = timeMs;
       yield* nativeAt(timeMs);
-      yield { instance, time: new Date(timeMs), stream, text };
+      yield { instance, time: new Date(timeMs), stream, text, ...request !== undefined && { request } };
     }
   }
   // No earlier line supplies a timestamp, for example because a child has truncated the file.

@@ -90,21 +90,23 @@ export class FetchSource implements Source {
     const request = describeRequest(head);
     try {
       if (reply.status !== undefined) throw error;
-      await sendResponse(head, await this.#recover(request, error), reply);
+      await sendResponse(head, await this.#recover(request, error, reply), reply);
     } catch (thrown) {
       this.log(`error: the body of the response to ${request} failed: ${thrownText(thrown)}`);
       reply.end(new CellError("DATA_LOSS", `the body of the response to ${request} failed`));
     }
   }
 
-  async #recover(request: string, error: unknown): Promise<Response> {
+  async #recover(request: string, error: unknown, reply?: Reply): Promise<Response> {
     try {
       const response = await this.exported.error?.(error);
       if (response instanceof Response) return checkedResponse(response);
     } catch (thrown) {
       error = thrown;
     }
-    this.log(`error: ${request} failed: ${thrownText(error)}`);
+    const text = thrownText(error);
+    this.log(`error: ${request} failed: ${text}`);
+    if (reply !== undefined) reply.failure = text.split("\n", 1)[0];
     return outageOf(error) === undefined ? new Response("Internal Server Error", { status: 500 }) : outageResponse();
   }
 }

@@ -62,6 +62,7 @@ export class PasswordGuard {
     const reply = new Reply(method === PROXY_METHODS.webSocket);
     // Errors would roll the release back, perhaps to one without a password.
     reply.mayCountAsError = false;
+    if (answer === CLOSED) reply.failure = "the site's password is not set, or the request did not carry one";
     reply.sendText(head.method, answer.status, answer.text, ["cache-control", "no-store", ...answer.headers ?? []]);
     return reply;
   }

@@ -33,4 +33,5 @@ export {
 } from "./proxy_methods.ts";
 export { type ProgramReport, programReportIn } from "./program_report.ts";
 export { programEvents, programSchema } from "./program_schema.ts";
+export { failureIn, withFailure } from "./failure_header.ts";
 export { PASSWORD_CHALLENGE, PASSWORD_HEADER, withProof } from "./password_header.ts";
