@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { SpanCursors } from "../../service/agent_api/mod.ts";
-import { buildTraces, LATEST_MAX, LISTED_MAX, ROWS_MAX, slowestOf } from "./build_traces.ts";
+import { buildTraces, LATEST_MAX, LISTED_FAILED_OR_SLOW_MAX, LISTED_MAX, ROWS_MAX, slowestOf } from "./build_traces.ts";
 import { type CollectedSpan, SpanCollector, SPANS_MAX } from "./span_collector.ts";
 import type { Trace } from "./trace_types.ts";
 
@@ -64,4 +64,32 @@ test("the collector asks for new spans only, keeps the latest, and names a node 
   expect([collector.spans.has("1"), collector.spans.has("12000"), collector.missing]).toEqual([false, true, [
     "old (UNKNOWN)",
   ]]);
+});
+
+test("an old, fast failure stays in the collector and the list, behind a flood of other failures", async () => {
+  const flood = Array.from({ length: SPANS_MAX }, (_, at) => span(`${at}`, null, { startMs: at + 1, code: "UNKNOWN" }));
+  const spans = [span("rare", "unrecorded", { code: "INTERNAL", durationMs: 1 }), ...flood];
+  const read = () => Promise.resolve([{ service: "shop", instance: "shop@1", spans }]);
+  const collector = new SpanCollector(() => [{ id: "1", name: "pi", read }]);
+  await collector.collect(0);
+  const listed = slowestOf(tracesOf([...collector.spans.values()].slice(0, 500)), undefined);
+  expect(listed.at(-1)!.id).toBe("rare");
+  expect(listed.length).toBeLessThanOrEqual(LISTED_MAX + LISTED_FAILED_OR_SLOW_MAX);
+});
+
+test("a wait and a late handler join their call, and a wait that fails is a step", () => {
+  const charge = { kind: "call", service: "bank", name: "charge" } as const;
+  const [trace] = tracesOf([
+    span("a", null, { durationMs: 5000 }),
+    span("first", "a", charge),
+    span("wait-1", "a", { ...charge, startMs: 10, durationMs: 2000 }),
+    span("second", "a", { ...charge, startMs: 2010, code: "INTERNAL" }),
+    span("late", "a", { ...charge, kind: "handler", startMs: 2011, durationMs: 8, code: "INTERNAL" }),
+    span("wait-2", "a", { ...charge, startMs: 3000, durationMs: 1000, code: "UNAVAILABLE" }),
+  ]);
+  expect(trace!.rows.slice(1)).toMatchObject([
+    { work: null, waits: [] },
+    { offsetMs: 10, durationMs: 2010, waits: [{ offsetMs: 10, durationMs: 2000 }], work: { offsetMs: 2011 } },
+    { code: "UNAVAILABLE", work: null, waits: [{ offsetMs: 3000, durationMs: 1000 }] },
+  ]);
 });

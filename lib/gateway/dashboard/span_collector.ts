@@ -1,9 +1,9 @@
 import { type Code, SECOND, toCellError } from "../../base/mod.ts";
-import type { RecordedSpan } from "../../rpc/recording/mod.ts";
+import { latestOfEachGroup, type RecordedSpan } from "../../rpc/recording/mod.ts";
 import type { ProcessSpans, SpanCursors } from "../../service/agent_api/mod.ts";
 import type { SpanSource } from "../poller/mod.ts";
 
-/** The maximum number of spans kept. Those that ended first are dropped. */
+/** The maximum number of spans kept. The oldest are dropped, but failed and slow ones last. */
 export const SPANS_MAX = 10_000;
 /** The minimum interval between reads of one node, however many pages are open. */
 const READING_MS_MIN = SECOND / 2;
@@ -72,6 +72,9 @@ export class SpanCollector {
     if (all.size <= SPANS_MAX) return;
     // Drop a tenth at once, so that most reads need no sorting.
     const byEnd = [...all.values()].sort((a, b) => a.startMs + a.durationMs - b.startMs - b.durationMs);
-    for (const { id } of byEnd.slice(0, -0.9 * SPANS_MAX)) all.delete(id);
+    const ids = new Set<string | null>(latestOfEachGroup(byEnd, SPANS_MAX / 4).map(({ id }) => id));
+    const steps = byEnd.filter(({ parent }) => ids.has(parent)).slice(-SPANS_MAX / 4);
+    for (const { id } of steps) ids.add(id);
+    for (const { id } of byEnd.filter(({ id }) => !ids.has(id)).slice(0, all.size - 0.9 * SPANS_MAX)) all.delete(id);
   }
 }

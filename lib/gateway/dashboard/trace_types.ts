@@ -16,6 +16,8 @@ export interface TraceRow extends Interval {
   readonly code: string;
   /** The time inside the service; null if only its caller has recorded the step. */
   readonly work: Interval & { readonly instance: string; readonly node: string } | null;
+  /** The times in which the caller had no instance of the service to go to. */
+  readonly waits: readonly Interval[];
 }
 
 /** A trace in the list. It has the name of its first step, the duration of its longest, and its first error. */

@@ -1,4 +1,4 @@
-import { CellError, withReason } from "../../base/mod.ts";
+import { CellError, type Code, withReason } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { CANCEL_LATE, CANCEL_OVERTAKEN, type EventStamp, type Priority } from "../../net/wire/mod.ts";
 import { type ActiveCall, type Child, outsideCalls, runAs } from "../server/mod.ts";
@@ -16,7 +16,7 @@ import {
   UNFIXED,
 } from "../connection/mod.ts";
 import { type CallObserver, type RunningCall, UNOBSERVED } from "./call_observer.ts";
-import { LATE, notStarted, OVERTAKEN, type Span, TIMEOUT_MS_MAX } from "../call_conventions/mod.ts";
+import { LATE, notStarted, OVERTAKEN, readTraceparent, type Span, TIMEOUT_MS_MAX } from "../call_conventions/mod.ts";
 import type { OpenSpan } from "../recording/mod.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { ClientMethod } from "./method_descriptor.ts";
@@ -384,9 +384,17 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     if (this.timedAt !== UNOBSERVED) this.client.observer!.onEnd(this, error);
     this.client.forget(this);
     this.span?.end(error?.code);
-    this.recorded?.end(error?.code);
+    if (this.parent !== undefined) this.record(this.parent, error?.code);
     this.onOver?.(error);
     return true;
+  }
+
+  /** Ends the dashboard span of a nested call, or else leaves its times with the parent. */
+  private record(parent: ActiveCall, code: Code | undefined): void {
+    if (this.recorded !== undefined) return this.recorded.end(code);
+    const { client: { service }, name, madeAt: startedAtMs } = this;
+    const id = readTraceparent(this.span?.traceparent)?.spanId;
+    parent.addStep({ kind: "call", id, service, name, startedAtMs, endedAtMs: performance.now(), code });
   }
 
   private limit(timeoutMs: number): void {

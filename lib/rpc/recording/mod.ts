@@ -8,12 +8,28 @@
  * not a fixed fraction: a quiet service records every call, and a busy one records one trace a second. An unrecorded
  * call costs a few comparisons.
  *
+ * **A failed or slow call is recorded when it ends**, by each process for itself. Until then an unsampled handler only
+ * notes the times of its nested calls (`span_step.ts`). Such late spans are linked by ids that calls carry anyway: the
+ * request's id, and the span id in `traceparent`. The trace lacks only the inside of callees that were fast and
+ * succeeded. Ordinary spans never displace these from their half of the store (`span_store.ts`).
+ *
  * **Spans are sent only while a dashboard is open** (`recorded_span.ts`). The reserved method `spans` reads the latest
  * ones.
  *
  * Turned down: the sampled flag of `traceparent`. Any HTTP client can set it, and it already controls which spans a
  * collector gets.
  */
-export { OpenSpan, type RecordedSpan, SPAN_ID, SPANS_PER_PROCESS_MAX, spansAfter } from "./recorded_span.ts";
+export {
+  admitsLate,
+  hasRoomFor,
+  OpenSpan,
+  type RecordedSpan,
+  SPAN_ID,
+  type SpanHead,
+  SPANS_PER_PROCESS_MAX,
+  spansAfter,
+} from "./recorded_span.ts";
 export { isRecordedEvent, recordedEventId } from "./recorded_events.ts";
+export { groupOf, latestOfEachGroup, SLOW_MS } from "./span_group.ts";
+export { type Step, type StepOwner, WAIT_ID_PREFIX, WAIT_MS_MIN } from "./span_step.ts";
 export { TRACES_VARIABLE, TraceSampler } from "./trace_sampler.ts";

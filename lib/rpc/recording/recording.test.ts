@@ -1,6 +1,16 @@
 import { afterEach, expect, jest, test } from "bun:test";
 import { until } from "../testing/test_service.ts";
-import { CHILDREN_MAX, OpenSpan, SPANS_PER_PROCESS_MAX, SPANS_PER_SECOND_MAX, spansAfter } from "./recorded_span.ts";
+import {
+  admitsLate,
+  CHILDREN_MAX,
+  LATE_SPANS_BURST,
+  OpenSpan,
+  SPANS_PER_PROCESS_MAX,
+  SPANS_PER_SECOND_MAX,
+  spansAfter,
+} from "./recorded_span.ts";
+import { SLOW_MS } from "./span_group.ts";
+import { SpanStore } from "./span_store.ts";
 import { TRACES_BURST, TraceSampler } from "./trace_sampler.ts";
 
 const HEAD = { parent: null, kind: "handler", service: "shop", name: "buy", isStream: false } as const;
@@ -33,4 +43,24 @@ test("the children of a span, the rate of spans and the kept spans are bounded",
   expect(spansAfter(begun[0]!.id)).toHaveLength(SPANS_PER_PROCESS_MAX);
   expect(spansAfter(begun.at(-1)!.id)).toMatchObject([{ ...HEAD, id: root.id, code: "INTERNAL" }]);
   await until(() => OpenSpan.begin(HEAD) !== undefined);
+});
+
+const OUTCOME = { service: "flood", code: "OK", durationMs: 1, isStream: false };
+
+test("only failed and slow spans are recorded late, and each group has its own rate", () => {
+  jest.useFakeTimers();
+  const admitted = (fields: object): number => countOf(() => admitsLate({ ...OUTCOME, ...fields }));
+  expect([{}, { code: "CANCELLED" }, { durationMs: SLOW_MS, isStream: true }].map(admitted)).toEqual([0, 0, 0]);
+  expect([{ code: "UNKNOWN" }, { code: "INTERNAL" }, { code: "CANCELLED", durationMs: SLOW_MS }].map(admitted))
+    .toEqual(Array(3).fill(LATE_SPANS_BURST));
+});
+
+test("a rare failure and its steps outlast ordinary spans and a frequent failure", () => {
+  const store = new SpanStore(10);
+  store.add({ ...OUTCOME, id: "step", parent: "rare" });
+  store.add({ ...OUTCOME, id: "rare", parent: null, code: "INTERNAL" });
+  for (const code of ["OK", "UNKNOWN", "OK"]) {
+    for (let at = 0; at < 20; at++) store.add({ ...OUTCOME, id: `${code[0]}${at}`, parent: null, code });
+  }
+  expect(store.after(undefined).map(({ id }) => id).join(" ")).toBe("step rare U17 U18 U19 O15 O16 O17 O18 O19");
 });

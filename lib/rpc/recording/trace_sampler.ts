@@ -12,10 +12,13 @@ export const TRACES_BURST = 5;
 export class TraceSampler {
   /** The number of traces that may begin now. */
   credit: number;
+  /** Whether not even failed and slow calls are recorded. */
+  readonly isOff: boolean;
 
   /** `mode` is the value of `TRACES_VARIABLE`. */
   constructor(mode: string | undefined) {
-    this.credit = mode === "all" ? Infinity : mode === "off" ? 0 : TRACES_BURST;
+    this.isOff = mode === "off";
+    this.credit = mode === "all" ? Infinity : this.isOff ? 0 : TRACES_BURST;
   }
 
   /** Returns whether a call may begin a new trace now, and if so uses up one credit. */

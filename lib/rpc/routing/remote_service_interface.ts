@@ -8,6 +8,7 @@ import type { RouteView } from "./routing_state_view.ts";
 import type { RoutingOptions } from "./routing_options.ts";
 import type { InstanceProber } from "./instance_stats_prober.ts";
 import type { TransportChoice } from "./transport_choice.ts";
+import type { StepOwner } from "../recording/mod.ts";
 
 /** The options of a service client. */
 export interface ConnectServiceOptions {
@@ -47,6 +48,8 @@ export interface RemoteCallOptions {
   span?: string;
   /** See `Metadata.requestId`. @default that of the parent call */
   requestId?: string;
+  /** Gets the call's waits for an instance. @default the parent call */
+  stepOwner?: StepOwner;
   /** For "consistent-hash": the call's key, in place of the one in its arguments. */
   key?: string;
   /** Steers the call to the old or the new release during a canary or rollout. */

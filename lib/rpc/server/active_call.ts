@@ -12,7 +12,7 @@ import {
   passedOn,
   type Span,
 } from "../call_conventions/mod.ts";
-import type { OpenSpan } from "../recording/mod.ts";
+import { hasRoomFor, type OpenSpan, type Step } from "../recording/mod.ts";
 import { callerOf } from "./caller_identity.ts";
 import {
   IncomingStream,
@@ -81,6 +81,8 @@ export class ActiveCall
   declare span: Span | undefined;
   /** The call's dashboard span, if it is recorded. */
   declare recorded: OpenSpan | undefined;
+  /** The steps of a call that is not recorded, in case it fails or is slow. */
+  declare steps: Step[] | undefined;
   declare private abortReason: CellError | undefined;
   declare private controller: AbortController | undefined;
   declare private children: Set<Child> | undefined;
@@ -207,6 +209,11 @@ export class ActiveCall
     // If there is a tracer, it has already made the sampling decision when the call arrived.
     const sampled = this.connection.server.tracer === undefined ? undefined : false;
     return this.ownTrace ??= this.span?.traceparent ?? continueTrace(this.receivedTrace, sampled);
+  }
+
+  addStep(step: Step): void {
+    if (this.recorded !== undefined) this.recorded.addStep(step);
+    else if (!this.isOver && hasRoomFor(step, this.steps?.length ?? 0)) (this.steps ??= []).push(step);
   }
 
   /** Registers a nested call, to be aborted with this call. */

@@ -2,12 +2,12 @@ import type { AsyncLocalStorage } from "node:async_hooks";
 import type { Peer } from "../../net/mod.ts";
 import type { HttpRequestContext } from "./http_request.ts";
 import type { EventStamp, Priority } from "../../net/wire/mod.ts";
-import type { OpenSpan } from "../recording/mod.ts";
+import type { OpenSpan, StepOwner } from "../recording/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
 import type { Caller } from "./caller_identity.ts";
 
 /** The call that is being answered, as the handler and whatever it calls see it. */
-export interface ServerCall {
+export interface ServerCall extends StepOwner {
   /** The call's deadline in epoch milliseconds; undefined if it has none. */
   readonly deadline: number | undefined;
   /** Milliseconds left until the deadline; Infinity without one. */

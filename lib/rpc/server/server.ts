@@ -5,7 +5,8 @@ import type { Schema } from "../../schema/mod.ts";
 import type { CallTotals } from "../../net/wire/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
 import { callerOf, type ProcessOrigin } from "./caller_identity.ts";
-import type { TraceSampler } from "../recording/mod.ts";
+import { SLOW_MS, type TraceSampler } from "../recording/mod.ts";
+import { recordLate } from "./record_call.ts";
 import { CALLERS_MAX, CallerStatsTable } from "../stats/mod.ts";
 import { DeadlineQueue, DeadlineSweep, outputHold, UNFIXED } from "../connection/mod.ts";
 import { TimeSlicer } from "../admission/mod.ts";
@@ -371,7 +372,10 @@ export class Server implements RpcServer, LoadReport {
     }
     if (arrivedAt !== UNTIMED) this.record(call, errorCode, performance.now());
     else if (errorCode === undefined) served.passOver();
-    else served.recordFailure(errorCode);
+    else {
+      served.recordFailure(errorCode);
+      recordLate(call, 0, this.sampler);
+    }
     if (call.queueEntry !== undefined) this.deadlines.remove(call);
     call.span?.end(errorCode);
     call.recorded?.end(errorCode);
@@ -394,6 +398,7 @@ export class Server implements RpcServer, LoadReport {
     const answeredAt = served.proxyKind === "http" ? call.answeredAt ?? now : now;
     const micros = Math.min((answeredAt - arrivedAt) * 1000, LATENCY_MICROS_MAX);
     if (errorCode !== undefined) served.recordFailure(errorCode, micros);
+    if (errorCode !== undefined || now - arrivedAt >= SLOW_MS) recordLate(call, now - arrivedAt, this.sampler);
     const calls = errorCode === undefined ? served.record(micros, !hasWaited) : 1;
     if (call.isTimed) {
       const queueMicros = hasStarted ? (ranAt - arrivedAt) * 1000 : micros;

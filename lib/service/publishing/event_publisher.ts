@@ -7,7 +7,16 @@ import {
   type Published,
   type PublishOutcome,
 } from "../agent_api/mod.ts";
-import { CellError, GrowableBuffer, hasReason, jsonText, SECOND, toCellError, unserved } from "../../base/mod.ts";
+import {
+  CellError,
+  type Code,
+  GrowableBuffer,
+  hasReason,
+  jsonText,
+  SECOND,
+  toCellError,
+  unserved,
+} from "../../base/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import { recordedEventId } from "../../rpc/recording/mod.ts";
@@ -102,10 +111,23 @@ export class EventPublisher {
     if (declared === undefined) (await this.known(name)).check(payload);
     const event = { event: name, id: newEventId(), payload };
     if (delay !== undefined) return await this.#delayedOutbox.add({ ...event, ...delay });
-    const span = currentCall()?.recorded?.publish(name, recordedEventId(event.id));
-    if (span === undefined) return await this.#outbox.add(event);
-    const published = this.#outbox.add({ ...event, id: span.id });
-    published.then(() => span.end(undefined), (error: unknown) => span.end(toCellError(error).code));
+    const call = currentCall();
+    if (call === undefined) return await this.#outbox.add(event);
+    const startedAtMs = performance.now();
+    const span = call.recorded?.publish(name, recordedEventId(event.id));
+    const end = (code: Code | undefined): void => {
+      if (span !== undefined) span.end(code);
+      else {call.addStep({
+          kind: "publish",
+          service: call.service,
+          name,
+          startedAtMs,
+          endedAtMs: performance.now(),
+          code,
+        });}
+    };
+    const published = this.#outbox.add(span === undefined ? event : { ...event, id: span.id });
+    published.then(() => end(undefined), (error: unknown) => end(toCellError(error).code));
     return await published;
   }
 

@@ -54,7 +54,11 @@ export class TracePanel {
         "header",
         {},
         h("h2", {}, "Traces"),
-        h("span", { class: "note" }, `the latest${this.#service ? ` with ${this.#service}` : ""}, slowest first`),
+        h(
+          "span",
+          { class: "note" },
+          `failed, slow and latest${this.#service ? ` with ${this.#service}` : ""}, slowest first`,
+        ),
       ),
       id === undefined ? h("p", { class: "empty" }, "No traces yet. Requests, calls and events appear here.") : h(
         "div",
@@ -93,7 +97,9 @@ export class TracePanel {
 
 function entryView(trace: TraceSummary, isChosen: boolean, isTabStop: boolean): Shape {
   const { id, startMs, steps, isStream, durationMs } = trace;
-  const facts = [new Date(startMs).toTimeString().slice(0, 8), countText(steps, "step"), isStream && "stream"];
+  const start = new Date(startMs);
+  const day = start.toDateString() !== new Date().toDateString() && start.toDateString().slice(4, 10);
+  const facts = [day, start.toTimeString().slice(0, 8), countText(steps, "step"), isStream && "stream"];
   return h(
     "button",
     { key: id, "data-trace": id, "aria-current": isChosen && "true", tabindex: isTabStop ? 0 : -1 },

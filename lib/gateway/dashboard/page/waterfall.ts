@@ -28,7 +28,12 @@ export function waterfall({ rows, isCut }: Trace): Child {
     });
   };
   const step = (row: TraceRow): Shape => {
-    const { depth, kind, code, work } = row;
+    const { depth, kind, code, work, waits } = row;
+    const waitedMs = waits.reduce((sum, { durationMs }) => sum + durationMs, 0);
+    const notes = [
+      waits.length > 0 && `waited ${text(waitedMs)} for an instance`,
+      work && `${work.instance} on ${work.node}`,
+    ];
     const times = `starts at ${text(row.offsetMs)}${work ? `, ${text(work.durationMs)} in the service` : ""}`;
     return h(
       "li",
@@ -37,9 +42,16 @@ export function waterfall({ rows, isCut }: Trace): Child {
         "div",
         { class: "step-label" },
         Array.from({ length: Math.min(depth, INDENTS_MAX) }, () => h("i")),
-        h("div", {}, stepName(row), work && h("span", { class: "note" }, `${work.instance} on ${work.node}`)),
+        h("div", {}, stepName(row), h("span", { class: "note" }, notes.filter(Boolean).join(" · "))),
       ),
-      h("svg", { role: "img" }, h("title", {}, times), bar("wait", row), work && bar("work", work)),
+      h(
+        "svg",
+        { role: "img" },
+        h("title", {}, times),
+        bar("wait", row),
+        waits.map((wait) => bar("away", wait)),
+        work && bar("work", work),
+      ),
       h("span", { class: "time" }, text(row.durationMs)),
     );
   };
@@ -54,7 +66,7 @@ export function waterfall({ rows, isCut }: Trace): Child {
       "p",
       { class: "note" },
       isCut && `Only the first ${rows.length} steps are shown. `,
-      "Solid: time in the service. Pale: the rest of its caller's wait.",
+      "Solid: time in the service. Pale: the rest of its caller's wait. Dashed: waiting for an instance.",
     ),
   ];
 }

@@ -2,6 +2,7 @@ import {
   amended,
   CellError,
   certainlyNotStarted,
+  type Code,
   formatExactDuration,
   MS,
   reasonOf,
@@ -15,6 +16,7 @@ import {
   maybeStarted,
   notStarted,
 } from "../../call_conventions/mod.ts";
+import { WAIT_MS_MIN } from "../../recording/mod.ts";
 import { openCall } from "../../server/mod.ts";
 import type { Schema } from "../../../schema/mod.ts";
 import { DiscoveryBackoff } from "./discovery_backoff.ts";
@@ -57,6 +59,8 @@ export class RetriedCall<T> {
   /** The counter that the next send increments; undefined for the first send. */
   #repeatedAs: "retries" | "reroutes" | undefined;
   #mayHaveRun = false;
+  /** The end of the last attempt; undefined before the first. */
+  #attemptEndedAt: number | undefined;
   /**
    * The incompatibility error from the preferred schema version, which is more relevant to the caller than those of
    * other versions.
@@ -104,10 +108,12 @@ export class RetriedCall<T> {
     for (const id of hedged ?? []) this.#tried.add(id);
     this.#attempts = (hedged?.size ?? 1) - 1;
     this.#mayHaveRun = hedged !== undefined;
+    if (used !== undefined) this.#attemptEndedAt = performance.now();
     try {
       return await this.#goOn(first, used);
     } catch (thrown) {
       const error = withFailedAttempts(toCellError(thrown), this.#failedAttempts);
+      this.#recordWait(performance.now(), error.code);
       if (certainlyNotStarted(error)) markUnserved(error, this.pool.service);
       // Remove the mark "not started" if an earlier attempt may have run.
       const told = this.#mayHaveRun ? markTransient(maybeStarted(error), isTransient(error)) : error;
@@ -290,6 +296,8 @@ export class RetriedCall<T> {
     const { client, schema, name } = connection;
     this.#learn(schema);
     const beganAt = performance.now();
+    this.#recordWait(beganAt, undefined);
+    this.#attemptEndedAt = beganAt;
     const timeoutMs = this.#time.attemptMs(this.#elapsedMs());
     const refusal = method === undefined || isQuestion
       ? undefined
@@ -309,7 +317,8 @@ export class RetriedCall<T> {
       error = timeoutMs === undefined ? toCellError(thrown) : this.#inItsTime(toCellError(thrown), timeoutMs);
       throw error;
     } finally {
-      const tookMs = performance.now() - beganAt;
+      this.#attemptEndedAt = performance.now();
+      const tookMs = this.#attemptEndedAt - beganAt;
       this.#time.spend(tookMs);
       if (onAttempt !== undefined) {
         const timing = error === undefined ? await client.timing() : undefined;
@@ -329,6 +338,15 @@ export class RetriedCall<T> {
     if (!isLate || leftMs >= limitMs) return error;
     const message = `${error.message}, which were left of ${formatExactDuration(limitMs)} when an instance was reached`;
     return amended(error, { message });
+  }
+
+  /** Records the time without an instance for the trace. A call that fails without any attempt has no other step. */
+  #recordWait(endedAtMs: number, code: Code | undefined): void {
+    const startedAtMs = this.#attemptEndedAt ?? this.startedAt;
+    const isOnlyStep = code !== undefined && this.#attemptEndedAt === undefined;
+    if (!isOnlyStep && endedAtMs - startedAtMs < WAIT_MS_MIN) return;
+    const { method: name = "connect", options: { stepOwner = this.#caller } } = this.request;
+    stepOwner?.addStep({ kind: "wait", service: this.pool.service, name, startedAtMs, endedAtMs, code });
   }
 
   #learn(schema: Schema | undefined): void {
