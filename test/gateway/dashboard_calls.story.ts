@@ -1,6 +1,7 @@
 /** The dashboard's traces and its form for calls, on two nodes without a collector. */
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import type { Trace, TracesAnswer } from "../../lib/gateway/dashboard/trace_types.ts";
+import { REQUEST_ID_HEADER } from "../../lib/gateway/http_mapping/mod.ts";
 import type { Status } from "../../lib/gateway/role_api.ts";
 import { TRACES_BURST } from "../../lib/rpc/recording/trace_sampler.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
@@ -174,4 +175,20 @@ test("forms need the right to call, and no other site gets forms or traces", asy
   pi.write("vault/cell.toml", '[cell.access]\nallow = ["shop"]');
   await pi.ok(["deploy", "./vault"]);
   expect(await statusOf("forms/vault")).toBe(403);
+});
+
+test("each failed request has a trace under its id, in which a callee that is away is a wait", async () => {
+  await cluster.node("vps").ok(["stop", "bank"]);
+  const visit = (): Promise<Response> => fetch(`${url}/pay`, { headers: { Host: "web" } });
+  const responses = await Promise.all(Array.from({ length: 3 * TRACES_BURST }, visit));
+  for (const { status, headers } of responses) {
+    expect(status).toBeGreaterThanOrEqual(500);
+    const id = headers.get(REQUEST_ID_HEADER)!;
+    const { rows } = await until(async () => {
+      const { chosen } = await traces({ id });
+      return chosen?.rows.at(-1)?.service === "bank" ? chosen : undefined;
+    }, `the trace ${id}`);
+    expect(rows.slice(0, 2).map(({ name, work }) => `${name} ${work?.node}`)).toEqual(["GET /pay pi", "buy pi"]);
+    expect(rows.at(-1)).toMatchObject({ depth: 2, name: "charge", work: null, waits: [{}] });
+  }
 });

@@ -93,3 +93,11 @@ test("a wait and a late handler join their call, and a wait that fails is a step
     { code: "UNAVAILABLE", work: null, waits: [{ offsetMs: 3000, durationMs: 1000 }] },
   ]);
 });
+
+test("a request's failed call replaces its password check, which has the same id", async () => {
+  const spans = ["OK", "INTERNAL", "OK"].map((code) => span("request", null, { kind: "request", code }));
+  const read = () => Promise.resolve([{ service: "gateway", instance: "gateway@1", spans }]);
+  const collector = new SpanCollector(() => [{ id: "1", name: "pi", read }]);
+  await collector.collect(0);
+  expect(collector.spans.get("request")!.code).toBe("INTERNAL");
+});

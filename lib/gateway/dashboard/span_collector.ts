@@ -67,7 +67,10 @@ export class SpanCollector {
   #add(node: string, processes: readonly ProcessSpans[]): void {
     const all = this.spans;
     for (const { service: recorder, instance, spans } of processes) {
-      for (const span of spans) if (!all.has(span.id)) all.set(span.id, { ...span, node, instance, recorder });
+      for (const span of spans) {
+        const known = all.get(span.id);
+        if (known === undefined || replaces(span, known)) all.set(span.id, { ...span, node, instance, recorder });
+      }
     }
     if (all.size <= SPANS_MAX) return;
     // Drop a tenth at once, so that most reads need no sorting.
@@ -77,4 +80,10 @@ export class SpanCollector {
     for (const { id } of steps) ids.add(id);
     for (const { id } of byEnd.filter(({ id }) => !ids.has(id)).slice(0, all.size - 0.9 * SPANS_MAX)) all.delete(id);
   }
+}
+
+/** A request can have several spans under its id, as with a password check. A failed one wins, or else the longest. */
+function replaces(span: RecordedSpan, known: RecordedSpan): boolean {
+  if (span.kind !== "request" || known.kind !== "request") return false;
+  return (Number(span.code !== "OK") - Number(known.code !== "OK") || span.durationMs - known.durationMs) > 0;
 }

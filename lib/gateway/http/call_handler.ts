@@ -1,7 +1,9 @@
-import { abridged, CellError, didYouMean, succeeds } from "../../base/mod.ts";
+import { abridged, CellError, type Code, didYouMean, succeeds, toCellError } from "../../base/mod.ts";
 import type { Tracer } from "../../rpc/mod.ts";
+import { type Step, WAIT_MS_MIN } from "../../rpc/recording/mod.ts";
 import type { ReleaseAffinity } from "../../rpc/routing/mod.ts";
 import { parseLongJson } from "../../schema/json/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
 import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
 import {
   causedBy,
@@ -119,19 +121,36 @@ export class CallHandler {
    * Finds the requested method. It checks the grant first, so that a token cannot even learn whether other services
    * exist.
    */
-  async #targetOf({ service, method: name, grant, http, affinity }: CallRequest): Promise<Target> {
+  async #targetOf({ request, service, method: name, grant, http, affinity }: CallRequest): Promise<Target> {
     if (!grant.mayCall(service)) {
       const why = grant.callLimit === undefined ? "" : `: ${grant.callLimit}`;
       throw refusal("PERMISSION_DENIED", `this request may not call ${quoted(service)}${why}`);
     }
-    const asking = this.clients.schemaOf(service, grant);
-    const schema = await (http === undefined ? asking : asking.catch((error) => throwSiteOutage(error, service)));
+    const startedAtMs = performance.now();
+    const waited = (code?: Code): Step => ({
+      kind: "wait",
+      service,
+      name,
+      startedAtMs,
+      endedAtMs: performance.now(),
+      code,
+    });
+    let schema: Schema;
+    try {
+      schema = await this.clients.schemaOf(service, grant);
+    } catch (thrown) {
+      const error = http === undefined ? toCellError(thrown) : siteError(toCellError(thrown), service);
+      const isOutage = error.code === "UNAVAILABLE" || error.code === "DEADLINE_EXCEEDED";
+      if (isOutage) this.recorder.recordOutage(request, waited(error.code));
+      throw error;
+    }
+    const wait = performance.now() - startedAtMs < WAIT_MS_MIN ? undefined : waited();
     // An idle client has not yet seen the release from which the visitor has its page.
     if ((affinity?.lot ?? affinity?.instance) !== undefined) await this.clients.clientOf(service).releases();
     // Hide the internal methods that carry proxied HTTP requests. A client that called one directly could forge its
     // address and Host.
     if (Object.hasOwn(schema.methods, name) && !isProxyMethod(name)) {
-      return { service, name, method: schema.methods[name]!, schema, grant, http, affinity };
+      return { service, name, method: schema.methods[name]!, schema, grant, http, affinity, wait };
     }
     const names = Object.keys(schema.methods).filter((other) => !isProxyMethod(other));
     const hint = didYouMean(name, names) || ` It has ${abridged(names, 10).join(", ") || "none"}.`;
@@ -202,10 +221,10 @@ export class CallHandler {
   }
 }
 
-/** Rethrows a missing service as 503, because a site exists even while it has no instance. */
-function throwSiteOutage(error: CellError, service: string): never {
-  if (error.code !== "NOT_FOUND" && error.code !== "UNAVAILABLE") throw error;
-  throw causedBy(new HttpError(503, "UNAVAILABLE", `${service} is not available`, RETRY_AFTER), error);
+/** Turns a missing service into a 503, because a site exists even while it has no instance. */
+function siteError(error: CellError, service: string): CellError {
+  if (error.code !== "NOT_FOUND" && error.code !== "UNAVAILABLE") return error;
+  return causedBy(new HttpError(503, "UNAVAILABLE", `${service} is not available`, RETRY_AFTER), error);
 }
 
 /**

@@ -1,6 +1,7 @@
 import { parseDurationMs, SECOND } from "../../base/mod.ts";
 import type { ReleaseAffinity, RemoteCallOptions } from "../../rpc/routing/mod.ts";
 import type { Span, Tracer } from "../../rpc/mod.ts";
+import type { Step } from "../../rpc/recording/mod.ts";
 import type { Method } from "../../schema/mod.ts";
 import type { Grant } from "../access/mod.ts";
 import { quoted, refusal, type RequestRecorder, takesStream, traceOf } from "../http_mapping/mod.ts";
@@ -8,7 +9,7 @@ import { quoted, refusal, type RequestRecorder, takesStream, traceOf } from "../
 /** The default timeout of a non-streaming call. */
 export const PLAIN_TIMEOUT_MS = 30 * SECOND;
 
-/** The options that a request's headers give its call, and the gateway's span of it if it is sampled. */
+/** The options that a request's headers give its call, and the gateway's span of it. */
 export interface CallContext {
   readonly options: RemoteCallOptions;
   readonly span: Pick<Span, "end"> | undefined;
@@ -16,18 +17,20 @@ export interface CallContext {
 
 /** Reads `traceparent`, `Cell-Trace` and `Cell-Timeout`. A client may shorten the method's deadline, and not lengthen it. */
 export function readCallHeaders(
-  { headers, signal }: Request,
-  { service, name, method, grant, http, affinity }: {
+  request: Request,
+  { service, name, method, grant, http, affinity, wait }: {
     service: string;
     name: string;
     method: Method;
     grant: Grant;
     http?: Uint8Array | undefined;
     affinity?: ReleaseAffinity | undefined;
+    wait?: Step | undefined;
   },
   tracer: Tracer | undefined,
   recorder: RequestRecorder,
 ): CallContext {
+  const { headers, signal } = request;
   const options: RemoteCallOptions = http === undefined ? { signal } : { signal, http };
   if (affinity !== undefined) options.affinity = affinity;
   const isStream = method.resultStream || takesStream(method);
@@ -38,10 +41,10 @@ export function readCallHeaders(
   }
   const { trace, span } = traceOf(headers, service, name, tracer);
   if (trace !== undefined) options.trace = trace;
-  const recorded = recorder.ofCall(service, name, isStream, grant.observes ? headers.get("cell-trace") : null);
-  if (recorded === undefined) return { options, span };
-  options.span = recorded.id;
-  return { options, span: { end: (code) => (span?.end(code), recorded.end(code)) } };
+  const chosenId = grant.observes ? headers.get("cell-trace") : null;
+  const recorded = recorder.ofCall(request, { service, name, isStream, chosenId, wait }, options);
+  if (recorded === undefined || span === undefined) return { options, span: span ?? recorded };
+  return { options, span: { end: (code) => (span.end(code), recorded.end(code)) } };
 }
 
 function timeoutMsOf(text: string): number {

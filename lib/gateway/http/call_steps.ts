@@ -1,4 +1,5 @@
 import { CellError, certainlyNotStarted, type Code, GrowableBuffer, jsonText, toCellError } from "../../base/mod.ts";
+import type { Step } from "../../rpc/recording/mod.ts";
 import type { ReleaseAffinity } from "../../rpc/routing/mod.ts";
 import { toJson } from "../../schema/json/mod.ts";
 import { compileMethod, describeMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
@@ -21,6 +22,8 @@ export interface Target {
   readonly http?: Uint8Array | undefined;
   /** See `CallRequest.affinity`. */
   readonly affinity?: ReleaseAffinity | undefined;
+  /** See `RecordedCall.wait`. */
+  readonly wait?: Step | undefined;
 }
 
 /** A call that takes or gives a stream. */

@@ -1,8 +1,24 @@
-import { OpenSpan, SPAN_ID, TraceSampler } from "../../rpc/recording/mod.ts";
+import { SPAN_ID, type SpanHead, type Step, TraceSampler } from "../../rpc/recording/mod.ts";
+import type { RemoteCallOptions } from "../../rpc/routing/mod.ts";
+import { requestIdOf } from "./request_id.ts";
+import { RequestSpan } from "./request_span.ts";
 
 /** Matches the path segments that a trace shows: a short word or file name. Others may be ids, addresses or secrets. */
 const PLAIN_SEGMENT = /^(?:(?=.{0,24}$)[a-z]{0,15}(?:[._-][a-z]{1,15})*|v\d)$/;
 const PATH_LENGTH_MAX = 100;
+/** Matches the names that a trace shows of a method that no schema has confirmed. */
+const PLAIN_METHOD = /^[a-z_]{1,24}$/i;
+
+/** The typed call that a request asks for. */
+export interface RecordedCall {
+  readonly service: string;
+  readonly name: string;
+  readonly isStream: boolean;
+  /** If this is a valid span id, the call is always traced, under that id. */
+  readonly chosenId: string | null;
+  /** The wait for an instance that could tell the service's schema. */
+  readonly wait: Step | undefined;
+}
 
 /**
  * Starts the dashboard's traces of HTTP requests. Each service is sampled separately, so a busy service does not crowd
@@ -14,28 +30,55 @@ export class RequestRecorder {
   /** `mode` is the value of `TRACES_VARIABLE`. */
   constructor(private readonly mode: string | undefined) {}
 
-  /**
-   * Starts a trace span for a call; undefined if the call is not sampled. If `chosenId` is a valid span id, the call is
-   * always traced, under that id.
-   */
-  ofCall(service: string, name: string, isStream: boolean, chosenId: string | null): OpenSpan | undefined {
+  /** Starts the span of a typed call, and adds it and the request's id to `options`. Undefined if traces are off. */
+  ofCall(request: Request, call: RecordedCall, options: RemoteCallOptions): RequestSpan | undefined {
+    const { service, name, isStream, chosenId, wait } = call;
+    options.requestId = requestIdOf(request);
     const id = chosenId !== null && SPAN_ID.test(chosenId) ? chosenId : undefined;
-    if (id === undefined && !this.#samples(service)) return undefined;
-    return OpenSpan.begin({ parent: null, kind: "request", service, name, isStream }, id);
+    if (id === undefined && this.mode === "off") return undefined;
+    const span = new RequestSpan(id ?? options.requestId, () => headOf(service, name, isStream), wait?.startedAtMs);
+    attach(span, id !== undefined || this.#samples(service), options);
+    if (wait !== undefined) span.addStep(wait);
+    return span;
   }
 
-  /** The span of a request for a site, if it is sampled. `target` is its path and query. */
-  ofSite(service: string, { method, headers }: Request, target: string): OpenSpan | undefined {
-    if (!this.#samples(service)) return undefined;
-    const segments = target.split("?", 1)[0]!.split("/", PATH_LENGTH_MAX);
-    const path = segments.map((segment) => PLAIN_SEGMENT.test(segment) ? segment : "*").join("/");
-    const isStream = headers.has("upgrade") || headers.get("accept") === "text/event-stream";
-    const name = `${method} ${path.slice(0, PATH_LENGTH_MAX)}`;
-    return OpenSpan.begin({ parent: null, kind: "request", service, name, isStream });
+  /** Like `ofCall`, for a request for a site. `target` is its path and query. */
+  ofSite(request: Request, service: string, target: string, options: RemoteCallOptions): RequestSpan | undefined {
+    options.requestId = requestIdOf(request);
+    if (this.mode === "off") return undefined;
+    const span = new RequestSpan(options.requestId, () => siteHeadOf(service, request, target));
+    attach(span, this.#samples(service), options);
+    return span;
+  }
+
+  /** Records a typed call that has waited in vain for the service's schema. */
+  recordOutage(request: Request, wait: Step): void {
+    if (this.mode === "off") return;
+    const name = PLAIN_METHOD.test(wait.name) ? wait.name : "*";
+    const span = new RequestSpan(requestIdOf(request), () => headOf(wait.service, name, false), wait.startedAtMs);
+    span.addStep({ ...wait, name });
+    span.end(wait.code);
   }
 
   #samples(service: string): boolean {
     const samplers = this.#samplers;
     return (samplers.get(service) ?? samplers.set(service, new TraceSampler(this.mode)).get(service)!).take();
   }
+}
+
+function attach(span: RequestSpan, isSampled: boolean, options: RemoteCallOptions): void {
+  options.stepOwner = span;
+  const id = isSampled ? span.sample() : undefined;
+  if (id !== undefined) options.span = id;
+}
+
+function headOf(service: string, name: string, isStream: boolean): SpanHead {
+  return { parent: null, kind: "request", service, name, isStream };
+}
+
+function siteHeadOf(service: string, { method, headers }: Request, target: string): SpanHead {
+  const segments = target.split("?", 1)[0]!.split("/", PATH_LENGTH_MAX);
+  const path = segments.map((segment) => PLAIN_SEGMENT.test(segment) ? segment : "*").join("/");
+  const isStream = headers.has("upgrade") || headers.get("accept") === "text/event-stream";
+  return headOf(service, `${method} ${path.slice(0, PATH_LENGTH_MAX)}`, isStream);
 }

@@ -264,8 +264,7 @@ export class HttpProxy {
     const lane = this.#lanes.take(service, kind);
     const { trace, span } = traceOf(request.headers, service, method, this.options.tracer);
     const options: RemoteCallOptions = trace === undefined ? { signal } : { signal, trace };
-    const recorded = this.options.recorder.ofSite(service, request, head.target);
-    if (recorded !== undefined) options.span = recorded.id;
+    const recorded = this.options.recorder.ofSite(request, service, head.target, options);
     if (asked.affinity !== undefined) options.affinity = asked.affinity;
     server.timeout(request, 0);
     return new ProxyCall(lane.client, method, options, (code) => {

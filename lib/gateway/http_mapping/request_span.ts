@@ -1,0 +1,45 @@
+import type { Code } from "../../base/mod.ts";
+import {
+  admitsLate,
+  hasRoomFor,
+  OpenSpan,
+  SLOW_MS,
+  type SpanHead,
+  type Step,
+  type StepOwner,
+} from "../../rpc/recording/mod.ts";
+
+/** The gateway's span of a request. Unless it is sampled, it is recorded only if the request fails or is slow. */
+export class RequestSpan implements StepOwner {
+  #recorded: OpenSpan | undefined;
+  #steps: Step[] | undefined;
+
+  /** `head` is a function because most requests never need it. */
+  constructor(
+    private readonly id: string,
+    private readonly head: () => SpanHead,
+    private readonly startedAtMs: number = performance.now(),
+  ) {}
+
+  /** Records the span whatever its outcome, and returns its id. Undefined if the process records too many spans. */
+  sample(): string | undefined {
+    this.#recorded = OpenSpan.begin(this.head(), this.id, this.startedAtMs);
+    return this.#recorded?.id;
+  }
+
+  addStep(step: Step): void {
+    if (this.#recorded !== undefined) this.#recorded.addStep(step);
+    else if (hasRoomFor(step, this.#steps?.length ?? 0)) (this.#steps ??= []).push(step);
+  }
+
+  /** Ends the span. `code` is undefined for a success. */
+  end(code: Code | undefined): void {
+    const durationMs = performance.now() - this.startedAtMs;
+    if (this.#recorded === undefined && (code !== undefined || durationMs >= SLOW_MS)) {
+      const head = this.head();
+      if (!admitsLate({ ...head, code: code ?? "OK", durationMs })) return;
+      this.#recorded = OpenSpan.late(head, this.id, this.startedAtMs, this.#steps);
+    }
+    this.#recorded?.end(code);
+  }
+}
