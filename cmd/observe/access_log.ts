@@ -1,17 +1,16 @@
 /** `cell logs --access`: the access logs of a service at all gateways, merged. */
 import { CellError, didYouMean, jsonText, toCellError } from "../../lib/base/mod.ts";
 import { accessLogName, LINES_MAX, parseAccess } from "../../lib/host/logs/mod.ts";
-import type { RemoteLogLine } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent, otherNodesWith, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
 import { say } from "../terminal/stderr.ts";
 import { StreamOutput } from "../terminal/stdout.ts";
-import { agentQuery, isSelected, type LogSelection } from "./merged_logs/log_selection.ts";
+import { agentLines } from "./merged_logs/agent_lines.ts";
+import type { NodeLine } from "./merged_logs/line_order.ts";
+import { isSelected, type LogSelection } from "./merged_logs/log_selection.ts";
 
 const GATEWAY = "gateway";
-
-type NodeLine = RemoteLogLine & { readonly node: string };
 
 /**
  * Prints the access log of the node `on`, or of this node and all gateway nodes. A failing node is reported and does
@@ -30,9 +29,7 @@ export async function printAccessLog(query: LogSelection, on: string | undefined
   const errors: CellError[] = [];
   const read = async (node: string): Promise<void> => {
     await using source = await connectToAgent(node === own ? {} : { node });
-    const stream = source.logs({ ...agentQuery(query), service: accessLogName(query.service) });
-    aborted.addEventListener("abort", () => void stream.return());
-    for await (const line of stream) {
+    for await (const line of agentLines(source, { ...query, service: accessLogName(query.service) }, aborted)) {
       if (query.follow) await output.writeData(format({ ...line, node }));
       else if (isSelected(line, query)) lines.push({ ...line, node });
     }
@@ -62,10 +59,10 @@ function assertSite(service: string, sites: readonly string[]): void {
   throw new CellError("NOT_FOUND", `there is no service ${service} with [cell.http].${didYouMean(service, sites)}`);
 }
 
-function textLine({ time, node, text }: NodeLine): string {
-  return `${stdoutStyle().dim(`${time.toISOString()} ${node}`)} ${text}\n`;
+function textLine({ time, node, text, request }: NodeLine): string {
+  return `${stdoutStyle().dim(`${time.toISOString()} ${node}`)} ${text}${request === undefined ? "" : ` ${request}`}\n`;
 }
 
-function jsonLine({ time, node, text }: NodeLine): string {
-  return `${jsonText({ time, node, ...parseAccess(text) ?? { text } })}\n`;
+function jsonLine({ time, node, text, request }: NodeLine): string {
+  return `${jsonText({ time, node, ...parseAccess(text) ?? { text }, request })}\n`;
 }

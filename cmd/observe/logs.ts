@@ -4,6 +4,7 @@ import {
   ALL_SERVICES,
   assertInstanceLogged,
   followLogs,
+  isRequestId,
   LINES_MAX,
   loggedServices,
   type LogLine,
@@ -18,11 +19,13 @@ import { parseTimeRange, TIME_FORMS } from "../options/time.ts";
 import { parseObservedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { StreamOutput } from "../terminal/stdout.ts";
+import { isTerminal, STDOUT } from "../terminal/tty.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { agentLines } from "./merged_logs/agent_lines.ts";
 import type { NodeLine } from "./merged_logs/line_order.ts";
 import { type LogNodes, namedNode, nodesFor } from "./merged_logs/log_nodes.ts";
-import { agentQuery, isSelected, type LogSelection } from "./merged_logs/log_selection.ts";
+import { isSelected, type LogSelection } from "./merged_logs/log_selection.ts";
 import { mergedLines } from "./merged_logs/merged_lines.ts";
 
 const LINES_DEFAULT = 100;
@@ -47,10 +50,14 @@ export function command(): AnyCommand {
     .option("--until <time>", "only lines up to this time")
     .option("--instance <number>", "only one instance", parseNumber)
     .option("--access", "the requests at the public listeners of all nodes")
+    .option("--request <id>", "the lines of one HTTP request, on all nodes", parseRequestId)
     .option("--on <node>", "of another node of the cluster, as NODE/SERVICE")
     .option("--json", "print { instance, time, stream, text, node } lines")
-    .action(async (placed, { all, follow, lines, instance, access, on, json, ...times }, command) => {
-      if (placed === undefined && (!all || access || instance !== undefined)) {
+    .action(async (placed, { all, follow, lines, instance, access, request, on, json, ...times }, command) => {
+      if (request !== undefined && (follow || access || instance !== undefined)) {
+        throw new UsageError("--request searches all logs once, so it takes no --follow, --access or --instance");
+      }
+      if (placed === undefined && request === undefined && (!all || access || instance !== undefined)) {
         throw new UsageError(all ? "--access and --instance need a service's name" : "name a service, or give --all");
       }
       const { node: named, service } = placed ?? { service: ALL_SERVICES };
@@ -59,7 +66,7 @@ export function command(): AnyCommand {
       const { since, until } = parseTimeRange(times);
       if (follow && until !== undefined) throw new UsageError("give either --until or --follow");
       const wanted = {
-        last: lines ?? (since === undefined ? LINES_DEFAULT : LINES_MAX),
+        last: lines ?? ((since ?? request) === undefined ? LINES_DEFAULT : LINES_MAX),
         ...(since === undefined ? {} : { sinceMs: since.getTime() }),
         ...(until === undefined ? {} : { untilMs: until.getTime() }),
         ...(instance === undefined ? {} : { instance }),
@@ -76,6 +83,10 @@ export function command(): AnyCommand {
         const only = await (await import("../options/app_services.ts")).servicesOfApp(service);
         const nodes = await (node === undefined ? nodesFor(ALL_SERVICES) : namedNode(node));
         return await printMerged({ ...query, service: ALL_SERVICES }, nodes, { all, json }, only);
+      }
+      if (request !== undefined) {
+        const nodes = await (node === undefined ? nodesFor(ALL_SERVICES) : namedNode(node));
+        return await printMerged({ ...query, request }, nodes, { all: true, json });
       }
       if (access) {
         if (instance !== undefined) throw new UsageError("--instance: an access log belongs to the whole service");
@@ -102,12 +113,13 @@ export function command(): AnyCommand {
     });
 }
 
-/** Formats a log line as `2026-11-21T12:00:00.123Z hello@2 text`, with the prefix dimmed. */
-export function textLine({ instance, time, stream, text }: LogLine, style: Style): string {
+/** Formats a log line as `2026-11-21T12:00:00.123Z hello@2 text`, with the prefix dimmed. A terminal also gets its request. */
+export function textLine({ instance, time, stream, text, request }: LogLine, style: Style): string {
   const prefix = style.dim(`${time.toISOString()} ${instance}`);
   const plain = withoutColors(text);
+  const suffix = request !== undefined && isTerminal(STDOUT) ? style.dim(` request=${request}`) : "";
   // Set the agent's messages apart from the service's own output.
-  return `${prefix} ${stream === "system" ? style.yellow(`-- ${plain}`) : plain}\n`;
+  return `${prefix} ${stream === "system" ? style.yellow(`-- ${plain}`) : plain}${suffix}\n`;
 }
 
 function jsonLine(line: NodeLine): string {
@@ -136,6 +148,9 @@ async function printMerged(
   const output = new StreamOutput();
   const signal = query.follow ? outputAbortSignal() : undefined;
   for await (const lines of mergedLines(query, nodes, laterNodes, signal, only)) {
+    if (lines.length === 0 && query.last > 0 && query.request !== undefined) {
+      throw new CellError("NOT_FOUND", `found no line of the request ${query.request} on the nodes that have answered`);
+    }
     if (
       lines.length === 0 && query.last > 0 && (query.since ?? query.untilMs) === undefined &&
       query.service !== ALL_SERVICES
@@ -176,10 +191,8 @@ async function nothingLogged(service: string): Promise<void> {
 /** Prints another node's log lines, fetched from its agent. */
 async function printRemote(node: string, query: LogSelection, format: (line: LogLine) => string): Promise<void> {
   await using agent = await connectToAgent({ node });
-  const lines = agent.logs(agentQuery(query));
+  const lines = agentLines(agent, query, outputAbortSignal());
   const output = new StreamOutput();
-  const aborted = outputAbortSignal();
-  aborted.addEventListener("abort", () => void lines.return());
   if (query.untilMs === undefined) {
     for await (const line of lines) await output.writeData(format(line));
   } else {
@@ -196,6 +209,12 @@ function parsePlacedName(text: string): { node: string | undefined; service: str
   if (slash === -1) return { node: undefined, service: parseObservedName(text) };
   if (slash === 0) throw new UsageError(`expected NODE/SERVICE, found "${text}"`);
   return { node: text.slice(0, slash), service: parseObservedName(text.slice(slash + 1)) };
+}
+
+function parseRequestId(text: string): string {
+  const id = text.trim().toLowerCase();
+  if (isRequestId(id)) return id;
+  throw new UsageError(`expected the 16 hex digits of X-Forwarded-Cell-Request-Id, found ${jsonText(text)}`);
 }
 
 function parseLines(text: string): number {

@@ -5,6 +5,8 @@ import type { LogQuery } from "../../../lib/service/agent_api/mod.ts";
 export interface LogSelection extends LogQuery {
   /** Omits later lines. It excludes `follow`. */
   readonly untilMs?: number;
+  /** Only the lines of the HTTP request with this id. It excludes `follow` and `instance`. */
+  readonly request?: string;
 }
 
 /** Returns the query for an agent. With an end, the wanted lines may be anywhere in its longest listing. */
@@ -13,6 +15,8 @@ export function agentQuery({ untilMs, ...query }: LogSelection): LogQuery {
 }
 
 /** Whether a line of an agent's answer is selected. The note about omitted lines stays, since they may be wanted. */
-export function isSelected(line: LogLine, { untilMs = Infinity }: LogSelection): boolean {
+export function isSelected(line: LogLine, { since, untilMs = Infinity, request }: LogSelection): boolean {
+  // The search for a request has no beginning either.
+  if (request !== undefined && since !== undefined && line.time < since) return false;
   return line.time.getTime() <= untilMs || isCutNote(line);
 }

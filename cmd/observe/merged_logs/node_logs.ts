@@ -2,6 +2,7 @@ import { answerWithin, CellError, SECOND, stagedName, toCellError } from "../../
 import { currentStage } from "../../../lib/host/home/mod.ts";
 import {
   ALL_SERVICES,
+  findRequestLines,
   followLogs,
   LINES_MAX,
   loggedServices,
@@ -11,9 +12,10 @@ import {
 import type { Member } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, ANSWER_MS_MAX, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { say } from "../../terminal/stderr.ts";
+import { agentLines } from "./agent_lines.ts";
 import type { NodeLine } from "./line_order.ts";
 import { LogCursor } from "./log_cursor.ts";
-import { agentQuery, isSelected, type LogSelection } from "./log_selection.ts";
+import { isSelected, type LogSelection } from "./log_selection.ts";
 
 /** A node whose logs are read. */
 export type LogNode = Pick<Member, "id" | "name" | "isSelf">;
@@ -68,12 +70,13 @@ export class NodeLogs {
   }
 
   async #services(): Promise<string[]> {
-    const { service } = this.query;
-    const stage = service === ALL_SERVICES ? currentStage() : undefined;
+    const { service, request } = this.query;
+    const stage = service === ALL_SERVICES && request === undefined ? currentStage() : undefined;
     const isFiltered = (stage ?? this.only) !== undefined;
     const isWanted = (name: string): boolean => this.only?.includes(name) ?? stagedName(name, stage) === name;
     if (this.node.isSelf) return isFiltered ? loggedServices().filter(isWanted) : [service];
     const agent = await (this.#agent ??= connectToAgent({ node: this.node.id, timeoutMs: ANSWER_MS_MAX }));
+    if (request !== undefined) return [service];
     if (this.#isOlder || isFiltered) {
       return (await agent.status()).services.map(({ name }) => name).filter(isWanted);
     }
@@ -130,8 +133,9 @@ export class NodeLogs {
   async *#open(query: LogSelection): AsyncGenerator<LogLine, void, void> {
     const wanted = { ...query, ...query.since && { sinceMs: query.since.getTime() } };
     try {
-      if (this.node.isSelf) yield* (query.follow ? followLogs : readLogs)(query.service, wanted);
-      else yield* (await this.#agent)?.logs(agentQuery(query)) ?? [];
+      if (!this.node.isSelf) yield* this.#agent === undefined ? [] : agentLines(await this.#agent, query);
+      else if (query.request !== undefined) yield* findRequestLines(query.service, query.request);
+      else yield* (query.follow ? followLogs : readLogs)(query.service, wanted);
     } catch (error) {
       if (toCellError(error).code !== "NOT_FOUND") throw error;
     }

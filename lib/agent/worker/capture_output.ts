@@ -1,5 +1,6 @@
 import type { Writable } from "node:stream";
 import type { LogFile } from "../../host/logs/mod.ts";
+import { openCall } from "../../rpc/mod.ts";
 import { logConsole } from "./log_console.ts";
 
 const DESCRIPTORS = { stdout: 1, stderr: 2 } as const;
@@ -9,6 +10,8 @@ const DESCRIPTORS = { stdout: 1, stderr: 2 } as const;
  * the file, without a timestamp.
  */
 export function captureOutput(log: LogFile): void {
+  // Only an open call counts: a timer or a pooled connection keeps the context of the call that has made it.
+  log.currentRequest = () => openCall()?.requestId;
   const decoder = new TextDecoder();
   // Replaces Bun's `console.write`, which prints strings and bytes unchanged.
   const write = (...chunks: (string | Uint8Array | ArrayBuffer)[]): number => {

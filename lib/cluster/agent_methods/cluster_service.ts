@@ -13,11 +13,12 @@ import {
   type LogQuery,
   type Member,
   type RemoteLogLine,
+  type RequestLogLine,
 } from "../../service/agent_api/mod.ts";
 import { NO_COORDINATES } from "../coordinates/mod.ts";
 import { latestPackage, packageManifest } from "../../project/package/mod.ts";
 import { receivePackage } from "./receive_package.ts";
-import { logLines } from "./serve_node_logs.ts";
+import { logLines, requestLines } from "./serve_node_logs.ts";
 import type { Cluster } from "../lifecycle/mod.ts";
 import type { MembershipApi } from "../authorities/mod.ts";
 import { issueCredentials, ProcessAttestor } from "../credentials/mod.ts";
@@ -147,5 +148,13 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
 
   logs(query: LogQuery): AsyncGenerator<RemoteLogLine, void, void> {
     return logLines(query, currentCall()!.signal);
+  }
+
+  logsWithRequests(query: LogQuery): AsyncGenerator<RequestLogLine, void, void> {
+    return logLines(query, currentCall()!.signal);
+  }
+
+  requestLines(service: string, request: string): AsyncGenerator<RequestLogLine, void, void> {
+    return requestLines(service, request);
   }
 }

@@ -1,11 +1,13 @@
-import type { LogQuery, RemoteLogLine } from "../../service/agent_api/mod.ts";
+import type { LogQuery, RequestLogLine } from "../../service/agent_api/mod.ts";
 import { CellError, didYouMean } from "../../base/mod.ts";
 import { assertServiceName, INSTANCE_NUMBER_MAX } from "../../host/home/mod.ts";
 import {
   ALL_SERVICES,
   assertInstanceLogged,
+  findRequestLines,
   followLogs,
   isAccessLogName,
+  isRequestId,
   LINES_MAX,
   loggedServices,
   readLogs,
@@ -28,7 +30,7 @@ let following = 0;
 export function logLines(
   query: LogQuery,
   signal: AbortSignal | undefined = currentCall()?.signal,
-): AsyncGenerator<RemoteLogLine, void, void> {
+): AsyncGenerator<RequestLogLine, void, void> {
   const { service, instance, last, since, follow } = query;
   // Do not require an access log to exist: it has no lines until the first request.
   const isService = service !== ALL_SERVICES && !isAccessLogName(service);
@@ -44,17 +46,24 @@ export function logLines(
   return follow ? followed(service, { ...wanted, ...(signal === undefined ? {} : { signal }) }) : read(service, wanted);
 }
 
+/** Yields this node's lines of one HTTP request. Throws INVALID_ARGUMENT for an invalid name or id. */
+export function requestLines(service: string, request: string): AsyncGenerator<RequestLogLine, void, void> {
+  if (service !== ALL_SERVICES) assertServiceName(service);
+  if (!isRequestId(request)) throw new CellError("INVALID_ARGUMENT", "request: expected 16 hex digits");
+  return findRequestLines(service, request);
+}
+
 async function* read(
   service: string,
   wanted: Parameters<typeof readLogs>[1],
-): AsyncGenerator<RemoteLogLine, void, void> {
+): AsyncGenerator<RequestLogLine, void, void> {
   yield* readLogs(service, wanted);
 }
 
 async function* followed(
   service: string,
   wanted: Parameters<typeof followLogs>[1],
-): AsyncGenerator<RemoteLogLine, void, void> {
+): AsyncGenerator<RequestLogLine, void, void> {
   if (following >= FOLLOWERS_OF_LOGS_MAX) {
     const message = `following the log of ${service}: ${FOLLOWERS_OF_LOGS_MAX} logs are being followed here already`;
     throw new CellError("RESOURCE_EXHAUSTED", message, { data: { started: false, limit: "FOLLOWERS_OF_LOGS_MAX" } });

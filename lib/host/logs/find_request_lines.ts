@@ -13,12 +13,12 @@ const NEWLINE = 10;
  * Yields the lines that carry a request's id or have it in their text, log by log, oldest first. It searches all logs
  * of `service`, which may be `ALL_SERVICES`, and parses only the lines that match.
  */
-export async function* findRequestLines(service: string, id: string, sinceMs = 0): AsyncGenerator<LogLine, void, void> {
+export async function* findRequestLines(service: string, id: string): AsyncGenerator<LogLine, void, void> {
   for (const instance of logsOf(service)) {
     for (const part of segmentsOf(instance).reverse()) {
       for (const line of linesWith(part, id)) {
         const { timeMs = part.modifiedMs, ...rest } = parseLine(line);
-        if (timeMs >= sinceMs) yield { instance, time: new Date(timeMs), ...rest };
+        yield { instance, time: new Date(timeMs), ...rest };
       }
       await new Promise((resolve) => setImmediate(resolve));
     }

@@ -240,6 +240,11 @@ export interface RemoteLogLine {
   text: string;
 }
 
+/** A log line with the id of the HTTP request during which it was written. */
+export interface RequestLogLine extends RemoteLogLine {
+  request?: string;
+}
+
 /** The methods of the service `nucleus` that are about other machines. */
 export interface ClusterApi {
   cluster(): Promise<ClusterStatus>; // @remote @process @idempotent
@@ -321,4 +326,8 @@ export interface ClusterApi {
   /** Removes the packages of forgotten releases at once, if the disk is short of room. */
   makeRoom(): Promise<void>; // @remote @idempotent
   logs(query: LogQuery): AsyncGenerator<RemoteLogLine, void, void>; // @remote
+  /** Like `logs`, with the id of each line's request. */
+  logsWithRequests(query: LogQuery): AsyncGenerator<RequestLogLine, void, void>; // @remote
+  /** The lines of one HTTP request in all logs of a service, or of "*". */
+  requestLines(service: string, request: string): AsyncGenerator<RequestLogLine, void, void>; // @remote
 }

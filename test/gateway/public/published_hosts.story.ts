@@ -23,6 +23,13 @@ const OWN_PATHS = [
   "/v1/catalog/services",
   "/typed/who",
 ];
+const ID_HEADER = "x-forwarded-cell-request-id";
+const FRONT = `import { count } from "cell:ledger";
+export async function total(): Promise<number> { console.log("asking"); return await count(); }
+export default { fetch({ url, headers }: Request) {
+  if (url.includes("/bug")) throw new Error("no " + decodeURIComponent(url));
+  return Response.json(headers);
+} };`;
 const POST = { ":method": "POST" };
 
 const isSkipped = lacksTools("openssl");
@@ -133,6 +140,54 @@ test("another node reads and follows the access log", async () => {
   );
   expect(await accessLog("shop", "--since", "1ms")).toEqual([]);
   await expect(accessLog("shpo")).rejects.toThrow("there is no service shpo");
+});
+
+test("a request's id leads from the visitor to the cause, on all nodes", async () => {
+  await vps.deploy("ledger", 'export function count(): number { console.log("counting"); throw new Error("torn"); }');
+  board.write("front/index.ts", FRONT);
+  board.write("front/down.html", "<h1>Back soon</h1>");
+  const site = `hosts = ["${HOST}"]\npath = "/front"\nmethods = "/front/rpc"\nerror_page = "down.html"`;
+  board.write("front/cell.toml", `[cell.http]\n${site}`);
+  await board.ok(["deploy", "front"]);
+  await until(async () => (await gateway.get("/front")).body.includes(ID_HEADER), "the site");
+  const visit = async (path: string, headers: Record<string, string>): Promise<{ id: string; body: string }> => {
+    const answer = await gateway.get(`/front${path}`, { accept: "text/html", ...headers });
+    return { id: String(answer.headers[ID_HEADER]), body: String(answer.body) };
+  };
+  const linesOf = (id: string): Promise<string> =>
+    until(async () => {
+      const { stdout } = await board.cell(["logs", "--request", id]);
+      return stdout.includes("vps/front.access") && stdout;
+    }, "the line in the access log");
+
+  const own = { "x-request-id": '<b>"mine"', [ID_HEADER]: "0".repeat(16) };
+  const seen = await visit("", own);
+  expect(seen.id).toMatch(/^(?!0{16})[0-9a-f]{16}$/);
+  expect(JSON.parse(seen.body)).toMatchObject({ ...own, [ID_HEADER]: seen.id });
+
+  const { id } = await visit("/rpc/total", POST);
+  const lines = await linesOf(id);
+  for (const line of ["board/front@1 asking\n", "vps/ledger@1 counting\n", "vps/ledger@1 -- error: count failed"]) {
+    expect(lines).toContain(line);
+  }
+  expect((await board.ok(["logs", "vps/ledger", "--json"])).stdout).toContain(`"text":"counting","request":"${id}"`);
+  expect(await accessLog("front", "-n", "1")).toMatchObject([{ status: 500, request: id }]);
+
+  const bug = await visit("/bug/%1B[2J%3Cb%3E", own);
+  expect(bug.body).toBe(`Internal Server Error\nRequest ID: ${bug.id}\n`);
+  await until(() => gateway.own.running.stderr.includes(`\\u001b[2J<b> (status 500, request ${bug.id})`), "the reason");
+
+  await vps.ok(["stop", "ledger"]);
+  for (let count = 0; count < 2; count++) await visit("/rpc/total", POST);
+  const repeat = await visit("/rpc/total", POST);
+  expect(repeat.body).not.toContain("ledger");
+  expect(await linesOf(repeat.id)).toMatch(/POST \/front\/rpc\/total for front: .*ledger.*status 503/);
+
+  await board.ok(["stop", "front"]);
+  await until(async () => {
+    const down = await visit("", own);
+    return down.body === `<h1>Back soon</h1>\n<p id="cell-request-id">Request ID: ${down.id}</p>\n`;
+  }, "the error page");
 });
 
 test("behind a trusted proxy, HTTPS is not redirected, and each client has its own rate", async () => {
