@@ -187,6 +187,7 @@ export class FleetWiring {
       nodes: () =>
         this.fleet.nodes().flatMap((node) => node.spec === undefined ? [] : [{ ...node, sealKey: node.spec.sealKey }]),
       current: (service) => this.fleet.current(service),
+      packagesOf: (service) => this.#packagesOf(service),
       takeOver: (service, hasVariables) => this.takeover.fetch(service, hasVariables),
       makeRoom: (base) => this.options.local.makeRoom(base),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
@@ -214,8 +215,12 @@ export class FleetWiring {
     return workerVariables(service, release, {
       open: (name, settings) => this.artifacts.manager.settings.open(name, settings),
       fenceOf: (name) => this.leases.fenceOf(name),
-      packagesOf: (name) => this.fleet.desiredState(name)?.code.releases.map((one) => one.package) ?? [],
+      packagesOf: (name) => this.#packagesOf(name),
     });
+  }
+
+  #packagesOf(service: string): string[] {
+    return this.fleet.desiredState(service)?.code.releases.map((one) => one.package) ?? [];
   }
 
   /** Returns the registry's login among a service's newest secrets, or those that wait for its first deploy. */

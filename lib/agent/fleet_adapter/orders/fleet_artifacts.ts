@@ -29,6 +29,7 @@ import type {
 } from "../../../cluster/fleet/mod.ts";
 import { keysDirectory, sealedFolder } from "../../../host/home/mod.ts";
 import type { TakenSettings } from "../secrets/takeover_settings.ts";
+import { backsUpSecrets } from "./worker_variables.ts";
 
 /** The maximum number of nodes whose reasons a warning lists. */
 const REASONS_MAX = 5;
@@ -47,6 +48,8 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
   nodes(): readonly ArtifactNode[];
   /** The release that runs, or is being rolled out. */
   current(service: string): ReleaseArtifacts | undefined;
+  /** The packages of the releases that the cluster remembers. */
+  packagesOf(service: string): string[];
   /**
    * Fetches a service's variables and secrets from the other nodes on which it is deployed. See
    * `TakeoverSettings.fetch`.
@@ -130,7 +133,9 @@ export class FleetArtifacts implements ArtifactsPort {
     change: Omit<SettingsChange, "service" | "readers">,
   ): Promise<PreparedSettings> {
     const { service } = release;
-    const settings = await this.manager.settings.seal({ ...change, service, readers: this.#readersOf(release) });
+    const readers = this.#readersOf(release);
+    const withholdsKey = backsUpSecrets([release.package, ...this.options.packagesOf(service)]);
+    const settings = await this.manager.settings.seal({ ...change, service, readers, withholdsKey });
     const spread = await this.manager.spread({ ...release, settings });
     for (const { node, reason } of spread.refusals) {
       this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);

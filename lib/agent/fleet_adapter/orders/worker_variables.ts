@@ -6,7 +6,7 @@ import {
   KEPT_RELEASE_VARIABLE,
 } from "../../../service/agent_api/mod.ts";
 import { CellError, orElse } from "../../../base/mod.ts";
-import type { Variables } from "../../../cluster/fleet/artifacts/mod.ts";
+import { type Variables, WITHHELD_KEY_MARK } from "../../../cluster/fleet/artifacts/mod.ts";
 import { BACKUP_KEY_SECRET, packageManifest, REGISTRY_LOGIN_SECRET } from "../../../project/package/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
 
@@ -25,13 +25,15 @@ export interface KeptSources {
 export function workerVariables(service: string, release: ReleaseCode, sources: KeptSources): Variables {
   const { env, marks } = release;
   const { sealed, origin, canary, kept, isLeased } = marks;
-  const { [REGISTRY_LOGIN_SECRET]: _, [BACKUP_KEY_SECRET]: backupKey, ...ofUser } = {
+  const { [REGISTRY_LOGIN_SECRET]: _, [BACKUP_KEY_SECRET]: backupKey, [WITHHELD_KEY_MARK]: mark, ...ofUser } = {
     ...env,
     ...sealed !== undefined && sources.open(service, sealed),
   };
+  // After a failed release, the one before it runs again, and its settings have no mark yet.
+  const packages = [release.package, ...sources.packagesOf(service)];
   const opened = {
     ...ofUser,
-    ...backupKey !== undefined && mayReadBackup(release, sources.packagesOf(service)) &&
+    ...backupKey !== undefined && mark === undefined && !backsUpSecrets(packages) &&
       { [BACKUP_KEY_SECRET]: backupKey },
     ...origin && { [INSTALLED_VARIABLE]: JSON.stringify(origin) },
     ...kept && { [KEPT_RELEASE_VARIABLE]: String(kept.number) },
@@ -47,10 +49,9 @@ export function workerVariables(service: string, release: ReleaseCode, sources: 
 }
 
 /**
- * A backup with generated secrets has those of other services too, and keeps them after a rollback. The worker of a
- * damaged package reports the damage, and this node may lack a package of `history`.
+ * Whether one of these packages writes generated secrets into its backup, including those of other services. A package
+ * that this node lacks does not count.
  */
-function mayReadBackup(release: ReleaseCode, history: readonly string[]): boolean {
-  const hasNone = (sha256: string): boolean => packageManifest(sha256).generatedSecrets === undefined;
-  return orElse(() => hasNone(release.package), false) && history.every((one) => orElse(() => hasNone(one), true));
+export function backsUpSecrets(packages: readonly string[]): boolean {
+  return packages.some((sha256) => orElse(() => packageManifest(sha256).generatedSecrets !== undefined, false));
 }

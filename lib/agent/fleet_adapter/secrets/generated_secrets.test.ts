@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import { buildPackage } from "../../../project/package/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
+import { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { workerVariables } from "../orders/worker_variables.ts";
 import { BackedUpSecrets } from "./backed_up_secrets.ts";
 
@@ -25,6 +26,27 @@ test("a service does not get the key of a backup that has its application's gene
   expect(workerVariables("db", earlier, sources)).toEqual(sources.open());
   const afterRollback = { ...sources, packagesOf: () => [earlier.package, later.package] };
   expect(workerVariables("db", earlier, afterRollback)).toEqual({ OWN: "1" });
+});
+
+test("the key stays withheld when no remembered release has generated secrets", async () => {
+  await using place = new TestHome();
+  const [plain, generating] = [await database(place, []), await database(place, ["SESSION"])];
+  const self = { id: "ann", name: "ann", labels: {}, isLive: true };
+  const nodes = (): object[] => [{ ...self, ...artifacts.self }];
+  const artifacts = new FleetArtifacts(Object({ self: () => self, nodes, packagesOf: () => [] }));
+  const { settings } = artifacts.manager;
+  const sources = { open: settings.open.bind(settings), fenceOf: () => undefined, packagesOf: () => [] };
+  let before = { service: "db", package: "", settings: undefined as string | undefined, where: [] };
+  const variablesAfter = async (code: ReleaseCode, name: string, value: string): Promise<object> => {
+    const next = { ...before, package: code.package };
+    before = { ...next, ...await artifacts.change(next, { before, secrets: [{ name, value }] }) };
+    return workerVariables("db", { ...code, marks: { sealed: before.settings! } }, sources);
+  };
+  expect(await variablesAfter(plain, "CELL_BACKUP_KEY", "key")).toEqual({ CELL_BACKUP_KEY: "key" });
+  expect(await variablesAfter(generating, "OWN", "1")).toEqual({ OWN: "1" });
+  expect(await variablesAfter(plain, "OWN", "2")).toEqual({ OWN: "2" });
+  expect(await variablesAfter(plain, "CELL_BACKUP_KEY", "other")).toEqual({ OWN: "2" });
+  expect((await settings.secretsOf("db", before)).map(({ name }) => name)).toEqual(["CELL_BACKUP_KEY", "OWN"]);
 });
 
 test("a backup names the generated secrets that its node cannot read", async () => {

@@ -37,3 +37,4 @@ export { homePackageStore } from "./home_package_store.ts";
 export { SealKey } from "./node_seal_key.ts";
 export type { SettingsChange, Variables } from "./sealed_settings.ts";
 export type { ArtifactSet, ClusterPort, KeptArtifactSet } from "./cluster_interface.ts";
+export { WITHHELD_KEY_MARK } from "./withheld_key.ts";

@@ -12,6 +12,7 @@ import type { Fetcher } from "./fetcher.ts";
 import type { SealKey } from "./node_seal_key.ts";
 import type { EnvelopeStore } from "./secret_envelope_store.ts";
 import type { ArtifactSet, ClusterPort } from "./cluster_interface.ts";
+import { WITHHELD_KEY_MARK, withMark, withoutMark } from "./withheld_key.ts";
 
 /** The maximum total size of a service's sealed secrets. Every instance has them in its environment. */
 export const SECRETS_BYTES_MAX = 256 * KIB;
@@ -43,6 +44,8 @@ export interface SettingsChange {
   /** For a rollback: the release whose variables are restored. The secrets are unchanged. */
   readonly envOf?: ArtifactSet | undefined;
   readonly secrets?: readonly SecretEdit[] | undefined;
+  /** Withholds the backup's key from the workers of this release and of all later ones. */
+  readonly withholdsKey?: boolean;
   /**
    * The secrets of a deployment that is taken over from another node. Pending local secrets override them. Used only
    * without `before`.
@@ -81,13 +84,15 @@ export class SealedSettings {
     const { service, before, readers, env, envOf, secrets } = change;
     if (env !== undefined) checkEnvironment(env, `the environment of ${service}`);
     let list = before === undefined ? await this.#firstList(change) : await this.#listOf(service, before);
+    const isWithheld = change.withholdsKey || list.secrets.some(({ name }) => name === WITHHELD_KEY_MARK);
+    list = { ...list, secrets: withoutMark(list.secrets) };
     if (envOf !== undefined) list = { ...list, env: (await this.#listOf(service, envOf)).env };
     if (env !== undefined) {
       const text = envText(env);
       list = { ...list, env: text === "" ? undefined : await this.#envelopeFor(service, text, list.env, readers) };
     }
     const taken = Object.entries(change.takenOver ?? {}).map(([name, value]) => ({ name, value }))
-      .filter(({ name }) => !list.secrets.some((secret) => secret.name === name));
+      .filter(({ name }) => name !== WITHHELD_KEY_MARK && !list.secrets.some((secret) => secret.name === name));
     for (const secret of [...taken, ...secrets ?? []]) {
       list = { ...list, secrets: await this.#withSecret(list, secret, readers) };
     }
@@ -99,6 +104,10 @@ export class SealedSettings {
       }
       const secrets = [...list.secrets.filter((one) => one.name !== name), ...other.filter((one) => one.name === name)];
       list = { ...list, secrets };
+    }
+    if (isWithheld) list = { ...list, secrets: withMark(list.secrets) };
+    if (isWithheld && list.secrets.length > SECRETS_MAX) {
+      throw invalid(`${service} has a backup with generated secrets, and so at most ${SECRETS_MAX - 1} secrets`);
     }
     const sources = before === undefined ? [] : this.fetcher.sourcesOf(before);
     const envelopes = await Promise.all(envelopesOf(list).map((id) => this.fetcher.envelope(service, id, sources)));
@@ -165,7 +174,7 @@ export class SealedSettings {
 
   /** The secrets of a release, without their values. Throws UNAVAILABLE. */
   async listedSecrets(artifacts: ArtifactSet): Promise<readonly ListedSecret[]> {
-    return (await this.#listOf(artifacts.service, artifacts)).secrets;
+    return withoutMark((await this.#listOf(artifacts.service, artifacts)).secrets);
   }
 
   /** The variables of a release, without its secrets; undefined if this node cannot read them. Throws UNAVAILABLE. */
@@ -198,7 +207,7 @@ export class SealedSettings {
   async changesSecrets(artifacts: ArtifactSet, before: ArtifactSet | undefined): Promise<boolean> {
     const secretsOf = async (one: ArtifactSet | undefined) =>
       one &&
-      (await this.#listOf(one.service, one)).secrets.map(({ name, envelope }) => `${name} ${envelope}`).sort().join();
+      (await this.listedSecrets(one)).map(({ name, envelope }) => `${name} ${envelope}`).sort().join();
     return artifacts.settings !== before?.settings && await secretsOf(artifacts) !== (await secretsOf(before) ?? "");
   }
 
@@ -233,7 +242,7 @@ export class SealedSettings {
   async secretsOf(service: string, artifacts: ArtifactSet | undefined): Promise<SecretReaders[]> {
     const { secrets } = artifacts === undefined ? this.#waitingFor(service) : await this.#listOf(service, artifacts);
     const found: SecretReaders[] = [];
-    for (const { envelope: id, ...secret } of secrets) {
+    for (const { envelope: id, ...secret } of withoutMark(secrets)) {
       await Promise.allSettled(this.cluster.others().map((node) => this.fetcher.copyOf(node.id, id)));
       const { readers } = await this.fetcher.envelope(service, id, []);
       found.push({ ...secret, readers });
