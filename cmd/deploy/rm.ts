@@ -12,7 +12,7 @@ import { appNameOf, isAppOperand } from "../remote/app_operand.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { confirmKeyRemoval, confirmSecretLoss } from "./kept/confirm_key_removal.ts";
+import { confirmKeyRemoval, retainOrConfirm } from "./kept/confirm_key_removal.ts";
 
 /** `cell rm` */
 export function command(program: Program): AnyCommand {
@@ -60,6 +60,8 @@ interface RemoveOptions {
   readonly species?: string | undefined;
   readonly on?: string | undefined;
   readonly yes: boolean | undefined;
+  /** Whether the service's generated secrets are retained already. */
+  readonly isRetained?: boolean;
 }
 
 async function removeApp(
@@ -80,21 +82,25 @@ async function removeApp(
     async approve(agent, services) {
       for (const service of services) {
         await confirmKeyRemoval(agent, service, yes);
-        await confirmSecretLoss(agent, service, services, yes);
         const secrets = (await agent.secrets(service)).map(({ name }) => name);
         if (secrets.length > 0) warn([`removing ${service} deletes its secrets: ${secrets.join(", ")}`]);
       }
+      await retainOrConfirm(agent, services, yes);
       // A script is not asked, as for a single service.
       if (process.stdin.isTTY) await confirm(`This removes ${nameList(services)} from production.`, yes);
     },
-    apply: (service, on) => remove(program, service, { on, yes: true }),
+    apply: (service, on) => remove(program, service, { on, yes: true, isRetained: true }),
   });
 }
 
-async function remove(program: Program, service: string, { species, on, yes }: RemoveOptions): Promise<void> {
+async function remove(
+  program: Program,
+  service: string,
+  { species, on, yes, isRetained }: RemoveOptions,
+): Promise<void> {
   await using agent = await connectToAgent({ node: on });
   if (species === undefined && on === undefined) warn(await removalWarnings(printingContext(agent), service));
-  if (species === undefined) await confirmSecretLoss(agent, service, [], yes);
+  if (species === undefined && !isRetained) await retainOrConfirm(agent, [service], yes);
   if (await meansCluster(agent, service, on)) {
     if (species === undefined) await confirmKeyRemoval(agent, service, yes);
     return await removeKept(printingContext(agent), service, species);

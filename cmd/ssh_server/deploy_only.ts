@@ -21,7 +21,7 @@ const QUERIES: readonly AgentMethod[] = [
   "fleet", "kept", "whereabouts", "keptFailure", "releases", "origins", "guards", "secrets", "scaling", "sandboxWarnings",
   "follow", "followKept", "gap", "endsForPort", "portNews", "logs", "readings", "dataStatus", "schemaChanges",
   "sites", "publicNode", "renewCertificate", "eventParties", "eventsStatus", "delayedStatus", "schedules",
-  "publicPorts", "retryPort", "secretsLostWith",
+  "publicPorts", "retryPort", "secretsLostWith", "retainedSecrets",
   "nodeExposures", "appMembers", "packagedApps", "serviceImports", "lockApp", "packageFiles", "latestPackage",
   "waitingApp", "tryBackup", "resolveImage", "downloadImage", "pullImage", "blobOffset", "storeBlob", "imageNodes",
 ];
@@ -33,7 +33,7 @@ const QUERIES: readonly AgentMethod[] = [
 // deno-fmt-ignore
 const CHANGES = [
   "previewDeploy", "previewKeep", "previewRollback", "deploy", "deployCanary", "deployScaled", "keep", "rollback",
-  "remove", "setSecrets", "setWaitingApp",
+  "remove", "setSecrets", "setWaitingApp", "retainSecrets",
 ] as const satisfies readonly AgentMethod[];
 
 /**

@@ -74,19 +74,26 @@ test("a template follows a changed secret, which no deploy replaces", async () =
   expect(await echo(ann, "mail", "$LOGIN ${UNUSED-unset}")).toBe("smtp://app:p%40ss%2F1@mail");
 });
 
-test("a service cannot read its backup, and a removal asks about the last copy of a secret", async () => {
+test("a service cannot read its backup, and a removal keeps the last copy of a secret", async () => {
   expect(await echo(ann, "db", "${CELL_BACKUP_KEY-unset}")).toBe("unset");
-  expect((await ann.cell(["rm", "web"])).stderr).toMatch(/printenv SESSION\n.*nothing was changed/);
+  await ann.ok(["secret", "set", "mail", "PASSWORD"], { stdin: password });
+  await ann.ok(["rm", "web", "--yes"]);
+  await ann.ok(DEPLOY);
+  expect(await echo(ann, "web", "$SESSION")).toBe(session);
   expect(await ann.call<string[]>("nucleus", "secretsLostWith", "mail", "[]")).toEqual([]);
   expect(await ann.call<string[]>("nucleus", "secretsLostWith", "mail", '["db", "web"]')).toEqual(["PASSWORD"]);
 });
 
-test("a stage has its own value, and gets no other for the files that it has left", async () => {
+test("a stage has its own value, which stays as long as its files", async () => {
   const deploy = ["deploy", "shop/db", "--stage", "qa", "--observe", "0"];
   await ann.ok(deploy);
-  expect(await echo(ann, "db--qa", "$(cat password)")).not.toBe(password);
-  await ann.ok(["rm", "db", "--stage", "qa", "--yes"]);
-  expect((await ann.cell(deploy)).stderr).toContain("PASSWORD is not generated: db--qa has files");
+  const own = await echo(ann, "db--qa", "$(cat password)");
+  expect(own).not.toBe(password);
+  await ann.ok(["rm", "--stage", "qa"]);
+  await ann.ok(deploy);
+  expect(await echo(ann, "db--qa", "$PASSWORD")).toBe(own);
+  await ann.ok(["rm", "--stage", "qa", "--delete-data"]);
+  expect(await ann.ask<string[]>("retainedSecrets", "shop/qa")).toEqual([]);
 });
 
 test("the backup and its key bring all values back on a new cluster", async () => {

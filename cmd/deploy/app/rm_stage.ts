@@ -5,7 +5,7 @@ import type { Program } from "../../command/command.ts";
 import { printingContext } from "../../deploy_output/print_event.ts";
 import { openStore } from "../../store/kv/open_store.ts";
 import { say } from "../../terminal/stderr.ts";
-import { confirmKeyRemoval } from "../kept/confirm_key_removal.ts";
+import { confirmKeyRemoval, retainOrConfirm } from "../kept/confirm_key_removal.ts";
 
 /** `cell rm --stage`. */
 export async function rmStage(
@@ -21,7 +21,11 @@ export async function rmStage(
     {
       asked,
       deleteData,
-      approve: (service) => confirmKeyRemoval(agent, service, yes),
+      async approve(services) {
+        for (const service of services) await confirmKeyRemoval(agent, service, yes);
+        // Even with --delete-data, a node that is down keeps its files.
+        await retainOrConfirm(agent, services, yes || deleteData);
+      },
       openStore: () => openStore(program),
     },
   );

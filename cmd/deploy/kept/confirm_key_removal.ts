@@ -1,8 +1,10 @@
 import { nameList } from "../../../lib/base/mod.ts";
 import { losesBackupKey } from "../../../lib/deploy/rollout/mod.ts";
+import { retainSecrets } from "../../../lib/deploy/secrets/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../../lib/project/package/mod.ts";
-import { type AgentClient, ignoreOlderServer } from "../../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
 import { confirm } from "../../terminal/confirm.ts";
+import { say } from "../../terminal/stderr.ts";
 
 /** Asks before `cell rm` deletes the key of a backup. Throws like `confirm`. */
 export async function confirmKeyRemoval(
@@ -18,21 +20,18 @@ export async function confirmKeyRemoval(
   );
 }
 
-/** Asks before `cell rm` deletes the last copy of a generated secret. `others` are removed too. Throws like `confirm`. */
-export async function confirmSecretLoss(
+/** Retains the generated secrets of services before `cell rm`, and asks if no node can. Throws like `confirm`. */
+export async function retainOrConfirm(
   agent: AgentClient,
-  service: string,
-  others: readonly string[],
+  services: readonly string[],
   isConfirmed: boolean | undefined,
 ): Promise<void> {
-  if (isConfirmed) return;
-  const lost = await agent.secretsLostWith(service, [...others]).catch(ignoreOlderServer) ?? [];
+  const { retained, lost } = await retainSecrets(agent, services);
+  if (retained.length > 0) say(`if files stay, a later deploy gets the generated ${nameList(retained)} back`);
   if (lost.length === 0) return;
   await confirm(
-    `The generated ${
-      nameList(lost)
-    } of ${service} will be deleted. The application's files stay, and may then be unusable.\n` +
-      `Unless they have a backup, first save the output of: cell exec ${service} -- printenv ${lost.join(" ")}`,
-    false,
+    `The generated ${nameList(lost)} will be deleted, and the application's files may then be unusable.\n` +
+      "To avoid that, first start a node that cell secret ls names",
+    isConfirmed,
   );
 }

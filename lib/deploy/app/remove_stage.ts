@@ -24,8 +24,8 @@ export interface RemovalOptions {
   /** Only this application's services. */
   readonly asked: AskedApp | undefined;
   readonly deleteData: boolean | undefined;
-  /** Is called for each service before any is removed, and throws to keep them all. */
-  approve(service: string): Promise<void>;
+  /** Is called before any service is removed, and throws to keep them all. */
+  approve(services: readonly string[]): Promise<void>;
   openStore(): Promise<StoreClient>;
 }
 
@@ -47,7 +47,7 @@ export interface StageRemoval {
 /**
  * Removes the current stage. Each step looks up what is left to remove, so the command can be repeated. Store keys,
  * delayed events and pending secrets are shared by all applications of the stage, and are deleted with its last
- * service.
+ * service. Retained secrets are deleted once no node has files.
  */
 export async function removeStage(context: Context, stage: string, options: RemovalOptions): Promise<StageRemoval> {
   const { agent } = context;
@@ -65,7 +65,7 @@ export async function removeStage(context: Context, stage: string, options: Remo
   const isMeant = stageSelection(stage, kept, members, { asked, deletesData: options.deleteData === true });
   const [services, others] = [kept.filter(isMeant), kept.filter((name) => !isMeant(name))];
   const isLast = others.length === 0;
-  for (const service of services) await options.approve(service);
+  await options.approve(services);
   await Promise.all(
     services.map((service) => options.deleteData ? removeQuietly(context, service) : removeKept(context, service)),
   );
@@ -79,6 +79,11 @@ export async function removeStage(context: Context, stage: string, options: Remo
     for (const service of options.deleteData ? folders : []) await node.deleteStageData(service);
     return { secrets, folders: folders.length };
   });
+  if (missed.length === 0 && (options.deleteData || answers.every(({ folders }) => folders === 0))) {
+    const drop = (node: AgentClient): Promise<unknown> =>
+      Promise.all([...new Set(apps)].map((app) => unlessTooOld(node.dropRetainedSecrets(app))));
+    missed.push(...(await onEachNode(agent, [], drop)).missed);
+  }
   const keys = isLast ? await deleteKeys(options, missed) : undefined;
   report(context, "stage-removal-incomplete", undefined, missed.map((what) => `${what}. Later, repeat this command`));
 

@@ -18,6 +18,8 @@ export type Step =
   | {
     readonly kind: "provide-secrets";
     readonly app: string;
+    /** The application with its stage, such as `shop/qa`. */
+    readonly scopedApp: string;
     readonly made: string[];
     readonly receivers: SecretReceiver[];
   }

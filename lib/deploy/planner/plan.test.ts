@@ -124,5 +124,5 @@ test("pruning does not delete the last copy of a generated secret", async () => 
   await cluster.deploy(cluster.app({ web: "", old: "" }));
   cluster.secrets.add("old KEY");
   cluster.context.agent.secretsLostWith = async () => ["KEY"];
-  await expect(plan(cluster.context, cluster.app({ web: "" }), { prune: true })).rejects.toThrow("printenv KEY");
+  await expect(plan(cluster.context, cluster.app({ web: "" }), { prune: true })).rejects.toThrow("cell rm old keeps");
 });

@@ -26,7 +26,7 @@ export async function checkPruning(context: Context, draft: Draft): Promise<void
     throw new CellError(
       "FAILED_PRECONDITION",
       `--prune: only ${service} has the generated ${nameList(lost)}, on which data may depend. Nothing was changed. ` +
-        `Save the output of cell exec ${service} -- printenv ${lost.join(" ")}, and then run cell rm ${service}`,
+        `cell rm ${service} keeps such secrets for a later deploy`,
     );
   }
 }

@@ -29,3 +29,11 @@ test("a service's value wins over a backup's, and is passed on only if it is una
   );
   expect(kinds).toEqual(["service", "refused", "refused", "refused"]);
 });
+
+test("the secret of a removed service comes back only for files that have stayed", () => {
+  const left: ServiceFacts = { ...DB, state: "removed", filesOn: ["ann"] };
+  expect(chooseOrigin("KEY", undefined, [left], {}).kind).toBe("retained");
+  expect(chooseOrigin("KEY", undefined, [left], { node: "pi" }).kind).toBe("refused");
+  expect(chooseOrigin("KEY", undefined, [{ ...left, filesOn: [] }], {}).kind).toBe("new");
+  expect(chooseOrigin("KEY", undefined, [{ ...left, state: "deployed" }], {}).kind).toBe("refused");
+});

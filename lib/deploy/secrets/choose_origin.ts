@@ -19,8 +19,14 @@ export interface ServiceFacts {
 /** The source of a generated secret's value, or the reason why there is none. */
 export type Origin =
   | { readonly kind: "new" }
+  | { readonly kind: "retained" }
   | { readonly kind: "service" | "backup"; readonly service: string }
   | { readonly kind: "refused"; readonly why: string };
+
+/** A secret of a removed service. `node` is set if only another node than the deploying one has it. */
+export interface Retained {
+  readonly node?: string;
+}
 
 /** Says why the value that services have cannot be passed on; undefined if it can. */
 export function heldProblem({ services, value }: HeldSecret): string | undefined {
@@ -34,7 +40,12 @@ export function heldProblem({ services, value }: HeldSecret): string | undefined
 }
 
 /** Decides where the services that lack the secret `name` get it from. */
-export function chooseOrigin(name: string, held: HeldSecret | undefined, all: readonly ServiceFacts[]): Origin {
+export function chooseOrigin(
+  name: string,
+  held: HeldSecret | undefined,
+  all: readonly ServiceFacts[],
+  retained?: Retained,
+): Origin {
   const listing = all.filter(({ names, state }) => names.includes(name) && state !== "shared");
   const hidden = listing.find(({ state }) => state === "elsewhere");
   if (hidden !== undefined) {
@@ -46,6 +57,12 @@ export function chooseOrigin(name: string, held: HeldSecret | undefined, all: re
   }
   const saved = all.find(({ backup }) => backup?.names.includes(name) && backup.node === undefined);
   if (saved !== undefined) return { kind: "backup", service: saved.service };
+  // If all its services are deployed and lack the secret, the user has deleted it since.
+  if (retained && listing.some(({ state }) => state !== "deployed") && all.some(({ filesOn }) => filesOn.length > 0)) {
+    return retained.node === undefined
+      ? { kind: "retained" }
+      : refused(`${retained.node} has the value of a removed service. Deploy through that node`);
+  }
   const used = all.filter(({ service }) => listing.some(({ uses }) => uses.includes(service)));
   for (const one of new Set([...listing, ...used])) {
     // A running database does not depend on a secret that only its callers list, unless a caller has had it before.

@@ -7,6 +7,7 @@ import { type AppScope, deployedMembers, membersOf } from "../app/mod.ts";
 import { type Context, type DeployOptions, report, type Step } from "../model/mod.ts";
 import { tooOldFor } from "../rollout/mod.ts";
 import { chooseOrigin, heldProblem, type Origin, type ServiceFacts } from "./choose_origin.ts";
+import { findRetained } from "./retain_secrets.ts";
 import { serviceFacts } from "./service_facts.ts";
 
 /** Returns the generated secrets of an application that a service lists. */
@@ -65,9 +66,10 @@ export async function planSecrets(
       { service, names: generatedSecretsOf(scope.names, config), uses: [], state: "shared", filesOn: [] }
     )),
   ];
+  const retained = await findRetained(agent, scope.app);
   const choices = lacking.map((name) => ({
     name,
-    origin: chooseOrigin(name, held.get(name), facts),
+    origin: chooseOrigin(name, held.get(name), facts, retained.get(name)),
     services: own.filter((one) => lacksOf(one).includes(name)).map(({ service }) => service),
   }));
   const refusals = choices.flatMap(({ name, origin, services }) =>
@@ -82,11 +84,12 @@ export async function planSecrets(
   }
   const made = choices.filter(({ origin }) => origin.kind === "new").map(({ name }) => name);
   const receivers = [...holders, ...left].map((one) => ({ ...one, lacks: lacksOf(one) }));
-  return [{ kind: "provide-secrets", app: scope.names.name, made, receivers }];
+  return [{ kind: "provide-secrets", app: scope.names.name, scopedApp: scope.app, made, receivers }];
 }
 
 function originText(origin: Origin): string {
   if (origin.kind === "service") return `copied from ${origin.service}`;
+  if (origin.kind === "retained") return "recovered from a removed service";
   return origin.kind === "backup" ? `recovered from the backup of ${origin.service}` : "generated";
 }
 

@@ -8,10 +8,10 @@ import { followProgress, settleSideRelease } from "../rollout/mod.ts";
  */
 export async function provideSecrets(
   context: Context,
-  { app, made, receivers }: Extract<Step, { kind: "provide-secrets" }>,
+  { app, scopedApp, made, receivers }: Extract<Step, { kind: "provide-secrets" }>,
 ): Promise<void> {
   const { agent } = context;
-  const answers = await agent.provideSecrets(made, receivers);
+  const answers = await agent.provideSecrets(scopedApp, made, receivers);
   for (const { service, lacks } of receivers) if (lacks.length > 0) await agent.setWaitingApp(service, app);
   for (const answer of answers) {
     if (await findKept(agent, answer.service) === null) await followProgress(context, answer.service);

@@ -48,10 +48,16 @@ export interface GeneratedSecretsApi {
   findSecrets(holders: SecretHolder[]): Promise<FoundSecrets>; // @remote @idempotent
   /**
    * Gives each service the secrets that it still lacks, as `setSecrets` does, and returns the new releases. A value
-   * comes from another service, else from a backup, else from chance if its name is in `made`. Throws ABORTED if there
-   * is no such value. The caller holds the application's lock.
+   * comes from another service, else from a backup, else from chance if its name is in `made`, else from the retained
+   * secrets of `app`. Throws ABORTED if there is no such value. The caller holds the application's lock.
    */
-  provideSecrets(made: string[], receivers: SecretReceiver[]): Promise<KeepAnswer[]>; // @remote
+  provideSecrets(app: string, made: string[], receivers: SecretReceiver[]): Promise<KeepAnswer[]>; // @remote
   /** Names the generated secrets of `service` that its application would lose if it and `others` were removed. */
   secretsLostWith(service: string, others: string[]): Promise<string[]>; // @remote @idempotent
+  /** Stores a service's generated secrets on this node, beyond its removal. Names those that this node could read. */
+  retainSecrets(service: string): Promise<string[]>; // @remote @idempotent
+  /** Names the secrets that this node has retained for an application, such as `shop` or `shop/qa`. */
+  retainedSecrets(app: string): Promise<string[]>; // @remote @idempotent
+  /** Deletes the secrets that this node has retained for an application. */
+  dropRetainedSecrets(app: string): Promise<void>; // @remote @idempotent
 }

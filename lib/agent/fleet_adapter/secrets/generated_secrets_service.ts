@@ -2,7 +2,12 @@ import { existsSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { answerWithin, CellError, orElse, SECOND, toCellError } from "../../../base/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
-import { BACKUP_KEY_SECRET, packageManifest, randomSecret } from "../../../project/package/mod.ts";
+import {
+  BACKUP_KEY_SECRET,
+  type PackageManifest,
+  packageManifest,
+  randomSecret,
+} from "../../../project/package/mod.ts";
 import type {
   FoundSecrets,
   GeneratedSecretsApi,
@@ -53,10 +58,12 @@ export class GeneratedSecretsService implements GeneratedSecretsApi {
     return { held, backups };
   }
 
-  async provideSecrets(made: string[], receivers: SecretReceiver[]): Promise<KeepAnswer[]> {
+  async provideSecrets(app: string, made: string[], receivers: SecretReceiver[]): Promise<KeepAnswer[]> {
     const read = await Promise.all(receivers.map((receiver) => this.#read(receiver)));
     const fresh: Values = new Map(made.map((name) => [name, randomSecret()]));
-    const sources = [read.map(({ listed }) => listed), read.flatMap(({ backup }) => backup?.values ?? []), [fresh]];
+    const sources = [read.map(({ listed }) => listed), read.flatMap(({ backup }) => backup?.values ?? []), [fresh], [
+      this.parts.artifacts.manager.retained.of(app),
+    ]];
     const valueOf = (name: string): string => {
       const source = sources.find((all) => all.some((values) => values.has(name))) ?? [];
       const [value, other] = new Set(source.flatMap((values) => values.get(name) ?? []));
@@ -78,7 +85,7 @@ export class GeneratedSecretsService implements GeneratedSecretsApi {
   }
 
   async secretsLostWith(service: string, others: string[]): Promise<string[]> {
-    const generated = await this.#generatedNames(service);
+    const generated = (await this.#manifestOf(service))?.generatedSecrets ?? [];
     if (generated.length === 0) return [];
     const members = this.parts.fleet.view?.apps().members() ?? [];
     const app = members.find((one) => one.service === service)?.app;
@@ -90,8 +97,25 @@ export class GeneratedSecretsService implements GeneratedSecretsApi {
     return (await namesOf(service)).filter((name) => generated.includes(name) && !kept.includes(name));
   }
 
-  /** Returns none if the package is damaged or out of reach, since such a service must stay removable. */
-  async #generatedNames(service: string): Promise<readonly string[]> {
+  async retainSecrets(service: string): Promise<string[]> {
+    const { app, stage, generatedSecrets: names } = await this.#manifestOf(service) ?? {};
+    if (app === undefined || names === undefined) return [];
+    const owner = stage ? `${app.name}/${stage.name}` : app.name;
+    const { listed } = await this.#read({ service, names, env: {}, backup: null });
+    for (const [name, value] of listed) await this.parts.artifacts.manager.retained.set(owner, service, name, value);
+    return names.filter((name) => listed.get(name) !== undefined);
+  }
+
+  retainedSecrets(app: string): Promise<string[]> {
+    return Promise.resolve([...this.parts.artifacts.manager.retained.of(app).keys()]);
+  }
+
+  dropRetainedSecrets(app: string): Promise<void> {
+    return Promise.resolve(this.parts.artifacts.manager.retained.drop(app));
+  }
+
+  /** Undefined if the package is damaged or out of reach, since such a service must stay removable. */
+  async #manifestOf(service: string): Promise<PackageManifest | undefined> {
     const { fleet, artifacts } = this.parts;
     const kept = fleet.current(service);
     if (kept?.settings !== undefined) {
@@ -99,7 +123,7 @@ export class GeneratedSecretsService implements GeneratedSecretsApi {
       await answerWithin(Promise.allSettled([download]), DOWNLOAD_MS_MAX);
     }
     const release = kept ?? this.local.store.service(service)?.releases.at(-1);
-    return orElse(() => release && packageManifest(release.package).generatedSecrets, undefined) ?? [];
+    return orElse(() => release && packageManifest(release.package), undefined);
   }
 
   async #read(

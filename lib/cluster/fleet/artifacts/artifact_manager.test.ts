@@ -290,6 +290,17 @@ describe("settings", () => {
     expect(settings.waitingApp("hello")).toBeUndefined();
   });
 
+  test("retained secrets belong to one stage of one application, and never expire", async () => {
+    const { retained } = ann.manager;
+    await retained.set("shop", "db", "A", "1");
+    await retained.set("shop/qa", "db--qa", "A", "2");
+    for (const file of new Bun.Glob("*").scanSync(ann.folder)) utimesSync(join(ann.folder, file), 0, 0);
+    new EnvelopeStore(ann.folder).prune(new Set());
+    expect(["shop", "shop/qa", "blog"].map((app) => retained.of(app).get("A"))).toEqual(["1", "2", undefined]);
+    retained.drop("shop");
+    expect(["shop", "shop/qa"].map((app) => retained.of(app).size)).toEqual([0, 1]);
+  });
+
   test("a waiting secret does not come back after it was changed", async () => {
     await ann.manager.settings.setWaiting("hello", [{ name: "A", value: "old" }]);
     await write(ann, await write(ann, undefined), secret("A", "new"));

@@ -5,6 +5,7 @@ import { Fetcher } from "./fetcher.ts";
 import { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
 import { Prefetcher } from "./prefetcher.ts";
 import type { SealKey } from "./node_seal_key.ts";
+import { RetainedSecrets } from "./retained_secrets.ts";
 import { notSealedHere, SealedSettings } from "./sealed_settings.ts";
 import { asEnvelope, EnvelopeStore } from "./secret_envelope_store.ts";
 import type { ArtifactSet, ClusterPort, KeptArtifactSet, PackageStore } from "./cluster_interface.ts";
@@ -41,6 +42,7 @@ export interface Spread {
 /** Stores the packages and sealed settings of kept services, and transfers them between nodes. */
 export class ArtifactManager {
   readonly settings: SealedSettings;
+  readonly retained: RetainedSecrets;
   readonly #cluster: ClusterPort;
   readonly #packages: PackageStore;
   readonly #key: SealKey;
@@ -55,6 +57,7 @@ export class ArtifactManager {
     [this.#cluster, this.#packages, this.#key] = [cluster, packages, key];
     this.#store = new EnvelopeStore(folder);
     this.#fetcher = new Fetcher(cluster, packages, this.#store, key);
+    this.retained = new RetainedSecrets(folder, key);
     this.settings = new SealedSettings(cluster, this.#store, key, this.#fetcher);
     this.#prefetcher = new Prefetcher(cluster, {
       kept: () => this.#kept,

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, type Stats, s
 import { join } from "node:path";
 import { DAY, ifWellFormed, MINUTE, tolerating } from "../../../base/mod.ts";
 import { replaceFile } from "../../../host/sys/mod.ts";
+import { RETAINED_SUFFIX } from "./retained_secrets.ts";
 import { Envelope } from "./secret_envelope.ts";
 import { decodeEnvelopeList, encodeEnvelopeList, type EnvelopeList, envelopesOf } from "./secret_envelope_list.ts";
 import { hashOf, isHash } from "./content_hash.ts";
@@ -112,7 +113,7 @@ export class EnvelopeStore {
    */
   prune(lists: ReadonlySet<string>): void {
     if (!existsSync(this.folder)) return;
-    const names = readdirSync(this.folder);
+    const names = readdirSync(this.folder).filter((name) => !name.endsWith(RETAINED_SUFFIX));
     const waiting = this.waitingServices().flatMap((service) => {
       const settings = this.waiting(service)?.settings;
       return settings === undefined ? [] : [service + WAITING_SUFFIX, service + APP_SUFFIX, settings];
