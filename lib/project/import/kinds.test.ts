@@ -31,7 +31,7 @@ function imported(files: Files): string {
   const proposal = proposeImport(project);
   const planned = planFiles(project, proposal);
   writeFiles(project, planned);
-  (planned.length > 1 ? readApp : readServiceConfig)(project.path);
+  (proposal.files.length > 1 ? readApp : readServiceConfig)(project.path);
   const todos = proposal.todos.map(({ at = "", text, isEssential }) => `${isEssential ? "must" : "may"} ${at} ${text}`);
   return [...planned.map(({ text }) => text.replaceAll('", "', " ")), ...todos].join("\n");
 }
@@ -41,6 +41,9 @@ test.each<[string, Files, string[]]>([
     "../pnpm-lock.yaml": "",
     "package.json": { scripts: { ...BUILD, start: "next start -p 4000" }, dependencies: { next: "16" } },
   }, ['name = "my-shop"', "STANDALONE=true pnpm run build", "node .next/standalone/My Shop/server.js"]],
+  ["Nuxt", { "package.json": { scripts: BUILD, dependencies: { nuxt: "4" } } }, [
+    "cell-addons.mjs .output/server {os}",
+  ]],
   ["SvelteKit without its adapter", { "package.json": { devDependencies: { "@sveltejs/kit": "2", vite: "8" } } }, [
     "must  The build makes a server only",
   ]],

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { Todo } from "../proposal.ts";
+import { ADDONS_SCRIPT, installAddons } from "./addons_script.ts";
 import type { NpmProject } from "./npm_project.ts";
 import { type Recipe, when } from "./recipe.ts";
 
@@ -54,7 +55,6 @@ function next(npm: NpmProject, data: readonly string[]): Recipe {
   const output = outputFolder(npm.config("next"), "distDir", ".next");
   const standalone = `${output}/standalone`;
   const server = join(standalone, npm.pathInWorkspace);
-  const sharp = /"sharp": "(.+?)"/.exec(npm.project.text("node_modules/next/package.json") ?? "")?.[1] ?? "^0.34";
   return {
     title: "Next.js as a standalone server",
     build: [
@@ -62,12 +62,12 @@ function next(npm: NpmProject, data: readonly string[]): Recipe {
       ["env", "NEXT_PRIVATE_STANDALONE=true", ...npm.build().at(-1) ?? ["next", "build"]],
       ["cp", "-R", `${output}/static`, `${server}/${output}/`],
       ...when(npm.project.hasFolder("public"), ["cp", "-R", "public", `${server}/`]),
-      // The standalone folder has the image library for this machine. Without it, Node looks in the folder above.
-      ["npm", "install", `--prefix=${output}`, "--no-save", "--cpu={arch}", `sharp@${sharp}`],
+      installAddons(standalone),
     ],
+    otherFiles: [ADDONS_SCRIPT],
     command: ["node", `${server}/server.js`],
-    files: [standalone, `${output}/node_modules`],
-    exclude: ["node_modules", "public", `${standalone}/**/node_modules/{sharp,@img}`],
+    files: [standalone],
+    exclude: ["node_modules", "public"],
     // The server changes into its own folder.
     data: data.map((path) => join(server, path)),
     caches: [`${server}/${output}/cache/`],
@@ -79,7 +79,16 @@ function next(npm: NpmProject, data: readonly string[]): Recipe {
 function nuxt(npm: NpmProject, data: readonly string[]): Recipe {
   if (/\bnux[ti] generate/.test(npm.scripts.get("build") ?? "")) return site(npm, "Nuxt", ".output/public");
   const command = ["node", ".output/server/index.mjs"];
-  return { title: "Nuxt", build: npm.build(), command, files: [".output"], exclude: ["node_modules"], data, http: {} };
+  return {
+    title: "Nuxt",
+    build: [...npm.build(), installAddons(".output/server")],
+    otherFiles: [ADDONS_SCRIPT],
+    command,
+    files: [".output"],
+    exclude: ["node_modules"],
+    data,
+    http: {},
+  };
 }
 
 function svelteKit(npm: NpmProject, data: readonly string[]): Recipe {

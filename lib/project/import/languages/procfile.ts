@@ -65,6 +65,7 @@ function propose(project: ProjectFolder, marker: string): Proposal | undefined {
       { folder: ".", settings: setting("app", "name", project.name, `The services are in ${SERVICES_FOLDER}/.`) },
       ...services.flatMap(({ files }) => files),
     ],
+    otherFiles: [...new Set(services.flatMap(({ otherFiles = [] }) => otherFiles))],
     choices: services.flatMap(({ choices }) => choices),
     todos: [...new Map(todos.map((todo) => [JSON.stringify(todo), todo])).values()],
   };

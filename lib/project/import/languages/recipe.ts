@@ -1,5 +1,5 @@
 import type { ProjectFolder } from "../project_folder.ts";
-import type { Todo } from "../proposal.ts";
+import type { OtherFile, Todo } from "../proposal.ts";
 
 /** The folder into which builds put Python's packages and Go's binaries. */
 export const BUILD_FOLDER = ".cell-build";
@@ -12,6 +12,8 @@ export interface Recipe {
   /** Names the framework and its tools, such as "Next.js, built with pnpm". */
   readonly title: string;
   readonly build?: readonly Command[];
+  /** The scripts that `build` runs. */
+  readonly otherFiles?: readonly OtherFile[];
   /** Undefined for a static site. */
   readonly command?: Command | undefined;
   /** The file of a `command` for Bun, which Cell runs itself instead. */

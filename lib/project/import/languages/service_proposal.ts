@@ -76,7 +76,7 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
     }),
     ...when(isUnignored, optional("Add the build's folder to .gitignore:", `${BUILD_FOLDER}/`)),
   ];
-  return { files: [{ folder, settings }], choices, todos };
+  return { files: [{ folder, settings }], otherFiles: recipe.otherFiles ?? [], choices, todos };
 }
 
 function shown(command: Command): string {
