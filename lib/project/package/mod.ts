@@ -101,7 +101,7 @@ export { randomSecret } from "./environment/random_secret.ts";
 export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
 export { serveMacroRun } from "./bun_macros/bundler_child.ts";
 export type { PinnedImage } from "./format/pinned_image.ts";
-export { MANIFEST_FILE } from "./format/manifest.ts";
+export { MANIFEST_FILE, type PackageManifest } from "./format/manifest.ts";
 export { assertHasProgram, conditionsOfPackage, hasProgram } from "./format/machine_needs.ts";
 export { assertRunsHere, ownPlatform, platformsOf, runsOn } from "./format/native_platform.ts";
 export {
@@ -178,7 +178,7 @@ export { writePackage } from "./store/write_package.ts";
 export { runTrial, TRIAL_LAUNCHER } from "./npm_trial_start_child.ts";
 export { PLATFORMS_FOLDER, PROJECT_FOLDER, type TreeManifest, withPaths } from "./format/tree_manifest.ts";
 export { settingTexts, type SettingValues } from "./config/setting_texts.ts";
-export { PROGRAM_FORMAT } from "./format/manifest.ts";
+export { type PackageManifest, PROGRAM_FORMAT } from "./format/manifest.ts";
 export { type DataSettings, dataSettings } from "./config/data_settings.ts";
 export { type BuildStage, mergeOverrides } from "./config/stage_config.ts";
 export { BUNDLER_VARIABLE } from "./bundler/import_graph.ts";
