@@ -178,7 +178,7 @@ export { writePackage } from "./store/write_package.ts";
 export { runTrial, TRIAL_LAUNCHER } from "./npm_trial_start_child.ts";
 export { PLATFORMS_FOLDER, PROJECT_FOLDER, type TreeManifest, withPaths } from "./format/tree_manifest.ts";
 export { settingTexts, type SettingValues } from "./config/setting_texts.ts";
-export { type PackageManifest, PROGRAM_FORMAT } from "./format/manifest.ts";
+export { PROGRAM_FORMAT } from "./format/manifest.ts";
 export { type DataSettings, dataSettings } from "./config/data_settings.ts";
 export { type BuildStage, mergeOverrides } from "./config/stage_config.ts";
 export { BUNDLER_VARIABLE } from "./bundler/import_graph.ts";
