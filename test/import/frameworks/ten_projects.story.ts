@@ -6,7 +6,7 @@
  * @not in CI
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, realpathSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { MINUTE } from "../../../lib/base/mod.ts";
 import { lacksTools, skipsWithout } from "../../../lib/base/testing/mod.ts";
@@ -82,6 +82,8 @@ describe.skipIf(process.geteuid?.() !== 0 || lacksSsh() || lacksTools("unshare")
       NUXT_TELEMETRY_DISABLED: "1",
       // better-sqlite3 is compiled, as fast as possible, instead of downloaded from GitHub.
       ...name === "express" && { npm_config_build_from_source: "true" },
+      // Otherwise node-gyp downloads the headers of Node.
+      npm_config_nodedir: join(realpathSync(Bun.which("node")!), "../.."),
       CFLAGS: "-O0",
       CXXFLAGS: "-O0",
     };
