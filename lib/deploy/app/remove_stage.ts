@@ -81,7 +81,7 @@ export async function removeStage(context: Context, stage: string, options: Remo
   });
   if (missed.length === 0 && (options.deleteData || answers.every(({ folders }) => folders === 0))) {
     const drop = (node: AgentClient): Promise<unknown> =>
-      Promise.all([...new Set(apps)].map((app) => unlessTooOld(node.dropRetainedSecrets(app))));
+      unlessTooOld(node.dropRetainedSecrets(stage, asked?.name ?? null));
     missed.push(...(await onEachNode(agent, [], drop)).missed);
   }
   const keys = isLast ? await deleteKeys(options, missed) : undefined;

@@ -58,6 +58,6 @@ export interface GeneratedSecretsApi {
   retainSecrets(service: string): Promise<string[]>; // @remote @idempotent
   /** Names the secrets that this node has retained for an application, such as `shop` or `shop/qa`. */
   retainedSecrets(app: string): Promise<string[]>; // @remote @idempotent
-  /** Deletes the secrets that this node has retained for an application. */
-  dropRetainedSecrets(app: string): Promise<void>; // @remote @idempotent
+  /** Deletes the secrets that this node has retained for a stage of one application, or of all. */
+  dropRetainedSecrets(stage: string, app: string | null): Promise<void>; // @remote @idempotent
 }

@@ -110,8 +110,8 @@ export class GeneratedSecretsService implements GeneratedSecretsApi {
     return Promise.resolve([...this.parts.artifacts.manager.retained.of(app).keys()]);
   }
 
-  dropRetainedSecrets(app: string): Promise<void> {
-    return Promise.resolve(this.parts.artifacts.manager.retained.drop(app));
+  dropRetainedSecrets(stage: string, app: string | null): Promise<void> {
+    return Promise.resolve(this.parts.artifacts.manager.retained.drop(stage, app ?? undefined));
   }
 
   /** Undefined if the package is damaged or out of reach, since such a service must stay removable. */

@@ -297,8 +297,10 @@ describe("settings", () => {
     for (const file of new Bun.Glob("*").scanSync(ann.folder)) utimesSync(join(ann.folder, file), 0, 0);
     new EnvelopeStore(ann.folder).prune(new Set());
     expect(["shop", "shop/qa", "blog"].map((app) => retained.of(app).get("A"))).toEqual(["1", "2", undefined]);
-    retained.drop("shop");
-    expect(["shop", "shop/qa"].map((app) => retained.of(app).size)).toEqual([0, 1]);
+    retained.drop("qa", "blog");
+    expect(retained.of("shop/qa").size).toBe(1);
+    retained.drop("qa");
+    expect(["shop", "shop/qa"].map((app) => retained.of(app).size)).toEqual([1, 0]);
   });
 
   test("a waiting secret does not come back after it was changed", async () => {

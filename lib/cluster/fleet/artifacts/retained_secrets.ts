@@ -11,7 +11,7 @@ export const RETAINED_SUFFIX = ".retained";
 
 /**
  * The generated secrets of removed services, whose files may still need them. Each is an envelope for this node alone,
- * in `sealed/HASH_OF_APP.NAME.retained`.
+ * in `sealed/HASH_OF_STAGE.HASH_OF_APP.NAME.retained`.
  */
 export class RetainedSecrets {
   constructor(private readonly folder: string, private readonly key: SealKey) {}
@@ -34,16 +34,20 @@ export class RetainedSecrets {
     replaceFile(this.#path(app, name), envelope.encode());
   }
 
-  /** Deletes the secrets of an application. */
-  drop(app: string): void {
-    for (const name of this.#namesOf(app)) rmSync(this.#path(app, name));
+  /** Deletes the secrets of a stage: those of one application, or of all. */
+  drop(stage: string, app?: string): void {
+    const prefix = app === undefined ? hashedPart(stage) : prefixOf(`${app}/${stage}`);
+    for (const file of this.#files(prefix)) rmSync(join(this.folder, file));
   }
 
   #namesOf(app: string): string[] {
     const prefix = prefixOf(app);
+    return this.#files(prefix).map((file) => decodeURIComponent(file.slice(prefix.length, -RETAINED_SUFFIX.length)));
+  }
+
+  #files(prefix: string): string[] {
     return (tolerating(["ENOENT"], () => readdirSync(this.folder)) ?? [])
-      .filter((file) => file.startsWith(prefix) && file.endsWith(RETAINED_SUFFIX))
-      .map((file) => decodeURIComponent(file.slice(prefix.length, -RETAINED_SUFFIX.length)));
+      .filter((file) => file.startsWith(prefix) && file.endsWith(RETAINED_SUFFIX));
   }
 
   #path(app: string, name: string): string {
@@ -52,5 +56,10 @@ export class RetainedSecrets {
 }
 
 function prefixOf(app: string): string {
-  return `${hashOf(Buffer.from(app)).slice(0, 32)}.`;
+  const stage = app.split("/")[1];
+  return (stage === undefined ? "production." : hashedPart(stage)) + hashedPart(app);
+}
+
+function hashedPart(name: string): string {
+  return `${hashOf(Buffer.from(name)).slice(0, 32)}.`;
 }
