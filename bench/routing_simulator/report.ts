@@ -12,12 +12,10 @@ import { type Column, msText, runAll, tableOf } from "./comparison_table.ts";
 const DOCS = join(import.meta.dir, "..", "..", "docs", "internals", "routing");
 /** The tables between these two lines of the page are replaced. */
 const MARKED = /(<!-- simulation -->\n)[^]*(<!-- end of simulation -->)/;
+/** The figures that get tables. The plot also has the p50, the p99.9 and the goodput. */
 const FIGURES: { readonly [title: string]: (figures: Figures) => string } = {
   "p99, ms": ({ p99Ms }) => msText(p99Ms),
-  "p50, ms": ({ p50Ms }) => msText(p50Ms),
-  "p99.9, ms": ({ p999Ms }) => msText(p999Ms),
   "Errors, %": ({ errors }) => (100 * errors).toFixed(2),
-  "Goodput, calls a second": ({ goodput }) => goodput.toFixed(0),
 };
 
 function run(scenarios: readonly Scenario[]): Map<Scenario, Column> {
