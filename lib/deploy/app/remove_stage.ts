@@ -75,11 +75,13 @@ export async function removeStage(context: Context, stage: string, options: Remo
   const { count, silent } = await agent.purgeEvents([...services, ...earlier], delayed);
   const { answers, missed } = await onEachNode(agent, silent, async (node) => {
     const secrets = isLast ? await unlessTooOld(node.dropStageSecrets(stage)) ?? 0 : 0;
-    const folders = (await unlessTooOld(node.stageData(stage)) ?? []).filter(isMeant);
+    const all = await unlessTooOld(node.stageData(stage)) ?? [];
+    const folders = all.filter(isMeant);
     for (const service of options.deleteData ? folders : []) await node.deleteStageData(service);
-    return { secrets, folders: folders.length };
+    const staying = (asked === undefined ? all : folders).length - (options.deleteData ? folders.length : 0);
+    return { secrets, folders: folders.length, staying };
   });
-  if (missed.length === 0 && (options.deleteData || answers.every(({ folders }) => folders === 0))) {
+  if (missed.length === 0 && answers.every(({ staying }) => staying === 0)) {
     const drop = (node: AgentClient): Promise<unknown> =>
       unlessTooOld(node.dropRetainedSecrets(stage, asked?.name ?? null));
     missed.push(...(await onEachNode(agent, [], drop)).missed);
