@@ -2,7 +2,7 @@ import { closeSync, constants, fstatSync, openSync, renameSync, statSync, trunca
 import { KIB, MIB, tolerating } from "../../base/mod.ts";
 import { redirect } from "../sys/mod.ts";
 import { truncateLine } from "./truncate_line.ts";
-import { endLine, isRequestId, LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
+import { endLine, LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
 import { assertLogName, type LogPaths, logPaths } from "./log_paths.ts";
 import { copyTruncate, LOG_MODE } from "./copy_truncate.ts";
 
@@ -69,9 +69,7 @@ export class LogFile {
   /** Appends a message of one or more lines, all with the same timestamp. Pass it without a trailing newline. */
   line(stream: WrittenStream, message: string): void {
     this.beforeLine?.();
-    const request = this.currentRequest?.();
-    // Any caller of a service can send an id.
-    this.#writeMessage(stream, message, request !== undefined && isRequestId(request) ? request : undefined);
+    this.#writeMessage(stream, message, this.currentRequest?.());
     this.afterLines?.(message);
   }
 

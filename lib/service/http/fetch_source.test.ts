@@ -6,6 +6,7 @@ import { getConnInfo, upgradeWebSocket, websocket } from "hono/bun";
 import { CellError, unserved } from "../../base/mod.ts";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { until } from "../../rpc/testing/test_service.ts";
+import { failureIn } from "../proxy_protocol/mod.ts";
 import { isFetchExport } from "./fetch_export.ts";
 import { answerOf, headOf, httpFixtures } from "./testing/served_http.ts";
 
@@ -123,6 +124,14 @@ test("an outage that fetch or a route lets pass is a plain 503", async () => {
   for (const exported of [{ fetch }, { routes: { "/": fetch } }]) {
     const { status, text, headers } = await serve({ exported }).get("/");
     expect([status, text, headers.get("retry-after")]).toEqual([503, "503 Service Unavailable\n", "5"]);
+  }
+});
+
+test("the reason for a 500 of fetch or a route goes to the gateway, in no header that a visitor gets", async () => {
+  const fetch = (): Promise<Response> => Promise.reject(new Error("no café"));
+  for (const exported of [{ fetch }, { routes: { "/": fetch } }]) {
+    const { parts, headers } = await serve({ exported }).get("/");
+    expect([failureIn(parts[0]!.head!), headers.has("cell-failure")]).toEqual(["Error: no café", false]);
   }
 });
 

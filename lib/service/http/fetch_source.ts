@@ -2,6 +2,7 @@ import { CellError, outageOf, outageResponse } from "../../base/mod.ts";
 import { thrownText } from "../errors/mod.ts";
 import type { RequestHead, SocketMessage } from "../proxy_protocol/mod.ts";
 import { type FetchExport, hasRoutes } from "./fetch_export.ts";
+import { failureMark } from "./own_failure.ts";
 import { type PrivateServer, type RequestHandler, startPrivateServer } from "./private_server.ts";
 import type { Reply } from "./reply.ts";
 import { describeRequest, headerOf, type RequestBody, type Source } from "./request.ts";
@@ -90,14 +91,14 @@ export class FetchSource implements Source {
     const request = describeRequest(head);
     try {
       if (reply.status !== undefined) throw error;
-      await sendResponse(head, await this.#recover(request, error, reply), reply);
+      await sendResponse(head, await this.#recover(request, error), reply);
     } catch (thrown) {
       this.log(`error: the body of the response to ${request} failed: ${thrownText(thrown)}`);
       reply.end(new CellError("DATA_LOSS", `the body of the response to ${request} failed`));
     }
   }
 
-  async #recover(request: string, error: unknown, reply?: Reply): Promise<Response> {
+  async #recover(request: string, error: unknown): Promise<Response> {
     try {
       const response = await this.exported.error?.(error);
       if (response instanceof Response) return checkedResponse(response);
@@ -106,8 +107,11 @@ export class FetchSource implements Source {
     }
     const text = thrownText(error);
     this.log(`error: ${request} failed: ${text}`);
-    if (reply !== undefined) reply.failure = text.split("\n", 1)[0];
-    return outageOf(error) === undefined ? new Response("Internal Server Error", { status: 500 }) : outageResponse();
+    const page = outageOf(error) === undefined
+      ? new Response("Internal Server Error", { status: 500 })
+      : outageResponse();
+    page.headers.set(...failureMark(text.split("\n", 1)[0]!));
+    return page;
   }
 }
 

@@ -10,6 +10,7 @@ import {
   PROXY_METHODS,
   type RequestHead,
 } from "../proxy_protocol/mod.ts";
+import { failureMark } from "./own_failure.ts";
 import { Reply } from "./reply.ts";
 import { headerOf } from "./request.ts";
 
@@ -29,7 +30,11 @@ interface Answer {
 const RIGHT: Answer = { status: 204, text: "" };
 const WRONG: Answer = { status: 401, text: "401 Unauthorized\n", headers: ["www-authenticate", PASSWORD_CHALLENGE] };
 const LIMITED: Answer = { status: 429, text: "429 Too Many Requests\n", headers: ["retry-after", `${GUESS_SECONDS}`] };
-const CLOSED: Answer = { status: 503, text: "503 Service Unavailable\n" };
+const CLOSED: Answer = {
+  status: 503,
+  text: "503 Service Unavailable\n",
+  headers: failureMark("the secret with its password is missing, or the gateway did not know of the password"),
+};
 
 /** Enforces `[cell.http] password` for one instance. */
 export class PasswordGuard {
@@ -62,7 +67,6 @@ export class PasswordGuard {
     const reply = new Reply(method === PROXY_METHODS.webSocket);
     // Errors would roll the release back, perhaps to one without a password.
     reply.mayCountAsError = false;
-    if (answer === CLOSED) reply.failure = "the site's password is not set, or the request did not carry one";
     reply.sendText(head.method, answer.status, answer.text, ["cache-control", "no-store", ...answer.headers ?? []]);
     return reply;
   }

@@ -1,12 +1,7 @@
 import { CellError, KIB } from "../../base/mod.ts";
 import { PushedStream } from "../../rpc/mod.ts";
-import {
-  type ResponseHead,
-  type ResponsePart,
-  type SocketMessage,
-  type SocketPart,
-  withFailure,
-} from "../proxy_protocol/mod.ts";
+import type { ResponseHead, ResponsePart, SocketMessage, SocketPart } from "../proxy_protocol/mod.ts";
+import { forGateway } from "./own_failure.ts";
 
 /** The most bytes of a body in one part. Other calls on the same connection wait for one part at a time. */
 export const PART_BYTES_MAX: number = 64 * KIB;
@@ -25,8 +20,6 @@ export class Reply extends PushedStream<ResponsePart | SocketPart> {
   status: number | undefined = undefined;
   /** Whether a status of 500 or more counts as an error of the release. */
   mayCountAsError = true;
-  /** The reason for the gateway's log, if the worker answers with its own 5xx. Set it before `start`. */
-  declare failure: string | undefined;
   #head: ResponseHead | undefined = undefined;
 
   /** With `isSocket` the parts are those of `$cell_websocket`. */
@@ -36,7 +29,7 @@ export class Reply extends PushedStream<ResponsePart | SocketPart> {
 
   /** Sets the head, which is sent with the next `write`. */
   start(head: ResponseHead): void {
-    this.#head = this.failure === undefined ? head : withFailure(head, this.failure);
+    this.#head = forGateway(head);
     this.status = head.status;
   }
 

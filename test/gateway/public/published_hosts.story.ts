@@ -170,7 +170,8 @@ test("a request's id leads from the visitor to the cause, on all nodes", async (
   for (const line of ["board/front@1 asking\n", "vps/ledger@1 counting\n", "vps/ledger@1 -- error: count failed"]) {
     expect(lines).toContain(line);
   }
-  expect((await board.ok(["logs", "vps/ledger", "--json"])).stdout).toContain(`"text":"counting","request":"${id}"`);
+  const { stdout } = await board.ok(["logs", "vps/ledger", "--json"]);
+  expect(JSON.parse(/.*counting.*/.exec(stdout)![0])).toMatchObject({ text: "counting", request: id });
   expect(await accessLog("front", "-n", "1")).toMatchObject([{ status: 500, request: id }]);
 
   const bug = await visit("/bug/%1B[2J%3Cb%3E", own);
