@@ -12,14 +12,17 @@ const PIXELS_PER_POINT = 1.5;
 
 await using shop = await SmallShop.open();
 const gateway = await TestGateway.start(shop.cluster.node("pi-attic"));
-await Bun.sleep(WELL_MS);
+await Bun.sleep(WELL_MS / 2);
+await shop.releaseStorefront("Show delivery dates in the cart");
+await Bun.sleep(WELL_MS / 2);
 shop.failPayments();
 try {
   using tab = await Tab.open(gateway.url);
   await tab.show(DESK, PIXELS_PER_POINT);
   await Bun.sleep(FAILING_MS);
-  await tab.shows("h1", /1 problem$/);
-  await Bun.write(join(import.meta.dir, "../docs/operating/monitoring/dashboard.png"), await tab.picture());
+  await tab.shows("h1", /2 problems$/);
+  const height = await tab.view.evaluate<number>('document.querySelector("#call").offsetTop');
+  await Bun.write(join(import.meta.dir, "../docs/operating/monitoring/dashboard.png"), await tab.picture(height));
 } finally {
   Bun.WebView.closeAll();
 }

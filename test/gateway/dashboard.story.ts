@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, setDefaultTimeout } from "bun:test";
 import { rmSync } from "node:fs";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { DESK, PHONE, Tab, testInBrowser } from "./clients/browser.ts";
+import { commitFolder } from "./commit_folder.ts";
 import { TestGateway } from "./test_gateway.ts";
 
 setDefaultTimeout(180_000);
@@ -86,6 +87,40 @@ testInBrowser("the keyboard selects a service, and keeps its place while the pag
   expect(await tab.view.evaluate<string>("document.activeElement.textContent")).toContain("bank");
   await tab.view.press("Escape");
   await until(async () => (await tab.texts(".details")).length === 0, "the details to close");
+});
+
+testInBrowser("a site has the requests of all gateways, its commit is text, and Cell's roles are folded", async () => {
+  vps.write("web/cell.toml", '[cell.http]\nhosts = ["web.example.com"]');
+  vps.write(
+    "web/index.ts",
+    `export default { fetch({ url, headers }: Request) {
+      console.log(decodeURIComponent(url), headers.get("x-request-id"));
+      return new Response();
+    } };`,
+  );
+  await commitFolder(`${vps.folder}/web`, MARKUP);
+  await vps.ok(["deploy", "./web"]);
+  const far = await TestGateway.start(vps);
+  const headers = { "Host": "web.example.com", "X-Request-Id": MARKUP };
+  const visit = async (): Promise<number> => (await far.fetch(`/${encodeURIComponent(MARKUP)}`, { headers })).status;
+  expect(await visit()).toBe(200);
+  await vps.ok(["stop", "web"]);
+  expect(await visit()).toBe(503);
+
+  using tab = await Tab.open(`${gateway.url}/#/web`);
+  await tab.shows("[data-site=web] .errors b", /^1$/);
+  expect(await tab.texts("[data-site=web] :is(.hosts, .calls b)")).toEqual(["web.example.com not public", "2"]);
+  for (const place of ["#history li", "[data-site=web] .deploy", "[data-service=web] .deploy"]) {
+    expect(await tab.shows(place, /bold/)).toContain(MARKUP);
+  }
+  expect(await tab.shows("#log-lines .text", /bold.*bold/)).toContain(`/${MARKUP} ${MARKUP}`);
+  expect(await tab.texts("img")).toEqual([]);
+  await tab.shows("[data-node=vps] .gauge", /^Disk [\d.]+ [MG]iB free of /);
+  await tab.shows("#roles:not([open]) [data-service=gateway]");
+  await tab.shows(".summary p", /, 3 services$/);
+  expect(tab.errors).toEqual([]);
+  far.running.signal("SIGTERM");
+  await far.running.exited();
 });
 
 testInBrowser("the page fits a phone, and its text can be read in light and in dark", async () => {

@@ -1,5 +1,14 @@
 /** A shop of five services on three nodes in two regions, for the picture of the dashboard. */
-import { TestCluster } from "../harness/mod.ts";
+import { randomBytes } from "node:crypto";
+import { mkdirSync } from "node:fs";
+import { TestCluster, until } from "../harness/mod.ts";
+import { OwnAuthority } from "../https/fixtures/own_authority.ts";
+import { commitFolder } from "./commit_folder.ts";
+import { PUBLIC_OPTIONS } from "./public/public_setup.ts";
+import { TestGateway } from "./test_gateway.ts";
+
+const HOST = "shop.example.com";
+const VISIT_EVERY_MS = 100;
 
 const PAUSE = "const pause = (ms: number) => Bun.sleep(ms * (0.6 + Math.random() ** 4 * 2));";
 
@@ -8,6 +17,8 @@ const FAULT_FILE = "bank-is-down";
 
 /** The shop's cluster, with customers who keep buying. */
 export class SmallShop implements AsyncDisposable {
+  #customers: ReturnType<typeof setInterval> | undefined;
+
   private constructor(readonly cluster: TestCluster) {}
 
   static async open(): Promise<SmallShop> {
@@ -24,12 +35,32 @@ export class SmallShop implements AsyncDisposable {
     return shop;
   }
 
+  /** Commits and deploys a new release of the site. */
+  async releaseStorefront(subject: string): Promise<void> {
+    const attic = this.cluster.node("pi-attic");
+    attic.write("storefront/cell.toml", `[cell.http]\nhosts = ["${HOST}", "www.example.com"]`);
+    attic.write(
+      "storefront/index.ts",
+      `import { find } from "cell:search";
+      import { place } from "cell:orders";
+      let order = 1000;
+      export default { async fetch({ method }: Request) {
+        await find(order);
+        const isDone = method === "GET" || await place(order++);
+        return new Response(${JSON.stringify(subject)}, { status: isDone ? 200 : 502 });
+      } };`,
+    );
+    await commitFolder(`${attic.folder}/storefront`, subject);
+    await attic.ok(["deploy", "./storefront"]);
+  }
+
   /** Every second payment fails from now on. */
   failPayments(): void {
     this.cluster.node("vps-1").write(FAULT_FILE, "");
   }
 
   [Symbol.asyncDispose](): Promise<void> {
+    clearInterval(this.#customers);
     return this.cluster[Symbol.asyncDispose]();
   }
 
@@ -62,8 +93,10 @@ export class SmallShop implements AsyncDisposable {
       }`,
       ["--instances", "2"],
     );
-    await attic!.deploy(
-      "orders",
+    mkdirSync(`${attic!.folder}/backup`);
+    attic!.write("orders/cell.toml", `[cell.data]\ncopies = 3\nbackup = "${attic!.folder}/backup"`);
+    attic!.write(
+      "orders/index.ts",
       `import { count } from "cell:stock";
       import { charge } from "cell:payments";
       export async function place(order: number): Promise<boolean> {
@@ -72,19 +105,23 @@ export class SmallShop implements AsyncDisposable {
         if (order % 3 === 0) console.log("order " + order + (isPaid ? " is paid" : " waits for its payment"));
         return isPaid;
       }`,
-      ["--instances", "2"],
     );
-    await attic!.deploy(
-      "storefront",
-      `import { find } from "cell:search";
-      import { place } from "cell:orders";
-      let order = 1000;
-      setInterval(() => {
-        const busy = 0.6 + 0.25 * Math.sin(Date.now() / 23_000) + 0.15 * Math.sin(Date.now() / 7000);
-        if (Math.random() < busy) void find(order).catch(() => {});
-        if (Math.random() < busy / 3) void place(order++).catch(() => {});
-      }, 25);
-      export function orders(): number { return order - 1000; }`,
-    );
+    await attic!.ok(["secret", "set", "orders", "CELL_BACKUP_KEY", "--new"], { stdin: randomBytes(24).toHex() });
+    await attic!.ok(["deploy", "./orders"]);
+    await this.releaseStorefront("Open the shop");
+    await this.#admitCustomers();
+  }
+
+  async #admitCustomers(): Promise<void> {
+    const vps = this.cluster.node("vps-1");
+    const gateway = await TestGateway.start(vps, PUBLIC_OPTIONS);
+    await until(async () => await vps.ask("publicNode") !== null, "a public gateway");
+    const { cert, key } = await (await OwnAuthority.create()).issue("*.example.com");
+    await vps.ok(["domains", "cert", "*.example.com", vps.write("chain.pem", cert + key)]);
+    this.#customers = setInterval(() => {
+      if (Math.random() > 0.6 + 0.25 * Math.sin(Date.now() / 23_000) + 0.15 * Math.sin(Date.now() / 7000)) return;
+      const method = Math.random() < 1 / 3 ? "POST" : "GET";
+      gateway.fetch("/", { method, headers: { Host: HOST } }).then((answer) => answer.text()).catch(console.error);
+    }, VISIT_EVERY_MS);
   }
 }

@@ -11,6 +11,7 @@ import type {
   Heartbeat,
   InstanceSandbox,
   InstanceStatus,
+  MachineUsage,
   NodeStatus,
   ProcessReading,
   ProcessSpans,
@@ -18,6 +19,7 @@ import type {
   ReadingsApi,
   Registration,
   RegistrationAnswer,
+  SiteRequests,
   SpanCursors,
 } from "../../service/agent_api/mod.ts";
 import { CellError, SPECIES_PATTERN } from "../../base/mod.ts";
@@ -53,7 +55,7 @@ import {
   singleInstanceError,
   staysStopped,
 } from "../services/mod.ts";
-import { NodeFindings } from "../health/mod.ts";
+import { askGatewayRequests, machineUsage, NodeFindings } from "../health/mod.ts";
 import { assertCount, assertTogether, scalingModeOf, unknownServiceError } from "../deployed/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { healthOf, type KnownFinding } from "../../service/findings/mod.ts";
@@ -106,6 +108,14 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, F
 
   capacity(): Promise<Capacity> {
     return Promise.resolve({ cores: availableParallelism(), memoryBytes: totalmem() });
+  }
+
+  usage(): Promise<MachineUsage> {
+    return Promise.resolve(machineUsage());
+  }
+
+  gatewayRequests(): Promise<SiteRequests[]> {
+    return askGatewayRequests();
   }
 
   async readings(): Promise<ProcessReading[]> {

@@ -9,14 +9,14 @@ import { checkDataDisk, copiesFolder, dataDirectory, home, isServiceName, Permit
 import { namesIfReadable } from "../../host/sys/mod.ts";
 import { type DataSettings, dataSettings, packageManifest } from "../../project/package/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
-import type { DataApi, NodeDataStatus } from "../../service/agent_api/mod.ts";
+import type { DataApi, DataSummary, NodeDataStatus } from "../../service/agent_api/mod.ts";
 import { hasFullDisk } from "../health/mod.ts";
 import type { Copy, Ownership } from "../ownership/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { CopyPeers } from "./copy_peers.ts";
 import { holdData } from "./data_holds.ts";
 import type { DataOptions } from "./data_leases.ts";
-import { dataFindings, type LocalCopy, nodeDataStatus } from "./data_status.ts";
+import { dataFindings, type LocalCopy, nodeDataStatus, ownedDataOf } from "./data_status.ts";
 import { RaftRecords } from "./raft_records.ts";
 import { fetchTakeovers, publishTakeover } from "./takeovers.ts";
 import { Transfers } from "./transfers.ts";
@@ -129,6 +129,10 @@ export class DataNode implements DataApi {
     if (dataSettings(packageManifest(sha256)) === undefined) this.ownership.beforeUncopiedStart(service);
     // The worker must not begin on the terms of the previous release, which may have needed fewer copies.
     this.ownership.review(service);
+  }
+
+  ownedData(): Promise<DataSummary[]> {
+    return Promise.resolve([...this.#copies.values()].flatMap((copy) => ownedDataOf(copy) ?? []));
   }
 
   async dataStatus(service: string): Promise<NodeDataStatus> {

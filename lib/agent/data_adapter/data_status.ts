@@ -11,6 +11,7 @@ import type {
   BackupStatus,
   CopyStatus,
   DataFile,
+  DataSummary,
   NodeDataStatus,
   OwnedDataStatus,
 } from "../../service/agent_api/mod.ts";
@@ -77,6 +78,15 @@ export async function nodeDataStatus(
     ],
     owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files, omitted),
   };
+}
+
+/** See `DataApi.ownedData`. Undefined unless this node is the owner. */
+export function ownedDataOf(copy: LocalCopy): DataSummary | undefined {
+  const { service, disk, replica: { owner } } = copy;
+  if (owner === undefined || copy.settings() === undefined) return undefined;
+  const { wantedCopies, minCopies, copies, backup } = ownedStatus(copy, owner, []);
+  const unprotectedCount = owner.capture.unprotected.length;
+  return { service, epoch: disk.state?.epoch ?? 0, wantedCopies, minCopies, copies, unprotectedCount, backup };
 }
 
 /** Names the limits of the guarantee that apply to this data. They are no findings, because a sound service may meet them. */

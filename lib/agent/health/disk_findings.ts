@@ -7,7 +7,7 @@ import type { KnownFinding } from "../../service/findings/mod.ts";
 /** A disk with less free space counts as full. One instance's log may grow by this much. */
 const FREE_BYTES_MIN = 8 * MIB;
 /** The folders of the home that grow. Each may be on its own disk. */
-const FOLDERS = ["", "logs", "packages", "images", "data"];
+export const GROWING_FOLDERS: readonly string[] = ["", "logs", "packages", "images", "data"];
 
 /** Returns a finding for each full or read-only disk under the home. Running services continue despite them. */
 export function diskFindings(): KnownFinding[] {
@@ -20,7 +20,7 @@ export function diskFindings(): KnownFinding[] {
     }];
   }
   const found = new Map<string, string>();
-  for (const path of FOLDERS.map((folder) => join(home(), folder))) {
+  for (const path of GROWING_FOLDERS.map((folder) => join(home(), folder))) {
     const why = lackOf(path);
     // Report each disk once: folders on the same disk give the same text.
     if (why !== undefined && !found.has(why)) found.set(why, path);

@@ -6,5 +6,7 @@
  * A gateway waits only one second for the answer, so each source that asks another process has a shorter timeout.
  */
 export { hasFullDisk } from "./disk_findings.ts";
+export { askGatewayRequests } from "./gateway_requests.ts";
+export { machineUsage } from "./machine_usage.ts";
 export { NodeFindings } from "./node_findings.ts";
 export { assertNetworkStarts } from "./setting_findings.ts";

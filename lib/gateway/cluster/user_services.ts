@@ -2,12 +2,18 @@ import { NUCLEUS } from "../../host/home/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { ClusterState, ClusterView } from "./cluster_view.ts";
 
+interface Listing {
+  readonly state: ClusterState;
+  readonly names: ReadonlySet<string>;
+  readonly roles: ReadonlySet<string>;
+}
+
 /**
  * Lists the cluster's services other than Cell's built-in roles, which it recognizes by name or by species (schema
  * hash). Calls do not rely on this: they check the schema of the instance itself.
  */
 export class UserServices {
-  #last: { readonly state: ClusterState; readonly names: ReadonlySet<string> } | undefined;
+  #last: Listing | undefined;
 
   private constructor(
     private readonly view: Pick<ClusterView, "state">,
@@ -32,13 +38,23 @@ export class UserServices {
 
   /** Services that run anywhere, or sleep on this node; sorted. */
   get names(): ReadonlySet<string> {
+    return this.#current().names;
+  }
+
+  /** The names of Cell's own roles, whether they run or not. */
+  get roles(): ReadonlySet<string> {
+    return this.#current().roles;
+  }
+
+  #current(): Listing {
     const { state } = this.view;
     if (this.#last?.state !== state) {
       const { instances, deployed } = state;
-      const roles = instances.filter(({ species }) => this.roleSpecies.has(species)).map(({ service }) => service);
+      const running = instances.filter(({ species }) => this.roleSpecies.has(species)).map(({ service }) => service);
       const all = new Set([...instances.map(({ service }) => service), ...deployed].sort());
-      this.#last = { state, names: all.difference(this.roleNames).difference(new Set(roles)) };
+      const roles = this.roleNames.union(new Set(running));
+      this.#last = { state, names: all.difference(roles), roles };
     }
-    return this.#last.names;
+    return this.#last;
   }
 }

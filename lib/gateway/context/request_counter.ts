@@ -1,5 +1,3 @@
-import type { UserServices } from "../cluster/mod.ts";
-
 /**
  * The maximum number of services remembered as not running when a request needed them. The names come from error data,
  * so they need a bound.
@@ -19,7 +17,8 @@ export class RequestCounter {
   readonly #counts = new Map<string, Map<number, number>>();
   readonly #missedAtMs = new Map<string, number>();
 
-  constructor(private readonly services: Pick<UserServices, "names">) {}
+  /** `exists` must also accept a site without instances, so that its failed requests count as its own. */
+  constructor(private readonly exists: (service: string) => boolean) {}
 
   get counts(): RequestCount[] {
     return [...this.#counts].flatMap(([service, own]) =>
@@ -29,7 +28,7 @@ export class RequestCounter {
 
   onAnswer(name: string, status: number): void {
     // A successful response proves that the service exists, even if the cluster view does not list it yet.
-    const service = this.#counts.has(name) || status < 300 || this.services.names.has(name) ? name : "";
+    const service = this.#counts.has(name) || status < 300 || this.exists(name) ? name : "";
     const own = this.#counts.get(service) ?? this.#counts.set(service, new Map()).get(service)!;
     own.set(status, (own.get(status) ?? 0) + 1);
   }

@@ -16,6 +16,7 @@ class Scene {
   kept: KeptService[] = [];
   usualP99Micros: number | undefined;
   missed = new Set<string>();
+  roles = new Set<string>();
   second = 0;
 
   /** A node without a function is asked and does not answer. */
@@ -37,7 +38,7 @@ class Scene {
     const nodes = members.map((member) => this.surveys[member.name as "pi"].facts(member, this.second * 1000));
     const usualP99Micros = () => this.usualP99Micros;
     return buildOverview(
-      { nodes, catalog: [], kept: this.kept, missed: this.missed, rttMs: new Map(), usualP99Micros },
+      { nodes, catalog: [], kept: this.kept, missed: this.missed, roles: this.roles, rttMs: new Map(), usualP99Micros },
       maySee,
     );
   }
@@ -70,6 +71,16 @@ test("a service adds up over its nodes, and its callers become arrows", () => {
     troubles: [],
     services: [{ name: "hello", level: "ok", up: 2, wanted: 2, ...rates, methods: [{ method: "greet", ...rates }] }],
     calls: [{ from: "shop", to: "hello", level: "ok", ...rates }],
+  });
+});
+
+test("the calls of Cell's own roles stay out of the total, but their troubles are told", () => {
+  const scene = new Scene().run(10, { pi: IDLE, vps: busy({ INTERNAL: { 15: 12 } }, "consensus@1") });
+  scene.roles.add("consensus");
+  expect(scene.overview()).toMatchObject({
+    total: { callsPerSecond: 0, errorsPerSecond: 0, p50Micros: null },
+    services: [{ name: "consensus", isRole: true }, { name: "hello", isRole: false }],
+    troubles: [{ service: "consensus" }],
   });
 });
 

@@ -15,6 +15,8 @@ export interface OverviewSources {
   readonly kept: readonly KeptService[];
   /** The services that did not run when requests to this gateway needed them lately. */
   readonly missed: ReadonlySet<string>;
+  /** The names of Cell's own roles, whose calls are left out of the total. */
+  readonly roles?: ReadonlySet<string>;
   readonly rttMs: ReadonlyMap<string, number>;
   usualP99Micros(service: string): number | undefined;
 }
@@ -24,7 +26,7 @@ export interface OverviewSources {
  * service.
  */
 export function buildOverview(sources: OverviewSources, maySee: (service: string) => boolean): Overview {
-  const { nodes, catalog } = sources;
+  const { nodes, catalog, roles = new Set() } = sources;
   const kept = new Map(sources.kept.filter(({ name }) => maySee(name)).map((service) => [service.name, service]));
   const isShown = ({ service }: { service: string }) => service !== NUCLEUS && maySee(service);
   // The cluster has replaced the replicas of a failed node once the service no longer lists that node.
@@ -64,12 +66,13 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
       places: places.get(name) ?? [],
       work: now.get(name)?.flatMap(({ work }) => work) ?? [],
       kept: kept.get(name),
+      isRole: roles.has(name),
       troubles: troubles.filter(({ service }) => service === name),
     })
   );
   const levels = new Map(services.map(({ name, level }) => [name, level]));
   return {
-    total: ratesOf(allWork),
+    total: ratesOf(allWork.filter(({ service }) => !roles.has(service))),
     troubles,
     nodes: perNode.map(({ facts, rows }) => nodeRow(facts, rows, troubles, sources.rttMs.get(facts.member.id))),
     services,
@@ -82,16 +85,18 @@ interface ServiceParts {
   readonly places: readonly Place[];
   readonly work: readonly Work[];
   readonly kept: KeptService | undefined;
+  readonly isRole: boolean;
   readonly troubles: readonly Trouble[];
 }
 
-function serviceRow(name: string, { rows, places: reported, work, kept, troubles }: ServiceParts): ServiceRow {
+function serviceRow(name: string, { rows, places: reported, work, kept, isRole, troubles }: ServiceParts): ServiceRow {
   const places = [...reported, ...emptyPlaces(kept, reported)];
   const sum = (key: "up" | "wanted") => places.reduce((total, place) => total + place[key], 0);
   const [up, wanted] = [sum("up"), kept === undefined ? sum("wanted") : kept.isStopped ? 0 : kept.wanted];
   const isLacking = places.some(({ state }) => state === "lost" || state === "unknown");
   return {
     name,
+    isRole,
     level: worst(isLacking ? "warn" : up > 0 ? "ok" : "off", troubles),
     up,
     wanted,

@@ -5,6 +5,10 @@
  * `Overview` (`build_overview.ts`) with a list of troubles (`find_troubles.ts`). Both are pure functions. The page puts
  * the troubles first, and marks their service and node in every chart.
  *
+ * **The user's sites, data, machines and history come next**, as an `Inventory` (`build_inventory.ts`). It changes
+ * slowly, so `inventory_collector.ts` asks for it every few seconds, once for all open pages, over the poller's
+ * connections. A site's requests are counted by the gateways, because a worker never sees those of an outage.
+ *
  * **There are two streams of JSON lines.** `/_cell/live` sends the history and then one overview per second, and
  * `/_cell/logs` sends the log lines of all nodes. The page reads them with `fetch`, because an EventSource cannot send
  * a token. Both contain only the services that the token may see. The page's files hold no data and need no token.

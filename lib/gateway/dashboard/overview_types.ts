@@ -1,7 +1,8 @@
 /**
- * The types of the JSON lines that the gateway sends to the page. This file imports nothing, because the page is
+ * The types of the JSON lines that the gateway sends to the page. This file imports no code, because the page is
  * checked without Bun's types.
  */
+import type { Inventory } from "./inventory_types.ts";
 
 /** The health of a service, instance or node. "off" means that it does not run and need not. */
 export type Level = "ok" | "off" | "warn" | "bad";
@@ -75,6 +76,8 @@ export interface MethodRow extends Rates {
 /** A service in the whole cluster. */
 export interface ServiceRow extends Rates {
   name: string;
+  /** Whether it is one of Cell's own roles. */
+  isRole: boolean;
   level: Level;
   up: number;
   wanted: number;
@@ -117,6 +120,7 @@ export interface CallRow extends Rates {
 
 /** The cluster at one moment. Lists are sorted by name, and troubles by severity. */
 export interface Overview {
+  /** The calls of the user's services. */
   total: Rates;
   troubles: Trouble[];
   nodes: NodeRow[];
@@ -138,6 +142,10 @@ export interface HistoryPart {
 export interface LiveLine {
   overview: Overview;
   history: HistoryPart;
+  /** The gateway's clock, in epoch milliseconds. */
+  time: number;
+  /** Absent until the nodes have answered again. */
+  inventory?: Inventory | undefined;
 }
 
 /** One line of a log. */

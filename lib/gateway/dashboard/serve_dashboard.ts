@@ -1,12 +1,14 @@
 import { extname } from "node:path";
-import { CellError, SECOND } from "../../base/mod.ts";
+import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
 import { RECENT_MS_MAX } from "../../service/inspect/mod.ts";
-import type { Gateway } from "../context/mod.ts";
+import type { Gateway, StartedPart } from "../context/mod.ts";
 import { assertObserves, type Grant } from "../access/mod.ts";
 import type { ClusterPoller } from "../poller/mod.ts";
 import { buildOverview } from "./build_overview.ts";
 import { pageFiles } from "./embed_page.ts" with { type: "macro" };
+import { InventoryFeed } from "./inventory_feed.ts";
+import type { Inventory } from "./inventory_types.ts";
 import { jsonLinesStream, type LineSource } from "./json_lines_stream.ts";
 import { BATCH_MS, LogFeed } from "./log_feed.ts";
 import type { LiveLine, Overview } from "./overview_types.ts";
@@ -17,6 +19,8 @@ const STREAMS_MAX = 64;
 /** The maximum number of streams per token, so that one token cannot use them all. */
 const STREAMS_PER_GRANT_MAX = 32;
 const SHARED_MS = SECOND / 2;
+/** How long a first line waits for the inventory, so that the cards do not move once they are drawn. */
+const FIRST_INVENTORY_MS_MAX = SECOND / 4;
 const MATCH_LENGTH_MAX = 200;
 /** A quiet log sends an empty batch this often, so that proxies keep the stream open. */
 const QUIET_MS_MAX = 10 * SECOND;
@@ -30,10 +34,15 @@ const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect
   "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
 /** Adds the page at `/` and its streams, and keeps the history until the gateway stops. */
-export function serveDashboard({ routes, view, requests, stopping }: Gateway, poller: ClusterPoller): void {
+export function serveDashboard(gateway: Gateway, poller: ClusterPoller): StartedPart {
+  const { routes, view, services, requests, stopping } = gateway;
   const files = new Map(pageFiles());
   const history = new ServiceHistory();
-  const timer = setInterval(() => history.add(poller.nodes().flatMap(({ work }) => work(STEP_MS))), STEP_MS);
+  const inventories = new InventoryFeed(gateway, poller);
+  const timer = setInterval(() => {
+    history.add(poller.nodes().flatMap(({ work }) => work(STEP_MS)));
+    inventories.onStep();
+  }, STEP_MS);
   stopping.addEventListener("abort", () => clearInterval(timer));
 
   const streams = new Set<{ readonly grant: Grant }>();
@@ -61,7 +70,7 @@ export function serveDashboard({ routes, view, requests, stopping }: Gateway, po
     const usualP99Micros = (service: string) => history.usualP99Micros(service);
     const missed = requests.missed(RECENT_MS_MAX);
     const sources = { nodes: poller.nodes(), catalog: view.state.instances, kept, missed, rttMs, usualP99Micros };
-    const overview = buildOverview(sources, (service) => grant.maySee(service));
+    const overview = buildOverview({ ...sources, roles: services.roles }, (service) => grant.maySee(service));
     overviews.set(grant, { overview, atMs: performance.now() });
     return overview;
   };
@@ -69,10 +78,15 @@ export function serveDashboard({ routes, view, requests, stopping }: Gateway, po
   const live = (grant: Grant): LineSource => {
     const watching = poller.watch();
     let steps = 0;
+    let sent: Inventory | undefined;
     const next = (): LiveLine => {
       const part = history.since(steps, (service) => grant.maySee(service));
       steps = history.steps;
-      return { overview: overviewFor(grant), history: part };
+      void inventories.refresh();
+      const latest = inventories.inventoryFor(grant);
+      const inventory = latest === sent ? undefined : latest;
+      sent = latest;
+      return { overview: overviewFor(grant), history: part, time: Date.now(), ...inventory && { inventory } };
     };
     return { next, [Symbol.dispose]: () => watching[Symbol.dispose]() };
   };
@@ -84,7 +98,7 @@ export function serveDashboard({ routes, view, requests, stopping }: Gateway, po
     // Open no stream for HEAD: the runtime would neither read nor cancel its body, so it would stay open.
     if (req.raw.method === "HEAD") return new Response();
     // Poll now, since the last poll may be seconds old. Ignore a failure, which the dashboard shows as a problem.
-    await poller.pollHere().catch(() => {});
+    await Promise.allSettled([poller.pollHere(), answerWithin(inventories.refresh(), FIRST_INVENTORY_MS_MAX)]);
     if (req.raw.signal.aborted) return new Response();
     return stream(grant, SECOND, () => live(grant));
   });
@@ -105,6 +119,7 @@ export function serveDashboard({ routes, view, requests, stopping }: Gateway, po
     const maySee = (name: string) => grant.maySee(name);
     return stream(grant, BATCH_MS, () => batchesOf(new LogFeed(poller, { service, match, maySee })));
   });
+  return { methods: { recentRequests: () => inventories.recentRequests() } };
 }
 
 function batchesOf(feed: LogFeed): LineSource {

@@ -1,4 +1,5 @@
 import type {
+  AgentMethods,
   KeptService,
   LogQuery,
   Member,
@@ -125,6 +126,12 @@ export class ClusterPoller {
     const other = this.#others.get(id);
     if (other === undefined) throw new CellError("UNAVAILABLE", `node ${name} is not polled by this gateway`);
     return other.remote.logs(query, signal);
+  }
+
+  /** The agent of a node, over the poller's connection; undefined if the node has failed or is not polled. */
+  async agentOf({ id, isSelf, state }: Member): Promise<AgentMethods | undefined> {
+    if (isSelf) return this.view.agent;
+    return state === "failed" ? undefined : await this.#others.get(id)?.remote.connect();
   }
 
   /** This node, and the polled nodes that have not failed. */

@@ -30,7 +30,7 @@ export class PeerAgentConnection {
 
   /** Follows a log until `signal` aborts. Throws RESOURCE_EXHAUSTED when too many are followed there. */
   async *logs(query: LogQuery, signal: AbortSignal): AsyncGenerator<RemoteLogLine, void, void> {
-    const agent = await this.#connect();
+    const agent = await this.connect();
     if (signal.aborted) return;
     if (this.#followedLogs >= FOLLOWED_LOGS_MAX) {
       throw new CellError("RESOURCE_EXHAUSTED", `${FOLLOWED_LOGS_MAX} logs are followed there already`);
@@ -49,7 +49,7 @@ export class PeerAgentConnection {
 
   /** Fetches the node's spans. Throws connection errors, and the error of an agent that is too old. */
   async spans(cursors: SpanCursors): Promise<ProcessSpans[]> {
-    return await (await this.#connect()).spans(cursors);
+    return await (await this.connect()).spans(cursors);
   }
 
   close(): void {
@@ -59,12 +59,13 @@ export class PeerAgentConnection {
     this.#hasReadings = true;
   }
 
-  #connect(): Promise<AgentClient> {
+  /** Returns the shared connection, which the caller must not close. */
+  connect(): Promise<AgentClient> {
     return this.#agent ??= connectToAgent({ node: this.id, timeoutMs: REPORT_MS_MAX });
   }
 
   async #ask(): Promise<NodeReport> {
-    const agent = await this.#connect();
+    const agent = await this.connect();
     const [deployed, readings] = await Promise.all([
       askDeployed(agent, "full"),
       this.#hasReadings ? askReadings(agent) : undefined,

@@ -113,7 +113,9 @@ export class GatewayRole implements Role {
       services,
       routes: new Hono<RouteEnv>(),
       listeners,
-      requests: new RequestCounter(services),
+      requests: new RequestCounter((name) =>
+        services.names.has(name) || (view.feed.state.sites ?? []).some(({ service }) => service === name)
+      ),
       settings,
       stopping,
       gateAt: ({ host }) =>

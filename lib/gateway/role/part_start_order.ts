@@ -17,10 +17,10 @@ export const GATEWAY_PARTS: readonly GatewayPart[] = [
 function serveMonitoring(gateway: Gateway): StartedPart {
   const poller = new ClusterPoller(gateway.view, gateway.stopping);
   const metrics = serveMetrics(gateway, poller);
-  serveDashboard(gateway, poller);
+  const dashboard = serveDashboard(gateway, poller);
   serveTraces(gateway, poller);
   poller.begin();
-  return metrics;
+  return { ...metrics, ...dashboard };
 }
 
 /** The part that opens the HTTP listener, and the public listeners of a public node. */

@@ -32,6 +32,18 @@ export interface OwnedDataStatus {
   backup: BackupStatus | null;
 }
 
+/** An owner's summary of a service's data. */
+export interface DataSummary {
+  service: string;
+  epoch: number;
+  wantedCopies: number;
+  minCopies: number;
+  copies: CopyStatus[];
+  /** The number of files that are not copied while the service runs. */
+  unprotectedCount: number;
+  backup: BackupStatus | null;
+}
+
 /** One node's role and progress in replicating a service's data. */
 export interface NodeDataStatus {
   node: string;
@@ -56,6 +68,8 @@ export interface NodeDataStatus {
 
 /** The agent's methods about data copies. All throw NOT_FOUND for a service without `[cell.data]`. */
 export interface DataApi {
+  /** Lists the data that this node owns. Unlike `dataStatus` it reads no folder, so a dashboard may poll it. */
+  ownedData(): Promise<DataSummary[]>; // @remote @idempotent
   dataStatus(service: string): Promise<NodeDataStatus>; // @remote @idempotent
   /**
    * Lists, writes and reads at the place of the service's backup, even if the service is stopped. Returns within 10 s:

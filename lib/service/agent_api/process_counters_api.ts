@@ -43,10 +43,40 @@ export interface Capacity {
   memoryBytes: number;
 }
 
+/** The size of a memory or disk, and the part that the node can still use. */
+export interface Space {
+  bytes: number;
+  freeBytes: number;
+}
+
+/** A disk under the home. `folder` is its first folder there, and empty for the home's own disk. */
+export interface DiskSpace extends Space {
+  folder: string;
+}
+
+/** How full a node's machine is. */
+export interface MachineUsage {
+  /** The machine's memory, or a tighter limit of the agent's control group. Null where the kernel does not tell. */
+  memory: Space | null;
+  disks: DiskSpace[];
+}
+
+/** One gateway's answers for a service in steps of 10 s, newest first, for at most an hour. */
+export interface SiteRequests {
+  service: string;
+  requests: number[];
+  /** The answers with a status from 500. */
+  errors: number[];
+}
+
 /** The methods of the service `nucleus` that report metrics and spans. */
 export interface ReadingsApi {
   /** All cores and memory of this node, used or not. */
   capacity(): Promise<Capacity>; // @remote @idempotent
+  /** The free memory and disk space of this node. */
+  usage(): Promise<MachineUsage>; // @remote @idempotent
+  /** Asks this node's gateway for its recent requests. Empty without a gateway. */
+  gatewayRequests(): Promise<SiteRequests[]>; // @remote @idempotent
   /** Asks every process of this node for its counters, deployed or not. Sorted by service and number. */
   readings(): Promise<ProcessReading[]>; // @remote @idempotent
   /** Asks every process of this node for the new spans of the dashboard's traces. */

@@ -1,5 +1,6 @@
 import type { LogBatch, LogRow } from "../overview_types.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
+import { timeView } from "./card_parts.ts";
 import { countText } from "./number_format.ts";
 import type { LogState, PageState } from "./page_state.ts";
 
@@ -69,13 +70,10 @@ export function logView({ logs, selected, overview }: PageState): Child {
 }
 
 function lineView({ time, node, instance, stream, text }: LogRow): Shape {
-  const date = new Date(time);
-  const isToday = date.toDateString() === new Date().toDateString();
-  const day = isToday ? "" : `${date.toLocaleDateString("en-GB", { day: "numeric", month: "short" })} `;
   return h(
     "div",
     { key: linesMade++, class: `line ${stream}` },
-    h("time", { datetime: date.toISOString() }, day + date.toTimeString().slice(0, 8)),
+    timeView(time),
     " ",
     h("span", { class: "origin" }, `${node} ${instance}`),
     " ",

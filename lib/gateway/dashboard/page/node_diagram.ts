@@ -1,3 +1,4 @@
+import type { GaugeRow } from "../inventory_types.ts";
 import type { NodeRow, Overview, PlaceRow, ServiceRow } from "../overview_types.ts";
 import { h, type Shape } from "./virtual_dom.ts";
 import { bytesText, microsText, percentText } from "./number_format.ts";
@@ -12,7 +13,11 @@ const STATES: { readonly [state: string]: string } = {
 };
 
 /** Regions as frames, their nodes as boxes, and in each the services that are deployed there with their instances. */
-export function nodeDiagram({ nodes, services }: Overview, selected: string | undefined): Shape[] {
+export function nodeDiagram(
+  { nodes, services }: Overview,
+  gauges: readonly GaugeRow[],
+  selected: string | undefined,
+): Shape[] {
   const places = Map.groupBy(
     services.flatMap((service) => service.places.map((place) => ({ service, place }))),
     ({ place }) => place.node,
@@ -27,17 +32,21 @@ export function nodeDiagram({ nodes, services }: Overview, selected: string | un
         "div",
         { class: "nodes" },
         members.map((node) =>
-          nodeView(node, (places.get(node.name) ?? []).map(({ service, place }) => placeView(service, place, selected)))
+          nodeView(
+            node,
+            gauges.filter((gauge) => gauge.node === node.name),
+            (places.get(node.name) ?? []).map(({ service, place }) => placeView(service, place, selected)),
+          )
         ),
       ),
     )
   );
 }
 
-function nodeView(node: NodeRow, places: readonly Shape[]): Shape {
+function nodeView(node: NodeRow, gauges: readonly GaugeRow[], places: readonly Shape[]): Shape {
   const { name, zone, state, level, version, isSelf, rttMs, cpuShare, memoryBytes, note } = node;
   const distance = isSelf ? "this node" : rttMs === null ? "" : `${microsText(rttMs * 1000)} away`;
-  const used = memoryBytes > 0 ? [`CPU ${percentText(cpuShare)}`, bytesText(memoryBytes)] : [];
+  const used = memoryBytes > 0 ? [`Services: CPU ${percentText(cpuShare)}`, bytesText(memoryBytes)] : [];
   const facts = [...(zone === "default" ? [] : [`zone ${zone}`]), ...used];
   return h(
     "div",
@@ -49,10 +58,17 @@ function nodeView(node: NodeRow, places: readonly Shape[]): Shape {
       h("span", { class: "name", title: version === "" ? undefined : `cell ${version}` }, name),
       h("span", { class: "aside" }, STATES[state] ?? distance),
     ),
+    gauges.map(gaugeView),
     facts.length > 0 && h("p", { class: "note" }, facts.join(" · ")),
     note !== null && h("p", { class: "note" }, note),
     h("ul", {}, places),
   );
+}
+
+function gaugeView({ title, level, bytes, freeBytes }: GaugeRow): Shape {
+  const used = h("rect", { width: `${Math.max(0, 100 - 100 * freeBytes / bytes).toFixed(1)}%`, height: "100%" });
+  const figures = h("span", {}, `${bytesText(freeBytes)} free of ${bytesText(bytes)}`);
+  return h("div", { class: `gauge note ${level}` }, `${title} `, figures, h("svg", { "aria-hidden": "true" }, used));
 }
 
 function placeView({ name, instances }: ServiceRow, place: PlaceRow, selected: string | undefined): Shape {

@@ -25,6 +25,8 @@ const NO_GRAPHS: Graphs = { stepMs: 0, points: new Map() };
 
 const state: PageState = {
   overview: undefined,
+  inventory: undefined,
+  time: 0,
   receivedAt: 0,
   outage: undefined,
   hasToken: false,
@@ -98,9 +100,10 @@ function connect(given?: string | null): void {
   panels = newPanels();
   stopLive();
   stopLive = followLines<LiveLine>({ url: "_cell/live", token, silentMs: LIVE_SILENT_MS }, {
-    onLine({ overview, history }, isFirst) {
+    onLine({ overview, history, time, inventory }, isFirst) {
       const graphs = withHistory(isFirst ? NO_GRAPHS : state.graphs, history);
-      Object.assign(state, { overview, graphs, receivedAt: Date.now(), outage: undefined });
+      Object.assign(state, { overview, graphs, time, receivedAt: Date.now(), outage: undefined });
+      if (isFirst || inventory !== undefined) state.inventory = inventory;
       if (isFirst) followLogs();
       panels.call.onOverview(overview);
       if (isFirst && panels.call.service === "") panels.call.onSelected(state.selected, overview);

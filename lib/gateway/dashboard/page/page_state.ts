@@ -1,3 +1,4 @@
+import type { Inventory } from "../inventory_types.ts";
 import type { LogBatch, Overview } from "../overview_types.ts";
 import type { Shape } from "./virtual_dom.ts";
 import type { Graphs } from "./history_points.ts";
@@ -12,6 +13,9 @@ export interface Outage {
 /** Everything that the views show. */
 export interface PageState {
   overview: Overview | undefined;
+  inventory: Inventory | undefined;
+  /** The time of the overview on the gateway's clock, in epoch milliseconds. */
+  time: number;
   /** When the overview came, in epoch milliseconds. */
   receivedAt: number;
   outage: Outage | undefined;

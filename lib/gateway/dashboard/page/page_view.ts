@@ -2,11 +2,15 @@ import type { Overview } from "../overview_types.ts";
 import type { CallPanel } from "./call_panel.ts";
 import type { TracePanel } from "./trace_panel.ts";
 import { callGraph } from "./call_graph.ts";
+import { heading } from "./card_parts.ts";
+import { dataTable } from "./data_table.ts";
+import { siteTable } from "./site_table.ts";
+import { timelineView } from "./timeline_view.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
 import { logView } from "./log_view.ts";
 import { nodeDiagram } from "./node_diagram.ts";
 import type { PageState } from "./page_state.ts";
-import { serviceTable } from "./service_table.ts";
+import { isFolded, serviceTable } from "./service_table.ts";
 import { needsToken, statusSummary, tokenView } from "./status_summary.ts";
 
 /** The dashboard's cards that keep their own state outside `PageState`. */
@@ -44,27 +48,27 @@ function topBar({ overview, hasToken }: PageState): Shape {
 }
 
 function clusterView(state: PageState, overview: Overview, { call, traces }: Panels): Child {
-  const { selected, pictureWidth } = state;
-  const heading = (title: string, note: string) =>
-    h("header", {}, h("h2", {}, title), h("span", { class: "note" }, note));
+  const { inventory, selected, pictureWidth } = state;
+  const services = overview.services.filter((service) => !isFolded(service, selected));
+  const names = new Set(services.map(({ name }) => name));
+  const unfolded = { ...overview, services, calls: overview.calls.filter(({ to }) => names.has(to)) };
+  const card = (id: string, ...content: Child[]): Shape => h("section", { key: id, id, class: "card" }, content);
+  const nodes = h("div", { class: "regions" }, nodeDiagram(unfolded, inventory?.gauges ?? [], selected));
   return [
+    inventory && inventory.sites.length > 0 && card("sites", siteTable(state, inventory)),
     h(
       "div",
       { key: "pictures", class: "pictures" },
       h(
-        "section",
-        { id: "calls", class: "card" },
-        heading("Calls", "median time in the called service"),
-        callGraph(overview, selected, pictureWidth),
+        "div",
+        { class: "stack" },
+        inventory && inventory.data.length > 0 && card("data", dataTable(inventory.data, selected)),
+        card("history", inventory ? timelineView(inventory, selected) : heading("History", "asking the nodes")),
       ),
-      h(
-        "section",
-        { id: "nodes", class: "card" },
-        heading("Nodes", "one sign for each instance"),
-        h("div", { class: "regions" }, nodeDiagram(overview, selected)),
-      ),
+      card("nodes", heading("Nodes", "one sign for each instance"), nodes),
     ),
-    h("section", { key: "services", id: "services", class: "card" }, serviceTable(state, overview.services)),
+    card("services", serviceTable(state, overview.services)),
+    card("calls", heading("Calls", "median time in the called service"), callGraph(unfolded, selected, pictureWidth)),
     h("section", { key: "call", id: "call", class: "card", tabindex: -1 }, call.view(overview)),
     h("section", { key: "traces", id: "traces", class: "card", tabindex: -1 }, traces.view()),
     h("section", { key: "logs", id: "logs", class: "card", tabindex: -1 }, logView(state)),

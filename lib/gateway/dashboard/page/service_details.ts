@@ -1,6 +1,7 @@
 import type { CallRow, Rates, ServiceRow } from "../overview_types.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
 import { bytesText, durationText, microsText, NONE, percentText, rateText } from "./number_format.ts";
+import { tableHead } from "./card_parts.ts";
 import { mark } from "./status_icons.ts";
 
 const RATES = ["Calls/s", "Errors/s", "p50", "p99"];
@@ -51,7 +52,7 @@ function table(titles: readonly string[], rows: readonly (readonly Child[])[]): 
     h(
       "table",
       {},
-      h("thead", {}, h("tr", {}, titles.map((title) => h("th", { scope: "col" }, title)))),
+      tableHead(titles),
       h("tbody", {}, rows.map((cells) => h("tr", {}, cells.map((cell) => h("td", {}, cell))))),
     ),
   );

@@ -4,10 +4,10 @@ import { durationText, microsText, NONE, rateText } from "./number_format.ts";
 import { linkTo, mark } from "./status_icons.ts";
 import type { PageState } from "./page_state.ts";
 import { serviceDetails } from "./service_details.ts";
-import { sparkline } from "./sparkline.ts";
+import { type GraphMark, sparkline } from "./sparkline.ts";
+import { heading, tableHead } from "./card_parts.ts";
+import { type TimeAxis, timeAxis } from "./time_axis.ts";
 
-/** The minimum number of points that a graph spans, even if the gateway has just started. */
-const POINTS_MIN = 12;
 const NODES_NAMED_MAX = 4;
 const orNone = (value: number | null): string => value === null ? NONE : rateText(value);
 /** The table's metric columns, in the order of a `Point`'s elements. */
@@ -20,27 +20,41 @@ const COLUMNS = [
 
 /** Every service with its figures now and as graphs. The selected one shows its instances and methods. */
 export function serviceTable(state: PageState, services: readonly ServiceRow[]): Child {
+  const axis = timeAxis(state);
+  const caption = axis.agoMs === 0
+    ? `last 5 s, and graphs of the last ${axis.span}; dashed lines are deploys`
+    : `${durationText(axis.agoMs)} ago`;
+  const [own, roles] = [services.filter(({ isRole }) => !isRole), services.filter(({ isRole }) => isRole)];
+  return [
+    heading("Services", caption),
+    own.length === 0
+      ? h("p", { class: "empty" }, "Nothing runs yet. ", h("code", {}, "cell deploy FILE"), " starts a service.")
+      : tableOf(state, own, axis),
+    roles.length > 0 && h(
+      "details",
+      { id: "roles", open: roles.some((role) => !isFolded(role, state.selected)) },
+      h("summary", {}, `Cell's own roles: ${roles.map(({ name }) => name).join(", ")}`),
+      tableOf(state, roles, axis),
+    ),
+  ];
+}
+
+/** Whether a service is one of Cell's own roles, and neither in trouble nor selected. */
+export function isFolded({ name, isRole, level }: ServiceRow, selected: string | undefined): boolean {
+  return isRole && name !== selected && (level === "ok" || level === "off");
+}
+
+function tableOf(state: PageState, services: readonly ServiceRow[], { steps, span, marksOf }: TimeAxis): Shape {
   const { graphs, pointer, selected, overview } = state;
-  const count = Math.max(POINTS_MIN, ...[...graphs.points.values()].map(({ length }) => length));
-  const agoMs = pointer === undefined ? 0 : (count - Math.round(pointer * count)) * graphs.stepMs;
-  const span = durationText(count * graphs.stepMs).replace("60 min", "hour");
-  const caption = agoMs === 0 ? `last 5 s, and graphs of the last ${span}` : `${durationText(agoMs)} ago`;
-  const heading = h("header", {}, h("h2", {}, "Services"), h("span", { class: "note" }, caption));
-  if (services.length === 0) {
-    return [
-      heading,
-      h("p", { class: "empty" }, "Nothing runs yet. ", h("code", {}, "cell deploy FILE"), " starts a service."),
-    ];
-  }
   const titles = ["Service", "Up", "Where", ...COLUMNS.map(({ title }) => title)];
   const rows = services.map((service) => {
     const points = [...graphs.points.get(service.name) ?? [], pointOf(service)];
     const cells = COLUMNS.map((column, at) => {
       const values = [
-        ...new Array<null>(count + 1 - points.length).fill(null),
+        ...new Array<null>(steps + 1 - points.length).fill(null),
         ...points.map((point) => point[at] ?? null),
       ];
-      return graphCell(column, values, span, pointer);
+      return graphCell(column, values, span, pointer, marksOf(service.name));
     });
     return [
       serviceView(service, cells, selected),
@@ -52,8 +66,7 @@ export function serviceTable(state: PageState, services: readonly ServiceRow[]):
       ),
     ];
   });
-  const head = h("thead", {}, h("tr", {}, titles.map((title) => h("th", { scope: "col" }, title))));
-  return [heading, h("table", { class: "services" }, head, h("tbody", {}, rows))];
+  return h("table", { class: "services" }, tableHead(titles), h("tbody", {}, rows));
 }
 
 function pointOf({ callsPerSecond, errorsPerSecond, p50Micros, p99Micros }: Rates): Point {
@@ -94,6 +107,7 @@ function graphCell(
   values: readonly (number | null)[],
   span: string,
   pointer: number | undefined,
+  marks: readonly GraphMark[],
 ): Shape {
   const value = values[Math.round((pointer ?? 1) * (values.length - 1))] ?? null;
   const most = Math.max(0, ...values.map((one) => one ?? 0));
@@ -106,6 +120,6 @@ function graphCell(
       h("b", { class: value ? "some" : "none" }, text(value)),
       most > 0 && h("span", { class: "note" }, `max ${text(most)}`),
     ),
-    sparkline(values, `${title} in the last ${span}`, pointer),
+    sparkline(values, `${title} in the last ${span}`, pointer, marks),
   );
 }

@@ -2,8 +2,19 @@ import { h, type Shape } from "./virtual_dom.ts";
 
 const [WIDTH, HEIGHT, PADDING] = [360, 30, 2];
 
+/** A moment to mark in a graph. `position` is from 0 (oldest) to 1 (now). */
+export interface GraphMark {
+  readonly position: number;
+  readonly title: string;
+}
+
 /** The values as a line above zero, the newest at the right edge. A null is a gap. `pointer` is from 0 to 1. */
-export function sparkline(values: readonly (number | null)[], label: string, pointer: number | undefined): Shape {
+export function sparkline(
+  values: readonly (number | null)[],
+  label: string,
+  pointer: number | undefined,
+  marks: readonly GraphMark[],
+): Shape {
   const most = Math.max(0, ...values.map((value) => value ?? 0));
   const x = (at: number) => (at * WIDTH / (values.length - 1)).toFixed(1);
   const y = (value: number) => (HEIGHT - PADDING - (most === 0 ? 0 : value / most) * (HEIGHT - 2 * PADDING)).toFixed(1);
@@ -27,6 +38,10 @@ export function sparkline(values: readonly (number | null)[], label: string, poi
     h("path", { class: "axis", d: `M0 ${y(0)}H${WIDTH}` }),
     h("path", { class: "area", d: runs.map((run) => `M${points(run)}V${y(0)}H${x(run[0]!)}z`).join("") }),
     h("path", { class: "curve", d: runs.map((run) => `M${points(run)}`).join("") }),
+    marks.map(({ position, title }) => {
+      const d = `M${(position * WIDTH).toFixed(1)} 0v${HEIGHT}`;
+      return h("g", { class: "deploy" }, h("title", {}, title), h("path", { d }), h("path", { class: "target", d }));
+    }),
     pointer !== undefined &&
       h("path", { class: "pointer", d: `M${x(Math.round(pointer * (values.length - 1)))} 0v${HEIGHT}` }),
   );

@@ -1,12 +1,12 @@
 import type { Level, Overview, Trouble } from "../overview_types.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
 import { countText, durationText, microsText, percentText, rateText } from "./number_format.ts";
+import { nodesText } from "./card_parts.ts";
 import { linkTo, mark } from "./status_icons.ts";
 import type { PageState } from "./page_state.ts";
 
 /** The number of troubles shown by default. More would push the charts off the screen. */
 const TROUBLES_SHOWN = 5;
-const NODES_NAMED_MAX = 4;
 
 /** The state of the whole cluster in a few words. */
 export function summaryOf({ overview, outage }: PageState): { level: Level; text: string } {
@@ -79,7 +79,8 @@ export function tokenView({ outage, hasToken }: PageState): Shape {
   );
 }
 
-function sizeText({ nodes, services }: Overview): string {
+function sizeText({ nodes, services: all }: Overview): string {
+  const services = all.filter(({ isRole }) => !isRole);
   const members = nodes.filter(({ state }) => state !== "left");
   const alive = members.filter(({ state }) => state === "alive").length;
   const up = services.reduce((sum, service) => sum + service.up, 0);
@@ -104,8 +105,7 @@ function totals({ total: { callsPerSecond, errorsPerSecond, p50Micros, p99Micros
 }
 
 function troubleView({ level, service, nodes, headline, detail }: Trouble): Shape {
-  const more = nodes.length - NODES_NAMED_MAX;
-  const place = nodes.slice(0, NODES_NAMED_MAX).join(", ") + (more > 0 ? ` and ${more} more` : "");
+  const place = nodesText(nodes);
   const subject: Child = service === null
     ? ["Node ", h("b", {}, place), ` ${headline}`]
     : [h("a", { href: linkTo(service) }, service), ` ${headline}`, place !== "" && [" on ", h("b", {}, place)]];

@@ -1,0 +1,24 @@
+import { expect, test } from "bun:test";
+import { CellError, MINUTE, SECOND } from "../../base/mod.ts";
+import { fakeMember } from "../poller/testing/fake_node.ts";
+import { type InventoryAgent, InventoryCollector } from "./inventory_collector.ts";
+
+test("all pages share few questions, and a failed one costs only its own answer", async () => {
+  const asked = { data: 0, history: 0 };
+  const tooOld = (): Promise<never> => Promise.reject(new CellError("UNIMPLEMENTED", "no such method"));
+  const agent: InventoryAgent = {
+    usage: tooOld,
+    gatewayRequests: tooOld,
+    publicNode: () => Promise.resolve(null),
+    ownedData: () => (asked.data++, Promise.resolve([])),
+    history: () => (asked.history++, Promise.resolve([])),
+  };
+  const collector = new InventoryCollector(({ isSelf }) => isSelf ? Promise.resolve(agent) : tooOld());
+  const [pi, vps] = [fakeMember("pi"), fakeMember("vps")];
+  for (let nowMs = 0; nowMs < MINUTE; nowMs += SECOND) {
+    await Promise.all([collector.refresh([pi, vps], nowMs), collector.refresh([pi, vps], nowMs)]);
+  }
+  expect(asked).toEqual({ data: 12, history: 4 });
+  expect(collector.nodes(MINUTE)).toEqual([{ member: pi, data: [], domains: [], history: [] }, { member: vps }]);
+  expect(collector.nodes(2 * MINUTE)).toBeUndefined();
+});
