@@ -1,7 +1,7 @@
 /**
  * Implements `--remote HOST`. Each command uses one ssh connection to `cell ssh-server`. `placement.ts` determines
- * whether the command runs on the server (`run_on_server.ts`) or on this machine (`run_on_client.ts`).
- * docs/internals/decisions has the reasons.
+ * whether the command runs on the server (`run_on_server.ts`) or on this machine (`run_on_client.ts`). Decision 0124
+ * has the reasons.
  */
 import { home } from "../../lib/host/home/mod.ts";
 import { reportAndExit } from "../command/report_error.ts";

@@ -31,7 +31,7 @@
  * no second implementation. It calls users' services only, because the agent and the roles trust every member of the
  * cluster.
  *
- * **Turned down** (decision 0075).
+ * **Turned down.**
  * - HTTP in each worker: every service would pay its memory, and need a port and tokens of its own.
  * - The gateway inside the agent, like other roles on a small board: its calls would be the agent's, which pass every
  *   access list.

@@ -34,7 +34,8 @@
  * defences, and the spring to a near peer keeps some of its force under any strain.
  *
  * **Invariants.** A node's coordinates are always valid. Memory is bounded by `PEERS_MAX` and `SPRINGS_MAX`. The same
- * random seed gives the same run. `docs/internals/decisions/0049-all-springs-pull-together.md` has the alternatives.
+ * random seed gives the same run. Turned down: smaller steps, which settle more slowly; landmarks, whose loss or lie
+ * moves every node; and matrix factorisation, whose result is no distance against which a peer can be checked.
  */
 export {
   type Coordinate,

@@ -6,8 +6,8 @@
  * has neither locks nor FFI (`lib/service/client/portable_client.ts`).
  * It reaches other nodes through a bridge that the agent starts (`lib/agent/socket_bridge`).
  *
- * Turned down (decision 0047): a second, smaller client, which would differ in every promise about retries; and a child
- * process of the binary as a proxy, which would double the time of a call.
+ * Turned down: a second, smaller client, which would differ in every promise about retries; and a child process of the
+ * binary as a proxy, which would double the time of a call.
  */
 export { CellError } from "../../lib/base/mod.ts";
 export { EventHandler, ResourceRequirements, ShardBy } from "../decorators.ts";

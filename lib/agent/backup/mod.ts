@@ -11,7 +11,8 @@
  *
  * **The file has a checksum** (`backup_format.ts`). It consists of length-prefixed parts like a package archive,
  * followed by a hash of everything. Cell verifies the file before it renames it into place, and before a restore
- * touches the home. `docs/internals/decisions/0024-a-backup-vouches-for-itself.md` has the alternatives.
+ * touches the home. Turned down: tar, which has no checksum of contents, and whose links, devices and dialects would
+ * each have to be refused.
  *
  * **One rename commits a restore** (`replace_home.ts`). The backup is unpacked into a staging folder, and each store
  * validates its part. Then the home's content moves into `restoring/old`. A restore that is interrupted before

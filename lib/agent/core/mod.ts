@@ -63,8 +63,9 @@
  * - a waiting caller gets an instance or an error within a bounded time;
  * - every tick has work to do, and the desired state is reached within a bounded time after the last disturbance.
  *
- * `docs/internals/decisions/0027-one-core-decides-which-processes-run.md` has the alternatives. error_rate.ts explains
- * why the errors of a new release are not judged by a fixed threshold.
+ * Turned down: a controller or an async object per instance, which cannot be tested for all orders of events; and
+ * systemd's limit of starts per interval, which back-off keeps from ever being reached. error_rate.ts explains why the
+ * errors of a new release are not judged by a fixed threshold.
  *
  * **The driver** answers every `spawn`, and reports an exit for every `kill`. It performs effects in order. It stores
  * `promote` and `abort` durably before it passes the new spec, and retries a failed write itself.

@@ -19,7 +19,8 @@
  * **Clocks.** Round trips are timed by the monotonic clock. A version is the wall-clock time, or the last version plus
  * one. A node whose clock went back learns its earlier, higher version from other nodes, and continues above it.
  *
- * `docs/internals/decisions/0050-coordinates-travel-beside-the-record.md` has the alternatives.
+ * Turned down: the coordinate in the node's record, where every move would raise its incarnation; and only in the
+ * answers to pings, as in Serf, where it arrives once in 17 minutes among 1,000 nodes.
  */
 export { CoordinateManager, NO_COORDINATES } from "./coordinate_manager.ts";
 export { measureRtt } from "./measure_rtt.ts";

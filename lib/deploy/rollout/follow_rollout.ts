@@ -158,6 +158,9 @@ function assertCurrent({ release, id }: KeepAnswer, kept: KeptService, before: K
 /**
  * Throws if a chosen node was skipped or failed, or if too few nodes are eligible. The error names the nodes, the
  * reasons, and what still runs.
+ *
+ * A script may rely on the new release after exit code 0. Nodes that were not chosen do not count, or one machine that
+ * is off would fail every deploy.
  */
 function assertComplete(kept: KeptService): void {
   const behind = nodesIn(kept, "skipped", "missing", "failed");

@@ -4,7 +4,10 @@
  *
  * **Handlers are known before they run.** Each node declares the handlers that it finds in the manifests of its
  * releases and in its `cell run` processes. `HandlerSyncer` exchanges declarations between agents and keeps them on
- * disk (docs/internals/decisions/0102). So a service misses no events while it sleeps or its node is down.
+ * disk. So a service misses no events while it sleeps or its node is down.
+ *
+ * Turned down: declarations in gossip's catalog. A type does not fit a datagram, and the catalog hides a node that is
+ * down.
  */
 export { type EventCluster, HandlerSyncer } from "./handler_syncer.ts";
 export {

@@ -5,7 +5,7 @@
  * `acme_transport.ts` makes bounded requests, `acme_account.ts` signs them, and `acme_client.ts` takes an order through its steps.
  * **An order can be resumed** at any step from its URL and its key, also on another node.
  *
- * Turned down (decision 0122): npm's `acme-client`, which has no ARI and brings its own HTTP and crypto libraries.
+ * Turned down: npm's `acme-client`, which has no ARI and brings its own HTTP and crypto libraries.
  */
 export {
   AcmeClient,

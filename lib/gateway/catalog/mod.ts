@@ -18,6 +18,7 @@
  *
  * **Limits** apply to held requests, remembered indexes, TCP connections, and the sizes of queries and replies.
  *
- * Decisions 0078 and 0079 have the alternatives.
+ * All nodes are one datacenter, because Prometheus and Traefik look into only one. Turned down: a DNS library, which
+ * would decode every kind of record and follow compression pointers in untrusted bytes.
  */
 export { serveCatalog } from "./serve_catalog.ts";

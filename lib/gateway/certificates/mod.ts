@@ -18,7 +18,9 @@
  * - All reachable public nodes have a challenge before the authority is asked to validate it.
  * - A node exchanges records only with public nodes that are among its managers.
  *
- * **Rejected** (decision 0122): a lease in the Raft store; and the fleet's records, which every node gets.
+ * **Rejected**: a lease in the Raft store, because certificates would expire while it has no majority; the fleet's
+ * records, which every node gets; and answering challenges from the account's key alone, which would let a thief of
+ * that key get certificates at any time.
  */
 export { readCertificate } from "./certificate.ts";
 export { PublicNode } from "./public_node.ts";

@@ -37,6 +37,9 @@ export interface Permit {
  * A renewal writes nothing to the disk: the agent publishes the new deadline in a `LockRegister` of the file. It does
  * so only while the worker acknowledges its permit in a second register, because a worker of an earlier version reads
  * only the file's bytes.
+ *
+ * Writes would wear out the SD card of an idle board. Turned down: a file in `/dev/shm` or `/run`, which sandboxes hide
+ * and systemd may empty at logout.
  */
 export class PermitFile {
   readonly #renewal: LockRegister;

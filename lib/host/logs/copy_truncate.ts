@@ -1,6 +1,9 @@
 /**
  * The log of a sandboxed worker. The worker may write its two files and nothing else in `logs/`, so it could not open a new
  * file after a rename. Its log is rotated in place instead: copied to the old file, then emptied.
+ *
+ * A line that a child writes directly between these two steps is lost. Turned down: a writable folder, where the worker
+ * could plant a symlink that the agent follows.
  */
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
 import { KIB } from "../../base/mod.ts";

@@ -42,8 +42,8 @@
  * - A new listener for each certificate: outside Linux, a port cannot be handed over without downtime.
  * - The listener's own TLS options, which are fixed when it starts, and `setKeyCert`, which drops ALPN.
  *
- * `docs/internals/decisions/0022-tls-answers-with-a-frame.md` explains why clients are refused with a frame and not by
- * the stack's alerts.
+ * A client is refused with a frame because a TLS alert does not say what to do, and a closed connection looks like a
+ * crash and would be retried forever.
  *
  * **The runtime's behaviour** (Bun 1.4.5).
  * - `getPeerX509Certificate` returns only the leaf, and `getPeerCertificate(false)` the chain.

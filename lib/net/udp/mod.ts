@@ -17,7 +17,8 @@
  * requester's router drops the reply. The runtime has no IP_PKTINFO, so each such address gets its own socket on the
  * same port (`second_addresses.ts`). The QUIC listeners do the same. This works only on Linux.
  *
- * `docs/internals/decisions/0041-the-ring-is-not-the-default.md` has the alternatives that were turned down.
+ * Turned down: sending through io_uring. The time goes into the kernel's path of each datagram, not into the system
+ * call.
  */
 export { DATAGRAM_BYTES_MAX, type DatagramOptions, type DatagramSocket, type UdpKind } from "./datagram_socket.ts";
 export { openDatagramSocket } from "./open_datagram_socket.ts";

@@ -16,6 +16,9 @@
  *
  * **Resolution has no version ranges** (`resolve_releases.ts`). A release fits a caller if its schema accepts the
  * schema that the caller was compiled against.
+ *
+ * **One library verifies all signatures** (`record_signature.ts`), although `node:crypto` is faster. Ed25519 libraries
+ * disagree on crafted signatures, so with two an author could show different machines different histories.
  */
 export { appendProposal, appendRecord, SignaturesMissing } from "./append_record.ts";
 export { assertCurrent, warningsOf } from "./assert_current_history.ts";

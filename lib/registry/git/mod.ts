@@ -20,8 +20,8 @@
  * **No clone on disk.** A job fetches one commit with depth 1 into memory (`memory_file_system.ts`). Any number of
  * processes can work at once, and a crash leaves nothing to repair.
  *
- * **Turned down** (decision 0095): the command `git`, which every node would need and which unpacks without a limit;
- * and a clone in the home, which needs locks and repair.
+ * **Turned down**: the command `git`, which every node would need and which unpacks without a limit; and a clone in the
+ * home, which needs locks and repair.
  */
 export { type GitAddress, parseGitAddress } from "./git_address.ts";
 export { GIT_FILES_BYTES_MAX } from "./git_limits.ts";

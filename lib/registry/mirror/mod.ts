@@ -3,8 +3,9 @@
  * mirror.
  *
  * `push_history.ts` changes an author's history and pushes it to all mirrors. A new line is final only once a mirror
- * has accepted it, so two machines of one author cannot create a fork. `push_journal.ts` records the push in progress,
- * in case the publisher is killed. `valid_history_prefix.ts` finds the valid lines at the start of a damaged file.
+ * has accepted it, so two machines of one author cannot create a fork, provided that they have the same mirrors and the
+ * first one answers. `push_journal.ts` records the push in progress, in case the publisher is killed.
+ * `valid_history_prefix.ts` finds the valid lines at the start of a damaged file.
  *
  * `push_to_mirror.ts` does the work for one mirror. `history_ref.ts` keeps the history off the branches of a project.
  *

@@ -6,6 +6,9 @@
  * A `PeerSource` is the client for such a node. `find_peers.ts` lists the peers in the cluster (`cluster_peers.ts`) and
  * in the DHT (`dht_peers.ts`). All peers and mirrors that have a package race to deliver it (`download_race.ts`), and
  * `fetch_package.ts` checks the winner's copy against the signed release.
+ *
+ * Several peers send at first, because the quickest to answer may be slow to send. Plain HTTP suffices for strangers,
+ * since hashes protect the content, but it does not hide who fetches what.
  */
 export { announceToDht } from "./announce_to_dht.ts";
 export { hasAgent } from "./cluster_peers.ts";

@@ -12,6 +12,8 @@ export interface Delivery {
 /**
  * Lets one event of a key run at a time, in the order of arrival. The agent keeps this order, too, but it forgets a running
  * event when the event times out or the agent crashes. Only the instance knows when the handler has really returned.
+ *
+ * A handler that never returns keeps its key until a restart. Freeing the key would run two of its events at once.
  */
 export class EventSequencer {
   /** The key of each event that runs or waits. */

@@ -58,6 +58,7 @@ export class OutgoingStream {
       if (this.stopped) break;
       let value: unknown;
       if (!pacer?.isHolding) {
+        // Await a synchronous iterator too, or one that computes would hold back other calls until its credit ran out.
         const next = await iterator.next();
         if (this.stopped) break;
         if (next.done) return true;

@@ -3,6 +3,9 @@
  * becomes an `ActiveCall` of a `ServedMethod`, and `ServerFrames` writes the answer. A handler finds its call through
  * `call_context.ts`, and its caller through `caller_identity.ts`. `ServerReflection` answers the reserved methods, and
  * `unauthenticated_peer.ts` limits what a peer without a certificate may ask.
+ *
+ * Two optimizations were turned down: reusing the objects of calls, because `currentCall()` hands them to user code;
+ * and skipping validation between Cell's own processes, because the peer can write any byte into the ring.
  */
 export type { ActiveCall, Child } from "./active_call.ts";
 export {

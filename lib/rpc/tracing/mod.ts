@@ -11,7 +11,8 @@
  * **A collector never delays a call** (`span_exporter.ts`). Spans wait in a bounded queue, and one batch is in flight
  * at a time. A full queue drops new spans, and their number is logged.
  *
- * Turned down (decision 0080): OpenTelemetry's SDK in every worker, and sending spans through the agent.
+ * Turned down: OpenTelemetry's SDK in every worker, whose global state a service's own copy would share; and sending
+ * spans through the agent, which a slow collector would then burden.
  */
 export { tracerFromEnvironment } from "./tracer_from_environment.ts";
 export type { OtlpTracer } from "./otlp_tracer.ts";

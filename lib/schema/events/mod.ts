@@ -4,6 +4,9 @@
  * The agent routes an event before any instance of its handler runs, and can refuse a deploy before any of its code has
  * run. So the handler options are read from the source (`typescript/`) and stored in the package's manifest. They are
  * not part of any fingerprint: to its callers, a handler is an ordinary method.
+ *
+ * Turned down: running the code to ask it, which gives a deploy side effects; and options in `cell.toml`, where nothing
+ * would check `shardBy` against the type.
  */
 export { cronProblem, type CronRule, nextOccurrenceMs } from "./cron.ts";
 export { eventKey, isForHandler, keyRuleOf } from "./event_routing_key.ts";

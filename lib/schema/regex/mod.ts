@@ -11,7 +11,8 @@
  * backreferences. A pattern with them is refused if it could take exponential time; otherwise the length of its input
  * is limited.
  *
- * `docs/internals/decisions/0010-patterns-are-bounded.md` has the alternatives.
+ * Turned down: a length limit alone, since 40 characters can hang a process; refusing nested repetition, which host
+ * names and e-mail addresses need; and the automaton for everything, which is several times slower.
  */
 export { compilePattern, type Pattern } from "./pattern.ts";
 export { samplePattern } from "./sample_string.ts";

@@ -18,7 +18,8 @@
  * comment of Slug, and `Post["title"]` loses the comment of the property. A file with such types is therefore read in a
  * second pass, with a marker for each comment (`constraint_recovery/mark_constrained_types.ts`). The constraints found
  * there are merged into the first result (`constraint_recovery/merge_constraints.ts`). This also recovers the literal
- * of `Slug | "-"`, which the checker drops (`constraint_recovery/absorbed_union_members.ts`).
+ * of `Slug | "-"`, which the checker drops (`constraint_recovery/absorbed_union_members.ts`). Otherwise only the first
+ * pass decides the types, because markers can change the result of a conditional type.
  *
  * **The standard library is pruned.** The cold compiler takes about 1 ms per KB of declarations, and the usual
  * lib.es2022 has 500 KB: more than 200 ms for a three-line file. But a global or a method that no source file mentions

@@ -8,6 +8,10 @@
  * another node is identified by its certificate. A local process belongs to the service whose lock it holds, or that
  * started it. Rejected: trusting the name that a caller claims; and a secret for each process, because processes of one
  * user can read each other's memory.
+ *
+ * **Sandboxes get an allowlist** of the agent's methods, so a new method is closed by default. Even `logs` and `status`
+ * are closed, because they reveal the neighbours. Rejected: rights in `cell.toml`, since the right to deploy is every
+ * right.
  */
 export { isAllowed, parseAccessList } from "./access_list.ts";
 export { assertDeliverer, authorizer } from "./authorize.ts";

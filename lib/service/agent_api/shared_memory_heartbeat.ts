@@ -22,8 +22,11 @@ export interface WrittenHeartbeat {
 }
 
 /**
- * Shared memory to which an idle worker writes its heartbeats, so that they do not wake the agent (decision 114). It
- * has no lock: a read that overlaps a write gets some values of the previous heartbeat.
+ * Shared memory to which an idle worker writes its heartbeats, so that they do not wake the agent. It has no lock: a
+ * read that overlaps a write gets some values of the previous heartbeat.
+ *
+ * Turned down: skipping idle heartbeats, which notices a hang later; and aligning them, which wakes many processes at
+ * once.
  */
 export class HeartbeatPage {
   readonly #figures: Float64Array;

@@ -14,7 +14,8 @@
  * (`lib/net/tls/foreign_cluster_identity.ts`). If the instance cannot be reached directly, the same TLS runs through a
  * relay that the record names.
  *
- * `docs/internals/decisions/0043-a-cluster-signs-its-public-services.md` has the rejected alternatives.
+ * Only the authority's node can republish a record, so records expire two hours after it stops. Turned down:
+ * `announce_peer`, or an open list of records that each node signs, because any stranger could write both.
  */
 export { ServiceAnnouncer } from "./service_announcer.ts";
 export { DHT_SERVICE, FederatedDirectory, fetchRecord } from "./federated_directory.ts";

@@ -6,8 +6,8 @@
  * **Cache line transfers** between cores take most of a call's time, so the ring minimizes them. A small record that is
  * published alone is copied into the cache line of `tail` (`small_record_inline_copy.ts`), so one line is transferred
  * instead of two in sequence. The later records of a burst are published in batches (`RingProducer.commit`). Neither
- * optimization needs the peer's support, because the ring still holds every record.
- * `docs/internals/decisions/0111-a-copy-beside-the-tail.md` has the alternatives.
+ * optimization needs the peer's support, because the ring still holds every record. Turned down: padding records to
+ * cache lines that are cleared ahead. It was a tenth faster, but is a second layout to negotiate.
  *
  * A record is a 4-byte length followed by that many bytes, aligned to 8. It never crosses the end of a lap, so a
  * decoder always sees contiguous bytes. A marker (`wrap`) skips a remainder that is too short. Positions count bytes

@@ -37,6 +37,10 @@
  * - the autoscaler never stops the last instance, and wakes a sleeping service only to meet its minimum.
  *
  * `docs/internals/decisions/0072-every-node-computes-the-shares.md` has the alternatives.
+ *
+ * **The greater of the two windows always counts.** Knative uses the short one only when the demand has doubled, and
+ * needs spare instances to make up for that. Growth is limited even then, or one wrong reading would start the maximum.
+ * Latency is published as calls over the target, because percentiles cannot be summed.
  */
 export { Autoscaler, type Outcome } from "./autoscaler.ts";
 export { beyondPlacement, decodeDemand, encodeDemand } from "./demand_record.ts";

@@ -27,8 +27,9 @@
  * conditions as managers. A later reader gets no secret that was replaced or removed. A node stores a new reader before
  * it sends the key.
  *
- * **Rejected alternatives** (docs/internals/decisions/0067, 0068): one key for the whole cluster; secrets in the Raft
- * store; every package on every node.
+ * **Rejected alternatives** (docs/internals/decisions/0068): one key for the whole cluster; secrets in the Raft store;
+ * every package on every node, which would fill a small disk. If fewer than three nodes take a package, the deploy only
+ * warns, because one full disk must not block a repair.
  */
 export { Envelope, type Reader } from "./secret_envelope.ts";
 export { ArtifactManager, type Spread } from "./artifact_manager.ts";

@@ -3,6 +3,8 @@
  * with as many replicas. Each release lists the releases that keep running beside it, so undoing a release restores the
  * previous set of species. These releases stay in the release history, which retains their packages. An old species has
  * its own variables, but always the secrets of the newest release.
+ *
+ * Turned down: a service for each species, because secrets, hosts, data and access lists all go by the name.
  */
 import { RELEASES_KEPT } from "./record_body_codec.ts";
 import type { CodeRecord, Release } from "./record_types.ts";

@@ -49,7 +49,8 @@
  *   same entries, except that a node always keeps its own.
  * - A lookup is linear in the size of its result. A signature is verified only after every cheaper check has passed.
  *
- * `docs/internals/decisions/0028-each-node-writes-its-own-catalog-entries.md` has the alternatives.
+ * Turned down: a catalog behind consensus, where a minority could not find its own neighbours; one document per node,
+ * which fits no datagram; and Merkle trees, where each level costs a round trip.
  *
  * **Figures** for 1,000 nodes with 10 instances each, on two cores that other work overloaded fivefold (`bun
  * lib/cluster/gossip/catalog/testing/benchmark.ts`): the catalog uses 9.3 MB; a digest has 25,037 bytes and takes 0.1

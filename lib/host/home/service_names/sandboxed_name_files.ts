@@ -3,6 +3,9 @@
  * worker locks an empty file beside its own folder, but cannot write that file. The agent writes the
  * worker's pid, as the kernel reports it, into that file, and hard-links the file and the worker's socket into `run/`.
  * So callers of any version find the same two files as for any other instance.
+ *
+ * Turned down: the agent holding the lock, because names would end with the agent; and an inherited descriptor, which
+ * the worker could reopen for writing through `/proc/self/fd`.
  */
 import { closeSync, linkSync, lstatSync, openSync, renameSync, rmSync, type Stats } from "node:fs";
 import { join } from "node:path";

@@ -11,9 +11,9 @@
  * Turned down: version 1, which cannot be delegated safely; `systemd-run` for each worker, which needs a bus and root.
  *
  * **The agent enforces a limit** whose controller is unavailable. It polls the instance's processes ten times a second,
- * and kills all of them when they exceed a limit. It cannot limit CPU. Turned down: `RLIMIT_AS` and `RLIMIT_DATA`,
- * since the runtime reserves gigabytes that it never touches; `RLIMIT_NPROC`, which counts all threads of a user and
- * exempts root.
+ * and kills all of them when they exceed a limit. It cannot limit CPU: pausing with SIGSTOP would ruin latencies, and a
+ * crashed agent would leave the worker stopped. Turned down: `RLIMIT_AS` and `RLIMIT_DATA`, since the runtime reserves
+ * gigabytes that it never touches; `RLIMIT_NPROC`, which counts all threads of a user and exempts root.
  *
  * **Invariants.** The agent moves no process, creates no group and polls nothing before the first instance with a limit
  * starts. A limited instance leaves no process behind. If an instance is killed for a limit, its exit reason names that

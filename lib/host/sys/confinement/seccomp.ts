@@ -104,6 +104,9 @@ const SECCOMP_MODE_FILTER = 2;
  * The filter of a sandbox, as bubblewrap reads it. It refuses mounts, ptrace, bpf, perf, the kernel's keys, modules, kexec,
  * userfaultfd, io_uring and new user namespaces with EPERM. All other calls pass. Linux 5.11 and later skip the filter for every
  * call that is allowed whatever its arguments are.
+ *
+ * An allowlist would break with each new libc or runtime, so a dangerous new call passes until it is added here. A
+ * refusal does not kill, because libraries probe for io_uring and go on without it.
  */
 export function seccompFilter(options: FilterOptions = {}): Uint8Array {
   const { processor = process.arch === "arm64" ? "arm64" : "x64" } = options;

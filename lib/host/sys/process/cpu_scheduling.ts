@@ -20,6 +20,9 @@ export function yieldProcessor(): void {
 /**
  * Migrates this thread to another allowed processor, then restores its affinity. Returns false if there is no other
  * processor, the system is not Linux, a seccomp filter might forbid it, or the kernel refuses.
+ *
+ * A `taskset -p` during the move is undone. Cell never pins a thread, because it does not know what else the machine
+ * runs.
  */
 export function leaveProcessor(): boolean {
   if (process.platform !== "linux" || mayHaveForeignFilter()) return false;

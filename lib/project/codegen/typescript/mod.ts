@@ -7,6 +7,9 @@
  *
  * **The types are those of `cell:NAME`**, from the same printer. The model has no use here: it does not tell a `Set` from an
  * array, or null from undefined.
+ *
+ * The client holds the runtime as a string. As code it would need `@ts-nocheck`, which also turns off the check of the
+ * generated types.
  */
 import { jsonText } from "../../../base/mod.ts";
 import { numberFormats, type Schema, TypePrinter } from "../../../schema/mod.ts";
