@@ -32,7 +32,7 @@
  * name to guess, and a full file system does not matter. The peer opens `/proc/PID/fd/N`, with the pid that the kernel
  * reports for the socket's other end. Where the kernel forbids that, as in a sandbox, the descriptor is sent over a
  * socket. macOS has no memfd: there the memory has a name, which is removed as soon as the peer has mapped it.
- * `docs/internals/decisions/0016-segments-have-no-name.md` has the alternatives.
+ * `docs/internals/decisions/0016-shared-memory-is-a-memfd.md` has the alternatives.
  *
  * **A bad mapping kills the process with a signal**, so every cause is ruled out before the first access.
  * - The file is truncated (SIGBUS): the size of a memfd is sealed, and a memfd without the seals is refused. macOS

@@ -75,8 +75,8 @@
  * - An X.509 revocation list: it is signed as a whole, so two nodes' lists cannot be merged without the authority.
  * - Bearer tokens instead of client certificates: anybody who sees a token can use it.
  *
- * `docs/internals/decisions/0020-identities-are-certificates-of-one-shape.md` explains why Cell parses certificates
- * itself, and why requests are not PKCS#10.
+ * `docs/internals/decisions/0020-certificates-have-one-shape.md` explains why Cell parses certificates itself, and why
+ * requests are not PKCS#10.
  *
  * **Invariants.** No private key leaves the process that made it, except into its own 0600 file. An identity that
  * `verifyIdentity` returns was signed by the node that it names. Everything that a node signs begins with a label

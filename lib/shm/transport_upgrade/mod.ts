@@ -4,7 +4,7 @@
  *
  * **The connection switches while it carries calls.** Each direction switches separately, at a marker frame. Everything
  * before that frame goes through the socket, and everything after it through the ring. So frames keep their order, and
- * the protocol above notices nothing. `docs/internals/decisions/0017-a-connection-moves-while-it-is-used.md` has the
+ * the protocol above notices nothing. `docs/internals/decisions/0017-a-connection-switches-to-shared-memory.md` has the
  * alternatives.
  *
  * **Each side proves that it has the user's secret**, over fresh nonces from both sides, before memory is mapped. The

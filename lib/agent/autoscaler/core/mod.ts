@@ -36,7 +36,7 @@
  * - a service that crash-loops gets no further instance because of its load;
  * - the autoscaler never stops the last instance, and wakes a sleeping service only to meet its minimum.
  *
- * `docs/internals/decisions/0072-every-node-computes-the-shares.md` has the alternatives.
+ * `docs/internals/decisions/0072-autoscaling-has-no-leader.md` has the alternatives.
  *
  * **The greater of the two windows always counts.** Knative uses the short one only when the demand has doubled, and
  * needs spare instances to make up for that. Growth is limited even then, or one wrong reading would start the maximum.
