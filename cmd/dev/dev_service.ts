@@ -110,7 +110,7 @@ export class DevService {
    * removed.
    */
   retryAfter(other: string): void {
-    const isNeeded = this.#imports.has(other) || programSettings(this.identity.config).uses.includes(other);
+    const isNeeded = this.#needed(this.identity.config).includes(other);
     this.#isStale ||= this.phase === "failed" && (isNeeded || this.#isHostTaken);
   }
 
@@ -207,10 +207,15 @@ export class DevService {
     return await this.#image.obtain({ service, reference, ...login !== undefined && { login } }, folder);
   }
 
+  #needed(config: BuiltPackage["config"]): string[] {
+    const { uses, image } = programSettings(config);
+    return [...this.#imports, ...uses, ...image?.after ?? []];
+  }
+
   /** Waits for the services that this one calls or uses, and for the handlers of its events. */
   async #waitForDependencies({ config, events }: BuiltPackage): Promise<void> {
     const { services } = this.context;
-    for (const name of [...this.#imports, ...programSettings(config).uses]) {
+    for (const name of this.#needed(config)) {
       await this.#waitWhile(services.get(name), ["building", "deploying", "starting"]);
     }
     if (this.#attempts > 1 || Object.keys(events?.publishes ?? {}).length === 0) return;

@@ -33,6 +33,7 @@ const OWN_LOOPS = {
     "lib/image/sources/registry_http.ts",
     "lib/registry/mirror/push_to_mirror.ts",
     "lib/service/program/health_checks.ts",
+    "lib/service/program/sidecar.ts",
     "lib/store/client/counter_transaction.ts",
   ],
   "counts attempts instead of time, which a stalled machine would use up": [

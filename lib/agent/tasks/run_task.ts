@@ -85,7 +85,7 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   watcher.addGroup(child.pid);
   const send = (signal: NodeJS.Signals): void => {
     if (container === undefined) succeeds(() => process.kill(-child.pid, signal));
-    else container.signal(tree, signal, "group");
+    else container.signal(tree.descendants(), signal, "group");
   };
   const polling = setInterval(() => {
     if (!hasLease()) send("SIGKILL");

@@ -1,3 +1,4 @@
+import { shortName } from "../../base/mod.ts";
 import { dataDirectory } from "../../host/home/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
 import { type Package, programSettings, serviceFiles } from "../../project/package/mod.ts";
@@ -15,6 +16,7 @@ export async function openContainer(
   return await Container.open(takeContainerOrder(), {
     ...image!,
     service,
+    shortName: shortName(service, manifest),
     dataFolder: dataDirectory(service),
     filesFolder: serviceFiles(opened).folder,
     uses,

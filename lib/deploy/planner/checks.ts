@@ -6,6 +6,7 @@ import { type Context, report } from "../model/mod.ts";
 import { checkNativeCode, sizeOf } from "../packages/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
 import { checkData } from "./data_consequences.ts";
+import { checkDeployOrder } from "./deploy_order.ts";
 import type { Draft } from "./draft.ts";
 import { checkEvents } from "./event_compatibility.ts";
 import { checkHomeMajority } from "./home_majority.ts";
@@ -50,6 +51,7 @@ const CHECKS: readonly Check[] = [
   { run: checkPasswords, alone: ["built"], inApp: ["built"] },
   { run: checkSticky, alone: ["built"], inApp: ["built"] },
   { run: checkUses, alone: ["built"], inApp: ["built"] },
+  { run: checkDeployOrder, alone: [], inApp: ["previewed"] },
   { run: checkUsedPorts, alone: ["built"], inApp: ["built"] },
   { run: checkHomeMajority, alone: ["built"], inApp: ["built"] },
   { run: checkMixedMachines, alone: ["built"], inApp: ["built"] },

@@ -138,9 +138,9 @@ function linksOf(
   sites: readonly HttpSite[],
   routes: readonly PortRoute[],
 ): ServiceLinks {
-  const { uses, http } = programSettings(config);
+  const { uses, http, image } = programSettings(config);
   const { imports, remoteImports, stage, app } = packageManifest(sha256);
-  const called = [...Object.keys({ ...imports, ...remoteImports }), ...uses];
+  const called = [...Object.keys({ ...imports, ...remoteImports }), ...uses, ...image?.after ?? []];
   return {
     name: service,
     calls: called.map((name) => fullName(name, { app, stage })),

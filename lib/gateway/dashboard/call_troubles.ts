@@ -132,7 +132,8 @@ function faultsOf(work: readonly Work[], isFault = (code: string) => FAULTS.has(
  */
 function failureText(method: string, code: string): string {
   if (!isProxyMethod(method)) return `${method} answers ${code}`;
-  if (method === PROXY_METHODS.tcp || method === PROXY_METHODS.port) return `connections fail with ${code}`;
+  const { tcp, port, exposed } = PROXY_METHODS;
+  if (method === tcp || method === port || method === exposed) return `connections fail with ${code}`;
   return code === "UNKNOWN" ? "requests are answered with 5xx" : `requests fail with ${code}`;
 }
 

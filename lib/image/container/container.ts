@@ -2,14 +2,20 @@ import { lstatSync } from "node:fs";
 import { join, posix } from "node:path";
 import { filledTemplates, plainVariables, toCellError, withSecrets } from "../../base/mod.ts";
 import { FIRST_FILE, type Launch } from "../../host/sandbox/mod.ts";
-import { anonymousFile, ownsDevices, type ProcessTree, seccompFilter } from "../../host/sys/mod.ts";
+import { anonymousFile, ownsDevices, type ProcessEntry, seccompFilter } from "../../host/sys/mod.ts";
 import { mountProc, remountDevicesReadOnly } from "../../host/sys/namespaces/mod.ts";
 import { holdRoot } from "../store/mod.ts";
-import { assertExecutable, containerOptions, type ContainerProcess, fullCommand } from "./container_command.ts";
+import {
+  assertExecutable,
+  containerOptions,
+  type ContainerProcess,
+  fullCommand,
+  withImageEntrypoint,
+} from "./container_command.ts";
 import { CONTAINER_ADDRESS, networkFiles, setUpNetwork, tunnelAddress } from "./container_network.ts";
 import type { ContainerOrder } from "./container_order.ts";
 import { mountRoot, type RootOptions, type RootView } from "./container_root.ts";
-import { signalProgram } from "./container_signals.ts";
+import { killInRoot, signalProgram } from "./container_signals.ts";
 import { recordRunningContainer } from "./running_container.ts";
 import { mentionsUsers, userHint } from "./user_hint.ts";
 
@@ -21,11 +27,14 @@ const TERMINAL_LAUNCHER: readonly string[] = ["unshare", "--pid", "--kill-child"
 /** The settings of a release that concern its container. */
 export interface ContainerSettings extends Pick<RootOptions, "dataFolder" | "filesFolder" | "volumes" | "mounts"> {
   readonly service: string;
+  /** The name without a prefix or a stage, by which a sidecar reaches the program. */
+  readonly shortName: string;
   readonly entrypoint?: readonly string[];
   readonly user?: string;
   readonly workdir?: string;
   /** The port at which the program listens, unless it reads `$PORT`. */
   readonly port?: number;
+  readonly expose?: readonly number[];
   readonly uses: readonly string[];
   readonly hasMemoryLimit: boolean;
   /** Whether the container runs a command of `cell exec` or `before_release`. */
@@ -72,6 +81,14 @@ export class Container {
     return container;
   }
 
+  /** Returns a container with the same network, volumes and variables. `renewRoot` gives it a root of its own. */
+  sibling(): Container {
+    const sibling = new Container(this.order, this.settings, this.log);
+    const { HOST: _host, PORT: _port, ...ofUses } = this.addresses;
+    Object.assign(sibling.addresses, ofUses);
+    return sibling;
+  }
+
   /** Whether the root and the network belong to a running instance, which also has the tunnels of `uses`. */
   get isShared(): boolean {
     return this.order.running !== undefined;
@@ -80,6 +97,12 @@ export class Container {
   /** The port at which the program listens; undefined if any free one will do, or if a task runs without it. */
   get port(): number | undefined {
     return this.settings.isTask && !this.isShared ? undefined : this.settings.port;
+  }
+
+  /** The ports that no tunnel may take from the program. */
+  get ownPorts(): number[] {
+    const { isTask, port, expose = [] } = this.settings;
+    return isTask ? [] : [port ?? [], expose].flat();
   }
 
   /** The service's secrets and plain variables, without the image's own. */
@@ -100,10 +123,14 @@ export class Container {
   }
 
   /**
-   * The launch that runs `command` in the container. A terminal must not yet be the controlling one of a session.
+   * The launch that runs a command in the container. A terminal must not yet be the controlling one of a session.
    * Throws FAILED_PRECONDITION if the image lacks the program.
    */
-  launch(command: readonly string[], env: Readonly<Record<string, string>>, hasTerminal = false): Launch {
+  launch(written: readonly string[], env: Readonly<Record<string, string>>, hasTerminal = false): Launch {
+    const { entrypoint, cmd } = this.order.config;
+    // The `/init` of s6-overlay insists on being pid 1, which a task is not.
+    const skipsInit = this.settings.isTask && entrypoint[0] === "/init";
+    const command = withImageEntrypoint({ entrypoint: entrypoint.slice(skipsInit ? 1 : 0), cmd }, written);
     const described = this.#process(env);
     assertExecutable(command[0]!, described);
     const { bubblewrap } = this.order;
@@ -120,9 +147,14 @@ export class Container {
     };
   }
 
-  /** See `signalProgram`. `tree` has this process's descendants. */
-  signal(tree: ProcessTree, signal: NodeJS.Signals, to: "program" | "group"): number[] {
-    return signalProgram(tree.descendants(), this.#programPid(), signal, to);
+  /** See `signalProgram`. */
+  signal(processes: readonly ProcessEntry[], signal: NodeJS.Signals, to: "program" | "group"): number[] {
+    return signalProgram(processes, this.#programPid(), signal, to);
+  }
+
+  /** Kills the processes of this container, and spares those of its siblings. True if none was left. */
+  kill(processes: readonly ProcessEntry[]): boolean {
+    return killInRoot(processes, this.#view().path).length === 0;
   }
 
   /** Discards all changes outside of the volumes. No program may run. */
@@ -138,7 +170,7 @@ export class Container {
       scratchFolder,
       user: settings.user ?? config.user,
       workdir: this.#workdir,
-      settingsFiles: networkFiles(this.#hostname, settings.uses),
+      settingsFiles: networkFiles(this.#hostname, settings.shortName, settings.uses),
     });
   }
 

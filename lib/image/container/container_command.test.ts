@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { containerOptions, fullCommand } from "./container_command.ts";
+import { containerOptions, fullCommand, withImageEntrypoint } from "./container_command.ts";
 
 test("command replaces Cmd, and entrypoint drops it", () => {
   const config = { entrypoint: ["enter"], cmd: ["serve"] };
@@ -18,4 +18,10 @@ test("a variable cannot add options to bubblewrap", () => {
 
 test("an entrypoint of one empty word is none", () => {
   expect(fullCommand({ entrypoint: [""], cmd: ["serve", ""] }, undefined, [])).toEqual(["serve", ""]);
+});
+
+test("{entrypoint} stands for the image's own, and at the end for its Cmd too", () => {
+  const config = { entrypoint: ["enter"], cmd: ["serve"] };
+  expect(withImageEntrypoint(config, ["{entrypoint}", "work"])).toEqual(["enter", "work"]);
+  expect(withImageEntrypoint(config, ["env", "A=1", "{entrypoint}"])).toEqual(["env", "A=1", "enter", "serve"]);
 });

@@ -32,6 +32,15 @@ export function fullCommand(
   throw new CellError("FAILED_PRECONDITION", "the image names no program. Write command below [cell]");
 }
 
+/** Replaces the word `{entrypoint}` with the image's own Entrypoint, and as the last word also with its Cmd. */
+export function withImageEntrypoint(
+  config: Pick<ImageConfig, "entrypoint" | "cmd">,
+  words: readonly string[],
+): readonly string[] {
+  const index = words.indexOf("{entrypoint}");
+  return index === -1 ? words : [...words.slice(0, index), ...fullCommand(config, undefined, words.slice(index + 1))];
+}
+
 /** Throws FAILED_PRECONDITION unless a command's first word names a file of the container that may be executed. */
 export function assertExecutable(word: string, { view, workdir, env }: ContainerProcess): void {
   const folders = word.includes("/") ? [""] : env["PATH"]!.split(":");

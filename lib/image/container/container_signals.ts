@@ -1,5 +1,6 @@
+import { statSync } from "node:fs";
 import { constants } from "node:os";
-import { succeeds } from "../../base/mod.ts";
+import { orElse, succeeds } from "../../base/mod.ts";
 import { type ProcessEntry, textIfReadable } from "../../host/sys/mod.ts";
 
 /**
@@ -26,6 +27,12 @@ export function signalProgram(
     to === "program" && hasHandler ? [program] : inside.filter(({ group }) => group === program.group),
     signal,
   );
+}
+
+/** Kills the processes whose root is the overlay at `root`, orphans too. Returns their pids. */
+export function killInRoot(processes: readonly ProcessEntry[], root: string): number[] {
+  const { dev } = statSync(root);
+  return send(processes.filter(({ pid }) => orElse(() => statSync(`/proc/${pid}/root`).dev === dev, false)), "SIGKILL");
 }
 
 function send(processes: readonly { readonly pid: number }[], signal: NodeJS.Signals): number[] {

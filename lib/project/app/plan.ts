@@ -3,7 +3,7 @@
 /** The dependencies of a service on the other services. */
 export interface ServiceLinks {
   readonly name: string;
-  /** The services that this service imports, or names in `uses`. */
+  /** The services that this service imports, or names in `uses` or `after`. */
   readonly calls: readonly string[];
   readonly publishes: readonly string[];
   readonly handles: readonly string[];
@@ -62,7 +62,8 @@ export function stepsOf(needs: ReadonlyMap<string, readonly string[]>, chosen: I
   return steps;
 }
 
-function reachableFrom(start: string, needs: ReadonlyMap<string, readonly string[]>): Set<string> {
+/** Returns `start` with its direct and indirect dependencies. */
+export function reachableFrom(start: string, needs: ReadonlyMap<string, readonly string[]>): Set<string> {
   const reached = new Set([start]);
   for (const name of reached) for (const next of needs.get(name) ?? []) reached.add(next);
   return reached;

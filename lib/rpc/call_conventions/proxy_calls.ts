@@ -19,7 +19,8 @@ export const PROXY_LIMITS: Partial<ServerLimits> = { connectionCallsMax: 32 * 10
 
 /** Returns the protocol of a proxy method; undefined for an ordinary typed method. */
 export function proxyKindOf(method: string): ProxyKind | undefined {
-  return method === "$cell_tcp" || method === "$cell_port" ? "tcp" : method.startsWith("$cell_") ? "http" : undefined;
+  if (!method.startsWith("$cell_")) return undefined;
+  return method === "$cell_tcp" || method === "$cell_port" || method === "$cell_exposed" ? "tcp" : "http";
 }
 
 /**

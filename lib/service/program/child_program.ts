@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { CellError, errorCode, holdsWithin, MS, SECOND, succeeds } from "../../base/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
-import { type ProcessTree, type TreeWatcher } from "../../host/sys/mod.ts";
+import type { ProcessEntry, ProcessTree, TreeWatcher } from "../../host/sys/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
 import { findProgram, localLaunch } from "./command_line.ts";
 import { spawnProgram } from "./spawn_program.ts";
@@ -24,7 +24,7 @@ export interface ChildOptions {
   readonly filesFolder: string;
   readonly workingFolder: string;
   readonly watcher: TreeWatcher;
-  readonly tree: ProcessTree;
+  readonly tree: Pick<ProcessTree, "descendants" | "kill">;
   readonly container?: Container | undefined;
   /** Intercepts the writes of a program with `open_files`. */
   readonly interceptor?: { wrap(launch: Launch): Launch } | undefined;
@@ -88,7 +88,7 @@ export class ChildProgram {
     this.#wasAsked = true;
     const { container, tree, stopSignal } = this.options;
     if (container === undefined) succeeds(() => process.kill(-this.#process.pid, stopSignal));
-    else this.#signalled = container.signal(tree, stopSignal, "program");
+    else this.#signalled = container.signal(subtree(tree.descendants(), this.#process.pid), stopSignal, "program");
   }
 
   /**
@@ -131,6 +131,13 @@ export class ChildProgram {
     const how = signalCode === null ? `exited with code ${exitCode}` : `was killed by ${signalCode}`;
     return `the program ${this.#name} ${how}`;
   }
+}
+
+/** The process `root` and those below it. The others belong to other containers of the instance. */
+function subtree(processes: readonly ProcessEntry[], root: number): ProcessEntry[] {
+  const found = new Set(processes.filter(({ pid }) => pid === root));
+  for (const { pid } of found) for (const one of processes) if (one.parent === pid) found.add(one);
+  return [...found];
 }
 
 /** Why a program that was found could not be started. */

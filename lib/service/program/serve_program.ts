@@ -84,21 +84,27 @@ class ProgramMonitor implements ProgramHooks {
     const { problem } = this.#health;
     const { hadCleanStart = true } = this.started;
     const port = this.options.container?.port;
+    const otherPorts = this.options.settings.image?.expose;
     return {
       exposed: this.#exposure.addresses,
       hadCleanStart,
       ...problem !== undefined && { problem },
       ...port && { port },
+      ...otherPorts && { otherPorts },
     };
   }
 
   async stop(): Promise<void> {
-    const { currentRun, child = currentRun?.(), close } = this.started;
+    const { currentRun, child = currentRun?.(), sidecars = [], close } = this.started;
     const { stopSignal } = this.options.settings;
     const timeoutMs = programStopMs(this.serving.drainTimeoutMs ?? DRAIN_GRACE_MS);
     const code = child?.failureCode ?? 1;
     close?.();
-    const hasEnded = await child?.stop(timeoutMs);
+    const endsAtMs = performance.now() + timeoutMs;
+    // The program's `stop` comes last, because it kills all processes that are left.
+    child?.askToStop();
+    await Promise.all(sidecars.map((sidecar) => sidecar.stop(timeoutMs)));
+    const hasEnded = await child?.stop(Math.max(0, endsAtMs - performance.now()));
     this.options.flushOutput();
     if (hasEnded === false) {
       this.log(`warn: the program was killed, because it still ran ${timeoutMs / SECOND} s after ${stopSignal}`);

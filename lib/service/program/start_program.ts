@@ -10,6 +10,7 @@ import { lockDataFolder } from "./data_lock.ts";
 import { scheduledProgram } from "./scheduled_program.ts";
 import { awaitHealth, BROKEN_AFTER_MS, type HealthCheck, StartErrors } from "./health_checks.ts";
 import { ProgramPort } from "./program_port.ts";
+import type { Sidecar } from "./sidecar.ts";
 import { openTunnels, type TunnelsOptions } from "./used_services.ts";
 import { fillTemplates } from "../process/mod.ts";
 
@@ -66,6 +67,7 @@ interface Front {
 /** A program that is ready. */
 export interface StartedProgram extends Front {
   readonly child: ChildProgram | undefined;
+  readonly sidecars?: readonly Sidecar[];
   /** See `ScheduledProgram.currentRun`. */
   readonly currentRun?: () => ChildProgram | undefined;
   readonly port: ProgramPort | undefined;
@@ -79,7 +81,7 @@ export async function startProgram(
   options: ProgramOptions,
   log: (line: string) => void,
 ): Promise<StartedProgram> {
-  const { settings: { command, stopSignal, http, isTcp, uses, ports }, entry, container } = options;
+  const { settings: { command, stopSignal, http, isTcp, uses, ports, image }, entry, container } = options;
   const protect = await protectionOf(options, log);
   if (command === undefined && entry === undefined) {
     if (ports) {
@@ -122,13 +124,34 @@ export async function startProgram(
     options.flushOutput();
   }
   for (const mistake of await targets?.mistakes() ?? []) log(`warn: a public port leads nowhere: ${mistake}`);
+  const exposed = image?.expose && (await import("../tcp/mod.ts")).exposedHandlers(image.expose, container!.host);
   return {
     ...front,
+    ...image?.sidecars && { sidecars: await startSidecars(childOptions!, options, log) },
     hadCleanStart: !errors.hasAny,
-    handlers: { ...protect({ ...typed, ...front.handlers }), ...targets?.handlers(front.usesPort ? port : undefined) },
+    handlers: {
+      ...protect({ ...typed, ...front.handlers }),
+      ...targets?.handlers(front.usesPort ? port : undefined),
+      ...exposed,
+    },
     child,
     port: child || front.usesPort ? checked : undefined,
   };
+}
+
+/** Call it when the program is ready, since sidecars often need the files and tables that its first start makes. */
+async function startSidecars(
+  ofProgram: ChildOptions,
+  { settings, lastChance, flushOutput }: ProgramOptions,
+  log: (line: string) => void,
+): Promise<Sidecar[]> {
+  const { Sidecar } = await import("./sidecar.ts");
+  const sidecars = Object.entries(settings.image!.sidecars!).map(([name, command]) =>
+    new Sidecar(name, { ...ofProgram, command }, log)
+  );
+  for (const sidecar of sidecars) lastChance?.addEventListener("abort", () => sidecar.askToStop());
+  await Promise.all(sidecars.map((sidecar) => sidecar.start(SETTLE_MS))).finally(flushOutput);
+  return sidecars;
 }
 
 /** Returns the function that puts `[cell.http] password` before handlers. It reads the secret before the entry can change it. */

@@ -27,7 +27,7 @@ export async function openTunnels(
   { container, serveSite }: TunnelsOptions,
   log: (line: string) => void,
 ): Promise<void> {
-  const { listenAtUsualPort, ownProcesses, Tunnel } = await import("../tcp/mod.ts");
+  const { listenAtUsualPorts, ownProcesses, Tunnel } = await import("../tcp/mod.ts");
   await Promise.all(uses.map(async (used) => {
     const options: TunnelOptions = {
       open: () => openService(used, callerService === undefined ? {} : { callerService }),
@@ -37,7 +37,8 @@ export async function openTunnels(
       warn: (message) => log(`warn: the port that leads to ${used}: ${message}`),
     };
     const host = container?.hostOf(used) ?? HOST;
-    const usualPort = container && await answerWithin(listenAtUsualPort(options, host, container.port), ANSWER_MS_MAX);
+    const usualPort = container &&
+      await answerWithin(listenAtUsualPorts(options, host, container.ownPorts), ANSWER_MS_MAX);
     const port = usualPort ?? await new Tunnel(options).listen(0, host).catch(throwWithoutPort);
     const prefix = addressPrefix(used);
     Object.assign(container?.addresses ?? process.env, { [`${prefix}HOST`]: host, [`${prefix}PORT`]: String(port) });

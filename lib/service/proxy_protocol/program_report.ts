@@ -1,5 +1,8 @@
 import { PORT_MAX } from "../../base/mod.ts";
 
+/** The maximum length of `[cell] expose`. Each caller listens at every such port. */
+export const EXPOSED_PORTS_MAX = 16;
+
 /** An instance's report on its program, sent in `hello` as `routing.program`. */
 export interface ProgramReport {
   /** Why its health check fails. It takes no calls meanwhile. */
@@ -10,6 +13,8 @@ export interface ProgramReport {
   readonly hadCleanStart?: boolean;
   /** The fixed port of an image. Other images reach the service at this port. */
   readonly port?: number;
+  /** The ports of `[cell] expose`. */
+  readonly otherPorts?: readonly number[];
 }
 
 /**
@@ -17,13 +22,18 @@ export interface ProgramReport {
  * so invalid values are dropped.
  */
 export function programReportIn(hello: { readonly routing?: unknown } | undefined): ProgramReport {
-  const { problem, exposed, hadCleanStart, port } = Object(Object(hello?.routing).program) as {
+  const { problem, exposed, hadCleanStart, port, otherPorts } = Object(Object(hello?.routing).program) as {
     [name in keyof ProgramReport]: unknown;
   };
   return {
     exposed: Array.isArray(exposed) ? exposed.filter((address) => /^[\w.:[\]]+$/.test(String(address))) : [],
     ...typeof problem === "string" && { problem },
     ...typeof hadCleanStart === "boolean" && { hadCleanStart },
-    ...typeof port === "number" && Number.isInteger(port) && port > 0 && port <= PORT_MAX && { port },
+    ...isPort(port) && { port },
+    ...Array.isArray(otherPorts) && { otherPorts: otherPorts.slice(0, EXPOSED_PORTS_MAX).filter(isPort) },
   };
+}
+
+function isPort(value: unknown): value is number {
+  return typeof value === "number" && Number.isInteger(value) && value > 0 && value <= PORT_MAX;
 }

@@ -22,6 +22,8 @@ export const PROXY_METHODS = {
    * A first, empty item confirms the connection.
    */
   port: "$cell_port",
+  /** Like `port`, for `[cell] expose`. With a method of its own, no outdated route of a gateway leads to such a port. */
+  exposed: "$cell_exposed",
 } as const;
 
 /**
@@ -40,7 +42,7 @@ export function isProxyMethod(name: string): boolean {
 /** The schema that a service with these settings serves. Throws INVALID_ARGUMENT if one of its methods has a reserved name. */
 export function withProxyMethods(
   schema: Schema,
-  { http, isTcp, ports }: Pick<ProgramSettings, "http" | "isTcp" | "ports">,
+  { http, isTcp, ports, image }: Pick<ProgramSettings, "http" | "isTcp" | "ports" | "image">,
 ): Schema {
   if (http === undefined && !isTcp && ports === undefined) return schema;
   const taken = Object.keys(schema.methods).find(isProxyMethod);
@@ -52,6 +54,7 @@ export function withProxyMethods(
     ...http && httpMethods(),
     ...isTcp && { [PROXY_METHODS.tcp]: connectionMethod() },
     ...ports && { [PROXY_METHODS.port]: connectionMethod({ name: "publicPort", type: U16 }) },
+    ...image?.expose && { [PROXY_METHODS.exposed]: connectionMethod({ name: "port", type: U16 }) },
   };
   return finishSchema({ ...schema, methods });
 }

@@ -41,6 +41,12 @@ export interface ImageSettings {
   readonly mounts: { readonly [target: string]: string };
   /** The port of `[cell.http]` or `[cell.tcp]`. Without it the program listens at `$PORT`. */
   readonly port?: number;
+  /** Further ports that other images reach through `uses`. */
+  readonly expose?: readonly number[];
+  /** The commands that run beside the program, by name. */
+  readonly sidecars?: { readonly [name: string]: readonly string[] };
+  /** The services that an application's deploy finishes first. */
+  readonly after?: readonly string[];
 }
 
 /** `[cell.ports]`: the program's port for each public port. "{port}" is that of `[cell.http]` or `[cell.tcp]`. */

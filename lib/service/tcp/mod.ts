@@ -8,6 +8,6 @@
  */
 export { ownProcesses, ownUser } from "./admission.ts";
 export { reset } from "./socket_streams.ts";
-export { connectToPort, portHandlers, tcpHandlers } from "./tcp_handlers.ts";
+export { connectToPort, exposedHandlers, portHandlers, tcpHandlers } from "./tcp_handlers.ts";
 export { assertSpeaksTcp, speaksHttp, Tunnel, type TunnelOptions } from "./tunnel.ts";
-export { listenAtUsualPort } from "./usual_port.ts";
+export { listenAtUsualPorts } from "./usual_port.ts";

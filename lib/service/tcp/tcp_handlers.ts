@@ -8,7 +8,7 @@ import { received, reset, send } from "./socket_streams.ts";
 
 const LOOPBACK = "127.0.0.1";
 const END = new Uint8Array(0);
-/** The first item of `$cell_port`. */
+/** The first item of `$cell_port` and `$cell_exposed`. */
 const CONFIRMATION = new Uint8Array(0);
 
 /** The handler of `$cell_tcp` for a program that listens at a port of `host`. */
@@ -25,6 +25,13 @@ export function portHandlers(targetOf: (publicPort: number) => ListenAddress | s
     return relay(target.port, target.host, bytes, currentCall()?.signal, CONFIRMATION);
   };
   return { [PROXY_METHODS.port]: { fn } };
+}
+
+/** The handler of `$cell_exposed` for an image that listens at `ports` of `host`. */
+export function exposedHandlers(ports: readonly number[], host: string): Record<string, Handler> {
+  const targetOf = (port: number): ListenAddress | string =>
+    ports.includes(port) ? { host, port } : `this release has no port ${port} in expose`;
+  return { [PROXY_METHODS.exposed]: portHandlers(targetOf)[PROXY_METHODS.port]! };
 }
 
 /** Connects to a port of `host`. Throws UNAVAILABLE, as an error after which a call may be repeated. */

@@ -11,7 +11,7 @@ import { openService } from "../client/mod.ts";
 import { PROXY_METHODS, withProxyMethods } from "../proxy_protocol/mod.ts";
 import { serve } from "../server/mod.ts";
 import { serveHandlers, TestHome } from "../testing/mod.ts";
-import { connectToPort, ownUser, portHandlers, tcpHandlers, Tunnel } from "./mod.ts";
+import { connectToPort, exposedHandlers, ownUser, portHandlers, tcpHandlers, Tunnel } from "./mod.ts";
 import { received, send } from "./socket_streams.ts";
 
 /** Serves a program as "db". Its handler refuses the first `refusals` calls after their first bytes. */
@@ -139,4 +139,9 @@ test("a visitor of a public port outlasts a call that breaks before its confirma
   home.defer(() => tunnel.close());
   const socket = await connectToPort(await tunnel.listen(0), undefined);
   expect([await textOf(socket.end("once")), calls]).toEqual(["once", 2]);
+});
+
+test("a port that an image does not expose is refused", () => {
+  const { fn } = exposedHandlers([9000], "127.0.0.1")[PROXY_METHODS.exposed]!;
+  expect(() => Reflect.apply(fn, undefined, [9001])).toThrow("no port 9001 in expose");
 });

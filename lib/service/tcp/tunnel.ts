@@ -28,6 +28,8 @@ export interface TunnelOptions {
   readonly admit: Admission;
   /** The line of `[cell.ports]` to which the tunnel leads. @default it leads to `[cell.tcp]` */
   readonly publicPort?: number;
+  /** The port of `[cell] expose` to which the tunnel leads instead. */
+  readonly exposedPort?: number;
   /** Starts an HTTP server for a service with `[cell.http]`, and resolves to its Unix socket. @default such a service is refused */
   readonly serveSite?: () => Promise<string>;
   /** Called when a connection is refused or breaks. */
@@ -94,8 +96,9 @@ export class Tunnel {
       [this.options.open(), 0];
     this.#clients.set(client, calls + 1);
     try {
-      const { publicPort } = this.options;
-      if (publicPort !== undefined) return await relayVisitor(socket, client, publicPort);
+      const { publicPort, exposedPort } = this.options;
+      if (publicPort !== undefined) return await relayToPort(socket, client, PROXY_METHODS.port, publicPort);
+      if (exposedPort !== undefined) return await relayToPort(socket, client, PROXY_METHODS.exposed, exposedPort);
       const input = new ReplayableInput(received(socket));
       await relay(socket, input, client).catch(async (error: unknown) => {
         // The client refuses a method that the service lacks before it sends anything.
@@ -147,7 +150,7 @@ async function relay(socket: Socket, input: ReplayableInput, client: RemoteServi
  * Like `relay`, but sends nothing until an instance has confirmed the connection. Until then every failure may be retried,
  * also that of a call to a node that has just died, and no bytes of strangers are kept for it.
  */
-async function relayVisitor(socket: Socket, client: RemoteService, publicPort: number): Promise<void> {
+async function relayToPort(socket: Socket, client: RemoteService, method: string, port: number): Promise<void> {
   const broken = new AbortController();
   socket.once("error", () => broken.abort());
   for (let attempt = 1;; attempt++) {
@@ -158,7 +161,7 @@ async function relayVisitor(socket: Socket, client: RemoteService, publicPort: n
       if (await confirmed.promise) yield* received(socket);
     };
     try {
-      for await (const bytes of client.stream(PROXY_METHODS.port, [publicPort, input()], { signal: broken.signal })) {
+      for await (const bytes of client.stream(method, [port, input()], { signal: broken.signal })) {
         if (isConfirmed) await send(socket, bytes as Uint8Array);
         else confirmed.resolve(isConfirmed = true);
       }

@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { toCellError } from "../../../base/mod.ts";
+import { PORT_MAX, toCellError } from "../../../base/mod.ts";
 import {
   EntryError,
   isTable,
@@ -11,11 +11,14 @@ import {
   type ValueType,
   wholeNumber,
 } from "../../../host/toml/mod.ts";
+import { EXPOSED_PORTS_MAX } from "../../../service/proxy_protocol/mod.ts";
+import { SERVICE_NAME } from "./cell_value_types.ts";
 import { COMMAND, INNER_PATH } from "./program_value_types.ts";
 
 /** The maximum number of volumes, and of mounts. Each slows every start. */
 const MOUNTS_MAX = 64;
 const PATH_LENGTH_MAX = 255;
+const SIDECARS_MAX = 16;
 
 /** Matches the path of a container daemon's socket. */
 export const DOCKER_SOCKET: RegExp = /\b(?:docker|podman|containerd)\.sock\b/;
@@ -77,6 +80,30 @@ const USER: ValueType<string> = {
       : undefined,
 };
 
+const EXPOSED_PORTS: ValueType<number[]> = refined(
+  listOf(
+    { ...wholeNumber(1, PORT_MAX), expected: `a list of at most ${EXPOSED_PORTS_MAX} ports such as [9000]` },
+    EXPOSED_PORTS_MAX,
+  ),
+  (ports) => [...new Set(ports)],
+);
+
+const SIDECARS: ValueType<Record<string, string[]>> = {
+  expected: `a table of at most ${SIDECARS_MAX} commands such as { jobs = ["bin/jobs"] }`,
+  read(value) {
+    if (!isTable(value) || Object.keys(value).length > SIDECARS_MAX) return undefined;
+    return Object.fromEntries(
+      Object.entries(value).map(([name, command]) => {
+        try {
+          return [parseValue(SERVICE_NAME, name), parseValue(COMMAND, command)];
+        } catch (error) {
+          throw new EntryError(name, toCellError(error).message);
+        }
+      }),
+    );
+  },
+};
+
 const PORT_NOTES = { unset: "the image's only exposed port, else `$PORT`", doc: "The port at which an image listens." };
 
 /** The keys of `cell.toml` that only a service with an image has. */
@@ -96,6 +123,16 @@ export const IMAGE_KEYS = {
   }),
   mounts: key("cell.mounts", MOUNTS, {
     doc: "Files and folders that a deploy packs, by their path in the image. They are read-only there.",
+  }),
+  sidecars: key("cell.sidecars", SIDECARS, {
+    doc:
+      "Further commands of the image that [share each instance's volumes](../services/containers.md#sidecars), by name.",
+  }),
+  expose: key("cell.expose", EXPOSED_PORTS, {
+    doc: "Further TCP ports of the image that other images reach through `uses`. They are not public.",
+  }),
+  after: key("cell.after", listOf({ ...SERVICE_NAME, expected: 'a list of services such as ["migrate"]' }), {
+    doc: "The services that an application's deploy finishes before it deploys this image, besides those of `uses`.",
   }),
   httpPort: key("cell.http.port", wholeNumber(1, 65535), PORT_NOTES),
   tcpPort: key("cell.tcp.port", wholeNumber(1, 65535), PORT_NOTES),

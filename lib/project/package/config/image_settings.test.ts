@@ -75,6 +75,11 @@ test.each([
   ['entry = "a.ts"', "an image or an entry"],
   ['swap = "beside"', "two would share /var/lib/pg"],
   ["[cell.biology]\nmax_replicas = 2", "two would share /var/lib/pg"],
+  ["expose = [81]", "Write the first as port"],
+  ["expose = [0]\n[cell.tcp]", "at most 16 ports"],
+  ['sidecars = { jobs = "run jobs" }', "jobs: expected a list of words"],
+  ['sidecars = { jobs = ["run", "{data}"] }', "the path of a volume"],
+  ['cron = "0 * * * *"\nsidecars = { jobs = ["run"] }', "has no sidecars"],
   ["[cell.tcp]\nport = 0", "from 1 to 65535"],
 ])("an image with %j is refused", (text, message) => {
   expect(() => resolved(text)).toThrow(message);

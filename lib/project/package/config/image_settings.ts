@@ -42,7 +42,9 @@ function assertSupported(reader: KeyReader, { volumes, mounts }: ImageSettings):
   for (const [name, why] of Object.entries(CONTRADICTIONS)) {
     if (reader.table("cell")![name] !== undefined) throw reader.refused(["cell", name], why);
   }
-  const withData = ["command", "before_release"].find((name) => String(reader.table("cell")![name]).includes("{data}"));
+  const withData = ["command", "before_release", "sidecars"].find((name) =>
+    JSON.stringify(reader.table("cell")![name])?.includes("{data}")
+  );
   if (withData !== undefined) {
     throw reader.refused(["cell", withData], "an image has no {data}. Write the path of a volume");
   }

@@ -79,11 +79,17 @@ export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
     ...writtenImageSettings(reader),
     ...reader.table("cell", "http") && { [HTTP_TABLE]: {}, ...reader.written(CELL_KEYS.http) },
   };
-  const { command, http, isTcp } = programSettings({ settings });
+  const { command, http, isTcp, image } = programSettings({ settings });
   if (command !== undefined && reader.read(CELL_KEYS.service).entry !== undefined) {
     throw reader.refused(["cell", "entry"], "a service has a command or an entry, and this one has both");
   }
   assertSchedule(reader, settings);
+  if (image?.expose !== undefined && http === undefined && !isTcp) {
+    throw reader.refused(
+      ["cell", "expose"],
+      "it lists further ports. Write the first as port below [cell.tcp] or [cell.http]",
+    );
+  }
   if (http === undefined) return settings;
   if (isTcp) throw reader.errorAt(["cell", "tcp"], "a service has [cell.http] or [cell.tcp], and this one has both");
   assertSiteSettings(reader, programSettings({ settings }), http);
@@ -107,7 +113,7 @@ export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
 }
 
 function assertSchedule(reader: KeyReader, settings: WrittenSettings): void {
-  const { cron, timeZone, command, http, isTcp, ports } = programSettings({ settings });
+  const { cron, timeZone, command, http, isTcp, ports, image } = programSettings({ settings });
   if (cron === undefined) {
     const stray = ["time_zone", "run_timeout", "retries"].find((name) => settings[`cell.${name}`] !== undefined);
     if (stray !== undefined) throw reader.refused(["cell", stray], "it means nothing without cron");
@@ -124,6 +130,9 @@ function assertSchedule(reader: KeyReader, settings: WrittenSettings): void {
   }
   if (ports !== undefined) {
     throw reader.refused(["cell", "cron"], "a scheduled program runs to its end, so it has no [cell.ports]");
+  }
+  if (image?.sidecars !== undefined) {
+    throw reader.refused(["cell", "cron"], "a scheduled program runs to its end, so it has no sidecars");
   }
   const problem = cronProblem({ cron, timeZone });
   if (problem !== undefined) {
