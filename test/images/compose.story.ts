@@ -6,7 +6,7 @@ import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { NodeMachine } from "../agent/harness/mod.ts";
 import { run } from "../harness/install_tool.ts";
 import { until } from "../harness/mod.ts";
-import { debianImage, lacksDebianImages, lacksRegistry, startRegistry } from "./kit/mod.ts";
+import { busyboxImage, debianImage, lacksDebianImages, lacksRegistry, startRegistry } from "./kit/mod.ts";
 
 const COMPOSE_FILE = `
 x-app: &app
@@ -113,4 +113,80 @@ test.skipIf(
     }
   },
   360_000,
+);
+
+/** The site starts only if the job has left its file in the store, through the store's second port. */
+const SHARING_FILE = `
+services:
+  store:
+    image: $TOOLS_IMAGE
+    command: sh -c 'nc -ll -p 9001 -e touch /www/bucket & exec httpd -f -p 9000 -h /www'
+    ports: [9000]
+  bucket:
+    image: $TOOLS_IMAGE
+    environment: [STORE_HOST=store, STORE_PORT=9001]
+    command: sh -c '[ "$$ENTERED" ] && nc store 9001'
+  owners: { image: $TOOLS_IMAGE, command: chown -R 999 /files, volumes: ["files:/files"] }
+  web:
+    image: $APP_IMAGE
+    command: sh -c 'wget http://store:9000/bucket && echo web >> /files/log && exec httpd -f -p 80 -h /files'
+    ports: [80]
+    environment: [IS_SITE=yes]
+    volumes: ["files:/files"]
+    depends_on: { bucket: { condition: service_completed_successfully } }
+  worker:
+    image: $APP_IMAGE
+    environment: [ROLE=worker]
+    command: sh /work.sh
+    volumes: ["files:/files"]
+`;
+/** Leaves a child with a port behind, so it starts again only if that was killed. */
+const SIDECAR = `set -e
+[ "$ENTERED" ]; [ -z "$IS_SITE" ]; [ ! -e /bucket ]; wget -q http://web/log
+httpd -p 81
+trap 'sleep 0.3; echo stopped >> /files/log; exit' TERM
+echo $ROLE >> /files/log
+until rm /files/quit 2>/dev/null; do sleep 0.1; done`;
+
+test.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox") || lacksRegistry())(
+  "a site waits for a job that uses a second port, and shares its files with a worker",
+  async () => {
+    await using registry = await startRegistry();
+    await using machine = new NodeMachine();
+    const image = busyboxImage(join(machine.folder, "image"), {
+      layers: [[{ path: "work.sh", content: SIDECAR }]],
+      config: { Entrypoint: ["env", "ENTERED=yes"] },
+    });
+    const [app, tools] = [await registry.push(image, "public/app:1"), await registry.push(image, "public/tools:1")];
+    machine.write("shop/compose.yaml", SHARING_FILE.replaceAll("$APP_IMAGE", app).replaceAll("$TOOLS_IMAGE", tools));
+    const cwd = join(machine.folder, "shop");
+    await machine.ok(["up"]);
+
+    expect((await machine.ok(["import"], { cwd })).stderr).not.toContain("before a deploy");
+    await machine.ok(["deploy", "."], { cwd });
+
+    const untilLogged = (...lines: string[]): Promise<unknown> =>
+      until(
+        async () => (await machine.ok(["exec", "web", "--", "cat", "/files/log"])).stdout === `${lines.join("\n")}\n`,
+        `the log to be ${lines}`,
+      );
+    await untilLogged("web", "worker");
+    await machine.ok(["exec", "web", "--", "touch", "/files/quit"]);
+    await untilLogged("web", "worker", "worker");
+    await machine.ok(["restart", "web"]);
+    await untilLogged("web", "worker", "worker", "stopped", "web", "worker");
+
+    const settings = readFileSync(join(cwd, "cells/web/cell.toml"), "utf8");
+    for (
+      const [right, wrong, message] of [
+        ['["bucket"]', '["buckets"]', "is no service of the application"],
+        ['["bucket"]', '["web"]', "needs web itself"],
+        ['"env"', '"missing"', "the sidecar worker: the program missing was not found"],
+      ] as const
+    ) {
+      machine.write("shop/cells/web/cell.toml", settings.replace(right, wrong));
+      await expect(machine.ok(["deploy", "."], { cwd })).rejects.toThrow(message);
+    }
+  },
+  240_000,
 );

@@ -199,7 +199,7 @@ test("sources stay in the image, a migration runs before the release, and data i
   });
   const image = "docker-archive:cells/web/image.tar";
   expect(tables).toMatchObject({
-    web: { image, volumes: ["/uploads"], before_release: ["./migrate"] },
+    web: { image, volumes: ["/uploads"], before_release: ["{entrypoint}", "./migrate"] },
     worker: { image },
   });
   expect(tables).not.toHaveProperty("schema");
@@ -284,4 +284,94 @@ test("a secret in a script whose quotes are unclear is named", () => {
   });
   expect(tables["a"]).toMatchObject({ command: ["sh", "-c", "cat <<'E'\n{secret:A_KEY}\nE"] });
   expect(todos).toContain("a shell interprets the value of A_KEY");
+});
+
+test("a worker that shares a volume with its site becomes a sidecar, with its own variables", () => {
+  const { tables, todos } = imported({
+    "c.yml": `services:
+  web: { image: a, ports: [80], volumes: ["./data:/data"], environment: [A=1, B=2] }
+  jobs:
+    image: a
+    command: bundle exec sidekiq
+    volumes: ["./data:/data"]
+    environment: [A=1, "API=http://my_api:81"]
+    healthcheck: { test: curl localhost }
+  my_api: { image: b }`,
+    "data/cat.jpg": "",
+  });
+  const jobs = ["env", "-uB", "API=http://my-api:81", "{entrypoint}", "bundle", "exec", "sidekiq"];
+  expect(tables["web"]).toMatchObject({ sidecars: { jobs }, uses: ["my-api"] });
+  expect(tables).not.toHaveProperty("jobs");
+  expect(todos.match(/^!.*/gm)).toEqual([expect.stringContaining("cell data push web")]);
+});
+
+test.each([
+  "image: b",
+  "image: a, user: ann",
+  "image: a, expose: [80]",
+  "image: a, environment: [A_KEY=hidden]",
+  `image: b, command: sh -c 'chown 1 /v; cp /a /v'`,
+])("a shared volume is left to do beside: %s", (keys) => {
+  const text = `services: { a: { image: a, ports: [80], volumes: ["v:/v"] }, b: { volumes: ["v:/v"], ${keys} } }`;
+  expect(imported({ "c.yml": text }).todos).toContain("!c.yml:1 a and b share v");
+});
+
+test("jobs of other images come first, and one that only changes owners is left out", () => {
+  const { tables, todos } = imported({
+    "c.yml": `services:
+  web: { image: a, volumes: ["v:/v"] }
+  owners: { image: busybox, volumes: ["v:/v"], command: chown -R 1000 /v }
+  migrate: { image: b }
+  prepare: { image: postgres, command: [--version] }
+  db: { image: postgres, depends_on: { prepare: { condition: service_completed_successfully } } }`,
+  });
+  expect(tables).toMatchObject({ web: { after: ["migrate"] }, db: { after: ["prepare"] }, migrate: { uses: ["db"] } });
+  expect(tables["prepare"]).toEqual({
+    image: "postgres",
+    before_release: ["{entrypoint}", "--version"],
+    entrypoint: ["sleep", "3650d"],
+  });
+  expect(todos).not.toContain("!");
+});
+
+test("further ports are exposed, but cannot be the caller's own", () => {
+  const { tables, todos } = imported({
+    "c.yml":
+      `services: { a: { image: a, ports: [82], command: "run b:81 b:82" }, b: { image: b, environment: [SERVICE_URL_B_80] } }`,
+  });
+  expect(tables["b"]).toMatchObject({ http: { port: 80 }, expose: [81, 82] });
+  expect(todos.match(/^!.*/gm)).toEqual([expect.stringContaining("a cannot reach b:82")]);
+});
+
+test("a server's default password and that for a mail catcher are generated", () => {
+  const { tables, todos } = imported({
+    "c.yml": `services:
+  web:
+    image: a
+    environment: ["Q=amqp://guest:guest@mq", S3_HOST=s3, ACCESS_KEY=minioadmin, S3_SECRET=minioadmin, SMTP_HOST=mail, SMTP_PASS=x]
+  mq: { image: rabbitmq }
+  s3: { image: minio/minio }
+  mail: { image: mailpit }`,
+  });
+  expect(tables).toMatchObject({
+    ".": { generated_secrets: ["RABBITMQ_DEFAULT_PASS", "MINIO_ROOT_PASSWORD", "SMTP_PASS"] },
+    web: {
+      env: {
+        Q: { template: "amqp://guest:${RABBITMQ_DEFAULT_PASS}@mq" },
+        ACCESS_KEY: "minioadmin",
+        S3_SECRET: { template: "${MINIO_ROOT_PASSWORD}" },
+      },
+    },
+    s3: { env: { MINIO_ROOT_USER: "minioadmin" }, secrets: ["MINIO_ROOT_PASSWORD"] },
+  });
+  expect(todos).not.toContain("!");
+});
+
+test("a worker that repeats the volumes and the address of its site is no site", () => {
+  const { tables } = imported({
+    "c.yml": `services:
+  b: { image: a, environment: [SERVICE_URL_A_81], volumes: &v ["v:/v"], command: work }
+  a: { image: a, environment: [SERVICE_URL_A_81], volumes: { <<: *v } }`,
+  });
+  expect(tables["a"]).toMatchObject({ http: { port: 81 }, volumes: ["/v"], sidecars: { b: ["{entrypoint}", "work"] } });
 });

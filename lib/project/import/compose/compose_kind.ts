@@ -4,13 +4,15 @@ import { type ProjectKind, type Proposal, setting, type SettingsFile } from "../
 import { COMPOSE_FILES } from "./compose_files.ts";
 import { connect } from "./connections.ts";
 import { type Context, openContext } from "./context.ts";
+import { writeDefaultLogins } from "./default_logins.ts";
 import { findHosts } from "./host_names.ts";
-import { withoutJobs } from "./jobs.ts";
+import { orderJobs, withoutJobs } from "./jobs.ts";
 import { hasMark } from "./passwords.ts";
 import { chooseSecrets, hidePasswords, hideRepeatedPasswords } from "./secrets.ts";
 import { folderOf, readServices, type Service } from "./service.ts";
 import { serviceSettings } from "./service_settings.ts";
-import { readStorage } from "./storage.ts";
+import { withoutSidecars } from "./sidecars.ts";
+import { noteSharedVolumes, readStorage } from "./storage.ts";
 
 /** A Compose file becomes an application of images. */
 export const COMPOSE: ProjectKind = { name: "compose", markers: COMPOSE_FILES, propose };
@@ -19,17 +21,22 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   const context = openContext(project, marker);
   const { notes, root } = context;
   const written = readServices(context);
+  writeDefaultLogins(context, written);
   hidePasswords(context, written);
-  const services = withoutJobs(context, written);
-  const storage = readStorage(context, services);
-  hideRepeatedPasswords(context, services);
-  const connections = connect(context, services, findHosts(context, storage));
+  const containers = withoutJobs(context, written);
+  const storage = readStorage(context, containers);
+  hideRepeatedPasswords(context, containers);
+  const { services, mentions } = withoutSidecars(context, storage, findHosts(context, storage));
+  noteSharedVolumes(context, services, storage);
+  const connections = connect(context, services, mentions);
+  const after = orderJobs(context, connections);
   const secrets = chooseSecrets(context, services);
   const files = services.map((service): SettingsFile => ({
     folder: folderOf(service),
     settings: serviceSettings(context, service, {
       ...storage.get(service)!,
       ...connections.get(service)!,
+      after: after.get(service)!,
       secrets,
       builder: builderOf(service, services),
     }),

@@ -2,7 +2,10 @@ import { addressPrefix } from "../../../base/mod.ts";
 import type { Context } from "./context.ts";
 import type { Mention } from "./host_names.ts";
 import { chooseListener, type Listener } from "./listeners.ts";
-import { folderOf, type Service, textsOf } from "./service.ts";
+import { folderOf, type Service, textsOf, waitsFor } from "./service.ts";
+
+/** Matches the images that tell clients their own IP address, which is the same in every container. */
+const ANNOUNCES_ADDRESS = /seaweedfs/;
 
 /** The place of a service in the application's network. */
 export interface Connections {
@@ -27,12 +30,14 @@ export function connect(
     if (from.server || listeners.get(to)?.isSite !== false || networksOf(from).isDisjointFrom(networksOf(to))) {
       return false;
     }
+    if (from.isJob && to.needs.has(from.key)) return false;
     const isUnclaimed = !isNeeded(to) && mentionsOf(to).length === 0;
     return to.server !== undefined || textsOf(from).includes(to.key) ||
       (isUnclaimed && to.entry.fields().has("expose"));
   }
 
   function isUsed(from: Service, to: Service): boolean {
+    if (to.isJob && waitsFor(from, to)) return false;
     const { notes } = context;
     const own = mentionsOf(to).filter((one) => one.from === from);
     const at = (own[0] ?? from.needs.get(to.key))?.at;
@@ -48,11 +53,13 @@ export function connect(
       );
       return false;
     }
-    for (const { port, at } of own.filter(({ port }) => port !== undefined && port !== listener.port)) {
-      notes.demand(
-        at,
-        `${from.name} cannot reach ${to.name}:${port}, because uses leads to one port, and that is ${listener.port}`,
-      );
+    for (const { port = listener.port, at } of own) {
+      const [subject, isExposed] = [`${from.name} cannot reach ${to.name}:${port}`, port !== listener.port];
+      if (listeners.get(from)?.expose.includes(port!) || (isExposed && port === listeners.get(from)?.port)) {
+        notes.demand(at, `${subject}, because it listens at that port itself. Give one another port`);
+      } else if (isExposed && ANNOUNCES_ADDRESS.test(to.image ?? "")) {
+        notes.demand(at, `${subject}, because that sends clients on to its IP address. Run them as one service`);
+      }
     }
     const isInVariables = own.length > 0 &&
       own.every(({ label }) => from.env.get(label)?.text.includes(`${to.name}:${listener.port}`));

@@ -1,36 +1,64 @@
+import { reachableFrom } from "../../app/mod.ts";
+import type { Connections } from "./connections.ts";
 import type { Context } from "./context.ts";
-import type { Service } from "./service.ts";
-import { volumesOf } from "./short_syntax.ts";
+import { canHost, HOSTED_KEYS, ownVariables, type Service, waitsFor, wholeCommand } from "./service.ts";
 
 const JOB_NAME = /(?:^|-)(?:init(?:db|ial\w*)?|migrat\w+|setup|seed(?:er|s)?|bootstrap|create(?:buckets?|db)?)(?:-|$)/;
+/** Matches a command that hands files to another user, or makes the empty file that SQLite would make itself. */
+const OWNER_COMMAND = /^(?:chown [\w:./ -]+|touch [\w./-]+\.(?:db|sqlite3?))$/;
 
 /** Turns the containers that run once, such as migrations, into `before_release`. Returns the remaining services. */
 export function withoutJobs(context: Context, services: readonly Service[]): Service[] {
-  const waitersOf = ({ key }: Service): Service[] =>
-    services.filter(({ needs }) => needs.get(key)?.get("condition").text() === "service_completed_successfully");
-  const jobs = services.filter((service) => waitersOf(service).length > 0 || looksLikeJob(service));
-  return services.filter((job) => {
-    if (!jobs.includes(job) || jobs.length === services.length) return true;
-    const waiters = waitersOf(job);
-    const words = [...job.commands.values()].flat();
-    if (words.length === 0 || words[0]!.startsWith("-")) {
-      context.notes.demand(
+  const waitersOf = (job: Service): Service[] => services.filter((one) => waitsFor(one, job));
+  const jobs = services.filter((service) =>
+    waitersOf(service).length > 0 || looksLikeJob(service) || onlyChangesOwners(service)
+  );
+  return services.flatMap((job) => {
+    if (!jobs.includes(job) || jobs.length === services.length) return job;
+    if (onlyChangesOwners(job)) {
+      context.notes.mention(
         job.entry.at,
-        `${job.key} is left out: it runs once, and only its image knows the command. Write that as before_release of a service`,
+        `${job.key} is left out, because in Cell each service owns its volumes already`,
       );
-      return false;
+      return [];
     }
-    const hosts = (waiters.length > 0 ? waiters : services).filter((one) => !jobs.includes(one) && canRun(one, job));
+    const waiters = waitersOf(job);
+    const hosts = (waiters.length > 0 ? waiters : services).filter((one) =>
+      !jobs.includes(one) && canHost(one, job) && !job.needs.has(one.key) && !one.commands.has("before_release")
+    );
     const host = hosts.find((one) => one.entry.fields().has("ports")) ?? hosts[0];
-    const how = job.commands.has("entrypoint") ? "" : ", without the image's entrypoint";
+    const how = host ? "" : ", which then idles with the image's sleep";
     context.notes.mention(
       job.entry.at,
       `${job.key} runs once for each release, as before_release of ${(host ?? job).name}${how}`,
     );
-    if (host === undefined) keepIdle(context, job, words, waiters);
-    else moveInto(context, host, job, words, waiters);
-    return host === undefined;
+    if (host === undefined) return idleService(job);
+    moveInto(context, host, job, waiters);
+    return [];
   });
+}
+
+/** Returns the `after` of each service: the names of the jobs that have to end before it starts. */
+export function orderJobs({ notes }: Context, connections: ReadonlyMap<Service, Connections>): Map<Service, string[]> {
+  const services = [...connections.keys()];
+  const needs = new Map([...connections].map(([{ name }, { uses }]) => [name, [...uses]]));
+  const after = new Map(services.map((one): [Service, string[]] => [one, []]));
+  for (const job of services.filter(({ isJob }) => isJob)) {
+    // Compose restarts a program until its tables exist, but a deploy would fail.
+    const needsTables = ({ server, isJob }: Service): boolean => job.name.includes("migrat") && !server && !isJob;
+    for (const one of services.filter((one) => waitsFor(one, job) || (needsTables(one) && !job.needs.has(one.key)))) {
+      if (!reachableFrom(job.name, needs).has(one.name)) {
+        needs.get(one.name)!.push(job.name);
+        after.get(one)!.push(job.name);
+      } else if (waitsFor(one, job)) {
+        notes.demand(
+          one.needs.get(job.key)!.at,
+          `${one.name} does not wait for ${job.name}, because that uses it. Shorten uses, and add ${job.name} to after`,
+        );
+      }
+    }
+  }
+  return after;
 }
 
 function looksLikeJob({ name, entry }: Service): boolean {
@@ -39,41 +67,24 @@ function looksLikeJob({ name, entry }: Service): boolean {
     !entry.fields().has("ports") && !entry.fields().has("expose");
 }
 
-/** Whether `host` has the image and the files of a job, and can wait for it. */
-function canRun(host: Service, job: Service): boolean {
-  const imageOf = ({ build, image, entry }: Service): string =>
-    `${build?.options ?? image} ${entry.get("working_dir").text()}`;
-  const filesOf = ({ entry }: Service): Set<string> =>
-    new Set([
-      ...volumesOf(entry).map(({ source, target }) => `${source}:${target}`),
-      ...["configs", "secrets"].flatMap((key) => entry.get(key).items()).map((item) =>
-        `${item.shortOr("source").text()}`
-      ),
-    ]);
-  return imageOf(host) === imageOf(job) && filesOf(job).isSubsetOf(filesOf(host)) && !job.needs.has(host.key) &&
-    host.server === undefined && !host.commands.has("before_release");
+function onlyChangesOwners({ commands }: Service): boolean {
+  const script = [...commands.values()].flat().join(" ").replace(/^(?:\/bin\/)?(?:ba)?sh -e?c /, "").trim();
+  return script.includes("chown ") && script.split(/&&|[;\n]/).every((command) => OWNER_COMMAND.test(command.trim()));
 }
 
-function moveInto({ notes }: Context, host: Service, job: Service, words: string[], waiters: readonly Service[]): void {
-  const own = [...job.env].filter(([name, { text }]) => host.env.get(name)?.text !== text).map(([name, { text }]) =>
-    `${name}=${text}`
-  );
-  host.commands.set("before_release", own.length > 0 ? ["env", ...own, ...words] : words);
+function moveInto({ notes }: Context, host: Service, job: Service, waiters: readonly Service[]): void {
+  const own = ownVariables(host, job);
+  host.commands.set("before_release", [...own.length > 0 ? ["env", ...own] : [], ...wholeCommand(job)]);
   for (const [key, entry] of job.needs) host.needs.set(key, entry);
   for (const { needs } of waiters) needs.set(host.key, needs.get(job.key)!.with(undefined));
-  const carried =
-    "image build entrypoint command environment env_file depends_on volumes configs secrets working_dir restart extends";
-  notes.otherKeys(job.key, job.entry, carried.split(" "));
+  notes.otherKeys(job.key, job.entry, HOSTED_KEYS);
 }
 
 /** Gives a job a service of its own, whose program does nothing. */
-function keepIdle({ notes }: Context, job: Service, words: string[], waiters: readonly Service[]): void {
-  job.commands.clear();
-  job.commands.set("before_release", words).set("entrypoint", ["sleep", "3650d"]);
-  for (const { name, needs } of waiters) {
-    notes.demand(
-      needs.get(job.key)!.at,
-      `${name} does not wait for ${job.name}. Move that work into its own before_release, or deploy ${job.name} first`,
-    );
-  }
+function idleService(job: Service): Service {
+  const commands: Service["commands"] = new Map([["before_release", wholeCommand(job)], ["entrypoint", [
+    "sleep",
+    "3650d",
+  ]]]);
+  return { ...job, commands, server: undefined, isJob: true };
 }

@@ -6,11 +6,16 @@ import { isHttpPort } from "./servers.ts";
 import { folderOf, type Service } from "./service.ts";
 import { portNumber, portsOf } from "./short_syntax.ts";
 
-/** The one port of a service. */
+/** Matches the queue workers that serve no HTTP. A request in their health check was copied from the site. */
+const QUEUE_WORKER = /^(?:bundle exec sidekiq|celery [^&;]*worker|php artisan queue:work)\b/;
+
+/** The main port of a service. */
 export interface Listener {
   readonly table: "cell.http" | "cell.tcp";
   /** Undefined leaves the port to the image. */
   readonly port: number | undefined;
+  /** The further ports that other services name. */
+  readonly expose: readonly number[];
   readonly health: string | undefined;
   /** Whether visitors reached the port in Compose. */
   readonly isSite: boolean;
@@ -30,14 +35,16 @@ export function chooseListener(
   isNeeded: boolean,
 ): Listener | undefined {
   const { entry, server, build, env, commands } = service;
+  const isUnchecked = entry.get("healthcheck").get("disable").isTrue() ||
+    QUEUE_WORKER.test(commands.get("command")?.join(" ") ?? "");
   const check = healthRequest(
-    entry.get("healthcheck").get("disable").isTrue() ? "" : entry.get("healthcheck").get("test").texts().join(" "),
+    isUnchecked ? "" : entry.get("healthcheck").get("test").texts().join(" "),
   );
   const tcpPorts = (key: string): number[] =>
     portsOf(entry.get(key)).filter(({ isUdp }) => !isUdp).map(({ port }) => port);
   const best = (ports: readonly number[]): number | undefined =>
     ports.find((port) => port === 80) ?? ports.find(isHttpPort) ?? ports[0];
-  const [published, sites] = [tcpPorts("ports"), sitesOf(service)];
+  const [published, sites] = [tcpPorts("ports"), sitesOf(context, service)];
   const named = mentions.flatMap(({ port }) => port ?? []);
   const isUsed = isNeeded || mentions.length > 0;
   const ofSite = sites[0] && (sites.find(({ port }) => port)?.port ?? check?.port ?? context.sitePort);
@@ -55,8 +62,14 @@ export function chooseListener(
     (!server && published.includes(port!) && isHttpPort(port));
   const isChecked = check !== undefined && check.port === port;
   const isHttp = isSite || (!server && (isChecked || (isHttpPort(port) && mentions.some((one) => one.isHttp))));
-  const listener: Listener | undefined = port !== undefined || isSite || mentions.length > 0
-    ? { table: isHttp ? "cell.http" : "cell.tcp", port, health: isHttp && isChecked ? check.path : undefined, isSite }
+  const listener: Listener | undefined = !service.isJob && (port !== undefined || isSite || mentions.length > 0)
+    ? {
+      table: isHttp ? "cell.http" : "cell.tcp",
+      port,
+      expose: [...new Set(named)].filter((one) => one !== port),
+      health: isHttp && isChecked ? check.path : undefined,
+      isSite,
+    }
     : undefined;
   notePorts(context, service, listener, sites);
   noteHealth(context, service, listener);
@@ -76,9 +89,16 @@ export function healthRequest(command: string): { port: number; path: string | u
 }
 
 /** Finds the hints of Coolify, nginx-proxy and Traefik. */
-function sitesOf({ entry, env }: Service): Site[] {
+function sitesOf({ root }: Context, { entry, env, image, commands }: Service): Site[] {
+  // A worker often repeats all variables of the site, which runs the same image without a command.
+  const isRepeated = (name: string): boolean =>
+    image !== undefined && commands.has("command") &&
+    root.get("services").fields().values().some((other) =>
+      !other.fields().has("command") && other.get("environment").fields().has(name) &&
+      other.get("image").text() === image
+    );
   const ofCoolify = [...entry.get("environment").fields()].filter(([name, value]) =>
-    SITE_VARIABLE.test(name) && (/_\d+$/.test(name) || /^(?:\/|$)/.test(value.text() ?? ""))
+    SITE_VARIABLE.test(name) && !isRepeated(name) && (/_\d+$/.test(name) || /^(?:\/|$)/.test(value.text() ?? ""))
   )
     .map(([name, { at }]) => ({ port: portNumber(SITE_VARIABLE.exec(name)![3]), at }));
   const ofTraefik = [...entry.get("labels").fields()].filter(([name]) =>
@@ -128,9 +148,17 @@ function notePorts({ notes }: Context, service: Service, listener: Listener | un
       );
     }
   }
-  for (const { port, at } of [...portsOf(entry.get("expose")), ...sites]) {
+  for (
+    const { port, at } of [
+      ...portsOf(entry.get("expose")).filter(({ port }) => !listener?.expose.includes(port)),
+      ...sites,
+    ]
+  ) {
     if (port && port !== listener?.port) {
-      notes.mention(at, `${name}: the port ${port} is not reachable, because hosts and uses lead to one port`);
+      notes.mention(
+        at,
+        `${name}: the port ${port} is not reachable, because hosts lead to one port. For other services, add it to expose`,
+      );
     }
   }
 }

@@ -22,6 +22,7 @@ const MEANINGS: readonly [keys: RegExp, meaning: string, isEssential?: true][] =
   [/^(?:cap_drop|security_opt|group_add)$/, "an image always runs in Cell's sandbox, as one user without capabilities"],
   [/^(?:read_only|tmpfs)$/, "the image's files are writable, and changes outside of volumes are lost at each start"],
   [/^(?:labels|label_file|annotations)$/, "nothing reads them, so a proxy's routes and logins in them do not apply"],
+  [/^healthcheck$/, "Cell checks only whether the command runs"],
   [/^logging$/, "Cell keeps and rotates the output. See cell logs"],
   [/^(?:tty|stdin_open)$/, "the program has no terminal and no input. cell exec has both"],
   [/^init$/, "Cell always starts an init process"],
@@ -55,6 +56,11 @@ export class Notes {
   /** Notes work without which the project fails, or lacks its data. */
   demand(at: string | undefined, text: string, ...lines: string[]): void {
     this.#add({ text, isEssential: true, at }, lines);
+  }
+
+  /** Withdraws the notes that have this among their lines to paste. */
+  withdraw(line: string): void {
+    for (const [key, { lines }] of this.#todos) if (lines?.includes(line)) this.#todos.delete(key);
   }
 
   /** Names each key of a mapping that is not among `carried`, with the consequence. */

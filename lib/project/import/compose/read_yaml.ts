@@ -32,11 +32,11 @@ export function readYaml(text: string, file: string, origin: Omit<Origin, "at">)
     if (node === null || isAlias(node)) return undefined;
     if (isScalar(node)) return scalarText(node, at);
     return isMap(node)
-      ? fieldsOf(node, depth)
+      ? mergedValue(node, depth)
       : node.items.map((item) => entryOf(item, atOffset(item.range[0]), depth));
   }
 
-  function fieldsOf(node: YAMLMap.Parsed, depth: number): Map<string, Entry> {
+  function mergedValue(node: YAMLMap.Parsed, depth: number): EntryValue {
     const fields = new Map<string, Entry>();
     const inherited: Entry[] = [];
     for (const { key, value } of node.items) {
@@ -46,7 +46,10 @@ export function readYaml(text: string, file: string, origin: Omit<Origin, "at">)
       if (key.source === "<<") inherited.push(...entryOf(value, at, depth).items());
       else fields.set(key.source, entryOf(value, at, depth));
     }
-    // Coolify also merges a list of NAME=VALUE.
+    // Coolify also merges lists: of volumes, and of NAME=VALUE.
+    if (fields.size === 0 && inherited.length > 0 && inherited.every(({ value }) => typeof value === "string")) {
+      return inherited;
+    }
     const mappings = inherited.map((one) => /^\w+=/.test(String(one.value)) ? one.with([one]) : one);
     return new Map([...mappings.reverse().flatMap((entry) => [...entry.fields()]), ...fields]);
   }

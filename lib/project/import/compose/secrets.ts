@@ -72,7 +72,8 @@ export function chooseSecrets({ passwords, notes }: Context, services: readonly 
     const holders = services.filter((service) => held.get(service)!.has(password));
     if (holders.length === 0) continue;
     const { at, value, isRequired, wanted, cut } = password;
-    const isGenerated = wanted === undefined && (password.isRandom || holders.some((one) => isOwnedBy(one, password)));
+    const isGenerated = wanted === undefined &&
+      (password.isRandom || holders.some((one) => isOwnedBy(one, password)) || isForMailCatcher(password, services));
     if (!isGenerated && (value ?? wanted) === undefined && !isRequired) {
       notes.mention(at, `${password.name} is not set, so it is left out. If it is needed, set it with cell secret set`);
       continue;
@@ -116,6 +117,19 @@ function isOwnedBy(
       new RegExp(`^${name.split("_")[0]}[A-Z]*(?:[:@]|$)`).test(program));
   // A login that is not set often means that there is none.
   return names.some((name) => SIGNING_KEY.test(name) || ((value !== undefined || isRequired) && isOwnLogin(name)));
+}
+
+/** Whether a password is sent only to a mail catcher of the file that checks none. */
+function isForMailCatcher({ mark, value }: Password, services: readonly Service[]): boolean {
+  const catchers = services.filter(({ server, env, commands }) =>
+    server?.isMailCatcher && commands.size === 0 && !env.keys().some((name) => /AUTH(?:_FILE)?$|PASS/.test(name))
+  );
+  const hosts = services.flatMap(({ env }) =>
+    [...env].filter(([, { text }]) => text.includes(mark)).map(([name]) =>
+      env.get(name.replace(/PASS(?:WORD)?$/, "HOST"))?.text
+    )
+  );
+  return value !== undefined && hosts.length > 0 && hosts.every((host) => catchers.some(({ name }) => name === host));
 }
 
 /** Whether a password is a key with an exact length. Only a template can cut a secret, and all uses have to agree. */

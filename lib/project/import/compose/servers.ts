@@ -7,6 +7,10 @@ export interface Server {
   readonly port: number;
   /** Whether the tests of `open_files` cover it; undefined if it does not need that key. */
   readonly openFiles?: "tested" | "tested with fsync" | "untested";
+  /** The word that is its user and its password, unless these variables are set. */
+  readonly defaultLogin?: { readonly word: string; readonly variables: readonly string[] };
+  /** Whether it only collects mail, and by default checks no password. */
+  readonly isMailCatcher?: true;
 }
 
 const SERVERS: readonly Server[] = [
@@ -31,13 +35,22 @@ const SERVERS: readonly Server[] = [
   { image: /meilisearch$/, port: 7700, openFiles: "untested" },
   { image: /typesense$/, port: 8108, openFiles: "untested" },
   { image: /qdrant$/, port: 6333, openFiles: "untested" },
-  { image: /rabbitmq$/, port: 5672, openFiles: "untested" },
+  {
+    image: /rabbitmq$/,
+    port: 5672,
+    openFiles: "untested",
+    defaultLogin: { word: "guest", variables: ["RABBITMQ_DEFAULT_USER", "RABBITMQ_DEFAULT_PASS"] },
+  },
   { image: /kafka$/, port: 9092, openFiles: "untested" },
   { image: /zookeeper$/, port: 2181, openFiles: "untested" },
   { image: /nats$/, port: 4222, openFiles: "untested" },
   { image: /memcached$/, port: 11211 },
-  { image: /minio$/, port: 9000 },
-  { image: /(?:mailpit|mailhog|maildev)$/, port: 1025 },
+  {
+    image: /minio$/,
+    port: 9000,
+    defaultLogin: { word: "minioadmin", variables: ["MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD"] },
+  },
+  { image: /(?:mailpit|mailhog|maildev)$/, port: 1025, isMailCatcher: true },
 ];
 
 /** The usual ports of other protocols than plain HTTP. */

@@ -9,12 +9,17 @@ import type { Entry } from "./entry.ts";
 import { problemOf } from "./value_problem.ts";
 import type { Context } from "./context.ts";
 import { type Server, serverOf } from "./servers.ts";
-import { wordsOf } from "./short_syntax.ts";
+import { volumesOf, wordsOf } from "./short_syntax.ts";
 import type { Placed } from "./variables.ts";
 
 const SERVICES_MAX = 100;
 /** Matches a command that uses the image of a server for its tools. */
 const CLIENT_COMMAND = /\b(?:psql|pg_dump\w*|mysqldump|mongosh|mongodump|redis-cli|sleep|curl|mc)\b/;
+
+/** The keys that keep their meaning when another service runs a container's command. */
+export const HOSTED_KEYS: readonly string[] =
+  "image build entrypoint command environment env_file depends_on volumes configs secrets working_dir restart extends"
+    .split(" ");
 
 /** A service on its way from Compose to Cell. The steps of the import rewrite its texts. */
 export interface Service {
@@ -26,8 +31,10 @@ export interface Service {
   readonly image: string | undefined;
   readonly build: Build | undefined;
   readonly server: Server | undefined;
+  /** Whether it only runs its `before_release`. */
+  readonly isJob?: true;
   readonly env: Map<string, Placed>;
-  readonly commands: Map<"entrypoint" | "command" | "before_release", string[]>;
+  readonly commands: Map<"entrypoint" | "command" | "before_release" | `sidecars.${string}`, string[]>;
   /** The marks of the passwords that the program reads from files, by their paths. */
   readonly secretFiles: Map<string, string>;
   /** The entries of `depends_on` and `links`, by the Compose name of the other service. */
@@ -87,6 +94,37 @@ export function rewriteTexts(
 /** The values of a service's variables and secret files, and the words of its commands. */
 export function textsOf({ env, commands, secretFiles }: Service): string[] {
   return [...[...env.values()].map(({ text }) => text), ...secretFiles.values(), ...[...commands.values()].flat()];
+}
+
+/** Whether a service starts only after `job` has ended. */
+export function waitsFor({ needs }: Service, job: Service): boolean {
+  return needs.get(job.key)?.get("condition").text() === "service_completed_successfully";
+}
+
+/** The words that start a service's container, for a place in which Cell adds no entrypoint. */
+export function wholeCommand({ commands }: Service): string[] {
+  return [...commands.get("entrypoint") ?? ["{entrypoint}"], ...commands.get("command") ?? []];
+}
+
+/** Whether `host` has the image and the files of `guest`, and so can run its command. */
+export function canHost(host: Service, guest: Service): boolean {
+  const imageOf = ({ build, image, entry }: Service): string =>
+    `${build?.options ?? image} ${entry.get("working_dir").text()}`;
+  const filesOf = ({ entry }: Service): Set<string> =>
+    new Set([
+      ...volumesOf(entry).map(({ source, target }) => `${source}:${target}`),
+      ...["configs", "secrets"].flatMap((key) => entry.get(key).items()).map((item) =>
+        `${item.shortOr("source").text()}`
+      ),
+    ]);
+  return imageOf(host) === imageOf(guest) && filesOf(guest).isSubsetOf(filesOf(host)) && host.server === undefined;
+}
+
+/** Returns NAME=VALUE for each variable of `guest` that `host` lacks, or has with another value. */
+export function ownVariables(host: Service, guest: Service): string[] {
+  return [...guest.env].filter(([name, { text }]) => host.env.get(name)?.text !== text).map(([name, { text }]) =>
+    `${name}=${text}`
+  );
 }
 
 /** The entry with the number of a service's containers. */

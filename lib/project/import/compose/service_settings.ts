@@ -25,21 +25,24 @@ const HANDLED_KEYS = [
 /** Compose sets no limit, and many images migrate a database at their first start. */
 const START_MINUTES = { min: 5, max: 60 };
 
+type Row = { readonly path: string; readonly type: ValueType<unknown> };
+
 /** The results of the steps for one service. */
 export interface Translated extends Connections, Storage {
   /** The first service that builds the same image. */
   readonly builder: Service | undefined;
+  readonly after: readonly string[];
   readonly secrets: Secrets;
 }
 
 /** Returns the settings of a service's `cell.toml`, and notes the keys that have no place there. */
 export function serviceSettings(context: Context, service: Service, translated: Translated): Setting[] {
   const { entry, name, commands } = service;
-  const { builder, volumes, mounts, uses, listener, secrets: { names } } = translated;
+  const { builder, volumes, mounts, uses, after, listener, secrets: { names } } = translated;
   const { passwords, notes } = context;
   /** A value that `cell.toml` would refuse becomes a note, so that the file always loads. */
   const checked = (
-    row: { path: string; type: ValueType<unknown> },
+    row: Row,
     key: string,
     value: SettingValue | undefined = entry.get(key).text() || undefined,
   ): Setting[] => {
@@ -54,7 +57,8 @@ export function serviceSettings(context: Context, service: Service, translated: 
     passwords.replace(text, (one) => names.has(one) ? `{secret:${names.get(one)}}` : "");
   const files = [...mounts, ...service.secretFiles].map(([target, source]) => [target, withSecrets(source)]);
   const { image, program, settings } = CELL_KEYS;
-  const rows = { entrypoint: image.entrypoint, command: program.command, before_release: settings.beforeRelease };
+  const rowOf = (key: string): Row =>
+    key === "entrypoint" ? image.entrypoint : { ...program.command, path: `cell.${key}` };
   const replicas = Number(replicasOf(entry).text() ?? 1);
   const canScale = volumes.size === 0 && listener?.table !== "cell.tcp";
   if (replicas > 1 && !canScale) {
@@ -74,7 +78,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
     ),
     ...imageSettings(context, service, builder),
     ...[...commands].filter(([key, words]) => words.length > 0 || key === "entrypoint").flatMap(([key, words]) =>
-      checked(rows[key], key, commandWithSecrets(context, service, key, words, names))
+      checked(rowOf(key), key, commandWithSecrets(context, service, key, words, names))
     ),
     ...checked(image.user, "user"),
     ...checked(image.workdir, "working_dir"),
@@ -83,6 +87,8 @@ export function serviceSettings(context: Context, service: Service, translated: 
     ...volumes.size > 0 ? checked(image.volumes, "volumes", [...volumes.keys()]) : [],
     ...files.length > 0 ? checked(image.mounts, "volumes", Object.fromEntries(files)) : [],
     ...uses.length > 0 ? checked(program.uses, "depends_on", uses) : [],
+    ...setting("cell", "after", after, "A deploy finishes these jobs first."),
+    ...listener?.expose.length ? checked(image.expose, "expose", listener.expose) : [],
     ...setting("cell", "secrets", passwords.within(textsOf(service).join()).flatMap((one) => names.get(one) ?? [])),
     ...variableSettings(context, service, translated),
     ...listenerSettings(service, translated),

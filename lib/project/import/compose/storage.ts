@@ -27,8 +27,16 @@ export interface Storage {
 
 /** Sorts the `volumes` and `configs` of each service into data and packed files. */
 export function readStorage(context: Context, services: readonly Service[]): Map<Service, Storage> {
-  const all = new Map(services.map((service) => [service, storageOf(context, service)]));
-  const uses = [...all].flatMap(([service, { volumes, mounts }]) =>
+  return new Map(services.map((service) => [service, storageOf(context, service)]));
+}
+
+/** Notes the volumes that several of `services` have, or that one has at several paths. */
+export function noteSharedVolumes(
+  context: Context,
+  services: readonly Service[],
+  all: ReadonlyMap<Service, Storage>,
+): void {
+  const uses = [...all].filter(([service]) => services.includes(service)).flatMap(([service, { volumes, mounts }]) =>
     volumesOf(service.entry).map(({ target, entry }) => ({
       name: service.name,
       at: entry.at,
@@ -53,7 +61,6 @@ export function readStorage(context: Context, services: readonly Service[]): Map
       );
     }
   }
-  return all;
 }
 
 function storageOf(context: Context, service: Service): Storage {
@@ -174,6 +181,11 @@ function isInImage({ build }: Service, path: string): boolean {
   return build.dockerfile.copied.some((copied) => copied === inner || (copied === "." && /^(?:src|app)?$/.test(inner)));
 }
 
+/** The command that brings a service's old files. */
+export function pushCommand(service: string): string {
+  return `cell data push ${service} ../${service}-data`;
+}
+
 function demandData({ notes }: Context, { name }: Service, { source, target, entry }: Volume, path: string): void {
   const folder = `../${name}-data`;
   notes.demand(
@@ -181,7 +193,7 @@ function demandData({ notes }: Context, { name }: Service, { source, target, ent
     `${name}: ${target} starts without the files of ${source}. To keep them, set the old passwords before the deploy, stop the container, and after the deploy run`,
     `mkdir -p ${Bun.$.escape(`${folder}/volumes${target}`)}`,
     `cp -a -- ${path.replace(/[^~/].*/s, Bun.$.escape)}/. ${Bun.$.escape(`${folder}/volumes${target}`)}`,
-    `cell data push ${name} ${folder}`,
+    pushCommand(name),
   );
 }
 

@@ -1,0 +1,72 @@
+import type { Context } from "./context.ts";
+import { SITE_VARIABLE, UNCHOSEN_DOMAIN } from "./coolify.ts";
+import type { Mention } from "./host_names.ts";
+import { chooseListener } from "./listeners.ts";
+import { Notes } from "./notes.ts";
+import { hasMark } from "./passwords.ts";
+import { canHost, HOSTED_KEYS, ownVariables, replicasOf, type Service, wholeCommand } from "./service.ts";
+import { pushCommand, type Storage } from "./storage.ts";
+
+/** The keys that a sidecar takes from its service. */
+const COMMON_KEYS = ["user", "platform", "stop_signal"];
+
+/**
+ * Turns each worker that shares a volume with a service of its image into a sidecar of that service. Returns the
+ * remaining services, which now also mention the hosts of their sidecars.
+ */
+export function withoutSidecars(
+  context: Context,
+  storage: ReadonlyMap<Service, Storage>,
+  mentions: readonly Mention[],
+): { services: Service[]; mentions: Mention[] } {
+  const all = [...storage.keys()];
+  const volumesOf = (one: Service): Set<string> =>
+    new Set(storage.get(one)!.volumes.values().filter((id) => id !== ""));
+  const isWorker = (one: Service): boolean =>
+    !one.commands.has("before_release") && !all.some(({ needs }) => needs.has(one.key)) &&
+    !chooseListener({ ...context, notes: new Notes() }, one, mentions.filter(({ to }) => to === one), false);
+  const workers = all.filter(isWorker);
+  const hosts = new Map<Service, Service>();
+  for (const worker of workers) {
+    const host = all.find((one) =>
+      !workers.includes(one) && !volumesOf(one).isDisjointFrom(volumesOf(worker)) && fits(one, worker)
+    );
+    if (host === undefined) continue;
+    hosts.set(worker, host);
+    moveInto(context, host, worker);
+  }
+  // A variable that differs from the service's has become a word of a command.
+  const moved = (mention: Mention, from = hosts.get(mention.from)): Mention =>
+    from === undefined ? mention : {
+      ...mention,
+      from,
+      label: from.env.get(mention.label)?.text === mention.from.env.get(mention.label)?.text ? mention.label : "",
+    };
+  return { services: all.filter((one) => !hosts.has(one)), mentions: mentions.map((one) => moved(one)) };
+}
+
+function fits(host: Service, worker: Service): boolean {
+  return !host.isJob && canHost(host, worker) && (replicasOf(worker.entry).text() ?? "1") === "1" &&
+    COMMON_KEYS.every((key) => host.entry.get(key).text() === worker.entry.get(key).text()) &&
+    // Other users of a node can see arguments, and the import lists unchosen hosts only in variables.
+    !ownVariables(host, worker).some((text) => hasMark(text) || text.includes(UNCHOSEN_DOMAIN));
+}
+
+function moveInto({ notes }: Context, host: Service, worker: Service): void {
+  const lacking = [...host.env.keys()].filter((name) =>
+    /^\w+$/.test(name) && !worker.env.has(name) && !SITE_VARIABLE.test(name)
+  );
+  const changes = [...lacking.map((name) => `-u${name}`), ...ownVariables(host, worker)];
+  host.commands.set(`sidecars.${worker.name}`, [
+    ...changes.length > 0 ? ["env", ...changes] : [],
+    ...wholeCommand(worker),
+  ]);
+  for (const [key, entry] of worker.needs) if (key !== host.key && !host.needs.has(key)) host.needs.set(key, entry);
+  notes.withdraw(pushCommand(worker.name));
+  notes.mention(
+    worker.entry.at,
+    `${worker.key} runs as a sidecar of ${host.name}, because they share a volume. They also share their ports and their log`,
+  );
+  notes.otherKeys(worker.key, worker.entry, [...HOSTED_KEYS, ...COMMON_KEYS]);
+  notes.otherKeys(`${worker.key}'s reservations`, worker.entry.get("deploy").get("resources").get("reservations"), []);
+}
