@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TemporaryHome } from "../../host/logs/testing/temporary_home.ts";
-import { errorIn, readCrashLog, sinceLastAttempt } from "./crash_log.ts";
+import { errorIn, explainExit, readCrashLog, sinceLastAttempt } from "./crash_log.ts";
 
 const FAILED = "failed to start: exited with code 1; it is started again in 0.2 s";
 
@@ -24,6 +24,17 @@ test("the error that ended a process is the stated reason of its failed start, e
   expect(errorIn("web@1", [handled, ...printed])).toEqual(printed);
   expect(errorIn("web@1", [handled, ...Array<string>(30).fill("answered a request")])).toEqual([]);
   expect(errorIn("web@1", ["no cable"])).toEqual([]);
+});
+
+test("a program's exit is explained by its own code and its last error", () => {
+  using home = new TemporaryHome();
+  const lines = ["KeyError: 'price'", "error: the program python3 exited with code 3"];
+  mkdirSync(join(home.path, "logs"), { recursive: true });
+  writeFileSync(home.log("web@1.log"), lines.map((text) => `2026-01-02T03:04:05.678Z e ${text}\n`).join(""));
+  expect(explainExit("web@1", "exited with code 1", "exit-code")).toBe(
+    "the program python3 exited with code 3: KeyError: 'price'",
+  );
+  expect(explainExit("web@1", "killed by SIGKILL", undefined)).toBe("killed by SIGKILL");
 });
 
 test("the stack frames within Node are left out", () => {

@@ -59,6 +59,20 @@ export function headlineOf(instance: string, ending: Ending | undefined): string
   return first?.startsWith(beginning) === true ? first.slice(beginning.length) : first;
 }
 
+/** Matches the worker's report of its program's end, whatever the cause. */
+const PROGRAM_END = /\bthe program \S+ (?:exited with code \d+|was killed by \w+)/;
+
+/** Returns the core's `reason` for an exit with the cause from the log: how a program has ended, and the last error. */
+export function explainExit(instance: string, reason: string, ending: Ending | undefined): string {
+  if (ending !== "exit-code") return reason;
+  const lines = readCrashLog(instance, LINES_SEARCHED_MAX);
+  const end = lines.findLastIndex((line) => PROGRAM_END.test(line));
+  const ofProgram = lines[end]?.match(PROGRAM_END)?.[0];
+  if (ofProgram === undefined) return [reason, headlineOf(instance, ending) ?? []].flat().join(": ");
+  const error = PROGRAM_EXIT.test(ofProgram) ? errorIn(instance, lines.slice(0, end)).slice(0, 1) : [];
+  return [programReason(reason, ofProgram), ...error].join(": ");
+}
+
 /**
  * Finds the fatal error in a process's output: the stated reason of a failed start, or else the last error. An error
  * that many other lines follow does not count, because the process survived it.

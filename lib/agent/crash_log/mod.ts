@@ -9,6 +9,7 @@
 export {
   causesIn,
   errorIn,
+  explainExit,
   headlineOf,
   lastError,
   LINES_SEARCHED_MAX,

@@ -1,10 +1,11 @@
 import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
 import { type Claim, keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
+import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
+import { roleHandlers } from "../../service/role/mod.ts";
 import { type AgentProcess, AgentService, RegistryInstallService, ServiceTrustService } from "../api/mod.ts";
 import { SyncService } from "../data_adapter/mod.ts";
 import { FleetWiring, heldBackOf, peerSources } from "../fleet_adapter/mod.ts";
-import { Journal } from "../../service/history/mod.ts";
-import { HistoryService } from "../history/mod.ts";
+import { crashEntry, HistoryRecorder, recordingRequests, undoneEntry } from "../history/mod.ts";
 import { NodeImages } from "../images/mod.ts";
 import { ReleaseSandboxes } from "../process/mod.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
@@ -13,6 +14,7 @@ import type { StateStore } from "../state/mod.ts";
 import { Supervisor } from "../supervisor/mod.ts";
 import { ExecService } from "../tasks/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
+import { isResumed } from "./binary_upgrade.ts";
 import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { GatewayFeedAdapter } from "./gateway_feed_adapter.ts";
@@ -48,6 +50,7 @@ export class AgentParts {
   readonly bridges: BridgeProcesses;
   readonly workers: NodeWorkers;
   readonly roleRenewal: RoleRenewal;
+  readonly history: HistoryRecorder;
   /** The objects that handle the agent's RPC methods. */
   readonly handlers: readonly object[];
 
@@ -67,7 +70,17 @@ export class AgentParts {
     this.bridges = new BridgeProcesses(options.bridgeCommand, log);
     this.workers = new NodeWorkers(local.supervisor, leases, inherited, claim);
     this.roleRenewal = new RoleRenewal(local, node, this.kept, settings.gateway, options);
-    this.handlers = this.#createHandlers(node);
+    this.history = new HistoryRecorder({
+      cluster,
+      fleet,
+      version: options.version,
+      isResumed: isResumed(claim),
+      hasWorkers: inherited.workers.length > 0,
+      findings: () => node.findings(),
+      log,
+    });
+    const handlers = roleHandlers(AGENT_SCHEMA, this.#createHandlers(node));
+    this.handlers = [recordingRequests(handlers, (change) => this.history.recordChange(change))];
   }
 
   #createImages(): NodeImages {
@@ -94,6 +107,8 @@ export class AgentParts {
       waitingEventsOf: (service) => this.events.waitingFor(service),
       onReloaded: (service) => this.kept.sites.reload(service),
       onEvent: (service) => this.kept.fleet.requestReconcile(service),
+      onCrash: (id, release, reason) => this.history.recordFault(crashEntry(id, release, reason)),
+      onAborted: (service, release, failure) => this.history.recordFault(undoneEntry(service, release, failure)),
       onApplied: () => this.events.scheduleRefresh(),
       workerCommand,
       sandboxes: confineCommand && new ReleaseSandboxes(confineCommand, log),
@@ -148,7 +163,7 @@ export class AgentParts {
       new SyncService(supervisor, (service, fence) => leases.sync(service, fence)),
       new ExecService(supervisor.tasks, supervisor.deployed, log),
       new AuthorityService(cluster),
-      new HistoryService(new Journal(log)),
+      this.history,
       new ReachRpcHandler(this.bridges),
     ];
   }

@@ -26,6 +26,7 @@ class World {
       images: fake("images", "close"),
       workers: fake("workers", "open", "start", "stop"),
       notify: fake("notify", "begin"),
+      history: fake("history", "begin", "end"),
       roleRenewal: fake("roles", "settle"),
     };
     this.lifecycle = new Lifecycle(phasesOf(parts as unknown as AgentParts));
@@ -68,7 +69,7 @@ class World {
 
 const CLOSE = "services.close images.close store.close";
 const STOP =
-  `services.close images.close fleet.end workers.stop fleet.handOver bridges.end events.end gateways.endStreams cluster.end ${CLOSE}`;
+  `services.close history.end images.close fleet.end workers.stop fleet.handOver bridges.end events.end gateways.endStreams cluster.end ${CLOSE}`;
 const QUIESCE = "network.drainRelays services.changesDone leases.renewAll services.changesDone";
 
 test("the agent adopts its workers, starts at once, and renews its roles after the network and the leases", async () => {
@@ -77,7 +78,9 @@ test("the agent adopts its workers, starts at once, and renews its roles after t
   expect(world.take()).toBe("leases.prepare workers.open");
   const renewing = world.hold("leases.renewAll");
   world.lifecycle.start();
-  expect(world.take()).toBe("events.begin leases.begin workers.start services.prune notify.begin cluster.begin");
+  expect(world.take()).toBe(
+    "events.begin leases.begin workers.start services.prune notify.begin history.begin cluster.begin",
+  );
   const release = await renewing;
   expect(world.take()).toBe("leases.renewAll fleet.begin");
   release();
@@ -132,7 +135,7 @@ test("an agent that gives way drains no worker, says no goodbye, and frees all i
   const ended = world.lifecycle.end("giveWay");
   const release = await pausing;
   expect(world.take()).toBe(
-    "services.close images.close fleet.end leases.close events.end gateways.endStreams cluster.pause roles.pause",
+    "services.close history.end images.close fleet.end leases.close events.end gateways.endStreams cluster.pause roles.pause",
   );
   release();
   await ended;

@@ -12,7 +12,8 @@ const FIRST_RENEWAL_MS_MAX = 10 * SECOND;
  * stops and gives way from the last to the first. So a part can rely on the phases that are listed before its own.
  */
 export function phasesOf(parts: AgentParts): Phases {
-  const { services, cluster, gatewayFeed, events, bridges, kept, workers, notify, roleRenewal, images } = parts;
+  const { services, cluster, gatewayFeed, events, bridges, kept, workers, notify, roleRenewal, images, history } =
+    parts;
   const { leases, fleet } = kept;
   const { inProcessRoles } = services.supervisor.processes;
   return {
@@ -75,6 +76,8 @@ export function phasesOf(parts: AgentParts): Phases {
       { start: () => services.prune() },
       { stop: () => images.close(), giveWay: () => images.close(), close: () => images.close() },
       { start: () => notify.begin() },
+      // The history ends before the drain, whose effects are no faults.
+      { start: () => history.begin(), stop: () => history.end(true), giveWay: () => history.end(false) },
       // A gateway's port is closed while it is replaced, and an agent that is busy with its network would prolong that.
       // A lease survives a restart of the agent or of the store's member, but not both without a renewal in between.
       roleRenewal,

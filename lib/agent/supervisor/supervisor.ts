@@ -31,7 +31,13 @@ import { ping, type Pong, ProcessManager, type ReleaseSandboxes, timeoutsOf } fr
 import { RestartCounts } from "./restart_counts.ts";
 import { ScaledServices, type ScalingOptions } from "../autoscaler/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
-import { type ReleaseCode, type StateStore, type StoredService, survivingReleases } from "../state/mod.ts";
+import {
+  type ReleaseCode,
+  type StateStore,
+  type StoredRelease,
+  type StoredService,
+  survivingReleases,
+} from "../state/mod.ts";
 import { StartMonitor } from "./start_monitor.ts";
 import { TickTimer } from "./tick_timer.ts";
 import { StartPermissionWaiters } from "./start_permission_waiters.ts";
@@ -63,6 +69,10 @@ export interface SupervisorOptions extends ScalingOptions {
   onReloaded(service: string): void;
   /** Called after an event concerning an instance of the service. */
   onEvent?(service: string): void;
+  /** Called after an instance has ended unasked. */
+  onCrash?(id: InstanceId, release: StoredRelease, reason: string): void;
+  /** Called after a release has failed its trial. */
+  onAborted?(service: string, release: StoredRelease, failure: Failure): void;
   /** Called after effects were applied, when services or instances may have changed. */
   onApplied?(): void;
   readonly workerCommand: readonly string[];
@@ -145,7 +155,7 @@ export class Supervisor {
   adopt({ id, release, species, pid }: FoundWorker, stored?: readonly StoredSandbox[]): void {
     this.workers.adopted(id, pid, this.now());
     this.processes.adopt(id, pid, stored);
-    const known = this.deployed.get(id.service)?.releases.find(({ number }) => number === release);
+    const known = this.#releaseOf(id.service, release);
     const timeouts = timeoutsOf(known?.package ?? commandOf(pid).at(-1));
     this.apply(this.core.adopt({ id, release, species, pid, timeouts }, this.now()));
   }
@@ -328,7 +338,7 @@ export class Supervisor {
   }
 
   #spawn({ id, release, isHeld }: EffectOf<"spawn">): void {
-    const code = this.deployed.get(id.service)?.releases.find(({ number }) => number === release);
+    const code = this.#releaseOf(id.service, release);
     let pid: number;
     try {
       if (code === undefined) throw new Error(`release ${release} is gone`);
@@ -350,6 +360,10 @@ export class Supervisor {
 
   #showFiles(service: string, starting?: number): void {
     this.#attempt(`showing the files of ${service}`, () => updateSharedView(this.deployed.get(service), starting));
+  }
+
+  #releaseOf(service: string, release: number): StoredRelease | undefined {
+    return this.deployed.get(service)?.releases.find(({ number }) => number === release);
   }
 
   #viewOf({ service, number }: InstanceId): InstanceView | undefined {
@@ -374,6 +388,7 @@ export class Supervisor {
     const advice = effect.kind === "abort"
       ? this.#beforeRelease?.adviceAfterSuccess(service, effect.release)
       : undefined;
+    const tried = effect.kind === "abort" && this.#releaseOf(service, effect.release);
     try {
       if (!recordRolloutResult(effect, this.deployed, this.options.store)) return;
       const undone = this.deployed.failureOf(service);
@@ -388,6 +403,7 @@ export class Supervisor {
       return;
     }
     if (effect.kind !== "promote") this.#undone(service, effect, advice);
+    if (effect.kind === "abort" && tried) this.options.onAborted?.(service, tried, effect);
   }
 
   /**
@@ -440,6 +456,10 @@ export class Supervisor {
       const conflict = portConflictOf(id, status, upMs, this.core.instances()) ?? this.#listingConflictOf(id);
       const isOutOfMemory = this.#memory.hasEnded(status);
       this.apply(this.core.onExit(id, pid, { ...status, conflict, isOutOfMemory }, this.now()));
+      // The core keeps the slot, with the reason, only if the instance is to start again.
+      const view = this.#viewOf(id);
+      const release = view && this.#releaseOf(id.service, view.release);
+      if (release && view.reason !== undefined) this.options.onCrash?.(id, release, view.reason);
     });
     this.#forget(id.service);
     if (this.processes.size === 0) this.#onAllEnded?.();

@@ -5,6 +5,7 @@ import { NUCLEUS, writeJson } from "../../host/home/mod.ts";
 import { commandOf, jsonIfReadable, syncPath } from "../../host/sys/mod.ts";
 import { connectToAgent, startDetached, unlessTooOld, waitForAgent } from "../../service/agent_client/mod.ts";
 import { findingOfOlderLine, healthOf } from "../../service/findings/mod.ts";
+import { Journal } from "../../service/history/mod.ts";
 import { OLD_AGENT_MS_MAX } from "./health_rules.ts";
 import { agentPid, ANSWER_MS_MAX, type Condition, readCondition, untilHealthy } from "./node_health.ts";
 import { backUpState, isStateMigrated, restoreState } from "./state_backup.ts";
@@ -55,6 +56,8 @@ export async function upgradeNode(binary: string): Promise<void> {
     const outcome = isSwapped ? await revert(previous, binary) : "Nothing was changed";
     const reason = `${toCellError(error).message}\n${outcome}`;
     recordFailure({ sha256, reason });
+    const text = `the upgrade failed: ${reason.replaceAll("\n", "; ")}`;
+    new Journal(console.error).add([{ at: new Date(), kind: "upgrade", text }]);
     throw new CellError("ABORTED", reason, { cause: error });
   }
   recordFailure(null);

@@ -50,6 +50,8 @@ export interface FleetSubscriber {
    * changed.
    */
   onDesiredState?(service?: string): void;
+  /** Called when a node's status of a service changes. The fleet is within a step, so read the records later. */
+  onStatus?(service: string): void;
   /** Called when a site record is added or removed, or a new session begins. */
   onSites?(): void;
 }
@@ -342,6 +344,9 @@ export class FleetDriver {
       heldBack: host.heldBack(),
       isPublic,
       onRecord: (record) => {
+        if (record.body.kind === "holding") {
+          for (const subscriber of this.#subscribers) subscriber.onStatus?.(serviceOf(record));
+        }
         if (record.body.kind === "site") this.#tellSites();
         if (record.body.kind === "extension" && [PORT_CLAIMS.name, SITE_RULES.name].includes(record.body.type)) {
           this.#tellSites();

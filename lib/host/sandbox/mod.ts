@@ -52,6 +52,7 @@ export { planSandbox } from "./plan_sandbox.ts";
 export { renewResolverCopies, replacedFiles } from "./dns_resolver_files.ts";
 export {
   aliasFolderOf,
+  bootId,
   makeOwnFolder,
   removeSandbox,
   removeSandboxesBut,

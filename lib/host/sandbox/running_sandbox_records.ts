@@ -110,7 +110,7 @@ function discard(path: string): void {
 }
 
 /** Returns the id of the current boot; undefined if the kernel provides none. */
-function bootId(): string | undefined {
+export function bootId(): string | undefined {
   return textIfReadable("/proc/sys/kernel/random/boot_id")?.trim();
 }
 

@@ -20,7 +20,9 @@ export async function askHistory(
 ): Promise<Timeline> {
   const answering = new Set([...answeringMembers(members), ...members.filter(({ isSelf }) => isSelf)]);
   const answers = await askNodes([...answering], (agent) => agent.history(query), ANSWER_MS_MAX, connect);
-  const merged = mergeHistories(answers.map(({ member, value }) => ({ node: member.name, entries: value ?? [] })));
+  const merged = mergeHistories(
+    answers.flatMap(({ member, value }) => value ? { node: member.name, entries: value } : []),
+  );
   const away = members.filter((member) => !answering.has(member)).map(({ name, state }) => (
     { node: name, reason: state === "left" ? "it was shut down, or has left" : `it is ${NOT_REACHABLE}` }
   ));

@@ -1,11 +1,11 @@
 import { appendFileSync, readFileSync, statSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
-import { shortened, toCellError, tolerating } from "../../base/mod.ts";
-import { home } from "../../host/home/mod.ts";
+import { HOUR, shortened, toCellError, tolerating } from "../../base/mod.ts";
+import { logsDirectory } from "../../host/home/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
-import type { HistoryEntry } from "../agent_api/mod.ts";
-import { byTime } from "./entry.ts";
+import type { HistoryEntry, HistoryQuery } from "../agent_api/mod.ts";
+import { byTime, selectEntries } from "./entry.ts";
 import { AGE_MS_MAX, foldEntries, SHARE_BYTES_MAX, trimEntries } from "./retention.ts";
 
 const FORMAT = 1;
@@ -20,17 +20,25 @@ const UNWRITTEN_MAX = 500;
 export class Journal {
   #unwritten: HistoryEntry[] = [];
   #isFailing = false;
+  #remembered: { readonly stamp: string; readonly entries: HistoryEntry[] } | undefined;
 
-  constructor(
-    private readonly log: (line: string) => void,
-    private readonly path: string = join(home(), "history.jsonl"),
-  ) {}
+  constructor(private readonly log: (line: string) => void) {}
 
   /** The entries of the last 90 days, oldest first. Throws if the file is unreadable. */
   read(nowMs: number = Date.now()): HistoryEntry[] {
-    const stored = tolerating(["ENOENT"], () => readFileSync(this.path, "utf8")) ?? "";
+    const stored = tolerating(["ENOENT"], () => readFileSync(journalFile(), "utf8")) ?? "";
     const lines = (stored + textOf(this.#unwritten)).split("\n").flatMap((line) => parseLine(line) ?? []);
     return foldEntries(lines).filter(({ at, lastAt = at }) => nowMs - lastAt.getTime() <= AGE_MS_MAX).sort(byTime);
+  }
+
+  /** Like `read`, for a query. Remembers an answer with `entriesMax`, because a dashboard repeats its question. */
+  select(query: HistoryQuery): HistoryEntry[] {
+    const { size, mtimeMs } = statSync(journalFile(), { throwIfNoEntry: false }) ?? {};
+    const stamp = JSON.stringify([query, size, mtimeMs, this.#unwritten.length, Math.floor(Date.now() / HOUR)]);
+    if (this.#remembered?.stamp === stamp) return this.#remembered.entries;
+    const entries = selectEntries(this.read(), query);
+    if (query.entriesMax !== undefined) this.#remembered = { stamp, entries };
+    return entries;
   }
 
   /** Appends entries, and any that an earlier call could not write. Never throws, and never waits for a sync. */
@@ -38,9 +46,9 @@ export class Journal {
     this.#unwritten.push(...entries);
     if (this.#unwritten.length === 0) return;
     try {
-      appendFileSync(this.path, textOf(this.#unwritten), { mode: 0o600 });
+      appendFileSync(journalFile(), textOf(this.#unwritten), { mode: 0o600 });
       this.#unwritten = [];
-      if (statSync(this.path).size > FILE_BYTES_MAX) replaceFile(this.path, textOf(trimEntries(this.read())));
+      if (statSync(journalFile()).size > FILE_BYTES_MAX) replaceFile(journalFile(), textOf(trimEntries(this.read())));
       else this.#sync().catch((error: unknown) => this.#report(error));
       this.#isFailing = false;
     } catch (error) {
@@ -51,7 +59,7 @@ export class Journal {
   }
 
   async #sync(): Promise<void> {
-    await using file = await open(this.path, "r+");
+    await using file = await open(journalFile(), "r+");
     await file.datasync();
   }
 
@@ -59,6 +67,10 @@ export class Journal {
     if (!this.#isFailing) this.log(`warn: writing the history: ${toCellError(error).message}`);
     this.#isFailing = true;
   }
+}
+
+function journalFile(): string {
+  return join(logsDirectory(), "history.jsonl");
 }
 
 /** Each line begins with its newline, which ends a line that a power cut has left incomplete. */

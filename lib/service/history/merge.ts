@@ -19,13 +19,14 @@ export interface NodeHistory {
 
 type Report = HistoryEntry & { readonly witness: string };
 
-/** Merges the nodes' entries, oldest first. Two entries of one node are always two events. */
+/** Merges the nodes' entries, oldest first. A node that did or saw a thing twice has met two events. */
 export function mergeHistories(histories: readonly NodeHistory[]): TimelineEntry[] {
   const reports = histories.flatMap(({ node, entries }) => entries.map((entry) => ({ ...entry, witness: node })));
   const events: Report[][] = [];
   const latest = new Map<string, Report[]>();
   for (const report of reports.sort(byTime)) {
-    const key = `${report.service} ${report.key}`;
+    // The opening and the closing of a finding have the same key.
+    const key = [report.service, report.key, report.kind === "finding-closed"].join();
     const event = report.key === undefined ? undefined : latest.get(key);
     if (event !== undefined && belongsTo(event, report)) event.push(report);
     else {
@@ -33,11 +34,28 @@ export function mergeHistories(histories: readonly NodeHistory[]): TimelineEntry
       latest.set(key, events.at(-1)!);
     }
   }
-  return events.map(lineOf).sort(byTime);
+  return explainReturns(events.map(lineOf).sort(byTime), histories.map(({ node }) => node));
+}
+
+/** Tells a broken network from a power cut, for the `asked` nodes: those would have recorded their start. */
+function explainReturns(lines: readonly TimelineEntry[], asked: readonly string[]): TimelineEntry[] {
+  const lost = new Set<string>();
+  return lines.map((line) => {
+    const { kind, node = "", text } = line;
+    if (kind === "node-lost" && asked.includes(node)) lost.add(node);
+    if (kind === "node-started" || kind === "node-stopped") lost.delete(node);
+    if (kind !== "node-back" || !lost.delete(node)) return line;
+    return { ...line, text: `${text} and has recorded no restart: the network was cut, or a machine stalled` };
+  });
 }
 
 function belongsTo(event: readonly Report[], report: Report): boolean {
-  return byTime(report, event[0]!) <= SAME_EVENT_MS_MAX && event.every(({ witness }) => witness !== report.witness);
+  // A node that returns has started after it went away, and not before.
+  if (report.kind === "node-back" && event[0]!.at.getTime() < report.at.getTime() - (report.lengthMs ?? Infinity)) {
+    return false;
+  }
+  return byTime(report, event[0]!) <= SAME_EVENT_MS_MAX &&
+    !event.some(({ witness, isObserved }) => witness === report.witness && isObserved === report.isObserved);
 }
 
 /** Prefers the words of the node that took part. After a power cut, only the others know how long it was away. */
@@ -45,5 +63,6 @@ function lineOf(event: readonly Report[]): TimelineEntry {
   const best = event.find(({ isObserved }) => !isObserved) ?? event[0]!;
   const { key: _key, isObserved: _isObserved, witness: _witness, ...entry } = best;
   const lengthMs = [best, ...event].find((report) => report.lengthMs !== undefined)?.lengthMs;
-  return { ...entry, ...lengthMs !== undefined && { lengthMs }, seenBy: event.map(({ witness }) => witness).sort() };
+  const seenBy = [...new Set(event.map(({ witness }) => witness))].sort();
+  return { ...entry, ...lengthMs !== undefined && { lengthMs }, seenBy };
 }

@@ -10,27 +10,38 @@ export const SHARE_BYTES_MAX = 1 * MIB;
 /** The longest pause between two repeats of one entry. It exceeds the pauses of a crash loop. */
 const REPEAT_MS_MAX = 15 * MINUTE;
 
-const REPEATING: readonly string[] = ["crash", "finding-opened", "finding-closed"] satisfies HistoryKind[];
+const REPEATING: readonly string[] = ["crash", "finding-opened"] satisfies HistoryKind[];
 
 /**
- * Turns the lines of a journal into its entries. Repeats of a fault are counted, even if the numbers in their texts
- * differ. A line that equals an earlier one but for its author replaces that one.
+ * Turns the lines of a journal into its entries. Repeats of a fault are counted, even if the numbers and ids in their
+ * texts differ. A finding that soon opens again keeps only its last closing. A line that equals an earlier one but for
+ * its author replaces that one.
  */
 export function foldEntries(lines: readonly HistoryEntry[]): HistoryEntry[] {
-  const entries: HistoryEntry[] = [];
+  const entries = new Set<HistoryEntry>();
   const latest = new Map<string, HistoryEntry>();
+  const closings = new Map<string | undefined, HistoryEntry>();
   for (const line of lines) {
-    const { at, lastAt = at, repeats = 1, kind, node, service, release, key, text } = line;
-    const isRepeating = REPEATING.includes(kind);
-    const detail = isRepeating ? text.replace(/\d+/g, "") : `${at.getTime()} ${text}`;
-    const identity = [kind, node, service, release, key, detail].join("\n");
+    const { at, lastAt = at, repeats = 1, kind, key } = line;
+    const [entry, identity] = [{ ...line }, identityOf(line)];
     const first = latest.get(identity);
-    if (first === undefined || Math.abs(at.getTime() - (first.lastAt ?? first.at).getTime()) > REPEAT_MS_MAX) {
-      entries.push({ ...line });
-      latest.set(identity, entries.at(-1)!);
-    } else Object.assign(first, isRepeating ? { lastAt, repeats: (first.repeats ?? 1) + repeats } : line);
+    if (kind === "finding-closed") {
+      entries.add(entry);
+      closings.set(key, entry);
+    } else if (first === undefined || Math.abs(at.getTime() - (first.lastAt ?? first.at).getTime()) > REPEAT_MS_MAX) {
+      entries.add(entry);
+      latest.set(identity, entry);
+    } else {
+      Object.assign(first, REPEATING.includes(kind) ? { lastAt, repeats: (first.repeats ?? 1) + repeats } : line);
+      if (closings.has(key)) entries.delete(closings.get(key)!);
+    }
   }
-  return entries;
+  return [...entries];
+}
+
+function identityOf({ at, kind, node, service, release, key, isObserved, text }: HistoryEntry): string {
+  const detail = REPEATING.includes(kind) ? key ?? text.replace(/[\da-f]{4,}|\d+/gi, "0") : `${at.getTime()} ${text}`;
+  return [kind, node, service, release, isObserved, detail].join("\n");
 }
 
 /**

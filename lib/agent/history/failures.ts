@@ -1,0 +1,27 @@
+import { endingIn } from "../../base/mod.ts";
+import { formatInstanceId } from "../../host/home/mod.ts";
+import type { KnownEntry } from "../../service/history/mod.ts";
+import type { Failure, InstanceId } from "../core/mod.ts";
+import { explainExit } from "../crash_log/mod.ts";
+import type { StoredRelease } from "../state/mod.ts";
+import { undoneKey } from "./kept.ts";
+
+/** The entry for an instance that has just ended unasked. It quotes the error, because the log does not last 90 days. */
+export function crashEntry(id: InstanceId, release: StoredRelease, reason: string): KnownEntry {
+  const instance = formatInstanceId(id);
+  const text = `${instance} crashed: ${explainExit(instance, reason, endingIn(reason))}`;
+  return { at: new Date(), kind: "crash", service: id.service, release: numberOf(release), text };
+}
+
+/** The entry for a release that has just failed its trial on this node. */
+export function undoneEntry(service: string, tried: StoredRelease, { reason, instance }: Failure): KnownEntry {
+  const release = numberOf(tried);
+  const why = instance ? explainExit(formatInstanceId({ service, ...instance }), reason, instance.ending) : reason;
+  const text = `release ${release} failed and was undone: ${why}`;
+  return { at: new Date(), kind: "undone", service, release, text, ...tried.marks.kept && { key: undoneKey(release) } };
+}
+
+/** Users know a kept service's releases by the cluster's numbers. */
+function numberOf({ number, marks }: StoredRelease): number {
+  return marks.kept?.number ?? number;
+}

@@ -1,0 +1,33 @@
+import { expect, test } from "bun:test";
+import type { HolderState } from "../../service/agent_api/mod.ts";
+import { describeEntry } from "../../service/history/mod.ts";
+import { KeptChanges, type Viewpoint } from "./kept.ts";
+
+/** Plays states that are one second apart. */
+function play(states: Record<string, HolderState>[], given: Partial<Viewpoint> = {}): string[] {
+  const changes = new KeptChanges(0);
+  return states.flatMap((byNode, step) => {
+    const holders = Object.entries(byNode).map(([node, state]) => ({
+      node,
+      nodeId: node,
+      state,
+      wanted: Number(state !== "leaving"),
+    }));
+    const viewpoint = { selfId: "vps", nowMs: step * 1000, isInMinority: false, absenceOf: () => undefined, ...given };
+    return changes.see({ name: "web", undone: null, releases: [], holders }, viewpoint).map(describeEntry);
+  });
+}
+
+test("a replaced node makes a move, and scaling makes none", () => {
+  expect(play([{ ann: "up" }, { ann: "leaving", bob: "starting" }, { bob: "up" }])).toEqual([
+    "moved from ann to bob (took 1 s)",
+  ]);
+  expect(play([{ ann: "up" }, { ann: "up", bob: "up" }, { ann: "up" }, { ann: "up", cid: "up" }])).toEqual([]);
+});
+
+test("a failover counts from the loss, and a node that was cut off leaves it to the others", () => {
+  const states: Record<string, HolderState>[] = [{ ann: "up" }, { ann: "missing" }, { bob: "up" }];
+  const absenceOf: Viewpoint["absenceOf"] = () => ({ sinceMs: 500, isOrderly: false, isRecorded: true });
+  expect(play(states, { absenceOf })).toEqual(["failed over from ann to bob, because ann did not answer (took 1.5 s)"]);
+  expect(play(states, { absenceOf, isInMinority: true })).toEqual([]);
+});

@@ -1,0 +1,117 @@
+import type { KeptHolder, KeptRelease, KeptService } from "../../service/agent_api/mod.ts";
+import type { KnownEntry } from "../../service/history/mod.ts";
+import type { Absence } from "./members.ts";
+
+type Holder = Pick<KeptHolder, "node" | "nodeId" | "state" | "wanted">;
+type Release = Pick<KeptRelease, "number" | "id" | "package" | "createdAt" | "again">;
+
+/** The part of a `KeptService` that the history follows. */
+export interface KeptState extends Pick<KeptService, "name" | "undone"> {
+  readonly releases: readonly Release[];
+  readonly holders: readonly Holder[];
+}
+
+/** The circumstances in which a node looks at a service. */
+export interface Viewpoint {
+  readonly selfId: string;
+  readonly nowMs: number;
+  /** Whether the node reaches fewer than half of the nodes. */
+  readonly isInMinority: boolean;
+  absenceOf(nodeId: string): Absence | undefined;
+}
+
+/** The key of the entries about the creation of a release. */
+export function releaseKey(release: number): string {
+  return `release ${release}`;
+}
+
+/** The key of the entries about the failure of a release. */
+export function undoneKey(release: number): string {
+  return `undone ${release}`;
+}
+
+/** Turns the successive states of one kept service into entries. */
+export class KeptChanges {
+  #before: KeptState | undefined;
+  /** The nodes on which the service was up, and which no other node has replaced yet. */
+  #places: Holder[] = [];
+  /** The absences of these nodes. A node may be back before its successor is up. */
+  readonly #absences = new Map<string, Absence>();
+  #unsettledAtMs: number | undefined;
+  #wasCutOff = false;
+
+  /** Releases from before `startedAtMs` were the previous agent's to record. */
+  constructor(private readonly startedAtMs: number) {}
+
+  /** Returns the changes since the previous call. */
+  see(state: KeptState, viewpoint: Viewpoint): KnownEntry[] {
+    const entries = [...this.#releases(state), ...this.#undone(state, viewpoint), ...this.#moves(state, viewpoint)];
+    this.#before = state;
+    return entries.map((entry) => ({ isObserved: true, ...entry, service: state.name }));
+  }
+
+  #releases({ releases }: KeptState): KnownEntry[] {
+    return releases.flatMap(({ id, number: release, createdAt: at, again, package: sha256 }, index): KnownEntry[] => {
+      if (at.getTime() < this.startedAtMs || this.#before?.releases.some((known) => known.id === id)) return [];
+      const about = { at, release, key: releaseKey(release) };
+      if (sha256 === releases[index + 1]?.package) {
+        return [{ ...about, kind: "change", text: `release ${release} has other secrets or variables` }];
+      }
+      if (again === null) return [{ ...about, kind: "deploy", text: `release ${release} deployed` }];
+      return [{ ...about, kind: "rollback", text: `rolled back to release ${again} as release ${release}` }];
+    });
+  }
+
+  #undone({ undone }: KeptState, { nowMs }: Viewpoint): KnownEntry[] {
+    if (undone === null || this.#before === undefined || undone.release === this.#before.undone?.release) return [];
+    const { release, node, reason } = undone;
+    const text = `release ${release} failed and was undone: ${reason}`;
+    return [{ at: new Date(nowMs), kind: "undone", key: undoneKey(release), node, release, text }];
+  }
+
+  #moves({ holders }: KeptState, viewpoint: Viewpoint): KnownEntry[] {
+    const chosen = holders.filter(({ wanted }) => wanted > 0);
+    const up = chosen.filter(({ state }) => state === "up");
+    for (const { nodeId } of this.#places) {
+      const absence = viewpoint.absenceOf(nodeId);
+      if (absence !== undefined) this.#absences.set(nodeId, absence);
+    }
+    const arrived = without(up, this.#places);
+    const replaced = without(this.#places, chosen).slice(0, arrived.length);
+    this.#wasCutOff ||= viewpoint.isInMinority;
+    const entries = replaced.flatMap((from, index) => {
+      const to = arrived[index]!;
+      // A node that was cut off or replaced may learn of a move long afterwards.
+      const isOnTime = to.nodeId === viewpoint.selfId || (!this.#wasCutOff && from.nodeId !== viewpoint.selfId);
+      return isOnTime ? this.#move(from, to, viewpoint) : [];
+    });
+    const isSettled = up.length > 0 && up.length === chosen.length;
+    this.#places = isSettled ? up : [...without(this.#places, replaced), ...arrived];
+    this.#unsettledAtMs = isSettled ? undefined : this.#unsettledAtMs ?? viewpoint.nowMs;
+    if (isSettled) {
+      this.#absences.clear();
+      this.#wasCutOff = viewpoint.isInMinority;
+    }
+    return entries;
+  }
+
+  #move(from: Holder, to: Holder, { selfId, nowMs }: Viewpoint): KnownEntry {
+    const absence = this.#absences.get(from.nodeId);
+    const isFailover = absence?.isOrderly === false;
+    const cause = absence ? `, because ${from.node} ${isFailover ? "did not answer" : "was shut down"}` : "";
+    return {
+      at: new Date(nowMs),
+      kind: isFailover ? "failover" : "move",
+      key: `move ${from.node} ${to.node}`,
+      node: to.node,
+      text: `${isFailover ? "failed over" : "moved"} from ${from.node} to ${to.node}${cause}`,
+      lengthMs: nowMs - (absence?.sinceMs ?? this.#unsettledAtMs ?? nowMs),
+      isObserved: to.nodeId !== selfId,
+    };
+  }
+}
+
+function without(holders: readonly Holder[], others: readonly Holder[]): Holder[] {
+  const ids = new Set(others.map(({ nodeId }) => nodeId));
+  return holders.filter(({ nodeId }) => !ids.has(nodeId));
+}

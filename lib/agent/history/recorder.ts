@@ -1,0 +1,218 @@
+import { statSync } from "node:fs";
+import { answerWithin, MINUTE, MS, periodicYield, repeatAligned, SECOND, toCellError } from "../../base/mod.ts";
+import type { Fleet } from "../../cluster/fleet/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
+import { bootId } from "../../host/sandbox/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type {
+  Finding,
+  HistoryApi,
+  HistoryEntry,
+  HistoryQuery,
+  KeptService,
+  ReleaseAuthor,
+} from "../../service/agent_api/mod.ts";
+import { keptFindings } from "../../service/findings/mod.ts";
+import { type HistoryKind, Journal, type KnownEntry } from "../../service/history/mod.ts";
+import { type AgentStart, startEntries } from "./agent_runs.ts";
+import { findingChanges } from "./findings.ts";
+import { KeptChanges } from "./kept.ts";
+import { MemberChanges, nodeKey } from "./members.ts";
+import type { Change } from "./requests.ts";
+import { type HistoryState, lastLogAtMs, readState, writeState } from "./state_file.ts";
+
+/** Changes of members and records come in bursts, and are looked at together after this time. */
+const BURST_MS = 200 * MS;
+/** The interval of the checks for findings at rest. */
+const CHECK_MS = 1 * MINUTE;
+/** After a fault, the findings are checked this much later, when a quick recovery is over. */
+const RECHECK_MS = 10 * SECOND;
+/** A reader causes a check if the last one is older than this, and waits for it at most as long. */
+const FRESH_MS = 2 * SECOND;
+/** A command names the author right after its request. An older entry belongs to another command. */
+const ATTRIBUTION_MS_MAX = 1 * MINUTE;
+const AUTHORED: readonly string[] = ["deploy", "rollback", "secret"] satisfies HistoryKind[];
+
+/** The dependencies of `HistoryRecorder`. */
+export interface RecorderOptions extends Omit<AgentStart, "lastLogAtMs"> {
+  readonly cluster: Cluster;
+  readonly fleet: Fleet;
+  readonly version: string;
+  findings(): Promise<Finding[]>;
+  log(line: string): void;
+}
+
+/** Connects the sources of entries to the clock, the cluster and the journal, and answers `HistoryApi`. */
+export class HistoryRecorder implements HistoryApi {
+  readonly #journal: Journal;
+  readonly #startedAtMs = Date.now();
+  readonly #ended = new AbortController();
+  readonly #members = new MemberChanges();
+  readonly #kept = new Map<string, KeptChanges>();
+  /** The kept services whose records have changed since the last look. */
+  readonly #changed = new Set<string>();
+  #state: HistoryState | undefined;
+  #stored: HistoryState | undefined;
+  #lookTimer: Timer | undefined;
+  #checkTimer: Timer | undefined;
+  #checking: Promise<void> | undefined;
+  #checkedAtMs = -Infinity;
+  #lastError: string | undefined;
+
+  constructor(private readonly options: RecorderOptions) {
+    this.#journal = new Journal(options.log);
+  }
+
+  async history(query: HistoryQuery): Promise<HistoryEntry[]> {
+    await this.#attempt(() => this.#look());
+    if (performance.now() - this.#checkedAtMs > FRESH_MS) await answerWithin(this.#check(), FRESH_MS);
+    return this.#journal.select(query);
+  }
+
+  attributeRelease(service: string, release: number, author: ReleaseAuthor): Promise<void> {
+    return this.#attempt(() => {
+      const recent = this.#journal.select({ service, since: new Date(Date.now() - ATTRIBUTION_MS_MAX) });
+      const entry = recent.findLast((one) => one.release === release && !one.isObserved && AUTHORED.includes(one.kind));
+      if (entry !== undefined && entry.user === undefined) this.#journal.add([{ ...author, ...entry }]);
+    });
+  }
+
+  /** Records the agent's start, and begins to watch. */
+  begin(): void {
+    const { cluster, fleet, version, isResumed, hasWorkers } = this.options;
+    void this.#attempt(() => {
+      const before = readState();
+      const run = { version, binaryBytes: statSync(process.execPath).size, bootId: bootId() };
+      const start = { isResumed, hasWorkers, lastLogAtMs: lastLogAtMs(performance.timeOrigin) };
+      this.#journal.add(startEntries(cluster.name, before?.run, run, start, new Date()));
+      this.#store({ run, open: before?.open ?? [] });
+    });
+    const onService = (service?: string): void =>
+      this.#lookSoon(service === undefined ? fleet.view?.names() : [service]);
+    fleet.subscribe({ onDesiredState: onService, onStatus: onService });
+    repeatAligned(CHECK_MS, this.#ended.signal, () => void this.#check());
+    void this.#followMembers();
+  }
+
+  /** Stops watching. Records a shutdown, unless the workers go on under another agent. */
+  async end(isShutdown: boolean): Promise<void> {
+    this.#ended.abort();
+    const [state, node, at] = [this.#state, this.options.cluster.name, new Date()];
+    if (!isShutdown || state === undefined) return;
+    this.#journal.add([{ at, node, kind: "node-stopped", key: nodeKey("down", node), text: "shut down in order" }]);
+    await this.#attempt(() => this.#store({ ...state, run: { ...state.run, stoppedAtMs: at.getTime() } }));
+  }
+
+  /** Records a request. Only the releases of a kept service are the same on all nodes, and so have a key. */
+  recordChange({ key, ...change }: Change): void {
+    const { cluster, fleet } = this.options;
+    const isKept = fleet.plan(change.service) !== undefined;
+    this.#journal.add([{ at: new Date(), node: cluster.name, ...change, ...isKept && key && { key } }]);
+  }
+
+  /** Records a fault on this node. */
+  recordFault(entry: KnownEntry): void {
+    this.#journal.add([{ ...entry, node: this.options.cluster.name }]);
+    this.#checkSoon();
+  }
+
+  async #followMembers(): Promise<void> {
+    const [{ changed }, { signal }] = [this.options.cluster, this.#ended];
+    while (!signal.aborted) {
+      this.#lookSoon();
+      await changed.after(changed.count, signal);
+    }
+  }
+
+  #lookSoon(services: readonly string[] = []): void {
+    for (const service of services) this.#changed.add(service);
+    this.#lookTimer ??= setTimeout(() => {
+      this.#lookTimer = undefined;
+      void this.#attempt(() => this.#look());
+    }, BURST_MS).unref();
+  }
+
+  /** Records the changes of members and kept services. */
+  async #look(): Promise<void> {
+    if (this.#ended.signal.aborted) return;
+    const others = this.options.cluster.network?.remoteNodes.members() ?? [];
+    const ofMembers = this.#members.see(others, Date.now());
+    this.#journal.add(ofMembers);
+    if (ofMembers.length > 0) this.#checkSoon();
+    const names = new Set([...this.#changed, ...ofMembers.length > 0 ? this.#kept.keys() : []]);
+    this.#changed.clear();
+    await this.#lookAtKept(names);
+  }
+
+  /** Records the changes of some kept services, and returns their states; undefined while the records may be outdated. */
+  async #lookAtKept(names: Iterable<string>): Promise<KeptService[] | undefined> {
+    const services: KeptService[] = [];
+    const yieldIfDue = periodicYield();
+    for (const name of names) {
+      const { view } = this.options.fleet;
+      if (view === undefined || view.isListening) return undefined;
+      const plan = view.plan(name);
+      if (plan === undefined) {
+        this.#kept.delete(name);
+        continue;
+      }
+      const { service } = view.report(plan);
+      const changes = this.#kept.get(name) ?? new KeptChanges(this.#startedAtMs);
+      this.#kept.set(name, changes);
+      const absenceOf = this.#members.absenceOf.bind(this.#members);
+      const viewpoint = { selfId: view.self.id, isInMinority: view.isInMinority, nowMs: Date.now(), absenceOf };
+      this.#journal.add(changes.see(service, viewpoint));
+      services.push(service);
+      await yieldIfDue();
+    }
+    return services;
+  }
+
+  #checkSoon(): void {
+    this.#checkTimer ??= setTimeout(() => {
+      this.#checkTimer = undefined;
+      void this.#check();
+    }, RECHECK_MS).unref();
+  }
+
+  /** Checks the findings, or joins the check that runs. */
+  #check(): Promise<void> {
+    return this.#checking ??= outsideCalls(() => this.#attempt(() => this.#recordFindings())).finally(() => {
+      this.#checking = undefined;
+      this.#checkedAtMs = performance.now();
+    });
+  }
+
+  async #recordFindings(): Promise<void> {
+    const { cluster, fleet, findings } = this.options;
+    if (this.#ended.signal.aborted) return;
+    const own = (await findings()).map((finding) => ({ ...finding, node: cluster.name }));
+    await this.#look();
+    const kept = await this.#lookAtKept(fleet.view?.names() ?? []);
+    const [state, nowMs] = [this.#state, Date.now()];
+    if (state === undefined || kept === undefined || this.#ended.signal.aborted) return;
+    const keptBeforeMs = nowMs - this.#startedAtMs < CHECK_MS / 2 ? this.#startedAtMs : 0;
+    const { open, entries } = findingChanges(state.open, [...own, ...kept.flatMap(keptFindings)], nowMs, keptBeforeMs);
+    this.#journal.add(entries);
+    if (entries.length > 0) this.#checkSoon();
+    this.#store(entries.length > 0 ? { ...state, open } : state);
+  }
+
+  /** Writes the state, unless the file has it. */
+  #store(state: HistoryState): void {
+    this.#state = state;
+    if (this.#stored !== state) writeState(state);
+    this.#stored = state;
+  }
+
+  /** Runs `work`, and logs its error unless that is a repeat. */
+  async #attempt(work: () => unknown): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      const { message } = toCellError(error);
+      if (message !== this.#lastError) this.options.log(`warn: keeping the history: ${message}`);
+      this.#lastError = message;
+    }
+  }
+}

@@ -1,0 +1,81 @@
+import { nameList } from "../../base/mod.ts";
+import type { AgentMethods, DeployAnswer, KeepAnswer, SecretSetting } from "../../service/agent_api/mod.ts";
+import type { KnownEntry } from "../../service/history/mod.ts";
+import type { Handler } from "../../rpc/mod.ts";
+import { releaseKey } from "./kept.ts";
+
+/** An entry about a request, before it has its time and its node. */
+export type Change = Omit<KnownEntry, "at"> & { readonly service: string };
+
+type Describers = {
+  readonly [Method in keyof AgentMethods]?: (
+    answer: Awaited<ReturnType<AgentMethods[Method]>>,
+    ...args: Parameters<AgentMethods[Method]>
+  ) => Change[];
+};
+
+/** The methods that leave an entry when they succeed. */
+const DESCRIBERS: Describers = {
+  deploy: deployed,
+  deployCanary: deployed,
+  deployScaled: deployed,
+  keep: deployed,
+  install: (answers) => answers.flatMap(deployed),
+  rollback: rolledBack,
+  restoreAppMember: (answer, app, service) =>
+    answer ? rolledBack(answer) : [{ kind: "rollback", service, text: `ended by a rollback of ${app}` }],
+  setSecret: (answer, service, name, value) => secretsChanged(answer, service, [{ name, value }]),
+  setSecrets: secretsChanged,
+  provideSecrets: (answers, _app, _made, receivers) =>
+    receivers.filter(({ lacks }) => lacks.length > 0).flatMap(({ service, lacks }) => {
+      const answer = answers.find((one) => one.service === service) ?? null;
+      return secretsChanged(answer, service, lacks.map((name) => ({ name, value: "" })));
+    }),
+  scale: (_, service, replicas) => changed(service, `scaled to ${replicas}`),
+  stop: (_, service) => changed(service, "stopped on request"),
+  restart: (_, service) => changed(service, "restarted on request"),
+  remove: (_, service, species) => changed(service, species === undefined ? "removed" : `species ${species} removed`),
+  move: (_, service) => changed(service, "a move was requested"),
+  takeOverData: (_, service) => changed(service, "its data was taken over on request"),
+};
+
+/** Returns one object with the methods of `handlers`, which passes each change to `record`, whatever its client. */
+export function recordingRequests(handlers: Record<string, Handler>, record: (change: Change) => void): object {
+  return Object.fromEntries(
+    Object.entries(handlers).map(([method, { fn, self }]) => {
+      const describe = DESCRIBERS[method as keyof AgentMethods];
+      if (describe === undefined) return [method, fn.bind(self)];
+      return [method, async (...args: unknown[]): Promise<unknown> => {
+        const answer: unknown = await Reflect.apply(fn, self, args);
+        for (const change of Reflect.apply(describe, undefined, [answer, ...args])) record(change);
+        return answer;
+      }];
+    }),
+  );
+}
+
+function deployed(answer: DeployAnswer): Change[] {
+  return released("deploy", answer, `release ${answer.release} deployed`);
+}
+
+function rolledBack(answer: KeepAnswer): Change[] {
+  const earlier = answer.again === null ? "" : ` to release ${answer.again}`;
+  return released("rollback", answer, `rolled back${earlier} as release ${answer.release}`);
+}
+
+function released(kind: Change["kind"], { service, release, action }: DeployAnswer, text: string): Change[] {
+  if (action === "unchanged") return [];
+  if (action === "configured") return [{ kind, service, release, text: `settings of release ${release} changed` }];
+  return [{ kind, service, release, text, key: releaseKey(release) }];
+}
+
+function secretsChanged(answer: KeepAnswer | null, service: string, secrets: readonly SecretSetting[]): Change[] {
+  const text = [...Map.groupBy(secrets, ({ value }) => value === null ? "removed" : "set")]
+    .map(([verb, group]) => `${nameList(group.map(({ name }) => name))} ${verb}`).join(", ");
+  if (answer === null) return [{ kind: "secret", service, text }];
+  return released("secret", answer, `${text} in release ${answer.release}`);
+}
+
+function changed(service: string, text: string): Change[] {
+  return [{ kind: "change", service, text }];
+}

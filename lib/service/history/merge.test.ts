@@ -1,0 +1,41 @@
+import { expect, test } from "bun:test";
+import { SECOND } from "../../base/mod.ts";
+import type { KnownEntry } from "./entry.ts";
+import { mergeHistories } from "./merge.ts";
+
+function seen(kind: "node-lost" | "node-back", seconds: number): KnownEntry {
+  return { at: new Date(seconds * SECOND), kind, key: kind, node: "bob", text: kind, isObserved: true };
+}
+
+test("an event that several nodes saw is one line, and its repeat another", () => {
+  const lines = mergeHistories([
+    { node: "vps", entries: [seen("node-lost", 1), seen("node-lost", 20), seen("node-lost", 500)] },
+    { node: "ann", entries: [seen("node-lost", 2), seen("node-lost", 19), seen("node-lost", 900)] },
+  ]);
+  expect(lines.map(({ at, seenBy }) => `${at.getTime() / SECOND} ${seenBy}`)).toEqual([
+    "1 ann,vps",
+    "19 ann,vps",
+    "500 vps",
+    "900 ann",
+  ]);
+});
+
+test("a return has the node's own cause, and none if that node was not asked", () => {
+  const vps = { node: "vps", entries: [seen("node-lost", 1), { ...seen("node-back", 9), lengthMs: 8 * SECOND }] };
+  const started = { ...seen("node-back", 10), kind: "node-started", text: "a power cut", isObserved: false };
+  expect(mergeHistories([vps, { node: "bob", entries: [started] }])).toMatchObject([{}, {
+    text: "a power cut",
+    lengthMs: 8 * SECOND,
+  }]);
+  expect(mergeHistories([vps, { node: "bob", entries: [] }])[1]?.text).toContain("the network was cut");
+  expect(mergeHistories([vps])[1]?.text).toBe("node-back");
+});
+
+test("a return is not taken for the start before the loss", () => {
+  const bob = { node: "bob", entries: [{ ...seen("node-back", 0), kind: "node-started", isObserved: false }] };
+  const lines = mergeHistories([bob, {
+    node: "vps",
+    entries: [seen("node-lost", 5), { ...seen("node-back", 9), lengthMs: 4 * SECOND }],
+  }]);
+  expect(lines.map(({ kind }) => kind)).toEqual(["node-started", "node-lost", "node-back"]);
+});
