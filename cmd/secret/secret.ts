@@ -17,7 +17,7 @@ import { assertOwnName, claimWaitingSecrets } from "./own_name.ts";
 import { readSecret, readSecretsFiles, withoutErasures } from "./read_secret_value.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 import type { SettleOptions } from "../../lib/deploy/model/mod.ts";
-import { meansCluster, requireReleases, tooOldFor } from "../../lib/deploy/rollout/mod.ts";
+import { attribute, meansCluster, requireReleases, tooOldFor } from "../../lib/deploy/rollout/mod.ts";
 import { showRelease } from "../deploy_output/show_release.ts";
 import type { PrintOptions } from "../deploy_output/print_event.ts";
 
@@ -173,6 +173,7 @@ async function change(
     throw tooOldFor((await agent.status()).node, secrets.length > 1 ? "several secrets" : "another node");
   }
   const answer = await (isOld ? agent.setSecret(service, name, value) : agent.setSecrets(service, secrets));
+  await attribute(agent, answer);
   const names = nameList(secrets.map((secret) => secret.name));
   const what = `${names} ${secrets.length === 1 ? "is" : "are"} ${value === null ? "removed" : "set"}`;
   if (answer === null) {

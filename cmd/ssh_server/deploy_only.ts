@@ -33,7 +33,7 @@ const QUERIES: readonly AgentMethod[] = [
 // deno-fmt-ignore
 const CHANGES = [
   "previewDeploy", "previewKeep", "previewRollback", "deploy", "deployCanary", "deployScaled", "keep", "rollback",
-  "remove", "setSecrets", "setWaitingApp", "retainSecrets",
+  "remove", "setSecrets", "setWaitingApp", "attributeRelease", "retainSecrets",
 ] as const satisfies readonly AgentMethod[];
 
 /**

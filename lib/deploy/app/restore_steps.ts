@@ -2,7 +2,7 @@ import { toCellError } from "../../base/mod.ts";
 import type { AppMember } from "../../service/agent_api/mod.ts";
 import { droppedTableWarning } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
-import { followRollout, settleKept, settleSideRelease } from "../rollout/mod.ts";
+import { attribute, followRollout, settleKept, settleSideRelease } from "../rollout/mod.ts";
 import type { AppLock } from "./app_lock.ts";
 
 /** Runs `work` for all services concurrently, and waits for all of them. Returns the failure messages by service. */
@@ -49,6 +49,7 @@ async function restore(context: Context, { app, service, releaseBefore, isPendin
   const { agent } = context;
   const before = await agent.kept(service);
   const answer = await agent.restoreAppMember(app, service);
+  await attribute(agent, answer);
   // For an unfinished deploy, take the restored release's number from the agent's answer. `releaseBefore` may date from
   // before an earlier interrupted deploy, which this rollback does not undo.
   const release = !isPending ? releaseBefore : answer?.action === "swapping" ? answer.again : answer?.release;

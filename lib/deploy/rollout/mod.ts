@@ -4,6 +4,7 @@ export { followProgress, followRelease, othersBeside, progressText } from "./fol
 export { followRollout, settleKept, settleRelease, settleSideRelease } from "./follow_rollout.ts";
 export { meansCluster } from "./means_cluster.ts";
 export { requireReleases, settleOnNode, tooOldFor } from "./node_release.ts";
+export { attribute, authorOf } from "./release_author.ts";
 export { hasBackupKey, lateNodes, losesBackupKey, removeKept } from "./remove_kept.ts";
 export { beginRollback, type ReleaseHistory, releaseHistory } from "./roll_back_service.ts";
 export { callScalingRpc } from "./scaling_rpc.ts";

@@ -5,6 +5,7 @@ import { droppedTableWarning, knownParties, leftBackup, lossWarnings, rollbackWa
 import { type Context, report } from "../model/mod.ts";
 import { meansCluster } from "./means_cluster.ts";
 import { requireReleases } from "./node_release.ts";
+import { attribute } from "./release_author.ts";
 
 /** A service's releases, on one node or in the cluster. */
 export interface ReleaseHistory extends Pick<KeptService, "releases" | "release" | "isRollingOut" | "copies"> {
@@ -48,6 +49,7 @@ export async function beginRollback(
   // A rollback is an emergency, so it continues even if the preview fails.
   const preview = await agent.previewRollback(service, to).catch(() => undefined);
   const answer = await agent.rollback(service, to);
+  await attribute(agent, answer);
   if (preview === undefined) report(context, "no-preview", service, "the agent cannot say what this rollback removes");
   else answer.warnings.push(...lossWarnings(preview, roles.find(({ name }) => name === preview.role)));
   // Incompatible event types only cause warnings here, because a publisher and its handler have to be rolled back one

@@ -25,7 +25,7 @@ import {
   RolloutError,
 } from "../model/mod.ts";
 import { namingBreaks, sendPackage, sizeOf } from "../packages/mod.ts";
-import { nodesIn, settleRelease, settleStoreMembers } from "../rollout/mod.ts";
+import { attribute, authorOf, nodesIn, settleRelease, settleStoreMembers } from "../rollout/mod.ts";
 import { checkStage } from "../stage/mod.ts";
 import { assertKeyCanBeShown } from "./backup_key.ts";
 import { provideStore } from "./data_store.ts";
@@ -132,11 +132,13 @@ export async function releaseInCluster(
       report(context, "store-unavailable", service, toCellError(error).message);
     });
   }
+  const author = await authorOf(release.source);
   const record = () => namingBreaks(context, service, () => agent.keep(request), ADVICE);
   const answer = {
     ...await withScalingWarnings(context, request, undefined, record),
     changes: mergedChanges(previews),
   };
+  await attribute(agent, answer, author);
   context.emit({ kind: "cluster-accepted", answer, request });
   if (options.keep === undefined && request.keep !== undefined && before !== null && before.keep !== request.keep) {
     const text = `${service}: keep goes from ${before.keep} to ${request.keep}, as cell.toml says`;

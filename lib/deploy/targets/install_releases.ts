@@ -3,6 +3,7 @@ import type { DeployAnswer, DeployPreview, InstallRequest } from "../../service/
 import { unlessTooOld } from "../../service/agent_client/mod.ts";
 import { reportChanges } from "../consequences/mod.ts";
 import type { Context, ReleaseOptions } from "../model/mod.ts";
+import { attribute } from "../rollout/mod.ts";
 import { followAnswer, isLocalAgent, reportUp } from "./node_target.ts";
 
 /**
@@ -31,6 +32,7 @@ export async function installReleases(
   const previews = known ?? [];
   if (options.dryRun) return { previews };
   const answers = await agent.install(requests);
+  for (const answer of answers) await attribute(agent, answer);
   for (const [index, answer] of answers.entries()) {
     // Following the progress of an unchanged service would report an earlier release's failure.
     if (answer.action === "unchanged") continue;

@@ -17,7 +17,7 @@ import {
   TaskProgress,
 } from "../model/mod.ts";
 import { deployPackage, previewPackage, sendPackage } from "../packages/mod.ts";
-import { followRelease, othersBeside, takeoverText } from "../rollout/mod.ts";
+import { attribute, authorOf, followRelease, othersBeside, takeoverText } from "../rollout/mod.ts";
 import { settleRole } from "./role_hooks.ts";
 
 /** Whether the agent of the context runs on this machine, with this home. */
@@ -54,12 +54,14 @@ export async function releaseOnNode(
   options: ReleaseOptions,
 ): Promise<void> {
   const { mode, source, built, request, previews } = release;
+  const author = await authorOf(source);
   const answer = await withScalingWarnings(
     context,
     request,
     options.on,
     () => deployPackage(context, request, options),
   );
+  await attribute(context.agent, answer, author);
   const { service } = answer;
   const last = await followAnswer(context, answer, mode, options);
   const beside = last === undefined ? [] : await othersBeside(context.agent, answer);

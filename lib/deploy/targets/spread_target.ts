@@ -22,7 +22,7 @@ import {
   TaskProgress,
 } from "../model/mod.ts";
 import { deployPackage, previewPackage, sendPackage } from "../packages/mod.ts";
-import { progressText } from "../rollout/mod.ts";
+import { attribute, authorOf, progressText } from "../rollout/mod.ts";
 import { settleRole } from "./role_hooks.ts";
 import { assertAll, assertNoneSkipped } from "./spread_outcome.ts";
 import { placeShares } from "./spread_shares.ts";
@@ -82,9 +82,10 @@ export async function releaseSpread(
 async function deployShares(
   context: Context,
   { shares, previewed }: SpreadPlacement,
-  { built, request: whole }: Prepared,
+  { built, source, request: whole }: Prepared,
   options: ReleaseOptions,
 ): Promise<ShareOutcome[]> {
+  const author = await authorOf(source);
   const { service } = built;
   using progress = new TaskProgress(context);
   let done = 0;
@@ -101,6 +102,7 @@ async function deployShares(
       const deploy = () => deployPackage(there, request, options);
       // Report the scaling warnings of the first node only, since all nodes get the same scaling rules.
       const answer = await (share === shares[0] ? withScalingWarnings(there, request, name, deploy) : deploy());
+      await attribute(agent, answer, author);
       if (!previewed.includes(id)) {
         const text = `${name} has taken the release, and did not say what it changes`;
         report(context, "released-without-preview", service, text);

@@ -98,6 +98,7 @@ export class FakeCluster implements AsyncDisposable {
     });
     const methods: Partial<Record<keyof AgentClient, unknown>> = {
       members: none,
+      attributeRelease: none,
       services: none,
       sites: async () =>
         [...this.running].flatMap(([service, id]) => {

@@ -1,0 +1,50 @@
+/** Tells the history who made a release, and from which commit. Neither is in the package, whose hash they would change. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { SECOND } from "../../base/mod.ts";
+import { foldersAbove, sudoUser } from "../../host/file_trust/mod.ts";
+import { effectiveUserId, runChild } from "../../host/sys/mod.ts";
+import type { DeployAnswer, HistoryApi, ReleaseAuthor, SourceCommit } from "../../service/agent_api/mod.ts";
+import type { DeploySource } from "../model/mod.ts";
+
+const GIT_MS_MAX = 5 * SECOND;
+
+/** This process's user, and the commit of `source` if git can name one. */
+export async function authorOf(source?: DeploySource): Promise<ReleaseAuthor> {
+  const commit = typeof source === "string" ? await commitOf(source) : undefined;
+  return { user: userName(), ...commit && { commit } };
+}
+
+/** Names the author of a change that `agent` has just accepted. Never throws. */
+export async function attribute(
+  agent: Pick<HistoryApi, "attributeRelease">,
+  answer: DeployAnswer | null,
+  author: ReleaseAuthor = { user: userName() },
+): Promise<void> {
+  if (answer === null || answer.action === "unchanged") return;
+  // An older agent lacks the method. The release is under way in any case, and the next call reports a lost connection.
+  await agent.attributeRelease(answer.service, answer.release, author).catch(() => {});
+}
+
+function userName(): string {
+  const { SUDO_USER, USER, LOGNAME } = process.env;
+  return SUDO_USER || USER || LOGNAME || sudoUser(effectiveUserId());
+}
+
+async function commitOf(source: string): Promise<SourceCommit | undefined> {
+  const cwd = foldersAbove(source).find((folder) => existsSync(join(folder, ".git")));
+  if (cwd === undefined || Bun.which("git") === null) return undefined;
+  const git = async (...args: string[]): Promise<string | undefined> => {
+    const command = ["git", "--no-optional-locks", "-c", "core.fsmonitor=false", ...args];
+    // A git that cannot be started counts as one that fails: the release then has no commit.
+    const outcome = await runChild(command, { cwd, timeout: GIT_MS_MAX }).catch(() => undefined);
+    return outcome?.exitCode === 0 ? outcome.stdout : undefined;
+  };
+  const [head, changes] = await Promise.all([
+    git("log", "-1", "--no-show-signature", "--encoding=UTF-8", "--format=%H%n%s"),
+    git("status", "--porcelain"),
+  ]);
+  if (head === undefined || changes === undefined) return undefined;
+  const [hash = "", subject = ""] = head.split("\n");
+  return { hash, subject, isDirty: changes !== "" };
+}
