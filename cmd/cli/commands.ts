@@ -131,6 +131,15 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../observe/logs.ts"),
   },
   {
+    name: "history",
+    group: "Services",
+    usage: "history [SERVICE]",
+    summary: "show deploys, crashes and outages over time",
+    operands: ["discovered"],
+    remote: "server",
+    load: () => import("../observe/history.ts"),
+  },
+  {
     name: "scale",
     group: "Services",
     usage: "scale SERVICE COUNT",

@@ -9,7 +9,7 @@ import { assertServiceName } from "../../lib/host/home/mod.ts";
 
 const NAMED = "app:";
 /** The commands that run on the server and take an application. None of their options takes a path. */
-const COMMANDS: readonly string[] = ["stop", "restart", "rm", "logs", "ps"];
+const COMMANDS: readonly string[] = ["stop", "restart", "rm", "logs", "history", "ps"];
 
 /** Whether an operand means an application. A plain word names a service, and so does NODE/SERVICE. */
 export function isAppOperand(text: string): boolean {

@@ -15,6 +15,7 @@ export const GUIDES: { readonly [page: string]: readonly string[] } = {
     "ps",
     "top",
     "logs",
+    "history",
     "stop",
     "restart",
     "rm",

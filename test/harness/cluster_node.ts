@@ -131,7 +131,7 @@ export class ClusterNode extends CommandMachine {
    * What the agent says, asked from this process: a command for each poll would take the processor from what a test waits
    * for. Where no agent answers, a command asks, which waits for one that starts.
    */
-  async ask<T>(method: string, ...args: string[]): Promise<T> {
+  async ask<T>(method: string, ...args: (string | object)[]): Promise<T> {
     try {
       const client = createClient(await dialUnix(`${this.home}/run/nucleus.sock`), { schema: AGENT_SCHEMA });
       try {
@@ -141,7 +141,7 @@ export class ClusterNode extends CommandMachine {
       }
     } catch (error) {
       if (toCellError(error).code !== "UNAVAILABLE") throw error;
-      return this.call<T>("nucleus", method, ...args);
+      return this.call<T>("nucleus", method, ...args.map((arg) => typeof arg === "string" ? arg : JSON.stringify(arg)));
     }
   }
 

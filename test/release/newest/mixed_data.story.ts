@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import type { Timeline } from "../../../lib/service/history/mod.ts";
 import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster } from "../../harness/mod.ts";
 import { PATIENT_NODE } from "../previous/patient_node.ts";
@@ -33,6 +34,12 @@ test.skipIf(process.platform !== "linux" || whyNoReleasedBinary(NEWEST_RELEASE) 
     await untilInSync(voter, 2);
     await addItem(newer, "last");
     await expectItems(older, [...items, "last"]);
+
+    // The history has the deploy and the failover of a node that keeps none itself.
+    const { entries, unasked } = await newer.json<Timeline>(["history", "stock", "--json"]);
+    expect(unasked).toContainEqual({ node: "older", reason: "its version of Cell keeps no history" });
+    expect(entries.filter(({ kind }) => kind === "deploy")).toMatchObject([{ release: 1 }]);
+    expect(entries).toContainEqual(expect.objectContaining({ kind: "failover", node: "newer" }));
   },
   BUILD_MS_MAX,
 );
