@@ -31,11 +31,12 @@ test("a return has the node's own cause, and none if that node was not asked", (
   expect(mergeHistories([vps])[1]?.text).toBe("node-back");
 });
 
-test("a return is not taken for the start before the loss", () => {
-  const bob = { node: "bob", entries: [{ ...seen("node-back", 0), kind: "node-started", isObserved: false }] };
-  const lines = mergeHistories([bob, {
-    node: "vps",
-    entries: [seen("node-lost", 5), { ...seen("node-back", 9), lengthMs: 4 * SECOND }],
-  }]);
-  expect(lines.map(({ kind }) => kind)).toEqual(["node-started", "node-lost", "node-back"]);
+test("a return is taken neither for an earlier start nor for a later one", () => {
+  const starts = [0, 20].map((seconds) => ({ ...seen("node-back", seconds), kind: "node-started", isObserved: false }));
+  const lines = mergeHistories([
+    { node: "bob", entries: starts },
+    { node: "vps", entries: [seen("node-lost", 5), seen("node-back", 9)] },
+    { node: "ann", entries: [seen("node-lost", 15), seen("node-back", 21)] },
+  ]);
+  expect(lines.map(({ kind }) => kind).join()).toBe("node-started,node-lost,node-back,node-lost,node-started");
 });

@@ -24,14 +24,19 @@ export function mergeHistories(histories: readonly NodeHistory[]): TimelineEntry
   const reports = histories.flatMap(({ node, entries }) => entries.map((entry) => ({ ...entry, witness: node })));
   const events: Report[][] = [];
   const latest = new Map<string, Report[]>();
+  const latestOfNode = new Map<string | undefined, Report[]>();
   for (const report of reports.sort(byTime)) {
     // The opening and the closing of a finding have the same key.
     const key = [report.service, report.key, report.kind === "finding-closed"].join();
+    const isOfNode = report.kind.startsWith("node-");
     const event = report.key === undefined ? undefined : latest.get(key);
-    if (event !== undefined && belongsTo(event, report)) event.push(report);
+    // A loss separates two starts, and a return two losses. Only a goodbye may be noticed after the next start.
+    const isOver = isOfNode && report.kind !== "node-stopped" && event !== latestOfNode.get(report.node);
+    if (event !== undefined && !isOver && belongsTo(event, report)) event.push(report);
     else {
       events.push([report]);
       latest.set(key, events.at(-1)!);
+      if (isOfNode) latestOfNode.set(report.node, events.at(-1)!);
     }
   }
   return explainReturns(events.map(lineOf).sort(byTime), histories.map(({ node }) => node));
@@ -50,10 +55,6 @@ function explainReturns(lines: readonly TimelineEntry[], asked: readonly string[
 }
 
 function belongsTo(event: readonly Report[], report: Report): boolean {
-  // A node that returns has started after it went away, and not before.
-  if (report.kind === "node-back" && event[0]!.at.getTime() < report.at.getTime() - (report.lengthMs ?? Infinity)) {
-    return false;
-  }
   return byTime(report, event[0]!) <= SAME_EVENT_MS_MAX &&
     !event.some(({ witness, isObserved }) => witness === report.witness && isObserved === report.isObserved);
 }
