@@ -87,7 +87,7 @@ async function measureBoth(sides: QuicSides, plan: Plan, chosen: "quic" | "tls")
   ];
 }
 
-/** The paths of `docs/internals/decisions/0113-near-nodes-call-over-tls.md`. */
+/** The paths of `docs/internals/benchmarks/network.md`. */
 export const BESIDE_TLS: readonly Case[] = [
   loopback,
   behindDelay("near-clean", 2, 0, "tls"),

@@ -37,7 +37,7 @@ export const UNKNOWN_PATH: PathRecord = { transport: "quic", tripsMs: [], lossAg
 /**
  * Returns `path` updated with one ping; `rttMs` is undefined if the ping was not answered. Consecutive unanswered pings
  * count as one loss, since an outage reveals little about a path's loss rate.
- * `docs/internals/decisions/0113-near-nodes-call-over-tls.md` has the measurements behind the rule.
+ * `docs/internals/decisions/0113-near-nodes-call-over-tls.md` has the reasons for the rule.
  */
 export function afterPing(path: PathRecord, rttMs: number | undefined): PathRecord {
   if (rttMs === undefined) return { ...path, isSilent: true };

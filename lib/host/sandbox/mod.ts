@@ -14,9 +14,9 @@
  * **Access to the home is an allowlist.** A sandbox gets only the few paths of the home that a worker needs, so a file
  * that a later version adds is hidden by default.
  *
- * **The agent does the tasks that the sandbox forbids**: it publishes the worker's lock and socket (decision 0084), and
- * watches its log (0085). Each sandbox has a record in `run/` (`running_sandbox_records.ts`), so a restarted agent can
- * find the worker behind its launcher.
+ * **The agent does the tasks that the sandbox forbids**: it publishes the worker's lock and socket, and watches its
+ * log. Each sandbox has a record in `run/` (`running_sandbox_records.ts`), so a restarted agent can find the worker
+ * behind its launcher.
  *
  * **A deploy's trial start** loads npm packages under the same settings, in a separate sandbox (`trial_sandbox.ts`).
  *

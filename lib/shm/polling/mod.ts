@@ -4,6 +4,6 @@
  *
  * **The way of waiting** determines the latency. `Poller` polls all connections of a process, and `SpinPolicy` decides
  * for each whether polling is worthwhile. `CoreSharing` yields to a peer on the same core, and migrates away from that
- * core. `docs/internals/decisions/0018-spinning-is-limited-by-credit.md` has the options and their measurements.
+ * core. `docs/internals/decisions/0018-spinning-is-limited-by-credit.md` has the alternatives.
  */
 export { Polled, Poller } from "./poller.ts";

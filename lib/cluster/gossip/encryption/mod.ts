@@ -30,7 +30,7 @@
  * nodes reject or suspect the victim. It cannot change the victim's signed records. The remedy is to revoke the hostile
  * member's certificate.
  *
- * `docs/internals/decisions/0023-gossip-uses-one-key.md` has the alternatives and their figures.
+ * `docs/internals/decisions/0023-gossip-uses-one-key.md` has the alternatives.
  *
  * **Invariants.** A process never accepts the same datagram twice, as far as it remembers. An unauthenticated datagram
  * changes nothing but a counter. Rejecting it costs one lookup if its key id is unknown, and otherwise one tag check.
