@@ -197,3 +197,10 @@ test.each([
   ['a "$B && c"', ["sh", "-c", 'a "$B && c"']],
   ["a || b", ["sh", "-c", "a || b"]],
 ])("the command of %s", (line, words) => expect(commandOf(withAssignedAddress(line))).toEqual(words));
+
+test("a password in a Procfile becomes a variable of the command", () => {
+  const text = imported({ Procfile: "web: serve --db-pw hidden 'a b'\nrelease: URL=pg://ann:hidden@db migrate" });
+  expect(text).toContain("exec serve --db-pw \\\"${COMMAND_SECRET_1?}\\\" 'a b'");
+  expect(text).toContain('secrets = ["COMMAND_SECRET_1"]');
+  expect(text).not.toContain("hidden");
+});

@@ -1,5 +1,6 @@
 /** Writes the secrets into a command. A shell's script reads them from variables, so that it does not interpret them. */
 import type { Context } from "./context.ts";
+import { hasMark, type Password, Passwords } from "./passwords.ts";
 import type { Secrets } from "./secrets.ts";
 import type { Service } from "./service.ts";
 
@@ -34,6 +35,27 @@ export function commandWithSecrets(
       return `{secret:${name}}`;
     })
   );
+}
+
+/**
+ * Rewrites the commands of a program without an image, so that a shell takes their passwords from variables. Returns
+ * the names of these secrets too.
+ */
+export function withPasswordVariables(
+  commands: readonly (readonly string[] | undefined)[],
+): { commands: (readonly string[] | undefined)[]; secrets: string[] } {
+  const passwords = new Passwords();
+  const nameOf = (password: Password): string => `COMMAND_SECRET_${passwords.all.indexOf(password) + 1}`;
+  const rewritten = commands.map((command) => {
+    const words = passwords.hideInWords("PASSWORD", command ?? [], "command");
+    if (!words.some(hasMark)) return command;
+    const quoted = words.map((word) => /^[\w./:=@\0-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+    const isScript = words.length === 3 && SHELL_CALL.test(words.slice(0, 2).join(" "));
+    const script = isScript ? words[2]! : `exec ${quoted.join(" ")}`;
+    const text = passwords.replace(script, (one, offset) => variableAfter(script.slice(0, offset), nameOf(one)));
+    return [...isScript ? words.slice(0, 2) : ["sh", "-c"], text];
+  });
+  return { commands: rewritten, secrets: passwords.all.map(nameOf) };
 }
 
 /** Quotes a variable for its place in a script. The `?` ends the script if the image's entrypoint has removed it. */

@@ -1,6 +1,7 @@
 import { dirname, relative, resolve } from "node:path";
 import type { ProjectFolder } from "../project_folder.ts";
 import { Entry, malformed, type Origin } from "./entry.ts";
+import type { Passwords } from "./passwords.ts";
 import { readYaml } from "./read_yaml.ts";
 import type { Variables } from "./variables.ts";
 
@@ -40,7 +41,7 @@ export class ComposeFiles {
   readonly names: Set<string> = new Set();
   #references = 0;
 
-  constructor(private readonly project: ProjectFolder) {}
+  constructor(private readonly project: ProjectFolder, private readonly passwords: Passwords) {}
 
   /** Returns the merged mapping. `origin.at` is the position that names the files. Throws INVALID_ARGUMENT. */
   load(files: readonly string[], origin: Origin): Entry {
@@ -72,6 +73,7 @@ export class ComposeFiles {
         file,
       ) => [...variables.readFile(this.project.text(file) ?? "", file)]),
     );
+    for (const [name, value] of own) this.passwords.addPrivate(name, value.text, value.at);
     return this.load(files, { at, folder, variables: variables.or((name) => own.get(name)?.text) });
   }
 

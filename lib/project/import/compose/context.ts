@@ -45,7 +45,7 @@ export function openContext(project: ProjectFolder, marker: string): Context {
   const variables = ofShell.or((name) => dotEnv.get(name)?.text).or(coolifyVariables(text, passwords))
     .or((name) => name === "COMPOSE_PROJECT_NAME" ? project.name : undefined);
 
-  const [files, chosen] = [new ComposeFiles(project), chosenFiles(project, marker, variables)];
+  const [files, chosen] = [new ComposeFiles(project, passwords), chosenFiles(project, marker, variables)];
   const root = files.load(chosen, { at: marker, folder: dirname(chosen[0]!), variables });
   notes.choices.push(`read ${[...files.names, ...dotEnv.size > 0 ? [".env"] : []].join(", ")}`);
   for (const other of project.list(".").filter((name) => /compose\b.*\.ya?ml$/.test(name) && !files.names.has(name))) {

@@ -11,13 +11,13 @@ export interface Build {
   /** A URL, or a folder relative to the project. */
   readonly context: string;
   /** The arguments of `docker build`. */
-  readonly options: readonly string[];
+  readonly options: string[];
   readonly dockerfile: Dockerfile;
 }
 
 /** Reads the `build` of a service, if it has one. */
 export function readBuild(
-  { project, notes, passwords, otherFiles }: Context,
+  { project, notes, otherFiles }: Context,
   name: string,
   service: Entry,
 ): Build | undefined {
@@ -41,11 +41,7 @@ export function readBuild(
 
   const args = [...build.get("args").fields()].map(([key, entry]) => {
     const value = entry.text() ?? entry.origin.variables.find(key);
-    const isSecret = value !== undefined && hasMark(passwords.hideValue(key, passwords.hideKnown(value), entry.at));
-    if (isSecret) {
-      notes.demand(entry.at, `${name}: the build argument ${key} is a secret. Export it in the shell that deploys`);
-    }
-    return value === undefined || isSecret ? `--build-arg=${key}` : `--build-arg=${key}=${value}`;
+    return value === undefined ? `--build-arg=${key}` : `--build-arg=${key}=${value}`;
   });
   const options = [
     ...named || inline ? ["-f", file] : [],
@@ -54,4 +50,23 @@ export function readBuild(
     context.replace(/^-/, "./-"),
   ];
   return { context, options, dockerfile: readDockerfile(text ?? "", target) };
+}
+
+/** Removes the values of the build arguments that have a password. Docker then takes them from the shell. */
+export function hideBuildArguments(
+  { notes, passwords }: Context,
+  name: string,
+  service: Entry,
+  build: Build | undefined,
+  otherWords: string,
+): void {
+  const options = build?.options ?? [];
+  for (const [key, { at }] of service.get("build").get("args").fields()) {
+    const option = `--build-arg=${key}`;
+    const index = options.findIndex((one) => one.startsWith(`${option}=`));
+    const value = options[index]?.slice(option.length + 1) ?? "";
+    if (!hasMark(passwords.hideValue(key, passwords.hideKnown(value, otherWords), at))) continue;
+    options[index] = option;
+    notes.demand(at, `${name}: the build argument ${key} is a secret. Export it in the shell that deploys`);
+  }
 }

@@ -2,6 +2,8 @@ import { tomlValue } from "../toml_text.ts";
 import type { Context } from "./context.ts";
 import { SITE_VARIABLE } from "./coolify.ts";
 import type { Mention } from "./host_names.ts";
+import { hasSecretShape } from "./password_signs.ts";
+import { hasMark, Passwords } from "./passwords.ts";
 import { isHttpPort } from "./servers.ts";
 import { folderOf, type Service } from "./service.ts";
 import { portNumber, portsOf } from "./short_syntax.ts";
@@ -39,6 +41,7 @@ export function chooseListener(
     QUEUE_WORKER.test(commands.get("command")?.join(" ") ?? "");
   const check = healthRequest(
     isUnchecked ? "" : entry.get("healthcheck").get("test").texts().join(" "),
+    context.passwords,
   );
   const tcpPorts = (key: string): number[] =>
     portsOf(entry.get(key)).filter(({ isUdp }) => !isUdp).map(({ port }) => port);
@@ -76,16 +79,20 @@ export function chooseListener(
   return listener;
 }
 
-/** The request of a health check's command. It has no `path` if Cell's plain GET might get another answer. */
-export function healthRequest(command: string): { port: number; path: string | undefined } | undefined {
-  const [found, written, path] =
+/** The request of a health check's command. It has no `path` if Cell's plain GET might get another answer, or if that has a password. */
+export function healthRequest(
+  command: string,
+  passwords: Passwords = new Passwords(),
+): { port: number; path: string | undefined } | undefined {
+  const [found, written, path = "/"] =
     /(?:http:\/\/|\b(?:curl|wget)\b[^:]{0,80}? )(?:localhost|127\.0\.0\.1|0\.0\.0\.0)(?::([^\s/"'`]*))?(\/[^\s"'`|;)\\]*)?/
       .exec(command) ?? [];
   const port = portNumber(written ?? "80");
   if (found === undefined || port === undefined) return undefined;
   const isPlain = !/\s(?:-[HuXd]|--header|--user|--post)|\0/.test(command) &&
-    !/\$|:\/\/|(?:token|key|secret|pass\w*)=/i.test(path ?? "");
-  return { port, path: isPlain ? path ?? "/" : undefined };
+    !/\$|:\/\//.test(path) && !hasSecretShape("URL", path) &&
+    !hasMark(passwords.hideWithin("PASSWORD", passwords.hideKnown(path), "healthcheck"));
+  return { port, path: isPlain ? path : undefined };
 }
 
 /** Finds the hints of Coolify, nginx-proxy and Traefik. */

@@ -14,5 +14,6 @@
  * **Turned down:** calling `docker compose config`. It needs Docker, and its output has neither line numbers nor the
  * names of the variables that held the passwords.
  */
+export { withPasswordVariables } from "./command_secrets.ts";
 export { COMPOSE } from "./compose_kind.ts";
 export { DOCKERFILE } from "./dockerfile_kind.ts";

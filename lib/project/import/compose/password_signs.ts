@@ -1,29 +1,62 @@
 /** The signs of a password: the name of its variable, its shape, and the text before it. */
 
 const SECRET_NAME =
-  /(?:PASSPHRASE|(?<!BY|COM|PROXY_)PASS|.PWD|PW|SECRET|TOKEN|KEY|KEY_BASE|SALT|PEPPER|CRED(?:ENTIAL)?|(?:PASS|ACCESS_|INVITE_)CODE|MNEMONIC|PSK|REDIS\w*_AUTH|(?:^|_)PIN)S?(?:_HASH|_BASE64|_?\d)?$|PASSW(?:OR)?[DT]|(?:^|_)(?:PASS|PWD?|SECRET|TOKEN|API_?KEY)_/i;
+  /(?:PASSPHRASE|(?<!BY|COM|PROXY_)PASS|.PWD|PW|SECRET|TOKEN|KEY|KEY_BASE|SALT|PEPPER|CRED(?:ENTIAL)?|(?:PASS|ACCESS_|INVITE_)CODE|MNEMONIC|PSWD?|KENNWORT|SENHA|CONTRASENA|(?:ERLANG|RELEASE)_COOKIE|PSK|REDIS\w*_AUTH|(?:^|_)PIN)S?(?:_HASH|_BASE64|_?\d)?$|PASSW(?:OR)?[DT]|(?:^|_)(?:PASS|PWD?|SECRET|TOKEN|API_?KEY)_/i;
 /** Matches the names of public values, and of settings about passwords. */
 const PLAIN_NAME =
   /^(?!.*(?:PASS|SECRET)).*(?:PUBLI(?:C|SHABLE)|(?:SITE|PUB)_?KEY|PREFIX)|_(?:FILE|PATH|DIR|D?ID|NAME|UR[LI]|TYPE|METHOD|POLICY|LENGTH|LIMIT|USERS|REALM|HEADER|ENDPOINT|ENCRYPTION|PROVIDER|SHA|VERSION|IMAGE|TAG)$/i;
 /** Matches the names of settings that often mix letters and digits. */
 const IDENTIFIER_NAME =
   /(?:HOST|USER|NAME|DB|DATABASE|BUCKET|REGION|MODEL|CHARSET|COLLATION|DRIVER|ENGINE|CLIENT|ALGORITHM|FORMAT|COLOR|VERSION|TAG)S?$/i;
-const PLAIN_WORD = /^(?:|true|false|yes|no|on|off|null|none|user_provided|[01])$/i;
-const PATH = /^(?:(?:file:\/\/)?(?:\/[a-z_.][a-z\d_.-]*){2,}|(?:\.\.?|~)\/[\w./-]+)$/;
+const PLAIN_WORD = /^(?:|true|false|yes|no|on|off|null|none|user_provided|[01]|0\.\d+)$/i;
+const PATH =
+  /^(?:(?:file:\/\/)?(?:\/[a-z_.][a-z\d_.-]*){2,}|(?:\.\.?|~)\/[\w./-]+|[\w./-]+\.(?:pem|key|crt|json|txt))$/;
 const AMOUNT = /^\d{1,6}[a-z]{0,3}$/i;
+/** Matches the last word in the name of a usual setting. */
+const SETTING_NAME =
+  /(?:^|[_.])(?:ENV|ENVIRONMENT|MODE|STAGE|LEVEL|LOG|DEBUG|TZ|(?:TIME)?ZONE|LANG|LANGUAGE|LOCALE|LC_ALL|ENCODING|CURRENCY|COUNTRY|DOMAIN|SERVER|ADDR|ADDRESS|IP|PORT|ORIGIN|PROTOCOL|SCHEM[AE]|SSLMODE|CONNECTION|ADAPTER|DIALECT|BACKEND|MAILER|STOR(?:AG)?E|DISK|QUEUE|CHANNEL|TOPIC|NAMESPACE|MODULE|APP|ROLE|PROFILE|ACTIVE|FEATURE|TARGET|PLATFORM|BRANCH|TITLE|DESCRIPTION|MESSAGE|GREETING|THEME|E?MAIL|FROM|SIZE|BYTE|MS|SECOND|TIMEOUT|INTERVAL|TTL|AGE|MAX|COUNT|[UG]ID|OPT|OPTION|ARG|FLAG|LOCATION|ROOT|HOME|FOLDER)S?$/i;
+/** Matches a URL, a host, a mail address, an IP address, a version, an amount with a unit, or a schedule. */
+const SETTING_SHAPE =
+  /^[\w+:]+:\/\/|^(?:[\w.+-]+@)?(?:[a-z\d-]+\.)+[a-z]{2,}$|^[a-z\d._-]+:\d{2,5}$|^v?\d+(?:[./]\d+)+$|^\d+(?:[kKmMgG]i?[bB]?|m?s|[hd])$|^[\d*/,-]+(?: [\d*/,-]+){4,5}$|^\/[a-z_-]+$|^localhost$/;
+/** Matches a value that only says where the password is, or that it is still missing. */
+const REFERENCE =
+  /^(?:os\.|process\.env|env[:.([]|ENV\[|\{|%[({]|![a-z]+$|[\w.]+\((?:$|\))|[[|>(]-?$|\*+$|replace(?:config|_?me| .*)?$)/i;
+/** Matches a value in quotes, or a word. */
+const VALUE = /((?<=")[^"\n]+|(?<=')[^'\n]+|(?:[^\s;&,"']|[;&,](?![\w ]+=)(?=[^\s;&"']))+)/.source;
+
+/** Each matches the text before a value, the value's name within that text, and the value. */
+export const NAMED_PLACES: readonly RegExp[] = [
+  // A line of YAML, INI or properties, whose value may have spaces.
+  /^([ \t]*(?:- )?([\w.-]+)(?:: +| += +))([^\s"'#](?:(?! +#| *$).)*)/gm,
+  /(<([\w.-]+)>\s*)([^<\s][^<\n]*)(?=\s*<\/)/g,
+  /(\b(?:key|name)=["']([\w.-]+)["'](?:>| value=["']))([^<"'\n]+)/g,
+  ...[
+    /(?<![\w.$/{-]|<\w+ )([\w.-]+)(?:=(?![=>])|["']?\]? +=>? +|["']?: +|["']:)/,
+    /\bdefine\( ?["'](\w+)["'], ?/,
+    /(?<!\S)--?(?!-|no-|skip-)([\w.-]+) +(?!-)/,
+    /^[ \t]*(?:ENV +)?(?!\w*(?:cgi|sgi|grpc)_pass)([\w.]+)[ \t]+(?=\S+$)/,
+  ].map(({ source }) => new RegExp(`(${source}["']?)${VALUE}`, "gm")),
+];
 
 /** Each matches the text before a password, and the password. */
 export const PASSWORD_PLACES: readonly RegExp[] = [
   /(:\/\/[^\s:/@]*:)([^\s/"]+|(?!\d+[/,])[^\s"@]+)(?=@)/g,
-  /(https?:\/\/)([\w-]+)(?=@)/g,
-  /(^\w+:)(\S+)(?=@tcp\()/g,
+  /(https?:\/\/)([\w-]+)(?=@(?![\w.]*sentry\.io))/g,
+  /((?<![\w.-])[\w.-]+:)(\S+)(?=@(?:tcp|unix)?\(|@\/)/g,
+  /((?<![^\s="'])(?!mailto:)[\w.-]+:(?!\/\/))([^\s"':]+)(?=@(?!sha256:)[\w.-]+[:/])/g,
+  /(\b(?:jdbc:oracle:\w+:|sqlplus )\w+\/)(\S+)(?=@)/g,
+  /([?&](?:key|auth|sig|signature)=)([^\s&"']+)/g,
+  /()(-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?-----END [A-Z ]*-----|\$(?:2[aby]|apr1|argon2\w*|[56])\$[\w./$=,+]{20,})/g,
   /(^neo4j\/)(.+)/g,
   ...[
     /(?:(?<!by)pass(?:word|wd|phrase)?|pwd|secret|token|(?:api|master|secret|account|encryption)[-_]?key)(?:=|": ?(?="))/i,
     /(?:\brequirepass|\bmasterauth|(?<!\S)--?(?!-|no-|skip-)[\w.-]{0,40}(?:pass|password|secret|token|(?:api|master|secret)-?key))[ =](?!-)/i,
-    /\b(?:password|identified by) (?=')|\bBearer |\bAuthorization: Basic /i,
+    /\b(?:password|identified (?:with \w+ )?by) (?=')|\bBearer (?=[\w.+/~-]{5})|\bAuthorization: Basic /i,
     /\b(?:mysql|mariadb)[\w-]* (?:.{0,200}? )?-p/,
     /\b(?:(?:redis|valkey|keydb)-cli\b.{0,200}? -a|mongo(?:sh|dump|restore)\b.{0,200}? -p|sqlcmd\b.{0,200}? -P) /,
+    /\b(?:(?:sshpass|docker login|cqlsh|cypher-shell|influx)\b.{0,200}? -p|mosquitto_[ps]ub\b.{0,200}? -P|ldap[a-z]+\b.{0,200}? -w) /,
+    /\b(?:rabbitmqctl (?:add_user|change_password) \S+|(?:ht|mosquitto_)passwd(?: -\w+)+(?: \S*[/.$]\S*)? [\w-]+) /,
+    /--[\w-]*(?:auth|login)[ =]["']?[\w.@-]+:(?!\/\/)|\becho ["']?\w+:(?=\S+ *\| *chpasswd)/,
     /\bcurl\b.{0,200}? (?:-u|--user) ["']?[^\s:]*:|\bmc (?:alias set|config host add)(?: \S+){3} /,
   ].map(({ source, flags }) => new RegExp(`((?:${source})["']?)((?<=")[^"]+|(?<=')[^']+|[^\\s;&"']+)`, `g${flags}`)),
 ];
@@ -31,6 +64,18 @@ export const PASSWORD_PLACES: readonly RegExp[] = [
 /** Whether a value is a keyword or a path. */
 export function isPlain(value: string): boolean {
   return PLAIN_WORD.test(value) || PATH.test(value);
+}
+
+/** Whether a value within a text is computed by a shell or by the program. */
+export function isReference(value: string, text: string): boolean {
+  if (hasKeyShape(value)) return false;
+  return REFERENCE.test(value) || /^\\?(?:\$[{(A-Z_\d]|`|$)/.test(value) || (value.startsWith("$") && /\s/.test(text));
+}
+
+/** Whether the name or the shape of a value shows that it is an ordinary setting. */
+export function isSetting(name: string, value: string): boolean {
+  return isPlain(value) || SETTING_SHAPE.test(value) ||
+    [PLAIN_NAME, IDENTIFIER_NAME, SETTING_NAME].some((names) => names.test(name));
 }
 
 /** Whether a variable's name says that it has a password, and its value does not contradict that. */
@@ -41,7 +86,7 @@ export function isNamedPassword(name: string, value: string | undefined): boolea
 }
 
 /** Whether a value is one word of letters with digits or symbols, and neither an amount, an address nor a list. */
-export function isMixedWord(name: string, value: string): boolean {
+function isMixedWord(name: string, value: string): boolean {
   if (PLAIN_NAME.test(name) || IDENTIFIER_NAME.test(name) || AMOUNT.test(value)) return false;
   return /^[^\s,:\0]{6,}$/.test(value) && /[a-z][\d!#$%^&*]|[\d!#$%^&*][a-z]/i.test(value) &&
     !/^[-/.~]|\.(?:[a-z]+|\d+)$|^[a-z\d./-]+\//.test(value);
@@ -49,9 +94,13 @@ export function isMixedWord(name: string, value: string): boolean {
 
 /** Whether a value is secret under any name: a login, a strong password, a key, a hash, or a webhook's URL. */
 export function hasSecretShape(name: string, value: string): boolean {
-  if (/PRIVATE KEY-|\$(?:2[aby]|apr1|argon2\w*)\$|^[sr]k[-_]\w/.test(value)) return true;
+  if (hasKeyShape(value)) return true;
   if ((PLAIN_NAME.test(name) && !/UR[LI]$/i.test(name)) || /sha256:|^ssh-|BEGIN CERT/.test(value)) return false;
   return (/AUTH$|LOGIN$/i.test(name) && /^[\w.@-]+:[^/]/.test(value)) ||
     (isMixedWord(name, value) && /[a-z]/.test(value) && /[A-Z]/.test(value)) ||
     (value.match(/[a-z\d]{24,}/gi) ?? []).some((part) => /\d\D+\d/.test(part));
+}
+
+function hasKeyShape(value: string): boolean {
+  return /PRIVATE KEY-|\$(?:2[aby]|apr1|argon2\w*|[56])\$|^[sr]k[-_]\w/.test(value);
 }

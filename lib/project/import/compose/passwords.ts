@@ -1,5 +1,13 @@
 import { orElse } from "../../../base/mod.ts";
-import { hasSecretShape, isMixedWord, isNamedPassword, isPlain, PASSWORD_PLACES } from "./password_signs.ts";
+import {
+  hasSecretShape,
+  isNamedPassword,
+  isPlain,
+  isReference,
+  isSetting,
+  NAMED_PLACES,
+  PASSWORD_PLACES,
+} from "./password_signs.ts";
 import type { Use } from "./variables.ts";
 
 /** Matches the mark that stands for a password in a text. No Compose file can contain its zero bytes. */
@@ -9,9 +17,20 @@ const FOREIGN_NAME = /SMTP|MAIL|LDAP|OAUTH|OIDC|STRIPE|GITHUB|GOOGLE|LICENSE/i;
 /** Matches the passwords that a file's author wrote as an example. */
 export const EXAMPLE_VALUE: RegExp = /^(?:test|example|change_?me|[a-z_]*password|your[-_].*)$/;
 /** Matches the passwords that may stand elsewhere with another meaning. */
-const COMMON_WORD = /^(?:.{0,5}|\d+|password|secret|example|default|production|development)$/i;
+const COMMON_WORD =
+  /^(?:.{0,5}|\d+000|password|secret|example|default|production|development|staging|enabled|disabled)$/is;
+/** A password of this length is also found within a longer word. */
+const DISTINCT_LENGTH_MIN = 10;
+/** Matches a word of a command that may be a key without a name. */
+const BARE_WORD = /(?<![^\s"'=>])\w[\w!#%^*+@-]{7,}={0,2}(?![^\s"'<,;])/g;
+/** Matches the names of the keys of tables and caches. */
+const LOOKUP_KEY =
+  /^keys?$|(?:sort|sorting|primary|foreign|partition|sharding|cache|routing|group|hot|new)[-_]?keys?$/i;
+const SOURCE_FILE = /\.(?:[cm]?[jt]s|py|rb|php|lua|exs)$/;
+const COMMENT = /(<!--[^]*?-->|(?<!\S)#[ a-z].*)/;
 /** The number of words before a password that can announce it. */
 const WORDS_BEFORE_MAX = 20;
+const NAME_LENGTH_MAX = 40;
 
 /** The demands on a random value. */
 export interface Form {
@@ -42,6 +61,8 @@ export class Passwords {
   readonly #byIdentity = new Map<string, Password>();
   readonly #userNames = new Set<string>();
   readonly #private = new Set<string>();
+  /** The private values that become passwords if a service has them. */
+  readonly #suspects = new Map<string, { readonly name: string; readonly at: string }>();
 
   /** The mark for a use of a variable, if that is a password. */
   ofUse({ name, value, isRequired, at }: Use): string | undefined {
@@ -55,14 +76,22 @@ export class Passwords {
 
   /** Records a password. */
   add(name: string, value: string | undefined, at: string, isForeign = FOREIGN_NAME.test(name)): Password {
-    return this.#intern(value === undefined ? name : `${isForeign}=${value}`, { name, value, at });
+    return this.#intern(value === undefined ? name : `${isForeign}=${value}`, {
+      name,
+      value,
+      at,
+      ...saltForm(name, value),
+    });
   }
 
-  /** Records a value of the shell or of an env file. These are rarely committed, so a weaker sign makes it a password. */
+  /** Records a value of the shell or of an env file. These are rarely committed, so only a clear setting stays plain. */
   addPrivate(name: string, value: string, at: string): void {
-    if (this.#isPassword(name, value) || isPlain(value)) return;
-    if (isMixedWord(name, value)) this.add(name, value, at);
-    else this.#private.add(value);
+    if (isPlain(value) || hasMark(value)) return;
+    // A connection string keeps its host, and loses only its password.
+    const isSuspect = this.#isPassword(name, value) ||
+      (!isSetting(name, value) && new Passwords().hideWithin(name, value, at) === value);
+    if (isSuspect) this.#suspects.set(value, { name, at });
+    this.#private.add(value);
   }
 
   /** Whether a text shows a value of `addPrivate`. */
@@ -89,19 +118,40 @@ export class Passwords {
   }
 
   /** Hides the passwords in a URL, a connection string or a script. `name` names those that are new. */
-  hideWithin(name: string, text: string, at: string): string {
+  hideWithin(name: string, text: string, at: string, isCode = false): string {
+    const isLiteral = (found: string): boolean => !hasMark(found) && !isReference(found, text) && !isPlain(found);
+    // In a program, a value without quotes is an expression.
+    const isText = (before: string): boolean => !isCode || /["']$/.test(before);
+    const hideNamed = (result: string, place: RegExp): string =>
+      result.replace(
+        place,
+        (all, before: string, key: string, found: string) =>
+          isText(before) && isLiteral(found) && this.#isInlinePassword(key, found)
+            ? before + this.add(name, found, at).mark
+            : all,
+      );
     return PASSWORD_PLACES.reduce(
       (result, place) =>
         result.replace(place, (all, before: string, found: string, index: number) => {
-          // A shell replaces `$NAME` itself.
-          const isOfShell = /^\\?(?:\$[{(A-Z_\d]|`|$)/.test(found) || (found.startsWith("$") && /\s/.test(text));
-          if (hasMark(found) || isOfShell || isPlain(found)) return all;
+          if (!isLiteral(found)) return all;
           const value = before.startsWith("://") ? orElse(() => decodeURIComponent(found), found) : found;
           const isForeign = /^@[\w-]+\.[a-z]/.test(result.slice(index + all.length));
           return before + this.add(name, value, at, isForeign).mark;
         }),
-      text,
+      NAMED_PLACES.reduce(hideNamed, text),
     );
+  }
+
+  /** Hides the passwords in a file. No program needs one in a comment, so that becomes no secret. */
+  hideInFile(name: string, text: string, at: string): string {
+    const ofComments = new Passwords();
+    return text.split(COMMENT).map((part, index) =>
+      index % 2 === 0
+        ? this.hideWithin(name, part, at, SOURCE_FILE.test(at))
+        : hasMark(part)
+        ? part
+        : ofComments.replace(ofComments.hideWithin(name, part, at), () => "...")
+    ).join("");
   }
 
   /** Hides the passwords in the words of a command, in which an option may announce the next word. */
@@ -111,21 +161,27 @@ export class Passwords {
       const start = PASSWORD_PLACES.flatMap((place) => [...(before + word).matchAll(place)])
         .filter((match) => match.index < before.length)
         .map((match) => match.index + match[1]!.length - before.length).find((offset) => offset >= 0);
+      const option = /^--?(?!-|no-|skip-)([\w.-]+)$/.exec(words[index - 1] ?? "")?.[1] ?? "";
+      if (this.#isInlinePassword(`--${option}`, word) && !word.startsWith("-") && !isReference(word, word)) {
+        return this.add(name, word, at).mark;
+      }
       return start === undefined || /\s/.test(word.slice(0, start))
-        ? this.hideWithin(name, word, at)
+        ? this.#hideInScript(name, word, at, option)
         : word.slice(0, start) + this.hideValue(name, word.slice(start), at);
     });
   }
 
   /** Hides the passwords that were found elsewhere, unless they occur in `otherWords`. */
   hideKnown(text: string, otherWords = ""): string {
-    return this.all.reduce(
-      (result, { value, mark }) =>
-        value === undefined || !result.includes(value) || COMMON_WORD.test(value) || otherWords.includes(value)
-          ? result
-          : result.replace(new RegExp(`(?<![A-Za-z\\d])${RegExp.escape(value)}(?![A-Za-z\\d])`, "g"), mark),
-      text,
-    );
+    const values = [...this.all.flatMap(({ value }) => value ?? []), ...this.#suspects.keys()]
+      .filter((value) => text.includes(value) && !COMMON_WORD.test(value) && !otherWords.includes(value));
+    // One password may be the start of another.
+    return values.sort((a, b) => b.length - a.length).reduce((result, value) => {
+      const place = value.length >= DISTINCT_LENGTH_MIN
+        ? value
+        : new RegExp(`(?<=^|[^A-Za-z\\d]|(?<!\\S)-\\w)${RegExp.escape(value)}(?![A-Za-z\\d])`, "g");
+      return result.replaceAll(place, () => this.#markOf(value));
+    }, text);
   }
 
   /** The passwords whose marks are in a text. */
@@ -136,6 +192,30 @@ export class Passwords {
   /** Replaces the marks in a text. */
   replace(text: string, by: (password: Password, offset: number) => string): string {
     return text.replace(MARK, (_, index, offset) => by(this.all[Number(index)]!, offset));
+  }
+
+  #markOf(value: string): string {
+    const known = this.all.find((one) => one.value === value);
+    if (known !== undefined) return known.mark;
+    const { name, at } = this.#suspects.get(value)!;
+    return this.add(name, value, at).mark;
+  }
+
+  /** Like `hideWithin`, and also hides each word with the shape of a key. `option` is the name before the text. */
+  #hideInScript(name: string, text: string, at: string, option = ""): string {
+    return this.hideWithin(name, text, at).replace(BARE_WORD, (word, index: number, all: string) => {
+      const key = /([\w.-]+)\W*$/.exec(all.slice(Math.max(0, index - NAME_LENGTH_MAX), index))?.[1] ?? option;
+      const label = `_${variableName(key)}`;
+      // A name such as `DateTime64` has only one group of digits.
+      const isKey = /\d[a-z]+\d|\d[!#%^*]|[!#%^*]\d/i.test(word) && !isSetting(label, word) &&
+        hasSecretShape(label, word);
+      return isKey ? this.add(name, word, at).mark : word;
+    });
+  }
+
+  #isInlinePassword(key: string, value: string): boolean {
+    // As a variable, PWD is the working folder.
+    return /^pwd$/i.test(key) || (!LOOKUP_KEY.test(key) && this.#isPassword(variableName(key), value));
   }
 
   #isPassword(name: string, value: string | undefined): boolean {
@@ -155,4 +235,15 @@ export class Passwords {
 /** Whether a password is hidden in a text. */
 export function hasMark(text: string): boolean {
   return text.includes("\0");
+}
+
+/** Writes an option or a key, such as `--db.passwordFile`, as the name of a variable. */
+function variableName(key: string): string {
+  return key.replace(/^-+/, "").replace(/[.-]|(?<=[a-z])(?=[A-Z])/g, "_");
+}
+
+/** A program chooses the salt of its own encryption, so any value of the same form will do. */
+function saltForm(name: string, value = ""): Pick<Password, "isRandom" | "cut"> {
+  const isSalt = name.includes("ENCRYPTION_SALT") && /^[\da-f]{16,64}$/.test(value);
+  return isSalt ? { isRandom: true, cut: { length: value.length, suffix: "" } } : {};
 }

@@ -3,6 +3,7 @@ import { posix } from "node:path";
 import { CellError, tolerating } from "../../../base/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
+import { hideBuildArguments } from "./docker_build.ts";
 import { EXAMPLE_VALUE, type Password } from "./passwords.ts";
 import { rewriteTexts, type Service, textsOf } from "./service.ts";
 
@@ -33,18 +34,24 @@ export function hidePasswords(context: Context, services: readonly Service[]): v
     for (const [key, words] of commands) {
       commands.set(key, passwords.hideInWords(`${name.toUpperCase()}_PASSWORD`, words, entry.get(key).at));
     }
+    // A health check may be the only place that shows a value to be a password.
+    const check = entry.get("healthcheck").get("test");
+    passwords.hideInWords(`${name.toUpperCase()}_PASSWORD`, check.texts(), check.at);
   }
 }
 
 /** Hides the passwords wherever else they stand, and names the private values that remain. */
-export function hideRepeatedPasswords({ passwords, notes, otherFiles }: Context, services: readonly Service[]): void {
+export function hideRepeatedPasswords(context: Context, services: readonly Service[]): void {
+  const { passwords, notes, otherFiles } = context;
   // `postgres` may be the password, the user, the database and the host at once.
   const otherWords = services.flatMap(({ key, image, env }) => [
     key,
     image,
     ...[...env].filter(([name]) => /(?:USER|NAME|DB|DATABASE)$/i.test(name)).map(([, { text }]) => text),
   ]).join(" ");
-  for (const [index, { path, text }] of otherFiles.entries()) {
+  for (const { name, entry, build } of services) hideBuildArguments(context, name, entry, build, otherWords);
+  const searched = otherFiles.map(({ path, text }) => ({ path, text: passwords.hideInFile("PASSWORD", text, path) }));
+  for (const [index, { path, text }] of searched.entries()) {
     otherFiles[index] = { path, text: passwords.hideKnown(text, otherWords) };
   }
   for (const service of services) {

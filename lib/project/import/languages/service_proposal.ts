@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { buildVariables } from "../../build/mod.ts";
 import { parseEnvironment } from "../../package/mod.ts";
+import { withPasswordVariables } from "../compose/mod.ts";
 import type { ProjectFolder } from "../project_folder.ts";
 import { type Proposal, type Setting, setting, type Todo } from "../proposal.ts";
 import { BUILD_FOLDER, type Command, type Recipe, when } from "./recipe.ts";
@@ -16,7 +17,8 @@ export interface Placement {
 /** Turns a recipe into the `cell.toml` of one service. Throws INVALID_ARGUMENT for a malformed `.env`. */
 export function serviceProposal(project: ProjectFolder, recipe: Recipe, placement: Placement): Proposal {
   const { name, folder } = placement;
-  const { title, build = [], command, beforeRelease, data = [], caches = [], env = {}, http } = recipe;
+  const { title, build = [], data = [], caches = [], env = {}, http } = recipe;
+  const { commands: [command, beforeRelease], secrets } = withPasswordVariables([recipe.command, recipe.beforeRelease]);
   const file = join(folder, "cell.toml");
   const envFile = [".env.production", ".env", ".env.local"].find((file) =>
     secretNames(project, recipe, file).length > 0
@@ -34,7 +36,12 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
     ...setting("cell", "files", recipe.files, "Packed even if git ignores them."),
     ...setting("cell", "exclude", recipe.exclude),
     ...setting("cell", "writable", [...data, ...caches], "Kept on the node. No later deploy changes these paths."),
-    ...setting("cell", "secrets", envFile && secretNames(project, recipe, envFile), `The variables of ${envFile}.`),
+    ...setting(
+      "cell",
+      "secrets",
+      [...envFile ? secretNames(project, recipe, envFile) : [], ...secrets],
+      envFile && `The variables of ${envFile}.`,
+    ),
     ...Object.entries(env).flatMap(([key, value]) => setting("cell.env", key, value)),
     ...when(http !== undefined, { table: "cell.http", comment: 'Not public until you add hosts = ["example.com"].' }),
     ...setting("cell.http", "static", http?.static),
@@ -51,6 +58,11 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
   const isUnignored = build.join().includes(BUILD_FOLDER) && !project.text(".gitignore")?.includes(BUILD_FOLDER);
   const todos = [
     ...recipe.todos ?? [],
+    ...when(secrets.length > 0, {
+      text: `${file} has a variable in place of each password of a command. Set them:`,
+      lines: secrets.map((secret) => `cell secret set ${name} ${secret} --new`),
+      isEssential: true,
+    }),
     ...when(envFile !== undefined, {
       text:
         `A deploy does not read ${envFile}. Check that its values suit the server, and set them with the deploy's --remote:`,

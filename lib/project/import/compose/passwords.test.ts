@@ -1,0 +1,70 @@
+import { expect, test } from "bun:test";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { eachInFolder } from "../../../base/testing/mod.ts";
+import { ProjectFolder } from "../project_folder.ts";
+import { COMPOSE } from "./mod.ts";
+import { Passwords } from "./passwords.ts";
+
+let folder: string;
+eachInFolder((path) => folder = path);
+
+/** The proposal for one service of an included file, as JSON. */
+function imported(service: object, env = ""): string {
+  writeFileSync(join(folder, "c.yml"), "include: [{ path: a.yml, env_file: a.env }]");
+  writeFileSync(join(folder, "a.yml"), JSON.stringify({ services: { a: { image: "a", ports: [80], ...service } } }));
+  writeFileSync(join(folder, "a.env"), env);
+  return JSON.stringify(COMPOSE.propose(new ProjectFolder(folder), "c.yml"));
+}
+
+test.each<[object, string]>([
+  [{ env_file: "a.env" }, "DOOR=hidden\nGATE=a hidden phrase\nLOCK=48151623"],
+  [{ command: "open -x$DOOR" }, "DOOR=hidden"],
+  [{ command: "open hidden" }, "UNUSED_PASSWORD=hidden"],
+  [{ command: "open --db.pw hiddena --signing-key=hiddenb --auth ann:hiddenc X7hidden9q" }, ""],
+  [{ environment: ["A=jdbc:oracle:thin:ann/hiddena@db", "B=ann:hiddenb@db:1/a", "C=http://a/?key=hiddenc"] }, ""],
+  [{ healthcheck: { test: "curl localhost/up/$DOOR" } }, "DOOR=hidden"],
+  [{ healthcheck: { test: "curl localhost/up?pw=hidden" } }, ""],
+  [{ healthcheck: { test: "redis-cli -a hidden ping" }, environment: ["DOOR=hidden"] }, ""],
+  [{ build: { args: ["A=hidden"] }, environment: ["PASSWORD=hidden"] }, ""],
+  [{ build: { dockerfile_inline: "FROM a\nENV DB_PW hidden" } }, ""],
+  [{ volumes: [{ target: "/a", content: "password: hidden" }] }, ""],
+])("no password is written or printed: %j", (service, env) => {
+  expect(imported(service, env)).not.toMatch(/hidden|48151623|\\u0000/);
+});
+
+test.each([
+  "db:\n  bindPw: a hidden phrase",
+  'secret_key = "a hidden"',
+  '{"dbPass":"hidden"}',
+  "<password>hidden</password>",
+  "<entry key='db.password'>hidden</entry>",
+  "define('DB_PASSWORD', 'hidden');",
+  "auth_pass hidden",
+  "Server=db;Pwd=a&hidden;User Id=ann",
+  "ann:$2a$11$hiddenhiddenhiddenhidden",
+  "-----BEGIN PRIVATE KEY-----\nhidden\n-----END PRIVATE KEY-----",
+  "rabbitmqctl add_user ann hidden",
+  "# password: hidden",
+])("a file loses its password: %j", (text) => {
+  expect(new Passwords().hideInFile("PASSWORD", text, "a")).not.toContain("hidden");
+});
+
+test.each([
+  'SECRET_KEY = os.getenv("SECRET_KEY")',
+  "password: ${PASSWORD}\nmax_tokens: 100\npasswordFile: a.txt",
+  "fastcgi_pass php:9000;",
+  "<entry key='db.driver'>DateTime64</entry>",
+  "sort_key: name\nkey: user_id\nserve --tls-key key.pem",
+  "openssl req -newkey rsa:2048\ncost_per_token: 0.001",
+  "redis://token:6379",
+])("a file keeps a setting: %j", (text) => expect(new Passwords().hideInFile("PASSWORD", text, "a")).toBe(text));
+
+test("the usual settings of an env file need no secret", () => {
+  const env = "TZ=Europe/Berlin\nLOG_LEVEL=warning\nAPP_NAME=My Shop\nAPI=https://example.com\nBACKUPS=0 3 * * *";
+  expect(imported({ env_file: "a.env" }, env)).not.toContain("secret set");
+});
+
+test("a salt is generated in its old length", () => {
+  expect(imported({ environment: [`ENCRYPTION_SALT=${"0f".repeat(16)}`] })).toContain("${ENCRYPTION_SALT_2:0:32}");
+});
