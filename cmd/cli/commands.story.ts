@@ -19,18 +19,25 @@ test("the help fits a screen of 80 by 24 and names every command; `help commands
   const all = await machine.cell(["help", "commands"]);
   expect(all).toMatchObject({ exit: 0, stderr: "" });
   expect(widthOf(all.stdout)).toBeLessThanOrEqual(80);
-  for (const { name, usage, summary, isEssential, isAlternative } of COMMANDS) {
+  for (const { name, usage, summary, isAlternative } of COMMANDS) {
     expect(all.stdout).toContain(`  ${usage} `);
     expect(all.stdout).toContain(summary);
-    if (isEssential) expect(help.stdout).toContain(summary);
-    else if (isAlternative) expect(help.stdout).not.toContain(name);
-    else expect(help.stdout, name).toMatch(new RegExp(`also: .*(?:,\\n.*)?\\b${name}\\b`));
+    expect(new RegExp(` ${name}\\b`).test(help.stdout), name).toBe(!isAlternative);
   }
   expect((await machine.cell(["help"])).stdout).toBe(help.stdout);
   const { stdout: environment } = await machine.cell(["help", "environment"]);
   for (const name of ["CELL_HOME", "CELL_TRANSPORT", "NO_COLOR"]) expect(environment).toContain(name);
   expect(widthOf(environment)).toBeLessThanOrEqual(80);
   expect((await machine.cell(["help", "exit-codes"])).stdout).toContain("4  deadline exceeded");
+});
+
+test("the help of deploy separates an application's options from those of a single service", async () => {
+  await using machine = new CommandMachine();
+  const groups = (await machine.cell(["deploy", "--help"])).stdout.split("\n\n");
+  const groupOf = (option: string): string | undefined => groups.find((text) => text.includes(`\n  ${option} `));
+  for (const option of ["--prune", "--dry-run", "--stage"]) expect(groupOf(option)).toStartWith("Options (an app");
+  expect(groupOf("--canary")).toStartWith("The release of a single service");
+  expect(groupOf("--keep")).toStartWith("How many instances");
 });
 
 /** Their help explains notations, or many options, and is a reference to scroll in. */

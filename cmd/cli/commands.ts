@@ -56,11 +56,6 @@ export interface CommandModule {
 export interface CommandEntry {
   readonly name: string;
   readonly group: "Services" | "Node" | "Cluster" | "Development" | "Roles";
-  /**
-   * Gives the command its own line in `cell --help`. Other commands are only named there; `cell help commands`
-   * describes all.
-   */
-  readonly isEssential?: true;
   /** Marks an alternative form of another command, which `cell --help` omits. */
   readonly isAlternative?: true;
   /** The command and its operands, as the help shows them. */
@@ -81,7 +76,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "run",
     group: "Services",
-    isEssential: true,
     usage: "run FILE|FOLDER",
     summary: "serve what a file exports, or run a script",
     operands: ["file"],
@@ -92,7 +86,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "call",
     group: "Services",
-    isEssential: true,
     usage: "call SERVICE METHOD [ARG...]",
     summary: "call a method",
     operands: ["service", "method", "argument"],
@@ -103,7 +96,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "deploy",
     group: "Services",
-    isEssential: true,
     usage: "deploy FILE|FOLDER",
     summary: "keep instances of a service running",
     operands: ["source"],
@@ -113,7 +105,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "ps",
     group: "Services",
-    isEssential: true,
     usage: "ps [SERVICE]",
     summary: "list instances: state, calls, latency, memory",
     operands: ["service"],
@@ -123,7 +114,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "logs",
     group: "Services",
-    isEssential: true,
     usage: "logs SERVICE",
     summary: "show what a service prints",
     operands: ["placed"],
@@ -260,7 +250,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "publish",
     group: "Services",
-    isEssential: true,
     usage: "publish EVENT [FIELD...]",
     summary: "publish an event to its handlers",
     operands: ["event", "word"],
@@ -280,7 +269,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "up",
     group: "Node",
-    isEssential: true,
     usage: "up",
     summary: "start the agent that keeps services running",
     operands: [],
@@ -401,7 +389,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "token",
     group: "Cluster",
-    isEssential: true,
     usage: "token create|ls|revoke",
     summary: "let other machines join this one",
     operands: ["token action", "token"],
@@ -411,7 +398,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "join",
     group: "Cluster",
-    isEssential: true,
     usage: "join TOKEN [HOST:PORT]",
     summary: "join this machine to a cluster",
     operands: ["word", "word"],
@@ -503,7 +489,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "dev",
     group: "Development",
-    isEssential: true,
     usage: "dev [FOLDER]",
     summary: "run an application, and restart what changes",
     operands: ["file"],
@@ -513,7 +498,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "describe",
     group: "Development",
-    isEssential: true,
     usage: "describe SERVICE|FILE",
     summary: "show methods, types and docs",
     operands: ["reference"],
@@ -523,7 +507,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "check",
     group: "Development",
-    isEssential: true,
     usage: "check FILE...",
     summary: "check types, and calls of services as they run",
     operands: ["file"],
@@ -553,7 +536,6 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "generate",
     group: "Development",
-    isEssential: true,
     usage: "generate SERVICE",
     summary: "write a client in Python, Go, Rust and more",
     operands: ["reference"],

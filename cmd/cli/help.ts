@@ -9,30 +9,33 @@ export const TOPICS = ["commands", "environment", "exit-codes", "guide"] as cons
 
 const USAGE_WIDTH = Math.max(...COMMANDS.map(({ usage }) => usage.length)) + 2;
 
-/** `cell --help`: one screen of 80 by 24, with a line for each command that a newcomer needs. */
+/** The commands that have their own line in `cell --help`, in the order in which a newcomer needs them. */
+const FIRST_COMMANDS = [
+  ...["new", "import", "dev", "setup", "deploy"],
+  ...["status", "logs", "history", "rollback", "secret", "data"],
+];
+
+const GROUP_WIDTH = Math.max(...GROUPS.map((group) => group.length)) + 2;
+
+/** `cell --help`: one screen of 80 by 24. Its first sentence also opens the README and `package.json`. */
 export function helpText(version: string, style: Style): string {
-  const groups = GROUPS.flatMap((group) => {
-    const entries = COMMANDS.filter((entry) => entry.group === group);
-    const others = entries.filter((entry) => !entry.isEssential && !entry.isAlternative).map(({ name }) => name);
-    const also = others.join(", ");
-    // A long list of command names is indented less, and is wrapped if it still does not fit the line.
-    const leftmost = HELP_WIDTH - "also: ".length - also.length;
-    const column = leftmost > group.length ? Math.min(USAGE_WIDTH + 2, leftmost) : group.length + 2;
-    const list = Bun.wrapAnsi(also, HELP_WIDTH - column - "also: ".length)
-      .replaceAll("\n", `\n${" ".repeat(column + "also: ".length)}`);
-    return [
-      `${style.bold(group)}${" ".repeat(column - group.length)}${style.dim("also:")} ${list}`,
-      ...entries.filter((entry) => entry.isEssential).map(commandLine),
-    ];
-  });
   return [
-    `${style.bold(`cell ${version}`)}: a TypeScript file is a service`,
-    ...groups,
-    style.bold("Examples"),
-    "  cell new hello && cell run hello/hello.ts",
-    "  cell up && cell deploy hello/hello.ts --instances 3 && cell ps",
+    style.bold("Cell runs your services on your own machines, from one board to a cluster."),
+    ...FIRST_COMMANDS.flatMap((name) => COMMANDS.filter((entry) => entry.name === name)).map(commandLine),
+    commandLine({ usage: "COMMAND --remote HOST", summary: "do it on that server, over ssh" }),
+    `${style.bold("Example:")} cell setup root@vps --public && cell deploy . --remote root@vps`,
+    style.bold(`Other commands of cell ${version}`),
+    ...GROUPS.flatMap(otherCommandLines),
     "More: `cell help commands`, `cell COMMAND --help`. The manual: `cell help guide`",
   ].join("\n");
+}
+
+/** The names of a group's commands that have no line of their own. */
+function otherCommandLines(group: CommandEntry["group"]): string[] {
+  const names = COMMANDS.filter((entry) => entry.group === group && !entry.isAlternative)
+    .map(({ name }) => name).filter((name) => !FIRST_COMMANDS.includes(name));
+  return Bun.wrapAnsi(names.join(", "), HELP_WIDTH - GROUP_WIDTH - 2).split("\n")
+    .map((line, index) => `  ${(index === 0 ? group : "").padEnd(GROUP_WIDTH)}${line}`);
 }
 
 /** `cell help commands`: every command with what it does. */
@@ -49,7 +52,7 @@ export function commandsText(commands: readonly CommandEntry[], style: Style): s
   ].join("\n");
 }
 
-function commandLine({ usage, summary }: CommandEntry): string {
+function commandLine({ usage, summary }: Pick<CommandEntry, "usage" | "summary">): string {
   return `  ${usage.padEnd(USAGE_WIDTH)}${summary}`;
 }
 

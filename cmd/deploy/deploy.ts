@@ -14,6 +14,14 @@ import { addReleaseOptions, assertKeepable, type DeployFlags } from "./deploy_op
 import { deploySource } from "./deploy_source.ts";
 
 const APP_OPTIONS = ["prune", "breaking", "force", "observe", "leave-data", "dry-run", "json"];
+const PLACEMENT_OPTIONS = ["instances", "min", "max", "idle", "on", "keep", "spread", "where", "replace-after"];
+
+/** The headings of the options in the help. */
+const HEADINGS = {
+  app: "Options (an application takes only these, and --remote HOST):",
+  release: "The release of a single service:",
+  placement: "How many instances of a single service run, and where:",
+};
 
 /** `cell deploy` */
 export function command(program: Program): AnyCommand {
@@ -22,7 +30,7 @@ export function command(program: Program): AnyCommand {
     description: "Pack a file or a folder, and keep it running as a service. " +
       "A service that is already deployed gets a new release, which takes over without losing a call, or is rolled back.",
     examples: [
-      ["cell deploy .", "all services of an application"],
+      ["cell deploy . --remote root@vps", "all services of an application, to a server over ssh"],
       ["cell deploy hello.ts -i 3", "returns when three answer"],
       ["cell deploy shop/ --min 0 --idle 5m", "a folder; sleeps when nobody calls"],
       ["cell deploy hello.ts --on pi-kitchen", "built here, runs there"],
@@ -35,13 +43,18 @@ export function command(program: Program): AnyCommand {
       "node (`cell help guide kept-services`). Passwords belong in `cell secret`.",
   })
     .argument("<path>")
+    .optionsGroup(HEADINGS.app)
+    .option("--prune", "remove the services that have left the application")
+    .option("--breaking", "allow changes that break only the application's callers")
     .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName);
   for (const role of roles) addRoleOptions(deploy, role, "hidden");
-  return addKeyOptions(addReleaseOptions(deploy), CELL_KEYS.cluster)
+  addKeyOptions(addReleaseOptions(deploy), CELL_KEYS.cluster)
     .option("--leave-data", "let --where move the service away from its files in data/")
-    .option("--breaking", "allow changes that break only the application's callers")
-    .addOption(new Option("--replicas <count>").argParser(parseReplicas).hideHelp())
-    .option("--prune", "remove the services that have left the application")
+    .addOption(new Option("--replicas <count>").argParser(parseReplicas).hideHelp());
+  for (const option of deploy.options.filter((one) => !APP_OPTIONS.includes(one.name()))) {
+    option.helpGroup(PLACEMENT_OPTIONS.includes(option.name()) ? HEADINGS.placement : HEADINGS.release);
+  }
+  return deploy
     .action(async (path: string, { name, ...given }: DeployFlags & { name?: string }) => {
       if (isAppFolder(path)) {
         assertAppOptions(deploy, APP_OPTIONS, "Write settings into a service's cell.toml, or deploy its folder alone");

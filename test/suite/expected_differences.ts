@@ -35,6 +35,10 @@ export const EXPECTED_DIFFERENCES: Readonly<Record<string, readonly Difference[]
     titles: ["ps and health begin with the error of a service whose port another program has"],
     reason: "Cell quotes the service's own error, and node:http of Bun 1.5 words it as Node does.",
   }, {
+    file: "cmd/cli/commands.test.ts",
+    titles: ["the help fits a screen of 80 by 24 and names every command; `help commands` says what each does"],
+    reason: "`cell --help` still names every command, but now describes those that bring a project to a server.",
+  }, {
     file: "cmd/guide/guide.test.ts",
     titles: ["the binary lists every page for users under a topic of its own"],
     reason: "The manual has new pages, and the test allows only those of its own commit.",
