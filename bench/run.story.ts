@@ -191,6 +191,12 @@ test("a measurement is the median of its rounds, with the quartiles of their rat
   expect(ratioQuartiles).toEqual([1.5, 46]);
 });
 
+test("the median of the rounds' ratios is reported and judged, and not the ratio of the medians", () => {
+  const about = { metric: "any", unit: "1/s", reference: "any", target: { ratioMin: 2 } };
+  const result = toResult("any", compare({ ours: [10, 30, 30], reference: [10, 10, 30] }, about));
+  expect(result).toMatchObject({ value: 30, referenceValue: 10, ratio: 1, met: false });
+});
+
 test("a target is met at its bound and missed beyond it, and every bound counts", () => {
   expect(met({ ratioMax: 1.5 }, 15, 10)).toBe(true);
   expect(met({ ratioMax: 1.5 }, 15.1, 10)).toBe(false);

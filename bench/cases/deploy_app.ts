@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { AgentHome, type Case, compare, interleave } from "../harness/mod.ts";
 
-const ROUNDS = { warmUps: 1, rounds: 3 };
+const ROUNDS = { warmUps: 1, rounds: 7 };
 const SERVICES = 10;
 const EDITED = 5;
 

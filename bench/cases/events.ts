@@ -15,7 +15,7 @@ import {
 } from "../harness/mod.ts";
 import type { EventFigures, EventRound } from "../load/event_load.ts";
 
-const ROUNDS = { warmUps: 1, rounds: 5 };
+const ROUNDS = { warmUps: 1, rounds: 7 };
 const FLOOD: EventRound = { inFlight: 64, durationMs: 1000, pauseMs: 0 };
 const SINGLY: EventRound = { inFlight: 1, durationMs: 500, pauseMs: 0 };
 const PACED: EventRound = { inFlight: 1, durationMs: 700, pauseMs: 5 };

@@ -13,7 +13,7 @@ import {
 } from "../harness/mod.ts";
 import { contextSwitchesSince, readCosts } from "./read_process_costs.ts";
 
-const ROUNDS = 3;
+const ROUNDS = 7;
 /** A process that has just started still compiles and collects. */
 const SETTLE_MS = 2 * SECOND;
 const WINDOW_MS = 5 * SECOND;

@@ -14,7 +14,7 @@ import {
 } from "../harness/mod.ts";
 
 const EXAMPLE = join(import.meta.dir, "../../examples/macros");
-const EXPAND_ROUNDS = { warmUps: 1, rounds: 5 };
+const EXPAND_ROUNDS = { warmUps: 1, rounds: 7 };
 const CHECK_ROUNDS = { warmUps: 3, rounds: 25 };
 const CHECK_SURPLUS_MS_MAX = 5;
 

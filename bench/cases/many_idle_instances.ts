@@ -20,7 +20,7 @@ const SETTLE_MS = 6 * SECOND;
 const EARLY_WINDOW_MS = 10 * SECOND;
 /** One heartbeat of each instance. */
 const ROUND_MS = 5 * SECOND;
-const ROUNDS = 3;
+const ROUNDS = 7;
 const MEGABYTE = 1e6;
 const INSTANCE_MB_MAX = 12;
 const INSTANCE_MB_GOAL = 7;

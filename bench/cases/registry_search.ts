@@ -8,7 +8,7 @@ import { type Case, type CaseContext, compare, interleave, type Measurement } fr
 
 const RELEASES = 20_000;
 const RELEASES_OF_A_SERVICE = 5;
-const ROUNDS = { warmUps: 1, rounds: 5 };
+const ROUNDS = { warmUps: 1, rounds: 7 };
 
 /** `cell registry search` on a machine that has no history yet, beside git's clone of the same mirror. */
 export const registrySearch: Case = {

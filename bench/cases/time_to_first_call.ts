@@ -10,7 +10,7 @@ import {
 } from "../harness/mod.ts";
 
 const CACHED = { warmUps: 2, rounds: 15 };
-const UNCACHED = { warmUps: 0, rounds: 3 };
+const UNCACHED = { warmUps: 0, rounds: 7 };
 const REFERENCE = "Moleculer broker in Node, first local call";
 
 /**

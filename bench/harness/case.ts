@@ -24,6 +24,8 @@ export interface Measurement {
   referenceValue: number;
   /** Without a target the figure only informs. */
   target?: Target;
+  /** The median of the rounds' ratios. A figure without rounds has none. */
+  ratio?: number;
   /** The lower and upper quartile of the rounds' ratios: how far the noise of the machine reaches. */
   ratioQuartiles?: readonly [number, number];
 }

@@ -39,14 +39,17 @@ export function interleave(
   return takeTurns(rounds, { ours, reference });
 }
 
-/** A comparison as a measurement: medians, and the quartiles of the rounds' ratios. */
+/**
+ * A comparison as a measurement. Its ratio is the median of the rounds' ratios. The ratio of the two medians would
+ * compare different rounds, between which the machine's speed may have changed.
+ */
 export function compare(
   { ours, reference }: Comparison,
   about: { metric: string; unit: string; reference: string; target?: Target },
 ): Measurement {
-  const ratios = ours.map((value, round) => value / reference[round]!);
-  const measurement: Measurement = { ...about, value: median(ours), referenceValue: median(reference) };
-  // A reference of zero (no CPU time at all) has no ratio.
-  if (ratios.every(Number.isFinite)) measurement.ratioQuartiles = [percentile(ratios, 0.25), percentile(ratios, 0.75)];
-  return measurement;
+  // A round with a reference of zero (no CPU time at all) has no ratio.
+  const ratios = ours.map((value, round) => value / reference[round]!).filter(Number.isFinite);
+  const medians = { ...about, value: median(ours), referenceValue: median(reference) };
+  if (ratios.length === 0 || medians.referenceValue === 0) return medians;
+  return { ...medians, ratio: median(ratios), ratioQuartiles: [percentile(ratios, 0.25), percentile(ratios, 0.75)] };
 }

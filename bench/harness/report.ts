@@ -8,7 +8,7 @@ export interface Result {
   unit: string;
   reference: string;
   referenceValue: number;
-  /** `value / referenceValue`; null when the reference's value is zero. */
+  /** The median of the rounds' ratios, or without rounds `value / referenceValue`; null for a reference of zero. */
   ratio: number | null;
   /** The quartiles of the rounds' ratios. */
   ratioQuartiles?: readonly [number, number];
@@ -20,7 +20,7 @@ export interface Result {
 /** A case's measurement with its ratio and its verdict. */
 export function toResult(caseName: string, measurement: Measurement): Result {
   const { metric, value, unit, reference, referenceValue, target, ratioQuartiles } = measurement;
-  const ratio = referenceValue === 0 ? null : value / referenceValue;
+  const ratio = measurement.ratio ?? (referenceValue === 0 ? null : value / referenceValue);
   const result: Result = { case: caseName, metric, value, unit, reference, referenceValue, ratio };
   if (ratioQuartiles !== undefined) result.ratioQuartiles = ratioQuartiles;
   if (target !== undefined) {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { type Case, type CaseContext, compare, interleave } from "../../harness/mod.ts";
 
-const ROUNDS = { warmUps: 0, rounds: 3 };
+const ROUNDS = { warmUps: 0, rounds: 7 };
 const MEGABYTES_MAX = 100;
 const MEASURE = join(import.meta.dir, "../../../lib/cluster/gossip/catalog/testing/benchmark.ts");
 const FLOOR = join(import.meta.dir, "../../baselines/plain_catalog_memory.ts");

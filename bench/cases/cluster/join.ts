@@ -1,6 +1,6 @@
 import { type Case, type CaseContext, ClusterHome, compare, interleave } from "../../harness/mod.ts";
 
-const ROUNDS = { warmUps: 1, rounds: 5 };
+const ROUNDS = { warmUps: 1, rounds: 7 };
 const SECONDS_MAX = 2;
 
 /** From typing `cell join TOKEN` on a new machine to the answer of a service that another one has. */

@@ -17,7 +17,7 @@ import { countBytes } from "../count_wire_bytes.ts";
 
 const LATENCY_ROUNDS = { warmUps: 5, rounds: 21 };
 const CALLS_PER_ROUND = 50_000;
-const RATE_ROUNDS = { warmUps: 0, rounds: 5 };
+const RATE_ROUNDS = { warmUps: 0, rounds: 7 };
 /** Half of the default of `cell bench`. Each of our rounds is a new process, which has to compile its code. */
 const RATE_ROUND_MS = 1_000;
 const reference = "iceoryx2, Rust, untyped";

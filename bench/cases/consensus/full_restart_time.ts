@@ -1,7 +1,7 @@
 import { type Case, compare, interleave } from "../../harness/mod.ts";
 import { type GroupSide, Stores } from "./cell_and_etcd_setup.ts";
 
-const ROUNDS = { warmUps: 0, rounds: 3 };
+const ROUNDS = { warmUps: 0, rounds: 7 };
 const KEYS = 1_000_000;
 const RESTART_MS_MAX = 5_000;
 

@@ -25,7 +25,7 @@ export const machine: Case = {
     progress(`filling a store with ${KEYS_LOADED} keys`);
     const pieces = checkpointOf(KEYS_LOADED);
     const loads = await interleave(
-      { warmUps: 1, rounds: 5 },
+      { warmUps: 1, rounds: 7 },
       () => millisecondsOf(() => load(pieces)),
       () => millisecondsOf(() => fillMap(KEYS_LOADED)),
     );

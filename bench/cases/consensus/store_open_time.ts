@@ -4,7 +4,7 @@ import { FolderDisk, RaftLogStore } from "../../../lib/store/storage/mod.ts";
 import type { Entry } from "../../../lib/raft/mod.ts";
 import { type Case, compare, interleave } from "../../harness/mod.ts";
 
-const ROUNDS = { warmUps: 1, rounds: 5 };
+const ROUNDS = { warmUps: 1, rounds: 7 };
 const ENTRIES = 1_000_000;
 const GROUP = 10_000;
 const DATA = new Uint8Array(100).fill(7);

@@ -17,7 +17,7 @@ import { connectEtcd } from "../../load/store/connections.ts";
 import { EtcdGroup, until } from "../consensus/mod.ts";
 import { DataCluster, FULL, NORMAL, rowsSource, startCaller } from "./data_cluster.ts";
 
-const ROUNDS = { warmUps: 2, rounds: 5 };
+const ROUNDS = { warmUps: 2, rounds: 7 };
 const WRITES = 200;
 const READS = 20_000;
 const READ_EXTRA_MICROS_MAX = 3;

@@ -22,7 +22,7 @@ export const defaultPragmas: Case = {
       return () => client.callsPerSecond(CALLERS, 2 * SECOND);
     };
     const samples = await interleave(
-      { warmUps: 1, rounds: 5 },
+      { warmUps: 1, rounds: 7 },
       await start("copied", true),
       await start("alone", false),
     );

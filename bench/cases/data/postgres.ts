@@ -6,10 +6,20 @@ import { KIB } from "../../../lib/base/mod.ts";
 import { postgresService } from "../../../test/data/databases/postgres_service.ts";
 import { postgresFolder } from "../../../test/data/databases/tools.ts";
 import { Wan, whyNoWan } from "../../../test/harness/mod.ts";
-import { type Case, type CaseContext, freePort, type Measurement, runTool, skipsWithout } from "../../harness/mod.ts";
+import {
+  type Case,
+  type CaseContext,
+  compare,
+  freePort,
+  type Measurement,
+  runTool,
+  skipsWithout,
+  takeTurns,
+} from "../../harness/mod.ts";
 import { until } from "../consensus/mod.ts";
 import { DataCluster } from "./data_cluster.ts";
 
+const ROUNDS = { warmUps: 0, rounds: 7 };
 const RUN_SECONDS = 4;
 /** The runtime compiles the code of a commit only after some hundred of them. */
 const WARM_UP_SECONDS = 10;
@@ -127,35 +137,21 @@ function besideStandbys(rttMs: number): Case {
       for (const endpoint of [gated, primary]) await pgbench(endpoint, 16, WARM_UP_SECONDS);
       const measurements: Measurement[] = [];
       for (const clients of [1, 16]) {
-        await cluster.untilInSync("pg");
-        const [ours, theirs, ungated] = [
-          await pgbench(gated, clients),
-          await pgbench(primary, clients),
-          await pgbench(direct, clients),
-        ];
-        const rate = { unit: "1/s", reference: STANDBYS, referenceValue: theirs.rate };
+        const samples = await takeTurns(ROUNDS, {
+          ours: () => cluster.untilInSync("pg").then(() => pgbench(gated, clients)),
+          theirs: () => pgbench(primary, clients),
+          ungated: () => pgbench(direct, clients),
+        });
+        const row = (metric: string, unit: string, key: "rate" | "kib" | "cpuMs", side = samples.ours): Measurement =>
+          compare(
+            { ours: side.map((one) => one[key]), reference: samples.theirs.map((one) => one[key]) },
+            { metric: `${metric}, ${clients} at once`, unit, reference: STANDBYS },
+          );
         measurements.push(
-          {
-            ...rate,
-            metric: `commits, ${clients} at once`,
-            value: ours.rate,
-            ...clients > 1 && { target: { ratioMin: RATIO_MIN } },
-          },
-          { ...rate, metric: `commits at the program's own port, ${clients} at once`, value: ungated.rate },
-          {
-            metric: `sent for a commit, ${clients} at once`,
-            unit: "KiB",
-            value: ours.kib,
-            reference: STANDBYS,
-            referenceValue: theirs.kib,
-          },
-          {
-            metric: `CPU time for a commit, ${clients} at once`,
-            unit: "ms",
-            value: ours.cpuMs,
-            reference: STANDBYS,
-            referenceValue: theirs.cpuMs,
-          },
+          { ...row("commits", "1/s", "rate"), ...clients > 1 && { target: { ratioMin: RATIO_MIN } } },
+          row("commits at the program's own port", "1/s", "rate", samples.ungated),
+          row("sent for a commit", "KiB", "kib"),
+          row("CPU time for a commit", "ms", "cpuMs"),
         );
       }
       return measurements;

@@ -24,7 +24,7 @@ import {
 import { readOwnCosts } from "../read_process_costs.ts";
 import { type MakeQuery, QueryLoad } from "./query_load.ts";
 
-const ROUNDS = { warmUps: 3, rounds: 5 };
+const ROUNDS = { warmUps: 3, rounds: 7 };
 const FINDS = 20_000;
 const PUTS = 2_000;
 const AUTHORS = 16;

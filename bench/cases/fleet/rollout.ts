@@ -1,7 +1,7 @@
 import { type Case, compare, takeTurns } from "../../harness/mod.ts";
 import { KeptCluster, secondsOf } from "./cluster_fixture.ts";
 
-const ROUNDS = { warmUps: 0, rounds: 3 };
+const ROUNDS = { warmUps: 0, rounds: 7 };
 const SECONDS_MAX = 10;
 
 /** From typing `cell deploy` to its end, with the default time of observation. */

@@ -8,7 +8,7 @@ import { type Case, compare, type Measurement, skipsWithout, takeTurns, type Tar
 import { Podman } from "./podman.ts";
 import { type RunCosts, timedRun } from "./timed_run.ts";
 
-const ROUNDS = { warmUps: 1, rounds: 3 };
+const ROUNDS = { warmUps: 1, rounds: 7 };
 const TOOLS = ["podman", "runc", "umoci", "skopeo", "docker-registry"];
 
 /** Cell's side is the child that an agent starts for a pull. Both sides start with an empty store and a synced disk. */

@@ -26,7 +26,7 @@ interface Plan {
 }
 
 const LOOPBACK: Plan = { rounds: 9, small: "calls", calls: 2_000, rateMs: 200, echoes: 5 };
-const DELAYED: Plan = { rounds: 3, small: "callers", calls: 800, rateMs: 400, echoes: 1 };
+const DELAYED: Plan = { rounds: 7, small: "callers", calls: 800, rateMs: 400, echoes: 1 };
 const BITS_PER_SECOND = 100e6;
 
 const loopback: Case = {

@@ -6,7 +6,7 @@ import { AgentHome, type Case, type CaseContext, compare, type Measurement, type
 import { type PacedAnswer, SLOW_MS } from "../../load/paced.ts";
 
 const MOODY = readFileSync(join(import.meta.dir, "../../services/misbehaving_greeter.ts"), "utf8");
-const ROUNDS = 5;
+const ROUNDS = 7;
 const CALLS_PER_SECOND = 5_000;
 /** A client calls for this long before anything happens, so that it is connected to all instances. */
 const WARM_UP_MS = 1.5 * SECOND;

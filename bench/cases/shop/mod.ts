@@ -5,7 +5,7 @@ import { startOnNode } from "./on_node.ts";
 import { CUSTOMERS, measureRound, registerCustomers, type Sample } from "./rounds.ts";
 import { buildShop, type RunningShop } from "./shop_build.ts";
 
-const ROUNDS = { warmUps: 5, rounds: 7 };
+const ROUNDS = { warmUps: 5, rounds: 15 };
 
 const METRICS: Record<keyof Sample, { metric: string; unit: string }> = {
   rate: { metric: `orders, ${CUSTOMERS} customers`, unit: "1/s" },

@@ -3,7 +3,7 @@ import { ADDRESSES, until, whyNoHomeStage } from "../../../test/harness/mod.ts";
 import { lacksPublicStage, PublicStage } from "../../../test/https/fixtures/public_stage.ts";
 import { type Case, compare, takeTurns } from "../../harness/mod.ts";
 
-const ROUNDS = { warmUps: 0, rounds: 5 };
+const ROUNDS = { warmUps: 0, rounds: 7 };
 
 /**
  * Each round has a new stage. So the time includes the making of the account, and the seconds for which an agent that has just

@@ -2,7 +2,15 @@ import { readFileSync, readlinkSync } from "node:fs";
 import { GIB, MIB } from "../../../lib/base/mod.ts";
 import { untilNodeSpecsKnown } from "../../../test/cluster/fleet/hello_fixture.ts";
 import { HomeStage, type HomeStageOptions, until, whyNoHomeStage } from "../../../test/harness/mod.ts";
-import { type Case, type CaseContext, type Measurement, median, percentile, takeTurns } from "../../harness/mod.ts";
+import {
+  type Case,
+  type CaseContext,
+  compare,
+  type Measurement,
+  median,
+  percentile,
+  takeTurns,
+} from "../../harness/mod.ts";
 import { readOwnCosts } from "../read_process_costs.ts";
 import { APP_SOURCE, appConfig, startApp } from "./fronts.ts";
 import { WebClient } from "./web_client.ts";
@@ -10,7 +18,7 @@ import { WebClient } from "./web_client.ts";
 const GATEWAY_PORT = 8080;
 const MEMORY_POLL_MS = 50;
 const LINE = { rttMs: 40, quality: { bitsPerSecond: 20e6 } };
-const ROUNDS = { warmUps: 0, rounds: 3 };
+const ROUNDS = { warmUps: 0, rounds: 7 };
 const ROUND_MS = 4000;
 
 /** The growth is the peak of a process's private memory, less its value after one small request. */
@@ -50,7 +58,7 @@ export const webTransfer: Case = {
   },
 };
 
-/** The percentiles are over the requests of all rounds. */
+/** A round has about 50 requests, so its p99 is close to its slowest request. */
 export const webBeside: Case = {
   name: "web-beside",
   summary: "small requests beside large transfers, to a board behind 40 ms and 20 Mbit/s (needs root)",
@@ -66,16 +74,14 @@ export const webBeside: Case = {
       "4 downloads": beside(4, 0),
       "an upload": beside(0, 1),
     });
-    const timeMs = (rounds: typeof alone, share: number): number =>
-      percentile(rounds.flatMap(({ timesMs }) => timesMs), share);
+    const percentiles = (rounds: typeof alone, share: number): number[] =>
+      rounds.map(({ timesMs }) => percentile(timesMs, share));
     return Object.entries(others).flatMap(([name, rounds]): Measurement[] => {
-      const row = (label: string, share: number): Measurement => ({
-        metric: `${label} beside ${name}`,
-        unit: "ms",
-        value: timeMs(rounds, share),
-        reference: "without",
-        referenceValue: timeMs(alone, share),
-      });
+      const row = (label: string, share: number): Measurement =>
+        compare(
+          { ours: percentiles(rounds, share), reference: percentiles(alone, share) },
+          { metric: `${label} beside ${name}`, unit: "ms", reference: "without" },
+        );
       const value = median(rounds.map(({ megabitsPerSecond }) => megabitsPerSecond));
       const rate = { metric: `rate of ${name}`, unit: "Mbit/s", value, reference: "the line" };
       return [
