@@ -69,7 +69,8 @@ export const INTRODUCTION = `The executable has the same reference:
 export const IN_SCRIPTS = `## In scripts
 
 Commands print data to stdout, and everything else to stderr. Listings take \`--json\`. On Linux a command refuses an
-argument that is not UTF-8, with exit code 2.`;
+argument that is not UTF-8, with exit code 2. [Formats](formats.md#json-output) lists the fields of a deploy, a rollback
+and an import.`;
 
 /** The forms of commands that the guides do not teach. */
 export const OTHER_FORMS = `## Other forms
