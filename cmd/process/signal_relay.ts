@@ -25,3 +25,14 @@ export class SignalRelay {
 export function signalExitCode(signal: NodeJS.Signals | number): number {
   return SIGNAL_EXIT_BASE + (typeof signal === "number" ? signal : constants.signals[signal]);
 }
+
+/** Exits normally on unhandled signals. Their default action would skip the exit handlers, such as those that stop ssh. */
+export function exitOnUnhandledSignals(): void {
+  for (const signal of ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const) {
+    if (!process.listeners(signal).includes(exitUnlessHandled)) process.on(signal, exitUnlessHandled);
+  }
+}
+
+function exitUnlessHandled(signal: NodeJS.Signals): void {
+  if (process.listenerCount(signal) === 1) process.exit(signalExitCode(signal));
+}

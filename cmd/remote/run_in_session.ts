@@ -6,7 +6,7 @@
 import { home } from "../../lib/host/home/mod.ts";
 import { reportAndExit } from "../command/report_error.ts";
 import { refuseNonUtf8Arguments } from "../process/non_utf8_arguments.ts";
-import { signalExitCode } from "../process/signal_relay.ts";
+import { exitOnUnhandledSignals } from "../process/signal_relay.ts";
 import { withAppNames } from "./app_operand.ts";
 import { setRemoteSession } from "./current_session.ts";
 import { useServerNode } from "./run_on_client.ts";
@@ -35,16 +35,4 @@ export async function runInSession(
   setRemoteSession({ client, ownHome: home(), hostOption, hostVariable, runOnServer: run });
   useServerNode(client, host);
   return words;
-}
-
-/**
- * Exits normally on unhandled signals. Their default action would skip the exit handlers, which stop ssh and remove the
- * temporary home.
- */
-function exitOnUnhandledSignals(): void {
-  for (const signal of ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const) {
-    process.on(signal, () => {
-      if (process.listenerCount(signal) === 1) process.exit(signalExitCode(signal));
-    });
-  }
 }

@@ -1,19 +1,32 @@
-import { CellError, lacksCommand, MIB, withReason } from "../../lib/base/mod.ts";
+import { CellError, lacksCommand, toCellError, withReason } from "../../lib/base/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } from "./protocol.ts";
 import { Ssh } from "./ssh.ts";
+import { SUDO } from "./sudo_password.ts";
+import { AGENT_BINARY, AGENT_HOME, COMMAND_BINARY } from "../setup/layout.ts";
 import { lossReason } from "../../lib/net/mod.ts";
 
 /** The usual install folders of `cell`, which may be missing from the PATH of an ssh command. */
 const PLACES = ["$HOME/.local/bin", "$HOME/bin", "/usr/local/bin", "/opt/homebrew/bin"];
 /**
+ * Whether the login needs sudo to reach a node that `cell setup` has installed. The server's `cell` would run sudo too,
+ * but cannot ask for a password, and `cell upgrade` does not replace that binary.
+ */
+const NEEDS_SUDO = [
+  `[ -e ${AGENT_BINARY} ]`,
+  `[ "$(id -u)" -ne 0 ]`,
+  `[ ! -O ${AGENT_BINARY} ]`,
+  `[ "\${CELL_HOME:-${AGENT_HOME}}" = ${AGENT_HOME} ]`,
+  `[ ! -S "$HOME/.cell/run/nucleus.sock" ]`,
+  "command -v sudo >/dev/null",
+].join(" && ");
+/**
  * The fixed command that ssh runs on the server, which starts `cell ssh-server`. It contains no user input, and means
  * the same in sh, fish and csh.
  */
-const COMMAND = `exec /bin/sh -c 'PATH="$PATH:${PLACES.join(":")}"; exec cell ${SERVER_COMMAND}'`;
-/** The maximum amount of output from login scripts before the greeting. */
-const NOISE_BYTES_MAX = 1 * MIB;
+const COMMAND = `exec /bin/sh -c 'PATH="$PATH:${PLACES.join(":")}"; ` +
+  `${NEEDS_SUDO} && exec ${SUDO} ${COMMAND_BINARY} ${SERVER_COMMAND}; exec cell ${SERVER_COMMAND}'`;
 
 /**
  * Starts `cell ssh-server` on `host` and returns its client, or throws a one-line error. If the connection is lost
@@ -21,8 +34,9 @@ const NOISE_BYTES_MAX = 1 * MIB;
  */
 export async function openSession(host: string, onLost: (error: CellError) => void): Promise<RpcClient> {
   const ssh = new Ssh(host, COMMAND);
-  const incoming = ssh.process.stdout.values();
-  await skipToGreeting(ssh, incoming);
+  const incoming = await ssh.untilGreeting(GREETING).catch((error: unknown) => {
+    throw startFailure(ssh, toCellError(error));
+  });
   const link = clientLink(host, SERVER_COMMAND, async function* (outgoing) {
     // A write fails only if ssh has ended, which the reader reports.
     send(outgoing, ssh.process.stdin).catch(() => ssh.process.kill());
@@ -46,26 +60,11 @@ async function send(chunks: AsyncIterable<Uint8Array>, sink: Bun.FileSink): Prom
   await sink.end();
 }
 
-/**
- * Discards the login's output up to the greeting. The server sends nothing after the greeting until the client has
- * written.
- */
-async function skipToGreeting(ssh: Ssh, incoming: AsyncIterator<Uint8Array>): Promise<void> {
-  let printed = Buffer.alloc(0);
-  while (!printed.includes(GREETING)) {
-    if (printed.length > NOISE_BYTES_MAX) throw unusable(ssh, "its login prints over 1 MiB, and does not start cell");
-    const { done, value } = await incoming.next();
-    if (done) throw await startFailure(ssh);
-    printed = Buffer.concat([printed, value]);
-  }
-}
-
-async function startFailure(ssh: Ssh): Promise<CellError> {
-  const failure = await ssh.failure();
+function startFailure(ssh: Ssh, failure: CellError): CellError {
   if (ssh.process.exitCode === EXIT.noProgram) {
-    return unusable(ssh, "cell is not installed there. Put it into /usr/local/bin or ~/.local/bin");
+    const advice = `Put it into /usr/local/bin or ~/.local/bin, or run: cell setup ${ssh.host}`;
+    return unusable(ssh, `cell is not installed there. ${advice}`);
   }
-  if (ssh.process.exitCode === EXIT.ok) return unusable(ssh, "its login ran another command than cell");
   if (!lacksCommand(failure, SERVER_COMMAND)) return failure;
   return withReason(unusable(ssh, `its cell is too old for --remote. Upgrade cell on ${ssh.host}`), {
     kind: "no-remote",

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
-import { destinationOf } from "./ssh.ts";
+import { destinationOf, Ssh, THIS_MACHINE } from "./ssh.ts";
 
 test.skipIf(lacksTools("ssh")).each([
   ["pi@vps", "vps", 22],
@@ -16,4 +16,13 @@ test.skipIf(lacksTools("ssh")).each([
   expect(stdout.toString().split("\n")).toEqual(
     expect.arrayContaining(["user pi", `hostname ${name}`, `port ${port}`]),
   );
+});
+
+test.each([
+  ["echo Log in as ubuntu; echo Warning: Permanently added vps >&2; exit 142", "machine: Log in as ubuntu"],
+  ["echo Expired; echo Banner >&2; echo Closed >&2; exit 1", "Closed (the login also said: Expired Banner)"],
+  ["echo Only git here", "its login ran another command than cell: Only git here"],
+  ["printf '\\0cell ssh-server\\0'", "this ssh key gets no shell"],
+])("the error of the login `%s` has its words", async (login, words) => {
+  await expect(new Ssh(THIS_MACHINE, login).untilGreeting("hello")).rejects.toThrow(words);
 });

@@ -1,7 +1,13 @@
-import { answerWithin, CellError, KIB, SECOND } from "../../lib/base/mod.ts";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { answerWithin, CellError, MIB, SECOND } from "../../lib/base/mod.ts";
+import { exitOnUnhandledSignals } from "../process/signal_relay.ts";
+import { LoginOutput } from "./login_output.ts";
+import { GREETING } from "./protocol.ts";
+import { sudoPassword } from "./sudo_password.ts";
 
-/** The number of trailing characters of ssh's stderr that are kept. */
-const STDERR_CHARACTERS_MAX = 4 * KIB;
+/** The maximum amount of output from login scripts before the greeting. */
+const NOISE_BYTES_MAX = 1 * MIB;
 /**
  * The maximum wait for stderr to close. A connection master or a ProxyCommand may keep it open after ssh has exited.
  */
@@ -15,11 +21,39 @@ const OPTIONS = ["-T", "-a", "-x", "-oRemoteCommand=none", "-oClearAllForwarding
 /** A pseudo-host that runs the command locally, without ssh. No real host has a space in its name. */
 export const THIS_MACHINE = "this machine";
 
+/**
+ * The command that keeps a shared connection open until its stdin ends. It greets like `cell ssh-server`, which a key
+ * may force in its place.
+ */
+const MASTER_COMMAND = `exec /bin/sh -c 'printf "${GREETING.replaceAll("\0", "\\0")}"; exec cat'`;
+/** Matches a folder that is short enough for a socket, and has no character that ssh expands. */
+const SOCKET_FOLDER = /^[\w./-]{1,60}$/;
+
+/** The shared connections, by host. */
+const masters = new Map<string, { readonly ssh: Ssh; readonly pathOption: string }>();
+
+/**
+ * Logs in at `host`, unless the user has a connection master there. Each later `Ssh` of this process uses that
+ * connection. ControlPersist is off, because it outlives a killed process and hides the stderr of a ProxyCommand.
+ */
+export async function shareConnection(host: string): Promise<void> {
+  if (host === THIS_MACHINE || masters.has(host)) return;
+  if (Bun.spawnSync(shellOf(host, ["-O", "check"]), { env: process.env }).success) return;
+  exitOnUnhandledSignals();
+  const folder = mkdtempSync(`${SOCKET_FOLDER.test(tmpdir()) ? tmpdir() : "/tmp"}/cell-ssh-`);
+  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+  const pathOption = `-oControlPath=${folder}/s`;
+  const ssh = new Ssh(host, MASTER_COMMAND, [pathOption, "-oControlMaster=yes", "-oControlPersist=no"]);
+  await ssh.untilGreeting(GREETING);
+  masters.set(host, { ssh, pathOption });
+}
+
 /** The system's ssh, running one command on a host. It asks for passphrases at the terminal, and ends with this process. */
 export class Ssh {
   readonly process: Bun.Subprocess<"pipe", "pipe", "pipe">;
   readonly #stderrRead: Promise<void>;
-  #stderr = "";
+  readonly #output: LoginOutput;
+  #onSudoPrompt: (() => void) | undefined;
 
   /**
    * The login shell of `host` runs `command`, so it must contain no user input. `options` override the usual options of
@@ -35,30 +69,94 @@ export class Ssh {
       detached: host === THIS_MACHINE,
       stdio: ["pipe", "pipe", "pipe"],
     });
-    process.on("exit", () => this.process.kill());
+    const kill = (): void => this.process.kill();
+    process.on("exit", kill);
+    void this.process.exited.then(() => process.off("exit", kill));
+    this.#output = new LoginOutput(host);
     this.#stderrRead = this.#readStderr();
   }
 
-  /** Waits for ssh to exit, and returns a one-line error with the reason. */
-  async failure(): Promise<CellError> {
+  /**
+   * Waits until the command prints `greeting`, and returns the rest of its stdout. Meanwhile it shows the login's output
+   * and gives sudo its password. Throws a one-line error.
+   */
+  async untilGreeting(greeting: string): Promise<AsyncIterable<Uint8Array>> {
+    const unanswered = Promise.withResolvers<never>();
+    let prompts = 0;
+    this.#onSudoPrompt = () =>
+      void sudoPassword(this.host, prompts++ > 0).then((password) => this.send(`${password}\n`), unanswered.reject);
+    try {
+      return await Promise.race([this.#skipTo(greeting), unanswered.promise]);
+    } finally {
+      this.#output.end();
+    }
+  }
+
+  /** Writes to the command's stdin, and closes it if `isLast`. */
+  send(data: string | Uint8Array, { isLast = false } = {}): void {
+    const { stdin } = this.process;
+    const write = async (): Promise<unknown> =>
+      await Promise.all([stdin.write(data), isLast ? stdin.end() : stdin.flush()]);
+    // A write fails only if the command has ended, and its exit code tells how.
+    void Promise.allSettled([write()]);
+  }
+
+  /** Waits for ssh to exit, and returns a one-line error with the reason. `cause` precedes the host's own words. */
+  async failure(cause?: string): Promise<CellError> {
     const exitCode = await this.process.exited;
     await answerWithin(this.#stderrRead, STDERR_MS_MAX);
-    const lines = this.#stderr.split(/[\r\n]+/).filter((line) => line.trim() !== "");
-    const line = lines.findLast((one) => /^error: |^Received disconnect/.test(one)) ?? lines.at(-1);
-    const reason = line?.replace(/^(error: ([A-Z_]+: )?|ssh: )/, "") ?? `ssh ended with exit code ${exitCode}`;
+    // Only the master learns why a shared connection was lost.
+    const master = exitCode === SSH_FAILED ? masters.get(this.host)?.ssh : undefined;
+    const line = this.#output.reason() ?? (master && master.#output.reason());
+    const words = line?.replace(/^(error: ([A-Z_]+: )?|ssh: )/, "");
+    const reason = [cause ?? [], words ?? []].flat().join(": ") || `ssh ended with exit code ${exitCode}`;
+    const others = this.#output.end(line);
+    const context = others.length === 0 ? "" : ` (the login also said: ${others.join(" ")})`;
     const isRefused = /Permission denied|PERMISSION_DENIED|Host key verification|authentication failures/.test(
       line ?? "",
     );
     const code = isRefused ? "PERMISSION_DENIED" : exitCode === SSH_FAILED ? "UNAVAILABLE" : "FAILED_PRECONDITION";
-    return new CellError(code, `reaching ${this.host}: ${reason}`, { retryable: false });
+    return new CellError(code, `reaching ${this.host}: ${reason}${context}`, { retryable: false });
+  }
+
+  async #skipTo(greeting: string): Promise<AsyncIterable<Uint8Array>> {
+    const chunks = this.process.stdout.values();
+    let printed = Buffer.alloc(0);
+    while (printed.length <= NOISE_BYTES_MAX) {
+      const { done, value } = await chunks.next();
+      if (done) {
+        throw await this.failure(
+          await this.process.exited === 0 ? "its login ran another command than cell" : undefined,
+        );
+      }
+      const start = printed.length;
+      printed = Buffer.concat([printed, value]);
+      const index = printed.indexOf(greeting);
+      if (index < 0 && printed.includes(GREETING)) {
+        throw new CellError(
+          "FAILED_PRECONDITION",
+          `reaching ${this.host}: this ssh key gets no shell. Use another key`,
+        );
+      }
+      this.#output.add("stdout", printed.subarray(start, index < 0 ? undefined : index).toString());
+      if (index >= 0) return prepended(printed.subarray(index + greeting.length), chunks);
+    }
+    const reason = "its login prints over 1 MiB, and does not start cell";
+    throw new CellError("FAILED_PRECONDITION", `reaching ${this.host}: ${reason}`);
   }
 
   async #readStderr(): Promise<void> {
     const decoder = new TextDecoder();
     for await (const chunk of this.process.stderr) {
-      this.#stderr = (this.#stderr + decoder.decode(chunk, { stream: true })).slice(-STDERR_CHARACTERS_MAX);
+      this.#output.add("stderr", decoder.decode(chunk, { stream: true }));
+      if (this.#output.takeSudoPrompt()) this.#onSudoPrompt?.();
     }
   }
+}
+
+async function* prepended(first: Uint8Array, rest: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  if (first.length > 0) yield first;
+  yield* rest;
 }
 
 /**
@@ -77,5 +175,13 @@ function shellOf(host: string, options: readonly string[]): string[] {
   if (ssh === null) {
     throw new CellError("FAILED_PRECONDITION", `reaching ${host}: there is no ssh in PATH. Install OpenSSH's client`);
   }
-  return [ssh, ...options, ...OPTIONS, ...destinationOf(host)];
+  const master = masters.get(host);
+  // ssh takes the first value of each option.
+  return [
+    ssh,
+    ...master ? [master.pathOption, "-oControlMaster=no"] : [],
+    ...options,
+    ...OPTIONS,
+    ...destinationOf(host),
+  ];
 }

@@ -13,7 +13,7 @@ import { type AgentClient, askFleet, connectToAgent, unlessTooOld } from "../../
 import { reportAndExit } from "../command/report_error.ts";
 import { useServerNode } from "../remote/run_on_client.ts";
 import { openSession } from "../remote/session.ts";
-import { THIS_MACHINE } from "../remote/ssh.ts";
+import { shareConnection, THIS_MACHINE } from "../remote/ssh.ts";
 import { AS_AGENT } from "./host_facts.ts";
 import type { HostShell } from "./host_shell.ts";
 import { openJoinTunnel, TUNNEL_ADDRESS } from "./join_tunnel.ts";
@@ -48,6 +48,7 @@ export interface ClusterMember {
 
 /** Connects to the agent of `host` as `--remote` does, for the rest of this process. */
 export async function connectToMember(host: string, isDryRun: boolean): Promise<ClusterMember> {
+  await shareConnection(host);
   useServerNode(await openSession(host, reportAndExit), host);
   const agent = await connectToAgent();
   const status = await agent.cluster();

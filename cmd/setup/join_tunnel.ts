@@ -20,7 +20,7 @@ export async function openJoinTunnel(via: string, address: string): Promise<Join
   await once(server.listen(0, "127.0.0.1"), "listening");
   const { port } = server.address() as AddressInfo;
   return {
-    // A shared connection would keep the port open after the login.
+    // The user's own connection master would keep the port open after this process. That of `shareConnection` is still used.
     sshOptions: ["-oControlPath=none", "-oClearAllForwardings=no", "-R", `${TUNNEL_ADDRESS}:127.0.0.1:${port}`],
     [Symbol.dispose]: () => void server.close(),
   };

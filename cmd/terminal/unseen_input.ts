@@ -36,7 +36,7 @@ export function valueIn(bytes: Uint8Array): string {
 }
 
 /** Reads one line at the terminal without echo. Throws CANCELLED at Ctrl-C. */
-export async function askUnseen(question: string, cancelled = "no secret was set"): Promise<string> {
+async function askUnseen(question: string): Promise<string> {
   process.stdin.setRawMode(true);
   process.stdin.setEncoding("utf8");
   prompt(question);
@@ -44,7 +44,7 @@ export async function askUnseen(question: string, cancelled = "no secret was set
   try {
     for await (const keys of process.stdin.iterator({ destroyOnReturn: false }) as AsyncIterable<string>) {
       for (const [index, key] of [...keys].entries()) {
-        if (key === CTRL_C) throw new CellError("CANCELLED", cancelled);
+        if (key === CTRL_C) throw new CellError("CANCELLED", "no secret was set");
         if (ENDING.has(key)) return assertOneLine([...keys].slice(index + 1).join(""), typed.join(""));
         if (ERASING.has(key)) typed.pop();
         else if (key === CTRL_U) typed = [];

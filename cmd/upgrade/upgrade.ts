@@ -3,7 +3,7 @@ import { type AnyCommand, createCommand, type Program } from "../command/command
 import { EXIT } from "../command/exit_code.ts";
 import { checkedHost } from "../remote/remote_option.ts";
 import { runInSession } from "../remote/run_in_session.ts";
-import { THIS_MACHINE } from "../remote/ssh.ts";
+import { shareConnection, THIS_MACHINE } from "../remote/ssh.ts";
 import { type Binary, findBinary } from "../setup/find_binary.ts";
 import { onOneLine } from "../terminal/escape_controls.ts";
 import { say } from "../terminal/stderr.ts";
@@ -61,6 +61,7 @@ function targetOf(from: string | undefined, allowsDowngrade: boolean): Target {
 
 /** Connects to `host`. If its Cell is too old for `--remote`, upgrades it over ssh first. */
 async function connect(host: string, target: Target): Promise<void> {
+  await shareConnection(host);
   try {
     await runInSession(host, "client", ["upgrade"]);
   } catch (error) {

@@ -80,6 +80,13 @@ describe.skipIf(lacksSsh())("--remote", () => {
     expect(await laptop.cell(["call", "hello", "none"], { env })).toEqual(await vps.cell(["call", "hello", "none"]));
   });
 
+  test("a terminal shows the words of a login while it waits", async () => {
+    ssh.addKey("waiting", 'command="echo Welcome; echo Approve this login >&2; cat"');
+    await using status = new PtyCommand(laptop, ["status", "--remote", "waiting"], { env });
+    await status.shows("waiting: Welcome");
+    await status.shows("waiting: Approve this login");
+  });
+
   test("paths are files of the laptop", async () => {
     expect((await ok(["call", "hello", "size", "data=@hello.ts"])).stdout).toBe(`${HELLO.length}\n`);
     await ok(["diff", "hello", "hello.ts"]);
