@@ -1,6 +1,7 @@
 import { answerWithin, SECOND } from "../../base/mod.ts";
 import { type Check, fail, type Finding, warn } from "./finding.ts";
 import { CLOCK } from "./checks/clock_check.ts";
+import { DEVICES } from "./checks/devices_check.ts";
 import { DISK, GROWING, HOME, RUN_FOLDER } from "./checks/home_check.ts";
 import { IDENTITY, KEY_FILES } from "./checks/identity_check.ts";
 import { IMAGES } from "./checks/images_check.ts";
@@ -42,6 +43,7 @@ const CHECKS: readonly Check[] = [
   LANDLOCK,
   LIMITS,
   IMAGES,
+  DEVICES,
   LINGER,
   AGENT,
   SERVICES,
