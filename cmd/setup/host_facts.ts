@@ -1,6 +1,7 @@
 import { PLATFORM_SCRIPT } from "./find_binary.ts";
 import type { HostShell } from "./host_shell.ts";
 import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY, PENDING_FOLDER, UNIT, UNIT_FILE } from "./layout.ts";
+import { PACKAGE_PROBES } from "./packages.ts";
 
 /**
  * A prefix that runs a command as the agent's user. Root never opens that user's files itself, because any may be a
@@ -42,6 +43,7 @@ const PROBES = {
   peers: `${AS_AGENT} grep -l '"id"' ${AGENT_HOME}/keys/members.json`,
   /** The files that an interrupted setup has changed without a restart: "node" and "unit", one per line. */
   pending: `ls ${PENDING_FOLDER}`,
+  ...PACKAGE_PROBES,
 };
 
 /** The output of each probe on a machine. A fact is empty if the machine lacks what was probed. */

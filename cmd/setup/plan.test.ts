@@ -34,6 +34,9 @@ const FRESH: HostFacts = {
   group: "",
   sudoPath: "",
   pending: "",
+  packageManager: "",
+  missingPackages: "",
+  restrictedBwrap: "",
 };
 const DONE: HostFacts = {
   ...FRESH,

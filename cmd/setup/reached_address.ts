@@ -26,9 +26,13 @@ export function isAdvertised(
 ): boolean {
   const isOwn = facts.interfaces.includes(` ${address}/`);
   if (!isPrivateAddress(address)) return facts.hypervisor !== "" || (isPublic && isOwn);
-  const isTunnel = address.startsWith("127.") || address === "::1";
   // A private address that is not on the machine's interfaces reaches it through NAT, as in a private cloud.
-  return isPublic && !isTunnel && !isOwn;
+  return isPublic && !isLoopback(address) && !isOwn;
+}
+
+/** Whether `address` is on this machine, as the near end of a tunnel is. */
+export function isLoopback(address: string): boolean {
+  return address.startsWith("127.") || address === "::1";
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * `cell setup` inspects a machine (`host_facts.ts`), plans the missing steps (`plan.ts`), and runs them as one shell
  * script (`host_shell.ts`). So a second run changes nothing, and a run after a failure resumes where the failed run
- * stopped.
+ * stopped. The system packages come before that script (`packages.ts`), because an agent looks for its sandbox only once.
  */
 import { Option } from "@commander-js/extra-typings";
 import { nodeFileText, nodeIdOfHost } from "../../lib/host/home/mod.ts";
@@ -18,6 +18,7 @@ import { type HostFacts, readHostFacts } from "./host_facts.ts";
 import { HostShell } from "./host_shell.ts";
 import { AGENT_HOME, AGENT_USER } from "./layout.ts";
 import { configureNode } from "./node_settings.ts";
+import { type OptionalStep, planPackages, runOptionalSteps } from "./packages.ts";
 import {
   assertManageable,
   assertNothingInTheWay,
@@ -27,6 +28,7 @@ import {
   type Step,
   sudoNotes,
 } from "./plan.ts";
+import { checkPublicPorts, type PublicPorts, publicPortsOf } from "./public_ports.ts";
 import { addressNotes, isAdvertised, reachedAddress } from "./reached_address.ts";
 import { runDoctor } from "./run_doctor.ts";
 
@@ -34,13 +36,16 @@ interface SetupOptions {
   readonly public?: true;
   readonly join?: string;
   readonly from?: string;
+  readonly packages: boolean;
   readonly dryRun?: true;
   readonly remove?: true;
   readonly json?: true;
 }
 
 interface Plan {
+  readonly packages?: readonly OptionalStep[];
   readonly steps: readonly Step[];
+  readonly publicPorts?: PublicPorts | undefined;
   /** The node that `--join` names. */
   readonly member?: ClusterMember | undefined;
   /** Notes on what the user still has to do. */
@@ -62,6 +67,7 @@ export function command(): AnyCommand {
     .option("--public", "serve ports 80 and 443; accepts Let's Encrypt's terms")
     .option("--join <host>", "join the cluster of this ssh host", (host) => checkedHost(host, "--join"))
     .option("--from <path>", "a binary, or the folder of make release (default: this binary)")
+    .option("--no-packages", "install no system packages and no AppArmor profile")
     .option("--dry-run", "print the steps, and change nothing")
     .addOption(new Option("--remove", "undo the setup, and keep the data").conflicts(["public", "join", "from"]))
     .option("--json", "print { host, platform, steps, notes, doctor }")
@@ -93,7 +99,9 @@ async function installation(
   const config = configureNode(text, { isPublic, address, preset: member?.preset, hasPeers: facts.peers !== "" });
   const isOtherBuild = facts.agentHash !== "" && facts.agentHash !== binary.sha256;
   return {
+    packages: options.packages ? planPackages(facts) : [],
     steps: planSetup(facts, binary, config),
+    publicPorts: publicPortsOf(config.settings, reached),
     member,
     notes: [
       ...config.conflicts,
@@ -115,13 +123,13 @@ function removal(facts: HostFacts): Plan {
 
 async function carryOut(
   shell: HostShell,
-  { platform, cluster }: HostFacts,
-  { steps, member, notes }: Plan,
+  { platform, cluster, firewall }: HostFacts,
+  { packages = [], steps, publicPorts, member, notes }: Plan,
   options: SetupOptions,
 ): Promise<void> {
   const { dryRun, json, remove } = options;
   const titles = [
-    ...steps.map(({ title }) => title),
+    ...[...packages, ...steps].map(({ title }) => title),
     ...member?.sharesClusterWith(cluster) === false ? [`join the cluster of ${options.join}, with its preset`] : [],
   ];
   const intent = titles.length === 0 ? "has nothing to change" : dryRun ? "would:" : "will:";
@@ -129,6 +137,8 @@ async function carryOut(
   for (const title of titles) say(`  ${title}`);
   // Print the notes before the join, which a firewall may block.
   warn(notes);
+  const failures = dryRun ? [] : await runOptionalSteps(shell, packages);
+  warn(failures);
   if (!dryRun && steps.length > 0) {
     await shell.runAsRoot(steps.map(({ script }) => script).join("\n"), steps.find(({ input }) => input)?.input?.());
   }
@@ -140,11 +150,14 @@ async function carryOut(
     : await runDoctor(shell, { isJson: json === true, hasJoined: member !== undefined && problems.length === 0 });
   const isDone = hasPassed && problems.length === 0;
   if (!isDone) process.exitCode = EXIT.failed;
+  if (!json) await printLines(lines.map((line) => escapeControls(line)));
+  const closed = dryRun || !publicPorts ? [] : await checkPublicPorts(shell, publicPorts, firewall);
+  warn(closed);
   if (json) {
     const doctor: unknown = JSON.parse(lines.join("") || "[]");
-    return await printJson({ host: shell.host, platform, steps: titles, notes: [...notes, ...problems], doctor });
+    const warnings = [...notes, ...failures, ...problems, ...closed];
+    return await printJson({ host: shell.host, platform, steps: titles, notes: warnings, doctor });
   }
-  await printLines(lines.map((line) => escapeControls(line)));
   const membership = member ? `, in the cluster of ${options.join}` : "";
   if (isDone && !dryRun && !remove) say(`done: Cell runs on ${shell.host}${membership}`);
 }

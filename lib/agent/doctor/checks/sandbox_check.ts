@@ -2,6 +2,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { orElse } from "../../../base/mod.ts";
 import { stateFile } from "../../../host/home/mod.ts";
 import {
+  APPARMOR_FILE,
+  appArmorProfile,
   deviceGap,
   installCommand,
   landlockGaps,
@@ -107,19 +109,11 @@ function bubblewrapAdvice(
   return "it needs bubblewrap 0.5 or later, and user namespaces (no `RestrictNamespaces=` in the unit)";
 }
 
-/**
- * Returns the advice to add an AppArmor profile that allows user namespaces for bwrap alone. The sysctl would allow
- * them for every program.
- */
 function appArmorAdvice(bwrap: string): string {
   return [
-    "AppArmor forbids user namespaces. Allow them for bwrap alone with this /etc/apparmor.d/bwrap:",
-    "  abi <abi/4.0>,",
-    "  include <tunables/global>",
-    `  profile bwrap "${bwrap}" flags=(unconfined) {`,
-    "    userns,",
-    "  }",
-    `Load it by \`sudo apparmor_parser -r /etc/apparmor.d/bwrap\`, ${THEN}`,
+    `AppArmor forbids user namespaces. Allow them for bwrap alone with this ${APPARMOR_FILE}:`,
+    ...appArmorProfile(bwrap).map((line) => `  ${line}`),
+    `Load it by \`sudo apparmor_parser -r ${APPARMOR_FILE}\`, ${THEN}`,
   ].join("\n");
 }
 

@@ -1,0 +1,101 @@
+/** The steps that give a new machine a sandbox and container images. Services also run without them. */
+import { toCellError } from "../../lib/base/mod.ts";
+import { APPARMOR_FILE, appArmorProfile } from "../../lib/host/sandbox/mod.ts";
+import { type HostShell, quote } from "./host_shell.ts";
+import { UNIT } from "./layout.ts";
+
+/** The package of each program. The names are the same in all distributions. */
+const PACKAGES = { bwrap: "bubblewrap", slirp4netns: "slirp4netns", nsenter: "util-linux" };
+/** The wait for apt's lock and lists. A cloud image updates itself at its first boot. */
+const APT_SECONDS_MAX = 120;
+/** For each package manager, the command that installs a package without questions. */
+const INSTALLERS: { readonly [manager: string]: string } = {
+  "apt-get": `apt-get install -y --no-install-recommends --no-remove -o DPkg::Lock::Timeout=${APT_SECONDS_MAX}`,
+  dnf: "dnf install -y",
+  yum: "yum install -y",
+  zypper: "zypper --non-interactive install",
+  pacman: "pacman -S --needed --noconfirm",
+};
+
+/** The probes of `HostFacts` that `planPackages` needs. */
+export const PACKAGE_PROBES = {
+  /** The first package manager in the PATH. */
+  packageManager: `IFS=:; for folder in $PATH; do for name in ${Object.keys(INSTALLERS).join(" ")}; do
+    if [ -x "$folder/$name" ]; then echo $name; exit; fi; done; done`,
+  /** The packages whose program is absent, one per line. */
+  missingPackages: Object.entries(PACKAGES)
+    .map(([program, name]) => `command -v ${program} >/dev/null || echo ${name}`).join("\n"),
+  /** The path of bwrap, if AppArmor restricts user namespaces and has no profile for it. Two profiles would conflict. */
+  restrictedBwrap: `grep -qx 1 /proc/sys/kernel/apparmor_restrict_unprivileged_userns && cd /etc/apparmor.d &&
+    [ ! -e ${APPARMOR_FILE} ] && ! grep -qsE '^[^#]*/bwrap"? .*[{]$' ./* &&
+    realpath "$(command -v bwrap || echo /usr/bin/bwrap)"`,
+};
+
+/** The part of `HostFacts` that decides on packages. */
+export type PackageFacts = {
+  readonly [name in keyof typeof PACKAGE_PROBES | "unit" | "homeFiles" | "runningHomes"]: string;
+};
+
+/** A change of a machine whose failure is only a warning. */
+export interface OptionalStep {
+  readonly title: string;
+  /** The shell script, which runs as root. */
+  readonly script: string;
+  /** The advice after a failure. */
+  readonly remedy: string;
+}
+
+/**
+ * Returns the steps that a new machine needs. A machine with a node gets none, because its services would have another
+ * sandbox at their next start. `cell doctor` names the commands there, and on a machine with an unknown package manager.
+ */
+export function planPackages(facts: PackageFacts): OptionalStep[] {
+  if (facts.unit || facts.homeFiles || facts.runningHomes) return [];
+  const { packageManager, missingPackages, restrictedBwrap } = facts;
+  const names = packageManager && missingPackages ? missingPackages.split("\n") : [];
+  // Each package has its own step, so that one which the distribution lacks does not keep the others out.
+  const steps = names.map((name, index) => installStep(packageManager, name, index === 0));
+  return restrictedBwrap ? [...steps, appArmorStep(restrictedBwrap)] : steps;
+}
+
+/** Runs every step, and returns a warning for each that has failed. */
+export async function runOptionalSteps(
+  shell: Pick<HostShell, "runAsRoot">,
+  steps: readonly OptionalStep[],
+): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const { title, script, remedy } of steps) {
+    await shell.runAsRoot(script).catch((error: unknown) => {
+      const reason = toCellError(error).message;
+      warnings.push(`could not ${title} (${reason}). ${remedy}, then \`sudo systemctl restart ${UNIT}\``);
+    });
+  }
+  return warnings;
+}
+
+function installStep(manager: string, name: string, isFirst: boolean): OptionalStep {
+  const install = `${INSTALLERS[manager]} ${name}`;
+  const lines = [
+    // Ubuntu's needrestart would restart other services of the machine.
+    "export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1",
+    // A new image has no lists, or stale ones. One broken source fails the update, and the install may still work.
+    ...manager === "apt-get" && isFirst ? [`timeout ${APT_SECONDS_MAX} apt-get update || true`] : [],
+    install,
+  ];
+  return {
+    title: `install ${name} with ${manager}`,
+    script: lines.join("\n"),
+    remedy: `Run \`sudo ${install}\` there`,
+  };
+}
+
+function appArmorStep(bwrap: string): OptionalStep {
+  return {
+    title: `allow user namespaces for bubblewrap with the AppArmor profile ${APPARMOR_FILE}`,
+    // The package may have brought a profile. A profile that does not load would fail AppArmor's unit at each boot.
+    script: `[ -n "$(${PACKAGE_PROBES.restrictedBwrap})" ] || exit 0
+printf '%s\\n' ${appArmorProfile(bwrap).map(quote).join(" ")} > ${APPARMOR_FILE}
+apparmor_parser -r ${APPARMOR_FILE} || { rm ${APPARMOR_FILE}; exit 1; }`,
+    remedy: "Follow the line `sandbox` of `cell doctor`",
+  };
+}
