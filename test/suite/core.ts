@@ -21,6 +21,7 @@ export const CORE: readonly string[] = [
   "test/gateway/public/published_hosts",
   // Reboots, HTTPS and the tutorials
   "test/home_stage/finding_each_other",
+  "test/setup/new_machine",
   "test/tutorials/domain_and_cluster",
   "test/tutorials/first_service",
   // Generated files, declarations, the pure cores and the README

@@ -42,7 +42,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "cmd/process": ["cmd/cli", "test/service", "test/exec", "test/store/commands"],
   "cmd/project": ["test/project"],
   "cmd/registry": ["test/registry"],
-  "cmd/remote": ["test/remote"],
+  "cmd/remote": ["test/remote", "test/setup"],
   "cmd/run": ["test/service"],
   "cmd/secret": ["test/cluster/fleet/secrets", "test/cluster/fleet/secrets_and_rollback_on_one_node"],
   "cmd/setup": ["test/setup", "test/tutorials"],

@@ -1,0 +1,86 @@
+/** Setup, a reboot and an upgrade under a real systemd. Each test goes on from the state that the one before has left. */
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { statSync } from "node:fs";
+import { until } from "../harness/mod.ts";
+import { otherBuild } from "../upgrade/binaries.ts";
+import { ADDRESS, lacksSystemdMachine, SystemdMachine } from "./fixtures/systemd_machine.ts";
+
+const PROMPT = "Password for sudo on ann@vps: ";
+const FIREWALL = "table inet filter { chain input { type filter hook input priority 0; policy drop; " +
+  "tcp dport != 80 accept; meta l4proto != tcp accept; reject with tcp reset; }; }";
+const METER = `import { readFileSync } from "node:fs";
+export const read = (): string => "read" + readFileSync("/dev/ttyUSB0", "utf8");
+export const echo = (text: string): string => text + text;`;
+
+describe.skipIf(lacksSystemdMachine())("a new machine", () => {
+  let vps: SystemdMachine;
+  let setupOutput: string;
+  beforeAll(() => (vps = new SystemdMachine()).booted());
+  afterAll(() => vps[Symbol.asyncDispose]());
+
+  /** Runs `cell` at a terminal, where it has to succeed with one login and these passwords. Returns its output. */
+  async function asAnn(args: string, passwords = ["opensesame"]): Promise<string> {
+    await vps.shell(": > /var/log/sshd");
+    await using terminal = vps.atTerminal(`exec "$0" ${args}`);
+    for (const [index, password] of passwords.entries()) {
+      await until(() => terminal.sent.split(PROMPT).length > index + 1, () => `a prompt after ${terminal.sent}`);
+      terminal.press(`${password}\r`);
+    }
+    expect(await terminal.exited(), terminal.sent).toBe(0);
+    expect(terminal.sent).not.toContain("opensesame");
+    expect(await vps.shell("grep -c 'Accepted publickey for ann' /var/log/sshd")).toBe("1\n");
+    return terminal.sent;
+  }
+
+  test("a dry run lists the packages and the profile, unless --no-packages is given", async () => {
+    const steps = async (...options: string[]): Promise<string> =>
+      (await vps.cell("setup", "root@vps", "--dry-run", ...options)).stderr;
+    expect(await steps()).toMatch(/would:\n {2}install bubblewrap with apt-get\n.*slirp4netns.*\n.*AppArmor/);
+    expect(await steps("--no-packages")).toMatch(/would:\n {2}copy /);
+    await vps.shell("test ! -e /usr/bin/bwrap");
+  });
+
+  test("setup asks again after a wrong password, installs the sandbox, and warns of a failed package", async () => {
+    await vps.shell(`nft '${FIREWALL}'`);
+    setupOutput = await asAnn("setup ann@vps --public", ["wrong", "opensesame"]);
+    expect(setupOutput).toContain("ann@vps: Sorry, try again.");
+    expect(setupOutput).toMatch(/could not install slirp4netns .*Unable to locate package/);
+    expect(setupOutput).toMatch(/sandbox +bubblewrap \(\S+\) and seccomp/);
+    expect(await vps.shell("cat /run/loaded-profile")).toContain('profile bwrap "/usr/bin/bwrap"');
+  });
+
+  test("the printed command opens the closed port, and a second setup leaves the sandbox alone", async () => {
+    expect(setupOutput).toContain(`${ADDRESS} does not answer this machine at TCP 80. `);
+    await vps.shell(/`sudo (nft .*?)`/.exec(setupOutput)![1]!);
+    const { stderr } = await vps.cell("setup", "root@vps");
+    expect(stderr).toMatch(/nothing to change.*done: /s);
+    expect(stderr).not.toMatch(/does not (answer|listen)/);
+  });
+
+  test("--remote asks for the password, also with a file as stdin, and says what to do without a terminal", async () => {
+    vps.laptop.write("meter/meter.ts", METER);
+    vps.laptop.write("meter/cell.toml", '[cell.capsid]\nwrite = ["/dev/ttyUSB0"]\n');
+    await asAnn("deploy meter --min 1 --remote ann@vps");
+    expect(await asAnn(`call meter echo - --remote ann@vps < ${vps.laptop.write("in", '"ab"\n')}`)).toContain("abab");
+    const { exit, stderr } = await vps.cell("status", "--remote", "ann@vps");
+    expect([exit, stderr]).toEqual([5, expect.stringContaining("NOPASSWD")]);
+  });
+
+  test("doctor names a closed device, and after its advice and a reboot the service reads it", async () => {
+    const found = await vps.shell("cell doctor");
+    expect(found).toContain("meter lists /dev/ttyUSB0, which the user cell cannot open");
+    await vps.shell(/`sudo (usermod .*?)`/.exec(found)![1]!);
+    await vps.reboot();
+    await vps.shell("systemctl start multi-user.target; systemctl is-active cell");
+    await vps.until("ss -ltn | grep :443 && cell call meter read");
+  });
+
+  test("an upgrade replaces the unit's process, and the service and port 443 stay", async () => {
+    const build = otherBuild(vps.laptop.folder, 1);
+    expect(await asAnn(`upgrade --remote ann@vps --from ${build}`)).toContain("vps: upgraded");
+    expect(Number(await vps.shell("stat -L -c %s /proc/$(systemctl show -P MainPID cell)/exe"))).toBe(
+      statSync(build).size,
+    );
+    await vps.shell("ss -ltn | grep :443; cell call meter read");
+  });
+});
