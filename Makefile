@@ -53,7 +53,7 @@ test-costs: node_modules/.installed
 
 build: $(OUT)
 
-$(OUT): node_modules/.installed $(SOURCES) package.json scripts/build.ts scripts/bytecode.order
+$(OUT): node_modules/.installed $(SOURCES) package.json scripts/build.ts scripts/program_sources.ts scripts/bytecode.order
 	@$(BUN) scripts/build.ts $(OUT)
 
 # The checks of `make test` alone: types, format and lint.

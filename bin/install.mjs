@@ -1,7 +1,7 @@
 // Compiles the program of the npm package into the binary for this machine, with the runtime that npm has installed beside it.
 // As `postinstall` it never fails the installation, since the module "cell" works without the binary. With --now it does.
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -31,16 +31,8 @@ function findRuntime() {
 
 function compile() {
   const [system, machine] = ["-s", "-m"].map((flag) => execFileSync("uname", [flag], { encoding: "utf8" }).trim());
-  const flags = JSON.parse(readFileSync(join(folder, "program/flags.json"), "utf8"));
-  // Two first commands may compile at once: each does it by itself, and the name changes in one step.
-  const draft = mkdtempSync(join(folder, ".build-"));
-  try {
-    const command = ["build", ...flags, "main.js", "--outfile", join(draft, "cell")];
-    execFileSync(findRuntime(), command, { cwd: join(folder, "program"), stdio: "pipe" });
-    renameSync(join(draft, "cell"), join(folder, `cell-${system}-${machine}`));
-  } finally {
-    rmSync(draft, { recursive: true, force: true });
-  }
+  const binary = join(folder, `cell-${system}-${machine}`);
+  execFileSync(findRuntime(), ["compile.js", binary], { cwd: join(folder, "program"), stdio: "pipe" });
 }
 
 // In a clone of the repository, make builds the binary.

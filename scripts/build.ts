@@ -2,9 +2,12 @@
  * Compiles main.ts into one executable: `bun scripts/build.ts OUT [TARGET]`. TARGET is one of Bun's, such as
  * bun-linux-arm64; the default is this machine.
  */
-import { mkdirSync, mkdtempSync, renameSync, rmSync, statSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { compileProgram, fetchRuntime, type Program, type RuntimePin } from "../lib/host/executable/mod.ts";
+import { ownPlatform } from "../lib/project/package/mod.ts";
 import { RUNTIME_TSCONFIG } from "../lib/service/loader/runtime_tsconfig.ts";
+import { programSources } from "./program_sources.ts";
 
 const root = join(import.meta.dir, "..");
 
@@ -35,33 +38,46 @@ export const BUILD_FLAGS = [
  */
 export const BYTECODE_ORDER = join(import.meta.dir, "bytecode.order");
 
-/** Compiles the binary to `out` for `target`; throws with the compiler's output when it fails. */
-export function build(out: string, target?: string): void {
-  mkdirSync(dirname(out), { recursive: true });
-  // The compiler leaves a source map per chunk beside the executable, which has them inside. And a name that changes at
-  // once spares whoever runs the old executable.
-  const folder = mkdtempSync(join(dirname(out), ".build-"));
-  const built = join(folder, basename(out));
-  try {
-    const flags = [...BUILD_FLAGS, `--bytecode-order=${BYTECODE_ORDER}`];
-    if (target !== undefined) flags.push(`--target=${target}`);
-    const compiled = Bun.spawnSync([process.execPath, "build", ...flags, join(root, "main.ts"), "--outfile", built], {
-      cwd: root,
-      stdout: "pipe",
-      stderr: "pipe",
-    });
-    if (!compiled.success) throw new Error(`building ${out} failed:\n${compiled.stdout}${compiled.stderr}`);
-    renameSync(built, out);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+/** These keep the folder in which the program is compiled, and the files around it, out of the binary. */
+const ISOLATING_FLAGS = [
+  "--no-macros",
+  // TypeScript names its own path, and an optional package.
+  '--define=__dirname="/$bunfs/root"',
+  '--define=__filename="/$bunfs/root/cell"',
+  "--external=source-map-support",
+];
+
+/** Reads the program from this repository, and runs its macros. */
+export async function readProgram(): Promise<Program> {
+  return {
+    runtime: pinnedRuntime(),
+    flags: [...BUILD_FLAGS, ...ISOLATING_FLAGS],
+    sources: await programSources(),
+    bytecodeOrder: readFileSync(BYTECODE_ORDER, "utf8"),
+  };
+}
+
+/** Compiles the binary to `out`, for a platform such as linux-arm64. Only another machine's platform needs a download. */
+export async function build(program: Program, out: string, platform?: string): Promise<void> {
+  if (platform === undefined || platform === ownPlatform().replace("-glibc", "")) return compileProgram(program, out);
+  const runtime = join(root, `node_modules/.cache/runtimes/bun-${program.runtime.version}-${platform}`);
+  await fetchRuntime(program.runtime, platform, runtime);
+  await compileProgram(program, out, { platform, runtime });
+}
+
+function pinnedRuntime(): RuntimePin {
+  const { packages } = JSON.parse(readFileSync(join(root, "package-lock.json"), "utf8"));
+  const { version, optionalDependencies } = packages["node_modules/bun"];
+  const hashes = Object.keys(optionalDependencies)
+    .map((name) => [name.replace("@oven/bun-", ""), packages[`node_modules/${name}`].integrity]);
+  return { version, integrity: Object.fromEntries(hashes) };
 }
 
 if (import.meta.main) {
   const [out, target] = process.argv.slice(2);
   if (out === undefined) throw new Error("usage: bun scripts/build.ts OUT [TARGET]");
   const started = performance.now();
-  build(out, target);
+  await build(await readProgram(), out, target?.replace(/^bun-/, ""));
   const seconds = ((performance.now() - started) / 1000).toFixed(1);
   console.error(`built ${out}: ${(statSync(out).size / 2 ** 20).toFixed(0)} MiB in ${seconds} s`);
 }

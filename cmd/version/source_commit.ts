@@ -13,6 +13,7 @@ const SOURCES = [
   "package.json",
   "package-lock.json",
   "scripts/build.ts",
+  "scripts/program_sources.ts",
   "scripts/bytecode.order",
   ...USER_PAGES.map((pattern) => `docs/${pattern}`),
 ];

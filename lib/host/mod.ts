@@ -3,6 +3,7 @@
  * talks to another node.
  *
  *     sys/         the system calls that the runtime lacks: locks, shared memory, sockets, processes, confinement
+ *     executable/  compiles Cell's executable for any platform, and downloads the runtime for it
  *     toml/        reads `cell.toml` and `node.toml` by a table of their keys
  *     file_trust/  whether a file near a source, such as its tsconfig.json, could be another user's
  *     home/        `$CELL_HOME`: its paths, `node.toml`, and the locks by which processes own the names of services
