@@ -32,12 +32,8 @@ echo "$(uname -s | tr A-Z a-z)-$processor$libc"`;
  * Throws FAILED_PRECONDITION with the command that builds a missing binary.
  */
 export function findBinary(platform: string, from?: string): Binary {
-  const wanted = releaseName(platform);
-  if (!/^(linux|darwin)-(x64|arm64)(-musl)?$/.test(wanted)) {
-    throw refusal(`there is no Cell for ${wanted}: it needs a 64-bit Linux or macOS, on x86 or ARM`);
-  }
-  const lacking = (reason: string): CellError =>
-    refusal(`${reason}. In Cell's sources run \`make release PLATFORMS=${wanted}\`, then add --from dist/release`);
+  const wanted = supportedPlatform(platform);
+  const lacking = (reason: string): CellError => refusal(`${reason}. ${releaseAdvice(wanted)}`);
   if (from === undefined && (selfCommand().length > 1 || releaseName(ownPlatform()) !== wanted)) {
     throw lacking(`this cell is no binary for ${wanted}`);
   }
@@ -52,6 +48,18 @@ export function findBinary(platform: string, from?: string): Binary {
     throw lacking(`${source}: expected a binary for ${wanted}, found ${found[0] ?? "another kind of file"}`);
   }
   return { bytes, sha256: Bun.SHA256.hash(bytes, "hex"), source };
+}
+
+/** Returns a platform's name in a release. Throws FAILED_PRECONDITION if Cell does not run there. */
+export function supportedPlatform(platform: string): string {
+  const name = releaseName(platform);
+  if (/^(linux|darwin)-(x64|arm64)(-musl)?$/.test(name)) return name;
+  throw refusal(`there is no Cell for ${name}: it needs a 64-bit Linux or macOS, on x86 or ARM`);
+}
+
+/** The sentence that says how to get a binary for `--from`. */
+export function releaseAdvice(platform: string): string {
+  return `In Cell's sources run \`make release PLATFORMS=${platform}\`, then add --from dist/release`;
 }
 
 function releaseName(platform: string): string {

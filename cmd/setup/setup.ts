@@ -13,11 +13,11 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { type ClusterMember, connectToMember } from "./cluster_member.ts";
-import { findBinary } from "./find_binary.ts";
 import { type HostFacts, readHostFacts } from "./host_facts.ts";
 import { HostShell } from "./host_shell.ts";
 import { AGENT_HOME, AGENT_USER } from "./layout.ts";
 import { configureNode } from "./node_settings.ts";
+import { obtainBinary } from "./obtain_binary.ts";
 import { type OptionalStep, planPackages, runOptionalSteps } from "./packages.ts";
 import {
   assertManageable,
@@ -90,7 +90,7 @@ async function installation(
   options: SetupOptions,
 ): Promise<Plan> {
   const isPublic = options.public === true;
-  const binary = findBinary(facts.platform, options.from);
+  const binary = await obtainBinary(facts.platform, options.from);
   assertNothingInTheWay(facts, binary);
   const member = options.join === undefined ? undefined : await connectToMember(options.join, options.dryRun === true);
   const reached = host && await reachedAddress(host);

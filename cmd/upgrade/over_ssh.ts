@@ -9,7 +9,7 @@ export type SshOutcome = "current" | "upgraded" | "needs-root";
 
 /** The build that nodes are upgraded to. */
 export interface Target {
-  binaryFor(platform: string): Binary;
+  binaryFor(platform: string): Promise<Binary>;
   readonly allowsDowngrade: boolean;
 }
 
@@ -53,7 +53,7 @@ export async function upgradeOverSsh(host: string, target: Target): Promise<void
   if (ownHome === "setup") {
     throw new CellError("FAILED_PRECONDITION", `the agent of ${host} takes a binary itself: leave out --ssh ${host}`);
   }
-  const { bytes, sha256 } = target.binaryFor(platform);
+  const { bytes, sha256 } = await target.binaryFor(platform);
   const script = `trap '' HUP PIPE
 ${ownHome === undefined ? "" : `export CELL_HOME=${quote(ownHome)}`}
 folder=$(mktemp -d /var/tmp/cell-upgrade.XXXXXX); trap 'rm -rf "$folder"' EXIT

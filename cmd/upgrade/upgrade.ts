@@ -4,7 +4,8 @@ import { EXIT } from "../command/exit_code.ts";
 import { checkedHost } from "../remote/remote_option.ts";
 import { runInSession } from "../remote/run_in_session.ts";
 import { shareConnection, THIS_MACHINE } from "../remote/ssh.ts";
-import { type Binary, findBinary } from "../setup/find_binary.ts";
+import type { Binary } from "../setup/find_binary.ts";
+import { obtainBinary } from "../setup/obtain_binary.ts";
 import { onOneLine } from "../terminal/escape_controls.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -18,7 +19,7 @@ export function command(program: Program): AnyCommand {
       "The first node that is not healthy afterwards is put back, and the run stops.",
     examples: [
       ["cell upgrade --remote root@vps", "to the version of this cell"],
-      ["cell upgrade --from dist/release", "for several platforms"],
+      ["cell upgrade --from dist/release", "to the version of a release"],
       ["cell upgrade --ssh pi@attic", "with a node of an early release"],
     ],
     notes: "Run it again for nodes that were not reachable. See `cell help guide upgrading`.",
@@ -51,9 +52,9 @@ function lineOf({ node, result, reason }: NodeResult): string {
 }
 
 function targetOf(from: string | undefined, allowsDowngrade: boolean): Target {
-  const binaries = new Map<string, Binary>();
-  const binaryFor = (platform: string): Binary => {
-    if (!binaries.has(platform)) binaries.set(platform, findBinary(platform, from));
+  const binaries = new Map<string, Promise<Binary>>();
+  const binaryFor = (platform: string): Promise<Binary> => {
+    if (!binaries.has(platform)) binaries.set(platform, obtainBinary(platform, from));
     return binaries.get(platform)!;
   };
   return { binaryFor, allowsDowngrade };

@@ -46,9 +46,10 @@ export async function upgradeCluster(program: Program, host: string, target: Tar
   const lackingBefore = await lastingLacks(members);
   for (;;) {
     const nodes = await survey(members);
-    // `isCurrent` looks up the new binary for each node's platform, so a missing binary stops the upgrade before any
+    // `isCurrent` gets the new binary for each node's platform, so a missing binary stops the upgrade before any
     // node has changed.
-    const behind = nodes.filter((node) => !upgraded.has(node.member.id) && !isCurrent(node, target));
+    const behind: Survey[] = [];
+    for (const node of nodes) if (!upgraded.has(node.member.id) && !await isCurrent(node, target)) behind.push(node);
     const next = behind.find((node) => whySkipped(node) === undefined);
     if (next === undefined) {
       const results = nodes.map((node): NodeResult =>
@@ -68,7 +69,7 @@ async function upgradeOne({ member, value }: Survey, host: string, target: Targe
   try {
     if (!value?.isReplaceable) return await upgradeOverSsh(host, target);
     say(`${member.name}: sending the binary, then restarting`);
-    const status = await upgradeThroughAgent(member, target.binaryFor(value.platform), target.allowsDowngrade);
+    const status = await upgradeThroughAgent(member, await target.binaryFor(value.platform), target.allowsDowngrade);
     for (const note of upgradeNotes(status)) say(`${member.name}: ${note}`);
   } catch (error) {
     const { code, message } = toCellError(error);
@@ -170,9 +171,9 @@ function forgottenNodes(nodes: readonly Survey[]): NodeResult[] {
   }));
 }
 
-function isCurrent({ value }: Survey, target: Target): boolean {
+async function isCurrent({ value }: Survey, target: Target): Promise<boolean> {
   if (value === undefined) return false;
-  const { sha256 } = target.binaryFor(value.platform);
+  const { sha256 } = await target.binaryFor(value.platform);
   return value.sha256 === sha256 && value.failure?.sha256 !== sha256;
 }
 
