@@ -25,7 +25,7 @@ export async function packRelease(binary: string, platform: string, folder: stri
     writeFileSync(join(cwd, THIRD_PARTY_FILE), thirdPartyLicenses());
     const files = ["cell", "LICENSE", THIRD_PARTY_FILE];
     for (const file of files) chmodSync(join(cwd, file), file === "cell" ? 0o755 : 0o644);
-    create({ cwd, file: join(cwd, "cell.tar"), portable: true, mtime: new Date(0), sync: true }, files);
+    await create({ cwd, file: join(cwd, "cell.tar"), portable: true, mtime: new Date(0) }, files);
     // macOS has no xz, but its tar can compress another archive.
     const command = Bun.which("xz") ? ["xz", "cell.tar"] : ["tar", "-cJf", "cell.tar.xz", "@cell.tar"];
     const { success, stderr } = Bun.spawnSync(command, { cwd, env: { XZ_OPT: "-6 -T2", ...process.env } });
