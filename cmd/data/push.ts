@@ -21,9 +21,6 @@ export function pushCommand(): AnyCommand {
     .option("--yes", "do not ask")
     .option("--json", "print { service, node, fileCount, bytes, replaced, ... }")
     .action(async (service, folder, { yes }, command) => {
-      if (process.platform !== "linux") {
-        throw new CellError("UNIMPLEMENTED", "cell data push needs Linux. Copy the folder to such a node first");
-      }
       const names = orElse(() => readdirSync(folder).sort(), undefined);
       if (names === undefined) {
         throw new CellError("NOT_FOUND", `${folder} is not a readable folder. Name the folder that has the files`);

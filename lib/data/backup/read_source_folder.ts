@@ -1,10 +1,10 @@
 import { mkdir } from "node:fs/promises";
-import { CellError, GIB, holdsWithin, MS, SECOND } from "../../base/mod.ts";
+import { GIB, holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import { type ByteRange, joinPath, tryLockShared } from "../../host/sys/file_events/mod.ts";
-import { NOT_UTF8, openCapture } from "../capture/mod.ts";
-import { FileTable, removeTree } from "../changes/mod.ts";
+import { NOT_UTF8, openCapture, readUnwatched, unreadable } from "../capture/mod.ts";
+import { countGarbage, encodeChanges, FileTable, removeTree } from "../changes/mod.ts";
 import { findDatabases, openToRead } from "./find_databases.ts";
-import { type Frame, readFrames, replayFrames } from "./frames.ts";
+import { endFrame, type Frame, readFrames, replayFrames } from "./frames.ts";
 
 /** The byte range of SQLite's SHARED lock. */
 const READ_LOCK: ByteRange = [GIB + 2, 510];
@@ -21,6 +21,7 @@ export async function* readSourceFolder(
   format?: number,
   toleratedReason?: string,
 ): AsyncGenerator<Frame, void, void> {
+  if (process.platform !== "linux") return yield* unwatchedFrames(folder, new FileTable(format));
   using locks = new DisposableStack();
   for (const { path, header } of findDatabases(folder)) {
     if (header[18] === WAL_VERSION) continue;
@@ -64,6 +65,12 @@ export async function* convertFrames(
   }
 }
 
-function unreadable(path: string, reason: string): CellError {
-  return new CellError("FAILED_PRECONDITION", `reading ${path.toWellFormed()}: ${reason}. Nothing was changed`);
+async function* unwatchedFrames(folder: string, table: FileTable): AsyncGenerator<Frame, void, void> {
+  for await (const change of readUnwatched(folder, table.format)) {
+    table.apply(change);
+    const changes = encodeChanges([change]);
+    countGarbage(changes);
+    yield { changes, mark: null };
+  }
+  yield endFrame(table);
 }

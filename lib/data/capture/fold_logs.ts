@@ -56,10 +56,7 @@ async function fold(folder: ConfinedFolder, path: string): Promise<void> {
       `checkpointing the log of ${path} in ${folder.path}: a process still uses the database`,
     );
   }
-  const [journalFd, walFd] = [await afterLease(() => open("-journal")), open("-wal")];
-  const wal = WalReader.open(() => walFd);
-  const log = JournalReader.open(() => journalFd) ??
-    (wal?.pageBytes === blockBytesOf(readAt(main, 0, HEADER.length)) ? wal : undefined);
+  const log = openLog(main, await afterLease(() => open("-journal")), open("-wal"));
   if (log !== undefined) {
     // Sync the log first, because a partly merged main file is consistent only together with the whole log.
     await promisify(fsync)(log.fd()!);
@@ -71,7 +68,15 @@ async function fold(folder: ConfinedFolder, path: string): Promise<void> {
   await syncWithin(folder, folderOf(path));
 }
 
-function* writePages(log: JournalReader | WalReader, fd: number): Steps {
+/** Opens the rollback journal or the WAL that SQLite would apply to the database `main`, if any. */
+export function openLog(main: number, journalFd?: number, walFd?: number): JournalReader | WalReader | undefined {
+  const wal = WalReader.open(() => walFd);
+  return JournalReader.open(() => journalFd) ??
+    (wal?.pageBytes === blockBytesOf(readAt(main, 0, HEADER.length)) ? wal : undefined);
+}
+
+/** Writes the committed pages of a log into its database. */
+export function* writePages(log: JournalReader | WalReader, fd: number): Steps {
   yield* log.follow();
   const { size, pageBytes } = log;
   if (size === undefined) return;

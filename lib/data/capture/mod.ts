@@ -35,3 +35,4 @@ export { foldLogs } from "./fold_logs.ts";
 export { openCapture } from "./open_capture.ts";
 export { NOT_UTF8 } from "./path_copier.ts";
 export { PreparedCapture } from "./prepared_capture.ts";
+export { readUnwatched, unreadable } from "./read_unwatched.ts";

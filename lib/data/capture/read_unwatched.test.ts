@@ -1,0 +1,57 @@
+import { Database } from "bun:sqlite";
+import { expect, test } from "bun:test";
+import { linkSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { eachInFolder } from "../../base/testing/mod.ts";
+import { CHANGE_FORMAT, FileTable, FIRST_FORMAT, FolderWriter, WRITE_BYTES_MAX } from "../changes/mod.ts";
+import { openCapture } from "./open_capture.ts";
+import { readUnwatched } from "./read_unwatched.ts";
+
+let source: string, target: string;
+eachInFolder((folder) => {
+  [source, target] = [join(folder, "source"), join(folder, "target")];
+  for (const path of [source, target]) mkdirSync(path);
+});
+
+test.each(["wal", "delete"])(
+  "a database in a large transaction gives its commits, and stays as it is (%s)",
+  async (mode) => {
+    using database = new Database(join(source, "a.db"));
+    database.run(
+      `PRAGMA synchronous=off; PRAGMA journal_mode=${mode}; PRAGMA cache_size=1; CREATE TABLE t AS SELECT 1 AS n;
+    BEGIN; UPDATE t SET n = 2; CREATE TABLE spilled AS SELECT zeroblob(200000)`,
+    );
+    const contents = (): Buffer[] => readdirSync(source).map((name) => readFileSync(join(source, name)));
+    const before = contents();
+    using writer = new FolderWriter(target);
+    for await (const change of readUnwatched(source, CHANGE_FORMAT)) writer.apply(change);
+    writer.endBatch();
+    expect(contents()).toEqual(before);
+    expect(readdirSync(target)).toEqual(["a.db"]);
+    using copy = new Database(join(target, "a.db"));
+    expect(copy.query("SELECT * FROM t, pragma_integrity_check").values()).toEqual([[1, "ok"]]);
+  },
+);
+
+test.skipIf(process.platform !== "linux").each([FIRST_FORMAT, CHANGE_FORMAT])(
+  "format %d has the entries of a capture",
+  async (format) => {
+    for (const name of ["inner", "__pycache__", "tagged"]) {
+      mkdirSync(join(source, name));
+      writeFileSync(join(source, name, "long"), Buffer.alloc(WRITE_BYTES_MAX + 1, name), { mode: 0o440 });
+    }
+    writeFileSync(join(source, "tagged/CACHEDIR.TAG"), "Signature: 8a477f597d28d172789f06886806bc55");
+    writeFileSync(join(source, "travel-journal"), "");
+    linkSync(join(source, "inner/long"), join(source, "hard"));
+    symlinkSync("inner", join(source, "soft"));
+    using capture = openCapture(source, { exclude: () => [], onChange: () => {} });
+    await capture.onProgramEnd();
+    using reader = capture.reader(new FileTable(format));
+    await Array.fromAsync(reader.read());
+
+    const table = new FileTable(format);
+    for await (const change of readUnwatched(source, format)) table.apply(change);
+    expect([table.checksum, table.digests]).toEqual([reader.table.checksum, reader.table.digests]);
+    expect(table.hardLinks.namesOf("hard")).toEqual(reader.table.hardLinks.namesOf("hard"));
+  },
+);
