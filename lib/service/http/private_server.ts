@@ -30,7 +30,7 @@ export interface PrivateServer extends Source {
   readonly server: Bun.Server<unknown>;
 }
 
-/** Starts the server at a Unix socket. The socket's file is removed at once, so only this process can connect. */
+/** Starts the server at a Unix socket in a private folder. */
 export function startPrivateServer(exported: FetchExport, owner: PrivateServerOwner): PrivateServer {
   const adapted = (route: unknown): unknown => {
     if (typeof route === "function") return (request: Request) => answer(route as RequestHandler, request, owner);
@@ -38,6 +38,7 @@ export function startPrivateServer(exported: FetchExport, owner: PrivateServerOw
     return Object.fromEntries(Object.entries(route!).map(([key, value]) => [key, adapted(value)]));
   };
   const folder = mkdtempSync(join(tmpdir(), "cell-"));
+  const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
   try {
     const options = {
       unix: join(folder, "http"),
@@ -50,8 +51,8 @@ export function startPrivateServer(exported: FetchExport, owner: PrivateServerOw
       maxRequestBodySize: Number.MAX_SAFE_INTEGER,
     };
     const server = outsideCalls(() => Bun.serve(options as unknown as Bun.Serve.Options<unknown>));
-    const fd = openSync(options.unix, O_PATH);
-    const source = programSource({ unix: `/proc/self/fd/${fd}` }, owner.warn);
+    const socket = holdSocket(options.unix, removeFolder);
+    const source = programSource({ unix: socket.path }, owner.warn);
     return {
       server,
       request: (head, body, reply) => source.request(withAddress(head), body, reply),
@@ -59,12 +60,33 @@ export function startPrivateServer(exported: FetchExport, owner: PrivateServerOw
       close() {
         source.close();
         void server.stop(true);
-        closeSync(fd);
+        socket.release();
       },
     };
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  } catch (error) {
+    removeFolder();
+    throw error;
   }
+}
+
+/**
+ * On Linux it removes the socket's file at once, so that only this process can connect. Other systems need the file, and have no
+ * sandbox that would separate the processes of one user.
+ */
+function holdSocket(path: string, remove: () => void): { readonly path: string; release(): void } {
+  if (process.platform === "linux") {
+    const fd = openSync(path, O_PATH);
+    remove();
+    return { path: `/proc/self/fd/${fd}`, release: () => closeSync(fd) };
+  }
+  process.once("exit", remove);
+  return {
+    path,
+    release() {
+      process.removeListener("exit", remove);
+      remove();
+    },
+  };
 }
 
 function withAddress(head: RequestHead): RequestHead {
