@@ -4,7 +4,7 @@ import { EXIT } from "../command/exit_code.ts";
 import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } from "./protocol.ts";
 import { Ssh } from "./ssh.ts";
 import { SUDO } from "./sudo_password.ts";
-import { AGENT_BINARY, AGENT_HOME, COMMAND_BINARY } from "../setup/layout.ts";
+import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY } from "../setup/layout.ts";
 import { lossReason } from "../../lib/net/mod.ts";
 
 /** The usual install folders of `cell`, which may be missing from the PATH of an ssh command. */
@@ -16,7 +16,7 @@ const PLACES = ["$HOME/.local/bin", "$HOME/bin", "/usr/local/bin", "/opt/homebre
 const NEEDS_SUDO = [
   `[ -e ${AGENT_BINARY} ]`,
   `[ "$(id -u)" -ne 0 ]`,
-  `[ ! -O ${AGENT_BINARY} ]`,
+  `[ "$(id -un)" != ${AGENT_USER} ]`,
   `[ "\${CELL_HOME:-${AGENT_HOME}}" = ${AGENT_HOME} ]`,
   `[ ! -S "$HOME/.cell/run/nucleus.sock" ]`,
   "command -v sudo >/dev/null",
