@@ -157,7 +157,7 @@ test("a request's id leads from the visitor to the cause, on all nodes", async (
   const linesOf = (id: string): Promise<string> =>
     until(async () => {
       const { stdout } = await board.cell(["logs", "--request", id]);
-      return stdout.includes("vps/front.access") && stdout;
+      return stdout.includes("vps/front.access") ? stdout : undefined;
     }, "the line in the access log");
 
   const own = { "x-request-id": '<b>"mine"', [ID_HEADER]: "0".repeat(16) };
