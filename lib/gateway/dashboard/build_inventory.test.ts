@@ -90,3 +90,13 @@ test("a token for one service gets the machines, and nothing about other service
   expect(limited).toMatchObject({ timeline: [{ text: "release 7" }], gauges: [{ level: "ok" }, { level: "warn" }] });
   expect(JSON.stringify(limited)).not.toContain("hello");
 });
+
+test("the network is not blamed for the outage of a node that has not told its history", () => {
+  const history = ["node-lost", "node-back"].map((kind, atMs) => ({
+    at: new Date(atMs),
+    kind,
+    node: "vps",
+    text: kind,
+  }));
+  expect(inventoryOf({ history }).timeline[0]!.text).toBe("node-back");
+});

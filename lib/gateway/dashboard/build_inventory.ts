@@ -129,7 +129,7 @@ function gaugeRows({ member, usage }: NodeInventory): GaugeRow[] {
 
 /** An entry without a service may name any service or secret, so it needs the same right as the agents' logs. */
 function timelineRows(nodes: readonly NodeInventory[], maySee: (service: string) => boolean): TimelineRow[] {
-  return mergeHistories(nodes.map(({ member, history = [] }) => ({ node: member.name, entries: history })))
+  return mergeHistories(nodes.flatMap(({ member, history }) => history ? { node: member.name, entries: history } : []))
     .filter(({ service = NUCLEUS }) => maySee(service)).slice(-ENTRIES_MAX).reverse().map((entry) => {
       const { at, kind, service = null, node = null } = entry;
       return { time: at.getTime(), kind, service, node, text: describeEntry(entry) };
