@@ -50,7 +50,9 @@ const reasons = new WeakMap<CellError, Reason>();
 export function withReason(error: CellError, reason: Reason | undefined): CellError {
   if (reason === undefined) return error;
   reasons.set(error, reason);
-  if (OUTAGES.has(reason.kind)) markForFrameworks(error);
+  if (OUTAGES.has(reason.kind)) {
+    markForFrameworks(error, `${reason.service ?? "a service"}, which it needs, is not available`);
+  }
   return error;
 }
 

@@ -128,7 +128,7 @@ export {
   olderStanding,
   withoutQuotedDetails,
 } from "./older_error_sentences.ts";
-export { OUTAGE_HEADER, OUTAGE_TEXT, outageResponse } from "./outage_response.ts";
+export { FAILURE_MARK, failureMark, OUTAGE_HEADER, OUTAGE_TEXT, outageResponse } from "./outage_response.ts";
 export { orElse, succeeds, tolerating } from "./tolerate_errors.ts";
 export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./unit_constants.ts";
 export { abbreviatedList, abridged, counted, shortened } from "./pluralize_and_truncate.ts";

@@ -1,4 +1,4 @@
-import { answerWithin, CellError, KIB, MS, OUTAGE_TEXT } from "../../base/mod.ts";
+import { answerWithin, CellError, KIB, MS } from "../../base/mod.ts";
 import { failureIn, type RequestHead, type ResponseHead, type ResponsePart } from "../../service/proxy_protocol/mod.ts";
 import { causedBy } from "../http_mapping/mod.ts";
 import { errorPage, statusResponse } from "./error_page.ts";
@@ -20,7 +20,6 @@ export const WAITING_RESPONSES_MAX = 1024;
  */
 const SILENT_EVENTS_MS = 100 * MS;
 const EMPTY_LINE = Uint8Array.of(0x0a);
-const OUTAGE_BYTES = Buffer.from(OUTAGE_TEXT);
 const WITHOUT_BODY: ReadonlySet<number> = new Set([204, 205, 304]);
 
 /** The parts of a service's HTTP response, as they arrive over the proxy's RPC stream. */
@@ -51,7 +50,7 @@ export class ClientResponses {
     const status = first?.head?.status ?? 0;
     if (first?.head === undefined || status < 200 || status > 599) throw brokenResponse(`its status is ${status}`);
     const init = { status, headers: headersOf(first.head) };
-    const failure = status >= 500 && first.isLast ? instanceFailure(first.head, first.bytes) : undefined;
+    const failure = status >= 500 && first.isLast ? failureIn(first.head) : undefined;
     if (failure !== undefined) {
       source.finish();
       return causedBy(target.isHead ? new Response(null, init) : errorPage(first.bytes, init), failure);
@@ -137,12 +136,6 @@ export function headersOf({ headers }: ResponseHead): Headers {
     if (!HOP_BY_HOP.has(headers[index]!)) own.append(headers[index]!, headers[index + 1]!);
   }
   return own;
-}
-
-/** The reason for an error page that Cell has made inside an instance; undefined for the program's own. */
-function instanceFailure(head: ResponseHead, body: Uint8Array): string | undefined {
-  const isOutage = head.status === 503 && OUTAGE_BYTES.equals(body);
-  return failureIn(head) ?? (isOutage ? "a service that it needs is not available. See its own log" : undefined);
 }
 
 /** Redirects a request to another host. The scheme, the target, and the port of its Host header `authority` stay. */

@@ -1,4 +1,4 @@
-import { CellError, errorCode, OUTAGE_HEADER, OUTAGE_TEXT, toCellError } from "../../base/mod.ts";
+import { CellError, errorCode, FAILURE_MARK, OUTAGE_HEADER, OUTAGE_TEXT, toCellError } from "../../base/mod.ts";
 import { ownRefusal } from "../../rpc/mod.ts";
 import type { RequestHead, ResponseHead } from "../proxy_protocol/mod.ts";
 import type { Connection, ConnectionUser } from "./connection.ts";
@@ -122,7 +122,8 @@ export class Exchange implements ConnectionWaiter, ConnectionUser {
   }
 
   #replaceOutagePage({ status, headers }: ResponseHead): void {
-    const kept = withoutHeaders(headers, (name) => name === OUTAGE_HEADER || name.startsWith("content-"));
+    const kept = withoutHeaders(headers, (name) => name.startsWith("content-"));
+    kept.push(FAILURE_MARK, headerOf(headers, OUTAGE_HEADER)!);
     this.#leave();
     this.reply.sendText(this.head.method, status, OUTAGE_TEXT, kept);
   }

@@ -138,12 +138,24 @@ test("the reason for a 500 of fetch or a route goes to the gateway, in no header
 test("an outage that reaches a framework is a 503 too, and is logged", async () => {
   using logged = spyOn(console, "error").mockImplementation(() => {});
   const outage = unserved(new CellError("NOT_FOUND", "ask attic"), "notes");
-  const { status, text } = await serve({ exported: new Hono().get("/", () => Promise.reject(outage)) }).get("/");
+  const exported = new Hono().get("/", () => Promise.reject(outage));
+  const { status, text, parts } = await serve({ exported }).get("/");
+  expect(failureIn(parts[0]!.head!)).toContain("notes");
   expect([status, text]).toEqual([503, "503 Service Unavailable\n"]);
   expect(logged).toHaveBeenCalledWith(outage);
   expect(outage).toHaveProperty("statusCode", 503);
   expect(outage).not.toHaveProperty("status");
   expect(JSON.stringify(outage) + Bun.inspect(outage)).not.toMatch(/statusCode"?: ?503/);
+});
+
+test("a program's outage names the missing service to the gateway only", async () => {
+  const headers: Record<string, string> = Reflect.get(unserved(new CellError("NOT_FOUND", ""), "notes"), "headers");
+  const fetch = ({ url }: Request): Response =>
+    new Response(url.endsWith("/own") ? "sorry" : '{"statusCode":503,"code":""}', { status: 503, headers });
+  using program = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch });
+  const web = serve({ port: program.port! });
+  expect(failureIn((await web.get("/fastify")).parts[0]!.head!)).toContain("notes");
+  expect(String((await web.get("/own")).parts[0]!.head!.headers)).not.toContain("notes");
 });
 
 test("the export's own error handler answers, and a body that fails breaks the response", async () => {

@@ -1,8 +1,7 @@
-import { CellError, outageOf, outageResponse } from "../../base/mod.ts";
+import { CellError, failureMark, outageOf, outageResponse } from "../../base/mod.ts";
 import { thrownText } from "../errors/mod.ts";
 import type { RequestHead, SocketMessage } from "../proxy_protocol/mod.ts";
 import { type FetchExport, hasRoutes } from "./fetch_export.ts";
-import { failureMark } from "./own_failure.ts";
 import { type PrivateServer, type RequestHandler, startPrivateServer } from "./private_server.ts";
 import type { Reply } from "./reply.ts";
 import { describeRequest, headerOf, type RequestBody, type Source } from "./request.ts";

@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { timingSafeEqual } from "node:crypto";
-import { CellError, KeyedBuckets, LineQuota, MINUTE } from "../../base/mod.ts";
+import { CellError, failureMark, KeyedBuckets, LineQuota, MINUTE } from "../../base/mod.ts";
 import { networkOf } from "../../net/tls/mod.ts";
 import { currentActiveCall, type Handler, ownRefusal } from "../../rpc/mod.ts";
 import {
@@ -10,7 +10,6 @@ import {
   PROXY_METHODS,
   type RequestHead,
 } from "../proxy_protocol/mod.ts";
-import { failureMark } from "./own_failure.ts";
 import { Reply } from "./reply.ts";
 import { headerOf } from "./request.ts";
 
