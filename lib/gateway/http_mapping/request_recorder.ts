@@ -8,6 +8,10 @@ const PLAIN_SEGMENT = /^(?:(?=.{0,24}$)[a-z]{0,15}(?:[._-][a-z]{1,15})*|v\d)$/;
 const PATH_LENGTH_MAX = 100;
 /** Matches the names that a trace shows of a method that no schema has confirmed. */
 const PLAIN_METHOD = /^[a-z_]{1,24}$/i;
+/** The key of its latest span in a request. A `WeakMap` would cost each request an entry. */
+const SPAN = Symbol("span");
+
+type TracedRequest = Request & { [SPAN]?: RequestSpan };
 
 /** The typed call that a request asks for. */
 export interface RecordedCall {
@@ -31,7 +35,7 @@ export class RequestRecorder {
   constructor(private readonly mode: string | undefined) {}
 
   /** Starts the span of a typed call, and adds it and the request's id to `options`. Undefined if traces are off. */
-  ofCall(request: Request, call: RecordedCall, options: RemoteCallOptions): RequestSpan | undefined {
+  ofCall(request: TracedRequest, call: RecordedCall, options: RemoteCallOptions): RequestSpan | undefined {
     const { service, name, isStream, chosenId, wait } = call;
     options.requestId = requestIdOf(request);
     const id = chosenId !== null && SPAN_ID.test(chosenId) ? chosenId : undefined;
@@ -39,25 +43,35 @@ export class RequestRecorder {
     const span = new RequestSpan(id ?? options.requestId, () => headOf(service, name, isStream), wait?.startedAtMs);
     attach(span, id !== undefined || this.#samples(service), options);
     if (wait !== undefined) span.addStep(wait);
-    return span;
+    return request[SPAN] = span;
   }
 
   /** Like `ofCall`, for a request for a site. `target` is its path and query. */
-  ofSite(request: Request, service: string, target: string, options: RemoteCallOptions): RequestSpan | undefined {
+  ofSite(request: TracedRequest, service: string, target: string, options: RemoteCallOptions): RequestSpan | undefined {
     options.requestId = requestIdOf(request);
     if (this.mode === "off") return undefined;
     const span = new RequestSpan(options.requestId, () => siteHeadOf(service, request, target));
     attach(span, this.#samples(service), options);
-    return span;
+    return request[SPAN] = span;
   }
 
   /** Records a typed call that has waited in vain for the service's schema. */
-  recordOutage(request: Request, wait: Step): void {
+  recordOutage(request: TracedRequest, wait: Step): void {
     if (this.mode === "off") return;
     const name = PLAIN_METHOD.test(wait.name) ? wait.name : "*";
     const span = new RequestSpan(requestIdOf(request), () => headOf(wait.service, name, false), wait.startedAtMs);
     span.addStep({ ...wait, name });
     span.end(wait.code);
+    request[SPAN] = span;
+  }
+
+  /** Gives a failed trace to a request that Cell has answered with a 5xx, also if it has made no call. */
+  recordFailure(request: TracedRequest, service: string, status: number): void {
+    if (this.mode === "off") return;
+    const code = status === 503 ? "UNAVAILABLE" : "INTERNAL";
+    if (request[SPAN] !== undefined) return request[SPAN].fail(code);
+    const target = request.url.replace(/^\w+:\/\/[^/]*/, "");
+    new RequestSpan(requestIdOf(request), () => siteHeadOf(service, request, target)).end(code);
   }
 
   #samples(service: string): boolean {

@@ -2,6 +2,7 @@ import type { Code } from "../../base/mod.ts";
 import {
   admitsLate,
   hasRoomFor,
+  isFailure,
   OpenSpan,
   SLOW_MS,
   type SpanHead,
@@ -13,6 +14,8 @@ import {
 export class RequestSpan implements StepOwner {
   #recorded: OpenSpan | undefined;
   #steps: Step[] | undefined;
+  #failure: Code | undefined;
+  #hasEnded = false;
 
   /** `head` is a function because most requests never need it. */
   constructor(
@@ -32,8 +35,18 @@ export class RequestSpan implements StepOwner {
     else if (hasRoomFor(step, this.#steps?.length ?? 0)) (this.#steps ??= []).push(step);
   }
 
-  /** Ends the span. `code` is undefined for a success. */
-  end(code: Code | undefined): void {
+  /** Makes the request a failed one, even if its call succeeds or is cancelled. A call's own error stays. */
+  fail(code: Code): void {
+    if (this.#failure !== undefined) return;
+    this.#failure = code;
+    if (this.#hasEnded) this.end(code);
+  }
+
+  /** Ends the span. `callCode` is undefined for a success. */
+  end(callCode: Code | undefined): void {
+    this.#hasEnded = true;
+    if (isFailure(callCode ?? "OK")) this.#failure = callCode;
+    const code = this.#failure ?? callCode;
     const durationMs = performance.now() - this.startedAtMs;
     if (this.#recorded === undefined && (code !== undefined || durationMs >= SLOW_MS)) {
       const head = this.head();

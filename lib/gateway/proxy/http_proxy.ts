@@ -108,14 +108,17 @@ export class HttpProxy {
     return requestHead(request, target, peer, this.#proxies, requestIdOf(request));
   }
 
-  /** Returns the response with the request's id, and logs a 5xx that Cell has made. */
+  /** Returns the response with the request's id, and logs and traces a 5xx that Cell has made. */
   finish(request: Request, response: Response, service: string = this.options.name): Response {
     const { status } = response;
     const id = requestIdOf(request);
     response.headers.set(REQUEST_ID_HEADER, id);
     if (status < 400) return response;
     const reason = reasonFor(response);
-    if (status >= 500 && reason !== undefined) this.#failures.add(request, service, reason, status);
+    if (status >= 500 && reason !== undefined) {
+      this.#failures.add(request, service, reason, status);
+      this.options.recorder.recordFailure(request, service, status);
+    }
     return withIdOnPage(response, request, id);
   }
 

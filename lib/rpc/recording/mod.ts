@@ -30,6 +30,6 @@ export {
   spansAfter,
 } from "./recorded_span.ts";
 export { isRecordedEvent, recordedEventId } from "./recorded_events.ts";
-export { groupOf, latestOfEachGroup, SLOW_MS } from "./span_group.ts";
+export { groupOf, isFailure, latestOfEachGroup, SLOW_MS } from "./span_group.ts";
 export { type Step, type StepOwner, WAIT_ID_PREFIX, WAIT_MS_MIN } from "./span_step.ts";
 export { TRACES_VARIABLE, TraceSampler } from "./trace_sampler.ts";

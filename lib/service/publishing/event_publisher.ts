@@ -116,15 +116,8 @@ export class EventPublisher {
     const startedAtMs = performance.now();
     const span = call.recorded?.publish(name, recordedEventId(event.id));
     const end = (code: Code | undefined): void => {
-      if (span !== undefined) span.end(code);
-      else {call.addStep({
-          kind: "publish",
-          service: call.service,
-          name,
-          startedAtMs,
-          endedAtMs: performance.now(),
-          code,
-        });}
+      if (span !== undefined) return span.end(code);
+      call.addStep({ kind: "publish", service: call.service, name, startedAtMs, endedAtMs: performance.now(), code });
     };
     const published = this.#outbox.add(span === undefined ? event : { ...event, id: span.id });
     published.then(() => end(undefined), (error: unknown) => end(toCellError(error).code));
