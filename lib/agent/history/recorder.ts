@@ -13,7 +13,7 @@ import type {
   ReleaseAuthor,
 } from "../../service/agent_api/mod.ts";
 import { keptFindings } from "../../service/findings/mod.ts";
-import { type HistoryKind, Journal, type KnownEntry } from "../../service/history/mod.ts";
+import { Journal, type KnownEntry } from "../../service/history/mod.ts";
 import { type AgentStart, startEntries } from "./agent_runs.ts";
 import { findingChanges } from "./findings.ts";
 import { KeptChanges } from "./kept.ts";
@@ -31,7 +31,6 @@ const RECHECK_MS = 10 * SECOND;
 const FRESH_MS = 2 * SECOND;
 /** A command names the author right after its request. An older entry belongs to another command. */
 const ATTRIBUTION_MS_MAX = 1 * MINUTE;
-const AUTHORED: readonly string[] = ["deploy", "rollback", "secret"] satisfies HistoryKind[];
 
 /** The dependencies of `HistoryRecorder`. */
 export interface RecorderOptions extends Omit<AgentStart, "lastLogAtMs"> {
@@ -51,6 +50,8 @@ export class HistoryRecorder implements HistoryApi {
   readonly #kept = new Map<string, KeptChanges>();
   /** The kept services whose records have changed since the last look. */
   readonly #changed = new Set<string>();
+  /** The entries of the latest requests, so that a deploy need not read the journal to name its author. */
+  #changes: KnownEntry[] = [];
   #state: HistoryState | undefined;
   #stored: HistoryState | undefined;
   #lookTimer: Timer | undefined;
@@ -66,15 +67,15 @@ export class HistoryRecorder implements HistoryApi {
   async history(query: HistoryQuery): Promise<HistoryEntry[]> {
     await this.#attempt(() => this.#look());
     if (performance.now() - this.#checkedAtMs > FRESH_MS) await answerWithin(this.#check(), FRESH_MS);
-    return this.#journal.select(query);
+    return await this.#journal.select(query);
   }
 
   attributeRelease(service: string, release: number, author: ReleaseAuthor): Promise<void> {
-    return this.#attempt(() => {
-      const recent = this.#journal.select({ service, since: new Date(Date.now() - ATTRIBUTION_MS_MAX) });
-      const entry = recent.findLast((one) => one.release === release && !one.isObserved && AUTHORED.includes(one.kind));
-      if (entry !== undefined && entry.user === undefined) this.#journal.add([{ ...author, ...entry }]);
-    });
+    const entry = this.#recentChanges().findLast((one) => one.service === service && one.release === release);
+    if (entry !== undefined && entry.user === undefined) {
+      this.#journal.add([Object.assign(entry, author)]);
+    }
+    return Promise.resolve();
   }
 
   /** Records the agent's start, and begins to watch. */
@@ -107,13 +108,19 @@ export class HistoryRecorder implements HistoryApi {
   recordChange({ key, ...change }: Change): void {
     const { cluster, fleet } = this.options;
     const isKept = fleet.plan(change.service) !== undefined;
-    this.#journal.add([{ at: new Date(), node: cluster.name, ...change, ...isKept && key && { key } }]);
+    const entry: KnownEntry = { at: new Date(), node: cluster.name, ...change, ...isKept && key && { key } };
+    this.#changes = [...this.#recentChanges(), { ...entry }];
+    this.#journal.add([entry]);
   }
 
   /** Records a fault on this node. */
   recordFault(entry: KnownEntry): void {
     this.#journal.add([{ ...entry, node: this.options.cluster.name }]);
     this.#checkSoon();
+  }
+
+  #recentChanges(): KnownEntry[] {
+    return this.#changes.filter(({ at }) => Date.now() - at.getTime() <= ATTRIBUTION_MS_MAX);
   }
 
   async #followMembers(): Promise<void> {

@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { appendFileSync, existsSync, mkdirSync, rmdirSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { DAY, HOUR, SECOND } from "../../base/mod.ts";
@@ -58,13 +58,22 @@ test("entries wait for a disk that fails, and nothing is written without one", (
   expect(new Journal(() => {}).read()).toEqual([DEPLOY]);
 });
 
-test("a finding that comes and goes is one pair of entries, and is never shown as closed while it is open", () => {
-  const after = (kind: KnownEntry["kind"]): string[] => {
+test("a finding that comes and goes is one pair of entries, and is never shown as closed while it is open", async () => {
+  const after = async (kind: KnownEntry["kind"]): Promise<string[]> => {
     journal.add([{ at: new Date(), kind, key: "disk", text: "" }]);
-    return journal.select({ entriesMax: 9 }).map(({ kind, repeats = 1 }) => `${kind} ${repeats}`);
+    return (await journal.select({ entriesMax: 9 })).map(({ kind, repeats = 1 }) => `${kind} ${repeats}`);
   };
-  after("finding-opened");
-  expect(after("finding-closed")).toEqual(["finding-opened 1", "finding-closed 1"]);
-  expect(after("finding-opened")).toEqual(["finding-opened 2"]);
-  expect(after("finding-closed")).toEqual(["finding-opened 2", "finding-closed 1"]);
+  await after("finding-opened");
+  expect(await after("finding-closed")).toEqual(["finding-opened 1", "finding-closed 1"]);
+  expect(await after("finding-opened")).toEqual(["finding-opened 2"]);
+  expect(await after("finding-closed")).toEqual(["finding-opened 2", "finding-closed 1"]);
+});
+
+test("a slow query lets other work run, and the next query has the entries that were added meanwhile", async () => {
+  journal.add([DEPLOY]);
+  let nowMs = 0;
+  using _clock = spyOn(performance, "now").mockImplementation(() => nowMs += SECOND);
+  setImmediate(() => journal.add([{ ...DEPLOY, release: 2 }]));
+  expect(await journal.select({ entriesMax: 9 })).toHaveLength(1);
+  expect(await journal.select({ entriesMax: 9 })).toHaveLength(2);
 });

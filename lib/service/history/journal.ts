@@ -1,7 +1,7 @@
 import { appendFileSync, readFileSync, statSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
-import { HOUR, shortened, toCellError, tolerating } from "../../base/mod.ts";
+import { HOUR, periodicYield, shortened, toCellError, tolerating } from "../../base/mod.ts";
 import { logsDirectory } from "../../host/home/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import type { HistoryEntry, HistoryQuery } from "../agent_api/mod.ts";
@@ -26,17 +26,25 @@ export class Journal {
 
   /** The entries of the last 90 days, oldest first. Throws if the file is unreadable. */
   read(nowMs: number = Date.now()): HistoryEntry[] {
-    const stored = tolerating(["ENOENT"], () => readFileSync(journalFile(), "utf8")) ?? "";
-    const lines = (stored + textOf(this.#unwritten)).split("\n").flatMap((line) => parseLine(line) ?? []);
-    return foldEntries(lines).filter(({ at, lastAt = at }) => nowMs - lastAt.getTime() <= AGE_MS_MAX).sort(byTime);
+    return entriesOf(this.#lines().flatMap((line) => parseLine(line) ?? []), nowMs);
   }
 
-  /** Like `read`, for a query. Remembers an answer with `entriesMax`, because a dashboard repeats its question. */
-  select(query: HistoryQuery): HistoryEntry[] {
+  /**
+   * Like `read`, for a query, and lets the agent's other work run meanwhile. Remembers an answer with `entriesMax`,
+   * because a dashboard repeats its question.
+   */
+  async select(query: HistoryQuery): Promise<HistoryEntry[]> {
     const { size, mtimeMs } = statSync(journalFile(), { throwIfNoEntry: false }) ?? {};
     const stamp = JSON.stringify([query, size, mtimeMs, this.#unwritten.length, Math.floor(Date.now() / HOUR)]);
     if (this.#remembered?.stamp === stamp) return this.#remembered.entries;
-    const entries = selectEntries(this.read(), query);
+    const parsed: HistoryEntry[] = [];
+    const yieldIfDue = periodicYield();
+    for (const line of this.#lines()) {
+      const entry = parseLine(line);
+      if (entry !== undefined) parsed.push(entry);
+      await yieldIfDue();
+    }
+    const entries = selectEntries(entriesOf(parsed, Date.now()), query);
     if (query.entriesMax !== undefined) this.#remembered = { stamp, entries };
     return entries;
   }
@@ -58,6 +66,11 @@ export class Journal {
     }
   }
 
+  #lines(): string[] {
+    const stored = tolerating(["ENOENT"], () => readFileSync(journalFile(), "utf8")) ?? "";
+    return (stored + textOf(this.#unwritten)).split("\n");
+  }
+
   async #sync(): Promise<void> {
     await using file = await open(journalFile(), "r+");
     await file.datasync();
@@ -67,6 +80,10 @@ export class Journal {
     if (!this.#isFailing) this.log(`warn: writing the history: ${toCellError(error).message}`);
     this.#isFailing = true;
   }
+}
+
+function entriesOf(lines: readonly HistoryEntry[], nowMs: number): HistoryEntry[] {
+  return foldEntries(lines).filter(({ at, lastAt = at }) => nowMs - lastAt.getTime() <= AGE_MS_MAX).sort(byTime);
 }
 
 function journalFile(): string {
