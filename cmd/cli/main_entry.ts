@@ -1,5 +1,5 @@
 import type { Program } from "../command/command.ts";
-import { AGENT_BINARY, COMMAND_BINARY } from "../setup/layout.ts";
+import { AGENT_BINARY, COMMAND_BINARY } from "../remote/setup_layout.ts";
 
 /**
  * Picks the command from the arguments and loads only that one: `cell --version` starts as fast as a program that does

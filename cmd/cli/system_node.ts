@@ -15,7 +15,7 @@ import { SERVER_COMMAND } from "../remote/protocol.ts";
 import { takeRemoteOption } from "../remote/remote_option.ts";
 import { THIS_MACHINE } from "../remote/ssh.ts";
 import { HostShell } from "../setup/host_shell.ts";
-import { AGENT_BINARY, AGENT_HOME, COMMAND_BINARY, UNIT } from "../setup/layout.ts";
+import { AGENT_BINARY, AGENT_HOME, COMMAND_BINARY, UNIT } from "../remote/setup_layout.ts";
 import { AWAIT_AGENT } from "../setup/plan.ts";
 import { asksForHelp } from "./remote_routing.ts";
 

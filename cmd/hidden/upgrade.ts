@@ -22,7 +22,7 @@ import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { sourceCommitTimeMs } from "../version/source_commit.ts" with { type: "macro" };
 import type { Program } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
-import { COMMAND_BINARY } from "../setup/layout.ts";
+import { COMMAND_BINARY } from "../remote/setup_layout.ts";
 import { enterAgentHome } from "../ssh_server/agent_home.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";

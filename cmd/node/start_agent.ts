@@ -5,7 +5,7 @@ import { initHome } from "../../lib/host/home/mod.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
 import { DETACHED } from "./nucleus.ts";
 import { type NodeLocation, sayUnread } from "../options/region_zone_options.ts";
-import { AGENT_BINARY, AGENT_HOME, UNIT } from "../setup/layout.ts";
+import { AGENT_BINARY, AGENT_HOME, UNIT } from "../remote/setup_layout.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** The timeout for the agent's start. It allows for adopting hundreds of workers on a slow board. */

@@ -4,7 +4,7 @@ import { EXIT } from "../command/exit_code.ts";
 import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } from "./protocol.ts";
 import { Ssh } from "./ssh.ts";
 import { SUDO } from "./sudo_password.ts";
-import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY } from "../setup/layout.ts";
+import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY } from "./setup_layout.ts";
 import { lossReason } from "../../lib/net/mod.ts";
 
 /** The usual install folders of `cell`, which may be missing from the PATH of an ssh command. */

@@ -17,7 +17,7 @@ import { shareConnection, THIS_MACHINE } from "../remote/ssh.ts";
 import { AS_AGENT } from "./host_facts.ts";
 import type { HostShell } from "./host_shell.ts";
 import { openJoinTunnel, TUNNEL_ADDRESS } from "./join_tunnel.ts";
-import { AGENT_BINARY } from "./layout.ts";
+import { AGENT_BINARY } from "../remote/setup_layout.ts";
 
 /** The lifetime of the join token. It is used at once, but ssh may ask for a password first. */
 const TOKEN_MS = 10 * MINUTE;

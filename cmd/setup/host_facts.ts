@@ -1,6 +1,14 @@
 import { PLATFORM_SCRIPT } from "./find_binary.ts";
 import type { HostShell } from "./host_shell.ts";
-import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY, PENDING_FOLDER, UNIT, UNIT_FILE } from "./layout.ts";
+import {
+  AGENT_BINARY,
+  AGENT_HOME,
+  AGENT_USER,
+  COMMAND_BINARY,
+  PENDING_FOLDER,
+  UNIT,
+  UNIT_FILE,
+} from "../remote/setup_layout.ts";
 import { PACKAGE_PROBES } from "./packages.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { CellError, orElse } from "../../lib/base/mod.ts";
 import { type NodeSettings, parseNodeFile, withSetting } from "../../lib/host/home/mod.ts";
 import { parseToml, type TomlTable, valueAt } from "../../lib/host/toml/mod.ts";
-import { AGENT_HOME } from "./layout.ts";
+import { AGENT_HOME } from "../remote/setup_layout.ts";
 
 const PATH = `${AGENT_HOME}/node.toml`;
 /** The port range for instances, which a firewall has to open. It lies below Linux's ephemeral ports. */

@@ -2,7 +2,7 @@
 import { toCellError } from "../../lib/base/mod.ts";
 import { APPARMOR_FILE, appArmorProfile } from "../../lib/host/sandbox/mod.ts";
 import { type HostShell, quote } from "./host_shell.ts";
-import { UNIT } from "./layout.ts";
+import { UNIT } from "../remote/setup_layout.ts";
 
 /** The package of each program. The names are the same in all distributions. */
 const PACKAGES = { bwrap: "bubblewrap", slirp4netns: "slirp4netns", nsenter: "util-linux" };

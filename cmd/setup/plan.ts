@@ -5,7 +5,15 @@ import { GOSSIP_PORT, NODE_PORT, type NodeSettings } from "../../lib/host/home/m
 import type { Binary } from "./find_binary.ts";
 import { AS_AGENT, type HostFacts, NODE_FILE } from "./host_facts.ts";
 import { quote } from "./host_shell.ts";
-import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY, PENDING_FOLDER, UNIT, UNIT_FILE } from "./layout.ts";
+import {
+  AGENT_BINARY,
+  AGENT_HOME,
+  AGENT_USER,
+  COMMAND_BINARY,
+  PENDING_FOLDER,
+  UNIT,
+  UNIT_FILE,
+} from "../remote/setup_layout.ts";
 import type { NodeConfig } from "./node_settings.ts";
 import { needsRestart, UNIT_TEXT } from "./systemd_unit.ts";
 

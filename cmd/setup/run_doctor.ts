@@ -1,7 +1,7 @@
 import { pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { AS_AGENT } from "./host_facts.ts";
 import type { HostShell } from "./host_shell.ts";
-import { AGENT_BINARY } from "./layout.ts";
+import { AGENT_BINARY } from "../remote/setup_layout.ts";
 
 /** How often to try `cell doctor`. On a slow board, checks time out while the new agent starts its services. */
 const DOCTOR_ATTEMPTS = 3;

@@ -15,7 +15,7 @@ import { warn } from "../terminal/warn.ts";
 import { type ClusterMember, connectToMember } from "./cluster_member.ts";
 import { type HostFacts, readHostFacts } from "./host_facts.ts";
 import { HostShell } from "./host_shell.ts";
-import { AGENT_HOME, AGENT_USER } from "./layout.ts";
+import { AGENT_HOME, AGENT_USER } from "../remote/setup_layout.ts";
 import { configureNode } from "./node_settings.ts";
 import { obtainBinary } from "./obtain_binary.ts";
 import { type OptionalStep, planPackages, runOptionalSteps } from "./packages.ts";

@@ -1,5 +1,5 @@
 import { DRAIN_GRACE_MS, SECOND, stopBudget } from "../../lib/base/mod.ts";
-import { AGENT_BINARY, AGENT_HOME, AGENT_USER } from "./layout.ts";
+import { AGENT_BINARY, AGENT_HOME, AGENT_USER } from "../remote/setup_layout.ts";
 
 /** The text of the agent's systemd unit. */
 export const UNIT_TEXT =

@@ -1,6 +1,6 @@
 import { type Binary, PLATFORM_SCRIPT } from "../setup/find_binary.ts";
 import { HostShell, quote } from "../setup/host_shell.ts";
-import { AGENT_BINARY, COMMAND_BINARY } from "../setup/layout.ts";
+import { AGENT_BINARY, COMMAND_BINARY } from "../remote/setup_layout.ts";
 import { CellError, MIB } from "../../lib/base/mod.ts";
 import { say } from "../terminal/stderr.ts";
 

@@ -7,7 +7,7 @@
  * @soak 10 minutes
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { UNIT_FILE } from "../../cmd/setup/layout.ts";
+import { UNIT_FILE } from "../../cmd/remote/setup_layout.ts";
 import { IS_SOAK, SOAK_LIMIT_MS } from "../../lib/base/testing/mod.ts";
 import { releasedBinary, whyNoReleasedBinary } from "../release/previous/released_binary.ts";
 import { otherBuild } from "../upgrade/binaries.ts";
