@@ -6,7 +6,7 @@ const ROUNDS = { warmUps: 2, rounds: 9 };
 const ROUND_MS = 1500;
 const IN_FLIGHT = 64;
 /** Each needs a service that has not failed yet. */
-const FAULTS = { warmUps: 0, rounds: 5 };
+const FAULTS = { warmUps: 0, rounds: 7 };
 const FAILS = 'export function fail(): void { throw new Error("down"); }';
 const SEEN_MS_MAX = 5000;
 const WAIT_MS_MAX = 20_000;
