@@ -84,6 +84,17 @@ test("a querying node is pinged and enters the table by its answer, unless it is
   expect(lone.fields("find_node", { target: HASH })["nodes"]).toBe(QUERIER_ID + REMOTE);
 });
 
+test("a node that is asked at one loopback address may answer from another, with the same port", () => {
+  const lone = new Lone();
+  lone.node.join([packAddress("127.0.0.2", 9045)], 0);
+  const answer = encodeReply(lone.sent[0]!.message.transaction, LOCAL, { id: QUERIER_ID });
+  lone.node.receive(packAddress("127.0.0.1", 9046), answer, 1);
+  lone.node.receive(packAddress("192.0.2.8", 9045), answer, 1);
+  expect(lone.node.table.size).toBe(0);
+  lone.node.receive(packAddress("127.0.0.1", 9045), answer, 1);
+  expect(lone.node.table.size).toBe(1);
+});
+
 test("a read-only node answers nothing and marks its queries", () => {
   const lone = new Lone({ isReadOnly: true });
   expect(lone.ask("ping")).toBeUndefined();

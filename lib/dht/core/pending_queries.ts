@@ -1,6 +1,6 @@
-import { MINUTE } from "../../base/mod.ts";
+import { MINUTE, packIp } from "../../base/mod.ts";
 import type { Binary } from "./binary_string.ts";
-import { type Address, withPort } from "./compact_address.ts";
+import { type Address, portOf, scopeOf, withPort } from "./compact_address.ts";
 import { FULL_TIMEOUT_MS, isLimited, type Limited, senderOf, SHORT_TIMEOUT_MS } from "./dht_options.ts";
 import type { Refusal, Reply } from "./krpc.ts";
 import type { QueryRateLimiter } from "./rate_limits.ts";
@@ -15,6 +15,7 @@ const TIMEOUT_TRIPS = 3;
 const LATE_TIMEOUTS = 5;
 /** The weight of the newest sample in the moving average of round trips. */
 const SMOOTHING = 0.1;
+const LOOPBACK = packIp("127.0.0.1");
 
 /** Callbacks for the progress of one query. */
 export interface QueryListener {
@@ -74,10 +75,12 @@ export class PendingQueries {
     if (this.#open.size >= PENDING_QUERIES_MAX) return false;
     let transaction: Binary;
     // Use a transaction id of two bytes, because some clients accept no other length.
-    do transaction = withPort("", Math.floor(this.host.random() * 0x10000)); while (this.#open.has(to + transaction));
+    do transaction = withPort("", Math.floor(this.host.random() * 0x10000)); while (
+      this.#open.has(keyOf(to, transaction))
+    );
     const dueAtMs = this.#sendTimeOf(to, nowMs);
     const query: PendingQuery = { to, packet: encode(transaction), listener, next: "send", dueAtMs, sentAtMs: nowMs };
-    this.#open.set(to + transaction, query);
+    this.#open.set(keyOf(to, transaction), query);
     if (dueAtMs <= nowMs) this.#send(query, nowMs);
     this.nextAtMs = Math.min(this.nextAtMs, query.dueAtMs);
     return true;
@@ -85,11 +88,12 @@ export class PendingQueries {
 
   /** Ends the query that an answer belongs to and returns its listener; undefined if none was asked. */
   take(from: Address, { transaction }: Reply | Refusal, nowMs: number): QueryListener | undefined {
-    const query = this.#open.get(from + transaction);
+    const key = keyOf(from, transaction);
+    const query = this.#open.get(key);
     if (query === undefined || query.next === "send") return undefined;
-    this.#open.delete(from + transaction);
+    this.#open.delete(key);
     if (this.#open.size === 0) this.nextAtMs = Infinity;
-    this.#silentUntil.delete(from);
+    this.#silentUntil.delete(query.to);
     this.#usualTripMs += SMOOTHING * (nowMs - query.sentAtMs - this.#usualTripMs);
     return query.listener;
   }
@@ -142,4 +146,12 @@ export class PendingQueries {
   #sendTimeOf(to: Address, nowMs: number): number {
     return isLimited(this.host.limited, to) ? this.host.rateLimiter.reserve(senderOf(to), nowMs) : nowMs;
   }
+}
+
+/**
+ * All loopback addresses count as one. A node that listens at all addresses answers from 127.0.0.1, even if it was
+ * asked at 127.0.1.1, to which Debian resolves the machine's own name.
+ */
+function keyOf(address: Address, transaction: Binary): Binary {
+  return (scopeOf(address) === "loopback" ? withPort(LOOPBACK, portOf(address)) : address) + transaction;
 }
