@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { execFileSync } from "node:child_process";
 import { networkInterfaces } from "node:os";
 import { type ClusterNode, TestCluster } from "../harness/mod.ts";
 
@@ -32,7 +33,12 @@ test.skipIf(!hasSix)("nodes that listen at IPv6 addresses join, and call each ot
 });
 
 test("a node that is reached by a name is, and its instances keep to their ports", async () => {
-  const network = ['host = "127.0.0.1"', 'addresses = ["localhost"]', 'instance_ports = "26100-26139"'];
+  const network = [
+    'host = "127.0.0.1"',
+    'addresses = ["localhost"]',
+    'instance_ports = "26100-26139"',
+    "multicast = true",
+  ];
   await using cluster = await TestCluster.start({ one: { network }, two: {} });
   const { other } = await calledFrom(cluster);
   const ports = other[0]!.endpoints.filter((one) => !one.startsWith("relay:")).map((one) =>
@@ -40,4 +46,13 @@ test("a node that is reached by a name is, and its instances keep to their ports
   );
   expect(other[0]!.endpoints[0]).toStartWith("quic:localhost:");
   expect(ports.every((port) => port >= 26_100 && port <= 26_139)).toBe(true);
+
+  // With `host`, the sockets for multicast and for outgoing QUIC are not on all interfaces either.
+  if (Bun.which("ss") === null) return;
+  const pids = cluster.nodes.flatMap((node) => node.pids());
+  const hosts = execFileSync("ss", ["-Hlunp"], { encoding: "utf8" }).split("\n")
+    .filter((line) => pids.some((pid) => line.includes(`pid=${pid},`)))
+    .map((line) => line.split(/\s+/)[3]!.replace(/:\d+$/, ""));
+  expect(hosts).toContain("127.0.0.1");
+  expect(hosts.filter((host) => ["0.0.0.0", "[::]", "*"].includes(host))).toEqual([]);
 });

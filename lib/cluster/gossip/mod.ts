@@ -82,7 +82,7 @@
  * an unknown node's record takes 0.2 ms.
  */
 export type { AbsentMember } from "./bootstrap/absent_member_dialer.ts";
-export { seekCluster } from "./lan_discovery/mod.ts";
+export { interfacesAt, seekCluster } from "./lan_discovery/mod.ts";
 export { EXCHANGE_BYTES_MAX } from "./push_pull/exchange_message.ts";
 export { EXCHANGE_TIMEOUT_MS } from "./push_pull/exchange_runner.ts";
 export { GossipNode } from "./gossip_node.ts";

@@ -6,6 +6,7 @@ import {
   type GossipEvents,
   GossipNode,
   type GossipStreams,
+  interfacesAt,
   type StreamTarget,
 } from "../gossip/mod.ts";
 import { GOSSIP_PORT, type NodeSettings } from "../../host/home/mod.ts";
@@ -108,7 +109,7 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
     seeds: network.seeds,
     remembered: options.contacts,
     absent: () => options.absent(),
-    multicast: network.isMulticast && { port: network.multicastPort },
+    multicast: network.isMulticast && { port: network.multicastPort, interfaces: interfacesAt(network.host) },
     seekKeys: () => tokens.seekKeys().map(({ key }) => key),
     joinAddresses: () => options.hints(),
     membership: PRESETS[network.preset],

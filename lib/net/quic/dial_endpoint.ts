@@ -1,8 +1,9 @@
+import { formatAddress } from "../../base/mod.ts";
 import { datagramDescriptors, enlargeReceiveBuffer, ignoreDatagramErrors } from "../../host/sys/mod.ts";
 import type { QuicEndpoint, QuicRuntime, QuicSession } from "./runtime_bindings.ts";
 import { SOCKET_OPTIONS } from "./session_options.ts";
 
-/** The reference-counted socket that all outgoing connections of one IP version share. */
+/** The reference-counted socket that all outgoing connections from one local address share. */
 interface Shared {
   readonly endpoint: QuicEndpoint;
   users: number;
@@ -10,38 +11,38 @@ interface Shared {
   ignoresErrors: boolean;
 }
 
-const shared = new Map<"ipv4" | "ipv6", Shared>();
+const shared = new Map<string, Shared>();
 
 /**
- * Runs `connect` with the shared socket for an IP version; the returned session keeps that socket open. The runtime's
+ * Runs `connect` with the shared socket at `localHost`; the returned session keeps that socket open. The runtime's
  * own sharing would use an IPv6 socket for an IPv4 address, and no packet would be sent.
  */
 export async function withDialEndpoint(
   quic: QuicRuntime,
-  family: "ipv4" | "ipv6",
+  localHost: string,
   connect: (endpoint: QuicEndpoint) => Promise<QuicSession>,
 ): Promise<QuicSession> {
-  const entry = open(quic, family);
+  const entry = open(quic, localHost);
   entry.users++;
   try {
     const session = await connect(entry.endpoint);
     tuneOnce(entry);
-    const leave = () => release(family, entry);
+    const leave = () => release(localHost, entry);
     session.closed.then(leave, leave);
     return session;
   } catch (error) {
-    release(family, entry);
+    release(localHost, entry);
     throw error;
   }
 }
 
-function open(quic: QuicRuntime, family: "ipv4" | "ipv6"): Shared {
-  const known = shared.get(family);
+function open(quic: QuicRuntime, localHost: string): Shared {
+  const known = shared.get(localHost);
   if (known !== undefined && !known.endpoint.destroyed) return known;
-  const endpoint = new quic.QuicEndpoint({ address: family === "ipv4" ? "0.0.0.0:0" : "[::]:0", ...SOCKET_OPTIONS });
+  const endpoint = new quic.QuicEndpoint({ address: formatAddress(localHost, 0), ...SOCKET_OPTIONS });
   endpoint.closed.catch(() => {});
   const entry = { endpoint, users: 0, ignoresErrors: false };
-  shared.set(family, entry);
+  shared.set(localHost, entry);
   return entry;
 }
 
@@ -54,9 +55,9 @@ function tuneOnce(entry: Shared): void {
   for (const fd of datagramDescriptors(port)) enlargeReceiveBuffer(fd);
 }
 
-function release(family: "ipv4" | "ipv6", entry: Shared): void {
+function release(localHost: string, entry: Shared): void {
   if (--entry.users > 0) return;
-  if (shared.get(family) === entry) shared.delete(family);
+  if (shared.get(localHost) === entry) shared.delete(localHost);
   // An open endpoint would keep the process alive.
   void entry.endpoint.close().catch(() => {});
 }

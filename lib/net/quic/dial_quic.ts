@@ -1,5 +1,5 @@
 import { isIPv6 } from "node:net";
-import { CellError, formatAddress, toCellError } from "../../base/mod.ts";
+import { ANY_HOSTS, CellError, formatAddress, toCellError } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
 import type { CredentialsSource, DialTlsOptions } from "../tls/mod.ts";
 import { resolveHost } from "./address.ts";
@@ -9,7 +9,7 @@ import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
 import type { QuicLink } from "./quic_link.ts";
 import { loadQuic } from "./runtime_bindings.ts";
 import { connectOptions } from "./session_options.ts";
-import { whyUnroutable } from "./route_check.ts";
+import { checkRoute } from "./route_check.ts";
 
 /**
  * The maximum number of attempts when a handshake ends without an error. The runtime sometimes ends a handshake that
@@ -21,6 +21,11 @@ export const HANDSHAKES_MAX = 3;
 export interface DialQuicOptions extends Pick<DialTlsOptions, "host" | "port" | "expect" | "signal"> {
   readonly credentials: CredentialsSource;
   readonly trust: Trust;
+  /**
+   * The address at which this node listens. Unless that is a wildcard, the socket is bound only to the address that
+   * leads to `host`. A wildcard lets the connection survive a change of address. @default "::"
+   */
+  readonly ownHost?: string;
   /** The timeout for the name lookup, the handshake and the introductions together. @default options.handshakeMs */
   readonly timeoutMs?: number;
   /** Overrides of the QUIC timeouts and limits. @default DEFAULT_QUIC_OPTIONS */
@@ -63,19 +68,20 @@ export type Begin = (given: DialQuicOptions, options: QuicOptions, handshake: Ou
 async function connect(given: DialQuicOptions, options: QuicOptions, handshake: OutboundHandshake): Promise<void> {
   const [quic, host] = await Promise.all([loadQuic(), resolveHost(given.host)]);
   // Check the route first, because the runtime does not report a packet that the kernel refuses.
-  const reason = await whyUnroutable(host, given.port);
+  const route = await checkRoute(host, given.port);
   if (handshake.isSettled) return;
-  if (reason !== undefined) {
+  if ("problem" in route) {
     throw new CellError(
       "UNAVAILABLE",
-      `connecting to ${formatAddress(host, given.port)} by QUIC: this machine cannot send there (${reason})`,
+      `connecting to ${formatAddress(host, given.port)} by QUIC: this machine cannot send there (${route.problem})`,
       { data: { started: false } },
     );
   }
   const credentials = given.credentials();
+  const anyHost = isIPv6(host) ? "::" : "0.0.0.0";
   const session = await withDialEndpoint(
     quic,
-    isIPv6(host) ? "ipv6" : "ipv4",
+    ANY_HOSTS.has(given.ownHost ?? anyHost) ? anyHost : route.source,
     (endpoint) => quic.connect(formatAddress(host, given.port), connectOptions(endpoint, credentials, options)),
   );
   handshake.begin(session, credentials);

@@ -2,10 +2,10 @@ import { isIPv6 } from "node:net";
 import { errorCode } from "../../base/mod.ts";
 
 /**
- * Tests with an empty datagram whether this machine can send to an address. Returns undefined if it can, or else the
- * error, such as "ENETUNREACH" for a missing route. A local firewall also causes an error.
+ * Tests with an empty datagram whether this machine can send to an address. Returns the local address of the route, or
+ * else the error, such as "ENETUNREACH" for a missing route. A local firewall also causes an error.
  */
-export async function whyUnroutable(host: string, port: number): Promise<string | undefined> {
+export async function checkRoute(host: string, port: number): Promise<{ source: string } | { problem: string }> {
   try {
     const socket = await Bun.udpSocket({
       hostname: isIPv6(host) ? "::" : "0.0.0.0",
@@ -15,11 +15,11 @@ export async function whyUnroutable(host: string, port: number): Promise<string 
     });
     try {
       socket.send("");
+      return { source: socket.address.address };
     } finally {
       socket.close();
     }
-    return undefined;
   } catch (error) {
-    return errorCode(error) ?? String(error);
+    return { problem: errorCode(error) ?? String(error) };
   }
 }

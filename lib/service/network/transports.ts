@@ -38,13 +38,15 @@ export async function dialRoute(
 function dialDirectly(
   { transport, host, port }: Route,
   expect: Expected,
-  { trust }: CurrentCertificate,
+  { trust, certification }: CurrentCertificate,
   own: ProcessCredentials,
   signal: AbortSignal,
   onAnswer?: () => void,
 ): Promise<Link> {
   const options = { host, port, credentials: () => own.certificate!.credentials, trust, expect, signal };
-  return transport === "quic" ? dialQuic(options) : dialTls({ ...options, registry: dialed, onConnected: onAnswer });
+  return transport === "quic"
+    ? dialQuic({ ...options, ownHost: certification.host })
+    : dialTls({ ...options, registry: dialed, onConnected: onAnswer });
 }
 
 /** TLS from end to end, inside a call to the agent of the target's node, or of the node that the route leads through. */

@@ -31,7 +31,7 @@
  * the next hello.
  */
 export { helloDelayMs } from "./hello_schedule.ts";
-export { ownInterfaces } from "./network_interfaces.ts";
+export { interfacesAt, ownInterfaces } from "./network_interfaces.ts";
 export { DEFAULT_MULTICAST, type MulticastOptions, validateMulticast } from "./multicast_options.ts";
 export { MulticastReceiver } from "./multicast_receiver.ts";
 export { MulticastSender } from "./multicast_sender.ts";

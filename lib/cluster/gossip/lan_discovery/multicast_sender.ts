@@ -20,7 +20,7 @@ export class MulticastSender {
   /** Opens the socket. Throws the system's error if the machine has no IPv4. */
   static async open(options: MulticastOptions, onAnswer: DatagramReceiver): Promise<MulticastSender> {
     const socket = await Bun.udpSocket({
-      hostname: "0.0.0.0",
+      hostname: options.interfaces?.length === 1 ? options.interfaces[0]! : "0.0.0.0",
       port: 0,
       binaryType: "buffer",
       socket: {
