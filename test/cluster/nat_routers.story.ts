@@ -37,3 +37,22 @@ test.skipIf(why !== undefined)(
     await cluster.untilAgreed();
   },
 );
+
+test.skipIf(why !== undefined)(
+  `laptops with firewalls serve a server on their LAN and each other${why === undefined ? "" : ` (skipped: ${why})`}`,
+  async () => {
+    using lan = new Lan(3);
+    using _annsWall = lan.dropping(1, 'iifname "eth0" ct state new');
+    using _bobsWall = lan.dropping(2, 'iifname "eth0" ct state new');
+    const hosts = { server: { host: lan.hosts[0]! }, ann: { host: lan.hosts[1]! }, bob: { host: lan.hosts[2]! } };
+    await using cluster = await TestCluster.start(hosts);
+    const [server, ann, bob] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+    await ann.deploy("echo", ECHO);
+    for (const caller of [server, bob]) {
+      const hasRelay = async () => (await caller.discover("echo"))[0]?.endpoints.some((one) => one.includes("/"));
+      await until(hasRelay, `${caller.name} to know a relay of echo`);
+      expect(await caller.call<number>("echo", "length", "four")).toBe(4);
+    }
+    await cluster.untilAgreed();
+  },
+);

@@ -1,4 +1,4 @@
-import { SECOND } from "../../base/mod.ts";
+import { CellError, SECOND } from "../../base/mod.ts";
 import type { NodeRecord, StreamTarget } from "../gossip/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { shortId, type Trust } from "../../net/identity/mod.ts";
@@ -16,6 +16,10 @@ export interface AgentDialer {
   readonly trust: Trust;
   /** The registry of open TLS links. */
   readonly registry: LinkRegistry;
+  /** The address at which this node listens. */
+  readonly ownHost: string;
+  /** Receives each TLS handshake whose TCP connection was accepted. */
+  onHandshake?(handshake: Promise<Link>): void;
   /** Returns the other members that relay connections to `node`. */
   relaysOf(node: string): readonly NodeRecord[];
   agentOf(node: string): Pick<PeerApi, "pass">;
@@ -33,17 +37,24 @@ export function dialAgent(
   signal: AbortSignal,
   isBulk = false,
 ): Promise<Link> {
-  const { credentials, trust, registry } = dialer;
+  const { credentials, trust, registry, ownHost } = dialer;
   const expect = { service: NUCLEUS, ...(node === undefined ? {} : { node }) };
   const quic = hosts.map((host) => ({ transport: "quic" as const, host, port: nodePort }));
   const tls = hosts.map((host) => ({ transport: "tls" as const, host, port: tlsPort }));
   const relayed = (node === undefined ? [] : dialer.relaysOf(node)).map((relay): DialCandidate => (
     { transport: "relay", host: relay.addresses[0]!, port: relay.nodePort, through: relay.nodeId }
   ));
-  const dial: Dial<DialCandidate, Link> = ({ transport, host, port, through }, signal, onConnected) => {
+  const dial: Dial<DialCandidate, Link> = ({ transport, host, port, through }, signal, onAnswer) => {
     const options = { host, port, credentials, trust, expect, signal };
-    if (transport === "quic") return dialQuic(options);
-    if (through === undefined) return dialTls({ ...options, registry, onConnected });
+    if (transport === "quic") return dialQuic({ ...options, ownHost });
+    if (through === undefined) {
+      const onConnected = (): void => {
+        onAnswer();
+        dialer.onHandshake?.(handshake);
+      };
+      const handshake = dialTls({ ...options, registry, onConnected });
+      return handshake;
+    }
     const relay = dialer.agentOf(through);
     const pipe = bytePipe((bytes) => relay.pass(node!, NUCLEUS, bytes));
     return dialTls({ ...options, registry, pipe });
@@ -53,12 +64,23 @@ export function dialAgent(
   return staggeredDial([...relayed, ...isBulk ? [...tls, ...quic] : direct], dial, { target, signal });
 }
 
-/** Whether a new connection gets to the agent of a node without a relay. */
+/**
+ * Whether a new connection gets to the agent of a node without a relay. Throws UNAVAILABLE if the node accepts the
+ * connection but is too busy for the handshake, since a relay would only add to its load.
+ */
 export async function isReachable(target: StreamTarget, dialer: AgentDialer): Promise<boolean> {
+  const timeout = AbortSignal.timeout(REACH_MS_MAX);
+  const unfinished = new Set<Promise<Link>>();
+  const onHandshake = (handshake: Promise<Link>): void => {
+    unfinished.add(handshake);
+    handshake.catch(() => timeout.aborted || unfinished.delete(handshake));
+  };
+  const direct = { ...dialer, relaysOf: () => [], isTlsFaster: () => true, onHandshake };
   try {
-    (await dialAgent(target, { ...dialer, relaysOf: () => [] }, AbortSignal.timeout(REACH_MS_MAX))).close();
+    (await dialAgent(target, direct, timeout)).close();
     return true;
-  } catch {
-    return false;
+  } catch (cause) {
+    if (unfinished.size === 0) return false;
+    throw new CellError("UNAVAILABLE", "connecting back to the caller: its handshake is too slow", { cause });
   }
 }

@@ -9,6 +9,9 @@
  * reverse tunnel. These two members are its relays. They call the node's agent over the tunnel, and forward other
  * nodes' connections through it with `pass`. Every node computes the same two relays from the member list. Hole
  * punching was rejected: it fails with many routers, so it needs a relay anyway.
+ *
+ * A firewall shows in no address, so the relays try to connect, and repeat that from time to time. Only a node whose
+ * private address was visibly translated gets its tunnels without the attempt, which takes seconds to fail.
  */
 export { AgentListener } from "./agent_listener.ts";
 export { bindAddress } from "./bind_address.ts";
@@ -16,7 +19,7 @@ export { type AgentDialer, dialAgent, isReachable } from "./dial_agent.ts";
 export { isLoopbackOnly, ownAddresses } from "./own_addresses.ts";
 export { PeerPool } from "./peer_pool.ts";
 export { portsToTry } from "./port_binding.ts";
-export { isBehindRouter, rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";
+export { isBehindRouter, rankRelays, reachBack, RELAYS_PER_NODE } from "./relay_ranking.ts";
 export { relayToSandbox, sandboxSocketOf } from "./relay_to_sandbox.ts";
 export { ReverseTunnels } from "./reverse_tunnels.ts";
 export { TransportSelector } from "./transport_selector.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
-import { isBehindRouter, rankRelays } from "./relay_ranking.ts";
+import { isBehindRouter, rankRelays, reachBack } from "./relay_ranking.ts";
 
 function member(nodeId: string, address: string, facts: Partial<NodeRecord> = {}, state = "alive"): ClusterMember {
   const record = { nodeId, addresses: [address], startedAtMs: 5, isAuthority: false, ...facts };
@@ -46,4 +46,11 @@ test("a board with a public address of IPv6 is behind a router if no connection 
 
 test("an agent that does not know the caller yet gives no answer rather than a wrong one", async () => {
   await expect(isBehindRouter(undefined, "203.0.113.1", reachable)).rejects.toThrow("does not know the caller's");
+});
+
+test("only the attempt to connect decides whether a member is reached, and only with its present record", async () => {
+  const { record } = member("laptop", "10.0.0.2", { nodePort: 9043 });
+  expect(await reachBack(record, ["10.0.0.2"], 9043, unreachable)).toBe(false);
+  expect(await reachBack(record, ["10.0.0.2"], 9043, reachable)).toBe(true);
+  await expect(reachBack(record, ["10.0.0.3"], 9043, unreachable)).rejects.toThrow("does not know the caller's");
 });

@@ -22,8 +22,8 @@ export function rankRelays(members: readonly Pick<ClusterMember, "state" | "reco
 }
 
 /**
- * Reports whether a member that connects from `host` is behind NAT. A member that advertises a DNS name is assumed to
- * be reachable. Throws UNAVAILABLE if this agent has not heard of the member since it started.
+ * Reports whether a member that connects from `host` is evidently behind NAT, which spares it the wait for `reachBack`.
+ * Throws UNAVAILABLE if this agent has not heard of the member since it started.
  *
  * A home machine may also connect from its own IPv6 address while the router's firewall blocks inbound connections. So
  * a member that calls over the internet and whose first address is private must also pass `isReachable`.
@@ -33,14 +33,32 @@ export async function isBehindRouter(
   host: string,
   isReachable: (record: NodeRecord) => Promise<boolean>,
 ): Promise<boolean> {
-  if (member === undefined) {
-    throw new CellError("UNAVAILABLE", "this agent does not know the caller's addresses yet", { retryable: true });
-  }
+  if (member === undefined) throw unknownCaller();
   const { record, isHeardDirectly } = member;
   const source = host.replace(/^\[(?:::ffff:(?=.*\.))?|\]$/g, "");
   if (source === "" || LOOPBACK.test(source)) return false;
   if (!isHeardDirectly && record.addresses.every((address) => address !== source && isIP(address) !== 0)) return true;
-  return isPrivateAddress(record.addresses[0]!) && !isPrivateAddress(source) && !await isReachable(record);
+  if (!isPrivateAddress(record.addresses[0]!) || isPrivateAddress(source)) return false;
+  // Such a member is most likely behind a router, so an attempt without a result counts as a miss.
+  return !await isReachable(record).catch(() => false);
+}
+
+/**
+ * Reports whether a new connection gets to a member. Throws UNAVAILABLE unless this agent has the record in which the
+ * member has `addresses` and `nodePort`, since an attempt with an older record proves nothing.
+ */
+export async function reachBack(
+  record: NodeRecord | undefined,
+  addresses: readonly string[],
+  nodePort: number,
+  isReachable: (record: NodeRecord) => Promise<boolean>,
+): Promise<boolean> {
+  if (record?.nodePort !== nodePort || record.addresses.join() !== addresses.join()) throw unknownCaller();
+  return await isReachable(record);
+}
+
+function unknownCaller(): CellError {
+  return new CellError("UNAVAILABLE", "this agent does not know the caller's addresses yet", { retryable: true });
 }
 
 function scoreOf({ addresses, isAuthority }: NodeRecord): number {

@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { until } from "../../../test/harness/until.ts";
 import { CellError, HOUR, SECOND } from "../../base/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
@@ -28,10 +28,11 @@ function member(nodeId: string, address: string, startedAtMs = 1, state: Member[
 }
 
 /** A board that has a tunnel to the VPS. `answers` says what each member answers next; without one it says no. */
-async function boardWithTunnel() {
+async function boardWithTunnel(isTranslated = true, address = "192.168.1.11") {
   const world = {
-    members: [member("ann", "192.168.1.11"), member("vps", "203.0.113.7")],
-    answers: { vps: [true] } as Record<string, (boolean | CellError)[]>,
+    members: [member("ann", address), member("vps", "203.0.113.7")],
+    answers: { vps: [isTranslated] } as Record<string, (boolean | CellError)[]>,
+    hasFirewall: !isTranslated,
     asked: [] as string[],
     greeted: [] as string[],
     tunnels: 0,
@@ -48,6 +49,7 @@ async function boardWithTunnel() {
         const answer = world.answers[node]?.shift() ?? false;
         return answer instanceof CellError ? Promise.reject(answer) : Promise.resolve(answer);
       },
+      reachBack: () => Promise.resolve(!world.hasFirewall),
       async *tether(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
         yield* bytes;
       },
@@ -113,4 +115,30 @@ test("a board that gets a public address is not behind a router any more", async
   board.change(member("ann", "198.51.100.5"), member("vps", "203.0.113.7"));
   await until(() => board.world.announced.length === 2, "an announcement");
   expect(board.world).toMatchObject({ announced: [true, false], tunnels: 1 });
+});
+
+test("a laptop has a relay for as long as its firewall is on", async () => {
+  using laptop = await boardWithTunnel(false);
+  const [{ world }, now] = [laptop, performance.now.bind(performance)];
+  using clock = spyOn(performance, "now");
+  for (const hours of [1, 2]) {
+    world.hasFirewall = !world.hasFirewall;
+    clock.mockImplementation(() => now() + hours * HOUR);
+    laptop.tunnels.checkSoon(0);
+    await until(() => world.announced.length > hours, "an announcement");
+  }
+  expect(world).toMatchObject({ announced: [true, false, true], tunnels: 1 });
+});
+
+test("a server that calls from another address needs no relay if it is reached", async () => {
+  using server = await boardWithTunnel(true, "198.51.100.5");
+  expect(server.world.announced).toEqual([true, false]);
+});
+
+test("the failed probe of a member that turns out to be behind a router does not count", async () => {
+  using node = await boardWithTunnel(false);
+  const [own, relay] = node.world.members as [Member, Member];
+  node.change(own, { ...relay, record: { ...relay.record, isBehindRouter: true } });
+  await until(() => node.world.announced.length === 2, "an announcement");
+  expect(node.world.announced).toEqual([true, false]);
 });

@@ -1,11 +1,13 @@
 import { type Link, type RemotePeer, tunnelLink } from "../../net/mod.ts";
-import { answerWithin, backoffMs, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, backoffMs, isPrivateAddress, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 import { rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";
 import type { PeerApi } from "../peer_api/mod.ts";
 
 /** How often this node asks unresponsive relays again whether it is behind NAT. */
 const CHECK_MS = 15 * SECOND;
+/** How often a relay tries to reach this node, whose firewall may be turned on or off at any time. */
+const PROBE_MS = 5 * MINUTE;
 /**
  * The interval between gossip pings to a relay. They let the relay detect and report a restart of this node's router.
  */
@@ -37,7 +39,7 @@ export interface ReverseTunnelsOptions {
   readonly self: string;
   /** Returns all members, this node first. */
   members(): readonly Pick<ClusterMember, "state" | "record">[];
-  agentOf(node: string): Pick<PeerApi, "isBehindRouter" | "tether">;
+  agentOf(node: string): Pick<PeerApi, "isBehindRouter" | "reachBack" | "tether">;
   peerOf(node: string): RemotePeer;
   /** Answers a relay's calls over `link`. */
   accept(link: Link): void;
@@ -57,25 +59,32 @@ interface RelayState {
    * relay again whether it is behind NAT.
    */
   readonly setting: string;
-  /** Whether the relay sees this node behind NAT; undefined until it has answered. */
+  /** Whether the relay needs a tunnel to reach this node; undefined until it has answered. */
   isNeeded?: boolean;
   isAsking?: boolean;
   /** The number of consecutive queries that the relay has not answered. */
   failures: number;
+  /** When the relay is next asked to connect to this node. */
+  probeAtMs: number;
+  /** The number of consecutive probes that have not reached this node, or have had no result. */
+  misses: number;
+  /** Whether the last probe with a result has reached this node. */
+  wasReached?: boolean;
   link?: Link | undefined;
   /** The timer that says hello after the tunnel has ended. */
   hellos?: Timer;
 }
 
-/** Finds out whether this node is behind a router. If it is, keeps connections open over which its relays reach it. */
+/** Finds out whether a router or a firewall hides this node. If so, keeps tunnels open to its relays. */
 export class ReverseTunnels implements Disposable {
   /** The state of each relay, by node id. */
   readonly #relays = new Map<string, RelayState>();
   /**
-   * The members that have seen this node behind NAT at its current addresses. Their finding holds while they are
-   * offline, even if machines on this node's LAN can reach it directly.
+   * The members that cannot reach this node at its current addresses. Their finding holds while they are offline, even
+   * if machines on this node's LAN can reach it directly. No probe revises "private": one member may have a way into a
+   * private network that the others lack.
    */
-  readonly #witnesses = new Set<string>();
+  readonly #witnesses = new Map<string, "private" | "unreached">();
   #ownAddresses = "";
   readonly #interval = setInterval(() => this.#check(), CHECK_MS).unref();
   #soon: ReturnType<typeof setTimeout> | undefined;
@@ -124,35 +133,43 @@ export class ReverseTunnels implements Disposable {
       if (settings.get(node) !== setting) this.#closeTunnel(node);
     }
     for (const { nodeId } of ranked.slice(0, RELAYS_PER_NODE)) {
-      const state = this.#relays.get(nodeId) ?? { setting: settings.get(nodeId)!, failures: 0 };
+      const state = this.#relays.get(nodeId) ??
+        { setting: settings.get(nodeId)!, failures: 0, probeAtMs: 0, misses: 0 };
       this.#relays.set(nodeId, state);
-      if (state.isNeeded !== false && state.link === undefined && !state.isAsking) void this.#ask(nodeId, state);
+      if (state.isNeeded !== false && state.link === undefined && !state.isAsking) void this.#ask(nodeId, state, own);
     }
+    for (const [node, state] of this.#relays) void this.#probeIfDue(node, state, own);
   }
 
   #forgetOldWitnesses(own: NodeRecord, members: readonly Pick<ClusterMember, "record">[]): void {
     if (own.addresses.join() !== this.#ownAddresses) this.#witnesses.clear();
     this.#ownAddresses = own.addresses.join();
-    for (const node of this.#witnesses) {
-      if (!members.some(({ record }) => record.nodeId === node)) this.#witnesses.delete(node);
+    for (const [node, finding] of this.#witnesses) {
+      const witness = members.find(({ record }) => record.nodeId === node)?.record;
+      if (witness === undefined) this.#witnesses.delete(node);
+      else if (witness.isBehindRouter && finding === "unreached") {
+        // The witness is no relay any more, so it would never revise its finding.
+        this.#witnesses.delete(node);
+        this.#announce();
+      }
     }
   }
 
-  async #ask(node: string, state: RelayState): Promise<void> {
+  async #ask(node: string, state: RelayState, own: NodeRecord): Promise<void> {
     state.isAsking = true;
     try {
       // If the relay has seen this node behind NAT before, keep that result. An agent of version fdf4ef19 wrongly
       // answers false if it has just started and does not know this node yet.
       const asked = this.options.agentOf(node).isBehindRouter();
       const hasRestarted = state.isNeeded === undefined && this.#witnesses.has(node);
-      state.isNeeded = await (hasRestarted ? answerWithin(asked, CONFIRM_MS_MAX) : asked) || this.#witnesses.has(node);
+      const isTranslated = await (hasRestarted ? answerWithin(asked, CONFIRM_MS_MAX) : asked);
+      state.isNeeded = isTranslated || this.#witnesses.has(node);
       state.failures = 0;
       if (this.#relays.get(node) !== state) return;
-      if (state.isNeeded) {
-        this.#witnesses.add(node);
-        this.#openTunnel(node, state);
-      }
+      if (isTranslated) this.#witnesses.set(node, isPrivateAddress(own.addresses[0]!) ? "private" : "unreached");
+      if (state.isNeeded) this.#openTunnel(node, state);
       this.#announce();
+      void this.#probeIfDue(node, state, own);
     } catch (error) {
       // Do not retry after NOT_FOUND: an agent of version 5e40779 has no `isBehindRouter` method.
       if (toCellError(error).code !== "NOT_FOUND" && ++state.failures <= QUICK_RETRIES_MAX) {
@@ -163,7 +180,38 @@ export class ReverseTunnels implements Disposable {
     }
   }
 
+  /** Asks a relay to connect to this node. A tunnel that proves needless stays open, since connections may use it. */
+  async #probeIfDue(node: string, state: RelayState, { addresses, nodePort }: NodeRecord): Promise<void> {
+    const isUndecided = (): boolean => this.#relays.get(node) === state && this.#witnesses.get(node) !== "private";
+    if (state.isNeeded === undefined || performance.now() < state.probeAtMs || !isUndecided()) return;
+    state.probeAtMs = Infinity;
+    try {
+      const probe = (): Promise<boolean> => this.options.agentOf(node).reachBack([...addresses], nodePort);
+      // One miss does not undo a success, because this node would stop being a relay for others.
+      const isReached = await probe() || (state.wasReached === true && await probe());
+      state.wasReached = isReached;
+      if (!isUndecided()) return;
+      state.isNeeded = !isReached;
+      state.misses = isReached ? 0 : state.misses + 1;
+      // Repeat a miss soon, because a short outage may have caused it.
+      state.probeAtMs = performance.now() + (isReached ? PROBE_MS : backoffMs(state.misses, CHECK_MS, PROBE_MS));
+      if (isReached) this.#witnesses.delete(node);
+      else {
+        this.#witnesses.set(node, "unreached");
+        this.#openTunnel(node, state);
+      }
+      this.#announce();
+    } catch (error) {
+      // Agents up to version cfcee229 have no `reachBack` method.
+      if (toCellError(error).code === "NOT_FOUND") return;
+      const pauseMs = backoffMs(++state.misses, RETRY_MS, PROBE_MS);
+      state.probeAtMs = performance.now() + pauseMs;
+      this.checkSoon(pauseMs + SETTLE_MS);
+    }
+  }
+
   #openTunnel(node: string, state: RelayState): void {
+    if (state.link !== undefined) return;
     const agent = this.options.agentOf(node);
     const { link, ended } = tunnelLink((bytes) => agent.tether(bytes), this.options.peerOf(node));
     state.link = link;
@@ -206,7 +254,7 @@ export class ReverseTunnels implements Disposable {
     this.options.onBehindRouter(isBehindRouter);
     this.options.log(
       isBehindRouter
-        ? "this node is behind a router: other members relay connections to it"
+        ? "this node is behind a router or a firewall: other members relay connections to it"
         : "this node is no longer behind a router",
     );
   }

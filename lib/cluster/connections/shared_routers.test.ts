@@ -12,3 +12,8 @@ test("members share a router by its address from outside, and by their subnet fr
   expect(router("192.168.1.2")).not.toBe(router("10.0.0.3")!);
   expect(router("192.168.1.2", undefined, false)).toBeUndefined();
 });
+
+test("a laptop with a firewall on the LAN of a reachable node is behind no router", () => {
+  const record = { addresses: ["10.0.0.2"], isBehindRouter: true };
+  expect(routerOf({ record, mappedAddress: undefined, isHeardDirectly: true }, ["10.0.0.1"])).toBeUndefined();
+});

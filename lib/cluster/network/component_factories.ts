@@ -1,5 +1,5 @@
 import { type GossipNode, type NodeRecord, targetOf } from "../gossip/mod.ts";
-import { isBehindRouter, isReachable, ReverseTunnels } from "../connections/mod.ts";
+import { isBehindRouter, isReachable, reachBack, ReverseTunnels } from "../connections/mod.ts";
 import { CoordinateManager } from "../coordinates/mod.ts";
 import { Admission, InvalidTokenLog } from "../joining/mod.ts";
 import { AuthorityManager } from "../authorities/mod.ts";
@@ -81,6 +81,8 @@ export function makePortHandlers(context: NetworkContext, admission: Admission):
     exchange: (caller, request) => context.startedGossip().answerExchange(request, caller.node),
     coordinates: () => context.coordinates?.statements() ?? [],
     isBehindRouter: (caller) => isBehindRouter(context.startedGossip().member(caller.node), callerHost(), reaches),
+    reachBack: ({ node }, addresses, port) =>
+      reachBack(context.startedGossip().member(node)?.record, addresses, port, reaches),
   });
   handlers.answer(pipeMethods({
     relayTable: context.relayTable,

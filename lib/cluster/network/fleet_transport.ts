@@ -38,7 +38,8 @@ export class FleetTransport {
   /** See `routerOf`. */
   routerOf(node: string): string | undefined {
     const member = this.gossip.member(node);
-    return member && routerOf(member);
+    const reachable = this.gossip.members().flatMap(({ record }) => record.isBehindRouter ? [] : record.addresses[0]!);
+    return member && routerOf(member, reachable);
   }
 
   /** See `Membership.failSuspect`. */

@@ -139,6 +139,7 @@ export class NetworkContext {
       credentials: this.credentials.current,
       trust: this.trust,
       registry: this.links,
+      ownHost: this.options.settings.network.host,
       relaysOf: (node) => this.remoteNodes.relaysOf(node).filter(({ nodeId }) => nodeId !== this.identity.nodeId),
       agentOf: (node) => this.remoteNodes.agentOf(node),
       isTlsFaster: (node) => this.isTlsFaster(node),

@@ -398,8 +398,15 @@ export const PEER_METHODS = {
     result: piece,
     resultStream: true,
   },
-  /** Whether this node fails to reach the caller at the caller's own addresses. */
+  /** Whether the caller is evidently behind NAT. */
   isBehindRouter: { from: "agent", params: [], result: boolean, idempotent: true, timeoutMs: 5 * SECOND },
+  /** Whether a new connection from this node gets to the caller, which listens at `addresses` and `port`. */
+  reachBack: {
+    from: "agent",
+    params: [{ name: "addresses", type: { kind: "array", items: name, maxItems: 8 } }, { name: "port", type: count }],
+    result: boolean,
+    timeoutMs: 5 * SECOND,
+  },
   /** Opens a reverse tunnel, over which this agent calls the caller's methods. */
   tether: { from: "agent", params: [pipe], result: piece, resultStream: true, windowBytes: TUNNEL_WINDOW_BYTES },
   /**
