@@ -63,6 +63,11 @@ export class FleetService implements Omit<FleetApi, "releases"> {
       .map((node) => ({ node: node.name, isPublic: isPublicNode(node), router: link?.routerOf(node.id) ?? null }));
   }
 
+  async intermittentNodes(): Promise<string[]> {
+    const context = (await this.options.fleet.informed())?.core.context;
+    return context?.membership.values().filter((node) => !context.staysUp(node)).map(({ id }) => id).toArray() ?? [];
+  }
+
   async fleet(): Promise<FleetStatus> {
     const core = (await this.options.fleet.informed())?.core;
     const services: KeptService[] = [];

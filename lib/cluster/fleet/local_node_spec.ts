@@ -1,9 +1,10 @@
+import { readdirSync } from "node:fs";
 import { IMAGE_SUPPORT, type Labels, machineLabels, OPEN_FILES_SUPPORT, orElse, programOn } from "../../base/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import { canInterceptChildren } from "../../host/sys/file_calls/mod.ts";
 import { imageProblem } from "../../image/container/mod.ts";
 import { hasProgram, ownPlatform } from "../../project/package/mod.ts";
-import { type FleetCoreOptions, MANAGERS_BYTES_MAX } from "./core/mod.ts";
+import { type FleetCoreOptions, LAPTOP_LABEL, MANAGERS_BYTES_MAX } from "./core/mod.ts";
 
 /**
  * Returns the description that this node publishes for placement: its location, labels, capacity, managers and
@@ -27,7 +28,7 @@ export function localNodeSpec(
   };
 }
 
-/** The labels for this machine's processor, and for those of `programs` that it lacks. */
+/** The labels for this machine's processor and battery, and for those of `programs` that it lacks. */
 export function ownMachineLabels(programs: readonly string[]): Labels {
   // The test for images throws on a full disk, which is no reason to move their services away.
   const lacking = programs.filter((program) =>
@@ -37,7 +38,13 @@ export function ownMachineLabels(programs: readonly string[]): Labels {
         ? orElse(() => canInterceptChildren([process.execPath, "__intercept"]), true)
         : isProvided(program))
   );
-  return { arch: process.arch, ...machineLabels(ownPlatform(), lacking) };
+  return { arch: process.arch, ...machineLabels(ownPlatform(), lacking), ...isLaptop() && { [LAPTOP_LABEL]: "1" } };
+}
+
+/** Whether this machine has a built-in battery. Every Mac counts, since macOS sleeps by default. */
+function isLaptop(): boolean {
+  return process.platform === "darwin" ||
+    orElse(() => readdirSync("/sys/class/power_supply").some((name) => name.startsWith("BAT")), false);
 }
 
 function isProvided(required: string): boolean {

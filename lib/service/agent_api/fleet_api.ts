@@ -273,6 +273,8 @@ export interface FleetApi {
   fleet(): Promise<FleetStatus>; // @remote @idempotent
   /** Says of each node whether it is public, and behind which router it is. */
   nodeExposures(): Promise<NodeExposure[]>; // @remote @idempotent
+  /** Returns the ids of the nodes that come and go: laptops, and nodes that this agent has seen return repeatedly. */
+  intermittentNodes(): Promise<string[]>; // @remote @idempotent
   /** Returns the state of a service that the cluster keeps running; null for any other name. */
   kept(service: string): Promise<KeptService | null>; // @remote @idempotent
   /** Returns where a service is deployed and has files, according to the nodes' records. */

@@ -1,7 +1,7 @@
 import { alignedDelayMs, CellError, holdsWithin, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { membersOf } from "../../raft/mod.ts";
 import type { DeployRequest } from "../../service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { nodeOfMember } from "../identity/mod.ts";
 import type { StoreMember } from "../member/mod.ts";
 import type { MemberStatus } from "../role_api.ts";
@@ -83,8 +83,12 @@ export class AutomaticMembers {
     await using agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
     const known = await agent.members();
     if (known.length === 1) return;
-    const nodes = storeNodesOf(await agent.fleet(), known, this.member.id!)
-      .map((node) => ({ ...node, isAble: node.isAble && nowMs >= (this.#refusedUntilMs.get(node.id) ?? 0) }));
+    const intermittent = known.length > MEMBERS_WANTED ? await unlessTooOld(agent.intermittentNodes()) ?? [] : [];
+    const nodes = storeNodesOf(await agent.fleet(), known, this.member.id!).map((node) => ({
+      ...node,
+      isAble: node.isAble && nowMs >= (this.#refusedUntilMs.get(node.id) ?? 0),
+      isIntermittent: intermittent.includes(node.id),
+    }));
     const change = nextChange(members, nodes, (member) => nowMs - (this.#silentSinceMs.get(member) ?? nowMs));
     if (change === undefined) return;
     const { service } = this.member;

@@ -2,7 +2,10 @@ import { expect, test } from "bun:test";
 import type { MemberStatus } from "../role_api.ts";
 import { GONE_MS, hasUsersMember, type MemberChange, nextChange } from "./automatic_plan.ts";
 
-/** Members: the first leads, "?" is silent, "!" long silent, "+" learns. Nodes: "*" owns, "!" is away, "'" is in another zone. */
+/**
+ * Members: the first leads, "?" is silent, "!" long silent, "+" learns. Nodes: "*" owns, "!" is away, "'" is in another
+ * zone, "~" comes and goes.
+ */
 const CASES: [what: string, members: string, nodes: string, change: MemberChange | undefined][] = [
   ["one member rests with the owner of two nodes", "a", "a* b", undefined],
   ["a new owner gets a member", "a", "a b*", { add: ["b"] }],
@@ -20,6 +23,10 @@ const CASES: [what: string, members: string, nodes: string, change: MemberChange
   ["a lost member stays while nothing can replace it", "a b c!", "a* b c!", undefined],
   ["the store shrinks when no node follows a removed one", "a b c!", "a* b", { remove: "c.1" }],
   ["a replaced member that returns is one too many", "a b d c", "a* b c d", { remove: "c.1" }],
+  ["a store grows onto nodes that stay up, whatever their zone", "a", "a* b~' c d", { add: ["c", "d"] }],
+  ["a laptop gets a member if no other node can", "a", "a* b~ c~ d", { add: ["d", "b"] }],
+  ["a sleeping laptop is replaced by a node that stays up", "a b c!", "a* b c~! d~ e", { add: ["e"] }],
+  ["a laptop that wakes does not displace its replacement", "a b c d", "a* b c~ d", { remove: "c.1" }],
   ["nothing changes without a service with [cell.data]", "a b", "", undefined],
 ];
 
@@ -34,7 +41,14 @@ function statusesOf(members: string): MemberStatus[] {
 test.each(CASES)("%s", (_, members, nodes, change) => {
   const known = nodes.split(" ").filter(Boolean).map((word) => {
     const isLive = !word.includes("!");
-    return { id: word[0]!, isLive, isAble: isLive, isOwner: word.includes("*"), place: String(word.includes("'")) };
+    return {
+      id: word[0]!,
+      isLive,
+      isAble: isLive,
+      isOwner: word.includes("*"),
+      place: String(word.includes("'")),
+      isIntermittent: word.includes("~"),
+    };
   });
   const silentMsOf = (member: string) => new RegExp(`${member[0]}\\+?!`).test(members) ? GONE_MS : 0;
   expect(nextChange(statusesOf(members), known, silentMsOf)).toEqual(change);

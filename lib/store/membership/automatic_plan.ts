@@ -20,6 +20,8 @@ export interface StoreNode {
   readonly isAble: boolean;
   /** Whether the node runs a service with replicated data (`[cell.data]`). */
   readonly isOwner: boolean;
+  /** Whether the node comes and goes, so that it gets a member only if no other node can. @default false */
+  readonly isIntermittent?: boolean;
   /** The node's region and zone. */
   readonly place: string;
 }
@@ -77,6 +79,7 @@ export function nextChange(
   if (kept.length >= MEMBERS_WANTED) {
     if (all.length === MEMBERS_WANTED) return undefined;
     const surplus = lost[0] ?? kept.find(({ is_reachable }) => !is_reachable) ??
+      kept.findLast(({ role, node }) => role !== "leader" && node?.isIntermittent) ??
       kept.findLast(({ role }) => role !== "leader")!;
     return { remove: surplus.member };
   }
@@ -84,7 +87,9 @@ export function nextChange(
     const chosen = kept.map(({ node }) => node);
     while (chosen.length < MEMBERS_WANTED) {
       const left = spare.filter((node) => !chosen.includes(node));
-      chosen.push(left.find(({ place }) => !chosen.some((node) => node?.place === place)) ?? left[0]);
+      const steady = left.filter(({ isIntermittent }) => !isIntermittent);
+      const best = steady.length > 0 ? steady : left;
+      chosen.push(best.find(({ place }) => !chosen.some((node) => node?.place === place)) ?? best[0]);
     }
     return { add: chosen.slice(kept.length).map((node) => node!.id) };
   }

@@ -201,3 +201,19 @@ test("a node in the minority neither says that the service does not run nor advi
   expect(said).toContain("2 of 3 nodes are not reachable from here");
   expect(said).not.toMatch(/takeover|does not run|is off/);
 });
+
+test("new copies and new data avoid a node that comes and goes, and a copy that it has stays", () => {
+  const { world, owner, copyNodes } = copied();
+  const laptop = world.byId(copyNodes(2)[1]!);
+  for (let night = 0; night < 2; night++) {
+    laptop.crash();
+    world.run(MINUTE);
+    laptop.start();
+    world.run(MINUTE);
+  }
+  expect(copyNodes(2)).not.toContain(laptop.id);
+  expect(copyNodes(3)).toContain(laptop.id);
+  expect(copyNodes(2, laptop)).toEqual([owner.id, laptop.id]);
+  const pinned = [..."abcdefgh"].map((service) => owner.changes.sizing(service, COPIED).moves[0]!.node);
+  expect(pinned).not.toContain(laptop.id);
+});

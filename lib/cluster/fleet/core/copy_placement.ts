@@ -7,7 +7,7 @@ import { type Conditions, programsIn, type Reach, takeoverAdvice, unmetCondition
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import { scoreOf } from "./placement.ts";
 import type { SizeRecord } from "./record_types.ts";
-import type { DesiredState, Plan, PlanContext, Report } from "./service_plan.ts";
+import type { ChoiceContext, DesiredState, Plan, PlanContext, Report } from "./service_plan.ts";
 
 /** The placement of a service with `[cell.data]`, computed from the nodes' reports on their data copies. */
 export interface CopyPlan {
@@ -105,7 +105,7 @@ export function copyNodesOf(
   owner: MemberNode,
   count: number,
   current: readonly string[],
-  { membership, nowMs, sha256 }: PlanContext,
+  { membership, nowMs, sha256, staysUp }: ChoiceContext,
 ): string[] {
   const fits = (node: MemberNode): boolean => unfitness(node, size.where, authors) === undefined;
   // Ignore conditions on installed programs: a data copy needs none, and a program may be missing briefly.
@@ -127,6 +127,7 @@ export function copyNodesOf(
         size.spread === "node" ? 0 : -inRegion.filter(({ zone }) => zone === node.zone).length,
         current.includes(node.id),
         node.isLive,
+        staysUp(node),
         scoreOf(service, node, sha256),
       ];
     });

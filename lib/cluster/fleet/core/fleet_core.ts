@@ -3,6 +3,7 @@ import { RecordEndorser } from "./record_endorser.ts";
 import { DataReturn, type DataReturnOptions } from "./data_return.ts";
 import { PUBLIC_LABEL } from "./first_data_node.ts";
 import { Extensions } from "./extensions.ts";
+import { NodeAbsences } from "./node_absences.ts";
 import { DowngradeDetector } from "./node_downgrade_detector.ts";
 import { EMPTY_STATUS, type NodeSpec, type NodeStatus, type RecordBody, type Signed } from "./record_types.ts";
 import { isReplaceAfterChosen } from "./data_placement.ts";
@@ -12,7 +13,7 @@ import { reportOf, type ServiceStatusReport } from "./service_status_report.ts";
 import { RecordStore, REFRESH_MS, type StoredEntry, UNHELD_REFRESH_MS } from "./record_store.ts";
 import { type FleetWire, RecordSpreader } from "./record_spreader.ts";
 import { type FleetMember, type MemberNode, membershipOf, obeys } from "./fleet_membership.ts";
-import { desiredStateOf, type Plan, type PlanContext, planOf } from "./service_plan.ts";
+import { type ChoiceContext, desiredStateOf, type Plan, planOf } from "./service_plan.ts";
 import { fitsIntoRecord, hasAuthor, isRecordSubject, isSameBody, serviceOf } from "./signed_record.ts";
 import { type ReconcilerOptions, ServiceReconciler, unheldStatus } from "./service_reconciler.ts";
 import type { LocalState } from "./supervisor_interface.ts";
@@ -75,6 +76,7 @@ export class FleetCore {
   readonly #endorser: RecordEndorser;
   readonly #suspectOwners: SuspectOwnerWatch;
   readonly #downgrades = new DowngradeDetector();
+  readonly #absences = new NodeAbsences();
   readonly #extras = new Map<string, ReadonlyMap<string, number>>();
   /** Services to reconcile, the longest waiting first. */
   readonly #due = new Set<string>();
@@ -129,12 +131,13 @@ export class FleetCore {
   }
 
   /** The current inputs for computing placement plans. */
-  get context(): PlanContext {
+  get context(): ChoiceContext {
     return {
       records: this.records,
       membership: this.membership,
       sha256: this.options.sha256,
       nowMs: this.options.steadyMs(),
+      staysUp: (node) => this.#absences.staysUp(node, this.options.steadyMs()),
     };
   }
 
@@ -170,6 +173,7 @@ export class FleetCore {
     const changed = members.filter(isChanged);
     if (changed.length === 0 && members.length === before.size) return;
     this.#members = members;
+    this.#absences.setMembers(members, this.options.steadyMs());
     this.#membership = undefined;
     this.#isAllDue = true;
     const isPeer = ({ id, isLive }: FleetMember): boolean => isLive && id !== this.options.keys.self;

@@ -40,3 +40,4 @@ export type { ServiceStatusReport } from "./service_status_report.ts";
 export type { Extensions, ExtensionType } from "./extensions.ts";
 export { isPublicNode } from "./first_data_node.ts";
 export type { Exemption, LeaseState } from "./lease_terms.ts";
+export { LAPTOP_LABEL } from "./node_absences.ts";

@@ -43,8 +43,10 @@ export class PlacementView {
 
   /**
    * Returns the ids of the `count` nodes that should have a copy of a service's data, starting with this node, the
-   * owner. The choice follows `spread`, and otherwise prefers the nodes in `current`. A missing node stays listed for
-   * `replace_after`, and a drained node until another can replace it. The target of a move is added beyond `count`.
+   * owner. The choice follows `spread`, then prefers the nodes in `current`, and then those that stay up. A missing node
+   * stays listed for `replace_after`, and a drained node until another can replace it. The target of a move is added
+   * beyond `count`.
+   *
    * Without a plan, or before the other nodes' records have arrived, the current nodes stay.
    */
   copyNodes(service: string, count: number, current: readonly string[]): readonly string[] {

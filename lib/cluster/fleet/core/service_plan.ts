@@ -39,6 +39,12 @@ export interface PlanContext {
   readonly nowMs: number;
 }
 
+/** The inputs of a choice that one node makes for all. */
+export interface ChoiceContext extends PlanContext {
+  /** See `NodeAbsences`. Nodes may disagree about it. */
+  staysUp(node: MemberNode): boolean;
+}
+
 /** A node's status of a service. */
 export interface Report {
   readonly node: MemberNode;
