@@ -43,13 +43,14 @@ export class LanDiscovery {
 
   static async open(options: LanDiscoveryOptions): Promise<LanDiscovery> {
     const lan = new LanDiscovery(options);
-    const { group, port } = options.multicast;
+    const { group, port, interfaces } = options.multicast;
     try {
       lan.#receiver = await MulticastReceiver.open(
         options.multicast,
         (datagram, from) => lan.#onDatagram(datagram, from),
       );
-      lan.#sender = await MulticastSender.open(options.multicast, () => {});
+      const host = interfaces?.length === 1 ? interfaces[0] : undefined;
+      lan.#sender = await MulticastSender.open(options.multicast, () => {}, host);
       lan.#receiver.unref();
       lan.#sender.unref();
     } catch (error) {

@@ -17,10 +17,14 @@ export class MulticastSender {
     private readonly options: MulticastOptions,
   ) {}
 
-  /** Opens the socket. Throws the system's error if the machine has no IPv4. */
-  static async open(options: MulticastOptions, onAnswer: DatagramReceiver): Promise<MulticastSender> {
+  /** Opens the socket at `host`. Throws the system's error if the machine has no IPv4. */
+  static async open(
+    options: MulticastOptions,
+    onAnswer: DatagramReceiver,
+    host: string = "0.0.0.0",
+  ): Promise<MulticastSender> {
     const socket = await Bun.udpSocket({
-      hostname: options.interfaces?.length === 1 ? options.interfaces[0]! : "0.0.0.0",
+      hostname: host,
       port: 0,
       binaryType: "buffer",
       socket: {
