@@ -1,6 +1,12 @@
 import { expect, test } from "bun:test";
+import { symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { eachInFolder } from "../../lib/base/testing/mod.ts";
 import { HostShell } from "./host_shell.ts";
 import { type PackageFacts, planPackages, runOptionalSteps } from "./packages.ts";
+
+let folder: string;
+eachInFolder((made) => folder = made);
 
 const NEW: PackageFacts = {
   packageManager: "dnf",
@@ -29,4 +35,20 @@ test("a failed step is a warning with its reason, and the next step runs", async
   expect(await runOptionalSteps({ runAsRoot: (script) => new HostShell().run(script) }, steps)).toEqual(
     ["a", "b"].map((name) => expect.stringContaining(`could not ${name} (on this machine: no ${name}). Retry`)),
   );
+});
+
+test("apt's update is repeated while its lists are locked, but not for a broken source", () => {
+  const programs = {
+    "apt-get": `if [ $1 = install ]; then [ -e lists ]; exit; fi
+      if [ -e waited ]; then : > lists; echo "E: Failed to fetch"; else echo "E: Could not get lock"; fi >&2; exit 100`,
+    sleep: "[ ! -e waited ] || kill $PPID; : > waited; echo slept",
+    timeout: 'shift; exec "$@"',
+  };
+  for (const [name, text] of Object.entries(programs)) {
+    writeFileSync(join(folder, name), `#!/bin/sh\n${text}`, { mode: 0o700 });
+  }
+  symlinkSync(Bun.which("grep")!, join(folder, "grep"));
+  const { script } = planPackages({ ...NEW, packageManager: "apt-get" })[0]!;
+  const { exitCode, stdout } = Bun.spawnSync(["/bin/sh", "-euc", script], { cwd: folder, env: { PATH: folder } });
+  expect([exitCode, stdout.toString()]).toEqual([0, "slept\n"]);
 });

@@ -8,6 +8,8 @@ import { UNIT } from "../remote/setup_layout.ts";
 const PACKAGES = { bwrap: "bubblewrap", slirp4netns: "slirp4netns", nsenter: "util-linux" };
 /** The wait for apt's lock and lists. A cloud image updates itself at its first boot. */
 const APT_SECONDS_MAX = 120;
+/** Updates apt's lists. They have their own lock, for which apt does not wait even with DPkg::Lock::Timeout. */
+const APT_UPDATE = `while LC_ALL=C apt-get update 2>&1 | grep -q "Could not get lock"; do sleep 2; done`;
 /** For each package manager, the command that installs a package without questions. */
 const INSTALLERS: { readonly [manager: string]: string } = {
   "apt-get": `apt-get install -y --no-install-recommends --no-remove -o DPkg::Lock::Timeout=${APT_SECONDS_MAX}`,
@@ -79,7 +81,7 @@ function installStep(manager: string, name: string, isFirst: boolean): OptionalS
     // Ubuntu's needrestart would restart other services of the machine.
     "export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1",
     // A new image has no lists, or stale ones. One broken source fails the update, and the install may still work.
-    ...manager === "apt-get" && isFirst ? [`timeout ${APT_SECONDS_MAX} apt-get update || true`] : [],
+    ...manager === "apt-get" && isFirst ? [`timeout ${APT_SECONDS_MAX} /bin/sh -c ${quote(APT_UPDATE)} || true`] : [],
     install,
   ];
   return {
