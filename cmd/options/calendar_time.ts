@@ -26,6 +26,11 @@ const SPELLINGS: readonly (readonly [RegExp, string])[] = [
   [/^(\d{4})(\d\d)(\d\d)t(\d\d)(\d\d)z?$/, "$1-$2-$3 $4:$5z"],
   [/^(\d{4})(\d\d)(\d\d)t(\d\d)(\d\d)([\d.]+)z$/, "$1-$2-$3 $4:$5:$6z"],
   [/t(\d\d)-(\d\d)-(\d\d)[.-](\d{3})z?$/, " $1:$2:$3.$4z"],
+  // People copy times from other logs. journalctl puts the month first, Go names the zone after its offset, and Python
+  // puts a comma before the milliseconds.
+  [/^(?!today|yesterday)([a-z]{3,9}) (\d\d?),?(?= |$)/, "$2 $1"],
+  [/( [+-]\d{4}) [a-z]{3,5}$/, "$1"],
+  [/(:\d\d:\d\d),(?=\d)/, "$1."],
   [/\bnoon\b/, "12:00"],
   [/\bmidnight\b/, "00:00"],
   [/^(.+) (today|yesterday)$/, "$2 $1"],
