@@ -22,7 +22,7 @@ test("a runtime is downloaded once, and only with the pinned hash", async () => 
   process.env = { NPM_CONFIG_REGISTRY: registry.url.href, HOME: folder };
   const path = join(folder, "cache/bun");
 
-  await expect(fetchRuntime(pin, "linux-arm64", path)).rejects.toThrow(/integrity/i);
+  await expect(fetchRuntime(pin, "linux-arm64", path)).rejects.toThrow(/integrity.*HTTPS_PROXY/is);
   await expect(fetchRuntime(pin, "linux-x64", path)).rejects.toThrow("no such package");
   expect(readdirSync(join(folder, "cache"))).toEqual([]);
   for (served of [genuine, other]) {

@@ -49,6 +49,8 @@ async function installInto(folder: string, { version, integrity }: RuntimePin, p
     [process.execPath, "install", "--frozen-lockfile", "--ignore-scripts"],
     { cwd: folder, env, timeout: DOWNLOAD_MS_MAX },
   );
-  if (exitCode !== 0) throw failure(stderr.trim() || "the download did not finish");
+  // Bun takes the registry and its token from .npmrc, but not the proxy.
+  const advice = "Behind a proxy, set HTTPS_PROXY";
+  if (exitCode !== 0) throw failure(`${stderr.trim() || "the download did not finish"}. ${advice}`);
   return join(folder, "node_modules", name, "bin/bun");
 }
