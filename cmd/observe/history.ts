@@ -1,4 +1,4 @@
-import { abbreviatedList, counted } from "../../lib/base/mod.ts";
+import { abbreviatedList, counted, MINUTE } from "../../lib/base/mod.ts";
 import { nodeFile, nodeIdOfHost, readNodeFile } from "../../lib/host/home/mod.ts";
 import type { HistoryQuery } from "../../lib/service/agent_api/mod.ts";
 import { ANSWER_MS_MAX, connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
@@ -23,6 +23,8 @@ import { table } from "../terminal/table.ts";
 
 /** The number of lines without `--since`. */
 const LINES_DEFAULT = 200;
+/** An empty line separates entries that are further apart. */
+const QUIET_MS = 10 * MINUTE;
 
 /** `cell history` */
 export function command(): AnyCommand {
@@ -67,13 +69,20 @@ export function command(): AnyCommand {
 /** Formats entries as a table, with one line for each whatever its texts hold. */
 export function timelineLines(entries: readonly TimelineEntry[]): string[] {
   if (entries.length === 0) return [];
+  // Only the lines from before a change of daylight saving time keep their own offset.
+  const zone = localTime(entries.at(-1)!.at).split(" ").at(-1);
   const rows = entries.map((entry) => {
     const { at, kind, node, service, seenBy } = entry;
     // Each side of a broken network reports the other side as lost.
-    const witnesses = node !== undefined && seenBy.includes(node) ? "" : ` [seen by ${abbreviatedList(seenBy)}]`;
-    return [localTime(at), kind, node ?? "-", service ?? "-", describeEntry(entry) + witnesses];
+    const isOneSided = node === undefined || (service === undefined && !seenBy.includes(node));
+    const witnesses = isOneSided ? ` [seen by ${abbreviatedList(seenBy)}]` : "";
+    return [localTime(at).replace(` ${zone}`, ""), kind, node ?? "-", service ?? "-", describeEntry(entry) + witnesses];
   });
-  return table(["TIME", "EVENT", "NODE", "SERVICE", "DETAILS"].map((title) => ({ title, align: "left" })), rows);
+  const titles = [`TIME (${zone})`, "EVENT", "NODE", "SERVICE", "DETAILS"];
+  const [heading = "", ...lines] = table(titles.map((title) => ({ title, align: "left" })), rows);
+  const followsQuiet = (index: number): boolean =>
+    index > 0 && entries[index]!.at.getTime() - entries[index - 1]!.at.getTime() > QUIET_MS;
+  return [heading, ...lines.flatMap((line, index) => followsQuiet(index) ? ["", line] : line)];
 }
 
 /** Asks the cluster. If no agent runs here, reads this node's journal, which may say why. */

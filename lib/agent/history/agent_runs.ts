@@ -52,7 +52,7 @@ function startText(before: AgentRun | undefined, run: AgentRun, start: AgentStar
   if (start.hasWorkers) return "the agent started after it had crashed or was killed; services kept running";
   const cause = hasBooted
     ? "rebooted without a shutdown: a power cut, a reset or a crash of the machine"
-    : "started without a shutdown before: all its processes had ended, as by a kill or a power cut";
+    : "started after a kill of all its processes, or a power cut";
   const { lastLogAtMs } = start;
   return lastLogAtMs ? `${cause}; it last logged ${formatLength(at.getTime() - lastLogAtMs)} earlier` : cause;
 }
