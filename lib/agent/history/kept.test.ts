@@ -31,3 +31,24 @@ test("a failover counts from the loss, and a node that was cut off leaves it to 
   expect(play(states, { absenceOf })).toEqual(["failed over from ann to bob, because ann did not answer (took 1.5 s)"]);
   expect(play(states, { absenceOf, isInMinority: true })).toEqual([]);
 });
+
+test.each([
+  ["records the move back, which the other side of a partition does not see", 10, ["moved from ann to bob"]],
+  ["leaves a much later move to the others", 600, []],
+])("a node that has taken over %s", (_title, seconds, expected) => {
+  const changes = new KeptChanges(0);
+  const see = (node: string, nowMs: number, isInMinority: boolean): string[] =>
+    changes.see(
+      { name: "web", undone: null, releases: [], holders: [{ node, nodeId: node, state: "up", wanted: 1 }] },
+      {
+        selfId: "ann",
+        nowMs,
+        isInMinority,
+        absenceOf: (id) =>
+          isInMinority && id === "bob" ? { sinceMs: 0, isOrderly: false, isRecorded: true } : undefined,
+      },
+    ).map(describeEntry);
+  see("bob", 0, false);
+  expect(see("ann", 5000, true)).toHaveLength(1);
+  expect(see("bob", seconds * 1000, false)).toEqual(expected);
+});

@@ -1,6 +1,10 @@
+import { MINUTE } from "../../base/mod.ts";
 import type { KeptHolder, KeptRelease, KeptService } from "../../service/agent_api/mod.ts";
-import type { KnownEntry } from "../../service/history/mod.ts";
+import { type KnownEntry, moveKey } from "../../service/history/mod.ts";
 import type { Absence } from "./members.ts";
+
+/** A move to a replaced node belongs to its return for this long after it was last seen absent. */
+const RETURN_MS_MAX = 5 * MINUTE;
 
 type Holder = Pick<KeptHolder, "node" | "nodeId" | "state" | "wanted">;
 type Release = Pick<KeptRelease, "number" | "id" | "package" | "createdAt" | "again">;
@@ -37,6 +41,8 @@ export class KeptChanges {
   #places: Holder[] = [];
   /** The absences of these nodes. A node may be back before its successor is up. */
   readonly #absences = new Map<string, Absence>();
+  /** The absent node that this node has replaced, and when it was last seen absent. */
+  #replaced: { readonly nodeId: string; absentAtMs: number } | undefined;
   #unsettledAtMs: number | undefined;
   #wasCutOff = false;
 
@@ -76,6 +82,7 @@ export class KeptChanges {
       const absence = viewpoint.absenceOf(nodeId);
       if (absence !== undefined) this.#absences.set(nodeId, absence);
     }
+    const awaitedId = this.#awaitedId(viewpoint);
     const arrived = without(up, this.#places);
     const replaced = without(this.#places, chosen).slice(0, arrived.length);
     this.#wasCutOff ||= viewpoint.isInMinority;
@@ -83,7 +90,14 @@ export class KeptChanges {
       const to = arrived[index]!;
       // A node that was cut off or replaced may learn of a move long afterwards.
       const isOnTime = to.nodeId === viewpoint.selfId || (!this.#wasCutOff && from.nodeId !== viewpoint.selfId);
-      return isOnTime ? this.#move(from, to, viewpoint) : [];
+      // The other side of a partition has never stopped the service, so only its replacement sees the move back.
+      const isMoveBack = from.nodeId === viewpoint.selfId && to.nodeId === awaitedId;
+      if (to.nodeId === viewpoint.selfId) {
+        this.#replaced = this.#absences.has(from.nodeId)
+          ? { nodeId: from.nodeId, absentAtMs: viewpoint.nowMs }
+          : undefined;
+      }
+      return isOnTime || isMoveBack ? this.#move(from, to, viewpoint) : [];
     });
     const isSettled = up.length > 0 && up.length === chosen.length;
     this.#places = isSettled ? up : [...without(this.#places, replaced), ...arrived];
@@ -95,17 +109,25 @@ export class KeptChanges {
     return entries;
   }
 
+  /** The node that this node has replaced, while it is absent or has just returned. */
+  #awaitedId({ nowMs, absenceOf }: Viewpoint): string | undefined {
+    if (this.#replaced === undefined || nowMs - this.#replaced.absentAtMs > RETURN_MS_MAX) return undefined;
+    if (absenceOf(this.#replaced.nodeId) !== undefined) this.#replaced.absentAtMs = nowMs;
+    return this.#replaced.nodeId;
+  }
+
   #move(from: Holder, to: Holder, { selfId, nowMs }: Viewpoint): KnownEntry {
     const absence = this.#absences.get(from.nodeId);
     const isFailover = absence?.isOrderly === false;
+    const sinceMs = absence?.sinceMs ?? this.#unsettledAtMs;
     const cause = absence ? `, because ${from.node} ${isFailover ? "did not answer" : "was shut down"}` : "";
     return {
       at: new Date(nowMs),
       kind: isFailover ? "failover" : "move",
-      key: `move ${from.node} ${to.node}`,
+      key: moveKey(from.node, to.node),
       node: to.node,
       text: `${isFailover ? "failed over" : "moved"} from ${from.node} to ${to.node}${cause}`,
-      lengthMs: nowMs - (absence?.sinceMs ?? this.#unsettledAtMs ?? nowMs),
+      ...sinceMs !== undefined && { lengthMs: nowMs - sinceMs },
       isObserved: to.nodeId !== selfId,
     };
   }

@@ -19,3 +19,11 @@ test.each<[string, MemberState[], string[]]>([
   );
   expect(entries.map(({ kind, at }) => `${kind} ${at.getTime() / SECOND}`)).toEqual(expected);
 });
+
+test("an absence includes the time before the agent's start", () => {
+  const changes = new MemberChanges();
+  const entries = (["failed", "failed", "alive"] as const).flatMap((state, step) =>
+    changes.see([{ id: "1", name: "ann", state, sinceMs: 500 * SECOND, version: "1" }], step * 60 * SECOND)
+  );
+  expect(entries).toMatchObject([{ text: "is still away", at: new Date(0) }, { lengthMs: 620 * SECOND }]);
+});

@@ -29,7 +29,7 @@ export function upgradeText(from: string, to: string): string {
 export class MemberChanges {
   /** The version of each member that has been alive. */
   readonly #versions = new Map<string, string>();
-  readonly #absences = new Map<string, Absence>();
+  readonly #absences = new Map<string, Absence & { readonly noticedAtMs: number }>();
 
   /** The current absence of a member, from the first suspicion on. */
   absenceOf(id: string): Absence | undefined {
@@ -63,14 +63,14 @@ export class MemberChanges {
 
   #absent({ id, name, state, sinceMs: agoMs }: Seen, nowMs: number): KnownEntry[] {
     const wasAlive = this.#versions.has(id);
-    const sinceMs = wasAlive ? Math.round(nowMs - agoMs) : nowMs;
-    const absence = this.#absences.get(id) ?? { sinceMs, isOrderly: false, isRecorded: false };
+    const sinceMs = Math.round(nowMs - agoMs);
+    const absence = this.#absences.get(id) ?? { sinceMs, noticedAtMs: nowMs, isOrderly: false, isRecorded: false };
     this.#absences.set(id, absence);
     absence.isOrderly = state === "left";
-    const isCertain = wasAlive ? state !== "suspect" : state === "failed" && nowMs - absence.sinceMs >= FIND_MS_MAX;
+    const isCertain = wasAlive ? state !== "suspect" : state === "failed" && nowMs - absence.noticedAtMs >= FIND_MS_MAX;
     if (absence.isRecorded || !isCertain) return [];
     absence.isRecorded = true;
-    const at = new Date(absence.sinceMs);
+    const at = new Date(wasAlive ? absence.sinceMs : absence.noticedAtMs);
     if (absence.isOrderly) {
       return [{ at, kind: "node-stopped", key: nodeKey("down", name), text: "shut down, or left" }];
     }

@@ -40,3 +40,19 @@ test("a return is taken neither for an earlier start nor for a later one", () =>
   ]);
   expect(lines.map(({ kind }) => kind).join()).toBe("node-started,node-lost,node-back,node-lost,node-started");
 });
+
+test("an outage counts from the first node that noticed it", () => {
+  const [line] = mergeHistories([
+    { node: "ann", entries: [{ ...seen("node-back", 10), lengthMs: 4 * SECOND }] },
+    { node: "vps", entries: [{ ...seen("node-back", 11), lengthMs: 9 * SECOND }] },
+  ]);
+  expect(line?.lengthMs).toBe(9 * SECOND);
+});
+
+test("a move back separates two moves in the same direction", () => {
+  const move = (key: string, at: number): KnownEntry => ({ at: new Date(at), kind: "move", key, text: "" });
+  expect(mergeHistories([
+    { node: "ann", entries: [move("move bob ann", 1), move("move ann bob", 2)] },
+    { node: "vps", entries: [move("move bob ann", 3)] },
+  ])).toHaveLength(3);
+});

@@ -19,6 +19,11 @@ export interface NodeHistory {
 
 type Report = HistoryEntry & { readonly witness: string };
 
+/** The key of the entries about a move or a failover. */
+export function moveKey(from: string, to: string): string {
+  return `move ${from} ${to}`;
+}
+
 /** Merges the nodes' entries, oldest first. A node that did or saw a thing twice has met two events. */
 export function mergeHistories(histories: readonly NodeHistory[]): TimelineEntry[] {
   const reports = histories.flatMap(({ node, entries }) => entries.map((entry) => ({ ...entry, witness: node })));
@@ -26,8 +31,7 @@ export function mergeHistories(histories: readonly NodeHistory[]): TimelineEntry
   const latest = new Map<string, Report[]>();
   const latestOfNode = new Map<string | undefined, Report[]>();
   for (const report of reports.sort(byTime)) {
-    // The opening and the closing of a finding have the same key.
-    const key = [report.service, report.key, report.kind === "finding-closed"].join();
+    const key = eventKey(report);
     const isOfNode = report.kind.startsWith("node-");
     const event = report.key === undefined ? undefined : latest.get(key);
     // A loss separates two starts, and a return two losses. Only a goodbye may be noticed after the next start.
@@ -36,6 +40,9 @@ export function mergeHistories(histories: readonly NodeHistory[]): TimelineEntry
     else {
       events.push([report]);
       latest.set(key, events.at(-1)!);
+      // A move back separates two moves in the same direction.
+      const [, from, to] = report.key?.match(/^move (\S+) (\S+)$/) ?? [];
+      if (from && to) latest.delete(eventKey({ ...report, key: moveKey(to, from) }));
       if (isOfNode) latestOfNode.set(report.node, events.at(-1)!);
     }
   }
@@ -50,8 +57,13 @@ function explainReturns(lines: readonly TimelineEntry[], asked: readonly string[
     if (kind === "node-lost" && asked.includes(node)) lost.add(node);
     if (kind === "node-started" || kind === "node-stopped") lost.delete(node);
     if (kind !== "node-back" || !lost.delete(node)) return line;
-    return { ...line, text: `${text} and has recorded no restart: the network was cut, or a machine stalled` };
+    return { ...line, text: `${text} without a restart: the network was cut, or a machine stalled` };
   });
+}
+
+function eventKey({ service, key, kind }: HistoryEntry): string {
+  // The opening and the closing of a finding have the same key.
+  return [service, key, kind === "finding-closed"].join();
 }
 
 function belongsTo(event: readonly Report[], report: Report): boolean {
@@ -59,11 +71,18 @@ function belongsTo(event: readonly Report[], report: Report): boolean {
     !event.some(({ witness, isObserved }) => witness === report.witness && isObserved === report.isObserved);
 }
 
-/** Prefers the words of the node that took part. After a power cut, only the others know how long it was away. */
+/** Prefers the words of the node that took part. */
 function lineOf(event: readonly Report[]): TimelineEntry {
   const best = event.find(({ isObserved }) => !isObserved) ?? event[0]!;
   const { key: _key, isObserved: _isObserved, witness: _witness, ...entry } = best;
-  const lengthMs = [best, ...event].find((report) => report.lengthMs !== undefined)?.lengthMs;
+  const lengthMs = lengthOf(best, event);
   const seenBy = [...new Set(event.map(({ witness }) => witness))].sort();
   return { ...entry, ...lengthMs !== undefined && { lengthMs }, seenBy };
+}
+
+/** Takes the longest, since a node may notice the beginning late. A node that shut down knows it exactly. */
+function lengthOf(best: Report, event: readonly Report[]): number | undefined {
+  if (best.kind === "node-started" && best.lengthMs !== undefined) return best.lengthMs;
+  const lengths = event.flatMap(({ lengthMs }) => lengthMs ?? []);
+  return lengths.length === 0 ? undefined : Math.max(...lengths);
 }

@@ -10,4 +10,4 @@
 export { askHistory, type Timeline } from "./ask_history.ts";
 export { describeEntry, formatLength, type HistoryKind, type KnownEntry, selectEntries } from "./entry.ts";
 export { Journal } from "./journal.ts";
-export { mergeHistories, type TimelineEntry } from "./merge.ts";
+export { mergeHistories, moveKey, type TimelineEntry } from "./merge.ts";
