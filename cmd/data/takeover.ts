@@ -1,4 +1,5 @@
 import { CellError, minorityWarning, MS, nameList, pollWithin, SECOND } from "../../lib/base/mod.ts";
+import { attribute } from "../../lib/deploy/rollout/mod.ts";
 import {
   type AgentClient,
   connectToAgent,
@@ -46,6 +47,7 @@ export function takeoverCommand(): AnyCommand {
         Math.max(...now.nodes.map(({ epoch }) => epoch)),
         Math.max(...now.nodes.map(({ fence }) => fence)),
       );
+      await attribute(agent, { service });
       await untilOwned(agent, service);
       if ("json" in command.optsWithGlobals()) await printJson({ service, owner: node });
       say(`${service}: ${node} owns the data`);

@@ -1,5 +1,5 @@
 import { CellError, UsageError } from "../../lib/base/mod.ts";
-import { settleKept, settleStoreMembers, upText } from "../../lib/deploy/rollout/mod.ts";
+import { attribute, settleKept, settleStoreMembers, upText } from "../../lib/deploy/rollout/mod.ts";
 import { findMember, isIdOf, type KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, requireKept } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
@@ -40,6 +40,7 @@ export function command(program: Program): AnyCommand {
         throw new UsageError(`moving ${service} from ${from.name} to ${to.name}: that is one node`);
       }
       await agent.move(service, from.id, to.id, leaveData === true);
+      await attribute(agent, { service });
       // The move has just queried the source node, so that node's report of its files is up to date.
       const nodeStatuses = (await agent.kept(service))?.holders ?? [];
       if (detach) return say(`${service}: moving from ${from.name} to ${to.name}`);

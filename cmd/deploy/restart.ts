@@ -1,6 +1,6 @@
 import { answerWithin, CellError, counted, onNode, pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { downtimeOf, warnOfPorts } from "../../lib/deploy/consequences/mod.ts";
-import { followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
+import { attribute, followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
 import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, runningAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
@@ -56,6 +56,7 @@ async function restart(service: string, on: string | undefined, detach: true | u
   if (service === NUCLEUS) return await restartAgent(agent, on, detach === true);
   if (await meansCluster(agent, service, on)) return await restartKept(agent, service, detach);
   await sayingWhere(service, on, () => agent.restart(service));
+  await attribute(agent, { service });
   if (detach) return say(`${service}: restarting${onNode(on)}`);
   const last = await followProgress(printingContext(agent), service);
   const gap = await downtimeNote(agent, service, await downtimeOf(printingContext(agent), service));

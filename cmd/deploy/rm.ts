@@ -1,6 +1,6 @@
 import { nameList, onNode, SPECIES_PATTERN, UsageError } from "../../lib/base/mod.ts";
 import { removalWarnings } from "../../lib/deploy/consequences/mod.ts";
-import { decommissionRole, meansCluster, removeKept } from "../../lib/deploy/rollout/mod.ts";
+import { attribute, decommissionRole, meansCluster, removeKept } from "../../lib/deploy/rollout/mod.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
 import { connectToAgent, sayingWhere, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
@@ -107,6 +107,7 @@ async function remove(
   }
   if (species === undefined) await decommissionRole(program, agent, service, on);
   await sayingWhere(service, on, () => agent.remove(service, species));
+  await attribute(agent, { service });
   say(`${service}: ${species === undefined ? "" : `species ${species} `}removed${onNode(on)}`);
   if (species === undefined && (await whereaboutsOf(agent, service)).hasFilesHere) {
     say(`its files stay${on === undefined ? "" : `${onNode(on)},`} in data/${service}`);

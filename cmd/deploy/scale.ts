@@ -1,6 +1,12 @@
 import { counted, onNode, onOption, UsageError } from "../../lib/base/mod.ts";
 import { boundsText } from "../../lib/deploy/consequences/mod.ts";
-import { callScalingRpc, decommissionRole, followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
+import {
+  attribute,
+  callScalingRpc,
+  decommissionRole,
+  followProgress,
+  meansCluster,
+} from "../../lib/deploy/rollout/mod.ts";
 import { STOPPED_NOTE } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
@@ -52,6 +58,7 @@ export function command(program: Program): AnyCommand {
       // Scaling to zero only stops a role. Its instances will return, so they are not decommissioned.
       if (count > 0) await decommissionRole(program, agent, service, on, count);
       await sayingWhere(service, on, () => agent.scale(service, count));
+      await attribute(agent, { service });
       if (!detach) await followProgress(printingContext(agent), service);
       say(`${service}: ${counted(count, "instance")}${detach ? " wanted" : ""}${onNode(on)}`);
       await tellIfFixed(agent, service, on);

@@ -1,5 +1,5 @@
 import { onNode } from "../../lib/base/mod.ts";
-import { followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
+import { attribute, followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
 import { connectToAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
@@ -38,6 +38,7 @@ async function stop(service: string, on: string | undefined, detach: true | unde
   await using agent = await connectToAgent({ node: on });
   if (await meansCluster(agent, service, on)) return await stopKept(agent, service, detach);
   await sayingWhere(service, on, () => agent.stop(service));
+  await attribute(agent, { service });
   if (!detach) await followProgress(printingContext(agent), service);
   say(`${service}: ${detach ? "stopping" : "stopped"}${onNode(on)}`);
 }

@@ -173,7 +173,7 @@ async function change(
     throw tooOldFor((await agent.status()).node, secrets.length > 1 ? "several secrets" : "another node");
   }
   const answer = await (isOld ? agent.setSecret(service, name, value) : agent.setSecrets(service, secrets));
-  await attribute(agent, answer);
+  await attribute(agent, answer ?? { service });
   const names = nameList(secrets.map((secret) => secret.name));
   const what = `${names} ${secrets.length === 1 ? "is" : "are"} ${value === null ? "removed" : "set"}`;
   if (answer === null) {

@@ -207,6 +207,9 @@ test.skipIf(whyNoHomeStage() !== undefined || lacksSsh())(`the history tells the
     const during = entries.filter(({ at }) => new Date(at) >= from && new Date(at) <= to);
     for (const line of lines) expect(during, truth).toContainEqual(expect.objectContaining(line));
   }
+  expect(entries.find(({ text }) => text === "SMTP_PASSWORD set")?.user).toBeString();
+  const places = entries.filter(({ kind, service }) => service === "web" && ["move", "failover"].includes(kind));
+  expect(places.filter(({ node }, index) => node === places[index - 1]?.node)).toEqual([]);
   const ofWeb = (await vps.json<Timeline>(["history", "web", "--json"])).entries.map(({ kind }) => kind);
   expect(ofWeb.filter((kind) => ["deploy", "undone", "secret"].includes(kind))).toEqual(["deploy", "deploy", "undone"]);
 }, 10 * MINUTE);

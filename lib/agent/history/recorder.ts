@@ -4,13 +4,14 @@ import type { Fleet } from "../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { bootId } from "../../host/sandbox/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
-import type {
-  Finding,
-  HistoryApi,
-  HistoryEntry,
-  HistoryQuery,
-  KeptService,
-  ReleaseAuthor,
+import {
+  type Finding,
+  type HistoryApi,
+  type HistoryEntry,
+  type HistoryQuery,
+  type KeptService,
+  NO_RELEASE,
+  type ReleaseAuthor,
 } from "../../service/agent_api/mod.ts";
 import { keptFindings } from "../../service/findings/mod.ts";
 import { Journal, type KnownEntry } from "../../service/history/mod.ts";
@@ -71,7 +72,9 @@ export class HistoryRecorder implements HistoryApi {
   }
 
   attributeRelease(service: string, release: number, author: ReleaseAuthor): Promise<void> {
-    const entry = this.#recentChanges().findLast((one) => one.service === service && one.release === release);
+    const entry = this.#recentChanges().findLast((one) =>
+      one.service === service && (one.release ?? NO_RELEASE) === release
+    );
     if (entry !== undefined && entry.user === undefined) {
       this.#journal.add([Object.assign(entry, author)]);
     }

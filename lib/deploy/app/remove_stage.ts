@@ -13,7 +13,7 @@ import { appFolderAround, readApp, readAppName } from "../../project/app/mod.ts"
 import { type AgentClient, connectToAgent, serviceOwners, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { deletePrefix, type StoreClient } from "../../store/client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
-import { followRollout, removeKept } from "../rollout/mod.ts";
+import { attribute, followRollout, removeKept } from "../rollout/mod.ts";
 import { type AskedApp, stageSelection } from "../stage/mod.ts";
 import { lockApp } from "./app_lock.ts";
 
@@ -96,6 +96,7 @@ export async function removeStage(context: Context, stage: string, options: Remo
 /** Like `removeKept`, but without the note that the service's files remain. */
 async function removeQuietly(context: Context, service: string): Promise<void> {
   await context.agent.remove(service);
+  await attribute(context.agent, { service });
   await followRollout(context, service);
 }
 

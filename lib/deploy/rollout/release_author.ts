@@ -4,7 +4,13 @@ import { join } from "node:path";
 import { SECOND } from "../../base/mod.ts";
 import { foldersAbove, sudoUser } from "../../host/file_trust/mod.ts";
 import { effectiveUserId, runChild } from "../../host/sys/mod.ts";
-import type { DeployAnswer, HistoryApi, ReleaseAuthor, SourceCommit } from "../../service/agent_api/mod.ts";
+import {
+  type DeployAnswer,
+  type HistoryApi,
+  NO_RELEASE,
+  type ReleaseAuthor,
+  type SourceCommit,
+} from "../../service/agent_api/mod.ts";
 import type { DeploySource } from "../model/mod.ts";
 
 const GIT_MS_MAX = 5 * SECOND;
@@ -18,12 +24,12 @@ export async function authorOf(source?: DeploySource): Promise<ReleaseAuthor> {
 /** Names the author of a change that `agent` has just accepted. Never throws. */
 export async function attribute(
   agent: Pick<HistoryApi, "attributeRelease">,
-  answer: DeployAnswer | null,
+  { service, release = NO_RELEASE, action }: Partial<DeployAnswer> & { readonly service: string },
   author: ReleaseAuthor = { user: userName() },
 ): Promise<void> {
-  if (answer === null || answer.action === "unchanged") return;
-  // An older agent lacks the method. The release is under way in any case, and the next call reports a lost connection.
-  await agent.attributeRelease(answer.service, answer.release, author).catch(() => {});
+  if (action === "unchanged") return;
+  // An older agent lacks the method. The change is under way in any case, and the next call reports a lost connection.
+  await agent.attributeRelease(service, release, author).catch(() => {});
 }
 
 function userName(): string {
@@ -42,7 +48,8 @@ async function commitOf(source: string): Promise<SourceCommit | undefined> {
   };
   const [head, changes] = await Promise.all([
     git("log", "-1", "--no-show-signature", "--encoding=UTF-8", "--format=%H%n%s"),
-    git("status", "--porcelain"),
+    // The deploy itself writes types into `.cell`, which a project need not ignore.
+    git("status", "--porcelain", "--", ".", ":(exclude,glob)**/.cell/**"),
   ]);
   if (head === undefined || changes === undefined) return undefined;
   const [hash = "", subject = ""] = head.split("\n");

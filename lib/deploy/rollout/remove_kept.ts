@@ -3,6 +3,7 @@ import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
 import { type AgentClient, findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { followRollout, settleKept } from "./follow_rollout.ts";
+import { attribute } from "./release_author.ts";
 
 const RECENT_CALL_MS = 1 * HOUR;
 
@@ -12,6 +13,7 @@ export async function removeKept(context: Context, service: string, species?: st
   const before = species === undefined ? await agent.kept(service) : null;
   if (species !== undefined) await warnOfCallers(context, service, species);
   await agent.remove(service, species);
+  await attribute(agent, { service });
   await (species === undefined ? followRollout(context, service) : settleKept(context, service));
   const withFiles = [...before?.holders.filter(({ hasData }) => hasData) ?? [], ...before?.copies ?? []];
   const filesOn = [...new Set(withFiles.map(({ node }) => node))].sort();

@@ -1,6 +1,6 @@
 import { findKept } from "../../service/agent_client/mod.ts";
 import type { Context, Step } from "../model/mod.ts";
-import { followProgress, settleSideRelease } from "../rollout/mod.ts";
+import { attribute, followProgress, settleSideRelease } from "../rollout/mod.ts";
 
 /**
  * Gives services their generated secrets. A running service gets a release with them first, as from `cell secret set`.
@@ -12,7 +12,10 @@ export async function provideSecrets(
 ): Promise<void> {
   const { agent } = context;
   const answers = await agent.provideSecrets(scopedApp, made, receivers);
-  for (const { service, lacks } of receivers) if (lacks.length > 0) await agent.setWaitingApp(service, app);
+  for (const { service } of receivers.filter(({ lacks }) => lacks.length > 0)) {
+    await agent.setWaitingApp(service, app);
+    await attribute(agent, answers.find((answer) => answer.service === service) ?? { service });
+  }
   for (const answer of answers) {
     if (await findKept(agent, answer.service) === null) await followProgress(context, answer.service);
     else await settleSideRelease(context, answer);

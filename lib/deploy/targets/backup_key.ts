@@ -3,7 +3,7 @@ import { CellError } from "../../base/mod.ts";
 import { BACKUP_KEY_SECRET, type BuiltPackage, dataSettings } from "../../project/package/mod.ts";
 import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
 import { type Context, type DeployContext, report, type SettleOptions } from "../model/mod.ts";
-import { hasBackupKey, settleSideRelease } from "../rollout/mod.ts";
+import { attribute, hasBackupKey, settleSideRelease } from "../rollout/mod.ts";
 
 type Built = Pick<BuiltPackage, "service" | "config">;
 
@@ -59,5 +59,6 @@ async function makeKey(context: Context, service: string): Promise<void> {
   // Show the key before storing it, so that an interruption cannot leave a backup whose key nobody has seen.
   await context.emit({ kind: "backup-key", service, secret: BACKUP_KEY_SECRET, value });
   const answer = await context.agent.setSecrets(service, [{ name: BACKUP_KEY_SECRET, value }]);
+  await attribute(context.agent, answer ?? { service });
   if (answer !== null) await settleSideRelease(context, answer);
 }

@@ -1,5 +1,8 @@
 /** The agent's methods for `cell history`: part of `AgentMethods`. All texts may hold any character. */
 
+/** The release in `attributeRelease` for a change that makes none, such as `cell stop`. */
+export const NO_RELEASE = 0;
+
 /** The git commit from which a release was deployed. */
 export interface SourceCommit {
   hash: string;

@@ -37,6 +37,7 @@ export type * from "./findings_api.ts";
 export type * from "./fleet_api.ts";
 export type * from "./gateway_feed_api.ts";
 export type * from "./history_api.ts";
+export { NO_RELEASE } from "./history_api.ts";
 export type * from "./images_api.ts";
 export type * from "./notify_api.ts";
 export * from "./preview_api.ts";

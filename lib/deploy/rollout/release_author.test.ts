@@ -1,0 +1,24 @@
+import { expect, test } from "bun:test";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { makeTemporaryFolder } from "../../host/sys/mod.ts";
+import { attribute, authorOf } from "./release_author.ts";
+
+test("the types that a deploy writes are no uncommitted changes, but a new source file is", async () => {
+  const cwd = makeTemporaryFolder("cell-author-");
+  using _folder = { [Symbol.dispose]: () => rmSync(cwd, { recursive: true }) };
+  const env = { PATH: process.env["PATH"], HOME: cwd };
+  for (const args of [["init"], ["commit", "--allow-empty", "-m", "Open"]]) {
+    Bun.spawnSync(["git", "-c", "user.name=T", "-c", "user.email=t@example.com", ...args], { cwd, env });
+  }
+  for (const folder of [".", "web"]) await Bun.write(join(cwd, folder, ".cell/types/cell.d.ts"), "");
+  expect((await authorOf(join(cwd, "web"))).commit).toMatchObject({ subject: "Open", isDirty: false });
+  await Bun.write(join(cwd, "web/index.ts"), "");
+  expect((await authorOf(join(cwd, "web"))).commit?.isDirty).toBe(true);
+});
+
+test("a change without a release has a user too", async () => {
+  const calls: unknown[] = [];
+  await attribute({ attributeRelease: (...args) => Promise.resolve(void calls.push(args)) }, { service: "web" });
+  expect(calls).toEqual([["web", 0, { user: expect.any(String) }]]);
+});
