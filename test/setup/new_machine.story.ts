@@ -1,6 +1,8 @@
 /** Setup, a reboot and an upgrade under a real systemd. Each test goes on from the state that the one before has left. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { statSync } from "node:fs";
+import { AGENT_BINARY } from "../../cmd/remote/setup_layout.ts";
+import { AS_AGENT } from "../../cmd/setup/host_facts.ts";
 import { until } from "../harness/mod.ts";
 import { otherBuild } from "../upgrade/binaries.ts";
 import { ADDRESS, lacksSystemdMachine, SystemdMachine } from "./fixtures/systemd_machine.ts";
@@ -8,6 +10,8 @@ import { ADDRESS, lacksSystemdMachine, SystemdMachine } from "./fixtures/systemd
 const PROMPT = "Password for sudo on ann@vps: ";
 const FIREWALL = "table inet filter { chain input { type filter hook input priority 0; policy drop; " +
   "tcp dport != 80 accept; meta l4proto != tcp accept; reject with tcp reset; }; }";
+const AS_CELL = `cd / && ${AS_AGENT} ${AGENT_BINARY}`;
+const SERVES = `ss -ltn | grep :443 && ${AS_CELL} call meter read`;
 const METER = `import { readFileSync } from "node:fs";
 export const read = (): string => "read" + readFileSync("/dev/ttyUSB0", "utf8");
 export const echo = (text: string): string => text + text;`;
@@ -32,18 +36,15 @@ describe.skipIf(lacksSystemdMachine())("a new machine", () => {
     return terminal.sent;
   }
 
-  test("a dry run lists the packages and the profile, unless --no-packages is given", async () => {
-    const steps = async (...options: string[]): Promise<string> =>
-      (await vps.cell("setup", "root@vps", "--dry-run", ...options)).stderr;
-    expect(await steps()).toMatch(/would:\n {2}install bubblewrap with apt-get\n.*slirp4netns.*\n.*AppArmor/);
-    expect(await steps("--no-packages")).toMatch(/would:\n {2}copy /);
-    await vps.shell("test ! -e /usr/bin/bwrap");
+  test("--no-packages leaves out the packages and the profile", async () => {
+    expect((await vps.cell("setup", "root@vps", "--dry-run", "--no-packages")).stderr).toMatch(/would:\n {2}copy /);
   });
 
   test("setup asks again after a wrong password, installs the sandbox, and warns of a failed package", async () => {
     await vps.shell(`nft '${FIREWALL}'`);
     setupOutput = await asAnn("setup ann@vps --public", ["wrong", "opensesame"]);
     expect(setupOutput).toContain("ann@vps: Sorry, try again.");
+    expect(setupOutput).toMatch(/will:\s+install bubblewrap with apt-get\s+install slirp4netns.*\s+.*AppArmor/);
     expect(setupOutput).toMatch(/could not install slirp4netns .*Unable to locate package/);
     expect(setupOutput).toMatch(/sandbox +bubblewrap \(\S+\) and seccomp/);
     expect(await vps.shell("cat /run/loaded-profile")).toContain('profile bwrap "/usr/bin/bwrap"');
@@ -67,12 +68,12 @@ describe.skipIf(lacksSystemdMachine())("a new machine", () => {
   });
 
   test("doctor names a closed device, and after its advice and a reboot the service reads it", async () => {
-    const found = await vps.shell("cell doctor");
+    const found = await vps.shell(`${AS_CELL} doctor`);
     expect(found).toContain("meter lists /dev/ttyUSB0, which the user cell cannot open");
     await vps.shell(/`sudo (usermod .*?)`/.exec(found)![1]!);
     await vps.reboot();
     await vps.shell("systemctl start multi-user.target; systemctl is-active cell");
-    await vps.until("ss -ltn | grep :443 && cell call meter read");
+    await vps.until(SERVES);
   });
 
   test("an upgrade replaces the unit's process, and the service and port 443 stay", async () => {
@@ -81,6 +82,6 @@ describe.skipIf(lacksSystemdMachine())("a new machine", () => {
     expect(Number(await vps.shell("stat -L -c %s /proc/$(systemctl show -P MainPID cell)/exe"))).toBe(
       statSync(build).size,
     );
-    await vps.shell("ss -ltn | grep :443; cell call meter read");
+    await vps.shell(SERVES);
   });
 });
