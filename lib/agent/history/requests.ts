@@ -7,9 +7,11 @@ import { releaseKey } from "./kept.ts";
 /** An entry about a request, before it has its time and its node. */
 export type Change = Omit<KnownEntry, "at"> & { readonly service: string };
 
+type AnswerOf<Result> = Result extends AsyncIterable<infer Item> ? Item : Awaited<Result>;
+
 type Describers = {
   readonly [Method in keyof AgentMethods]?: (
-    answer: Awaited<ReturnType<AgentMethods[Method]>>,
+    answer: AnswerOf<ReturnType<AgentMethods[Method]>>,
     ...args: Parameters<AgentMethods[Method]>
   ) => Change[];
 };
@@ -39,17 +41,29 @@ const DESCRIBERS: Describers = {
   takeOverData: (_, service) => changed(service, "its data was taken over on request"),
 };
 
+/** The same for the methods that answer with a stream of one item. */
+const STREAM_DESCRIBERS: Describers = {
+  restoreData: ({ time }, service) => changed(service, `its data was restored to ${time.toISOString()}`),
+  pushData: (_, service) => changed(service, "its data was replaced by pushed files"),
+};
+
 /** Returns one object with the methods of `handlers`, which passes each change to `record`, whatever its client. */
 export function recordingRequests(handlers: Record<string, Handler>, record: (change: Change) => void): object {
   return Object.fromEntries(
     Object.entries(handlers).map(([method, { fn, self }]) => {
-      const describe = DESCRIBERS[method as keyof AgentMethods];
+      const describe = DESCRIBERS[method as keyof AgentMethods] ?? STREAM_DESCRIBERS[method as keyof AgentMethods];
       if (describe === undefined) return [method, fn.bind(self)];
-      return [method, async (...args: unknown[]): Promise<unknown> => {
-        const answer: unknown = await Reflect.apply(fn, self, args);
+      const recorded = (answer: unknown, args: unknown[]): unknown => {
         for (const change of Reflect.apply(describe, undefined, [answer, ...args])) record(change);
         return answer;
-      }];
+      };
+      async function call(...args: unknown[]): Promise<unknown> {
+        return recorded(await Reflect.apply(fn, self, args), args);
+      }
+      async function* stream(...args: unknown[]): AsyncGenerator<unknown> {
+        for await (const answer of Reflect.apply(fn, self, args)) yield recorded(answer, args);
+      }
+      return [method, method in STREAM_DESCRIBERS ? stream : call];
     }),
   );
 }
