@@ -17,6 +17,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "git": ["git"],
   "golang-go": ["go", "gofmt"],
   "iproute2": ["ip", "ss"],
+  "libarchive-tools": ["bsdtar"],
   "libc6-arm64-cross": ["/usr/aarch64-linux-gnu"],
   "libnss3-tools": ["certutil"],
   "linux-libc-dev": ["/usr/include/asm-generic/unistd.h"],

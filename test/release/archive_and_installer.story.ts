@@ -1,7 +1,8 @@
 import { expect, test } from "bun:test";
-import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { packRelease } from "../../scripts/release_archive.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
+import { listInSums, packRelease } from "../../scripts/release_archive.ts";
 import { Machine } from "../harness/mod.ts";
 
 const ROOT = join(import.meta.dir, "../..");
@@ -10,6 +11,36 @@ test("an unknown platform is refused with the list of known ones", () => {
   const released = Bun.spawnSync([process.execPath, join(ROOT, "scripts/release.ts"), "amiga"], { stderr: "pipe" });
   expect(released.success).toBe(false);
   expect(released.stderr.toString()).toContain("linux-arm64-musl");
+});
+
+test("a release adds to its folder, and its archives have the licences", async () => {
+  await using machine = new Machine();
+  const lines: string[] = [];
+  for (const platform of ["linux-x64", "linux-arm64", "linux-x64"]) {
+    lines.push(await packRelease(machine.write("cell", `build ${lines.length}`), platform, machine.folder));
+    listInSums(machine.folder, lines.at(-1)!);
+  }
+  expect(await Bun.file(join(machine.folder, "SHA256SUMS")).text()).toBe(`${lines[1]}\n${lines[2]}\n`);
+  expect(await packRelease(machine.write("cell", "build 0"), "linux-x64", machine.folder)).toBe(lines[0]!);
+  const { stdout } = await machine.cell(["-xJOf", "cell-linux-x64.tar.xz", "THIRD_PARTY_LICENSES.md"], {
+    command: ["tar"],
+  });
+  for (const name of ["Bun", "LGPL-2.0", "typescript", "pako", "@types/node"]) expect(stdout).toContain(`# ${name}`);
+});
+
+test.skipIf(lacksTools("bsdtar"))("the tar of macOS is enough to pack a release", async () => {
+  await using machine = new Machine();
+  symlinkSync(Bun.which("bsdtar")!, join(machine.folder, "tar"));
+  machine.write("cell", "the binary");
+  const script = `await (await import(process.argv[1])).packRelease("cell", "linux-x64", ".")`;
+  const options = { command: [process.execPath, "-e", script], env: { PATH: machine.folder } };
+  expect(await machine.cell([join(ROOT, "scripts/release_archive.ts")], options)).toMatchObject({
+    exit: 0,
+    stderr: "",
+  });
+  expect((await machine.cell(["-xJOf", "cell-linux-x64.tar.xz", "cell"], { command: ["tar"] })).stdout).toBe(
+    "the binary",
+  );
 });
 
 /** A release for this machine whose binary is a script that says its version. */
