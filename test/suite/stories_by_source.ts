@@ -12,6 +12,7 @@ const DEPLOY_STORIES = [
  * folders, and the stories that are in the changed folder itself.
  */
 export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
+  ".github": ["test/release/workflows"],
   "bin": ["test/project/installed_from_npm"],
   "cmd/call": ["test/service"],
   "cmd/cli": ["test/docs", "test/service/operator_shell_session", "test/remote", "test/setup"],
@@ -106,6 +107,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/gateway/proxy": ["test/programs", "test/visitors"],
   "lib/gateway/public": ["test/gateway/public", "test/https", "test/ports"],
   "lib/host": ["test/agent", "test/service"],
+  "lib/host/executable": ["test/release/arm64", "test/release/newest/verify_package"],
   "lib/host/sandbox": ["test/agent/sandbox"],
   "lib/host/sys": ["test/release/arm64", "test/shm"],
   "lib/image": ["test/images"],
