@@ -60,6 +60,8 @@ export class DevService {
    */
   #used: { variables?: DevVariables | undefined; callees?: Map<string, Schema> } = {};
   #variableWarnings: readonly string[] = [];
+  /** The service of `after` that was not up at the last attempt. */
+  #lateJob: string | undefined;
   #attempts = 0;
   #isStale = false;
   #isHostTaken = false;
@@ -141,6 +143,13 @@ export class DevService {
       await this.#waitForDependencies(built);
       const port = await this.context.ready();
       if (attempt !== this.#attempts) return;
+      this.#lateJob = programSettings(this.identity.config).image?.after?.find((job) =>
+        (services.get(job)?.phase ?? "up") !== "up"
+      );
+      if (this.#lateJob !== undefined) {
+        enter("failed");
+        return log.say(name, `waiting for ${this.#lateJob}`);
+      }
       const { action } = await agent.deploy({
         service: name,
         package: built.sha256,
@@ -151,7 +160,9 @@ export class DevService {
       });
       enter("starting");
       await Array.fromAsync(agent.follow(name));
-      if (!enter("up") || (action === "unchanged" && wasUp)) return;
+      if (!enter("up")) return;
+      for (const other of services.values()) if (other.#lateJob === name) other.retryAfter(name);
+      if (action === "unchanged" && wasUp) return;
       const state = `${stderrStyle().green("ready")} in ${Math.round(performance.now() - startedAtMs)} ms`;
       log.say(name, [state, ...devUrls(name, built.config, port)].join("  "));
       for (const other of services.values()) other.retryAfter(name);
