@@ -41,6 +41,6 @@ export { finishReplacement, replaceFolder } from "./replace_folder.ts";
 export { type Author, Repository } from "./repository.ts";
 export { s3Settings } from "./s3_storage.ts";
 export { noteReleaseStart, schemaChangesSince } from "./schema_notes.ts";
-export { foreignSecrets, readSecrets, type Secrets } from "./secrets_note.ts";
+export { foreignSecrets, hasSecrets, readSecrets, type Secrets } from "./secrets_note.ts";
 export { outwardLinks, truncatedDatabases } from "./source_warnings.ts";
 export type { Variables } from "./variables.ts";

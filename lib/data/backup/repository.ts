@@ -64,8 +64,7 @@ export class Repository {
         `it needs a key of at least ${KEY_LENGTH_MIN} characters. Set ${BACKUP_KEY_SECRET} ${REMEDIES[source].set}`,
       );
     }
-    const storage = place.startsWith("s3://") ? new S3Storage(place, variables, source) : new FolderStorage(place);
-    return new Repository(place, storage, await BackupKey.derive(secret), source);
+    return new Repository(place, storageAt(place, variables, source), await BackupKey.derive(secret), source);
   }
 
   async write(name: string, content: Uint8Array): Promise<void> {
@@ -191,6 +190,11 @@ export class Repository {
   #adoption({ id, dataHash }: Generation, { dataId }: Author): string {
     return `adoptions/${dataHash}/${this.key.hash(`${id} ${dataId}`)}`;
   }
+}
+
+/** The storage of a backup's place. Throws FAILED_PRECONDITION if the credentials are missing. */
+export function storageAt(place: string, variables: Variables, source: SettingsSource): Storage {
+  return place.startsWith("s3://") ? new S3Storage(place, variables, source) : new FolderStorage(place);
 }
 
 /** The folder with the segments of a generation. */

@@ -1,6 +1,7 @@
 /** Stores an application's generated secrets in a backup. Nobody has seen them, and the data may be useless without. */
 import { compareText } from "../../base/mod.ts";
-import type { Author, Repository } from "./repository.ts";
+import { type Author, type Repository, storageAt } from "./repository.ts";
+import type { Variables } from "./variables.ts";
 
 const NOTE_NAME = /^secrets\/(\d{1,15})-[0-9a-f]{8}$/;
 
@@ -10,6 +11,12 @@ export type Secrets = ReadonlyMap<string, string>;
 /** Returns the generated secrets of a backup; none if their newest note is damaged. */
 export async function readSecrets(repository: Repository): Promise<Secrets> {
   return (await newestNote(repository)).secrets;
+}
+
+/** Whether a backup has generated secrets, under any key. Throws if its storage cannot be listed. */
+export async function hasSecrets(place: string, variables: Variables): Promise<boolean> {
+  const objects = await Array.fromAsync(storageAt(place, variables, "service").list("secrets"));
+  return objects.some(({ name }) => NOTE_NAME.test(name));
 }
 
 /** Adds or updates secrets in a backup. The others stay. Throws unless `author` may continue the backup. */

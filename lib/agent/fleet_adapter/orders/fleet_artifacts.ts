@@ -29,6 +29,7 @@ import type {
 } from "../../../cluster/fleet/mod.ts";
 import { keysDirectory, sealedFolder } from "../../../host/home/mod.ts";
 import type { TakenSettings } from "../secrets/takeover_settings.ts";
+import { opensEarlierSecrets } from "./earlier_secrets.ts";
 import { backsUpSecrets } from "./worker_variables.ts";
 
 /** The maximum number of nodes whose reasons a warning lists. */
@@ -133,9 +134,7 @@ export class FleetArtifacts implements ArtifactsPort {
     change: Omit<SettingsChange, "service" | "readers">,
   ): Promise<PreparedSettings> {
     const { service } = release;
-    const readers = this.#readersOf(release);
-    const withholdsKey = backsUpSecrets([release.package, ...this.options.packagesOf(service)]);
-    const settings = await this.manager.settings.seal({ ...change, service, readers, withholdsKey });
+    const settings = await this.#seal(release, { ...change, service, readers: this.#readersOf(release) });
     const spread = await this.manager.spread({ ...release, settings });
     for (const { node, reason } of spread.refusals) {
       this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);
@@ -147,6 +146,26 @@ export class FleetArtifacts implements ArtifactsPort {
     );
     const able = this.options.nodes().filter(({ labels }) => unmetCondition(ofFormat, labels) === undefined);
     return { settings, warnings: shortageOf(service, spread, able) };
+  }
+
+  /** Seals the settings, and withholds the key of a backup that may have generated secrets. */
+  async #seal(release: ReleaseArtifacts, change: SettingsChange): Promise<string | undefined> {
+    const [{ manager, options }, { service, readers }] = [this, change];
+    const withholdsKey = backsUpSecrets([release.package, ...options.packagesOf(service)]);
+    const sealed = { ...release, settings: await manager.settings.seal({ ...change, withholdsKey }) };
+    if (withholdsKey) return sealed.settings;
+    const before = change.before && options.current(service);
+    const mayOpen = await opensEarlierSecrets(manager, sealed, before).catch((error: unknown) => {
+      options.log(
+        `${service}: only the agent gets its backup's key, since the backup may have generated secrets: ${
+          toCellError(error).message
+        }`,
+      );
+      return true;
+    });
+    return mayOpen
+      ? await manager.settings.seal({ service, readers, before: sealed, withholdsKey: true })
+      : sealed.settings;
   }
 
   /**

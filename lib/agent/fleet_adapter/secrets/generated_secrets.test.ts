@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { buildPackage } from "../../../project/package/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
@@ -8,8 +9,9 @@ import { workerVariables } from "../orders/worker_variables.ts";
 import { BackedUpSecrets } from "./backed_up_secrets.ts";
 
 /** Returns a release of a service with a backup, in an application with these generated secrets. */
-async function database(place: TestHome, generatedSecrets: string[]): Promise<ReleaseCode> {
-  const file = place.write("db/cell.toml", '[cell]\ncommand = ["true"]\n[cell.data]\nbackup = "/backup"');
+async function database(place: TestHome, generatedSecrets: string[], backup = "backup"): Promise<ReleaseCode> {
+  const folder = dirname(place.write(`${backup}/empty`, ""));
+  const file = place.write("db/cell.toml", `[cell]\ncommand = ["true"]\n[cell.data]\nbackup = "${folder}"`);
   const { sha256 } = await buildPackage(dirname(file), { app: { name: "shop", prefixed: [], generatedSecrets } });
   return { package: sha256, env: {}, marks: { sealed: "db" } } as ReleaseCode;
 }
@@ -33,11 +35,13 @@ test("the key stays withheld when no remembered release has generated secrets", 
   const [plain, generating] = [await database(place, []), await database(place, ["SESSION"])];
   const self = { id: "ann", name: "ann", labels: {}, isLive: true };
   const nodes = (): object[] => [{ ...self, ...artifacts.self }];
-  const artifacts = new FleetArtifacts(Object({ self: () => self, nodes, packagesOf: () => [] }));
+  const artifacts = new FleetArtifacts(
+    Object({ self: () => self, nodes, packagesOf: () => [], current: () => before, log: () => {} }),
+  );
   const { settings } = artifacts.manager;
   const sources = { open: settings.open.bind(settings), fenceOf: () => undefined, packagesOf: () => [] };
   let before = { service: "db", package: "", settings: undefined as string | undefined, where: [] };
-  const variablesAfter = async (code: ReleaseCode, name: string, value: string): Promise<object> => {
+  const variablesAfter = async (code: ReleaseCode, name: string, value: string | undefined): Promise<object> => {
     const next = { ...before, package: code.package };
     before = { ...next, ...await artifacts.change(next, { before, secrets: [{ name, value }] }) };
     return workerVariables("db", { ...code, marks: { sealed: before.settings! } }, sources);
@@ -47,6 +51,21 @@ test("the key stays withheld when no remembered release has generated secrets", 
   expect(await variablesAfter(plain, "OWN", "2")).toEqual({ OWN: "2" });
   expect(await variablesAfter(plain, "CELL_BACKUP_KEY", "other")).toEqual({ OWN: "2" });
   expect((await settings.secretsOf("db", before)).map(({ name }) => name)).toEqual(["CELL_BACKUP_KEY", "OWN"]);
+
+  // The mark goes with the key, and then only the backup knows of its secrets.
+  const keyAgain = async (code: ReleaseCode): Promise<object> => {
+    await variablesAfter(code, "CELL_BACKUP_KEY", undefined);
+    return await variablesAfter(code, "CELL_BACKUP_KEY", "key");
+  };
+  const note = place.write("backup/secrets/1-00000000", "");
+  expect(await keyAgain(plain)).toEqual({ OWN: "2" });
+  expect(await keyAgain(await database(place, [], "fresh"))).toHaveProperty("CELL_BACKUP_KEY");
+  expect(await variablesAfter(plain, "OWN", "2")).toEqual({ OWN: "2" });
+  await settings.setWaiting("db", [{ name: "CELL_BACKUP_KEY", value: "key" }]);
+  const first = await artifacts.change(before, { before: undefined });
+  expect(workerVariables("db", { ...plain, marks: { sealed: first.settings! } }, sources)).toEqual({});
+  rmSync(dirname(dirname(note)), { recursive: true });
+  expect(await keyAgain(plain)).toEqual({ OWN: "2" });
 });
 
 test("a backup names the generated secrets that its node cannot read", async () => {

@@ -1,0 +1,34 @@
+/** A backup outlives its key, its service and its cluster. So only the backup knows whether it has generated secrets. */
+import { answerWithin, CellError, orElse, SECOND } from "../../../base/mod.ts";
+import type { ArtifactManager, ArtifactSet } from "../../../cluster/fleet/artifacts/mod.ts";
+import { BACKUP_KEY_SECRET, dataSettings, packageManifest } from "../../../project/package/mod.ts";
+
+const ANSWER_MS_MAX = 3 * SECOND;
+
+/**
+ * Whether `release` newly gets the key of a backup with generated secrets. It asks the storage only if the key or the
+ * place differs from that of `before`. Throws if this node cannot tell.
+ */
+export async function opensEarlierSecrets(
+  { settings }: ArtifactManager,
+  release: ArtifactSet,
+  before: ArtifactSet | undefined,
+): Promise<boolean> {
+  const keyOf = async (one: ArtifactSet): Promise<string | undefined> =>
+    (await settings.listedSecrets(one)).find(({ name }) => name === BACKUP_KEY_SECRET)?.envelope;
+  const key = await keyOf(release);
+  if (key === undefined) return false;
+  const hasSameKey = before !== undefined && key === await keyOf(before);
+  if (hasSameKey && before.package === release.package) return false;
+  const place = placeOf(release);
+  if (place === undefined || (hasSameKey && place === orElse(() => placeOf(before), undefined))) return false;
+  const variables = { ...await settings.variablesOf(release), ...Object.fromEntries(await settings.valuesOf(release)) };
+  const { hasSecrets } = await import("../../../data/backup/mod.ts");
+  const answer = await answerWithin(hasSecrets(place, variables), ANSWER_MS_MAX);
+  if (answer === undefined) throw new CellError("UNAVAILABLE", "the storage does not answer");
+  return answer;
+}
+
+function placeOf(release: ArtifactSet): string | undefined {
+  return dataSettings(packageManifest(release.package))?.backup;
+}
