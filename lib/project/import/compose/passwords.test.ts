@@ -64,7 +64,3 @@ test("the usual settings of an env file need no secret", () => {
   const env = "TZ=Europe/Berlin\nLOG_LEVEL=warning\nAPP_NAME=My Shop\nAPI=https://example.com\nBACKUPS=0 3 * * *";
   expect(imported({ env_file: "a.env" }, env)).not.toContain("secret set");
 });
-
-test("a salt is generated in its old length", () => {
-  expect(imported({ environment: [`ENCRYPTION_SALT=${"0f".repeat(16)}`] })).toContain("${ENCRYPTION_SALT_2:0:32}");
-});

@@ -76,12 +76,7 @@ export class Passwords {
 
   /** Records a password. */
   add(name: string, value: string | undefined, at: string, isForeign = FOREIGN_NAME.test(name)): Password {
-    return this.#intern(value === undefined ? name : `${isForeign}=${value}`, {
-      name,
-      value,
-      at,
-      ...saltForm(name, value),
-    });
+    return this.#intern(value === undefined ? name : `${isForeign}=${value}`, { name, value, at });
   }
 
   /** Records a value of the shell or of an env file. These are rarely committed, so only a clear setting stays plain. */
@@ -240,10 +235,4 @@ export function hasMark(text: string): boolean {
 /** Writes an option or a key, such as `--db.passwordFile`, as the name of a variable. */
 function variableName(key: string): string {
   return key.replace(/^-+/, "").replace(/[.-]|(?<=[a-z])(?=[A-Z])/g, "_");
-}
-
-/** A program chooses the salt of its own encryption, so any value of the same form will do. */
-function saltForm(name: string, value = ""): Pick<Password, "isRandom" | "cut"> {
-  const isSalt = name.includes("ENCRYPTION_SALT") && /^[\da-f]{16,64}$/.test(value);
-  return isSalt ? { isRandom: true, cut: { length: value.length, suffix: "" } } : {};
 }
