@@ -375,3 +375,23 @@ test("a worker that repeats the volumes and the address of its site is no site",
   });
   expect(tables["a"]).toMatchObject({ http: { port: 81 }, volumes: ["/v"], sidecars: { b: ["{entrypoint}", "work"] } });
 });
+
+test("a command that needs root gets it, and a cron whose command is not visible is left to do", () => {
+  const { tables, todos } = imported({
+    "c.yml": `services:
+  a: { image: a, command: crond -f }
+  b: { image: a, entrypoint: /run, volumes: [{ target: /run, content: "cat jobs | crontab -" }] }
+  c: { image: a, command: sh -c 'cd /; su git -c serve', user: ann }
+  app-cron: { image: a, command: supercronic /etc/crontab }
+  web: { image: a, command: serve cron, ports: [80], volumes: ["v:/v"] }
+  cron: { image: a, entrypoint: /cron.sh, volumes: ["v:/v"] }`,
+  });
+  expect(["a", "b", "c", "app-cron", "web"].map((name) => Object(tables[name]).user))
+    .toEqual(["root", "root", "ann", undefined, undefined]);
+  expect(todos.match(/^!.*/gm)).toEqual([expect.stringMatching(/^!c.yml:7 .*needs root.*cells\/web/)]);
+});
+
+test("an unchosen host name is listed in a command too", () => {
+  const text = `# slogan: a\nservices: { a: { image: a, command: serve $SERVICE_URL_A } }`;
+  expect(imported({ "c.yml": text }).todos).toContain("instead of *.host.invalid in command");
+});

@@ -10,6 +10,7 @@ import { SITE_VARIABLE, UNCHOSEN_DOMAIN } from "./coolify.ts";
 import { buildSettings } from "./dockerfile.ts";
 import type { Entry } from "./entry.ts";
 import { hasMark } from "./passwords.ts";
+import { chooseUser } from "./root_user.ts";
 import type { Secrets } from "./secrets.ts";
 import { dataSettings } from "./servers.ts";
 import { folderOf, replicasOf, type Service, textsOf } from "./service.ts";
@@ -80,7 +81,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
     ...[...commands].filter(([key, words]) => words.length > 0 || key === "entrypoint").flatMap(([key, words]) =>
       checked(rowOf(key), key, commandWithSecrets(context, service, key, words, names))
     ),
-    ...checked(image.user, "user"),
+    ...checked(image.user, "user", chooseUser(context, service, translated)),
     ...checked(image.workdir, "working_dir"),
     ...checked(program.stopSignal, "stop_signal"),
     ...checked(settings.drainTimeoutMs, "stop_grace_period"),
@@ -149,9 +150,10 @@ function variableSettings({ passwords, notes }: Context, service: Service, trans
     } else if (text.includes(UNCHOSEN_DOMAIN)) withHost.push(name);
     return problem === undefined ? setting("cell.env", name, value) : [];
   });
+  for (const [key, words] of service.commands) if (words.join().includes(UNCHOSEN_DOMAIN)) withHost.push(key);
   if (withHost.length > 0) {
     notes.mention(
-      service.env.get(withHost[0]!)!.at,
+      (service.env.get(withHost[0]!) ?? service.entry.get(withHost[0]!)).at,
       `${service.name}: write your host name instead of *.${UNCHOSEN_DOMAIN} in ${withHost.join(", ")}`,
     );
   }

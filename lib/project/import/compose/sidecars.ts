@@ -1,5 +1,5 @@
 import type { Context } from "./context.ts";
-import { SITE_VARIABLE, UNCHOSEN_DOMAIN } from "./coolify.ts";
+import { SITE_VARIABLE } from "./coolify.ts";
 import type { Mention } from "./host_names.ts";
 import { chooseListener } from "./listeners.ts";
 import { Notes } from "./notes.ts";
@@ -48,8 +48,8 @@ export function withoutSidecars(
 function fits(host: Service, worker: Service): boolean {
   return !host.isJob && canHost(host, worker) && (replicasOf(worker.entry).text() ?? "1") === "1" &&
     COMMON_KEYS.every((key) => host.entry.get(key).text() === worker.entry.get(key).text()) &&
-    // Other users of a node can see arguments, and the import lists unchosen hosts only in variables.
-    !ownVariables(host, worker).some((text) => hasMark(text) || text.includes(UNCHOSEN_DOMAIN));
+    // Other users of a node can see arguments.
+    !ownVariables(host, worker).some(hasMark);
 }
 
 function moveInto({ notes }: Context, host: Service, worker: Service): void {
