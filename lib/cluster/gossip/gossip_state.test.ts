@@ -3,6 +3,7 @@ import { inLongRun } from "../../base/testing/mod.ts";
 import { seededRandom } from "../../base/mod.ts";
 import { type NodeIdentity, RevocationSet } from "../../net/identity/mod.ts";
 import { DatagramKind } from "./encryption/mod.ts";
+import { LAN } from "./membership/mod.ts";
 import { encodeMessage, PACKET_VERSION } from "./membership/packet.ts";
 import { Exchanger } from "./push_pull/exchanger.ts";
 import type { GossipOptions } from "./gossip_options.ts";
@@ -255,3 +256,30 @@ test("a member that boots without its network has no copied key, and one that is
   moveTo("192.168.1.13", "192.168.1.12");
   expect(observer.state.copiedKey?.addresses).toEqual(["192.168.1.13:7002", "192.168.1.12:7002"]);
 });
+
+inLongRun(
+  "ten members send an entry half as often, unless its service is small or one is behind a router",
+  async () => {
+    const options = { membership: { ...LAN, probeIntervalMs: 1e9 } };
+    const [ada, bob] = harnesses(options);
+    for (let port = 7003; port <= 7010; port++) {
+      meet(
+        ada,
+        new GossipStateHarness(await cluster.identity(`n${port}`), cluster.authority.key.publicKey, port, options),
+      );
+    }
+    const packetsUntilRest = (): number => {
+      for (let round = 0; round < 50; round++) ada.advance(LAN.gossipIntervalMs);
+      return ada.sent.splice(0).length;
+    };
+    const packetsFor = (number: number): number => {
+      packetsUntilRest();
+      ada.state.publish({ ...HELLO_ENTRY, instance: `hello@${number}` });
+      return packetsUntilRest();
+    };
+    expect([1, 2, 3, 4, 5].map(packetsFor)).toEqual([8, 8, 8, 8, 4]);
+    bob.state.describe({ isBehindRouter: true });
+    meet(ada, bob);
+    expect(packetsFor(6)).toBe(8);
+  },
+);

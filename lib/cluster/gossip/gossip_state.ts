@@ -32,6 +32,8 @@ const TELL_GONE_MS = 1 * SECOND;
 const TOLD_GONE_KEPT_MAX = 256;
 /** The interval between checks of members' NAT mappings, while there are any. */
 const MAPPINGS_CHECK_MS = 5 * SECOND;
+/** A missed catalog entry is repaired only after a minute or so. With this many instances, callers have others. */
+const RING_INSTANCES_MIN = 5;
 
 /** The I/O operations that `GossipState` needs. */
 export interface GossipDriver {
@@ -69,6 +71,8 @@ export class GossipState implements ExchangeState {
   #mappingsAtMs = 0;
   readonly #catalogChanges: CatalogChangeBatcher;
   readonly #toldGone = new Cooldown(TELL_GONE_MS, TOLD_GONE_KEPT_MAX);
+  /** The other live members that are behind NAT. */
+  readonly #behindRouters = new Set<NodeId>();
   readonly #revocationHandler: RevocationHandler;
 
   constructor(private readonly options: ValidGossipOptions, gossipPort: number, private readonly driver: GossipDriver) {
@@ -168,11 +172,11 @@ export class GossipState implements ExchangeState {
   }
 
   tellCoordinate(node: NodeId, statement: Uint8Array): void {
-    this.#broadcast(`coordinate ${node}`, coordinatePayload(statement));
+    this.#broadcast(`coordinate ${node}`, coordinatePayload(statement), true);
   }
 
   tellRecord(key: string, record: Uint8Array): void {
-    this.#broadcast(`record ${key}`, recordPayload(record));
+    this.#broadcast(`record ${key}`, recordPayload(record), true);
   }
 
   failSuspect(node: NodeId): void {
@@ -382,6 +386,8 @@ export class GossipState implements ExchangeState {
     const member = this.#memberOf(view);
     const record = this.verifier.of(id);
     if (record !== undefined) this.routes.set(id, record.addresses, record.gossipPort);
+    if (record?.isBehindRouter && isLive(view)) this.#behindRouters.add(id);
+    else this.#behindRouters.delete(id);
     this.#follow(change, id, isLive(view));
     if (member !== undefined) this.options.events.onMember?.(change, member);
     this.driver.onChanged();
@@ -409,6 +415,7 @@ export class GossipState implements ExchangeState {
   #forget(id: NodeId, wallMs: number): void {
     this.catalog.nodeRemoved(id, wallMs);
     this.routes.delete(id);
+    this.#behindRouters.delete(id);
     this.verifier.forget(id);
   }
 
@@ -426,11 +433,20 @@ export class GossipState implements ExchangeState {
   }
 
   #tell(items: readonly Item[]): void {
-    for (const { key, payload } of items) this.#broadcast(`catalog ${key}`, catalogPayload(payload));
+    for (const { key, service, payload } of items) {
+      const hasSubstitutes = this.catalog.entries(service).length >= RING_INSTANCES_MIN;
+      this.#broadcast(`catalog ${key}`, catalogPayload(payload), hasSubstitutes);
+    }
   }
 
-  #broadcast(key: string, payload: Uint8Array): void {
-    this.membership.broadcast(key, payload, this.options.clocks.steadyMs());
+  /** A broadcast that a node may miss for a while takes the ring, unless a router may block its path. */
+  #broadcast(key: string, payload: Uint8Array, mayBeMissed = false): void {
+    this.membership.broadcast(
+      key,
+      payload,
+      this.options.clocks.steadyMs(),
+      mayBeMissed && this.#behindRouters.size === 0,
+    );
   }
 
   #shutOut(node: NodeId): void {

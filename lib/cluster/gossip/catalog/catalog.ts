@@ -13,6 +13,7 @@ import { CatalogCounters, type CatalogReport, type CatalogStats } from "./catalo
 /** A pending broadcast. It replaces any queued broadcast with the same key. */
 export interface Item {
   readonly key: string;
+  readonly service: string;
   /** The bytes to broadcast, at most `ITEM_BYTES_MAX`. */
   readonly payload: Uint8Array;
 }
@@ -228,6 +229,6 @@ export class Catalog {
   /** Calls `onChange` for the changed services, and converts `records` to broadcast items. */
   #told(records: readonly CatalogRecord[]): Item[] {
     for (const service of this.#state.view.takeChanged()) this.#onChange(service);
-    return records.map(({ node, key, bytes }) => ({ key: `${node}/${key}`, payload: bytes }));
+    return records.map(({ node, key, service, bytes }) => ({ key: `${node}/${key}`, service, payload: bytes }));
   }
 }

@@ -10,6 +10,7 @@ import { LAN, type MembershipOptions } from "./membership_options.ts";
 import { decodePacket, encodeMessage } from "./packet.ts";
 import { ProbeOrder } from "./probe_order.ts";
 import { Prober } from "./prober.ts";
+import { RING_MEMBERS_MIN, RING_RANDOM_SENDS, ringNeighbours } from "./ring.ts";
 import { PeriodicRounds } from "./periodic_rounds.ts";
 import { decodeState, digestOf, encodeState } from "./push_pull_state.ts";
 import { type MembershipStats, newStats } from "./stats.ts";
@@ -125,7 +126,10 @@ export class Membership {
       }
       // Run this after the prober, whose result may be the confirmation that ends a suspicion.
       if (!isLeaving) this.#states.tick(nowMs);
-      if (!isAlone && this.#rounds.gossipAtMs <= nowMs) this.#rounds.gossip(nowMs);
+      if (isAlone || this.#rounds.gossipAtMs > nowMs) return;
+      this.#rounds.gossip(nowMs);
+      if (this.#packets.forNeighbours.size === 0) return;
+      this.#packets.tellNeighbours(ringNeighbours(this.self.id, this.#states.table.values()));
     });
   }
 
@@ -145,15 +149,21 @@ export class Membership {
   /**
    * Broadcasts a payload to all members, best effort: it is not stored, and a member may occasionally miss it. It
    * replaces a queued payload with the same key. Each receiver decides whether to forward it. Throws INVALID_ARGUMENT
-   * if it is too long.
+   * if it is too long. With `mayUseRing`, a large cluster sends it less often (see ring.ts).
    */
-  broadcast(key: string, payload: Uint8Array, nowMs: number): void {
+  broadcast(key: string, payload: Uint8Array, nowMs: number, mayUseRing: boolean = false): void {
     if (payload.length > BROADCAST_BYTES_MAX) {
       const found = `broadcasting ${key}: the payload has ${payload.length} bytes`;
       throw new CellError("INVALID_ARGUMENT", `${found}; expected at most ${BROADCAST_BYTES_MAX}`);
     }
     this.#noticeLostTime(nowMs);
-    this.#packets.broadcasts.put(key, encodeMessage({ kind: "broadcast", payload }));
+    const { broadcasts, forNeighbours, rumours, timesMax } = this.#packets;
+    const message = encodeMessage({ kind: "broadcast", payload });
+    // While members come and go, the nodes disagree about the ring, and it has gaps.
+    const usesRing = mayUseRing && this.live >= RING_MEMBERS_MIN && rumours.size === 0;
+    broadcasts.put(key, message, usesRing ? timesMax - RING_RANDOM_SENDS : 0);
+    if (usesRing) forNeighbours.put(key, message);
+    else forNeighbours.remove(key);
     this.stats.broadcastsDropped = this.#packets.broadcasts.dropped;
   }
 

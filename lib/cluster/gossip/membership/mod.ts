@@ -26,7 +26,8 @@
  *
  * **Rumours are piggybacked.** A node adds rumours to every outgoing packet, and sends extra packets while it has any.
  * The least-sent rumour goes first, and the number of retransmissions grows with the logarithm of n
- * (broadcast_queue.ts). The driver's broadcasts are sent the same way, after the rumours about members. An idle cluster
+ * (broadcast_queue.ts). The driver's broadcasts are sent the same way, after the rumours about members. A large
+ * cluster sends the frequent ones along a ring, with a constant number of retransmissions (ring.ts). An idle cluster
  * sends only probes, and runs no gossip timer.
  *
  * **Push/pull repairs missed gossip.** Two nodes compare digests of 8 bytes over a stream, and exchange their states if

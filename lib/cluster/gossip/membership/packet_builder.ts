@@ -6,6 +6,7 @@ import type { Message } from "./message.ts";
 import type { MembershipOptions } from "./membership_options.ts";
 import { encodeMessage, PACKET_HEADER_BYTES, PACKET_VERSION } from "./packet.ts";
 import { retransmissions } from "./cluster_size_scaling.ts";
+import { RING_PACKETS_MAX } from "./ring.ts";
 import type { MembershipStats } from "./stats.ts";
 
 /** A member, or the address that a packet came from. */
@@ -17,6 +18,8 @@ export class PacketBuilder {
   readonly rumours = new BroadcastQueue(RUMOURS_MAX);
   /** The payloads queued by `Membership.broadcast`. */
   readonly broadcasts = new BroadcastQueue(BROADCASTS_MAX);
+  /** The broadcasts that have yet to be sent to the neighbours in the ring. */
+  readonly forNeighbours = new BroadcastQueue(BROADCASTS_MAX);
   #effects: Effect[] = [];
 
   constructor(
@@ -27,7 +30,7 @@ export class PacketBuilder {
   ) {}
 
   get hasRumours(): boolean {
-    return this.rumours.size > 0 || this.broadcasts.size > 0;
+    return this.rumours.size > 0 || this.broadcasts.size > 0 || this.forNeighbours.size > 0;
   }
 
   /** The number of times that each rumour is sent, at the current cluster size. */
@@ -43,6 +46,15 @@ export class PacketBuilder {
   /** Sends a packet of rumours; false when there are none. */
   gossip(to: Addressee): boolean {
     return this.#send(to, []);
+  }
+
+  /** Sends the broadcasts of `forNeighbours` once to each of `neighbours`. */
+  tellNeighbours(neighbours: readonly Member[]): void {
+    for (let packets = 0; packets < RING_PACKETS_MAX && this.forNeighbours.size > 0; packets++) {
+      const parts: Uint8Array[] = [];
+      const byteCount = this.forNeighbours.take(this.options.packetBytesMax - PACKET_HEADER_BYTES, 1, parts);
+      for (const neighbour of neighbours) this.#emit(neighbour, parts, PACKET_HEADER_BYTES + byteCount);
+    }
   }
 
   push(effect: Effect): void {
@@ -64,7 +76,11 @@ export class PacketBuilder {
         byteCount += queue.take(this.options.packetBytesMax - byteCount, timesMax, parts);
       }
     }
-    if (parts.length === 0) return false;
+    if (parts.length > 0) this.#emit(to, parts, byteCount);
+    return parts.length > 0;
+  }
+
+  #emit(to: Addressee, parts: readonly Uint8Array[], byteCount: number): void {
     const packet = new Uint8Array(byteCount);
     packet[0] = PACKET_VERSION;
     let offset = PACKET_HEADER_BYTES;
@@ -76,6 +92,5 @@ export class PacketBuilder {
     this.stats.bytesOut += byteCount;
     const { id, address } = typeof to === "string" ? { id: undefined, address: to } : to;
     this.push({ kind: "send", to: address, member: id, packet });
-    return true;
   }
 }

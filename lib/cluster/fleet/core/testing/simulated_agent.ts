@@ -142,7 +142,7 @@ export class SimulatedAgent {
       keys: world.authority.keysOf(this.id, this.name, (node) => gossip.core.member(node) !== undefined),
       wire: {
         broadcast: (key, record) => {
-          if (!this.isMute) gossip.do((core, nowMs) => (core.broadcast(key, record, nowMs), []));
+          if (!this.isMute) gossip.do((core, nowMs) => (core.broadcast(key, record, nowMs, true), []));
           this.#step();
         },
         exchange: (node, request, done) =>

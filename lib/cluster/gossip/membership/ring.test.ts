@@ -1,0 +1,29 @@
+import { expect, test } from "bun:test";
+import { SECOND } from "../../../base/mod.ts";
+import { RING_MEMBERS_MIN } from "./ring.ts";
+import { runBroadcasts } from "./testing/broadcast_experiment.ts";
+import { SimulatedCluster } from "./testing/simulated_cluster.ts";
+
+function clusterAtRest(nodes: number): SimulatedCluster {
+  const cluster = new SimulatedCluster({ seed: 1, nodes }).startTogether();
+  cluster.run(3 * SECOND);
+  return cluster;
+}
+
+test("the ring reaches every node with far fewer bytes", () => {
+  const cluster = clusterAtRest(16);
+  const [ring, random] = [runBroadcasts(cluster, 16, true), runBroadcasts(cluster, 16, false)];
+  expect(ring.missed).toBe(0);
+  expect(ring.bytesPerNode).toBeLessThan(0.6 * random.bytesPerNode);
+});
+
+test("a crash that nobody has noticed does not cut the ring", () => {
+  const cluster = clusterAtRest(16);
+  cluster.nodes[5]!.machine.crash();
+  expect(runBroadcasts(cluster, 15, true).missed).toBe(0);
+});
+
+test("a small cluster does not use the ring", () => {
+  const nodes = RING_MEMBERS_MIN - 1;
+  expect(runBroadcasts(clusterAtRest(nodes), 1, true)).toEqual(runBroadcasts(clusterAtRest(nodes), 1, false));
+});
