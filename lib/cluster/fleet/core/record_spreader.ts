@@ -9,6 +9,12 @@ export const LISTEN_MS_MAX = 5 * SECOND;
 /** The bounds on the pause between anti-entropy exchanges. The pause is half the time since the last record change. */
 const PAUSE_MS_MIN = 1 * SECOND;
 const PAUSE_MS_MAX = 30 * SECOND;
+/** From this number of nodes on, a cluster or a service counts as large: a roll-out changes records all the time. */
+const MANY_NODES = 10;
+/** `PAUSE_MS_MIN` of a large cluster, where an exchange mostly finds records whose broadcasts are on their way. */
+const LARGE_PAUSE_MS_MIN = 5 * SECOND;
+/** A large service's status "starting" is broadcast only after this time. Usually the result replaces it before. */
+const PROGRESS_DELAY_MS = 5 * SECOND;
 /** The maximum number of concurrent exchanges. An unresponsive node blocks only one of them. */
 const EXCHANGES_MAX = 3;
 /**
@@ -52,6 +58,10 @@ export class RecordSpreader {
   /** The members that have just appeared, which may have records that this node lacks. */
   #newPeers: string[] = [];
   readonly #exchanging = new Set<string>();
+  /** The statuses that wait for `PROGRESS_DELAY_MS`, by key, the oldest first. */
+  readonly #delayed = new Map<string, { readonly record: Signed; readonly untilMs: number }>();
+  /** The member that answered the last periodic exchange, and until when a large cluster keeps choosing it. */
+  #partner: { readonly node: string; readonly untilMs: number } | undefined;
   #changedAtMs: number;
   #exchangeAtMs = Infinity;
   #early: { readonly bytes: Uint8Array; readonly untilMs: number }[] = [];
@@ -68,7 +78,17 @@ export class RecordSpreader {
 
   get nextAtMs(): number {
     const listenedAtMs = this.isListening ? this.#listensUntilMs : Infinity;
-    return Math.min(this.#exchangeAtMs, listenedAtMs, this.#early[0]?.untilMs ?? Infinity);
+    const delayedAtMs = this.#delayed.values().next().value?.untilMs ?? Infinity;
+    return Math.min(this.#exchangeAtMs, listenedAtMs, delayedAtMs, this.#early[0]?.untilMs ?? Infinity);
+  }
+
+  /** A node that waits for its first records spares no effort, so its cluster does not count as large yet. */
+  get #isLarge(): boolean {
+    return this.#peers.length + 1 >= MANY_NODES && !this.isListening;
+  }
+
+  get #pauseMsMin(): number {
+    return this.#isLarge ? LARGE_PAUSE_MS_MIN : PAUSE_MS_MIN;
   }
 
   /** Sets the other live members, with which records are exchanged. `newPeers` are those that have just appeared. */
@@ -81,10 +101,12 @@ export class RecordSpreader {
     this.#exchangeWithNewPeers();
   }
 
-  /** Broadcasts a record. */
-  tell({ body: { kind }, subject, writer, bytes }: Signed): void {
-    this.options.wire.broadcast(keyOf(kind, subject, writer), bytes);
-    if (kind !== "note") this.#hurry();
+  /** Broadcasts a record: at once, unless it only shows the progress of one of many nodes. */
+  tell(record: Signed): void {
+    if (!this.#isMereProgress(record)) return this.#broadcast(record);
+    const key = keyOf(record.body.kind, record.subject, record.writer);
+    const untilMs = this.#delayed.get(key)?.untilMs ?? this.options.steadyMs() + PROGRESS_DELAY_MS;
+    this.#delayed.set(key, { record, untilMs });
   }
 
   /**
@@ -106,7 +128,7 @@ export class RecordSpreader {
   onBroadcast(bytes: Uint8Array, untilMs = this.options.steadyMs() + EARLY_MS): void {
     const { records, steadyMs } = this.options;
     const result = records.take(bytes);
-    if (typeof result === "object") return this.tell(result);
+    if (typeof result === "object") return this.#broadcast(result);
     if (result === "known") return;
     const mayWait = result === "stranger" && steadyMs() < untilMs && this.#early.length < EARLY_RECORDS_MAX;
     if (mayWait) this.#early.push({ bytes, untilMs });
@@ -126,15 +148,22 @@ export class RecordSpreader {
     const nowMs = this.options.steadyMs();
     if (nowMs >= this.#listensUntilMs) this.#listensUntilMs = -Infinity;
     if (nowMs >= (this.#early[0]?.untilMs ?? Infinity)) this.#retryEarly();
+    for (const { record, untilMs } of this.#delayed.values()) if (nowMs >= untilMs) this.#broadcast(record);
     if (nowMs < this.#exchangeAtMs) return;
-    const pauseMs = Math.min(Math.max((nowMs - this.#changedAtMs) / 2, PAUSE_MS_MIN), PAUSE_MS_MAX);
+    const pauseMs = Math.min(Math.max((nowMs - this.#changedAtMs) / 2, this.#pauseMsMin), PAUSE_MS_MAX);
     this.#exchangeAtMs = this.#peers.length === 0 ? Infinity : nowMs + pauseMs;
+    // In a large cluster, a random member needs a new connection, which costs as much as five exchanges.
+    const { node = "", untilMs = 0 } = this.#partner ?? {};
+    const isUsable = this.#peers.includes(node) && !this.#exchanging.has(node);
+    if (this.#isLarge && nowMs < untilMs && isUsable) return this.#meet(node);
     // Prefer members whose `NodeSpec` record this node has. Any other member either runs an old version of Cell, or has
     // just joined and starts an exchange itself.
     const known = this.#peers.filter((node) => this.options.records.table.get("node", "", node) !== undefined);
     const peers = known.length > 0 ? known : this.#peers;
     const peer = peers[Math.floor(this.options.random() * peers.length)];
-    if (peer !== undefined) this.#meet(peer);
+    if (peer === undefined) return;
+    this.#partner = { node: peer, untilMs: nowMs + PAUSE_MS_MAX };
+    this.#meet(peer);
   }
 
   /** Compares all records with a member, which refreshes its status of `service` first. `done` is called also when that fails. */
@@ -143,6 +172,7 @@ export class RecordSpreader {
     const onAnswer = (answer: Uint8Array | undefined): void => {
       const step = answer && ifWellFormed(() => ({ request: exchange.next(answer) }));
       if (step?.request !== undefined) return this.options.wire.exchange(node, step.request, onAnswer);
+      if (step === undefined && node === this.#partner?.node) this.#partner = undefined;
       if (step !== undefined && !exchange.isPeerListening) {
         this.#listensUntilMs = -Infinity;
         // One exchange with an up-to-date node is enough, so skip the other new peers.
@@ -182,12 +212,26 @@ export class RecordSpreader {
     else for (const record of accepted) this.tell(record);
   }
 
+  #broadcast({ body: { kind }, subject, writer, bytes }: Signed): void {
+    const key = keyOf(kind, subject, writer);
+    this.#delayed.delete(key);
+    this.options.wire.broadcast(key, bytes);
+    if (kind !== "note") this.#hurry();
+  }
+
+  /** Whether a record says that one of a large service's nodes is starting, and nothing that other nodes wait for. */
+  #isMereProgress({ body, subject }: Signed): boolean {
+    if (body.kind !== "holding" || body.attempt?.state !== "starting") return false;
+    if (body.attempt.hook !== undefined || body.isLeaving || body.hasLease) return false;
+    return this.options.records.table.group("holding", subject).filter((one) => one.body.isHeld).length >= MANY_NODES;
+  }
+
   #retryEarly(): void {
     for (const { bytes, untilMs } of this.#early.splice(0)) this.onBroadcast(bytes, untilMs);
   }
 
   #hurry(): void {
     this.#changedAtMs = this.options.steadyMs();
-    if (this.#peers.length > 0) this.#exchangeAtMs = Math.min(this.#exchangeAtMs, this.#changedAtMs + PAUSE_MS_MIN);
+    if (this.#peers.length > 0) this.#exchangeAtMs = Math.min(this.#exchangeAtMs, this.#changedAtMs + this.#pauseMsMin);
   }
 }
