@@ -102,6 +102,18 @@ test("a connection that was not used for long is not used again: it may end at t
   await peers.close();
 });
 
+test("a call to one node closes the long unused connections to others", async () => {
+  const { peers, dialed } = world({ probe: () => Promise.resolve(true) });
+  await peers.of(at("a")).probe();
+  clock.nowMs += UNUSED_MS_MAX + 1;
+  await peers.of(at("b")).probe();
+  // Back at the earlier time, the pool would reuse a connection that it had kept.
+  clock.nowMs -= UNUSED_MS_MAX;
+  await peers.of(at("a")).probe();
+  expect(dialed).toEqual(["a", "b", "a"]);
+  await peers.close();
+});
+
 test("no more connections are kept than the bound: of the idle ones that was used longest ago goes", async () => {
   const { peers, dialed } = world({ probe: () => Promise.resolve(true) });
   for (let node = 0; node <= PEER_CONNECTIONS_MAX; node++) await peers.of(at(String(node))).probe();

@@ -10,8 +10,11 @@ import { DialRace } from "./dial_race.ts";
  * The maximum number of pooled connections to other agents. Beyond it, the least recently used idle connection is
  * closed.
  */
-export const PEER_CONNECTIONS_MAX = 64;
-/** A connection that has been idle this long is not reused, because QUIC closes idle connections after a minute. */
+export const PEER_CONNECTIONS_MAX = 128;
+/**
+ * A connection that has been idle this long is not reused, because QUIC closes idle connections after a minute. The next
+ * call to any agent closes it, which ends its keep-alives.
+ */
 export const UNUSED_MS_MAX = 45 * SECOND;
 /** The ping timeout for a connection that is suspected to be dead. */
 const DOUBT_MS = 2 * SECOND;
@@ -193,7 +196,7 @@ export class PeerPool {
     const tunnel = this.#reverseTunnels.get(key);
     if (tunnel !== undefined) return Promise.resolve(tunnel.client);
     this.#closeFinished();
-    this.#dropStale(key);
+    this.#dropStale();
     const connection = this.#connections.get(key) ?? this.#connect(key, target);
     connection.usedAtMs = performance.now();
     this.#connections.delete(key);
@@ -213,10 +216,11 @@ export class PeerPool {
     if (rttMs !== undefined && rttMs > 0) this.onRoundTrip(node, rttMs);
   }
 
-  #dropStale(key: string): void {
-    const connection = this.#connections.get(key);
-    if (connection?.open?.inFlight !== 0) return;
-    if (performance.now() - connection.usedAtMs > UNUSED_MS_MAX) this.#dropAt(key);
+  #dropStale(): void {
+    for (const [key, { usedAtMs, open }] of this.#connections) {
+      if (performance.now() - usedAtMs <= UNUSED_MS_MAX) return;
+      if (open?.inFlight === 0) this.#dropAt(key);
+    }
   }
 
   #connect(key: string, target: StreamTarget): Connection {

@@ -200,7 +200,10 @@ export class Network implements CredentialsIssuer {
 
   /** See `ClusterApi.tunnel`. */
   tunnel(node: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    return this.remoteNodes.agentOf(findMember(this.remoteNodes.members(), node).id).agent(bytes);
+    // A command that asks all nodes names each by its id. Listing the members for each would take quadratic time.
+    const known = this.#context.startedGossip().member(node);
+    const { id } = known?.isSelf === false ? known : findMember(this.remoteNodes.members(), node);
+    return this.remoteNodes.agentOf(id).agent(bytes);
   }
 
   /** Shuts a node out, by a revocation that was signed here. Throws as `GossipNode.revoke`, and when it cannot be stored. */

@@ -25,9 +25,18 @@ export function askNodes<T>(
   members: readonly Member[],
   ask: (agent: AgentClient, member: Member) => Promise<T>,
   timeoutMs: number = ANSWER_MS_MAX,
-  connect: (node: string) => Promise<AgentClient> = (node) => connectToAgent({ node, timeoutMs }),
+  connect: (node: string) => Promise<AgentClient> = connectorFor(members, timeoutMs),
 ): Promise<NodeAnswer<T>[]> {
   return mapConcurrent(members, NODES_AT_ONCE_MAX, (member) => askOne(member, ask, timeoutMs, connect));
+}
+
+/**
+ * Fetching the member list again for each node would take quadratic time. A single node and absent nodes are still
+ * looked up, because callers poll them while their state changes.
+ */
+function connectorFor(members: readonly Member[], timeoutMs: number): (node: string) => Promise<AgentClient> {
+  const known = new Map(members.length > 1 ? answeringMembers(members).map((member) => [member.id, member]) : []);
+  return (id) => connectToAgent({ node: known.get(id) ?? id, timeoutMs });
 }
 
 async function askOne<T>(

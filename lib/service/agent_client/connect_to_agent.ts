@@ -3,6 +3,7 @@ import {
   agentCalls,
   type AgentConnection,
   type AgentMethods,
+  type Member,
   type NodeStatus,
   schemaOption,
   type Signatures,
@@ -38,8 +39,11 @@ const TIMEOUTS_MS: ReadonlyMap<string, number> = new Map([
 export interface ConnectToAgentOptions {
   /** The deadline of every call that gives no stream. @default 30_000, except for the methods in `TIMEOUTS_MS` */
   timeoutMs?: number;
-  /** The node whose agent to connect to: its name, its id, or the id's first 8 digits. @default this node */
-  node?: string | undefined;
+  /**
+   * The node whose agent to connect to: its name, its id, or the id's first 8 digits. A `Member` saves fetching the
+   * member list. @default this node
+   */
+  node?: string | Member | undefined;
 }
 
 /** A typed client of the agent. It reconnects after the agent has restarted. */

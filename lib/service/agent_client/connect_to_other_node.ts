@@ -21,17 +21,19 @@ const END_MS_MAX = 1 * SECOND;
  */
 export async function connectRemoteAgent(
   own: AgentConnection,
-  node: string,
+  node: string | Member,
   signatures: Signatures,
   timeoutMs?: number,
 ): Promise<AgentConnection> {
   const options = timeoutMs === undefined ? {} : { timeoutMs };
   try {
-    const members = await own.call("members", [], options) as Member[];
-    const member = findMember(members, node);
-    if (member.isSelf) return own;
+    const member = typeof node === "string"
+      ? findMember(await own.call("members", [], options) as Member[], node)
+      : node;
+    const { cluster, nodeId } = await own.call("cluster", [], options) as ClusterStatus;
+    // A given member may come from another node's list, where `isSelf` means that node.
+    if (member.id === nodeId) return own;
     assertThere(member);
-    const { cluster } = await own.call("cluster", [], options) as ClusterStatus;
     return await RemoteAgent.open(own, member, cluster, signatures);
   } catch (error) {
     await own.close();
