@@ -4,6 +4,7 @@ import type { Message } from "../../raft/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
 import { chooseDirectory } from "../../service/mod.ts";
+import { isIdentifyDue, isIntroductionCurrent, type LeaderView, type MemberContact } from "./identify_schedule.ts";
 import { RaftMessageStream } from "./raft_message_stream.ts";
 import type { Submission } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
@@ -14,14 +15,14 @@ const POLL_MS = 1 * SECOND;
 const ANSWER_MS_MAX = 1 * SECOND;
 /** The timeout of an `identify` call. The instance is asked again at the next refresh. */
 const IDENTIFY_MS_MAX = 2 * SECOND;
-/** An instance that has not answered `identify` for this long counts as absent. */
+/** An instance that has not been heard for this long counts as absent. */
 const SILENT_MS = 4 * SECOND;
 
 /** An instance's answer to `identify`: its member id, store and leader. */
 export type Introduction = Awaited<ReturnType<typeof Api.identify>>;
 
 /** A connection to another instance of the store's service. */
-export interface MemberLink {
+export interface MemberLink extends MemberContact {
   /** The instance's name, such as "consensus@2", prefixed by its node's id if it is remote. */
   readonly endpoint: string;
   /** The instance's network address, if it is on another node. */
@@ -29,7 +30,6 @@ export interface MemberLink {
   readonly client: RpcClient;
   readonly messages: RaftMessageStream;
   readonly introduction: Introduction;
-  readonly introducedAtMs: number;
 }
 
 /** The options of `MemberLinks`. */
@@ -37,6 +37,8 @@ export interface MemberLinksOptions {
   readonly schema: Schema;
   /** The name of this process's instance. */
   readonly instance: string;
+  /** Returns this member's id and leader. */
+  own(): LeaderView;
   /** An instance has introduced itself for the first time, or differently than before. */
   onLink(): void;
 }
@@ -56,21 +58,39 @@ export class MemberLinks {
   constructor(private readonly options: MemberLinksOptions) {
     const { schema: { name: service }, instance } = options;
     this.#directory = chooseDirectory(service, "auto", { service, instance });
-    this.#directory.onChange?.(() => void this.refresh());
+    this.#directory.onChange?.(() => void this.#poll("due"));
   }
 
   /**
    * Lists and connects to the instances, now and then periodically. Resolves when the responsive instances have
    * identified themselves.
    */
-  async refresh(): Promise<void> {
+  refresh(): Promise<void> {
+    return this.#poll("all");
+  }
+
+  /** Notes the Raft messages that another member has delivered. */
+  onMessages(messages: readonly Message[]): void {
+    const heartbeat = messages.find(({ kind }) => kind === "heartbeat" || kind === "heartbeat_answer");
+    const link = heartbeat && this.of(heartbeat.from);
+    const nowMs = performance.now();
+    if (link !== undefined && isIntroductionCurrent(this.options.own(), link, nowMs)) link.heardAtMs = nowMs;
+  }
+
+  #isDue({ id, place }: Endpoint): boolean {
+    const link = this.#links.get(id);
+    return link === undefined || link.place !== place || isIdentifyDue(this.options.own(), link, performance.now());
+  }
+
+  async #poll(which: "all" | "due"): Promise<void> {
     clearTimeout(this.#timer);
     if (this.#isClosed) return;
-    this.#timer = setTimeout(() => void this.refresh(), alignedDelayMs(POLL_MS));
+    this.#timer = setTimeout(() => void this.#poll("due"), alignedDelayMs(POLL_MS));
     try {
       const endpoints = await outsideCalls(() => this.#directory.list(this.options.schema.name));
       const others = endpoints.filter(({ id }) => id !== this.options.instance);
-      await answerWithin(Promise.all(others.map((endpoint) => this.#connect(endpoint))), ANSWER_MS_MAX);
+      const asked = others.filter((endpoint) => which === "all" || this.#isDue(endpoint));
+      await answerWithin(Promise.all(asked.map((endpoint) => this.#connect(endpoint))), ANSWER_MS_MAX);
     } catch {
       // Keep the existing links if listing fails.
     }
@@ -89,10 +109,10 @@ export class MemberLinks {
     return latest;
   }
 
-  /** Returns the links whose instances have answered `identify` recently. */
+  /** Returns the links whose instances have been heard recently. */
   answering(): MemberLink[] {
     const sinceMs = performance.now() - SILENT_MS;
-    return this.all().filter(({ introducedAtMs }) => introducedAtMs > sinceMs);
+    return this.all().filter(({ heardAtMs }) => heardAtMs > sinceMs);
   }
 
   /**
@@ -189,7 +209,8 @@ export class MemberLinks {
       if (this.#isClosed || client.draining) return void client.close();
       const known = this.#links.get(endpoint);
       const messages = known?.client === client ? known.messages : new RaftMessageStream(client);
-      this.#links.set(endpoint, { endpoint, place, client, messages, introduction, introducedAtMs: performance.now() });
+      const times = { introducedAtMs: performance.now(), heardAtMs: performance.now() };
+      this.#links.set(endpoint, { endpoint, place, client, messages, introduction, ...times });
       if (known?.client !== client || !Bun.deepEquals(known.introduction, introduction)) this.options.onLink();
     } catch (error) {
       if (this.#links.get(endpoint)?.client !== client) void client.close();

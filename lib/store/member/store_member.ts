@@ -37,7 +37,12 @@ export class StoreMember {
 
   constructor(private readonly options: MemberOptions) {
     const { schema, instance, folder } = options;
-    this.links = new MemberLinks({ schema, instance, onLink: () => this.#lifecycle.notify() });
+    this.links = new MemberLinks({
+      schema,
+      instance,
+      own: () => ({ member: this.id, leader: this.#lifecycle.replica?.leaderId }),
+      onLink: () => this.#lifecycle.notify(),
+    });
     this.conflicts = new ConflictingStores(folder, this.links);
     this.commands = new CommandSubmitter(() => this.replica, {
       submit: (leader, submission) => this.links.submit(leader, submission),

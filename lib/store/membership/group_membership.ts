@@ -111,6 +111,7 @@ export class GroupMembership {
   async handOverIfDiskFull(): Promise<void> {
     const { member } = this;
     if (!member.hasReplica || !member.replica.isLeader || member.replica.hasHeadroom) return;
+    await member.links.refresh();
     await this.handOver((id) => member.links.of(id)?.introduction.is_full !== true);
   }
 

@@ -76,8 +76,11 @@ export class AdminAndPeerService {
 
   async deliver(batches: AsyncIterable<Uint8Array[]>): Promise<void> {
     assertMemberCalls(this.service);
-    for await (const messages of batches) {
-      if (this.member.hasReplica) this.member.replica.receive(messages.map(decodeMessage));
+    for await (const batch of batches) {
+      if (!this.member.hasReplica) continue;
+      const messages = batch.map(decodeMessage);
+      this.member.replica.receive(messages);
+      this.member.links.onMessages(messages);
     }
   }
 

@@ -1,0 +1,16 @@
+import { expect, test } from "bun:test";
+import { isIdentifyDue } from "./identify_schedule.ts";
+
+test.each([
+  ["a follower that answers heartbeats", "ann", "ann", 4900, 5000, false],
+  ["a leader that sends heartbeats", "bob", "bob", 4900, 5000, false],
+  ["a member whose heartbeats have stopped", "ann", "ann", 4000, 5000, true],
+  ["a member whose introduction is old", "ann", "ann", 9900, 10_000, true],
+  ["a member that knew another leader", "ann", "bob", 900, 1000, true],
+  ["a member of a store without a leader", undefined, undefined, 900, 1000, true],
+  ["another follower at the next poll", "cid", "cid", 0, 1000, false],
+  ["another follower at the second poll", "cid", "cid", 0, 2000, true],
+])("whether a poll identifies %s", (_, ownLeader, leader, heardAtMs, nowMs, isDue) => {
+  const bob = { introduction: { member: "bob", leader }, introducedAtMs: 0, heardAtMs };
+  expect(isIdentifyDue({ member: "ann", leader: ownLeader }, bob, nowMs)).toBe(isDue);
+});
