@@ -28,6 +28,8 @@ export interface HomeStageOptions {
   readonly hasSecondAddress?: boolean;
   /** Whether every machine also has a public address of IPv6. The router's firewall guards those of the boards. @default false */
   readonly hasIpv6?: boolean;
+  /** The program that all nodes run. @default the one under test */
+  readonly binary?: string;
 }
 
 /** Why this process cannot build a `HomeStage`; undefined when it can. For root with CI=true it throws instead. */
@@ -57,7 +59,7 @@ export class HomeStage implements AsyncDisposable {
   static async start(options: HomeStageOptions = {}): Promise<HomeStage> {
     const nodes = describeNodes(options.nodes ?? { vps: {}, ann: {}, bob: {} });
     await using building = new AsyncDisposableStack();
-    const binary = copyBinary(building);
+    const binary = copyBinary(options.binary ?? BINARY, building);
     const { rttMs = 0, hasIpv6 = false, quality } = options;
     const machines = HOME_MACHINES.slice(0, nodes.length);
     if (options.hasSecondVps) machines[machines.length - 1] = "vps2";
@@ -124,11 +126,11 @@ export class HomeStage implements AsyncDisposable {
 }
 
 /** A normal user may be unable to enter the repository, so the stage has a copy of the binary until `cleanup` ends. */
-function copyBinary(cleanup: AsyncDisposableStack): string {
+function copyBinary(source: string, cleanup: AsyncDisposableStack): string {
   const folder = mkdtempSync(join(tmpdir(), "cell-test-"));
   cleanup.defer(() => rmSync(folder, { recursive: true, force: true }));
   const binary = join(folder, "cell");
-  copyFileSync(BINARY, binary, constants.COPYFILE_FICLONE);
+  copyFileSync(source, binary, constants.COPYFILE_FICLONE);
   for (const path of [folder, binary]) chmodSync(path, 0o755);
   return binary;
 }

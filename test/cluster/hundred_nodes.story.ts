@@ -1,0 +1,97 @@
+/**
+ * A campus: many real agents on one LAN, of which a third are laptops that sleep during a roll-out. CELL_NODES sets
+ * their number. A hundred need about 12 GB, and room for 10,000 entries in `net.ipv4.neigh.default.gc_thresh3`.
+ *
+ * @exclusive in a soak
+ * @soak 20 minutes
+ */
+import { describe, expect } from "bun:test";
+import { MINUTE, SECOND } from "../../lib/base/mod.ts";
+import { inSoak } from "../../lib/base/testing/mod.ts";
+import { type ClusterNode, Lan, startLanCluster, until, whyNoLan } from "../harness/mod.ts";
+
+const NODES = Number(process.env["CELL_NODES"] ?? 100);
+/** The laptops sleep in this many groups, one after the other. */
+const TURNS = 3;
+const WAIT_MS_MAX = 10 * MINUTE;
+
+/** The default strategy would call only the instance on the caller's own node. */
+const CALLER = `import { connect } from "cell";
+const hello = await connect("hello", { routing: { strategy: "round-robin" } });
+const counts = { answered: 0, pending: 0, failures: [] as string[] };
+const timer = setInterval(async () => {
+  counts.pending++;
+  await hello.call("release", []).then(() => counts.answered++, (error) => counts.failures.push(String(error)));
+  counts.pending--;
+}, 50);
+export async function finish(): Promise<{ answered: number; failures: string[] }> {
+  clearInterval(timer);
+  while (counts.pending > 0) await Bun.sleep(50);
+  return { answered: counts.answered, failures: counts.failures.slice(0, 5) };
+}
+`;
+
+function helloSource(release: number): string {
+  return `import { method } from "cell";
+export const release = method({ idempotent: true }, (): number => ${release});
+`;
+}
+
+async function untilStates(observer: ClusterNode, nodes: readonly ClusterNode[], state: string): Promise<void> {
+  const areSeen = async (): Promise<boolean> => {
+    const states = new Map((await observer.members()).map((member) => [member.name, member.state]));
+    return nodes.every(({ name }) => states.get(name) === state);
+  };
+  await until(areSeen, `${nodes.map(({ name }) => name)} to be ${state}`, WAIT_MS_MAX);
+}
+
+async function untilAllRun(observer: ClusterNode, release: number): Promise<void> {
+  let found: (number | null)[] = [];
+  const isComplete = async (): Promise<boolean> => {
+    found = (await observer.discover("hello")).map((instance) => instance.release);
+    return found.length === NODES && found.every((one) => one === release);
+  };
+  await until(isComplete, () => `${observer.name} to see release ${release} everywhere, not ${found}`, WAIT_MS_MAX);
+}
+
+describe.skipIf(whyNoLan() !== undefined)(`${NODES} nodes`, () => {
+  inSoak("roll a release out while a third of them sleep in turns, and no idempotent call fails", async () => {
+    const report = (step: string): void => console.log(`${(performance.now() / SECOND).toFixed(1)} s: ${step}`);
+    using lan = new Lan(NODES);
+    await using cluster = await startLanCluster(lan);
+    const { nodes } = cluster;
+    const first = nodes[0]!;
+    report("all have joined");
+    await first.deploy("hello", helloSource(1), ["--keep", "every-node"]);
+    await untilAllRun(first, 1);
+    report("release 1 runs everywhere");
+
+    await first.serve("caller.ts", CALLER);
+    const deployed = first.cell(["deploy", first.write("hello.ts", helloSource(2))]);
+    const hasBegun = async (): Promise<boolean> => (await first.discover("hello")).some(({ release }) => release === 2);
+    await until(hasBegun, "the roll-out to begin", WAIT_MS_MAX);
+    const laptops = nodes.filter((_, index) => index % 3 === 2);
+    for (const group of Map.groupBy(laptops, (_, index) => index % TURNS).values()) {
+      for (const node of group) {
+        node.freeze();
+        lan.disconnect(nodes.indexOf(node));
+      }
+      await untilStates(first, group, "failed");
+      for (const node of group) {
+        lan.connect(nodes.indexOf(node));
+        node.thaw();
+      }
+      await untilStates(first, group, "alive");
+      report(`${group.length} have slept`);
+    }
+    const { exit, stderr } = await deployed;
+    expect(exit, stderr).toBe(0);
+    for (const node of nodes) await untilAllRun(node, 2);
+    const { answered, failures } = await first.call<{ answered: number; failures: string[] }>("caller", "finish");
+    report(`release 2 runs everywhere, after ${answered} calls`);
+    expect(failures).toEqual([]);
+    expect(answered).toBeGreaterThan(100);
+    expect((await first.ok(["ps", "--all"])).stdout.match(/hello@/g)?.length).toBeGreaterThanOrEqual(NODES);
+    report("ps --all has answered");
+  });
+});

@@ -1,0 +1,30 @@
+import { mapConcurrent, MINUTE } from "../../lib/base/mod.ts";
+import type { FleetStatus } from "../../lib/service/agent_api/mod.ts";
+import { TestCluster } from "./cluster.ts";
+import type { Lan } from "./emulated_lan.ts";
+import { BINARY } from "./isolated_machine.ts";
+import { until } from "./until.ts";
+
+/** More agents that start at once would take the processor from the members, which would then suspect each other. */
+const JOINING_MAX = 2;
+
+/** Starts a node on each host of a LAN, however many those are. Resolves when each node knows the labels of all. */
+export async function startLanCluster(lan: Lan, binary: string = BINARY): Promise<TestCluster> {
+  const cluster = TestCluster.ofHomes(Object.fromEntries(
+    lan.hosts.map((host, index) => [`node-${index + 1}`, { host, command: host.command.with(-1, binary) }]),
+  ));
+  await using starting = new AsyncDisposableStack();
+  const { nodes } = starting.use(cluster);
+  await nodes[0]!.up();
+  await mapConcurrent(nodes.slice(1), JOINING_MAX, async (node) => {
+    await node.up();
+    await node.join(await nodes[0]!.token());
+  });
+  for (const node of nodes) {
+    const knowsAll = async (): Promise<boolean> =>
+      (await node.ask<FleetStatus>("fleet")).nodes.filter(({ canKeep }) => canKeep).length === nodes.length;
+    await until(knowsAll, `${node.name} to know all nodes`, 5 * MINUTE);
+  }
+  starting.move();
+  return cluster;
+}
