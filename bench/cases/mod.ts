@@ -44,6 +44,7 @@ import { shop } from "./shop/mod.ts";
 import { start } from "./cli_startup_time.ts";
 import { throughput } from "./throughput.ts";
 import { traces } from "./tracing_overhead.ts";
+import { TRAFFIC_CASES } from "./traffic/mod.ts";
 import { udp } from "./udp.ts";
 import { unixLatency } from "./unix_latency.ts";
 import { VIVALDI_CASES } from "./vivaldi/mod.ts";
@@ -80,6 +81,7 @@ export const CASES: readonly Case[] = [
   ...SCALING_CASES,
   ...CLUSTER_CASES,
   ...FLEET_CASES,
+  ...TRAFFIC_CASES,
   ...CONSENSUS_CASES,
   ...DATA_CASES,
   events,

@@ -35,6 +35,11 @@ export class Resources {
     return home;
   }
 
+  /** Makes the agent and the workers of an existing home end with the run at the latest. */
+  adoptHome(home: string): void {
+    this.homes.add(home);
+  }
+
   /** Ends every program and agent and removes every directory. */
   async release(): Promise<void> {
     await Promise.all([...this.programs].map((program) => program.stop()));

@@ -5,6 +5,8 @@ import { startOnNode } from "./on_node.ts";
 import { CUSTOMERS, measureRound, registerCustomers, type Sample } from "./rounds.ts";
 import { buildShop, type RunningShop } from "./shop_build.ts";
 
+export { buildShop };
+
 const ROUNDS = { warmUps: 5, rounds: 15 };
 
 const METRICS: Record<keyof Sample, { metric: string; unit: string }> = {
