@@ -67,9 +67,9 @@ describe.skipIf(whyNoLan() !== undefined)(`${NODES} nodes`, () => {
     report("release 1 runs everywhere");
 
     await first.serve("caller.ts", CALLER);
-    const deployed = first.cell(["deploy", first.write("hello.ts", helloSource(2))]);
+    const deployed = first.deploy("hello", helloSource(2));
     const hasBegun = async (): Promise<boolean> => (await first.discover("hello")).some(({ release }) => release === 2);
-    await until(hasBegun, "the roll-out to begin", WAIT_MS_MAX);
+    await Promise.race([deployed, until(hasBegun, "the roll-out to begin", WAIT_MS_MAX)]);
     const laptops = nodes.filter((_, index) => index % 3 === 2);
     for (const group of Map.groupBy(laptops, (_, index) => index % TURNS).values()) {
       for (const node of group) {
@@ -84,8 +84,7 @@ describe.skipIf(whyNoLan() !== undefined)(`${NODES} nodes`, () => {
       await untilStates(first, group, "alive");
       report(`${group.length} have slept`);
     }
-    const { exit, stderr } = await deployed;
-    expect(exit, stderr).toBe(0);
+    await deployed;
     for (const node of nodes) await untilAllRun(node, 2);
     const { answered, failures } = await first.call<{ answered: number; failures: string[] }>("caller", "finish");
     report(`release 2 runs everywhere, after ${answered} calls`);
