@@ -67,7 +67,7 @@ describe.skipIf(whyNoLan() !== undefined)(`${NODES} nodes`, () => {
     report("release 1 runs everywhere");
 
     await first.serve("caller.ts", CALLER);
-    const deployed = first.deploy("hello", helloSource(2));
+    const deployed = first.cell(["deploy", first.write("hello.ts", helloSource(2))]);
     const hasBegun = async (): Promise<boolean> => (await first.discover("hello")).some(({ release }) => release === 2);
     await Promise.race([deployed, until(hasBegun, "the roll-out to begin", WAIT_MS_MAX)]);
     const laptops = nodes.filter((_, index) => index % 3 === 2);
@@ -84,7 +84,9 @@ describe.skipIf(whyNoLan() !== undefined)(`${NODES} nodes`, () => {
       await untilStates(first, group, "alive");
       report(`${group.length} have slept`);
     }
-    await deployed;
+    // The command fails if a node sleeps at its end. That node has to catch up by itself.
+    const { exit, stderr } = await deployed;
+    if (exit !== 0) expect(stderr).toContain("but it skipped");
     for (const node of nodes) await untilAllRun(node, 2);
     const { answered, failures } = await first.call<{ answered: number; failures: string[] }>("caller", "finish");
     report(`release 2 runs everywhere, after ${answered} calls`);
