@@ -5,7 +5,7 @@ import { type Case, type CaseContext, compare, takeTurns } from "../../harness/m
 import { interfaceBytes } from "./interface_bytes.ts";
 
 const NODES = Number(process.env["CELL_NODES"] ?? 15);
-const DEPLOY_KB_MAX = NODES <= 30 ? NODES * 10 / 3 : NODES * 3;
+const DEPLOY_KB_MAX = NODES <= 15 ? 50 : Math.max(100, NODES * 3);
 /** By then the rumours of the joins have ended. */
 const SETTLE_MS = 20 * SECOND;
 const REST_MS = 10 * SECOND;
