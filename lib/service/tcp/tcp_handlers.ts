@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { CellError, errorCode } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
-import { currentCall, type Handler, ownRefusal } from "../../rpc/mod.ts";
+import { currentActiveCall, currentCall, type Handler, ownRefusal } from "../../rpc/mod.ts";
 import { PROXY_METHODS } from "../proxy_protocol/mod.ts";
 import { received, reset, send } from "./socket_streams.ts";
 
@@ -10,6 +10,11 @@ const LOOPBACK = "127.0.0.1";
 const END = new Uint8Array(0);
 /** The first item of `$cell_port` and `$cell_exposed`. */
 const CONFIRMATION = new Uint8Array(0);
+/**
+ * The options that a call of `$cell_exposed` needs. A gateway of Cell 0.2.0 takes the method for a typed one and offers
+ * it to HTTP clients, but it never sends an empty `http`.
+ */
+export const EXPOSED_CALL: { readonly http: Uint8Array } = { http: new Uint8Array(0) };
 
 /** The handler of `$cell_tcp` for a program that listens at a port of `host`. */
 export function tcpHandlers(port: number, host = LOOPBACK): Record<string, Handler> {
@@ -29,8 +34,14 @@ export function portHandlers(targetOf: (publicPort: number) => ListenAddress | s
 
 /** The handler of `$cell_exposed` for an image that listens at `ports` of `host`. */
 export function exposedHandlers(ports: readonly number[], host: string): Record<string, Handler> {
-  const targetOf = (port: number): ListenAddress | string =>
-    ports.includes(port) ? { host, port } : `this release has no port ${port} in expose`;
+  const targetOf = (port: number): ListenAddress | string => {
+    if (currentActiveCall()?.http?.length !== 0) {
+      throw ownRefusal(
+        new CellError("PERMISSION_DENIED", "a port in expose is reached by services, not through a gateway"),
+      );
+    }
+    return ports.includes(port) ? { host, port } : `this release has no port ${port} in expose`;
+  };
   return { [PROXY_METHODS.exposed]: portHandlers(targetOf)[PROXY_METHODS.port]! };
 }
 

@@ -141,7 +141,25 @@ test("a visitor of a public port outlasts a call that breaks before its confirma
   expect([await textOf(socket.end("once")), calls]).toEqual(["once", 2]);
 });
 
-test("a port that an image does not expose is refused", () => {
-  const { fn } = exposedHandlers([9000], "127.0.0.1")[PROXY_METHODS.exposed]!;
-  expect(() => Reflect.apply(fn, undefined, [9001])).toThrow("no port 9001 in expose");
+test("only a tunnel reaches an image's port, and only an exposed one", async () => {
+  await using home = new TestHome();
+  const server = createServer((socket) => socket.on("error", () => {}).end("hello"));
+  await once(server.listen({ host: "127.0.0.1", port: 0 }), "listening");
+  const { port } = server.address() as AddressInfo;
+  const typed = finishSchema({ name: "db", methods: {}, types: {} });
+  const schema = withProxyMethods(typed, { isTcp: true, image: Object({ expose: [port] }) });
+  const handlers = { ...tcpHandlers(port), ...exposedHandlers([port], "127.0.0.1") };
+  const service = await serve(schema, handlers, await claimName("db"), () => {});
+  home.defer(() => (server.close(), service.drain(0)));
+  const tunnel = new Tunnel({ open: () => openService("db"), admit: () => undefined, warn() {}, exposedPort: port });
+  home.defer(() => tunnel.close());
+  expect(await textOf((await connectToPort(await tunnel.listen(0), undefined)).end())).toBe("hello");
+
+  const client = openService("db");
+  home.defer(() => client.close());
+  const outcome = (port: number, options = {}): Promise<unknown> =>
+    Array.fromAsync(client.stream(PROXY_METHODS.exposed, [port, (async function* () {})()], options)).catch(String);
+  expect(await outcome(port)).toContain("not through a gateway");
+  expect(await outcome(port, { http: Buffer.from("{}") })).toContain("not through a gateway");
+  expect(await outcome(1, { http: new Uint8Array(0) })).toContain("no port 1 in expose");
 });

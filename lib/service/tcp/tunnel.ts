@@ -9,6 +9,7 @@ import { PROXY_METHODS } from "../proxy_protocol/mod.ts";
 import type { Admission } from "./admission.ts";
 import { relayToSite } from "./site_relay.ts";
 import { received, reset, send } from "./socket_streams.ts";
+import { EXPOSED_CALL } from "./tcp_handlers.ts";
 
 /**
  * The maximum number of TCP connections per RPC client. Beyond its limit a client queues calls, possibly forever behind
@@ -152,6 +153,7 @@ async function relay(socket: Socket, input: ReplayableInput, client: RemoteServi
  */
 async function relayToPort(socket: Socket, client: RemoteService, method: string, port: number): Promise<void> {
   const broken = new AbortController();
+  const options = { signal: broken.signal, ...method === PROXY_METHODS.exposed && EXPOSED_CALL };
   socket.once("error", () => broken.abort());
   for (let attempt = 1;; attempt++) {
     const confirmed = Promise.withResolvers<boolean>();
@@ -161,7 +163,7 @@ async function relayToPort(socket: Socket, client: RemoteService, method: string
       if (await confirmed.promise) yield* received(socket);
     };
     try {
-      for await (const bytes of client.stream(method, [port, input()], { signal: broken.signal })) {
+      for await (const bytes of client.stream(method, [port, input()], options)) {
         if (isConfirmed) await send(socket, bytes as Uint8Array);
         else confirmed.resolve(isConfirmed = true);
       }
