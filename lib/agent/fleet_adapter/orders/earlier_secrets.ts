@@ -2,6 +2,7 @@
 import { answerWithin, CellError, orElse, SECOND } from "../../../base/mod.ts";
 import type { ArtifactManager, ArtifactSet } from "../../../cluster/fleet/artifacts/mod.ts";
 import { BACKUP_KEY_SECRET, dataSettings, packageManifest } from "../../../project/package/mod.ts";
+import { backsUpSecrets } from "./worker_variables.ts";
 
 const ANSWER_MS_MAX = 3 * SECOND;
 
@@ -27,6 +28,13 @@ export async function opensEarlierSecrets(
   const answer = await answerWithin(hasSecrets(place, variables), ANSWER_MS_MAX);
   if (answer === undefined) throw new CellError("UNAVAILABLE", "the storage does not answer");
   return answer;
+}
+
+/** Whether one of `packages` belongs to the application of `release`, and has generated secrets. */
+export function appHadSecrets(release: ArtifactSet, packages: readonly string[]): boolean {
+  const appOf = (sha256: string): string | undefined => orElse(() => packageManifest(sha256).app?.name, undefined);
+  const app = appOf(release.package);
+  return app !== undefined && backsUpSecrets(packages.filter((sha256) => appOf(sha256) === app));
 }
 
 function placeOf(release: ArtifactSet): string | undefined {

@@ -29,7 +29,7 @@ import type {
 } from "../../../cluster/fleet/mod.ts";
 import { keysDirectory, sealedFolder } from "../../../host/home/mod.ts";
 import type { TakenSettings } from "../secrets/takeover_settings.ts";
-import { opensEarlierSecrets } from "./earlier_secrets.ts";
+import { appHadSecrets, opensEarlierSecrets } from "./earlier_secrets.ts";
 import { backsUpSecrets } from "./worker_variables.ts";
 
 /** The maximum number of nodes whose reasons a warning lists. */
@@ -51,6 +51,8 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
   current(service: string): ReleaseArtifacts | undefined;
   /** The packages of the releases that the cluster remembers. */
   packagesOf(service: string): string[];
+  /** Like `packagesOf`, for all services. */
+  packages(): string[];
   /**
    * Fetches a service's variables and secrets from the other nodes on which it is deployed. See
    * `TakeoverSettings.fetch`.
@@ -156,6 +158,8 @@ export class FleetArtifacts implements ArtifactsPort {
     if (withholdsKey) return sealed.settings;
     const before = change.before && options.current(service);
     const mayOpen = await opensEarlierSecrets(manager, sealed, before).catch((error: unknown) => {
+      // An ordinary service keeps its key: its folder may be on another node, or its credentials may come later.
+      if (!appHadSecrets(release, options.packages())) return false;
       options.log(
         `${service}: only the agent gets its backup's key, since the backup may have generated secrets: ${
           toCellError(error).message

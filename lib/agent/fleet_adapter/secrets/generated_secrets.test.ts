@@ -35,8 +35,16 @@ test("the key stays withheld when no remembered release has generated secrets", 
   const [plain, generating] = [await database(place, []), await database(place, ["SESSION"])];
   const self = { id: "ann", name: "ann", labels: {}, isLive: true };
   const nodes = (): object[] => [{ ...self, ...artifacts.self }];
+  const packages: string[] = [];
   const artifacts = new FleetArtifacts(
-    Object({ self: () => self, nodes, packagesOf: () => [], current: () => before, log: () => {} }),
+    Object({
+      self: () => self,
+      nodes,
+      packages: () => packages,
+      packagesOf: () => [],
+      current: () => before,
+      log() {},
+    }),
   );
   const { settings } = artifacts.manager;
   const sources = { open: settings.open.bind(settings), fenceOf: () => undefined, packagesOf: () => [] };
@@ -64,7 +72,11 @@ test("the key stays withheld when no remembered release has generated secrets", 
   await settings.setWaiting("db", [{ name: "CELL_BACKUP_KEY", value: "key" }]);
   const first = await artifacts.change(before, { before: undefined });
   expect(workerVariables("db", { ...plain, marks: { sealed: first.settings! } }, sources)).toEqual({});
+
+  // The backup's folder may exist only on another node.
   rmSync(dirname(dirname(note)), { recursive: true });
+  expect(await keyAgain(plain)).toHaveProperty("CELL_BACKUP_KEY");
+  packages.push(generating.package);
   expect(await keyAgain(plain)).toEqual({ OWN: "2" });
 });
 
