@@ -19,10 +19,12 @@ test("the help fits a screen of 80 by 24 and names every command; `help commands
   const all = await machine.cell(["help", "commands"]);
   expect(all).toMatchObject({ exit: 0, stderr: "" });
   expect(widthOf(all.stdout)).toBeLessThanOrEqual(80);
-  for (const { name, usage, summary, isAlternative } of COMMANDS) {
+  for (const { name, usage, summary, isEssential, isAlternative } of COMMANDS) {
     expect(all.stdout).toContain(`  ${usage} `);
     expect(all.stdout).toContain(summary);
-    expect(new RegExp(` ${name}\\b`).test(help.stdout), name).toBe(!isAlternative);
+    if (isEssential) expect(help.stdout).toContain(summary);
+    else if (isAlternative) expect(help.stdout).not.toContain(name);
+    else expect(help.stdout, name).toMatch(new RegExp(`also: .*(?:,\\n.*)?\\b${name}\\b`));
   }
   expect((await machine.cell(["help"])).stdout).toBe(help.stdout);
   const { stdout: environment } = await machine.cell(["help", "environment"]);

@@ -56,6 +56,11 @@ export interface CommandModule {
 export interface CommandEntry {
   readonly name: string;
   readonly group: "Services" | "Node" | "Cluster" | "Development" | "Roles";
+  /**
+   * Gives the command its own line in `cell --help`. Other commands are only named there; `cell help commands`
+   * describes all.
+   */
+  readonly isEssential?: true;
   /** Marks an alternative form of another command, which `cell --help` omits. */
   readonly isAlternative?: true;
   /** The command and its operands, as the help shows them. */
@@ -96,6 +101,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "deploy",
     group: "Services",
+    isEssential: true,
     usage: "deploy FILE|FOLDER",
     summary: "keep instances of a service running",
     operands: ["source"],
@@ -114,6 +120,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "logs",
     group: "Services",
+    isEssential: true,
     usage: "logs SERVICE",
     summary: "show what a service prints",
     operands: ["placed"],
@@ -123,6 +130,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "history",
     group: "Services",
+    isEssential: true,
     usage: "history [SERVICE]",
     summary: "show deploys, crashes and outages over time",
     operands: ["discovered"],
@@ -178,6 +186,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "rollback",
     group: "Services",
+    isEssential: true,
     usage: "rollback SERVICE",
     summary: "bring back an earlier release of a service",
     operands: ["deployed"],
@@ -223,6 +232,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "data",
     group: "Services",
+    isEssential: true,
     usage: "data [ACTION] SERVICE",
     summary: "show, fetch and restore a service's files",
     operands: ["action"],
@@ -287,6 +297,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "status",
     group: "Node",
+    isEssential: true,
     usage: "status",
     summary: "show the agent and the deployed services",
     operands: [],
@@ -335,6 +346,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "setup",
     group: "Services",
+    isEssential: true,
     usage: "setup [HOST]",
     summary: "install Cell as a service of a machine",
     operands: [],
@@ -353,6 +365,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "import",
     group: "Services",
+    isEssential: true,
     usage: "import [FOLDER]",
     summary: "write cell.toml for an existing project",
     operands: ["file"],
@@ -461,6 +474,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "secret",
     group: "Cluster",
+    isEssential: true,
     usage: "secret set|ls|rm SERVICE",
     summary: "give a service passwords and keys",
     operands: ["action"],
@@ -489,6 +503,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "dev",
     group: "Development",
+    isEssential: true,
     usage: "dev [FOLDER]",
     summary: "run an application, and restart what changes",
     operands: ["file"],
@@ -555,6 +570,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "new",
     group: "Development",
+    isEssential: true,
     usage: "new NAME",
     summary: "create a service or an application",
     operands: ["new"],

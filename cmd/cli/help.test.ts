@@ -5,7 +5,7 @@ import { description } from "../../package.json";
 import { stdoutStyle } from "../terminal/color.ts";
 import { helpText } from "./help.ts";
 
-const [OPENING, ...LINES] = Bun.stripANSI(helpText("1.0.0", stdoutStyle())).split("\n");
+const [OPENING, ...LINES] = Bun.stripANSI(helpText(stdoutStyle())).split("\n");
 
 test("the help, the README and package.json open with the same sentence", () => {
   expect(OPENING).toBe(description);

@@ -9,33 +9,32 @@ export const TOPICS = ["commands", "environment", "exit-codes", "guide"] as cons
 
 const USAGE_WIDTH = Math.max(...COMMANDS.map(({ usage }) => usage.length)) + 2;
 
-/** The commands that have their own line in `cell --help`, in the order in which a newcomer needs them. */
-const FIRST_COMMANDS = [
-  ...["new", "import", "dev", "setup", "deploy"],
-  ...["status", "logs", "history", "rollback", "secret", "data"],
-];
+/** The order in which a newcomer needs the essential commands. */
+const ORDER = ["new", "import", "dev", "setup", "deploy", "status", "logs", "history", "rollback", "secret", "data"];
 
 const GROUP_WIDTH = Math.max(...GROUPS.map((group) => group.length)) + 2;
 
 /** `cell --help`: one screen of 80 by 24. Its first sentence also opens the README and `package.json`. */
-export function helpText(version: string, style: Style): string {
+export function helpText(style: Style): string {
+  const essentials = COMMANDS.filter((entry) => entry.isEssential)
+    .sort((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name));
   return [
     style.bold("Cell runs your services on your own machines, from one board to a cluster."),
-    ...FIRST_COMMANDS.flatMap((name) => COMMANDS.filter((entry) => entry.name === name)).map(commandLine),
+    ...essentials.map(commandLine),
     commandLine({ usage: "COMMAND --remote HOST", summary: "do it on that server, over ssh" }),
     `${style.bold("Example:")} cell setup root@vps --public && cell deploy . --remote root@vps`,
-    style.bold(`Other commands of cell ${version}`),
-    ...GROUPS.flatMap(otherCommandLines),
+    ...GROUPS.map((group) => otherCommandsText(group, style)),
     "More: `cell help commands`, `cell COMMAND --help`. The manual: `cell help guide`",
   ].join("\n");
 }
 
 /** The names of a group's commands that have no line of their own. */
-function otherCommandLines(group: CommandEntry["group"]): string[] {
-  const names = COMMANDS.filter((entry) => entry.group === group && !entry.isAlternative)
-    .map(({ name }) => name).filter((name) => !FIRST_COMMANDS.includes(name));
-  return Bun.wrapAnsi(names.join(", "), HELP_WIDTH - GROUP_WIDTH - 2).split("\n")
-    .map((line, index) => `  ${(index === 0 ? group : "").padEnd(GROUP_WIDTH)}${line}`);
+function otherCommandsText(group: CommandEntry["group"], style: Style): string {
+  const others = COMMANDS.filter((entry) => entry.group === group && !entry.isEssential && !entry.isAlternative);
+  const heading = `${style.bold(group.padEnd(GROUP_WIDTH))}${style.dim("also:")} `;
+  const column = Bun.stringWidth(heading);
+  const list = Bun.wrapAnsi(others.map(({ name }) => name).join(", "), HELP_WIDTH - column);
+  return heading + list.replaceAll("\n", `\n${" ".repeat(column)}`);
 }
 
 /** `cell help commands`: every command with what it does. */

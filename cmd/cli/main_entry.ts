@@ -30,7 +30,7 @@ export async function runProgram(program: Program): Promise<void> {
         import("../terminal/color.ts"),
         import("../terminal/stdout.ts"),
       ]);
-      await printLines([helpText(program.version, stdoutStyle())]);
+      await printLines([helpText(stdoutStyle())]);
     } else {
       const { dispatch } = await import("./dispatch.ts");
       await dispatch(program, first, rest);

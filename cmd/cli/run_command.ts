@@ -12,7 +12,7 @@ import { withStageOption } from "../options/stage_option.ts";
 export async function runCommand(program: Program, name: string | undefined, args: string[]): Promise<boolean> {
   if (name === undefined) {
     const { helpText } = await import("./help.ts");
-    say(helpText(program.version, stderrStyle()));
+    say(helpText(stderrStyle()));
     await noteHome();
     process.exitCode = EXIT.usage;
     return false;
@@ -30,7 +30,7 @@ export async function runCommand(program: Program, name: string | undefined, arg
 async function help(program: Program, commands: readonly CommandEntry[], args: string[]): Promise<boolean> {
   const [topic, ...actions] = args;
   const { commandsText, ENVIRONMENT_TEXT, EXIT_CODES_TEXT, helpText, TOPICS } = await import("./help.ts");
-  if (topic === undefined) await printLines([helpText(program.version, stdoutStyle())]);
+  if (topic === undefined) await printLines([helpText(stdoutStyle())]);
   else if (topic === "commands") await printLines([commandsText(commands, stdoutStyle())]);
   else if (topic === "environment") await printLines([ENVIRONMENT_TEXT]);
   else if (topic === "exit-codes") await printLines([EXIT_CODES_TEXT]);
