@@ -2,7 +2,7 @@ import { isatty } from "node:tty";
 import { KIB, MS, SECOND } from "../../lib/base/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { STDERR } from "../terminal/tty.ts";
-import { SUDO_PROMPT } from "./sudo_password.ts";
+import { SUDO_END, SUDO_PROMPT } from "./sudo_password.ts";
 
 /** The number of trailing characters of each stream that are kept. */
 const CHARACTERS_MAX = 4 * KIB;
@@ -19,19 +19,22 @@ export class LoginOutput {
   readonly #text = { stdout: "", stderr: "" };
   #timer: Timer | undefined;
   #hasEnded = false;
+  #hasSudoEnded = false;
 
   constructor(private readonly host: string) {}
 
   /** Keeps `text`, and shows it soon unless the login has ended. */
   add(stream: "stdout" | "stderr", text: string): void {
-    this.#text[stream] = (this.#text[stream] + text).slice(-CHARACTERS_MAX);
+    const all = this.#text[stream] + text;
+    this.#hasSudoEnded ||= all.includes(SUDO_END);
+    this.#text[stream] = all.replace(SUDO_END, "").slice(-CHARACTERS_MAX);
     if (this.#hasEnded || text === "") return;
     this.#timer ??= setTimeout(() => this.#show(), isatty(STDERR) ? TERMINAL_DELAY_MS : LOG_DELAY_MS);
   }
 
   /** Whether sudo has asked for a password since the last call. If so, a terminal shows the text before the prompt. */
   takeSudoPrompt(): boolean {
-    if (this.#hasEnded || !this.#text.stderr.includes(SUDO_PROMPT)) return false;
+    if (this.#hasEnded || this.#hasSudoEnded || !this.#text.stderr.includes(SUDO_PROMPT)) return false;
     this.#text.stderr = this.#text.stderr.replace(new RegExp(`.*${SUDO_PROMPT}.*`), "");
     if (isatty(STDERR)) this.#show();
     return true;

@@ -3,30 +3,36 @@ import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } from "./protocol.ts";
 import { Ssh } from "./ssh.ts";
-import { SUDO } from "./sudo_password.ts";
+import { SUDO, SUDO_END } from "./sudo_password.ts";
 import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY } from "./setup_layout.ts";
 import { lossReason } from "../../lib/net/mod.ts";
 
 /** The usual install folders of `cell`, which may be missing from the PATH of an ssh command. */
 const PLACES = ["$HOME/.local/bin", "$HOME/bin", "/usr/local/bin", "/opt/homebrew/bin"];
 /**
- * Whether the login needs sudo to reach a node that `cell setup` has installed. The server's `cell` would run sudo too,
- * but cannot ask for a password, and `cell upgrade` does not replace that binary.
+ * Whether the login needs sudo's password to reach a node that `cell setup` has installed. The server's `cell` runs sudo
+ * itself, but cannot ask for a password, and `cell upgrade` does not replace that binary.
  */
-const NEEDS_SUDO = [
+const NEEDS_PASSWORD = [
   `[ -e ${AGENT_BINARY} ]`,
   `[ "$(id -u)" -ne 0 ]`,
   `[ "$(id -un)" != ${AGENT_USER} ]`,
   `[ "\${CELL_HOME:-${AGENT_HOME}}" = ${AGENT_HOME} ]`,
   `[ ! -S "$HOME/.cell/run/nucleus.sock" ]`,
   "command -v sudo >/dev/null",
+  // The first trial is quick. The second one is for a rule in sudoers that allows only this subcommand.
+  ...["--version", SERVER_COMMAND].map((word) => `! sudo -n ${COMMAND_BINARY} ${word} </dev/null >/dev/null 2>&1`),
 ].join(" && ");
 /**
  * The fixed command that ssh runs on the server, which starts `cell ssh-server`. It contains no user input, and means
  * the same in sh, fish and csh.
  */
 const COMMAND = `exec /bin/sh -c 'PATH="$PATH:${PLACES.join(":")}"; ` +
-  `${NEEDS_SUDO} && exec ${SUDO} ${COMMAND_BINARY} ${SERVER_COMMAND}; exec cell ${SERVER_COMMAND}'`;
+  `${NEEDS_PASSWORD} && exec ${SUDO} /bin/sh -c "${serverScript(COMMAND_BINARY)}"; ${serverScript("cell")}'`;
+
+function serverScript(binary: string): string {
+  return `echo ${SUDO_END} >&2; exec ${binary} ${SERVER_COMMAND}`;
+}
 
 /**
  * Starts `cell ssh-server` on `host` and returns its client, or throws a one-line error. If the connection is lost

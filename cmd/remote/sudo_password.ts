@@ -10,6 +10,11 @@ import { STDERR } from "../terminal/tty.ts";
 export const SUDO_PROMPT = "cell-sudo-password:";
 /** The prefix that runs a command as root. */
 export const SUDO = `sudo -S -p ${SUDO_PROMPT}`;
+/**
+ * The text on stderr after which no prompt is answered. It precedes any program of the agent's user, who could otherwise
+ * print a prompt, read the password and become root.
+ */
+export const SUDO_END = "cell-sudo-end";
 
 const STDIN = 0;
 /** Reads a line without echo from the terminal at descriptor `$1`. `readUnseen` would take stdin from the command. */
