@@ -39,6 +39,7 @@ test("a framework's page about an outage is replaced, and the program's own 503 
     "access-control-allow-origin": "*",
     "content-type": "text/plain;charset=utf-8",
     "content-length": "24",
+    "proxy-connection": "notes, which it needs, is not available",
   }).flat();
   const plain = { status: 503, text: "503 Service Unavailable\n", parts: [{ head: { headers } }] };
   expect(await web.get("/")).toMatchObject(plain);
