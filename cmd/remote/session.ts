@@ -1,4 +1,4 @@
-import { CellError, lacksCommand, toCellError, withReason } from "../../lib/base/mod.ts";
+import { CellError, hasReason, lacksCommand, toCellError, withReason } from "../../lib/base/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } from "./protocol.ts";
@@ -71,6 +71,8 @@ function startFailure(ssh: Ssh, failure: CellError): CellError {
     const advice = `Put it into /usr/local/bin or ~/.local/bin, or run: cell setup ${ssh.host}`;
     return unusable(ssh, `cell is not installed there. ${advice}`);
   }
+  // Scripts know this failure of --remote by the exit code 1.
+  if (hasReason(failure, "no-terminal")) return new CellError("FAILED_PRECONDITION", failure.message);
   if (!lacksCommand(failure, SERVER_COMMAND)) return failure;
   return withReason(unusable(ssh, `its cell is too old for --remote. Upgrade cell on ${ssh.host}`), {
     kind: "no-remote",

@@ -3,7 +3,7 @@
  * greeting: sudo would try it as a further password, and sudo-rs before 0.2.7 reads beyond the password's line.
  */
 import { isatty } from "node:tty";
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, withReason } from "../../lib/base/mod.ts";
 import { STDERR } from "../terminal/tty.ts";
 
 /** The text on stderr by which sudo asks for a password. */
@@ -36,7 +36,8 @@ async function ask(host: string): Promise<string> {
   const terminal = [STDIN, STDERR].find(isatty);
   if (terminal === undefined) {
     const advice = "Use a terminal, or log in as root, or add `USER ALL=(root) NOPASSWD: ALL` there with visudo";
-    throw new CellError("PERMISSION_DENIED", `on ${host}: sudo needs a password. ${advice}`);
+    const error = new CellError("PERMISSION_DENIED", `on ${host}: sudo needs a password. ${advice}`);
+    throw withReason(error, { kind: "no-terminal" });
   }
   const shell = Bun.spawn(["/bin/sh", "-ec", ASK, `Password for sudo on ${host}: `, String(terminal)], {
     env: process.env,

@@ -25,6 +25,8 @@ export const REASON_KINDS = [
   "machine",
   /** The `cell` of another machine lacks the command that serves `--remote`. */
   "no-remote",
+  /** sudo needs a password, and there is no terminal to ask at. */
+  "no-terminal",
   /** A name is unknown, and close to a known one. */
   "misspelt",
   /** The environment names a transport that does not exist. */

@@ -64,7 +64,7 @@ describe.skipIf(lacksSystemdMachine())("a new machine", () => {
     await asAnn("deploy meter --min 1 --remote ann@vps");
     expect(await asAnn(`call meter echo - --remote ann@vps < ${vps.laptop.write("in", '"ab"\n')}`)).toContain("abab");
     const { exit, stderr } = await vps.cell("status", "--remote", "ann@vps");
-    expect([exit, stderr]).toEqual([5, expect.stringContaining("NOPASSWD")]);
+    expect([exit, stderr]).toEqual([1, expect.stringContaining("NOPASSWD")]);
   });
 
   test("doctor names a closed device, and after its advice and a reboot the service reads it", async () => {
