@@ -22,7 +22,7 @@ export function thirdPartyLicenses(): string {
   return [
     `# Bun ${dependencies.bun}`,
     read("node_modules/bun-types/docs/project/license.mdx").replace(/^---[^]*?---\s*/, ""),
-    ...["LGPL-2.0", "LGPL-2.1"].flatMap((name) => [`## ${name}`, read(`scripts/licenses/${name}.txt`)]),
+    ...["MIT", "LGPL-2.0", "LGPL-2.1"].flatMap((name) => [`## ${name}`, read(`scripts/licenses/${name}.txt`)]),
     ...[...folders].sort().flatMap(sectionOf),
   ].join("\n\n") + "\n";
 }
