@@ -31,7 +31,7 @@ import { carriesOver } from "./carry_over.ts";
 import { deployedPackage } from "./deployed_package.ts";
 import { ignoredConfigWarning } from "./ignored_config_warning.ts";
 import { InheritedGuards } from "./inherited_guards.ts";
-import { buildForPlatforms, type PlatformBuild } from "./platform_builds.ts";
+import { assertInterpreters, buildForPlatforms, type PlatformBuild } from "./platform_builds.ts";
 import { sizeOf } from "./request.ts";
 import { buildKey, withSharedVariables } from "./shared_builds.ts";
 import { unreadEnvFiles } from "./unread_env_file.ts";
@@ -53,14 +53,20 @@ interface Packing {
 export async function prepareSources(
   context: DeployContext,
   releases: readonly Release[],
-  { on, dryRun, variables }: DeployOptions,
+  packing: Packing,
 ): Promise<(Build | undefined)[]> {
+  const { on, dryRun, variables } = packing.options;
   const output = { tell: (line: string): void => report(context, "build-command", undefined, line) };
   const builds = releases.map(({ source, stage }) => {
     if (typeof source !== "string") return undefined;
     report(context, "untrusted-file", undefined, new Set(passedOver(source)));
     return readBuild(source, output, stage);
   }).map((build, _, all) => build && withSharedVariables(build, all));
+  // A build may take minutes, so the nodes are asked first.
+  for (const [index, build] of builds.entries()) {
+    const planned = build?.once.length && platformBuildOf(context, releases[index]!, build, builds, packing);
+    if (planned) await assertInterpreters(context, planned);
+  }
   const due = new Set(builds.map((build) => build && buildKey(build)));
   for (const [index, { source, name, stage, app, isInApp = false }] of releases.entries()) {
     if (typeof source !== "string") continue;

@@ -40,6 +40,20 @@ test.each(['build = [["true"]]', 'build = [["true", "{arch}"]]'])(
   },
 );
 
+test.each([["node", "nodejs"], ["python", "python3"]])("a lack of %s is told before the build", async (name, known) => {
+  await using cluster = boardCluster();
+  const subject = cluster.service("web", `build = [["false"], ["true", "{${name}}"]]`, { kind: "node" });
+  await expect(cluster.deploy(subject)).rejects.toThrow(`sudo apt install ${known}`);
+});
+
+test.each([
+  ['"false"', /repeat this command/],
+  ['"no-such-tool"', /Install it on this machine/],
+])("the failed build %s names the next step", async (words, advice) => {
+  await using cluster = boardCluster();
+  await expect(cluster.deploy(cluster.service("web", `build = [${words}]`, { kind: "node" }))).rejects.toThrow(advice);
+});
+
 test("with the settings of Cell 0.2.0, a foreign addon gets a warning, and restricts no node", async () => {
   await using cluster = boardCluster();
   const subject = cluster.service("web", 'build = ["true"]', { kind: "node" });

@@ -74,6 +74,19 @@ export async function buildForPlatforms(context: Context, services: readonly Pla
   });
 }
 
+/** Throws FAILED_PRECONDITION if the build needs the version of an interpreter that the nodes lack. */
+export async function assertInterpreters({ agent }: Context, { build, choice }: PlatformBuild): Promise<void> {
+  if (build.image !== undefined || Object.keys(build.interpreters).length === 0) return;
+  const answered = (await nodeMachines(agent, choice, build.interpreters)).filter(({ source }) => source === "node");
+  for (const target of joinTargets(preferringPython(answered), false)) targetCommands(build.perTarget, target, target);
+}
+
+/** A node without Python gets no replica. If all lack it, `targetCommands` says so. */
+function preferringPython(targets: BuildTarget[]): BuildTarget[] {
+  const withPython = targets.filter(({ python }) => python !== undefined);
+  return withPython.length > 0 ? withPython : targets;
+}
+
 async function givenImageOf({ agent }: Context, { build, choice }: PlatformBuild): Promise<FoundImage | undefined> {
   const { image: reference, makesImage, folder } = build;
   if (reference === undefined || makesImage) return undefined;
@@ -97,9 +110,7 @@ async function targetsOf(
       : `the cell on ${older.join(", ")} is too old for a build for each platform. Upgrade it first: cell upgrade`;
     throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}`);
   }
-  // A node without Python gets no replica. If all lack it, `targetCommands` says so.
-  const withPython = answered.filter(({ python }) => python !== undefined);
-  const targets: BuildTarget[] = withPython.length > 0 ? withPython : answered;
+  const targets = preferringPython(answered);
   for (const { nodes, platform, source } of able) {
     const isCovered = targets.some((one) => one.platform.split("-")[1] === platform.split("-")[1]);
     if (source !== "absent-node" || isCovered) continue;

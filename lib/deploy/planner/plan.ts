@@ -116,8 +116,8 @@ async function partsOf(
 }
 
 async function build(context: DeployContext, draft: Draft, releases: readonly Release[]): Promise<Draft> {
-  const { scope, options } = draft;
-  const builds = await prepareSources(context, releases, options);
+  const { scope } = draft;
+  const builds = await prepareSources(context, releases, draft);
   const schemas = scope === undefined ? draft.schemas : await readAppTypes(context, scope);
   const packages = await buildReleases(context, releases, builds, draft);
   return { ...draft, schemas, packages };

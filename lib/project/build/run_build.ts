@@ -169,7 +169,7 @@ function start(
   const nodeOptions = [process.env, ofTarget].flatMap((env) => env["NODE_OPTIONS"] ?? []).join(" ");
   const env = { ...variables, ...process.env, ...ofTarget, ...nodeOptions && { NODE_OPTIONS: nodeOptions } };
   if (orElse(() => Bun.which(command[0]!, { cwd: folder, PATH: searchPath }), null) === null) {
-    throw failed(`the program ${command[0]} was not found, or may not be executed`);
+    throw failed(`the program ${command[0]} was not found, or may not be executed. Install it on this machine`);
   }
   const output = onOutput === undefined ? STDERR : "pipe";
   let child: Bun.Subprocess;
@@ -186,7 +186,9 @@ function start(
     if (stream instanceof ReadableStream) void readLines(stream, onOutput!);
   }
   const ended = child.exited.then((code) => {
-    if (code !== 0) throw failed(`${text} ended with ${child.signalCode ?? `exit code ${code}`}`);
+    if (code === 0) return;
+    const advice = "Correct the cause that it has printed, and repeat this command";
+    throw failed(`${text} ended with ${child.signalCode ?? `exit code ${code}`}. ${advice}`);
   });
   return { child, ended };
 }

@@ -47,7 +47,8 @@ export function targetCommands(commands: readonly Command[], target: BuildTarget
     throw new CellError(
       "FAILED_PRECONDITION",
       `[cell] build: found no version of ${name} for the service on ${target.nodes.join(", ")}. ` +
-        `Install it there, or write the version in place of {${name}}`,
+        `Install one there that the project supports, or write the version in place of {${name}}. ` +
+        `Without an image, on Debian or Ubuntu: sudo apt install ${name === "node" ? "nodejs" : "python3"}`,
     );
   };
   const isForeign = target.platform !== own.platform;
