@@ -48,6 +48,8 @@ test("without an agent, commands say so and what to do", async () => {
   const status = await machine.cell(["status"]);
   expect(status).toMatchObject({ exit: 3, stdout: "" });
   expect(status.stderr).toContain("cell up");
+  expect(status.stderr).toContain("add --remote");
+  expect((await machine.cell(["logs", "web"])).stderr).toMatch(/cell status.*add --remote/);
   const health = await machine.cell(["health"]);
   expect(health.exit).toBe(1);
   expect(health.stdout).toContain("the nucleus is not running");

@@ -185,7 +185,8 @@ async function nothingLogged(service: string): Promise<void> {
   }
   await assertNotAway(service);
   const near = didYouMean(service, new Set([...loggedServices(), ...running.map((owner) => owner.service)]));
-  throw new CellError("NOT_FOUND", `there is no log of a service named ${service}.${near}`);
+  const advice = near || " cell status lists the services. For another machine, add --remote USER@HOST";
+  throw new CellError("NOT_FOUND", `there is no log of a service named ${service}.${advice}`);
 }
 
 /** Prints another node's log lines, fetched from its agent. */

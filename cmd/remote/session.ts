@@ -68,7 +68,8 @@ async function send(chunks: AsyncIterable<Uint8Array>, sink: Bun.FileSink): Prom
 
 function startFailure(ssh: Ssh, failure: CellError): CellError {
   if (ssh.process.exitCode === EXIT.noProgram) {
-    const advice = `Put it into /usr/local/bin or ~/.local/bin, or run: cell setup ${ssh.host}`;
+    const advice =
+      `Put it into /usr/local/bin or ~/.local/bin, or run: cell setup ${ssh.host} (with --public to serve domains)`;
     return unusable(ssh, `cell is not installed there. ${advice}`);
   }
   // Scripts know this failure of --remote by the exit code 1.

@@ -21,6 +21,7 @@ test.skipIf(lacksTools("ssh")).each([
 test.each([
   ["echo Log in as ubuntu; echo Warning: Permanently added vps >&2; exit 142", "machine: Log in as ubuntu"],
   ["echo Expired; echo Banner >&2; echo Closed >&2; exit 1", "Closed (the login also said: Expired Banner)"],
+  ["echo 'Permission denied (publickey).' >&2; exit 255", "(publickey). Get this login to work first: ssh "],
   ["echo Only git here", "its login ran another command than cell: Only git here"],
   ["printf '\\0cell ssh-server\\0'", "this ssh key gets no shell"],
 ])("the error of the login `%s` has its words", async (login, words) => {

@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { answerWithin, CellError, MIB, SECOND } from "../../lib/base/mod.ts";
+import { amended, answerWithin, CellError, MIB, SECOND } from "../../lib/base/mod.ts";
 import { exitOnUnhandledSignals } from "../process/signal_relay.ts";
 import { LoginOutput } from "./login_output.ts";
 import { GREETING } from "./protocol.ts";
@@ -124,11 +124,7 @@ export class Ssh {
     let printed = Buffer.alloc(0);
     while (printed.length <= NOISE_BYTES_MAX) {
       const { done, value } = await chunks.next();
-      if (done) {
-        throw await this.failure(
-          await this.process.exited === 0 ? "its login ran another command than cell" : undefined,
-        );
-      }
+      if (done) throw await this.#loginFailure();
       const start = printed.length;
       printed = Buffer.concat([printed, value]);
       const index = printed.indexOf(greeting);
@@ -143,6 +139,16 @@ export class Ssh {
     }
     const reason = "its login prints over 1 MiB, and does not start cell";
     throw new CellError("FAILED_PRECONDITION", `reaching ${this.host}: ${reason}`);
+  }
+
+  async #loginFailure(): Promise<CellError> {
+    const exitCode = await this.process.exited;
+    const error = await this.failure(exitCode === 0 ? "its login ran another command than cell" : undefined);
+    if (exitCode !== SSH_FAILED) return error;
+    const login = destinationOf(this.host).filter((word) => word !== "--").join(" ");
+    return amended(error, {
+      message: `${error.message.replace(/\.$/, "")}. Get this login to work first: ssh ${login}`,
+    });
   }
 
   async #readStderr(): Promise<void> {

@@ -1,17 +1,16 @@
-import { CellError, counted, nameList, OutcomeError, toCellError } from "../../../lib/base/mod.ts";
+import { counted, nameList, OutcomeError } from "../../../lib/base/mod.ts";
 import { enterApp } from "../../../lib/deploy/app/mod.ts";
 import { mergedChanges } from "../../../lib/deploy/consequences/mod.ts";
 import { type AppOverview, execute, type Plan, plan, releasesIn, UndoneDeploy } from "../../../lib/deploy/mod.ts";
 import { publicPortsOf } from "../../../lib/project/package/mod.ts";
 import type { DeployContext, DeployOptions } from "../../../lib/deploy/model/mod.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
-import { connectFleet, isAbsent } from "../../../lib/service/agent_client/mod.ts";
+import { connectFleet } from "../../../lib/service/agent_client/mod.ts";
 import type { Program } from "../../command/command.ts";
 import { EXIT } from "../../command/exit_code.ts";
 import { sayPortAddresses } from "../../deploy_output/port_addresses.ts";
 import { saySiteAddresses } from "../../deploy_output/site_addresses.ts";
 import { sayNextRuns } from "../../events/schedules.ts";
-import { remoteSession } from "../../remote/current_session.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
 import { deployContext } from "../deploy_context.ts";
@@ -21,11 +20,7 @@ import { rollbackCommand } from "./rollback_command.ts";
 /** `cell deploy` of an application's folder. */
 export async function deployApp(program: Program, path: string, flags: DeployFlags): Promise<void> {
   const scope = enterApp(path);
-  await using agent = await connectFleet().catch((error: unknown) => {
-    if (!isAbsent(error) || remoteSession() !== undefined) throw error;
-    const message = `${toCellError(error).message}. To deploy to a server instead, add --remote USER@HOST`;
-    throw new CellError("UNAVAILABLE", message, { retryable: false, cause: error });
-  });
+  await using agent = await connectFleet();
   // `--json` prints one object for the application, and none for its services.
   const context = deployContext(program, agent);
   await using planned = await plan(context, { scope }, flags);
@@ -43,7 +38,9 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
     if (!(error instanceof UndoneDeploy)) throw error;
     for (const message of error.stuck.values()) say(message);
     await printResult(error.failures);
-    const advice = error.stuck.size === 0 ? "" : `. Deploy again, or try: ${rollback}`;
+    const advice = error.stuck.size === 0
+      ? ". Correct the cause above, and run cell deploy again"
+      : `. Deploy again, or try: ${rollback}`;
     throw new OutcomeError(error.message + advice, EXIT.failed);
   }
   // Release the application's lock now. The output below may wait for a site's first TLS certificate, which need not

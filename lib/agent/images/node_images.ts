@@ -168,6 +168,6 @@ export class NodeImages {
 function withLoginAdvice(error: CellError, { service, reference }: ImageRequest): CellError {
   if (error.code !== "UNAUTHENTICATED") return error;
   const advice = `For a private image, give ${service} the secret ${REGISTRY_LOGIN_SECRET} with the value ` +
-    `USER:PASSWORD@${registryOf(reference)}. See cell help guide images`;
+    `USER:PASSWORD@${registryOf(reference)}. Run: cell secret set ${service} ${REGISTRY_LOGIN_SECRET} --new`;
   return amended(error, { message: `${error.message}\n${advice}` });
 }

@@ -75,7 +75,8 @@ export function earlierRelease(service: StoredService, to: number | undefined): 
   const known = `${history.length === 1 ? "only release" : "the releases"} ${
     history.map((one) => one.number).join(", ")
   }`;
-  throw new CellError("NOT_FOUND", `rolling ${service.name} back: there is ${missing}. The node remembers ${known}.`, {
+  const advice = `The node remembers ${known}. See cell history ${service.name}`;
+  throw new CellError("NOT_FOUND", `rolling ${service.name} back: there is ${missing}. ${advice}`, {
     data: { started: false },
   });
 }

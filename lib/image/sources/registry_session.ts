@@ -50,7 +50,12 @@ export class RegistrySession {
   async refusal(response: Response): Promise<CellError> {
     const { status, headers } = response;
     const answer = `${new URL(response.url).host} answers ${status}${await explanationIn(response)}`;
-    if (status === 404) return new CellError("NOT_FOUND", `${answer}. Check the image's name and tag.`);
+    if (status === 404) {
+      return new CellError(
+        "NOT_FOUND",
+        `${answer}. Check the image's name and tag in cell.toml, and run cell deploy again.`,
+      );
+    }
     if (status === 416) return new CellError("DATA_LOSS", "the blob is corrupt: it is shorter than its manifest says");
     if (status === 401 || status === 403) {
       // Registries do not reveal whether a private repository exists.

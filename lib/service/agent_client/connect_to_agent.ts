@@ -144,7 +144,8 @@ function isNotRunning(error: unknown): boolean {
 /** Adds advice to an error that means that the agent is not running. Returns other errors unchanged. */
 function toldAbsent(error: unknown): unknown {
   if (!isNotRunning(error)) return error;
-  return new CellError("UNAVAILABLE", `the nucleus is not running in ${home()}: start it with cell up`, {
+  const advice = "start it with cell up. For another machine, add --remote USER@HOST";
+  return new CellError("UNAVAILABLE", `the nucleus is not running in ${home()}: ${advice}`, {
     data: { started: false },
     retryable: false,
     cause: error,

@@ -347,9 +347,13 @@ export class ServiceChanges {
     const missing = to === undefined
       ? "no release before the one that runs, with other code or variables"
       : `no release ${to}`;
-    throw new CellError("NOT_FOUND", `rolling ${service} back: there is ${missing}. ${known}`, {
-      data: { started: false },
-    });
+    throw new CellError(
+      "NOT_FOUND",
+      `rolling ${service} back: there is ${missing}. ${known} See cell history ${service}`,
+      {
+        data: { started: false },
+      },
+    );
   }
 
   /** Returns a code record that restores an earlier release under a new number, on all nodes at once. */
