@@ -38,10 +38,10 @@ export class FailureLog {
   }
 
   /** Logs a failure as one line without control characters, and without the query, which may hold a secret. */
-  add(request: Request, service: string, reason: string, status?: number): void {
+  add(request: Request, service: string, reason: string, status?: number, level: "info" | "warn" = "warn"): void {
     const path = request.url.replace(/^\w+:\/\/[^/]*|[?#].*/gs, "").slice(0, PATH_LENGTH_MAX);
     const why = reason.slice(0, REASON_LENGTH_MAX).replace(/\n\s*/g, " ");
-    const text = `warn: ${request.method} ${path} for ${service}: ${why}`.replace(CONTROL, escapeControl);
+    const text = `${level}: ${request.method} ${path} for ${service}: ${why}`.replace(CONTROL, escapeControl);
     const line = `${text} (${status === undefined ? "" : `status ${status}, `}request ${requestIdOf(request)})`;
     const own = `${service} ${status} ${maskInstanceNumbers(why)}`;
     const key = this.#repeats.has(own) || this.#repeats.size < REASONS_MAX ? own : OTHER_REASONS;

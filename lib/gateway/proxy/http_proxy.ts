@@ -116,7 +116,9 @@ export class HttpProxy {
     if (status < 400) return response;
     const reason = reasonFor(response);
     if (status >= 500 && reason !== undefined) {
-      this.#failures.add(request, service, reason, status);
+      // The error of a typed call is an ordinary answer, which its client can handle.
+      const isTyped = response.headers.get("content-type")?.startsWith("application/json");
+      this.#failures.add(request, service, reason, status, isTyped ? "info" : "warn");
       this.options.recorder.recordFailure(request, service, status);
     }
     return withIdOnPage(response, request, id);
