@@ -28,7 +28,7 @@ test.skipIf(whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(
     const offline = await bob.cell(["registry", "verify", "shop"], {
       env: { NPM_CONFIG_REGISTRY: "http://127.0.0.1:1" },
     });
-    expect(offline.stderr).toContain("getting Bun 1.4.5, which built this release, from npm");
+    expect(offline.stderr).toMatch(/getting Bun 1\.4\.5 for \S+ from npm/);
 
     bob.write("bunfig.toml", 'preload = ["./preload.ts"]');
     bob.write("preload.ts", 'await Bun.write(import.meta.dir + "/ran", "");');
