@@ -36,7 +36,8 @@ export async function checkOutRelease({ commit }: Release): Promise<string> {
   // The harness would run the release's own sources if one of them were as new as the binary.
   utimesSync(manifest, 0, 0);
   rmSync(binary, { force: true });
-  copyFileSync("dist/cell", binary);
+  copyFileSync(process.env["CELL_BINARY"] ?? "dist/cell", binary);
+  delete process.env["CELL_BINARY"];
   utimesSync(binary, new Date(), new Date());
   return folder;
 }
