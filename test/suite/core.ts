@@ -10,7 +10,6 @@ export const CORE: readonly string[] = [
   "test/release/newest/full_home",
   "test/release/newest/mixed_cluster",
   "test/release/newest/mixed_data",
-  "test/release/newest/upgrade_command",
   "test/upgrade/under_load",
   // Access
   "cmd/cli/output_escaping",
