@@ -4,7 +4,7 @@ import { amended, answerWithin, CellError, MIB, SECOND } from "../../lib/base/mo
 import { exitOnUnhandledSignals } from "../process/signal_relay.ts";
 import { LoginOutput } from "./login_output.ts";
 import { GREETING } from "./protocol.ts";
-import { sudoPassword } from "./sudo_password.ts";
+import { SUDO_END_IF_FORCED, sudoPassword } from "./sudo_password.ts";
 
 /** The maximum amount of output from login scripts before the greeting. */
 const NOISE_BYTES_MAX = 1 * MIB;
@@ -25,7 +25,9 @@ export const THIS_MACHINE = "this machine";
  * The command that keeps a shared connection open until its stdin ends. It greets like `cell ssh-server`, which a key
  * may force in its place.
  */
-const MASTER_COMMAND = `exec /bin/sh -c 'printf "${GREETING.replaceAll("\0", "\\0")}"; exec cat'`;
+const MASTER_COMMAND = `exec /bin/sh -c '${SUDO_END_IF_FORCED}; printf "${
+  GREETING.replaceAll("\0", "\\0")
+}"; exec cat'`;
 /** Matches a folder that is short enough for a socket, and has no character that ssh expands. */
 const SOCKET_FOLDER = /^[\w./-]{1,60}$/;
 

@@ -15,6 +15,8 @@ export const SUDO = `sudo -S -p ${SUDO_PROMPT}`;
  * print a prompt, read the password and become root.
  */
 export const SUDO_END = "cell-sudo-end";
+/** Does nothing in a shell. If a key forces `cell ssh-server` instead, that finds the text and prints `SUDO_END`. */
+export const SUDO_END_IF_FORCED = `: ${SUDO_END}`;
 
 const STDIN = 0;
 /** Reads a line without echo from the terminal at descriptor `$1`. `readUnseen` would take stdin from the command. */

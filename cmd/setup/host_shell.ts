@@ -1,12 +1,12 @@
 import { CellError } from "../../lib/base/mod.ts";
 import { shareConnection, Ssh, THIS_MACHINE } from "../remote/ssh.ts";
-import { SUDO } from "../remote/sudo_password.ts";
+import { SUDO, SUDO_END_IF_FORCED } from "../remote/sudo_password.ts";
 
 /**
  * The fixed command that the host's login shell runs. It reads the script from the first line of stdin, and leaves the
  * rest of stdin as the script's input.
  */
-const COMMAND = `exec /bin/sh -c 'IFS= read -r line && eval "$(printf %b "$line")"'`;
+const COMMAND = `exec /bin/sh -c '${SUDO_END_IF_FORCED}; IFS= read -r line && eval "$(printf %b "$line")"'`;
 /** Separates the output of a script from that of the login. */
 const MARKER = "--- cell script ---";
 const PREAMBLE = "set -eu; umask 022; cd /; export PATH=$PATH:/usr/local/bin:/usr/sbin:/sbin";
