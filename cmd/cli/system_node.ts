@@ -3,7 +3,7 @@
  * root's in the PATH, and the agent's, which an upgrade replaces and no other user may execute. A command of the agent's user
  * executes the agent's binary. A command of root connects to the node as with `--remote`, so its paths mean root's files.
  */
-import { statSync, writeSync } from "node:fs";
+import { statSync } from "node:fs";
 import { dirname } from "node:path";
 import { CellError } from "../../lib/base/mod.ts";
 import { home, NUCLEUS, ownerOf, sudoCommand } from "../../lib/host/home/mod.ts";
@@ -15,7 +15,7 @@ import { SERVER_COMMAND } from "../remote/protocol.ts";
 import { takeRemoteOption } from "../remote/remote_option.ts";
 import { THIS_MACHINE } from "../remote/ssh.ts";
 import { SUDO_END } from "../remote/sudo_password.ts";
-import { STDERR } from "../terminal/tty.ts";
+import { say } from "../terminal/stderr.ts";
 import { HostShell } from "../setup/host_shell.ts";
 import { AGENT_BINARY, AGENT_HOME, COMMAND_BINARY, UNIT } from "../remote/setup_layout.ts";
 import { AWAIT_AGENT } from "../setup/plan.ts";
@@ -27,9 +27,7 @@ import { asksForHelp } from "./remote_routing.ts";
  */
 export async function routeToSystemNode(program: Program, words: string[]): Promise<string[] | undefined> {
   // The forced command of an ssh key has replaced the script that would print this.
-  if (words[0] === SERVER_COMMAND && process.env["SSH_ORIGINAL_COMMAND"]?.includes(SUDO_END)) {
-    writeSync(STDERR, `${SUDO_END}\n`);
-  }
+  if (words[0] === SERVER_COMMAND && process.env["SSH_ORIGINAL_COMMAND"]?.includes(SUDO_END)) say(SUDO_END);
   const owner = statSync(dirname(AGENT_BINARY)).uid;
   if (process.env["CELL_HOME"] && home() !== AGENT_HOME) return words;
   const uid = effectiveUserId();
