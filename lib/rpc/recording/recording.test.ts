@@ -64,3 +64,11 @@ test("a rare failure and its steps outlast ordinary spans and a frequent failure
   }
   expect(store.after(undefined).map(({ id }) => id).join(" ")).toBe("step rare U17 U18 U19 O15 O16 O17 O18 O19");
 });
+
+test("a reader misses no span if the request that it has read last ends again as a failure", () => {
+  const store = new SpanStore(10);
+  for (const id of ["read", "new", "read"]) {
+    store.add({ id, parent: null, service: "web", code: "OK", durationMs: 1, isStream: false });
+  }
+  expect(store.after("read").map(({ id }) => id)).toEqual(["new", "read"]);
+});

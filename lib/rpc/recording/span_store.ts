@@ -13,7 +13,8 @@ export class SpanStore<Span extends SpanOutcome & { readonly id: string; readonl
   /** The spans that were added after the span `id`, oldest first. All of them, if that one is forgotten. */
   after(id: unknown): Span[] {
     const spans = this.#entries.map(({ span }) => span);
-    return spans.slice(spans.findLastIndex((span) => span.id === id) + 1);
+    // A request that fails after its end is added twice, and the reader may have seen only the first span.
+    return spans.slice(spans.findIndex((span) => span.id === id) + 1);
   }
 
   /** Adds a span. If it is failed or slow, its ordinary children join its group, so that they stay as long. */
