@@ -1,5 +1,5 @@
-import { expect, test } from "bun:test";
-import { type RecordedSpan, spansAfter, TraceSampler } from "../recording/mod.ts";
+import { expect, spyOn, test } from "bun:test";
+import { type RecordedSpan, spansAfter, TraceSampler, WAIT_MS_MIN } from "../recording/mod.ts";
 import { TestFleet } from "./testing/test_fleet.ts";
 
 const requestId = "0123456789abcdef";
@@ -38,4 +38,16 @@ test("a call that reaches no instance is recorded as a wait", async () => {
   await using away = new TestFleet();
   const spans = await spansOf(() => away.open().call("safe", [0], { timeoutMs: 1 }));
   expect(spans).toMatchObject([{ id: expect.stringMatching(/^wait-/), name: "safe" }, { kind: "handler" }]);
+});
+
+test("a call that an instance has failed is no failed wait, however slow its process is", async () => {
+  await using callee = new TestFleet();
+  callee.start(1, { answer: () => Promise.reject(new Error("sold out")) });
+  const client = await callee.connect();
+  const spans = await spansOf(async () => {
+    let nowMs = performance.now();
+    using _clock = spyOn(performance, "now").mockImplementation(() => nowMs += 2 * WAIT_MS_MIN);
+    await client.call("once", [0]);
+  });
+  expect(spans.filter(({ kind, code }) => kind === "call" && code !== "OK")).toHaveLength(1);
 });

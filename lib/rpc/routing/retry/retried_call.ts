@@ -61,6 +61,8 @@ export class RetriedCall<T> {
   #mayHaveRun = false;
   /** The end of the last attempt; undefined before the first. */
   #attemptEndedAt: number | undefined;
+  /** The error of the last attempt. A call that ends with it has not failed for lack of an instance. */
+  #attemptError: CellError | undefined;
   /**
    * The incompatibility error from the preferred schema version, which is more relevant to the caller than those of
    * other versions.
@@ -113,7 +115,7 @@ export class RetriedCall<T> {
       return await this.#goOn(first, used);
     } catch (thrown) {
       const error = withFailedAttempts(toCellError(thrown), this.#failedAttempts);
-      this.#recordWait(performance.now(), error.code);
+      if (thrown !== this.#attemptError) this.#recordWait(performance.now(), error.code);
       if (certainlyNotStarted(error)) markUnserved(error, this.pool.service);
       // Remove the mark "not started" if an earlier attempt may have run.
       const told = this.#mayHaveRun ? markTransient(maybeStarted(error), isTransient(error)) : error;
@@ -136,6 +138,7 @@ export class RetriedCall<T> {
     let connection = used;
     for (;;) {
       this.#lastError = error;
+      if (connection !== undefined) this.#attemptError = error;
       const decision = await this.#decision(error, connection);
       if (connection === undefined) markUnserved(error, this.pool.service);
       if (decision === "never") throw error;
