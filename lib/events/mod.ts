@@ -19,6 +19,7 @@
  *
  * **An event runs while it is being written.** The reply to the publisher waits for the disk write; the handler does
  * not. A publisher that gets an error must therefore assume, as with any call, that the event may have been handled.
+ * A publisher with copies has stored the event itself, so it goes on after `queuedHandlers` (`lib/data/gate`).
  *
  * **An agent loads this module lazily**: only once it has a handler, a stored event, or a request about either.
  */

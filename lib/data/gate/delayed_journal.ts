@@ -23,7 +23,9 @@ const DELETE_REPLACED = `DELETE FROM delayed WHERE row IN (
   WHERE later.row >= ? AND earlier.row < later.row AND earlier.dueAtMs > later.publishedAtMs)`;
 
 /** The dependencies of `DelayedJournal`. */
-export type DelayedPorts = Omit<JournalPorts, "publishEvents"> & Pick<EventsApi, "delayEvents" | "droppedEvents">;
+export type DelayedPorts =
+  & Omit<JournalPorts, "publishEvents" | "queuedHandlers">
+  & Pick<EventsApi, "delayEvents" | "droppedEvents">;
 
 /**
  * Stores a service's delayed events in its replicated data folder until they are handled, as `EventJournal` does for

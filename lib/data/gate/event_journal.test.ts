@@ -5,7 +5,10 @@ import { join } from "node:path";
 import { MIB } from "../../base/mod.ts";
 import type { OutgoingEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
 import { DelayedJournal } from "./delayed_journal.ts";
-import { EventJournal } from "./event_journal.ts";
+import { EventJournal, type JournalPorts } from "./event_journal.ts";
+
+const ACCEPTED: PublishOutcome = { handlers: ["shop.on"], error: null };
+const FULL: PublishOutcome = { handlers: [], error: { code: "RESOURCE_EXHAUSTED", message: "full", retryable: true } };
 
 const folder = mkdtempSync(join(tmpdir(), "cell-journal-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -17,19 +20,20 @@ class Owner {
   hasCopies = true;
   readonly journal: EventJournal;
 
-  constructor(file: string) {
-    const full = { handlers: [], error: { code: "RESOURCE_EXHAUSTED", message: "full", retryable: true } };
+  constructor(file: string, ports: Partial<JournalPorts> = {}) {
     this.journal = new EventJournal(join(folder, file), {
       durable: () => this.hasCopies ? Promise.resolve() : Promise.reject(new Error("no copies")),
       publishEvents: (events) =>
         Promise.resolve(events.map(({ id }) => {
-          if (this.waiting.length >= this.capacity) return full;
+          if (this.waiting.length >= this.capacity) return FULL;
           this.waiting.push(id);
-          return { handlers: ["shop.on"], error: null };
+          return ACCEPTED;
         })),
+      queuedHandlers: () => Promise.reject(new Error("no such method")),
       waitingEvents: () => Promise.resolve(this.waiting),
       unlessLate: (request) => request(),
       log: () => {},
+      ...ports,
     });
     this.journal.resume();
   }
@@ -65,6 +69,43 @@ test("nothing is written while events wait", async () => {
   expect(readFileSync(join(folder, "b-wal"))).toEqual(before);
 });
 
+/** A worker whose agent queues every event but "refused". The agent's first write ends with `firstWrite`. */
+function withSlowDisk(file: string, firstWrite: Promise<PublishOutcome[]>): { owner: Owner; sent: string[] } {
+  const sent: string[] = [];
+  const owner = new Owner(file, {
+    publishEvents: (events) => sent.push(events[0]!.id) === 1 ? firstWrite : Promise.resolve([ACCEPTED]),
+    queuedHandlers: (ids) => Promise.resolve(ids.map((id) => id === "refused" ? [] : ACCEPTED.handlers)),
+  });
+  return { owner, sent };
+}
+
+test("a publisher does not wait for the agent's disk, and its event survives a power cut meanwhile", async () => {
+  const { owner } = withSlowDisk("cut", new Promise(() => {}));
+  expect(await owner.publish("queued")).toEqual([ACCEPTED]);
+  await owner.journal.sweep();
+  const next = new Owner("cut");
+  await next.publish("new");
+  expect(next.waiting).toEqual(["queued", "new"]);
+});
+
+test.each([
+  ["succeeds", ACCEPTED, ["first", "second"]],
+  ["fails", FULL, ["first", "first", "second"]],
+])("no event passes a queued one whose write %s", async (name, outcome, expected) => {
+  const write = Promise.withResolvers<PublishOutcome[]>();
+  const { owner, sent } = withSlowDisk(name, write.promise);
+  await owner.publish("first");
+  const second = owner.publish("second");
+  setImmediate(() => write.resolve([outcome]));
+  await second;
+  expect(sent).toEqual(expected);
+});
+
+test("a publisher learns of a refusal among queued events", async () => {
+  const { owner } = withSlowDisk("mixed", new Promise((resolve) => setImmediate(() => resolve([ACCEPTED, FULL]))));
+  expect(await owner.publish("queued", "refused")).toEqual([ACCEPTED, FULL]);
+});
+
 test.each(
   [
     ["events", EventJournal],
@@ -88,6 +129,7 @@ test.each(
       return "late";
     },
     publishEvents: send,
+    queuedHandlers: () => thawed.promise.then(() => []),
     delayEvents: send,
     waitingEvents: () => Promise.resolve(received),
     droppedEvents: () => Promise.resolve([]),

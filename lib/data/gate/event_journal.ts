@@ -19,22 +19,32 @@ const BUSY_MS_MAX = 5 * SECOND;
 
 /** The dependencies of `EventJournal`. */
 export interface JournalPorts
-  extends Pick<EventsApi, "publishEvents" | "waitingEvents">, Pick<WriteConfirmer, "unlessLate"> {
+  extends Pick<EventsApi, "publishEvents" | "queuedHandlers" | "waitingEvents">, Pick<WriteConfirmer, "unlessLate"> {
   durable(): Promise<void>;
   log(line: string): void;
+}
+
+/** The agent's first answer to new events. */
+interface Answer {
+  readonly outcomes: PublishOutcome[];
+  /** Whether the accepted events are on the agent's disk. */
+  readonly isStored: boolean;
 }
 
 /**
  * Stores the events that a service publishes in a database in its replicated folder, until they are handled. The agent
  * delivers them like any event. The next worker republishes the remaining events with the same ids, and the agent
  * ignores those that it still has.
+ *
+ * The copies make an event durable, so a publisher waits only until the agent has queued it. Until the agent has stored
+ * it too, the event counts as unsent: no sweep deletes it, no later event passes it, and a failure sends it again.
  */
 export class EventJournal {
   #database: Database | undefined;
   /** The row of each event that was sent to the agent, by event id. */
   readonly #published = new Map<string, number>();
   readonly #lateOutcomes = new LateOutcomes();
-  /** The rows that the agent has not accepted yet: those of earlier workers, and those stored while it was late. */
+  /** The rows that the agent has not stored yet, including those of earlier workers. */
   #unsent: { readonly row: number; readonly bytes: number }[] = [];
   #replaying: Promise<void> | undefined;
   #timer: Timer | undefined;
@@ -55,28 +65,27 @@ export class EventJournal {
    * `publishEvents`. A late agent gets them afterwards, in order. Calls must not overlap.
    */
   async publish(events: OutgoingEvent[]): Promise<PublishOutcome[]> {
-    if (this.#unsent.length > 0) await this.ports.unlessLate(() => this.#replay());
     const insert = this.#open().query("INSERT INTO events (event, id, payload) VALUES (?, ?, ?)");
     const rows = this.#open().transaction(() =>
       events.map(({ event, id, payload }) => Number(insert.run(event, id, payload).lastInsertRowid))
     )();
-    let outcomes: PublishOutcome[] | "late" = [];
+    let answer: Answer | "late";
     let sending: Promise<PublishOutcome[]> | undefined;
     try {
       await this.ports.durable();
-      outcomes = this.#unsent.length > 0
+      if (this.#unsent.length > 0) await this.ports.unlessLate(() => this.#replay());
+      answer = this.#unsent.length > 0
         ? "late"
-        : await this.ports.unlessLate(() => sending = this.ports.publishEvents(events));
-    } finally {
-      if (outcomes !== "late") this.#keepAccepted(events, rows, outcomes);
+        : await this.ports.unlessLate(() => this.#firstAnswer(events, sending = this.ports.publishEvents(events)));
+    } catch (error) {
+      this.#delete(rows);
+      throw error;
     }
-    if (outcomes !== "late") return outcomes;
-    this.#unsent.push(...rows.map((row, index) => ({ row, bytes: events[index]!.payload.length })));
-    // Use the late answer, so that the events are not sent twice. After a failure, the next replay sends them.
-    this.#replaying ??= sending?.then((answer) => this.#onReplayed(events, answer))
-      .catch((error: unknown) => this.#warn(error)).finally(() => this.#replaying = undefined);
-    this.#schedule();
-    return this.#lateOutcomes.of(events);
+    if (answer !== "late" && answer.isStored) this.#keepAccepted(events, rows, answer.outcomes);
+    else this.#keepUnsent(events, rows, sending);
+    if (answer === "late") return this.#lateOutcomes.of(events);
+    this.#lateOutcomes.learn(events, answer.outcomes);
+    return answer.outcomes;
   }
 
   /** Deletes the events that are handled, dead or dropped. It writes nothing if there are none. */
@@ -89,10 +98,31 @@ export class EventJournal {
     for (const [id] of done) this.#published.delete(id);
   }
 
+  /** Resolves when the agent has queued all events, or else with the outcome of `sending`. */
+  #firstAnswer(events: OutgoingEvent[], sending: Promise<PublishOutcome[]>): Promise<Answer> {
+    const stored = sending.then((outcomes): Answer => ({ outcomes, isStored: true }));
+    const queued = this.ports.queuedHandlers(events.map(({ id }) => id)).then(
+      (lists): Answer | Promise<Answer> =>
+        events.every((_, index) => lists[index]?.length)
+          ? { outcomes: lists.map((handlers) => ({ handlers, error: null })), isStored: false }
+          : stored,
+      // An agent of Cell 0.2.0 lacks the method.
+      () => stored,
+    );
+    return Promise.race([stored, queued]);
+  }
+
+  #keepUnsent(events: OutgoingEvent[], rows: number[], sending: Promise<PublishOutcome[]> | undefined): void {
+    this.#unsent.push(...rows.map((row, index) => ({ row, bytes: events[index]!.payload.length })));
+    // Use the pending answer, so that the events are not sent twice. After a failure, the next replay sends them.
+    this.#replaying ??= sending?.then((outcomes) => this.#onReplayed(events, outcomes))
+      .catch((error: unknown) => this.#warn(error)).finally(() => this.#replaying = undefined);
+    this.#schedule();
+  }
+
   #keepAccepted(events: OutgoingEvent[], rows: number[], outcomes: PublishOutcome[]): void {
     const isStored = (index: number): boolean => (outcomes[index]?.handlers.length ?? 0) > 0;
     for (const [index, { id }] of events.entries()) if (isStored(index)) this.#published.set(id, rows[index]!);
-    this.#lateOutcomes.learn(events, outcomes);
     this.#schedule();
     this.#delete(rows.filter((_, index) => !isStored(index)));
   }

@@ -104,6 +104,8 @@ async function install(
     durable: () => gate.durable(),
     unlessLate: (request) => confirmer.unlessLate(request),
     publishEvents: (events) => agent.call("publishEvents", [events]) as Promise<PublishOutcome[]>,
+    // An additional thread may be terminated before it can send an event again, so it waits for the agent's disk.
+    queuedHandlers: async (ids) => watch === undefined ? [] : await agent.call("queuedHandlers", [ids]) as string[][],
     waitingEvents: (ids) => agent.call("waitingEvents", [ids]) as Promise<string[]>,
     delayEvents: (events) => agent.call("delayEvents", [events]) as Promise<PublishOutcome[]>,
     droppedEvents: () => agent.call("droppedEvents", []) as Promise<string[]>,

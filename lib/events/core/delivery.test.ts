@@ -214,6 +214,18 @@ test("a disk that stays full refuses events, and they do not run", () => {
   expect([states, started(world)]).toEqual([["refused", "refused", "acknowledged"], [2]]);
 });
 
+test("an unwritten event counts as queued only after a write that has succeeded", () => {
+  const world = oneNode({});
+  const node = world.node("a");
+  const queued = [false, true, false, false].map((isFull) => {
+    node.disk.isFull = isFull;
+    const handlers = node.agent!.core.queuedHandlers(world.publish("a", "k").id);
+    world.pass(100);
+    return handlers;
+  });
+  expect(queued).toEqual([[], ["found s.handle"], [], ["found s.handle"]]);
+});
+
 test("a sleeping service is woken on one node, and events wait for a node that is down", () => {
   const world = new SimulatedCluster(1, ["a", "b", "c"]);
   world.deploy(["b", "c"], "s", {});

@@ -98,6 +98,11 @@ export class EventCore {
     return this.#tracker.has(id);
   }
 
+  /** See `JobTracker.queuedHandlers`. */
+  queuedHandlers(id: string): string[] {
+    return this.#tracker.queuedHandlers(id);
+  }
+
   /** See `JobTracker.drop`. */
   drop(id: string): string[] {
     return this.#tracker.drop(id);

@@ -122,6 +122,12 @@ export class JobTracker {
     return this.#published.has(id);
   }
 
+  /** Returns the handlers of a published event, even before it is written; none unless disk writes are succeeding. */
+  queuedHandlers(id: string): string[] {
+    const jobs = this.#published.get(id)?.event.jobs ?? [];
+    return this.#isDiskSound ? jobs.map(({ backlog }) => backlog.handler) : [];
+  }
+
   /** Makes the jobs ready whose retry delay has passed. */
   resumeDue(): void {
     const nowMs = this.host.steadyMs();

@@ -96,7 +96,7 @@ export class EventHub {
     return hub;
   }
 
-  get core(): Pick<EventCore, "counts" | "demand" | "has" | "jobs"> {
+  get core(): Pick<EventCore, "counts" | "demand" | "has" | "jobs" | "queuedHandlers"> {
     return this.#core;
   }
 

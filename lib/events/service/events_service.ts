@@ -80,6 +80,12 @@ export class EventsService implements EventsApi {
     }
   }
 
+  async queuedHandlers(ids: string[]): Promise<string[][]> {
+    // An earlier call of `publishEvents` waits for the same promise, and so goes on first.
+    await this.#inform();
+    return ids.map((id) => this.hub.core.queuedHandlers(id).map((handler) => handlerParts(handler).handler));
+  }
+
   async delayEvents(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]> {
     await this.#inform();
     return await this.hub.delayed.publish(inCallerStage(events), currentCall()?.caller.service ?? "");

@@ -129,6 +129,11 @@ export interface EventsApi {
    * INVALID_ARGUMENT, or with a retryable RESOURCE_EXHAUSTED while 100,000 events or 1 GiB wait on this node.
    */
   publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]>; // @remote @process @idempotent
+  /**
+   * Returns the handlers for which each event is queued, even if `publishEvents` is still writing it. The list is empty
+   * for an unknown event, and while the disk is failing.
+   */
+  queuedHandlers(ids: string[]): Promise<string[][]>; // @process @idempotent
   /** Like `publishEvents`, for events that wait until they are due. A node keeps a million of them, or 1 GiB. */
   delayEvents(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]>; // @remote @process @idempotent
   /**
