@@ -1,6 +1,7 @@
 /** Reads untrusted JSON. An absent field and `null` both count as empty, as they do for the Go programs that write images. */
 import { CellError, jsonText, shortened, tolerating } from "../../base/mod.ts";
 import { type Descriptor, isDigest } from "./digest.ts";
+import { DOCUMENT_DEPTH_MAX } from "./limits.ts";
 
 const QUOTED_LENGTH_MAX = 200;
 
@@ -21,7 +22,13 @@ export function quoted(value: unknown): string {
 export function parseDocument(bytes: Uint8Array, name: string): unknown {
   const value: unknown = tolerating(SyntaxError, () => JSON.parse(new TextDecoder().decode(bytes)));
   if (value === undefined) throw invalidImage(`${name} is not JSON`);
+  if (isDeeperThan(DOCUMENT_DEPTH_MAX, value)) throw invalidImage(`${name} has more than ${DOCUMENT_DEPTH_MAX} levels`);
   return value;
+}
+
+function isDeeperThan(levels: number, value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  return levels === 0 || Object.values(value).some((inner) => isDeeperThan(levels - 1, inner));
 }
 
 /** A value as an object. */

@@ -34,7 +34,7 @@ export function summaryOf({ digest, platforms }: Image): ImageSummary {
       isMusl: platforms.some(({ isAlpine }) => isAlpine),
       // The official images set these variables.
       python: /^\d+\.\d+/.exec(configs[0]!.env["PYTHON_VERSION"] ?? "")?.[0] ?? "",
-      node: /\d+\.\d+\.\d+/.exec(configs[0]!.env["NODE_VERSION"] ?? "")?.[0] ?? "",
+      node: /(?<!\d)\d+\.\d+\.\d+/.exec(configs[0]!.env["NODE_VERSION"] ?? "")?.[0] ?? "",
     },
   };
 }

@@ -2,6 +2,8 @@ import { GIB, KIB, MIB } from "../../base/mod.ts";
 
 /** The maximum size of an index, a manifest or a configuration. */
 export const DOCUMENT_BYTES_MAX = 4 * MIB;
+/** The maximum nesting of a document. `JSON.stringify` takes seconds for a very deep value, and then throws. */
+export const DOCUMENT_DEPTH_MAX = 64;
 /** The maximum number of indexes and manifests that are read for one image. */
 export const MANIFESTS_MAX = 16;
 /** The maximum number of layers for one platform. Docker allows about half as many. */

@@ -46,7 +46,7 @@ export function parseImageReference(text: string): ImageReference {
 
 function parseRegistryReference(text: string): RegistryReference {
   // This message leaves the text out, because it may contain a password.
-  if (/@.*\//.test(text)) throw invalidImage("the name of an image cannot contain a login");
+  if (/^[^@]*@.*\//s.test(text)) throw invalidImage("the name of an image cannot contain a login");
   if (text.includes("://")) throw malformed(text, "a name without a scheme, such as ghcr.io/owner/app:1.2");
   const [, name = "", tag, digest] = /^([^@]*?)(?::([^:/@]*))?(?:@(.*))?$/s.exec(text) ?? [];
   const components = name.split("/");

@@ -55,6 +55,7 @@ test.each([
   ["layers; the limit", manifest({}, Array(LAYERS_MAX + 1).fill(LAYER))],
   ["layers exceed", manifest({}, [LAYER, { ...LAYER, size: IMAGE_BYTES_MAX }])],
   ["manifests to choose from", { manifests: Array(17).fill(blob("index", { manifests: [] })) }],
+  ["more than 64 levels", manifest({ Labels: JSON.parse("[".repeat(63) + "]".repeat(63)) })],
   ["Cmd: expected a text", manifest({ Cmd: ["a\0b"] })],
 ])("a document is refused: %s", (message, document) => {
   expect(() => survey(document)).toThrow(message);

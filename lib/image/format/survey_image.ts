@@ -6,7 +6,7 @@ import { IMAGE_BYTES_MAX, LAYERS_MAX, MANIFESTS_MAX } from "./limits.ts";
 import { CONFIG_TYPES, LAYER_TYPE, MANIFEST_TYPES } from "./media_types.ts";
 import { type Platform, PLATFORMS } from "./platform.ts";
 
-const ALPINE_STEP = /\balpine-minirootfs|\bapk (?:--\S+ )*add\b/;
+const ALPINE_STEP = /\balpine-minirootfs|\bapk (?:--\S+ ){0,16}add\b/;
 
 /** A tar archive of changes to the root. */
 export interface Layer extends Descriptor {
