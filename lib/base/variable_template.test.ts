@@ -9,6 +9,7 @@ test.each([
   ["redis://:${P}@${H},redis://${P}@${H}", `redis://:${ENCODED}@db:5432,redis://${ENCODED}@db:5432`],
   ["jdbc:mysql://${H}/app?user=a@b&password=${P}", `jdbc:mysql://db:5432/app?user=a@b&password=${ENCODED}`],
   ["http://${H}/${H}/@me --password=${P}", `http://db:5432/db:5432/@me --password=${VALUES.P}`],
+  ["http://a?next=http://${H}/b&key=${P}", `http://a?next=http://db:5432/b&key=${ENCODED}`],
   ["app:${P}@tcp(${H})/app", `app:${VALUES.P}@tcp(db:5432)/app`],
   ["${H:0:2} ${H:0:99}", "db db:5432"],
   ["$H $${H} $$${H}", "$H ${H} $db:5432"],

@@ -70,10 +70,12 @@ export function filledTemplates(variables: Variables, values: Variables = variab
 
 /** Whether the place between two texts lies in the user, the password or a query value of a URL. */
 function isUrlComponent(before: string, after: string): boolean {
-  const start = before.lastIndexOf("://");
-  const url = before.slice(start + "://".length);
-  if (start === -1 || /[\s"']/.test(url)) return false;
-  if (url.includes("?")) return url.split(/[?&]/).at(-1)!.includes("=");
+  const [, ...urls] = before.split(/[\s"']/).at(-1)!.split("://");
+  const url = urls.at(-1);
+  if (url === undefined) return false;
+  // A query goes on after a value that is a URL itself.
+  const fieldAt = Math.max(url.lastIndexOf("?"), url.lastIndexOf("&"));
+  if (fieldAt !== -1 && urls.some((one) => one.includes("?"))) return url.includes("=", fieldAt);
   return !/[/;]/.test(url) && /^[^/?\s"';]*@/.test(after);
 }
 
