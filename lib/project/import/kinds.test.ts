@@ -186,6 +186,8 @@ test.each<[Files, string]>([
   [{ "package.json": "{" }, "reading package.json"],
   [{ ...DJANGO, "pyproject.toml": "[" }, "reading pyproject.toml"],
   [{ Procfile: "web: a\nworker" }, "Procfile:2: expected NAME: COMMAND"],
+  [{ Procfile: "web: # a" }, "Procfile:1: expected NAME: COMMAND"],
+  [{ Procfile: "web: a\0" }, "Procfile:1: expected NAME: COMMAND"],
   [{ Procfile: "a_b: a\na-b: b" }, "Procfile:2: a second process is named a-b"],
 ])("%j is refused", (files, message) => expect(() => imported(files)).toThrow(message));
 
@@ -194,7 +196,10 @@ test.each([
   ["PORT=3000 serve -b :8000", ["serve", "-b", "{host}:{port}"]],
   ['wait -p 5432 && A="b c" serve -p 80', ["sh", "-c", 'wait -p 5432 && A="b c" exec serve -p {port}']],
   ['cd "$(a)" && b', ["sh", "-c", 'cd "$(a)" && exec b']],
-  ['a "$B && c"', ["sh", "-c", 'a "$B && c"']],
+  ['a "$B && c"', ["sh", "-c", 'exec a "$B && c"']],
+  ["A=-x='a b' c", ["sh", "-c", "A=-x='a b' exec c"]],
+  ["exec a", ["sh", "-c", "exec a"]],
+  ["eval $A", ["sh", "-c", "eval $A"]],
   ["a || b", ["sh", "-c", "a || b"]],
 ])("the command of %s", (line, words) => expect(commandOf(withAssignedAddress(line))).toEqual(words));
 
@@ -203,4 +208,9 @@ test("a password in a Procfile becomes a variable of the command", () => {
   expect(text).toContain("exec serve --db-pw \\\"${COMMAND_SECRET_1?}\\\" 'a b'");
   expect(text).toContain('secrets = ["COMMAND_SECRET_1"]');
   expect(text).not.toContain("hidden");
+});
+
+test("a program is recognized behind exec and quoted variables", () => {
+  expect(imported({ Procfile: "web: A='b c' exec gunicorn -w $(nproc) app", "requirements.txt": "gunicorn" }))
+    .toContain("A='b c' exec python3 -m gunicorn -w $(nproc) app --bind");
 });

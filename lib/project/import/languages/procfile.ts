@@ -1,7 +1,7 @@
 import { CellError } from "../../../base/mod.ts";
 import { type ProjectFolder, validName } from "../project_folder.ts";
 import { type ProjectKind, type Proposal, SERVICES_FOLDER, setting, type Todo } from "../proposal.ts";
-import { commandOf, withAssignedAddress } from "./command_line.ts";
+import { commandOf, withAssignedAddress, withoutComment } from "./command_line.ts";
 import { recipeForLine } from "./languages.ts";
 import { type Recipe, when } from "./recipe.ts";
 import { serviceProposal } from "./service_proposal.ts";
@@ -77,10 +77,11 @@ function parseProcfile(text: string): Map<string, string> {
   for (const [index, line] of text.split("\n").entries()) {
     if (/^\s*(?:#|\/\/|$)/.test(line)) continue;
     const refused = (why: string): CellError => new CellError("INVALID_ARGUMENT", `Procfile:${index + 1}: ${why}`);
-    const [, name, command] = /^([\w-]+)\s*:\s*(.+)$/.exec(line.trim()) ?? [];
-    if (name === undefined) throw refused("expected NAME: COMMAND, such as web: node index.js");
+    const [, name, rest = ""] = /^([\w-]+)\s*:([^\0]+)$/.exec(line.trim()) ?? [];
+    const command = withoutComment(rest);
+    if (name === undefined || command === "") throw refused("expected NAME: COMMAND, such as web: node index.js");
     if (lines.has(validName(name))) throw refused(`a second process is named ${validName(name)}`);
-    lines.set(validName(name), command!.replace(/\s#[^"']*$/, "").trim());
+    lines.set(validName(name), command);
   }
   return lines;
 }
