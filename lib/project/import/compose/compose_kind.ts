@@ -81,7 +81,7 @@ function withoutMarks({ notes, passwords, otherFiles }: Context, files: readonly
   }
   return {
     files,
-    otherFiles: otherFiles.map(({ path, text }) => ({ path: shown(path), text: shown(text) })),
+    otherFiles: otherFiles.map(({ path, text }) => ({ path, text: shown(text) })),
     choices: notes.choices,
     todos: notes.todos.map((todo) => ({
       ...todo,

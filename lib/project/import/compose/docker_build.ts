@@ -52,7 +52,7 @@ export function readBuild(
   return { context, options, dockerfile: readDockerfile(text ?? "", target) };
 }
 
-/** Removes the values of the build arguments that have a password. Docker then takes them from the shell. */
+/** Removes the passwords from a build's options. Docker takes a build argument without a value from the shell. */
 export function hideBuildArguments(
   { notes, passwords }: Context,
   name: string,
@@ -68,5 +68,13 @@ export function hideBuildArguments(
     if (!hasMark(passwords.hideValue(key, passwords.hideKnown(value, otherWords), at))) continue;
     options[index] = option;
     notes.demand(at, `${name}: the build argument ${key} is a secret. Export it in the shell that deploys`);
+  }
+  for (const [index, option] of options.entries()) {
+    if (!hasMark(option)) continue;
+    options[index] = passwords.replace(option, (password) => password.name);
+    notes.demand(
+      service.get("build").at,
+      `${name}: its build has ${option}, whose variable is named like a password. Write the value into cell.toml`,
+    );
   }
 }

@@ -42,7 +42,7 @@ export const NAMED_PLACES: readonly RegExp[] = [
 export const PASSWORD_PLACES: readonly RegExp[] = [
   /(:\/\/[^\s:/@]*:)([^\s/"]+|(?!\d+[/,])[^\s"@]+)(?=@)/g,
   /(https?:\/\/)([\w-]+)(?=@(?![\w.]*sentry\.io))/g,
-  /((?<![\w.-])[\w.-]+:)(\S+)(?=@(?:tcp|unix)?\(|@\/)/g,
+  /((?<![\w.-])[\w.-]+:)(\S{1,2048})(?=@(?:tcp|unix)?\(|@\/)/g,
   /((?<![^\s="'])(?!mailto:)[\w.-]+:(?!\/\/))([^\s"':]+)(?=@(?!sha256:)[\w.-]+[:/])/g,
   /(\b(?:jdbc:oracle:\w+:|sqlplus )\w+\/)(\S+)(?=@)/g,
   /([?&](?:key|auth|sig|signature)=)([^\s&"']+)/g,

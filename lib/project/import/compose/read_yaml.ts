@@ -1,4 +1,5 @@
-import type { Alias, ParsedNode, Scalar, YAMLMap } from "yaml";
+import type { Alias, Document, ParsedNode, Scalar, YAMLMap } from "yaml";
+import { tolerating } from "../../../base/mod.ts";
 import { Entry, type EntryValue, malformed, type Origin } from "./entry.ts";
 
 /** The limits of a file after its aliases are expanded. A few lines of nested aliases could otherwise fill the memory. */
@@ -8,7 +9,9 @@ const DEPTH_MAX = 32;
 /** Parses the documents of a file, and expands aliases and `<<`. Throws INVALID_ARGUMENT with the line of a mistake. */
 export function readYaml(text: string, file: string, origin: Omit<Origin, "at">): Entry[] {
   // A deploy without settings loads the table of kinds too, and must not pay for the parser.
-  const { isAlias, isMap, isScalar, LineCounter, parseAllDocuments, visit }: typeof import("yaml") = require("yaml");
+  const { isAlias, isMap, isPair, isScalar, LineCounter, parseAllDocuments, visit }: typeof import("yaml") = require(
+    "yaml",
+  );
   const lineCounter = new LineCounter();
   const atOffset = (offset: number): string => `${file}:${lineCounter.linePos(offset).line}`;
   const targets = new Map<Alias, ParsedNode | undefined>();
@@ -31,9 +34,9 @@ export function readYaml(text: string, file: string, origin: Omit<Origin, "at">)
   function valueOf(node: ParsedNode | null, at: string, depth: number): EntryValue {
     if (node === null || isAlias(node)) return undefined;
     if (isScalar(node)) return scalarText(node, at);
-    return isMap(node)
-      ? mergedValue(node, depth)
-      : node.items.map((item) => entryOf(item, atOffset(item.range[0]), depth));
+    if (isMap(node)) return mergedValue(node, depth);
+    if (node.items.some(isPair)) throw malformed(at, "expected a plain list, without !!omap or !!pairs");
+    return node.items.map((item) => entryOf(item, atOffset(item.range[0]), depth));
   }
 
   function mergedValue(node: YAMLMap.Parsed, depth: number): EntryValue {
@@ -41,7 +44,7 @@ export function readYaml(text: string, file: string, origin: Omit<Origin, "at">)
     const inherited: Entry[] = [];
     for (const { key, value } of node.items) {
       const at = atOffset((key ?? node).range[0]);
-      if (!isScalar(key)) throw malformed(at, "expected a name before the colon");
+      if (!isScalar(key) || key.source.includes("\0")) throw malformed(at, "expected a name before the colon");
       if (fields.has(key.source)) throw malformed(at, `${key.source} is written twice`);
       if (key.source === "<<") inherited.push(...entryOf(value, at, depth).items());
       else fields.set(key.source, entryOf(value, at, depth));
@@ -54,7 +57,7 @@ export function readYaml(text: string, file: string, origin: Omit<Origin, "at">)
     return new Map([...mappings.reverse().flatMap((entry) => [...entry.fields()]), ...fields]);
   }
 
-  return parseAllDocuments(text, { lineCounter, prettyErrors: false, uniqueKeys: false }).map((document) => {
+  function rootOf(document: Document.Parsed): Entry {
     const [error] = document.errors;
     // Some of the library's messages quote the value.
     if (error) {
@@ -68,7 +71,13 @@ export function readYaml(text: string, file: string, origin: Omit<Origin, "at">)
       Value: (_, node) => void (node.anchor && anchors.set(node.anchor, node as ParsedNode)),
     });
     return entryOf(document.contents, atOffset(document.range[0]), 0);
-  });
+  }
+
+  const options = { lineCounter, prettyErrors: false, uniqueKeys: false };
+  // The library is recursive, and overflows the stack before `entryOf` can count the levels.
+  const roots = tolerating(RangeError, () => parseAllDocuments(text, options).map(rootOf));
+  if (roots === undefined) throw malformed(file, `expected at most ${DEPTH_MAX} levels`);
+  return roots;
 }
 
 const ANY_MISTAKE = 'check the indentation, and put a value with ": " or a special first character in quotes';
@@ -79,7 +88,7 @@ const MISTAKES: { readonly [code: string]: string } = {
 };
 
 function scalarText({ value, source }: Scalar.Parsed, at: string): string | undefined {
-  if (source.includes("\0")) throw malformed(at, "a value cannot contain a zero byte");
+  if (String(value).includes("\0")) throw malformed(at, "a value cannot contain a zero byte");
   if (typeof value !== "number") return value === null ? undefined : String(value);
   // Compose reads a leading zero as octal, and keeps all digits of a long number.
   return /^0[0-7]+$/.test(source) ? String(parseInt(source, 8)) : /^-?[1-9]\d*$/.test(source) ? source : String(value);

@@ -149,7 +149,7 @@ function needsCut({ cut, mark }: Password, holders: readonly Service[]): boolean
 
 /** A secret replaces a variable of its name, so the name must have no other meaning in its services. */
 function freeName(password: Password, holders: readonly Service[], taken: ReadonlySet<string>): string {
-  const base = password.name.replace(/\W/g, "_").replace(/^(?=\d|CELL_)/, "APP_");
+  const base = password.name.replace(/\W/g, "_").replace(/^(?=\d|CELL_|$)/, "APP_");
   for (let count = 1;; count++) {
     const name = count === 1 ? base : `${base}_${count}`;
     if (!taken.has(name) && holders.every(({ env }) => !env.has(name) || env.get(name)!.text === password.mark)) {

@@ -48,7 +48,9 @@ export function serviceSettings(context: Context, service: Service, translated: 
     value: SettingValue | undefined = entry.get(key).text() || undefined,
   ): Setting[] => {
     if (value === undefined) return [];
-    const problem = hasMark(String(value)) ? "it contains a password" : problemOf(row.type, value);
+    const problem = hasMark(String(typeof value === "object" ? Object.entries(value) : value))
+      ? "it contains a password"
+      : problemOf(row.type, value);
     const dot = row.path.lastIndexOf(".");
     if (problem === undefined) return [{ table: row.path.slice(0, dot), key: row.path.slice(dot + 1), value }];
     notes.demand(entry.get(key).at, `${name}: ${key} is not carried over: ${problem}`);
@@ -112,14 +114,18 @@ function imageSettings(
   if (builder) {
     return buildSettings(`${project.name}-${builder.name}`, `${folderOf(builder)}/image.tar`, builder.build!.options);
   }
-  const { at } = entry.get("image");
+  const problem = imageProblem(image);
+  if (problem !== undefined) notes.demand(entry.get("image").at, `${name}: write its image into cell.toml: ${problem}`);
+  return setting("cell", "image", problem === undefined ? image : "IMAGE");
+}
+
+function imageProblem(image: string): string | undefined {
+  if (hasMark(image)) return "it has a variable that is named like a password";
   try {
-    parseImageReference(image);
+    return void parseImageReference(image);
   } catch (error) {
-    notes.demand(at, `${name}: write its image into cell.toml: ${toCellError(error).message}`);
-    return setting("cell", "image", "IMAGE");
+    return toCellError(error).message;
   }
-  return setting("cell", "image", image);
 }
 
 function variableSettings({ passwords, notes }: Context, service: Service, translated: Translated): Setting[] {

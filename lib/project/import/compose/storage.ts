@@ -16,6 +16,8 @@ const DATA_PATH =
 const SETTINGS_PATH = /^\/docker-entrypoint|\/etc\/(?!letsencrypt)/;
 const DATA_FILE = /\.(?:db|sqlite3?)$|acme\.json$/;
 const SYSTEM_PATH = /^\/(?:$|(?:etc|proc|sys|dev|run|lib|usr|var\/(?:run|log|lib\/docker))(?:\/|$))/;
+/** Such a name and a counter fit into the 255 bytes that file systems allow. */
+const FILE_NAME_LENGTH_MAX = 80;
 
 /** The files of a service, by their paths in the image. */
 export interface Storage {
@@ -215,11 +217,13 @@ function addConfigs(context: Context, service: Service, storage: Storage): void 
 
 /** Adds a file beside the service's `cell.toml`, and returns its path. */
 function addFile({ otherFiles }: Context, service: Service, target: string, text: string): string {
-  let name = basename(target);
+  const wanted = basename(target).slice(-FILE_NAME_LENGTH_MAX).toWellFormed();
+  const base = wanted === "" || hasMark(target) ? "file" : wanted;
+  let name = base;
   const isTaken = (): boolean =>
     name.toLowerCase().startsWith(CONFIG_FILE) ||
     otherFiles.some(({ path }) => path === `${folderOf(service)}/${name}`);
-  for (let count = 2; isTaken(); count++) name = `${count}-${basename(target)}`;
+  for (let count = 2; isTaken(); count++) name = `${count}-${base}`;
   otherFiles.push({ path: `${folderOf(service)}/${name}`, text });
   return otherFiles.at(-1)!.path;
 }

@@ -5,7 +5,7 @@ import { malformed } from "./entry.ts";
 const EXPANDED_LENGTH_MAX = 4 * MIB;
 const NESTING_MAX = 16;
 const ASSIGNMENT =
-  /[ \t]*(?:#.*|(?:export[ \t]+)?([\w.\[\]-]+)[ \t]*(?:[=:][ \t]*(?:'((?:\\[^]|[^'\\])*)'.*|"((?:\\[^]|[^"\\])*)".*|(?![ \t"'])(.*)))?)?(?:\n|$)/y;
+  /[ \t]*(?:#[^\n]*|(?:export[ \t]+)?([\w.\[\]-]+)[ \t]*(?:[=:][ \t]*(?:'((?:\\[^]|[^'\\])*)'[^\n]*|"((?:\\[^]|[^"\\])*)"[^\n]*|(?![ \t"'])([^\n]*)))?)?(?:\n|$)/y;
 const ESCAPES: { readonly [letter: string]: string } = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\", $: "$$" };
 
 /** A text and its position. */
@@ -55,7 +55,7 @@ export class Variables {
   readFile(text: string, file: string, isRaw = false): Map<string, Placed> {
     const found = new Map<string, Placed>();
     const scope = this.or((name) => found.get(name)?.text);
-    const pattern = isRaw ? /[ \t]*(?:#.*|([^=\n]+)(?:=(.*))?)?(?:\n|$)/y : new RegExp(ASSIGNMENT);
+    const pattern = isRaw ? /[ \t]*(?:#[^\n]*|([^=\n]+)(?:=([^\n]*))?)?(?:\n|$)/y : new RegExp(ASSIGNMENT);
     for (let line = 1; pattern.lastIndex < text.length;) {
       const [match, at] = [pattern.exec(text), `${file}:${line}`];
       if (match === null || match[0].includes("\0")) {
@@ -65,7 +65,7 @@ export class Variables {
       line += whole.split("\n").length - 1;
       if (name === undefined) continue;
       const written = quoted?.replace(/\\(.)/g, (all, letter) => ESCAPES[letter] ?? all) ??
-        plain?.replace(/ #.*/, "").trimEnd();
+        plain?.replace(/ #.*/s, "").trimEnd();
       const value = (isRaw ? literal : literal?.replaceAll("\\'", "'")) ?? (written && scope.expand(written, at)) ??
         this.find(name);
       if (value !== undefined) found.set(name, { text: value, at });
