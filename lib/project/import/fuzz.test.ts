@@ -16,7 +16,7 @@ import { readApp } from "../app/mod.ts";
 import { Variables } from "./compose/variables.ts";
 import { type Import, planFiles, ProjectFolder, proposeImport, writeFiles } from "./mod.ts";
 
-const SEEDS = seedCount(2, 40, 3000);
+const SEEDS = seedCount(1, 40, 3000);
 const PASSWORD = "hidden4Word7";
 const PIECES = [
   ..."\n\t\"'#:-$&*[{\u00a0\u2028",

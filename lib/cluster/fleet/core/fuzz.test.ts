@@ -1,7 +1,7 @@
 /** `odd_records.test.ts` damages the envelope of an extension. This file damages the payloads of known types. */
-import { expect, test } from "bun:test";
+import { expect } from "bun:test";
 import { PORT_MAX, SECOND, SERVICE_NAME } from "../../../base/mod.ts";
-import { forEachFixedSeed, mutateBytes, seedCount, SOAK_LIMIT_MS } from "../../../base/testing/mod.ts";
+import { forEachFixedSeed, inLongRun, mutateBytes, SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
 import { publishPortClaims, recordedPortClaims } from "./port_claims.ts";
 import { preferredOwnerOf, publishOwnerClaim } from "./preferred_owner.ts";
 import { NO_VERSION } from "./record_types.ts";
@@ -12,9 +12,9 @@ import { CURRENT, withHello } from "./testing/hello_service_fixture.ts";
 const ROUNDS = 3;
 const SITE = { service: "hello", isKept: true, pageSha256: "", redirectTo: "shop.internal", redirectFrom: [] };
 
-test("odd payloads give only valid claims, and hide no statement of another node", async () => {
-  await forEachFixedSeed(seedCount(1, 15, 1500), (random) => {
-    const { world } = withHello({ nodes: [CURRENT, CURRENT] });
+inLongRun("odd payloads give only valid claims, and hide no statement of another node", async () => {
+  await forEachFixedSeed(soakSize(15, 1500), (random) => {
+    const { world } = withHello({ nodes: [CURRENT, CURRENT] }, {});
     const [ann, bob] = [world.nodes[0]!.core, world.nodes[1]!.core];
     for (let round = 0; round < ROUNDS; round++) {
       const port = { ...portClaim("hello", random.integer(1, PORT_MAX)), isKept: true };
