@@ -2,7 +2,7 @@ import { isatty } from "node:tty";
 import { KIB, MS, SECOND } from "../../lib/base/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { STDERR } from "../terminal/tty.ts";
-import { SUDO_END, SUDO_PROMPT } from "./sudo_password.ts";
+import { SUDO_END } from "./sudo_password.ts";
 
 /** The number of trailing characters of each stream that are kept. */
 const CHARACTERS_MAX = 4 * KIB;
@@ -21,7 +21,7 @@ export class LoginOutput {
   #hasEnded = false;
   #hasSudoEnded = false;
 
-  constructor(private readonly host: string) {}
+  constructor(private readonly host: string, private readonly sudoPrompt: string) {}
 
   /** Keeps `text`, and shows it soon unless the login has ended. */
   add(stream: "stdout" | "stderr", text: string): void {
@@ -34,8 +34,8 @@ export class LoginOutput {
 
   /** Whether sudo has asked for a password since the last call. If so, a terminal shows the text before the prompt. */
   takeSudoPrompt(): boolean {
-    if (this.#hasEnded || this.#hasSudoEnded || !this.#text.stderr.includes(SUDO_PROMPT)) return false;
-    this.#text.stderr = this.#text.stderr.replace(new RegExp(`.*${SUDO_PROMPT}.*`), "");
+    if (this.#hasEnded || this.#hasSudoEnded || !this.#text.stderr.includes(this.sudoPrompt)) return false;
+    this.#text.stderr = this.#text.stderr.replace(new RegExp(`.*${this.sudoPrompt}.*`), "");
     if (isatty(STDERR)) this.#show();
     return true;
   }

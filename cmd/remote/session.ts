@@ -3,7 +3,7 @@ import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } from "./protocol.ts";
 import { Ssh } from "./ssh.ts";
-import { SUDO, SUDO_END } from "./sudo_password.ts";
+import { SET_SUDO_PROMPT, SUDO, SUDO_END } from "./sudo_password.ts";
 import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY } from "./setup_layout.ts";
 import { lossReason } from "../../lib/net/mod.ts";
 
@@ -27,7 +27,7 @@ const NEEDS_PASSWORD = [
  * The fixed command that ssh runs on the server, which starts `cell ssh-server`. It contains no user input, and means
  * the same in sh, fish and csh.
  */
-const COMMAND = `exec /bin/sh -c 'PATH="$PATH:${PLACES.join(":")}"; ` +
+const COMMAND = `exec /bin/sh -c '${SET_SUDO_PROMPT}; PATH="$PATH:${PLACES.join(":")}"; ` +
   `${NEEDS_PASSWORD} && exec ${SUDO} /bin/sh -c "${serverScript(COMMAND_BINARY)}"; ${serverScript("cell")}'`;
 
 function serverScript(binary: string): string {

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { destinationOf, Ssh, THIS_MACHINE } from "./ssh.ts";
+import { SET_SUDO_PROMPT } from "./sudo_password.ts";
 
 test.skipIf(lacksTools("ssh")).each([
   ["pi@vps", "vps", 22],
@@ -23,7 +24,20 @@ test.each([
   ["echo Expired; echo Banner >&2; echo Closed >&2; exit 1", "Closed (the login also said: Expired Banner)"],
   ["echo 'Permission denied (publickey).' >&2; exit 255", "(publickey). Get this login to work first: ssh "],
   ["echo Only git here", "its login ran another command than cell: Only git here"],
+  ["echo sudo: sorry, you must have a tty to run sudo >&2; exit 1", "Defaults:USER !requiretty"],
   ["printf '\\0cell ssh-server\\0'", "this ssh key gets no shell"],
 ])("the error of the login `%s` has its words", async (login, words) => {
   await expect(new Ssh(THIS_MACHINE, login).untilGreeting("hello")).rejects.toThrow(words);
+});
+
+test("a forced command cannot ask for sudo's password", async () => {
+  // This command does not get the prompt, just as one that a key forces in place of Cell's.
+  const ssh = new Ssh(THIS_MACHINE, "echo cell-sudo-password: >&2; echo No answer >&2; exit 1");
+  await expect(ssh.untilGreeting("hello")).rejects.toThrow("No answer (the login also said: cell-sudo-password:)");
+});
+
+test("each command has a prompt of its own", async () => {
+  const prompt = (): Promise<string> =>
+    new Ssh(THIS_MACHINE, `${SET_SUDO_PROMPT}; echo $cell_prompt`).process.stdout.text();
+  expect(await prompt()).not.toBe(await prompt());
 });

@@ -4,7 +4,7 @@ import { amended, answerWithin, CellError, MIB, SECOND } from "../../lib/base/mo
 import { exitOnUnhandledSignals } from "../process/signal_relay.ts";
 import { LoginOutput } from "./login_output.ts";
 import { GREETING } from "./protocol.ts";
-import { SUDO_END_IF_FORCED, sudoPassword } from "./sudo_password.ts";
+import { SET_SUDO_PROMPT, sudoPassword } from "./sudo_password.ts";
 
 /** The maximum amount of output from login scripts before the greeting. */
 const NOISE_BYTES_MAX = 1 * MIB;
@@ -14,6 +14,8 @@ const NOISE_BYTES_MAX = 1 * MIB;
 const STDERR_MS_MAX = 3 * SECOND;
 /** The exit code of ssh for its own failures. */
 const SSH_FAILED = 255;
+/** Cell cannot give sudo a terminal, which would alter the bytes of the connection. */
+const REQUIRETTY_ADVICE = ". Log in as root, or add `Defaults:USER !requiretty` there with visudo";
 
 /** The ssh options. They override settings in `~/.ssh/config` that are meant for logins, and detect a lost host. */
 const OPTIONS = ["-T", "-a", "-x", "-oRemoteCommand=none", "-oClearAllForwardings=yes", "-oServerAliveInterval=15"];
@@ -25,9 +27,7 @@ export const THIS_MACHINE = "this machine";
  * The command that keeps a shared connection open until its stdin ends. It greets like `cell ssh-server`, which a key
  * may force in its place.
  */
-const MASTER_COMMAND = `exec /bin/sh -c '${SUDO_END_IF_FORCED}; printf "${
-  GREETING.replaceAll("\0", "\\0")
-}"; exec cat'`;
+const MASTER_COMMAND = `exec /bin/sh -c 'printf "${GREETING.replaceAll("\0", "\\0")}"; exec cat'`;
 /** Matches a folder that is short enough for a socket, and has no character that ssh expands. */
 const SOCKET_FOLDER = /^[\w./-]{1,60}$/;
 
@@ -65,7 +65,9 @@ export class Ssh {
     // Make ssh ignore SIGINT and SIGQUIT. Ctrl-C signals the whole process group, and the connection must stay open for
     // the command's last output.
     const shielded = ["/bin/sh", "-c", `trap '' INT QUIT; exec "$@"`, "sh"];
-    this.process = Bun.spawn([...shielded, ...shellOf(host, options), command], {
+    const prompt = `cell-sudo-${crypto.randomUUID()}:`;
+    const sent = command.replace(SET_SUDO_PROMPT, SET_SUDO_PROMPT + prompt);
+    this.process = Bun.spawn([...shielded, ...shellOf(host, options), sent], {
       env: process.env,
       // The command may switch to the agent's user, who must not be able to inject input into root's terminal.
       detached: host === THIS_MACHINE,
@@ -74,7 +76,7 @@ export class Ssh {
     const kill = (): void => this.process.kill();
     process.on("exit", kill);
     void this.process.exited.then(() => process.off("exit", kill));
-    this.#output = new LoginOutput(host);
+    this.#output = new LoginOutput(host, prompt);
     this.#stderrRead = this.#readStderr();
   }
 
@@ -114,11 +116,12 @@ export class Ssh {
     const reason = [cause ?? [], words ?? []].flat().join(": ") || `ssh ended with exit code ${exitCode}`;
     const others = this.#output.end(line);
     const context = others.length === 0 ? "" : ` (the login also said: ${others.join(" ")})`;
+    const advice = line?.includes("must have a tty to run sudo") ? REQUIRETTY_ADVICE : "";
     const isRefused = /Permission denied|PERMISSION_DENIED|Host key verification|authentication failures/.test(
       line ?? "",
     );
     const code = isRefused ? "PERMISSION_DENIED" : exitCode === SSH_FAILED ? "UNAVAILABLE" : "FAILED_PRECONDITION";
-    return new CellError(code, `reaching ${this.host}: ${reason}${context}`, { retryable: false });
+    return new CellError(code, `reaching ${this.host}: ${reason}${context}${advice}`, { retryable: false });
   }
 
   async #skipTo(greeting: string): Promise<AsyncIterable<Uint8Array>> {

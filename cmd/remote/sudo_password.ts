@@ -6,17 +6,18 @@ import { isatty } from "node:tty";
 import { CellError, withReason } from "../../lib/base/mod.ts";
 import { STDERR } from "../terminal/tty.ts";
 
-/** The text on stderr by which sudo asks for a password. */
-export const SUDO_PROMPT = "cell-sudo-password:";
-/** The prefix that runs a command as root. */
-export const SUDO = `sudo -S -p ${SUDO_PROMPT}`;
+/**
+ * In the command of an `Ssh`, this sets the prompt of `SUDO` to a random text. If a key forces another command, only the
+ * login's environment has that text, and every version of Cell drops it before a program of the agent's user runs.
+ */
+export const SET_SUDO_PROMPT = "cell_prompt=";
+/** The prefix that runs a command as root, after `SET_SUDO_PROMPT`. */
+export const SUDO = 'sudo -S -p "$cell_prompt"';
 /**
  * The text on stderr after which no prompt is answered. It precedes any program of the agent's user, who could otherwise
- * print a prompt, read the password and become root.
+ * find the prompt in the list of processes, print it, read the password and become root.
  */
 export const SUDO_END = "cell-sudo-end";
-/** Does nothing in a shell. If a key forces `cell ssh-server` instead, that finds the text and prints `SUDO_END`. */
-export const SUDO_END_IF_FORCED = `: ${SUDO_END}`;
 
 const STDIN = 0;
 /** Reads a line without echo from the terminal at descriptor `$1`. `readUnseen` would take stdin from the command. */

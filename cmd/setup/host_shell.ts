@@ -1,14 +1,16 @@
 import { CellError } from "../../lib/base/mod.ts";
 import { shareConnection, Ssh, THIS_MACHINE } from "../remote/ssh.ts";
-import { SUDO, SUDO_END_IF_FORCED } from "../remote/sudo_password.ts";
+import { SET_SUDO_PROMPT, SUDO, SUDO_END } from "../remote/sudo_password.ts";
 
 /**
  * The fixed command that the host's login shell runs. It reads the script from the first line of stdin, and leaves the
  * rest of stdin as the script's input.
  */
-const COMMAND = `exec /bin/sh -c '${SUDO_END_IF_FORCED}; IFS= read -r line && eval "$(printf %b "$line")"'`;
+const COMMAND = `exec /bin/sh -c '${SET_SUDO_PROMPT}; IFS= read -r line && eval "$(printf %b "$line")"'`;
 /** Separates the output of a script from that of the login. */
 const MARKER = "--- cell script ---";
+/** The marker alone does not end the prompts in time, because stderr can overtake stdout. */
+const BEGIN = `echo ${SUDO_END} >&2; echo ${MARKER}`;
 const PREAMBLE = "set -eu; umask 022; cd /; export PATH=$PATH:/usr/local/bin:/usr/sbin:/sbin";
 
 /** Quotes `text` as a single shell word. */
@@ -28,7 +30,7 @@ export class HostShell {
 
   /** Runs `script` with `input` as its stdin, and returns its stdout. Throws its last line of stderr if it fails. */
   run(script: string, input?: Uint8Array): Promise<string> {
-    return this.#execute(`echo ${MARKER}\n${script}`, input);
+    return this.#execute(`${BEGIN}\n${script}`, input);
   }
 
   /**
@@ -37,7 +39,7 @@ export class HostShell {
    */
   runAsRoot(script: string, input?: Uint8Array): Promise<string> {
     const lines = [
-      `script=${quote(`${PREAMBLE}; echo ${MARKER}\n${script}`)}`,
+      `script=${quote(`${PREAMBLE}; ${BEGIN}\n${script}`)}`,
       `[ "$(id -u)" != 0 ] || exec /bin/sh -c "$script"`,
       `command -v sudo >/dev/null || { echo "$(id -un) is not root, and there is no sudo. Log in as root" >&2; exit 1; }`,
       `exec ${SUDO} /bin/sh -c "$script"`,
