@@ -31,6 +31,7 @@ export const FINDING_LEVELS = {
   "owned-by-app": "note",
   "not-sticky": "warning",
   "password-missing": "warning",
+  "password-pending": "warning",
   "port-warning": "warning",
   "secrets-deleted": "warning",
   "service-problem": "warning",

@@ -126,3 +126,14 @@ test("pruning does not delete the last copy of a generated secret", async () => 
   cluster.context.agent.secretsLostWith = async () => ["KEY"];
   await expect(plan(cluster.context, cluster.app({ web: "" }), { prune: true })).rejects.toThrow("cell rm old keeps");
 });
+
+test("a site's first password does not stay beside a release without one", async () => {
+  await using cluster = new FakeCluster();
+  const changes = [{ key: "http.password", before: null, after: "WORD" }];
+  cluster.context.agent.previewKeep = async ({ service }) => ({ service, isNew: false, changes });
+  const site = cluster.service("web", "", { kind: "cluster" });
+  await expect(plan(cluster.context, site, { canary: 0.1 })).rejects.toThrow("without --canary");
+  await expect(plan(cluster.context, site, { parallel: true })).rejects.toThrow("without --parallel");
+  await using planned = await plan(cluster.context, site, {});
+  expect(planned.findings.map(({ code }) => code)).toContain("password-pending");
+});
