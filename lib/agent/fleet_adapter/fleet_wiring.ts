@@ -104,12 +104,7 @@ export class FleetWiring {
     this.sealed = new LocalSealedSettings({ fleet, artifacts });
     this.takeover = new TakeoverSettings(local, cluster, { fleet, artifacts });
     this.scope = new ClusterScope(fleet, deployed, () => cluster.network?.coordinates?.report().nodes ?? [], log);
-    const deploys = new DeployChecks(
-      local,
-      cluster,
-      fleet,
-      (service, sha256) => artifacts.manager.hold({ service, package: sha256, settings: undefined }),
-    );
+    const deploys = new DeployChecks(local, cluster, fleet, artifacts);
     this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
     const merger = new SecretMerger(fleet, this.editor, log);
     this.handlers = this.#createHandlers(deploys, merger);

@@ -17,6 +17,7 @@ import { compareServedSchemas } from "../../../service/proxy_protocol/mod.ts";
 import { assertCanaryRequest, codeOf, type LocalServices, waitForSecretsTrial } from "../../services/mod.ts";
 import { checkBounds } from "../../deployed/mod.ts";
 import { UNREADABLE } from "../secrets/local_sealed_settings.ts";
+import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import { hasData } from "./service_files.ts";
 import { assertRulesFit } from "../../autoscaler/mod.ts";
 
@@ -26,7 +27,7 @@ export class DeployChecks implements DeployPort {
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
     private readonly fleet: Fleet,
-    private readonly fetchPackage: (service: string, sha256: string) => Promise<void>,
+    private readonly artifacts: Pick<FleetArtifacts, "manager" | "inheritedConditions">,
   ) {}
 
   async inspect(request: KeepRequest): Promise<string> {
@@ -52,6 +53,11 @@ export class DeployChecks implements DeployPort {
   }
 
   async conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]> {
+    const own = await this.#ownConditions(release, env);
+    return [...new Set([...own, ...await this.artifacts.inheritedConditions(release.service)])];
+  }
+
+  async #ownConditions(release: Omit<ReleaseArtifacts, "where">, env: KeepRequest["env"]): Promise<string[]> {
     const { service, package: sha256, settings: sealed } = release;
     const manifest = await this.#manifestOf(service, sha256);
     const conditions = conditionsOfPackage(manifest, env);
@@ -157,7 +163,9 @@ export class DeployChecks implements DeployPort {
   }
 
   async #manifestOf(service: string, sha256: string): Promise<ReturnType<typeof packageManifest>> {
-    if (!existsSync(packagePath(sha256))) await this.fetchPackage(service, sha256);
+    if (!existsSync(packagePath(sha256))) {
+      await this.artifacts.manager.hold({ service, package: sha256, settings: undefined });
+    }
     return packageManifest(sha256);
   }
 }

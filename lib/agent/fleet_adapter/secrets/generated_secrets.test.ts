@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import { buildPackage } from "../../../project/package/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
+import { FORMAT_8_CONDITION, machineLabels } from "../../../base/mod.ts";
 import { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { workerVariables } from "../orders/worker_variables.ts";
 import { BackedUpSecrets } from "./backed_up_secrets.ts";
@@ -33,7 +34,7 @@ test("a service does not get the key of a backup that has its application's gene
 test("the key stays withheld when no remembered release has generated secrets", async () => {
   await using place = new TestHome();
   const [plain, generating] = [await database(place, []), await database(place, ["SESSION"])];
-  const self = { id: "ann", name: "ann", labels: {}, isLive: true };
+  const self = { id: "ann", name: "ann", labels: machineLabels("linux-x64-glibc", []), isLive: true };
   const nodes = (): object[] => [{ ...self, ...artifacts.self }];
   const packages: string[] = [];
   const artifacts = new FleetArtifacts(
@@ -48,16 +49,18 @@ test("the key stays withheld when no remembered release has generated secrets", 
   );
   const { settings } = artifacts.manager;
   const sources = { open: settings.open.bind(settings), fenceOf: () => undefined, packagesOf: () => [] };
-  let before = { service: "db", package: "", settings: undefined as string | undefined, where: [] };
+  let before = { service: "db", package: "", settings: undefined as string | undefined, where: [FORMAT_8_CONDITION] };
   const variablesAfter = async (code: ReleaseCode, name: string, value: string | undefined): Promise<object> => {
     const next = { ...before, package: code.package };
     before = { ...next, ...await artifacts.change(next, { before, secrets: [{ name, value }] }) };
     return workerVariables("db", { ...code, marks: { sealed: before.settings! } }, sources);
   };
   expect(await variablesAfter(plain, "CELL_BACKUP_KEY", "key")).toEqual({ CELL_BACKUP_KEY: "key" });
+  expect(await artifacts.inheritedConditions("db")).toEqual([]);
   expect(await variablesAfter(generating, "OWN", "1")).toEqual({ OWN: "1" });
   expect(await variablesAfter(plain, "OWN", "2")).toEqual({ OWN: "2" });
   expect(await variablesAfter(plain, "CELL_BACKUP_KEY", "other")).toEqual({ OWN: "2" });
+  expect(await artifacts.inheritedConditions("db")).toEqual([FORMAT_8_CONDITION]);
   expect((await settings.secretsOf("db", before)).map(({ name }) => name)).toEqual(["CELL_BACKUP_KEY", "OWN"]);
 
   // The mark goes with the key, and then only the backup knows of its secrets.

@@ -177,6 +177,11 @@ export class SealedSettings {
     return withoutMark((await this.#listOf(artifacts.service, artifacts)).secrets);
   }
 
+  /** Whether the workers of a release must not get its backup's key. Throws UNAVAILABLE. */
+  async withholdsKey(artifacts: ArtifactSet): Promise<boolean> {
+    return (await this.#listOf(artifacts.service, artifacts)).secrets.some(({ name }) => name === WITHHELD_KEY_MARK);
+  }
+
   /** The variables of a release, without its secrets; undefined if this node cannot read them. Throws UNAVAILABLE. */
   async variablesOf(artifacts: ArtifactSet): Promise<Variables | undefined> {
     const { service, env } = await this.#listOf(artifacts.service, artifacts);
