@@ -2,6 +2,7 @@ import { counted, formatSize, nameList } from "../../lib/base/mod.ts";
 import { attribute } from "../../lib/deploy/rollout/mod.ts";
 import type { BackupStatus, ReplacedData } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { printingContext } from "../deploy_output/print_event.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { localTime } from "../options/time.ts";
@@ -28,7 +29,7 @@ export async function reportReplacement(
       say(`${service} has adopted this backup and continues it. The service that made it can no longer write to it`);
     }
   }
-  await attribute(agent, { service });
+  await attribute(printingContext(agent), { service });
   const [kept, { node: owner }] = await Promise.all([agent.kept(service), agent.cluster()]);
   const failed = kept?.holders.filter(({ node, state }) => state === "failed" && node !== owner) ?? [];
   if (kept?.isStopped) say(`${service} stays stopped. cell restart ${service} starts it`);

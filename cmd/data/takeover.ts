@@ -10,6 +10,7 @@ import {
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { confirm } from "../terminal/confirm.ts";
+import { printingContext } from "../deploy_output/print_event.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
@@ -47,7 +48,7 @@ export function takeoverCommand(): AnyCommand {
         Math.max(...now.nodes.map(({ epoch }) => epoch)),
         Math.max(...now.nodes.map(({ fence }) => fence)),
       );
-      await attribute(agent, { service });
+      await attribute(printingContext(agent), { service });
       await untilOwned(agent, service);
       if ("json" in command.optsWithGlobals()) await printJson({ service, owner: node });
       say(`${service}: ${node} owns the data`);

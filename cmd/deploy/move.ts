@@ -40,7 +40,7 @@ export function command(program: Program): AnyCommand {
         throw new UsageError(`moving ${service} from ${from.name} to ${to.name}: that is one node`);
       }
       await agent.move(service, from.id, to.id, leaveData === true);
-      await attribute(agent, { service });
+      await attribute(printingContext(agent), { service });
       // The move has just queried the source node, so that node's report of its files is up to date.
       const nodeStatuses = (await agent.kept(service))?.holders ?? [];
       if (detach) return say(`${service}: moving from ${from.name} to ${to.name}`);

@@ -56,7 +56,7 @@ async function restart(service: string, on: string | undefined, detach: true | u
   if (service === NUCLEUS) return await restartAgent(agent, on, detach === true);
   if (await meansCluster(agent, service, on)) return await restartKept(agent, service, detach);
   await sayingWhere(service, on, () => agent.restart(service));
-  await attribute(agent, { service });
+  await attribute(printingContext(agent), { service });
   if (detach) return say(`${service}: restarting${onNode(on)}`);
   const last = await followProgress(printingContext(agent), service);
   const gap = await downtimeNote(agent, service, await downtimeOf(printingContext(agent), service));

@@ -107,7 +107,7 @@ async function remove(
   }
   if (species === undefined) await decommissionRole(program, agent, service, on);
   await sayingWhere(service, on, () => agent.remove(service, species));
-  await attribute(agent, { service });
+  await attribute(printingContext(agent), { service });
   say(`${service}: ${species === undefined ? "" : `species ${species} `}removed${onNode(on)}`);
   if (species === undefined && (await whereaboutsOf(agent, service)).hasFilesHere) {
     say(`its files stay${on === undefined ? "" : `${onNode(on)},`} in data/${service}`);

@@ -58,7 +58,7 @@ export function command(program: Program): AnyCommand {
       // Scaling to zero only stops a role. Its instances will return, so they are not decommissioned.
       if (count > 0) await decommissionRole(program, agent, service, on, count);
       await sayingWhere(service, on, () => agent.scale(service, count));
-      await attribute(agent, { service });
+      await attribute(printingContext(agent), { service });
       if (!detach) await followProgress(printingContext(agent), service);
       say(`${service}: ${counted(count, "instance")}${detach ? " wanted" : ""}${onNode(on)}`);
       await tellIfFixed(agent, service, on);

@@ -38,7 +38,7 @@ async function stop(service: string, on: string | undefined, detach: true | unde
   await using agent = await connectToAgent({ node: on });
   if (await meansCluster(agent, service, on)) return await stopKept(agent, service, detach);
   await sayingWhere(service, on, () => agent.stop(service));
-  await attribute(agent, { service });
+  await attribute(printingContext(agent), { service });
   if (!detach) await followProgress(printingContext(agent), service);
   say(`${service}: ${detach ? "stopping" : "stopped"}${onNode(on)}`);
 }

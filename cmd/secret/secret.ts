@@ -9,6 +9,7 @@ import { ON_NODE } from "../options/on_node_option.ts";
 import { collect } from "../options/repeatable.ts";
 import { isListed, parseDeployedName } from "../options/service_name.ts";
 import { ensureAgent } from "../node/start_agent.ts";
+import { printingContext } from "../deploy_output/print_event.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
@@ -173,7 +174,7 @@ async function change(
     throw tooOldFor((await agent.status()).node, secrets.length > 1 ? "several secrets" : "another node");
   }
   const answer = await (isOld ? agent.setSecret(service, name, value) : agent.setSecrets(service, secrets));
-  await attribute(agent, answer ?? { service });
+  await attribute(printingContext(agent), answer ?? { service });
   const names = nameList(secrets.map((secret) => secret.name));
   const what = `${names} ${secrets.length === 1 ? "is" : "are"} ${value === null ? "removed" : "set"}`;
   if (answer === null) {

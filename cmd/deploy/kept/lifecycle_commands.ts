@@ -21,7 +21,7 @@ import { warn } from "../../terminal/warn.ts";
 export async function scaleKept(agent: AgentClient, service: string, count: number, detach?: true): Promise<void> {
   const before = await agent.kept(service);
   await agent.scale(service, count);
-  await attribute(agent, { service });
+  await attribute(printingContext(agent), { service });
   if (before?.keep === "every-node") {
     warn([`${service} is no longer kept on every node; cell deploy FILE --keep every-node brings that back`]);
   }
@@ -36,7 +36,7 @@ export async function scaleKept(agent: AgentClient, service: string, count: numb
 /** Stops a cluster-managed service's replicas on all nodes. The service stays deployed. */
 export async function stopKept(agent: AgentClient, service: string, detach?: true): Promise<void> {
   await agent.stop(service);
-  await attribute(agent, { service });
+  await attribute(printingContext(agent), { service });
   if (detach) return say(`${service}: stopping on all nodes`);
   const kept = await followRollout(printingContext(agent), service);
   const running = kept?.holders.filter(({ up }) => up > 0) ?? [];
@@ -50,7 +50,7 @@ export async function stopKept(agent: AgentClient, service: string, detach?: tru
 /** Replaces all replicas by fresh ones, and starts a service that was stopped. */
 export async function restartKept(agent: AgentClient, service: string, detach?: true): Promise<void> {
   await agent.restart(service);
-  await attribute(agent, { service });
+  await attribute(printingContext(agent), { service });
   if (detach) return say(`${service}: restarting on all nodes`);
   say(`${service}: restarted, ${upText(await settleKept(printingContext(agent), service))}`);
 }

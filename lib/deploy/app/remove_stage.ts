@@ -96,7 +96,7 @@ export async function removeStage(context: Context, stage: string, options: Remo
 /** Like `removeKept`, but without the note that the service's files remain. */
 async function removeQuietly(context: Context, service: string): Promise<void> {
   await context.agent.remove(service);
-  await attribute(context.agent, { service });
+  await attribute(context, { service });
   await followRollout(context, service);
 }
 

@@ -49,7 +49,7 @@ async function restore(context: Context, { app, service, releaseBefore, isPendin
   const { agent } = context;
   const before = await agent.kept(service);
   const answer = await agent.restoreAppMember(app, service);
-  await attribute(agent, answer ?? { service });
+  await attribute(context, answer ?? { service });
   // For an unfinished deploy, take the restored release's number from the agent's answer. `releaseBefore` may date from
   // before an earlier interrupted deploy, which this rollback does not undo.
   const release = !isPending ? releaseBefore : answer?.action === "swapping" ? answer.again : answer?.release;

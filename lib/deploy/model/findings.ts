@@ -41,6 +41,7 @@ export const FINDING_LEVELS = {
   // A change's effects on the service
   "advice-unavailable": "warning",
   "also-deployed-elsewhere": "warning",
+  "author-unrecorded": "warning",
   "count-follows-load": "note",
   "files-elsewhere": "warning",
   "files-found": "warning",

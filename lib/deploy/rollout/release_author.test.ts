@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { makeTemporaryFolder } from "../../host/sys/mod.ts";
+import { CellError } from "../../base/mod.ts";
 import { attribute, authorOf } from "./release_author.ts";
 
 test("the types that a deploy writes are no uncommitted changes, but a new source file is", async () => {
@@ -19,6 +20,14 @@ test("the types that a deploy writes are no uncommitted changes, but a new sourc
 
 test("a change without a release has a user too", async () => {
   const calls: unknown[] = [];
-  await attribute({ attributeRelease: (...args) => Promise.resolve(void calls.push(args)) }, { service: "web" });
+  const agent = { attributeRelease: (...args: unknown[]) => Promise.resolve(void calls.push(args)) };
+  await attribute({ agent, emit() {} }, { service: "web" });
   expect(calls).toEqual([["web", 0, { user: expect.any(String) }]]);
+});
+
+test.each([["UNIMPLEMENTED", 0], ["INTERNAL", 1]] as const)("an agent's %s gives %d warnings", async (code, count) => {
+  const events: unknown[] = [];
+  const agent = { attributeRelease: () => Promise.reject(new CellError(code, "no")) };
+  await attribute({ agent, emit: (event) => void events.push(event) }, { service: "web" });
+  expect(events).toHaveLength(count);
 });

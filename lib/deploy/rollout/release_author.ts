@@ -1,7 +1,7 @@
 /** Tells the history who made a release, and from which commit. Neither is in the package, whose hash they would change. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { SECOND } from "../../base/mod.ts";
+import { errorCode, SECOND, toCellError } from "../../base/mod.ts";
 import { foldersAbove, sudoUser } from "../../host/file_trust/mod.ts";
 import { effectiveUserId, runChild } from "../../host/sys/mod.ts";
 import {
@@ -11,7 +11,8 @@ import {
   type ReleaseAuthor,
   type SourceCommit,
 } from "../../service/agent_api/mod.ts";
-import type { DeploySource } from "../model/mod.ts";
+import { ignoreOlderServer } from "../../service/agent_client/mod.ts";
+import { type DeploySource, report, type Reporter } from "../model/mod.ts";
 
 const GIT_MS_MAX = 5 * SECOND;
 
@@ -21,15 +22,17 @@ export async function authorOf(source?: DeploySource): Promise<ReleaseAuthor> {
   return { user: userName(), ...commit && { commit } };
 }
 
-/** Names the author of a change that `agent` has just accepted. Never throws. */
+/** Names the author of a change that the agent has just accepted. A failure is a warning, since the change goes on. */
 export async function attribute(
-  agent: Pick<HistoryApi, "attributeRelease">,
+  context: Reporter & { readonly agent: Pick<HistoryApi, "attributeRelease"> },
   { service, release = NO_RELEASE, action }: Partial<DeployAnswer> & { readonly service: string },
   author: ReleaseAuthor = { user: userName() },
 ): Promise<void> {
   if (action === "unchanged") return;
-  // An older agent lacks the method. The change is under way in any case, and the next call reports a lost connection.
-  await agent.attributeRelease(service, release, author).catch(() => {});
+  await context.agent.attributeRelease(service, release, author).catch(ignoreOlderServer).catch((error: unknown) => {
+    const text = `${service}: the history may lack the author of this change: ${toCellError(error).message}`;
+    report(context, "author-unrecorded", service, text);
+  });
 }
 
 function userName(): string {
@@ -43,7 +46,9 @@ async function commitOf(source: string): Promise<SourceCommit | undefined> {
   const git = async (...args: string[]): Promise<string | undefined> => {
     const command = ["git", "--no-optional-locks", "-c", "core.fsmonitor=false", ...args];
     // A git that cannot be started counts as one that fails: the release then has no commit.
-    const outcome = await runChild(command, { cwd, timeout: GIT_MS_MAX }).catch(() => undefined);
+    const outcome = await runChild(command, { cwd, timeout: GIT_MS_MAX }).catch((error: unknown): undefined => {
+      if (errorCode(error) === undefined) throw error;
+    });
     return outcome?.exitCode === 0 ? outcome.stdout : undefined;
   };
   const [head, changes] = await Promise.all([

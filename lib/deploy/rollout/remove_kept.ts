@@ -13,7 +13,7 @@ export async function removeKept(context: Context, service: string, species?: st
   const before = species === undefined ? await agent.kept(service) : null;
   if (species !== undefined) await warnOfCallers(context, service, species);
   await agent.remove(service, species);
-  await attribute(agent, { service });
+  await attribute(context, { service });
   await (species === undefined ? followRollout(context, service) : settleKept(context, service));
   const withFiles = [...before?.holders.filter(({ hasData }) => hasData) ?? [], ...before?.copies ?? []];
   const filesOn = [...new Set(withFiles.map(({ node }) => node))].sort();

@@ -49,7 +49,7 @@ export async function beginRollback(
   // A rollback is an emergency, so it continues even if the preview fails.
   const preview = await agent.previewRollback(service, to).catch(() => undefined);
   const answer = await agent.rollback(service, to);
-  await attribute(agent, answer);
+  await attribute(context, answer);
   if (preview === undefined) report(context, "no-preview", service, "the agent cannot say what this rollback removes");
   else answer.warnings.push(...lossWarnings(preview, roles.find(({ name }) => name === preview.role)));
   // Incompatible event types only cause warnings here, because a publisher and its handler have to be rolled back one

@@ -14,7 +14,7 @@ export async function provideSecrets(
   const answers = await agent.provideSecrets(scopedApp, made, receivers);
   for (const { service } of receivers.filter(({ lacks }) => lacks.length > 0)) {
     await agent.setWaitingApp(service, app);
-    await attribute(agent, answers.find((answer) => answer.service === service) ?? { service });
+    await attribute(context, answers.find((answer) => answer.service === service) ?? { service });
   }
   for (const answer of answers) {
     if (await findKept(agent, answer.service) === null) await followProgress(context, answer.service);

@@ -59,6 +59,6 @@ async function makeKey(context: Context, service: string): Promise<void> {
   // Show the key before storing it, so that an interruption cannot leave a backup whose key nobody has seen.
   await context.emit({ kind: "backup-key", service, secret: BACKUP_KEY_SECRET, value });
   const answer = await context.agent.setSecrets(service, [{ name: BACKUP_KEY_SECRET, value }]);
-  await attribute(context.agent, answer ?? { service });
+  await attribute(context, answer ?? { service });
   if (answer !== null) await settleSideRelease(context, answer);
 }

@@ -138,7 +138,7 @@ export async function releaseInCluster(
     ...await withScalingWarnings(context, request, undefined, record),
     changes: mergedChanges(previews),
   };
-  await attribute(agent, answer, author);
+  await attribute(context, answer, author);
   context.emit({ kind: "cluster-accepted", answer, request });
   if (options.keep === undefined && request.keep !== undefined && before !== null && before.keep !== request.keep) {
     const text = `${service}: keep goes from ${before.keep} to ${request.keep}, as cell.toml says`;

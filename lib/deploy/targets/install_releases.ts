@@ -32,7 +32,7 @@ export async function installReleases(
   const previews = known ?? [];
   if (options.dryRun) return { previews };
   const answers = await agent.install(requests);
-  for (const answer of answers) await attribute(agent, answer);
+  for (const answer of answers) await attribute(context, answer);
   for (const [index, answer] of answers.entries()) {
     // Following the progress of an unchanged service would report an earlier release's failure.
     if (answer.action === "unchanged") continue;

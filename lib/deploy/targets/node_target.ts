@@ -61,7 +61,7 @@ export async function releaseOnNode(
     options.on,
     () => deployPackage(context, request, options),
   );
-  await attribute(context.agent, answer, author);
+  await attribute(context, answer, author);
   const { service } = answer;
   const last = await followAnswer(context, answer, mode, options);
   const beside = last === undefined ? [] : await othersBeside(context.agent, answer);

@@ -102,7 +102,7 @@ async function deployShares(
       const deploy = () => deployPackage(there, request, options);
       // Report the scaling warnings of the first node only, since all nodes get the same scaling rules.
       const answer = await (share === shares[0] ? withScalingWarnings(there, request, name, deploy) : deploy());
-      await attribute(agent, answer, author);
+      await attribute(there, answer, author);
       if (!previewed.includes(id)) {
         const text = `${name} has taken the release, and did not say what it changes`;
         report(context, "released-without-preview", service, text);

@@ -8,16 +8,21 @@ test("all pages share few questions, and a failed one costs only its own answer"
   const tooOld = (): Promise<never> => Promise.reject(new CellError("UNIMPLEMENTED", "no such method"));
   const agent: InventoryAgent = {
     usage: tooOld,
-    gatewayRequests: tooOld,
+    gatewayRequests: () => Promise.reject(new Error("broken")),
     publicNode: () => Promise.resolve(null),
     ownedData: () => (asked.data++, Promise.resolve([])),
     history: () => (asked.history++, Promise.resolve([])),
   };
-  const collector = new InventoryCollector(({ isSelf }) => isSelf ? Promise.resolve(agent) : tooOld());
+  const lines: string[] = [];
+  const collector = new InventoryCollector(
+    ({ isSelf }) => isSelf ? Promise.resolve(agent) : tooOld(),
+    (line) => lines.push(line),
+  );
   const [pi, vps] = [fakeMember("pi"), fakeMember("vps")];
   for (let nowMs = 0; nowMs < MINUTE; nowMs += SECOND) {
     await Promise.all([collector.refresh([pi, vps], nowMs), collector.refresh([pi, vps], nowMs)]);
   }
+  expect(lines).toEqual(["the dashboard lacks figures of pi: broken"]);
   expect(asked).toEqual({ data: 12, history: 4 });
   expect(collector.nodes(MINUTE)).toEqual([{ member: pi, data: [], domains: [], history: [] }, { member: vps }]);
   expect(collector.nodes(2 * MINUTE)).toBeUndefined();

@@ -1,4 +1,4 @@
-import { answerWithin, SECOND } from "../../base/mod.ts";
+import { answerWithin, LineQuota, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import type {
   AgentMethods,
   DataSummary,
@@ -8,6 +8,7 @@ import type {
   Member,
   SiteRequests,
 } from "../../service/agent_api/mod.ts";
+import { ignoreOlderServer } from "../../service/agent_client/mod.ts";
 
 /** The least time between two rounds of questions to one node, however many pages are open. */
 const ASK_EVERY_MS = 5 * SECOND;
@@ -34,12 +35,16 @@ export type InventoryAgent = Pick<AgentMethods, "usage" | "ownedData" | "publicN
 
 /** Asks the nodes for their slowly changing figures. It has no timer, so it costs nothing while no page is open. */
 export class InventoryCollector {
+  readonly #logQuota = new LineQuota(1, MINUTE);
   #nodes: readonly NodeInventory[] = [];
   #askedAtMs = -Infinity;
   #answeredAtMs = -Infinity;
   #historyAtMs = -Infinity;
 
-  constructor(private readonly agentOf: (member: Member) => Promise<InventoryAgent | undefined>) {}
+  constructor(
+    private readonly agentOf: (member: Member) => Promise<InventoryAgent | undefined>,
+    private readonly log: (line: string) => void,
+  ) {}
 
   /** The answers of the last round, as the same object until the next one; undefined if they are outdated. */
   nodes(nowMs: number): readonly NodeInventory[] | undefined {
@@ -60,9 +65,13 @@ export class InventoryCollector {
   /** Keeps the history of `before`, if that is given. */
   async #ask(member: Member, before: NodeInventory | undefined): Promise<NodeInventory> {
     const connecting = this.agentOf(member);
-    // The page shows a missing answer as unknown, and the poller reports why a node does not answer.
+    const logFailure = (error: unknown): undefined => {
+      if (this.#logQuota.take(this.#askedAtMs) === undefined) return;
+      this.log(`the dashboard lacks figures of ${member.name}: ${toCellError(error).message}`);
+    };
     const ask = <T>(question: (agent: InventoryAgent) => Promise<T>): Promise<T | undefined> =>
-      answerWithin(connecting.then((agent) => agent && question(agent)), ANSWER_MS_MAX).catch(() => undefined);
+      answerWithin(connecting.then((agent) => agent && question(agent)), ANSWER_MS_MAX)
+        .catch(ignoreOlderServer).catch(logFailure);
     const [usage, data, domains, requests, history] = await Promise.all([
       ask((agent) => agent.usage()),
       ask((agent) => agent.ownedData()),

@@ -13,7 +13,10 @@ import { RequestHistory } from "./request_history.ts";
 /** Supplies the pages of one gateway with their inventories, and the other gateways with its request counts. */
 export class InventoryFeed {
   readonly #requests = new RequestHistory();
-  readonly #collector = new InventoryCollector((member) => this.poller.agentOf(member));
+  readonly #collector = new InventoryCollector(
+    (member) => this.poller.agentOf(member),
+    (line) => this.gateway.log(line),
+  );
   readonly #built = new WeakMap<Grant, { answers: readonly NodeInventory[]; inventory: Inventory }>();
 
   constructor(private readonly gateway: Gateway, private readonly poller: ClusterPoller) {}
