@@ -2,8 +2,10 @@ import { UsageError } from "../../lib/base/mod.ts";
 import { execute } from "../../lib/host/sys/mod.ts";
 import type { Program } from "../command/command.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
+import type { Placement } from "../remote/placement.ts";
 import { checkedHost, takeRemoteOption } from "../remote/remote_option.ts";
 import { runInSession } from "../remote/run_in_session.ts";
+import { remindOfRemote } from "../remote/suggested_commands.ts";
 import { commandsOf } from "./commands.ts";
 
 /**
@@ -18,6 +20,9 @@ export async function routeCommand(program: Program, given: readonly string[]): 
   const placement = commandsOf(program).find((entry) => entry.name === name)?.remote;
   if (placement === undefined || asksForHelp(args) || (option ?? variable) === undefined) return words;
   const place = typeof placement === "function" ? placement(args) : placement;
+  if (option !== undefined && option !== variable && isRemote(place) && !args.includes("--json")) {
+    remindOfRemote(option, commandsOf(program).filter(({ remote }) => isRemote(remote)).map((entry) => entry.name));
+  }
   if (place === "option") return [...words, `--remote=${option ?? variable}`];
   if (place === "local") {
     if (option !== undefined) throw new UsageError("--remote: this command works only on this machine");
@@ -28,6 +33,10 @@ export async function routeCommand(program: Program, given: readonly string[]): 
   const source = option === undefined ? "CELL_REMOTE" : "--remote";
   if (typeof place === "object") throw new UsageError(`this command does not work with ${source}: ${place.refused}`);
   return await runInSession(option ?? checkedHost(variable!, source), place, words, variable);
+}
+
+function isRemote(placement: Placement): boolean {
+  return placement !== "local" && typeof placement !== "object";
 }
 
 /**

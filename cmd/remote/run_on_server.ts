@@ -2,12 +2,15 @@ import { isatty } from "node:tty";
 import { errorCode } from "../../lib/base/mod.ts";
 import type { RpcClient } from "../../lib/rpc/mod.ts";
 import { signalExitCode, SignalRelay } from "../process/signal_relay.ts";
+import { notePrinted } from "../terminal/printed_text.ts";
 import { STDERR, STDOUT } from "../terminal/tty.ts";
 import { FORWARDED_VARIABLES, type RunOutput, type RunRequest } from "./protocol.ts";
 
 const STDIN = 0;
 /** The commands that take times, and get this machine's zone. `cell up` would pass it on to all services. */
 const COMMANDS_WITH_TIMES: readonly string[] = ["logs", "history"];
+/** The commands whose stdout is the user's own data, and has no advice. */
+const COMMANDS_WITH_DATA: readonly string[] = ["call", "dht", "kv", "logs"];
 
 /**
  * Runs `cell ...words` on the server with this process's streams and signals, and sets the exit code. Unless `needsStdin`, stdin
@@ -41,6 +44,7 @@ export async function runOnServer(session: RpcClient, words: readonly string[], 
     if (hasInput) yield* process.stdin;
   };
   for await (const { fd, bytes, exitCode } of session.stream("run", [request, input()]) as AsyncIterable<RunOutput>) {
+    if (fd === STDERR || !COMMANDS_WITH_DATA.includes(words[0]!)) notePrinted(new TextDecoder().decode(bytes));
     if (exitCode !== undefined) process.exitCode = exitCode;
     else if (!await write(fd === STDOUT ? process.stdout : process.stderr, bytes) && fd === STDOUT) return;
   }

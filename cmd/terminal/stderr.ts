@@ -1,5 +1,6 @@
 import { writeSync } from "node:fs";
 import { escapeControls, withStyles } from "./escape_controls.ts";
+import { notePrinted } from "./printed_text.ts";
 
 const STDERR_FD = 2;
 /** Matches suggested commands that name no service. Without `--stage` they would act on production. */
@@ -15,6 +16,7 @@ let footer: readonly string[] = [];
  * create.
  */
 export function say(line: string): void {
+  notePrinted(line);
   writeStderr(
     `${footer.length === 0 ? "" : footerEraser()}${withStyles(escapeControls(withStage(line)))}\n${footer.join("\n")}`,
   );

@@ -2,9 +2,11 @@ import { fstatSync, writeSync } from "node:fs";
 import { jsonText } from "../../lib/base/mod.ts";
 import { isTerminal, STDOUT } from "./tty.ts";
 import { escapeControls, withStyles } from "./escape_controls.ts";
+import { notePrinted } from "./printed_text.ts";
 
 /** Writes human-readable text to stdout. Control characters are escaped even in a pipe, which may lead to a pager. */
 export async function print(text: string): Promise<void> {
+  notePrinted(text);
   await writeAll(withStyles(escapeControls(text)));
 }
 
