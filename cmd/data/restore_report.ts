@@ -20,6 +20,7 @@ export async function reportReplacement(
   isJson: boolean,
 ): Promise<void> {
   for await (const outcome of outcomes) {
+    await attribute(printingContext(agent), { service });
     if (isJson) await printJson({ service, ...outcome });
     say(`${service} has ${stateText(outcome)}`);
     if (outcome.replaced !== null) {
@@ -29,7 +30,6 @@ export async function reportReplacement(
       say(`${service} has adopted this backup and continues it. The service that made it can no longer write to it`);
     }
   }
-  await attribute(printingContext(agent), { service });
   const [kept, { node: owner }] = await Promise.all([agent.kept(service), agent.cluster()]);
   const failed = kept?.holders.filter(({ node, state }) => state === "failed" && node !== owner) ?? [];
   if (kept?.isStopped) say(`${service} stays stopped. cell restart ${service} starts it`);
