@@ -19,6 +19,11 @@ export class ForwardedReads {
     this.#sequence = Math.floor(state.random() * 2 ** 32) * 2 ** 20;
   }
 
+  /** When the unanswered request was last sent; Infinity if there is none. */
+  get askedAtMs(): number {
+    return this.#asked?.atMs ?? Infinity;
+  }
+
   /** Queues a read. Returns false if too many reads are waiting. */
   add(id: number): boolean {
     if (this.#waiting.length === READS_WAITING_MAX) return false;

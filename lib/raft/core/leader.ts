@@ -7,11 +7,12 @@ import { LeadershipTransfer } from "./leadership_transfer.ts";
 import { COMMAND_BYTES_MAX } from "./raft_limits.ts";
 import { MemberChanges } from "./member_changes.ts";
 import type { MemberState } from "./member_state.ts";
-import type { Message } from "./raft_message.ts";
+import { type Message, REST_ROUND } from "./raft_message.ts";
 import { RaftPeers } from "./raft_peers.ts";
 import type { PeerProgress } from "./peer_progress.ts";
 import { type PendingRead, ReadIndexQueue } from "./read_index_queue.ts";
 import { replicate } from "./replication.ts";
+import { RestingFollowers } from "./resting_followers.ts";
 import type { SnapshotPiece, SnapshotPieceRequest } from "./snapshot.ts";
 import { InflightWindow } from "./inflight_window.ts";
 
@@ -24,6 +25,7 @@ export class Leader {
   readonly peers: RaftPeers;
   readonly changes: MemberChanges;
   readonly handover: LeadershipTransfer;
+  readonly resting: RestingFollowers;
   readonly reads = new ReadIndexQueue();
   /** When `tick` is due. */
   nextAtMs: number;
@@ -34,12 +36,14 @@ export class Leader {
    */
   readonly #uncommitted: InflightWindow;
   #lastIndexAtTick = 0;
+  #roundAtTick = 0;
 
   constructor(private readonly state: MemberState, nowMs: number) {
     this.nextAtMs = nowMs;
     this.peers = new RaftPeers(state);
     this.peers.follow(nowMs);
     this.#quorumCheck = new LeaderQuorumCheck(state, this.peers);
+    this.resting = new RestingFollowers(state, this.peers);
     this.changes = new MemberChanges(state, this.peers);
     this.handover = new LeadershipTransfer(state, this.peers);
     this.#uncommitted = new InflightWindow(Infinity, state.options.uncommittedBytesMax);
@@ -59,10 +63,13 @@ export class Leader {
     if (nowMs < this.nextAtMs) return true;
     if (this.#quorumCheck.isLost(nowMs) || this.state.isDiskStalled(nowMs)) return false;
     this.peers.dropRemoved(nowMs);
+    const isQuiet = this.#isQuiet();
+    this.resting.tick(isQuiet, nowMs);
     const { heartbeatMs, quietHeartbeatMs } = this.state.options;
-    this.nextAtMs = nowMs + (this.#isQuiet() ? quietHeartbeatMs : heartbeatMs);
+    this.nextAtMs = nowMs + (isQuiet ? quietHeartbeatMs : heartbeatMs);
     this.#lastIndexAtTick = this.state.log.lastIndex;
     this.#beginRound();
+    this.#roundAtTick = this.#quorumCheck.round;
     return true;
   }
 
@@ -103,6 +110,7 @@ export class Leader {
       case "append_refused":
         return progress.onRefused(message.previousIndex, message.hint, this.state.log);
       case "heartbeat_answer":
+        if (message.round === REST_ROUND) return this.resting.onAnswer(message.from);
         progress.onHeartbeatAnswer(message.round, nowMs);
         return this.#quorumCheck.confirm();
       case "snapshot_received":
@@ -174,18 +182,21 @@ export class Leader {
     return mode === "replicate" && commitIndexSent < Math.min(matchIndex, this.state.commitIndex);
   }
 
-  /** Whether the log has not grown since the last tick, and every member has all of it and has answered the last round. */
+  /**
+   * Whether the log has not grown since the last tick, and every member has all of it and has answered that tick's
+   * round, unless it rests.
+   */
   #isQuiet(): boolean {
     const { lastIndex } = this.state.log;
     if (lastIndex !== this.#lastIndexAtTick) return false;
-    for (const [, { matchIndex, confirmedRound }] of this.peers.all()) {
-      if (matchIndex < lastIndex || confirmedRound < this.#quorumCheck.round) return false;
+    for (const [id, { matchIndex, confirmedRound }] of this.peers.all()) {
+      if (matchIndex < lastIndex || (confirmedRound < this.#roundAtTick && !this.resting.has(id))) return false;
     }
     return true;
   }
 
   #beginRound(): void {
-    this.#quorumCheck.beginRound();
+    this.#quorumCheck.beginRound(this.resting);
     if (this.state.hasCommittedInTerm) this.reads.onRound(this.#quorumCheck.round, this.state.commitIndex);
   }
 

@@ -3,6 +3,7 @@ import { quorumReached } from "../quorum/mod.ts";
 import type { MemberState } from "./member_state.ts";
 import type { RaftPeers } from "./raft_peers.ts";
 import type { PeerProgress } from "./peer_progress.ts";
+import type { RestingFollowers } from "./resting_followers.ts";
 
 /**
  * Checks that a leader still has a quorum. Heartbeats are numbered in rounds, and an answer shows that the member still
@@ -30,10 +31,10 @@ export class LeaderQuorumCheck {
     return wasAlone && this.#wasAlone;
   }
 
-  /** Starts a new round by sending a heartbeat to every member. */
-  beginRound(): void {
+  /** Starts a new round by sending a heartbeat to every member that does not rest. */
+  beginRound(resting: RestingFollowers): void {
     this.round++;
-    for (const [id, progress] of this.peers.all()) this.sendHeartbeat(id, progress);
+    for (const [id, progress] of this.peers.all()) if (!resting.has(id)) this.sendHeartbeat(id, progress);
     this.confirm();
   }
 

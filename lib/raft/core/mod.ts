@@ -51,6 +51,10 @@
  * one round trip per term and not per entry. An append counts as lost if it stays unanswered while heartbeats are
  * answered.
  *
+ * **An idle group** (resting_followers.ts) keeps up its heartbeats only within the fastest quorum. That changes when
+ * elections begin, on which no invariant depends. Unanswered heartbeats were rejected: they save half as much, and a
+ * leader that can send but not receive would resign later.
+ *
  * **Members** (member_changes.ts; lib/raft/membership). A member uses the last configuration in its log, committed or
  * not. A change of more than one voter goes through a joint configuration, and the leader proposes the next step when a
  * step is committed. New members start as learners, and become voters once they have caught up.

@@ -1,4 +1,4 @@
-import { MIB, MS } from "../../base/mod.ts";
+import { MIB, MS, SECOND } from "../../base/mod.ts";
 
 /** The timing and flow-control settings of a Raft member. All members of a group should use the same values. */
 export interface RaftOptions {
@@ -14,6 +14,17 @@ export interface RaftOptions {
    * @default 200
    */
   readonly quietHeartbeatMs: number;
+  /**
+   * The time without a write or a missing answer after which the followers outside the fastest quorum rest.
+   * @default 5000
+   */
+  readonly restAfterMs: number;
+  /**
+   * The time between heartbeats to a resting follower. If that follower is cut off and has no read to answer, it
+   * notices up to this much later.
+   * @default 2000
+   */
+  readonly restMs: number;
   /**
    * The minimum time that a member waits for a leader. Each wait is random, between this and twice this. Smaller
    * replaces a crashed leader sooner; below the longest disk or process stall, it also replaces healthy leaders.
@@ -62,6 +73,8 @@ export interface RaftOptions {
 export const DEFAULTS: RaftOptions = {
   heartbeatMs: 100 * MS,
   quietHeartbeatMs: 200 * MS,
+  restAfterMs: 5 * SECOND,
+  restMs: 2 * SECOND,
   electionTimeoutMs: 500 * MS,
   appendBytesMax: 1 * MIB,
   inflightMessagesMax: 128,

@@ -51,6 +51,9 @@ export interface AppendRefused extends Envelope {
   readonly hint: Position;
 }
 
+/** The round of a heartbeat that lets a follower rest (resting_followers.ts). Rounds that prove leadership start at 1. */
+export const REST_ROUND = 0;
+
 /** A leader's periodic message that asserts its leadership and carries the commit index. */
 export interface Heartbeat extends Envelope {
   readonly kind: "heartbeat";

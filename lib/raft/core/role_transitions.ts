@@ -35,6 +35,8 @@ export class RoleTransitions {
 
   step(message: Message, nowMs: number): void {
     const { state } = this;
+    // A candidate may be a resting follower that has restarted, and needs a heartbeat to learn of its leader.
+    if (message.kind === "vote_request" && this.current.kind === "leader") this.current.resting.wake(nowMs);
     // Members that hear a leader do not help to replace it, however high the term of a candidate is (section 4.2.3 of
     // the thesis).
     if (message.kind === "vote_request" && !message.isTransfer && this.#isLed(nowMs)) return;

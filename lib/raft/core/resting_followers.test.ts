@@ -1,0 +1,85 @@
+import { expect, spyOn, test } from "bun:test";
+import { SECOND } from "../../base/mod.ts";
+import { uniformLatency } from "../../base/sim/mod.ts";
+import { decodeMessage } from "./message_codec.ts";
+import { DEFAULTS } from "./options.ts";
+import { REST_ROUND } from "./raft_message.ts";
+import { groupWithLeader, write } from "./testing/group_fixtures.ts";
+import type { SimulatedGroup } from "./testing/simulated_group.ts";
+import type { SimulatedMember } from "./testing/simulated_member.ts";
+
+const TIMEOUT_MS_MAX = 2 * DEFAULTS.electionTimeoutMs;
+
+/** A group whose follower `far` has just begun to rest. */
+function restingGroup(seed = 1): { group: SimulatedGroup } & Record<"leader" | "near" | "far", SimulatedMember> {
+  const { group, leader, followers: [far, near] } = groupWithLeader(["a", "b", "c"], { seed });
+  group.network.setLink(leader.id, far!.id, { latency: uniformLatency(30, 31) });
+  group.run(DEFAULTS.restAfterMs + SECOND / 2);
+  return { group, leader, near: near!, far: far! };
+}
+
+/** Counts the messages that a member sends in the next four seconds. */
+function countSent(group: SimulatedGroup, { id }: SimulatedMember): number {
+  const before = group.network.traffic(id).packetsSent;
+  group.run(4 * SECOND);
+  return group.network.traffic(id).packetsSent - before;
+}
+
+test("the farther follower of an idle group gets a tenth of the heartbeats, until something is written", () => {
+  const { group, leader, near, far } = restingGroup();
+  expect([countSent(group, near), countSent(group, far)]).toEqual([20, 2]);
+  write(leader);
+  expect(countSent(group, far)).toBeGreaterThanOrEqual(20);
+});
+
+test("a resting follower answers a read, and rests on", () => {
+  const { group, far } = restingGroup();
+  let isAnswered = false;
+  far.read((machine) => isAnswered = machine !== undefined);
+  group.runUntil("an answer", () => isAnswered, 50);
+  expect(countSent(group, far)).toBe(2);
+});
+
+test("a resting follower that is cut off refuses a read within the usual timeout", () => {
+  const { group, far } = restingGroup();
+  group.network.partition([[far.id]]);
+  let isRefused = false;
+  far.read((machine) => isRefused = machine === undefined);
+  group.run(TIMEOUT_MS_MAX);
+  expect(isRefused).toBe(true);
+});
+
+test("a resting follower that restarts learns of its leader within the usual timeout", () => {
+  const { group, leader, far } = restingGroup();
+  group.crash(far.id);
+  group.start(far.id);
+  group.run(TIMEOUT_MS_MAX + DEFAULTS.quietHeartbeatMs);
+  expect(group.member(far.id)!.raft.leaderId).toBe(leader.id);
+});
+
+test("a leader keeps its term when it loses the follower that does not rest", () => {
+  const { group, leader, near } = restingGroup();
+  const { term } = leader.raft;
+  group.network.cut(leader.id, near.id);
+  group.run(3 * SECOND);
+  expect([leader.raft.isLeader, leader.raft.term]).toEqual([true, term]);
+});
+
+test("a resting group replaces its leader within the usual timeout", () => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const { group, leader, near } = restingGroup(seed);
+    group.crash(leader.id);
+    group.run(TIMEOUT_MS_MAX);
+    expect(near.raft.isLeader).toBe(true);
+  }
+});
+
+test("a follower of release 0.2.0, which takes the round of rest for a repeated one, never misses its leader", () => {
+  const { group, far } = restingGroup();
+  const step = far.raft.step.bind(far.raft);
+  far.raft.step = (message, nowMs) =>
+    step(message.kind === "heartbeat" && message.round === REST_ROUND ? { ...message, round: 1 } : message, nowMs);
+  using send = spyOn(group, "send");
+  group.run(12 * SECOND);
+  expect(send.mock.calls.map(([, , packet]) => decodeMessage(packet).kind)).not.toContain("vote_request");
+});
