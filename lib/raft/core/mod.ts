@@ -86,7 +86,7 @@
  */
 export type { Entry, EntryKind, Position } from "./log_entry.ts";
 export { CHUNK_BYTES_MAX, COMMAND_BYTES_MAX, SNAPSHOT_ID_BYTES_MAX } from "./raft_limits.ts";
-export type { Message } from "./raft_message.ts";
+export { type Message, REST_ROUND } from "./raft_message.ts";
 export { decodeMessage, encodeMessage } from "./message_codec.ts";
 export { DEFAULTS } from "./options.ts";
 export type { Output } from "./driver_output.ts";

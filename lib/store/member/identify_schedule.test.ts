@@ -14,3 +14,9 @@ test.each([
   const bob = { introduction: { member: "bob", leader }, introducedAtMs: 0, heardAtMs };
   expect(isIdentifyDue({ member: "ann", leader: ownLeader }, bob, nowMs)).toBe(isDue);
 });
+
+test("a poll identifies a resting member only once its rare heartbeat is overdue", () => {
+  const bob = { introduction: { member: "bob", leader: "ann" }, introducedAtMs: 0, heardAtMs: 1000, restedAtMs: 1000 };
+  const isDueAt = (nowMs: number): boolean => isIdentifyDue({ member: "ann", leader: "ann" }, bob, nowMs);
+  expect([3000, 3500].map(isDueAt)).toEqual([false, true]);
+});

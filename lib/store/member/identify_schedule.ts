@@ -3,6 +3,7 @@
  * cluster's traffic. While both members know the same leader, Raft's heartbeats tell most of what the answer would.
  */
 import { MS, SECOND } from "../../base/mod.ts";
+import { DEFAULTS } from "../../raft/mod.ts";
 
 /** Heartbeats stand in for an answer to `identify` for this long after the last one. */
 const INTRODUCTION_MS = 10 * SECOND;
@@ -23,6 +24,8 @@ export interface MemberContact {
   readonly introducedAtMs: number;
   /** The time of its last answer to `identify`, or of a later heartbeat that stands in for one. */
   heardAtMs: number;
+  /** The time of the last heartbeat of Raft's round of rest that stood in for an answer. */
+  restedAtMs?: number;
 }
 
 /** Whether a heartbeat, or the answer to one, counts as a repetition of the other member's introduction. */
@@ -34,6 +37,7 @@ export function isIntroductionCurrent(own: LeaderView, other: MemberContact, now
 /** Whether a poll has to call `identify` of the other member. */
 export function isIdentifyDue(own: LeaderView, other: MemberContact, nowMs: number): boolean {
   if (!isIntroductionCurrent(own, other, nowMs)) return true;
+  if (nowMs - (other.restedAtMs ?? -Infinity) < DEFAULTS.restMs + HEARTBEAT_GAP_MS) return false;
   const hasHeartbeats = own.leader === own.member || own.leader === other.introduction.member;
   return nowMs - other.heardAtMs >= (hasHeartbeats ? HEARTBEAT_GAP_MS : FOLLOWER_PAUSE_MS);
 }

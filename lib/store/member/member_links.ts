@@ -1,6 +1,6 @@
 import { alignedDelayMs, answerWithin, CellError, holdsWithin, SECOND } from "../../base/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
-import type { Message } from "../../raft/mod.ts";
+import { type Message, REST_ROUND } from "../../raft/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
 import { chooseDirectory } from "../../service/mod.ts";
@@ -71,10 +71,17 @@ export class MemberLinks {
 
   /** Notes the Raft messages that another member has delivered. */
   onMessages(messages: readonly Message[]): void {
-    const heartbeat = messages.find(({ kind }) => kind === "heartbeat" || kind === "heartbeat_answer");
-    const link = heartbeat && this.of(heartbeat.from);
+    const heartbeat = messages.find((one) => one.kind === "heartbeat" || one.kind === "heartbeat_answer");
+    if (heartbeat === undefined) return;
+    const isRest = heartbeat.round === REST_ROUND;
+    // A leader lets a follower rest only while all members answer, so that heartbeat is news of them all.
+    const heard = isRest && heartbeat.kind === "heartbeat" ? this.all() : [this.of(heartbeat.from)];
     const nowMs = performance.now();
-    if (link !== undefined && isIntroductionCurrent(this.options.own(), link, nowMs)) link.heardAtMs = nowMs;
+    for (const link of heard) {
+      if (link === undefined || !isIntroductionCurrent(this.options.own(), link, nowMs)) continue;
+      link.heardAtMs = nowMs;
+      if (isRest) link.restedAtMs = nowMs;
+    }
   }
 
   #isDue({ id, place }: Endpoint): boolean {
