@@ -5,7 +5,7 @@ import type { Schema } from "../schema/mod.ts";
 import { AdminAndPeerService, StagedStoreService } from "./service/mod.ts";
 import document from "./role_schema.json" with { type: "json" };
 import { type ExitKind, StoreMember } from "./member/mod.ts";
-import { AUTOMATIC, AutomaticMembers, GroupMembership, type SendPackage } from "./membership/mod.ts";
+import { AUTOMATIC, AutomaticMembers, GroupMembership, LeaderPlacement, type SendPackage } from "./membership/mod.ts";
 import { nodeOfMember, wantedInstances } from "./identity/mod.ts";
 
 /**
@@ -14,8 +14,8 @@ import { nodeOfMember, wantedInstances } from "./identity/mod.ts";
  */
 const LEAVE_MS_MAX = 4 * SECOND;
 /**
- * How often a leader checks whether to hand over leadership, because its node has left the cluster or its disk is
- * nearly full.
+ * How often a leader checks whether to hand over leadership, because its node has left the cluster, its disk is
+ * nearly full, or another member is better placed.
  */
 const LEADER_CHECK_MS = 5 * SECOND;
 /** How long a stopping leader waits for another member to take over. */
@@ -46,11 +46,13 @@ export class ConsensusRole implements Role {
     const membership = new GroupMembership(member);
     this.#begun = { host, member, membership };
     await member.start();
+    const isAutomatic = host.env[AUTOMATIC] === "true";
+    const placement = isAutomatic ? new LeaderPlacement(member, membership) : undefined;
     this.#timer = setInterval(() => {
       membership.leaveWithNode().catch((error) => this.#warnOnce("leaving the store with this node", error));
       membership.handOverIfDiskFull().catch((error) => this.#warnOnce("handing over leadership", error));
+      placement?.check().catch((error) => this.#warnOnce("handing over leadership", error));
     }, LEADER_CHECK_MS);
-    const isAutomatic = host.env[AUTOMATIC] === "true";
     if (isAutomatic) {
       const { UV_THREADPOOL_SIZE } = host.env;
       const env = { [AUTOMATIC]: "true", ...UV_THREADPOOL_SIZE && { UV_THREADPOOL_SIZE } };

@@ -12,7 +12,7 @@
  *
  * **A store for `[cell.data]`** is founded by the deploy of such a service (`automatic_hooks.ts`). The store's leader
  * then adds and removes members as an operator would (`automatic_members.ts`), one change at a time and through the
- * log. So no node is special after the founding.
+ * log. So no node is special after the founding. Leadership moves to the site of the majority (`leader_placement.ts`).
  *
  * **Recovery** (`recover_store.ts`) needs no authority, since the authority may be among the lost nodes. Two
  * simultaneous recoveries create two successors, and all members switch to the later one. The command only queries
@@ -29,4 +29,5 @@ export { AutomaticMembers, type SendPackage } from "./automatic_members.ts";
 export { AUTOMATIC, bootstrapStore } from "./bootstrap_store.ts";
 export { admitStore, settleStore } from "./deploy_hooks.ts";
 export { GroupMembership } from "./group_membership.ts";
+export { LeaderPlacement } from "./leader_placement.ts";
 export { recoverStore, type StrandedStore } from "./recover_store.ts";
