@@ -122,6 +122,10 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, F
     return await (await import("../../service/inspect/mod.ts")).readProcesses();
   }
 
+  async compressedReport(): Promise<Uint8Array> {
+    return await (await import("../../service/inspect/mod.ts")).compressReport(this);
+  }
+
   async spans(cursors: SpanCursors): Promise<ProcessSpans[]> {
     return await (await import("../../service/inspect/mod.ts")).readSpans(cursors);
   }

@@ -1,6 +1,7 @@
 import type { LogQuery, ProcessSpans, RemoteLogLine, SpanCursors } from "../../service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
+import { decompressReport } from "../../service/inspect/mod.ts";
 import { askDeployed, askReadings, type NodeReport, readingsOfHeartbeats } from "./node_report.ts";
 
 /** The timeout of a node's report. */
@@ -11,6 +12,7 @@ const FOLLOWED_LOGS_MAX = 32;
 /** The agent of another node, over one connection that is made again after a failure. */
 export class PeerAgentConnection {
   #agent: Promise<AgentClient> | undefined;
+  #canCompress = true;
   #hasReadings = true;
   #followedLogs = 0;
 
@@ -55,8 +57,8 @@ export class PeerAgentConnection {
   close(): void {
     void this.#agent?.then((agent) => agent.close()).catch(() => {});
     this.#agent = undefined;
-    // Try the method `readings` again after reconnecting, because the node may have been upgraded.
-    this.#hasReadings = true;
+    // Try the newer methods again after reconnecting, because the node may have been upgraded.
+    this.#canCompress = this.#hasReadings = true;
   }
 
   /** Returns the shared connection, which the caller must not close. */
@@ -66,6 +68,14 @@ export class PeerAgentConnection {
 
   async #ask(): Promise<NodeReport> {
     const agent = await this.connect();
+    const compressed = this.#canCompress ? await unlessTooOld(agent.compressedReport()) : undefined;
+    this.#canCompress = compressed !== undefined;
+    if (compressed === undefined) return await this.#askOlder(agent);
+    const { status: { services }, ...results } = await decompressReport(compressed);
+    return { services, ...results };
+  }
+
+  async #askOlder(agent: AgentClient): Promise<NodeReport> {
     const [deployed, readings] = await Promise.all([
       askDeployed(agent, "full"),
       this.#hasReadings ? askReadings(agent) : undefined,

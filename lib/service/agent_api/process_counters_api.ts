@@ -79,6 +79,8 @@ export interface ReadingsApi {
   gatewayRequests(): Promise<SiteRequests[]>; // @remote @idempotent
   /** Asks every process of this node for its counters, deployed or not. Sorted by service and number. */
   readings(): Promise<ProcessReading[]>; // @remote @idempotent
+  /** Returns the results of `status`, `instances`, `findings` and `readings`, compressed for nodes that poll them. */
+  compressedReport(): Promise<Uint8Array>; // @remote @idempotent
   /** Asks every process of this node for the new spans of the dashboard's traces. */
   spans(cursors: SpanCursors): Promise<ProcessSpans[]>; // @remote @idempotent
 }

@@ -16,6 +16,7 @@
  * histogram buckets.
  */
 export { mergeProcesses, type ProcessState, type ServiceProcess } from "./service_processes.ts";
+export { compressReport, decompressReport } from "./compressed_report.ts";
 export { instanceSandboxes } from "./instance_sandboxes.ts";
 export { HistogramSum } from "./histogram_sum.ts";
 export { withMeasuredRates } from "./measured_rates.ts";
