@@ -108,6 +108,9 @@ export class FaultStorm<Machine extends StateMachine = DigestStateMachine> {
       electionTimeoutMs: this.#electionMs,
       heartbeatMs: this.#electionMs / 5,
       quietHeartbeatMs: 2 * this.#electionMs / 5,
+      // A storm is never idle for long.
+      restAfterMs: 0,
+      restMs: 4 * this.#electionMs,
       logBytesKept: chance.pick([0, 500, 5_000]),
       appendBytesMax: chance.pick([1, 100, 10_000]),
       inflightMessagesMax: chance.pick([1, 3, 100]),
