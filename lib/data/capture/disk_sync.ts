@@ -1,4 +1,4 @@
-import { closeSync, fsync } from "node:fs";
+import { closeSync, fdatasync, fsync } from "node:fs";
 import { promisify } from "node:util";
 import { errorCode, retryWithin, SECOND, tolerating } from "../../base/mod.ts";
 import { folderOf } from "../../host/sys/file_events/mod.ts";
@@ -19,14 +19,21 @@ export function afterLease<T>(open: () => T): Promise<T> {
 }
 
 /** Syncs a file or folder off the event loop. One that is gone or unreadable is skipped. */
-export async function syncWithin(folder: ConfinedFolder, path: string): Promise<void> {
-  const fd = await afterLease(() =>
-    tolerating(
-      ["EACCES", "ENOENT", "ENOTDIR", "ELOOP"],
-      () => folder.stat(path)?.isDirectory() ? folder.openFolder(path).fd : folder.openFile(path),
-    )
+export function syncWithin(folder: ConfinedFolder, path: string): Promise<void> {
+  return openAndSync(
+    () => folder.stat(path)?.isDirectory() ? folder.openFolder(path).fd : folder.openFile(path),
+    fsync,
   );
-  if (fd !== undefined) await promisify(fsync)(fd).finally(() => closeSync(fd));
+}
+
+/** Syncs a database's log without its times. SQLite mostly overwrites a log, so that saves a write to the disk. */
+function syncLog(folder: ConfinedFolder, path: string): Promise<void> {
+  return openAndSync(() => folder.openFile(path), fdatasync);
+}
+
+async function openAndSync(open: () => number | undefined, sync: typeof fsync): Promise<void> {
+  const fd = await afterLease(() => tolerating(["EACCES", "ENOENT", "ENOTDIR", "ELOOP"], open));
+  if (fd !== undefined) await promisify(sync)(fd).finally(() => closeSync(fd));
 }
 
 /** Makes a folder's changes durable, whether the program syncs or not. */
@@ -93,7 +100,7 @@ export class DiskSync implements PathListener {
   async #syncDatabase(file: TrackedFile): Promise<void> {
     const { tracked } = this;
     // The log comes first, because a checkpoint moves commits from there to the main file.
-    for (const suffix of ["-wal", "-journal"]) await syncWithin(tracked.folder, file.path + suffix);
+    for (const suffix of ["-wal", "-journal"]) await syncLog(tracked.folder, file.path + suffix);
     tracked.drain();
     const { events } = file;
     if (!file.isReplaced && this.#syncedEvents.get(file) === events) return;

@@ -1,9 +1,10 @@
 /** A follower's journal cannot restore the files that were there before it. So they must survive a power cut, too. */
+import { Database } from "bun:sqlite";
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Change, encodeChanges, PLAIN_BLOCK_BYTES } from "../../../lib/data/changes/mod.ts";
+import { type Change, encodeChanges, FileTable, PLAIN_BLOCK_BYTES } from "../../../lib/data/changes/mod.ts";
 import { FolderCopy } from "../../../lib/data/copy/mod.ts";
 import { lacksDataStage } from "./data_stage.ts";
 import { LoopDisk } from "./loop_disk.ts";
@@ -55,6 +56,24 @@ describe.skipIf(lacksDataStage())("a power cut does not damage a copy that began
     for (const path of paths) await Bun.write(join(root, "data", path), "not synced");
     if (isReleased) await copy.release(undefined);
     await expectToSurvive((await copy.follow(FOLLOWER, undefined)).checksum);
+  });
+
+  test.each(["TRUNCATE", "RESTART"])("an owner's commit that is only in the log, after a %s", async (checkpoint) => {
+    const [copy, path] = [opened(), join(root, "data/rows.db")];
+    await copy.save(OWNER);
+    using capture = (await copy.own(OWNER, () => {})).capture;
+    using reader = capture.reader(new FileTable());
+    using database = new Database(path);
+    database.run("PRAGMA journal_mode = WAL; PRAGMA synchronous = OFF; CREATE TABLE rows (value)");
+    for (const sql of [`PRAGMA wal_checkpoint(${checkpoint})`, "INSERT INTO rows VALUES (1)"]) {
+      database.run(sql);
+      await Array.fromAsync(reader.read());
+      await capture.syncToDisk();
+    }
+    await disk.cutPower();
+    await disk.restorePower();
+    using recovered = new Database(path);
+    expect(recovered.query("SELECT value FROM rows").values()).toEqual([[1]]);
   });
 
   test("a first transfer that a restart of the agent has interrupted", async () => {
