@@ -20,6 +20,13 @@ const METRICS: Record<keyof Sample, { metric: string; unit: string }> = {
   servingMib: { metric: "private memory, first node", unit: "MiB" },
 };
 
+type Pragma = "FULL" | "NORMAL";
+
+const TARGETS: Record<Pragma, Partial<Record<keyof Sample, Target>>> = {
+  FULL: { rate: { ratioMin: 2 }, aloneMs: { ratioMax: 1.3 }, mib: { ratioMax: 0.5 } },
+  NORMAL: { rate: { ratioMin: 1.6 } },
+};
+
 export const shop: Case = {
   name: "shop",
   summary: "examples/shop, beside Caddy, Node under pm2 and Litestream (needs micromamba, python3 and openssl)",
@@ -36,24 +43,13 @@ export const shop: Case = {
       FULL: await side(await startOnNode(context, build, "FULL")),
       NORMAL: await side(await startOnNode(context, build, "NORMAL")),
     });
-    const row = (key: keyof Sample, pragma: "FULL" | "NORMAL", target?: Target): Measurement =>
-      compare(
+    const row = (key: keyof Sample, pragma: Pragma): Measurement => {
+      const target = TARGETS[pragma][key];
+      return compare(
         { ours: samples.cell.map((sample) => sample[key]), reference: samples[pragma].map((sample) => sample[key]) },
         { ...METRICS[key], reference: `usual stack, ${pragma}`, ...target && { target } },
       );
-    return [
-      row("rate", "FULL", { ratioMin: 2 }),
-      row("rate", "NORMAL"),
-      row("p50Ms", "FULL"),
-      row("p50Ms", "NORMAL"),
-      row("p99Ms", "FULL"),
-      row("aloneMs", "FULL"),
-      row("aloneMs", "NORMAL"),
-      row("cpuMs", "FULL"),
-      row("cpuMs", "NORMAL"),
-      row("servingCpuMs", "FULL"),
-      row("mib", "FULL", { ratioMax: 0.5 }),
-      row("servingMib", "FULL"),
-    ];
+    };
+    return (Object.keys(METRICS) as (keyof Sample)[]).flatMap((key) => [row(key, "FULL"), row(key, "NORMAL")]);
   },
 };
