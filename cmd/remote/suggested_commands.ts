@@ -5,6 +5,9 @@
 import { onPrinted } from "../terminal/printed_text.ts";
 import { say } from "../terminal/stderr.ts";
 
+/** Matches a command without `--remote` or `--help` before its quotation or clause ends. */
+const LOCAL_COMMAND = /(?<![\w/.-]|sudo )cell ([a-z]+)\b(?!(?:(?!\b[.,;] )[^`\n]){0,200}--(?:remote|help))/g;
+
 /** Prints that line at the exit, if this process has suggested one of the commands `names`. */
 export function remindOfRemote(host: string, names: readonly string[]): void {
   let isNeeded = false;
@@ -16,6 +19,5 @@ export function remindOfRemote(host: string, names: readonly string[]): void {
 
 /** Whether `text` has one of the commands `names` in a form that needs `--remote`. */
 export function suggestsWithoutRemote(text: string, names: readonly string[]): boolean {
-  const commands = Bun.stripANSI(text).matchAll(/(?<![\w/.-]|sudo )cell ([a-z]+)\b(?![^`\n]{0,200}--(?:remote|help))/g);
-  return commands.some(([, name]) => names.includes(name!));
+  return Bun.stripANSI(text).matchAll(LOCAL_COMMAND).some(([, name]) => names.includes(name!));
 }
