@@ -1,6 +1,6 @@
-import { alignedDelayMs, CellError, holdsWithin, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { alignedDelayMs, backoffMs, CellError, holdsWithin, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { membersOf } from "../../raft/mod.ts";
-import type { DeployRequest } from "../../service/agent_api/mod.ts";
+import type { DeployRequest, Member as Node } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { nodeOfMember } from "../identity/mod.ts";
 import type { StoreMember } from "../member/mod.ts";
@@ -10,6 +10,8 @@ import { AUTOMATIC } from "./bootstrap_store.ts";
 import type { GroupMembership } from "./group_membership.ts";
 
 const CHECK_MS = 2 * SECOND;
+/** The leader of a complete store looks for a member to move to a node that stays up, in pauses that grow to this. */
+const REVIEW_MS_MAX = 5 * MINUTE;
 const ASK_MS_MAX = 10 * SECOND;
 const JOIN_MS_MAX = 30 * SECOND;
 /**
@@ -41,6 +43,8 @@ export class AutomaticMembers {
   readonly #refusedUntilMs = new Map<string, number>();
   #silentSinceMs = new Map<string, number>();
   #pausedUntilMs = 0;
+  #reviews = 0;
+  #reviewAtMs = 0;
   #timer: Timer | undefined;
 
   /** `env` holds the environment variables with which new store members are deployed. */
@@ -76,18 +80,25 @@ export class AutomaticMembers {
 
   async #check(): Promise<void> {
     const nowMs = performance.now();
-    if (!this.#isLeading || nowMs < this.#pausedUntilMs || this.#isComplete) return this.#silentSinceMs.clear();
+    if (!this.#isLeading || nowMs < this.#pausedUntilMs) return this.#silentSinceMs.clear();
+    if (this.#isComplete) {
+      if (nowMs < this.#reviewAtMs) return this.#silentSinceMs.clear();
+      this.#reviewAtMs = nowMs + backoffMs(++this.#reviews, CHECK_MS, REVIEW_MS_MAX);
+    }
     const members = await this.membership.members();
     const silent = members.filter(({ is_reachable }) => !is_reachable);
     this.#silentSinceMs = new Map(silent.map(({ member }) => [member, this.#silentSinceMs.get(member) ?? nowMs]));
     await using agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
     const known = await agent.members();
     if (known.length === 1) return;
-    const intermittent = known.length > MEMBERS_WANTED ? await unlessTooOld(agent.intermittentNodes()) ?? [] : [];
+    const hasChoice = known.length > MEMBERS_WANTED;
+    const intermittent = hasChoice ? await unlessTooOld(agent.intermittentNodes()) ?? [] : [];
+    const own = nodeOf(this.member.id!, known)?.id;
+    const witnesses = hasChoice && silent.length === 0 ? await witnessesOfAbsence(own, members, known) : [];
     const nodes = storeNodesOf(await agent.fleet(), known, this.member.id!).map((node) => ({
       ...node,
       isAble: node.isAble && nowMs >= (this.#refusedUntilMs.get(node.id) ?? 0),
-      isIntermittent: intermittent.includes(node.id),
+      isIntermittent: node.id === own ? witnesses.length > 0 : intermittent.includes(node.id),
     }));
     const change = nextChange(members, nodes, (member) => nowMs - (this.#silentSinceMs.get(member) ?? nowMs));
     if (change === undefined) return;
@@ -99,7 +110,12 @@ export class AutomaticMembers {
     }
     const request = await deploymentOn(agent, service);
     if (request === undefined || !this.#isLeading) return;
-    if ("remove" in change) return await this.#remove(change.remove, nodeOf(change.remove, live)?.id, members);
+    if ("remove" in change) {
+      const { remove } = change;
+      if (remove !== this.member.id) return await this.#remove(remove, nodeOf(remove, live)?.id, members);
+      // A leader does not remove itself. It hands over leadership to a member that will come to the same result.
+      return await this.membership.handOver((id) => witnesses.length === 0 || witnesses.includes(id));
+    }
     await this.#add(change.add, { ...request, env: this.env });
     // Check again at once, to remove the member that was replaced. Until then the store has four members, and a
     // majority needs all three others.
@@ -140,14 +156,31 @@ export class AutomaticMembers {
 
   /** Removes a member and then its deployment. If the deployment survives, its member rejoins and is removed again. */
   async #remove(id: string, node: string | undefined, members: readonly MemberStatus[]): Promise<void> {
-    // A leader does not remove itself. It hands over leadership, and the next leader removes it.
-    if (id === this.member.id) return await this.membership.handOver();
     await this.membership.remove(id);
     this.log(`member ${id} is removed: ${members.length - 1} remain`);
     if (node === undefined) return;
     await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
     await agent.remove(this.member.service);
   }
+}
+
+/**
+ * Returns the members whose agents say that the node `own` comes and goes. A node cannot count its own absences: it
+ * does not run during them, or takes them for those of the others.
+ */
+async function witnessesOfAbsence(
+  own: string | undefined,
+  members: readonly MemberStatus[],
+  known: readonly Node[],
+): Promise<string[]> {
+  const answers = await Promise.allSettled(members.map(async ({ member }) => {
+    const node = nodeOf(member, known);
+    if (node?.state !== "alive" || node.id === own) return [];
+    await using agent = await connectToAgent({ node: node.id, timeoutMs: ASK_MS_MAX });
+    return (await agent.intermittentNodes()).some((id) => id === own) ? [member] : [];
+  }));
+  // An agent that is too old or does not answer is no witness, and must not delay other changes.
+  return answers.flatMap((answer) => answer.status === "fulfilled" ? answer.value : []);
 }
 
 /** The request that deploys a node's package of the store again; undefined if the node has none. */

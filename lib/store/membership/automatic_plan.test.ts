@@ -27,6 +27,12 @@ const CASES: [what: string, members: string, nodes: string, change: MemberChange
   ["a laptop gets a member if no other node can", "a", "a* b~ c~ d", { add: ["d", "b"] }],
   ["a sleeping laptop is replaced by a node that stays up", "a b c!", "a* b c~! d~ e", { add: ["e"] }],
   ["a laptop that wakes does not displace its replacement", "a b c d", "a* b c~ d", { remove: "c.1" }],
+  ["a node that stays up takes the place of the founding laptop", "a b c", "a~ b* c d~ e", { add: ["e"] }],
+  ["the founding laptop then goes, although it leads", "a b c e", "a~ b* c d~ e", { remove: "a.1" }],
+  ["of two laptops, the leader goes last", "a b c d", "a~ b~ c* d", { remove: "b.1" }],
+  ["a laptop's successor may be in the laptop's zone", "a b c", "a* b c~' d e'", { add: ["e"] }],
+  ["a laptop does not take the place of another", "a b c", "a~ b* c d~", undefined],
+  ["a laptop keeps its member while another member is silent", "a b c?", "a~ b* c d", undefined],
   ["nothing changes without a service with [cell.data]", "a b", "", undefined],
 ];
 

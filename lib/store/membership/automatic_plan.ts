@@ -20,7 +20,7 @@ export interface StoreNode {
   readonly isAble: boolean;
   /** Whether the node runs a service with replicated data (`[cell.data]`). */
   readonly isOwner: boolean;
-  /** Whether the node comes and goes, so that it gets a member only if no other node can. @default false */
+  /** Whether the node comes and goes, so that it has a member only if no other node can. @default false */
   readonly isIntermittent?: boolean;
   /** The node's region and zone. */
   readonly place: string;
@@ -76,21 +76,22 @@ export function nextChange(
   );
   const kept = all.filter((one) => !lost.includes(one));
   const spare = nodes.filter((node) => node.isAble && !all.some((one) => one.node === node));
+  if (kept.length === MEMBERS_WANTED && lost.length === 0) {
+    const steady = kept.map(({ node }) => node).filter((node) => !node?.isIntermittent);
+    if (steady.length === MEMBERS_WANTED || kept.some(({ is_reachable }) => !is_reachable)) return undefined;
+    const successor = bestNode(spare.filter(({ isIntermittent }) => !isIntermittent), steady);
+    return successor && { add: [successor.id] };
+  }
   if (kept.length >= MEMBERS_WANTED) {
-    if (all.length === MEMBERS_WANTED) return undefined;
     const surplus = lost[0] ?? kept.find(({ is_reachable }) => !is_reachable) ??
       kept.findLast(({ role, node }) => role !== "leader" && node?.isIntermittent) ??
+      kept.find(({ node }) => node?.isIntermittent) ??
       kept.findLast(({ role }) => role !== "leader")!;
     return { remove: surplus.member };
   }
   if (kept.length + spare.length >= MEMBERS_WANTED) {
     const chosen = kept.map(({ node }) => node);
-    while (chosen.length < MEMBERS_WANTED) {
-      const left = spare.filter((node) => !chosen.includes(node));
-      const steady = left.filter(({ isIntermittent }) => !isIntermittent);
-      const best = steady.length > 0 ? steady : left;
-      chosen.push(best.find(({ place }) => !chosen.some((node) => node?.place === place)) ?? best[0]);
-    }
+    while (chosen.length < MEMBERS_WANTED) chosen.push(bestNode(spare, chosen));
     return { add: chosen.slice(kept.length).map((node) => node!.id) };
   }
   // Keep an unreachable voter while its node is still in the cluster, since the node may return. Even after a node's
@@ -102,6 +103,14 @@ export function nextChange(
   if (staying === undefined) return owner && { add: [owner.id] };
   const other = kept.find((one) => one !== staying);
   return other && { remove: other.member };
+}
+
+/** Returns the best of `spare` to join the `chosen` nodes: one that stays up, and then one in another zone. */
+function bestNode(spare: readonly StoreNode[], chosen: readonly (StoreNode | undefined)[]): StoreNode | undefined {
+  const left = spare.filter((node) => !chosen.includes(node));
+  const steady = left.filter(({ isIntermittent }) => !isIntermittent);
+  const best = steady.length > 0 ? steady : left;
+  return best.find(({ place }) => !chosen.some((node) => node?.place === place)) ?? best[0];
 }
 
 /**
