@@ -22,6 +22,7 @@
  *     core/           the state machine, without I/O, that decides which processes run
  *     state/          the desired state in SQLite
  *     crash_log/      finds in an instance's log why it ended
+ *     rest/           keeps the agent and the roles small while they are idle
  *     worker/         the process of one instance
  *     socket_bridge/  a Unix socket for a service on another node
  *     images/         gets container images from other nodes and from registries

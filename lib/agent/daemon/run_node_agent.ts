@@ -2,6 +2,7 @@ import { CellError, stopBudget, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { notifySystemd, releaseSignals, withholdLowPorts } from "../../host/sys/mod.ts";
 import { longestDrainMs, raiseAgentPriority } from "../process/mod.ts";
+import { restWhenIdle } from "../rest/mod.ts";
 import { hostAgent, type HostedAgent } from "./host_agent.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { startPublisherKeepalive } from "./publisher_keepalive_timer.ts";
@@ -41,6 +42,7 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
   try {
     hosted = hostAgent(options, takeClaim());
     const { service } = await hosted;
+    restWhenIdle();
     using _alive = startPublisherKeepalive(options);
     await service.stopped;
     if (service.lost !== undefined) throw service.lost;

@@ -175,6 +175,7 @@ async function start(
   if (role !== undefined) {
     setOwnService(service, worker.instance);
     const { runRole } = await import("./run_role.ts");
+    (await import("../rest/mod.ts")).restWhenIdle();
     return { service: await runRole(worker, role, { roles, env: process.env, isHeld, onEarlyStart, log: note }) };
   }
   // A site runs no code of its own.

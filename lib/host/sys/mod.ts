@@ -119,7 +119,7 @@ export {
 export { isReadOnly, unlessReadOnly } from "./files/read_only_disk.ts";
 export { effectiveUserId } from "./process/effective_user.ts";
 export { createFile, replaceFile } from "./files/atomic_write.ts";
-export { privateMemoryBytesOf } from "./memory/private_memory_usage.ts";
+export { privateMemoryBytes, privateMemoryBytesOf } from "./memory/private_memory_usage.ts";
 export {
   isLandlockSwitchedOff,
   LANDLOCK_ALL_THREADS_ABI,

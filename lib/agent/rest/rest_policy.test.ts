@@ -1,0 +1,24 @@
+import { expect, test } from "bun:test";
+import { SECOND } from "../../base/mod.ts";
+import { RestPolicy } from "./rest_policy.ts";
+
+const CASES: [what: string, phases: [seconds: number, cpuMsPerSecond: number][], steps: string][] = [
+  ["an idle process rests ever less often", [[910, 10]], "rest@10 rest@30 rest@70 rest@150 rest@310 rest@610 rest@910"],
+  ["a busy second ends a rest for a whole window", [[14, 10], [1, 300], [20, 10]], "rest@10 work@15 rest@35"],
+  ["a garbage collection does not end a rest", [[14, 10], [1, 150], [15, 10]], "rest@10 rest@30"],
+  ["moderate load ends a rest after a window", [[10, 10], [40, 80]], "rest@10 work@30 work@50"],
+];
+
+test.each(CASES)("%s", (_, phases, expected) => {
+  const policy = new RestPolicy({ atMs: 0, cpuMs: 0 });
+  let cpuMs = 0;
+  const steps = phases.flatMap(([seconds, usedMs]) => Array<number>(seconds).fill(usedMs)).flatMap((usedMs, index) => {
+    const step = policy.next({ atMs: (index + 1) * SECOND, cpuMs: cpuMs += usedMs });
+    return step === undefined ? [] : `${step}@${index + 1}`;
+  });
+  expect(steps.join(" ")).toBe(expected);
+});
+
+test("a few busy milliseconds between two close samples are no load", () => {
+  expect(new RestPolicy({ atMs: 990, cpuMs: 0 }).next({ atMs: 1000, cpuMs: 8 })).toBeUndefined();
+});

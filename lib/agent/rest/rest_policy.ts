@@ -1,0 +1,43 @@
+import { MINUTE, SECOND } from "../../base/mod.ts";
+
+/** The share of a core between two samples that ends a rest at once. A garbage collection alone stays below it. */
+const BUSY_SHARE = 0.25;
+/** A process rests if it has used less than this share of a core over a whole window. */
+const IDLE_SHARE = 0.05;
+/**
+ * The window doubles with each rest. So a process is small soon after its start, but one with bursts of load does not
+ * compile the same code over and over.
+ */
+const WINDOW_MS_MIN = 10 * SECOND;
+const WINDOW_MS_MAX = 5 * MINUTE;
+
+/** The CPU time that a process has used until `atMs`. */
+export interface CpuSample {
+  readonly atMs: number;
+  readonly cpuMs: number;
+}
+
+/** Decides by its CPU time whether a process rests. */
+export class RestPolicy {
+  #last: CpuSample;
+  #windowStart: CpuSample;
+  #windowMs = WINDOW_MS_MIN;
+
+  constructor(first: CpuSample) {
+    this.#last = this.#windowStart = first;
+  }
+
+  /** Returns the step that is due. "rest" repeats after each idle window, since a resting process compiles a little. */
+  next(sample: CpuSample): "rest" | "work" | undefined {
+    const shareSince = ({ atMs, cpuMs }: CpuSample): number => (sample.cpuMs - cpuMs) / (sample.atMs - atMs);
+    // After a late timer, the next sample may follow too soon to give a meaningful share.
+    if (sample.atMs - this.#last.atMs < SECOND / 2) return undefined;
+    const isBusy = shareSince(this.#last) >= BUSY_SHARE;
+    this.#last = sample;
+    if (!isBusy && sample.atMs - this.#windowStart.atMs < this.#windowMs) return undefined;
+    const isIdle = !isBusy && shareSince(this.#windowStart) < IDLE_SHARE;
+    this.#windowStart = sample;
+    if (isIdle) this.#windowMs = Math.min(2 * this.#windowMs, WINDOW_MS_MAX);
+    return isIdle ? "rest" : "work";
+  }
+}
