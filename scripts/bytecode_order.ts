@@ -2,9 +2,19 @@
  * Rewrites scripts/bytecode.order: `bun scripts/bytecode_order.ts BINARY`. Each process that ends with BUN_BYTECODE_ORDER_OUT
  * set writes down what it has used. The profiles are joined, the shortest-lived commands first.
  */
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { freePort } from "../bench/harness/mod.ts";
 import { killHomeProcesses, until } from "../test/harness/mod.ts";
 import { BYTECODE_ORDER } from "./build.ts";
 
@@ -17,15 +27,18 @@ const folder = mkdtempSync(join(tmpdir(), "cell-order-"));
 const home = join(folder, "home");
 const profileFolders: string[] = [];
 
-/** Starts a command. With `records`, it and the processes that it starts leave a profile each. */
+/** Makes the folder for the next profiles, and returns the pattern of their paths. */
+function nextProfilePath(): string {
+  const profiles = join(folder, String(profileFolders.length));
+  mkdirSync(profiles);
+  profileFolders.push(profiles);
+  return join(profiles, "%p");
+}
+
+/** Starts a command. With `records`, it and the processes that it starts, except workers, leave a profile each. */
 function start(args: string[], { records }: { records: boolean }): Bun.Subprocess<"ignore", "ignore", "pipe"> {
   const env: Record<string, string | undefined> = { ...process.env, CELL_HOME: home };
-  if (records) {
-    const profiles = join(folder, String(profileFolders.length));
-    mkdirSync(profiles);
-    profileFolders.push(profiles);
-    env["BUN_BYTECODE_ORDER_OUT"] = join(profiles, "%p");
-  }
+  if (records) env["BUN_BYTECODE_ORDER_OUT"] = nextProfilePath();
   return Bun.spawn([binary, ...args], { cwd: folder, env, stdin: "ignore", stdout: "ignore", stderr: "pipe" });
 }
 
@@ -39,6 +52,26 @@ async function callServiceOfRun(options: { records: boolean }): Promise<void> {
   await until(async () => await start(CALL, { records: false }).exited === 0, "an answer of hello");
   service.kill();
   await service.exited;
+}
+
+/** Records the processes that run for good on a machine with an application, so that they map fewer pages. */
+async function recordApplication(): Promise<void> {
+  await run(["new", "shop", "--app"], { records: false });
+  appendFileSync(join(folder, "shop/notes/cell.toml"), "[cell.data]\n");
+  const [http, ...others] = ["http", "consul", "dns", "public-http", "public-https"]
+    .map((name) => [`--${name}`, `127.0.0.1:${freePort()}`] as const);
+  await run(["up"], { records: true });
+  for (
+    const args of [["gateway", "--public", ...http!, ...others.flat()], ["consensus"], ["shop/notes"], ["shop/web"]]
+  ) {
+    await run(["deploy", ...args, "--env", `BUN_BYTECODE_ORDER_OUT=${nextProfilePath()}`], { records: false });
+  }
+  await run(["call", "shop-web", "addNote", "text=milk"], { records: false });
+  await until(
+    async () => (await fetch(`http://${http![1]}`, { headers: { host: "shop-web.localhost" } })).ok,
+    "the page",
+  );
+  await run(["down"], { records: false });
 }
 
 /** The compiler comes last, so that it lies apart from the commands that do not load it. */
@@ -60,6 +93,7 @@ try {
   await run(["up"], { records: true });
   await run(CALL, { records: false });
   await run(["down"], { records: false });
+  await recordApplication();
   await recordReading();
   const profiles = profileFolders.flatMap((path) => readdirSync(path).map((file) => join(path, file)));
   const lines = new Set(profiles.flatMap((path) => readFileSync(path, "utf8").split("\n")));
