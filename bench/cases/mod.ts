@@ -26,6 +26,7 @@ import { firstCall } from "./time_to_first_call.ts";
 import { FLEET_CASES } from "./fleet/mod.ts";
 import { gateway } from "./gateway.ts";
 import { idle } from "./idle.ts";
+import { idleMachine } from "./idle_machine.ts";
 import { IMAGE_CASES } from "./images/mod.ts";
 import { macros } from "./macros.ts";
 import { kill, scale, swap } from "./swap_scale_kill_failures.ts";
@@ -64,6 +65,7 @@ export const CASES: readonly Case[] = [
   ...PEER_CASES,
   codec,
   idle,
+  idleMachine,
   wake,
   deploy,
   deployApp,
