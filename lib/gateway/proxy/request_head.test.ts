@@ -7,6 +7,7 @@ const FORGED = {
   "x-forwarded-for": "6.6.6.6, 198.51.100.7:4711, 10.0.0.2",
   "x-forwarded-proto": "https",
   "x-forwarded-host": "outer.example",
+  "x-forwarded-port": "444",
   "x-real-ip": "6.6.6.6",
   "forwarded": "for=6.6.6.6",
   "x_forwarded_for": "6.6.6.6",
@@ -24,6 +25,7 @@ const own = (address: string): object => ({
   "x-forwarded-for": address,
   "x-forwarded-proto": "http",
   "x-forwarded-host": "shop",
+  "x-forwarded-port": "80",
 });
 
 test("a client cannot forge the headers of a proxy", () => {
@@ -39,6 +41,16 @@ test("behind trusted proxies the client is the last address that is none of them
   expect(headOf("::1", { "x-forwarded-for": "[2001:db8::1]:80" }).address).toBe("2001:db8::1");
   expect(headOf("::1", { "x-forwarded-for": "1.2.3.4, unknown" }).address).toBe("::1");
   expect(headOf("::1", {})).toEqual({ address: "::1", headers: own("::1") });
+});
+
+test.each<[Record<string, string>, string]>([
+  [{ host: "shop:8080" }, "8080"],
+  [{ host: "[::1]" }, "80"],
+  [{ "x-forwarded-proto": "https" }, "443"],
+  [{ "host": "inner:8080", "x-forwarded-host": "outer, inner:81", "x-forwarded-proto": "https,http" }, "443"],
+  [{ "x-forwarded-host": "[::1]:8443, inner", "x-forwarded-proto": "https" }, "8443"],
+])("the forwarded port of %j is the one that the client has used", (given, port) => {
+  expect(headOf("::1", given).headers).toMatchObject({ "x-forwarded-port": port });
 });
 
 test("hop-by-hop headers stay behind, and Connection cannot remove those of the gateway or the framing", () => {

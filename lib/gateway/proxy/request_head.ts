@@ -26,6 +26,9 @@ const NOT_FORWARDED: ReadonlySet<string> = HOP_BY_HOP.union(
  * servers treat them as dashes.
  */
 const FROM_PROXY = /^(?:x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$/;
+const SECURE_PROTOCOL = /^(?:https|wss)\b/i;
+/** Matches the port of the first host in a list, which is the one that the client has named. */
+const PORT_OF_HOST = /^[^,]*:(\d{1,5})(?:[ ,]|$)/;
 
 /** The head that a service gets for a request. `peer` is the address at the other end of the connection. */
 export function requestHead(
@@ -48,17 +51,22 @@ export function requestHead(
   });
   const before = isTrusted ? headers.get("x-forwarded-for") : null;
   forwarded.push("x-forwarded-for", before ? `${before}, ${address}` : address);
-  if (!isTrusted || !headers.has("x-forwarded-proto")) {
-    forwarded.push("x-forwarded-proto", url.startsWith("https:") ? "https" : "http");
-  }
-  if (!isTrusted || !headers.has("x-forwarded-host")) forwarded.push("x-forwarded-host", headers.get("host") ?? "");
+  const keepOrSet = (name: string, own: string): string => {
+    const ofProxy = isTrusted ? headers.get(name) : null;
+    if (ofProxy === null) forwarded.push(name, own);
+    return ofProxy ?? own;
+  };
+  const protocol = keepOrSet("x-forwarded-proto", url.startsWith("https:") ? "https" : "http");
+  const host = keepOrSet("x-forwarded-host", headers.get("host") ?? "");
+  // Some programs, such as Radicale, fail on a forwarded host without a forwarded port.
+  keepOrSet("x-forwarded-port", PORT_OF_HOST.exec(host)?.[1] ?? (SECURE_PROTOCOL.test(protocol) ? "443" : "80"));
   if (requestId !== undefined) forwarded.push(REQUEST_ID_HEADER, requestId);
   return { method, target, headers: forwarded, address: before ? proxies.clientOf(address, before) : address };
 }
 
 /** Whether the client has used HTTPS. A head has the client's X-Forwarded-Proto only from a trusted proxy. */
 export function cameByHttps({ headers }: RequestHead): boolean {
-  return /^(?:https|wss)\b/i.test(headers[headers.lastIndexOf("x-forwarded-proto") + 1]!);
+  return SECURE_PROTOCOL.test(headers[headers.lastIndexOf("x-forwarded-proto") + 1]!);
 }
 
 /** Whether the runtime passes on the body of a request with this method. */
