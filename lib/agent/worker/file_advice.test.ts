@@ -1,8 +1,9 @@
 import { expect, test } from "bun:test";
 import { symlinkSync } from "node:fs";
+import { dirname } from "node:path";
 import { dataDirectory } from "../../host/home/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
-import { fileAdviser } from "./file_advice.ts";
+import { fileAdviser, writeAdvice } from "./file_advice.ts";
 
 const APP = `/cell/packages/${"0".repeat(64)}/app`;
 
@@ -21,4 +22,13 @@ test.each([
   const notes: string[] = [];
   [line, line].forEach(fileAdviser({ filesFolder: APP, workingFolder }, (note) => notes.push(note)));
   expect(notes).toEqual(advice === undefined ? [] : [expect.stringContaining(advice)]);
+});
+
+test("the advice names the packed database that SQLite's error leaves out", async () => {
+  await using place = new TestHome();
+  const filesFolder = dirname(place.write("app/notes.txt", "SQLite"));
+  place.write("app/repos/site.fossil", "SQLite format 3\0");
+  symlinkSync(place.write("writable.db", "SQLite format 3\0"), `${filesFolder}/app.db`);
+  expect(writeAdvice("attempt to write a readonly database", { filesFolder, workingFolder: dataDirectory("web") }))
+    .toContain('writable = ["repos/site.fossil"]');
 });

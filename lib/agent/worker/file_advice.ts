@@ -1,9 +1,9 @@
 /** Explains the errors that a service gets from the files in its package and working directory. */
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { KIB } from "../../base/mod.ts";
+import { KIB, orElse } from "../../base/mod.ts";
 import { dataDirectory } from "../../host/home/mod.ts";
-import { isLinkIntoPackage, type Package, serviceFiles } from "../../project/package/mod.ts";
+import { hasSqliteHeader, isLinkIntoPackage, type Package, serviceFiles } from "../../project/package/mod.ts";
 import { WRITE_TO_PACKAGE } from "./sandbox_error_advice.ts";
 
 /** Matches the messages with which programs report a refused write. */
@@ -14,6 +14,8 @@ const MISSING = /ENOENT|no such file/i;
 const IN_PACKAGE = /\/packages\/[0-9a-f]{64}\//;
 /** The maximum length of the output that is searched for paths at a time, since each word costs a system call. */
 const SEARCHED_LENGTH_MAX = 1 * KIB;
+/** The maximum number of packed files at each depth that are opened in search of a database. */
+const SEARCHED_FILES_MAX = 300;
 
 /** The folders of a service, as absolute paths. */
 export interface ServiceFolders {
@@ -45,10 +47,20 @@ export function writeAdvice(text: string, { filesFolder, workingFolder }: Servic
   const isElsewhere = paths.some((path) => !path.startsWith(workingFolder));
   if (path === undefined && (!isReadOnly || isElsewhere)) return undefined;
   const folder = [filesFolder, workingFolder].find((folder) => path?.startsWith(`${folder}/`));
-  const name = folder === undefined ? WRITE_TO_PACKAGE.exec(text)?.[1] ?? "PATH" : path!.slice(folder.length + 1);
+  const name = folder === undefined
+    ? WRITE_TO_PACKAGE.exec(text)?.[1] ?? refusedDatabase(text, filesFolder) ?? "PATH"
+    : path!.slice(folder.length + 1);
   const orFolder = dirname(name) === "." ? "" : `, or ["${dirname(name)}/"] for the whole folder`;
   return "warn: packed files and their folders are read-only. Write new files by a relative path, or name the path " +
     `as data in cell.toml: [cell] writable = ["${name}"]${orFolder}`;
+}
+
+/** Returns a packed database near the top of the package if `text` has SQLite's error, which names no file. */
+function refusedDatabase(text: string, filesFolder: string): string | undefined {
+  if (!text.includes("readonly database")) return undefined;
+  const names = ["*", "*/*", "*/*/*"].values()
+    .flatMap((pattern) => Iterator.from(new Bun.Glob(pattern).scanSync(filesFolder)).take(SEARCHED_FILES_MAX));
+  return orElse(() => names.find((name) => hasSqliteHeader(resolve(filesFolder, name))), undefined);
 }
 
 function otherReleaseAdvice(text: string, { workingFolder }: ServiceFolders): string | undefined {

@@ -182,3 +182,4 @@ export { PROGRAM_FORMAT } from "./format/manifest.ts";
 export { type DataSettings, dataSettings } from "./config/data_settings.ts";
 export { type BuildStage, mergeOverrides } from "./config/stage_config.ts";
 export { BUNDLER_VARIABLE } from "./bundler/import_graph.ts";
+export { hasSqliteHeader } from "./sqlite_header.ts";
