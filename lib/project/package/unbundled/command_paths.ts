@@ -48,7 +48,10 @@ export function commandPathWarnings(
 
 /** Returns the sentence that says how to pack a path. */
 export function packingAdvice(folder: string, path: string): string {
-  return `To pack it: [cell] files = [${JSON.stringify(relative(folder, path).split("/")[0])}]`;
+  const name = relative(folder, path);
+  // A folder in `files` does not bring the dot names in it, so name the last of those, or else the topmost folder.
+  const pattern = /^(?:.*\/(?=\.))?[^/]*/.exec(name)![0];
+  return `To pack it: [cell] files = [${JSON.stringify(pattern)}]`;
 }
 
 /** Whether a path is code or a page, or a folder with either. Any other folder may be meant for data. */

@@ -74,6 +74,17 @@ test("a program's folder is packed without its secrets and what git ignores", as
   expect(Object.keys(opened.schema.methods)).toContain(PROXY_METHODS.get);
 });
 
+test("the advice on a link that is left out packs it, or says that nothing can", async () => {
+  await using place = new TestHome();
+  const folder = write(place, { "cell.toml": PROGRAM, "conf/a": "", "../rules": "" });
+  const links = { ".rules": "../../rules", "gone": "nowhere", "up": ".." };
+  for (const [name, target] of Object.entries(links)) symlinkSync(target, join(folder, "conf", name));
+  const [advice, ...others] = (await buildPackage(folder)).warnings.toSorted();
+  expect(others).toEqual([expect.stringContaining("no file or folder"), expect.stringContaining("a folder above it")]);
+  write(place, { "cell.toml": PROGRAM + advice!.split("[cell] ")[1] });
+  expect((await buildPackage(folder)).warnings.toSorted()).toEqual(others);
+});
+
 test("the key of a backup is left out, but not a program's own file of that name", async () => {
   await using place = new TestHome();
   const files = { "cell.toml": PROGRAM, "app.py": "", "backup.key": `${"a1".repeat(24)}\n`, "tls/backup.key": "PEM" };

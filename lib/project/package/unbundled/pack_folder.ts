@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { CellError, counted, formatSize } from "../../../base/mod.ts";
 import { programSettings } from "../config/program_settings.ts";
@@ -132,7 +132,13 @@ export function addNpmPackages(content: TreeContent, folder: string, isExcluded:
 /** Adds the links that lead to packed files. Returns a warning for each other link. */
 export function addLinks(content: TreeContent, folder: string, links: readonly string[]): string[] {
   return [...new Set(links)].filter((link) => !content.addLinkToContent(link))
-    .map((link) => `${link} is left out: the link leads to nothing that is packed. ${packingAdvice(folder, link)}`);
+    .map((link) => `${link} is left out: the link leads to ${unpackedTarget(folder, link)}`);
+}
+
+function unpackedTarget(folder: string, link: string): string {
+  if (kindOf(link) === undefined) return `${readlinkSync(link)}, which is no file or folder here. Correct or remove it`;
+  if (isInside(link, realpathSync(link))) return "a folder above it";
+  return `nothing that is packed. ${packingAdvice(folder, link)}`;
 }
 
 /** The files that `before_release` names, with the imports of its script. */
