@@ -4,7 +4,8 @@ import { dirname, join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { readApp } from "../app/mod.ts";
 import { readServiceConfig } from "../package/mod.ts";
-import { commandOf, withAssignedAddress } from "./languages/command_line.ts";
+import { commandOf } from "./languages/command_line.ts";
+import { withAssignedAddress } from "./languages/listen_address.ts";
 import { planFiles, ProjectFolder, proposeImport, writeFiles } from "./mod.ts";
 
 type Files = Record<string, string | object>;
@@ -132,6 +133,30 @@ test.each<[string, Files, string[]]>([
     'writable = ["app.db"]',
   ]],
   ["PHP that would serve its database", { "index.php": '__DIR__ . "/app.db"' }, ["must  Visitors can download app.db"]],
+  ["PHP that closes folders with .htaccess", {
+    "index.php": "$lang['btn_upload'] = 'Upload';",
+    "data/.htaccess": "<IfModule mod_authz_core.c>\n  Require all denied\n</IfModule>",
+    "vendor/ann's/.htaccess": Buffer.from("# f\xfcr alle\r\ndeny from all\r\n", "latin1"),
+    "admin/.htaccess": "Require valid-user",
+    "images/.htaccess": "<Files *.php>\nDeny from all\n</Files>",
+    "lib/.htaccess": "Deny from all",
+    "lib/css/.htaccess": "Allow from all",
+  }, [
+    "display_errors=0",
+    "-t . cell-router.php",
+    "foreach (['/data/', '/vendor/ann\\'s/'] as",
+    'writable = ["data/"]',
+    "must  PHP's own server ignores the rules that deny access in admin/.htaccess, images/.htaccess, lib/.htaccess.",
+  ]],
+  ["a prebuilt program whose command names its data", {
+    "Procfile": "web: serve site.fossil --data-dir=./mail/ --db-password-file pw --state ../other --store . a.ini",
+    "site.fossil": "SQLite format 3\0",
+    ...Object.fromEntries(["mail/1", "pw", "../other/1", "a.ini"].map((name) => [name, ""])),
+  }, ['writable = ["site.fossil mail/"]', "For copies on others"]],
+  ["a program of npm that gets a folder and a port", {
+    "package.json": { scripts: { start: "tiddlywiki wiki --listen port=8081" } },
+    "wiki/tiddlers/Home.tid": "",
+  }, ["port={port}", "\n[cell.http]", "may  The files in wiki/ are read-only"]],
 ])("%s", (_, files, expected) => {
   const text = imported(files);
   for (const part of expected) expect(text).toContain(part);
@@ -202,6 +227,18 @@ test.each([
   ["eval $A", ["sh", "-c", "eval $A"]],
   ["a || b", ["sh", "-c", "a || b"]],
 ])("the command of %s", (line, words) => expect(commandOf(withAssignedAddress(line))).toEqual(words));
+
+test.each([
+  ["a --server-hosts 0.0.0.0:5232", "a --server-hosts {host}:{port}"],
+  ["a --redis-addr :6379 --web.listen-address=:9091", "a --redis-addr :6379 --web.listen-address={host}:{port}"],
+  ["a serve --http='127.0.0.1:8090'", "a serve --http='{host}:{port}'"],
+  ["a -addr :$PORT", "a -addr {host}:{port}"],
+  ["java -Ddb.port=5432 -Dserver.port=80 -jar a.jar", "java -Ddb.port=5432 -Dserver.port={port} -jar a.jar"],
+  ["a --httpPort=80", "a --httpPort={port}"],
+  ["python3 -m http.server 8000", "python3 -m http.server {port}"],
+  ["a --port 80 --http-port 81", "a --port {port} --http-port 81"],
+  ["a --server localhost:6379 --addr db:5432 --listen 10.0.0.1 --web 4", undefined],
+])("the address in %s", (line, assigned) => expect(withAssignedAddress(line)).toBe(assigned ?? line));
 
 test("a password in a Procfile becomes a variable of the command", () => {
   const text = imported({ Procfile: "web: serve --db-pw hidden 'a b'\nrelease: URL=pg://ann:hidden@db migrate" });

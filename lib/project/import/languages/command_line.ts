@@ -1,8 +1,5 @@
 import type { Command } from "./recipe.ts";
 
-const PORT_VARIABLE = /\$PORT\b|\$\{PORT(?::?-\d+)?\}/g;
-const PORT_OPTION = /(\s(?:-p|--port|--server\.port)[ =])\d+\b/g;
-const LISTEN_ADDRESS = /(\s(?:-b|--bind|--listen|-S|runserver)[ =]["']?)(?:[\w.*]*|\[::\]):(?:\d+|\{port\})/g;
 /** Matches the syntax that only a shell understands. */
 const SHELL_SYNTAX = /[$`\\|&;<>()*?~#\n]|^\w+=/;
 /** Matches a command that the shell runs itself, so that no program has its name. */
@@ -10,16 +7,6 @@ const SHELL_COMMAND = /^(?:[!.:]|cd|command|eval|exec|exit|export|set|trap|ulimi
 /** Matches the parts of a line in which spaces and operators separate nothing. */
 const QUOTED = /\\.|'[^']*'|"(?:\\.|[^"\\])*"|\$\{[^{}]*\}|\$\([^()]*\)/gs;
 const WORD = /(?:[^\s"']|"[^"]*"|'[^']*')+/g;
-
-/** Replaces the address at which a server's command line listens with Cell's placeholders. */
-export function withAssignedAddress(line: string): string {
-  // An earlier step may name the port of a database.
-  return line.replace(PORT_VARIABLE, "{port}").replace(/\bPORT=\S+ +/g, "").replace(
-    /(?<=^|[&;])[^&;]*$/,
-    (server) =>
-      server.replace(PORT_OPTION, "$1{port}").replace(LISTEN_ADDRESS, "$1{host}:{port}").replace("0.0.0.0", "{host}"),
-  );
-}
 
 /** Splits a command line into words, or passes it to `sh` if it needs a shell. */
 export function commandOf(line: string): Command {

@@ -1,5 +1,6 @@
 import type { ProjectFolder } from "../project_folder.ts";
 import type { ProjectKind, Todo } from "../proposal.ts";
+import { withCommandData } from "./command_data.ts";
 import { GO } from "./go.ts";
 import { NODE } from "./node.ts";
 import { PHP } from "./php.ts";
@@ -36,5 +37,5 @@ function recipeOf(language: Language, project: ProjectFolder, line?: string): Re
     at: "package.json",
     isEssential: false,
   });
-  return recipe && { ...recipe, todos: [...recipe.todos ?? [], ...assets] };
+  return recipe && withCommandData(project, { ...recipe, todos: [...recipe.todos ?? [], ...assets] });
 }

@@ -1,6 +1,7 @@
 import type { ProjectFolder } from "../project_folder.ts";
 import type { Todo } from "../proposal.ts";
-import { commandOf, mapSteps, withAssignedAddress } from "./command_line.ts";
+import { commandOf, mapSteps } from "./command_line.ts";
+import { withAssignedAddress } from "./listen_address.ts";
 import { FRAMEWORKS, outputFolder, STOCK_SERVER } from "./node_frameworks.ts";
 import { NpmProject } from "./npm_project.ts";
 import { type Language, type Recipe, when } from "./recipe.ts";

@@ -1,26 +1,33 @@
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import type { ProjectFolder } from "../project_folder.ts";
 import { commandOf } from "./command_line.ts";
+import { readAccessRules, ROUTER_FILE, routerScript } from "./php_access.ts";
 import { type Language, type Recipe, when } from "./recipe.ts";
 import { readSources } from "./sources.ts";
 import { writtenPaths } from "./written_paths.ts";
 
 const INDEX_FILES = ["public/index.php", "web/index.php", "public_html/index.php", "index.php"];
+/** Without a `php.ini`, PHP shows errors to visitors with the status 200, so a broken release would pass its check. */
+const SERVER = "php -d display_errors=0 -d log_errors=1 -S {host}:{port}";
 
 /** Sites with an `index.php`. */
 export const PHP: Language = { name: "php", markers: INDEX_FILES, programs: /\bphp\b/, recipe };
 
 function recipe(project: ProjectFolder, given?: string): Recipe {
   const root = dirname(INDEX_FILES.find((name) => project.hasFile(name))!);
-  const line = given === undefined || given.includes("heroku-php-") ? `php -S {host}:{port} -t ${root}` : given;
+  const ownLine = given?.includes("heroku-php-") ? undefined : given;
+  const rules = readAccessRules(project, root);
+  const closed = ownLine === undefined ? rules.closed : [];
+  const ignored = [...rules.ignored, ...when(ownLine !== undefined, ...rules.closed.map((one) => `${one}/.htaccess`))];
+  const line = ownLine ?? [SERVER, "-t", root, ...when(closed.length > 0, ROUTER_FILE)].join(" ");
   const [hasComposer, isLaravel] = [project.hasFile("composer.json"), project.hasFile("artisan")];
-  const data = isLaravel
-    ? ["storage/", "database/database.sqlite"]
-    : writtenPaths(project, readSources(project, /\.php$/));
-  const served = data.filter((path) => !path.endsWith("/") && (root === "." || path.startsWith(`${root}/`)));
+  const data = isLaravel ? ["storage/", "database/database.sqlite"] : dataPaths(project, rules.closed);
+  const served = data.filter((path) => !path.endsWith("/") && (root === "." || path.startsWith(`${root}/`)))
+    .filter((path) => !closed.some((folder) => path.startsWith(`${folder}/`)));
   return {
     title: `${isLaravel ? "Laravel" : "PHP"}, with PHP's own server`,
     build: when(hasComposer, ["composer", "install", "--no-dev", "--no-interaction"]),
+    otherFiles: when(closed.length > 0, routerScript(root, closed)),
     command: commandOf(line),
     beforeRelease: isLaravel ? ["php", "artisan", "migrate", "--force"] : undefined,
     files: when(hasComposer, "vendor"),
@@ -34,10 +41,23 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
           "and the data outside of it, and import again.",
         isEssential: true,
       }),
-      ...when(!isLaravel && project.hasFile(`${root}/.htaccess`), {
-        text: "PHP's own server ignores .htaccess, including its rules that deny access.",
+      ...when(ignored.length > 0 && line.includes(" -S "), {
+        text: `PHP's own server ignores the rules that deny access in ${ignored.join(", ")}. ` +
+          "Before you publish the site, move the files that they protect out of it, or use an image with Apache.",
+        isEssential: true,
+      }),
+      ...when(ignored.length === 0 && !isLaravel && project.hasFile(`${root}/.htaccess`), {
+        text: "PHP's own server ignores the rules of .htaccess.",
         isEssential: false,
       }),
     ],
   };
+}
+
+/** The paths that the sources write, and each `closed` folder that is named `data` and has no code. */
+function dataPaths(project: ProjectFolder, closed: readonly string[]): string[] {
+  const sources = readSources(project, /\.php$/);
+  const folders = closed.filter((folder) => basename(folder) === "data").map((folder) => `${folder}/`)
+    .filter((folder) => !sources.some(({ path }) => path.startsWith(folder)));
+  return [...new Set([...writtenPaths(project, sources), ...folders])];
 }

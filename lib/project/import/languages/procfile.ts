@@ -1,7 +1,9 @@
 import { CellError } from "../../../base/mod.ts";
 import { type ProjectFolder, validName } from "../project_folder.ts";
 import { type ProjectKind, type Proposal, SERVICES_FOLDER, setting, type Todo } from "../proposal.ts";
-import { commandOf, withAssignedAddress, withoutComment } from "./command_line.ts";
+import { withCommandData } from "./command_data.ts";
+import { commandOf, withoutComment } from "./command_line.ts";
+import { withAssignedAddress } from "./listen_address.ts";
 import { recipeForLine } from "./languages.ts";
 import { type Recipe, when } from "./recipe.ts";
 import { serviceProposal } from "./service_proposal.ts";
@@ -15,7 +17,7 @@ function propose(project: ProjectFolder, marker: string): Proposal | undefined {
   if (lines.size === 1 && lines.has("release") && project.hasFile("package.json")) lines.set("web", "npm start");
   const recipes = new Map([...lines].map(([name, line]) => {
     const command = name === "web" ? withAssignedAddress(line) : line;
-    return [name, recipeForLine(project, command) ?? withoutBuild(command)];
+    return [name, recipeForLine(project, command) ?? withCommandData(project, withoutBuild(command))];
   }));
   const release = recipes.get("release");
   // These two are commands for a terminal, and Heroku starts neither.

@@ -12,7 +12,7 @@ export interface Recipe {
   /** Names the framework and its tools, such as "Next.js, built with pnpm". */
   readonly title: string;
   readonly build?: readonly Command[];
-  /** The scripts that `build` runs. */
+  /** The scripts that `build` or `command` runs. */
   readonly otherFiles?: readonly OtherFile[];
   /** Undefined for a static site. */
   readonly command?: Command | undefined;

@@ -20,7 +20,9 @@ export function writtenPaths(project: ProjectFolder, sources: readonly Source[])
       if (path === undefined) {
         return [
           ...databasesNamedIn(line),
-          ...[...line.matchAll(QUOTED_UPLOADS)].map(([, name]) => name!),
+          ...[...line.matchAll(QUOTED_UPLOADS)].map(([, name]) => name!)
+            // The label of a button looks like a folder.
+            .filter((name) => name !== "Upload" || project.hasFolder(name)),
         ];
       }
       const variable = /([$\w]+)\s*=/.exec(line)?.[1];
@@ -28,13 +30,15 @@ export function writtenPaths(project: ProjectFolder, sources: readonly Source[])
       return UPLOADS.exec(path)?.[0] ?? (isWritten || DATABASE.test(path) ? path : []);
     });
   });
-  // No later deploy changes a writable path, so it must not hold code or pages.
-  const isShipped = (path: string): boolean =>
-    /^(?:\.|\.\.(?:\/.*)?|public|static|dist|build|package\.json)$/.test(path) ||
-    sources.some((source) => `${source.path}/`.startsWith(`${path}/`));
-  const paths = found.filter((path) => !isShipped(path))
+  const hasCode = (path: string): boolean => sources.some((source) => `${source.path}/`.startsWith(`${path}/`));
+  const paths = found.filter((path) => !isShipped(path) && !hasCode(path))
     .map((path) => project.hasFolder(path) || (extname(path) === "" && !project.hasFile(path)) ? `${path}/` : path);
   return [...new Set(paths)].sort();
+}
+
+/** Whether a path usually holds code or pages, or lies outside. No later deploy changes a writable path. */
+export function isShipped(path: string): boolean {
+  return /^(?:\.|\.\.(?:\/.*)?|public|static|dist|build|package\.json)$/.test(path);
 }
 
 /** The path that a line builds from the location of its file, relative to the project. */

@@ -32,3 +32,4 @@ export { listTreeInputs, packTree } from "./pack_tree.ts";
 export { filesMatching } from "./file_patterns.ts";
 export { gitignoreFilter } from "./folder_files.ts";
 export { databasesNamedIn } from "./database_files.ts";
+export { hasLinkOnTheWay } from "./data_paths.ts";
