@@ -248,7 +248,9 @@ export class FolderReader implements ChangeReader, PathListener {
   }
 
   *#copy(path: string): Steps {
-    yield* this.#tree.copy(path);
+    // A program has a link for each packed file. The first reader to examine one stops tracking it, and the others skip it.
+    if (this.tracked.files.has(path) || this.table.entries.has(path)) yield* this.#tree.copy(path);
+    else this.#copier.unsupported.delete(path);
     const file = this.tracked.files.get(path);
     const reason = file && this.tracked.problemOf(file);
     if (reason === undefined) this.#omitted.delete(path);

@@ -1,10 +1,11 @@
 import { Database } from "bun:sqlite";
-import { describe, expect, test } from "bun:test";
+import { describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { MIB } from "../../base/mod.ts";
 import { FullDisk } from "../../project/package/testing/full_disk.ts";
 import { FileTable, FIRST_FORMAT, scanFolder } from "../changes/mod.ts";
 import { describeTree, writeSampleTree } from "../changes/testing/mod.ts";
+import { ConfinedFolder } from "./confined_folder.ts";
 import { CapturedFolder, TestCopy } from "./testing/captured_folder.ts";
 
 /** Pulls a batch, and expects that it has so many bytes of contents and makes the copy equal. */
@@ -25,6 +26,21 @@ describe.skipIf(process.platform !== "linux")("copying a tree", () => {
     await expectBatch(folder, copy, 0);
     using reader = folder.capture.reader(FileTable.decode((await scanFolder(copy.path)).encode()));
     expect(await Array.fromAsync(reader.read())).toEqual([]);
+  });
+
+  test("a reader skips the links into the package that another reader has examined meanwhile", async () => {
+    using folder = new CapturedFolder();
+    using slow = folder.capture.reader(new FileTable());
+    await Array.fromAsync(slow.read());
+    fs.writeFileSync(folder.at("large"), Buffer.alloc(MIB, 1));
+    fs.symlinkSync("../../packages/.shown/web/files/index.php", folder.at("index.php"));
+    const groups = slow.read()[Symbol.asyncIterator]();
+    await groups.next();
+    await folder.newCopy().pull();
+    using lookups = spyOn(ConfinedFolder.prototype, "at");
+    while (!(await groups.next()).done);
+    expect(lookups.mock.calls.map(([path]) => path)).not.toContain("index.php");
+    expect([...slow.table.entries.keys()]).toEqual(["large"]);
   });
 
   test("no copy runs as the user who has written it", async () => {
