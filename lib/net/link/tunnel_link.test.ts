@@ -117,7 +117,7 @@ test("of a tunnel that takes nothing, no more than a bound is queued", async () 
   link.commit();
   await new Promise((resolve) => setImmediate(resolve));
   expect(link.writable).toBe(false);
-  // Two items of 64 KiB were taken over, 256 KiB may wait.
+  // One item of 128 KiB was taken over, 256 KiB may wait.
   expect(link.queuedBytes).toBeGreaterThanOrEqual(2 * MIB - 3 * 128 * 1024);
   link.destroy();
 });

@@ -6,8 +6,8 @@ import { transferGarbage } from "./transfer_garbage.ts";
 
 /** The maximum number of bytes buffered for the tunnel. Beyond it, the sender must wait. */
 const QUEUED_BYTES_MAX = 256 * KIB;
-/** The maximum size of one item of the tunnel's stream. */
-const CHUNK_BYTES_MAX = 64 * KIB;
+/** The maximum size of one item of the tunnel's stream. A chunk of a relayed pipe fits with its frame's header. */
+const CHUNK_BYTES_MAX = 128 * KIB;
 
 /** Opens a tunnel: takes the outgoing byte stream and returns the incoming one. */
 export type OpenTunnel = (outgoing: AsyncIterable<Uint8Array>) => AsyncGenerator<Uint8Array, void, void>;

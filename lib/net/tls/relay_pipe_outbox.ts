@@ -1,7 +1,10 @@
 import { KIB } from "../../base/mod.ts";
 
-/** The buffer size of each direction of a pipe, which one write may exceed. It is also the maximum size of a chunk. */
-export const PIPE_BYTES = 64 * KIB;
+/**
+ * The buffer size of each direction of a pipe, which one write may exceed. It is also the maximum size of a chunk: a
+ * part of an HTTP body fits with its headers. Each chunk costs every relaying agent a wake-up and a write.
+ */
+export const PIPE_BYTES = 112 * KIB;
 
 /** Cuts bytes into pieces of at most PIPE_BYTES. */
 export function* piecesOf(bytes: Uint8Array): Generator<Uint8Array> {

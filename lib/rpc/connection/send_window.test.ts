@@ -54,6 +54,15 @@ test("a fast LAN is filled", () => {
   expect(simulate({ megabits: 1000, rttMs: () => 0.3 }, 1).share).toBeGreaterThan(0.99);
 });
 
+test.each([[1, 2], [40, 8]])("at a round trip of %d ms, a window has %d pieces", (rttMs, pieces) => {
+  let nowMs = 0;
+  const window = new SendWindow(() => {}, () => nowMs);
+  window.onStream();
+  nowMs += rttMs;
+  window.onPong();
+  expect(window.pieceBytes).toBe(FIRST_WINDOW_BYTES / pieces);
+});
+
 test("a slow line has a queue of a few smallest windows", () => {
   const { share, queueMsMax } = simulate({ megabits: 2, rttMs: () => 40 }, 4);
   expect(share).toBeGreaterThan(0.95);

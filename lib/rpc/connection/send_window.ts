@@ -14,6 +14,8 @@ export const FIRST_WINDOW_BYTES: number = 64 * KIB;
 /** The factor by which the send window grows per round trip during slow start, until queueing delay appears. */
 const START_FACTOR = 1.5;
 const PIECES_PER_WINDOW = 8;
+/** On a path shorter than `QUEUE_MS_MIN` the processors are the limit, and they pay for each piece and its ping. */
+const SHORT_PATH_PIECES = 2;
 
 /**
  * The target queueing delay, as a fraction of the base round trip. More would delay other calls, and less would
@@ -68,7 +70,8 @@ export class SendWindow {
 
   /** The size into which a stream cuts its items. */
   get pieceBytes(): number {
-    return Math.max(PIECE_BYTES_MIN, Math.floor(this.#windowBytes / PIECES_PER_WINDOW));
+    const pieces = this.#baseRttMs < QUEUE_MS_MIN ? SHORT_PATH_PIECES : PIECES_PER_WINDOW;
+    return Math.max(PIECE_BYTES_MIN, Math.ceil(this.#windowBytes / pieces));
   }
 
   /** Called when a stream begins. If nothing is in flight, sends an empty ping to measure the base round trip. */
@@ -101,6 +104,10 @@ export class SendWindow {
     }
   }
 
+  get #baseRttMs(): number {
+    return Math.min(this.#period.rttMs, this.#period.earlierRttMs);
+  }
+
   #charge(bytes: number): void {
     const nowMs = this.nowMs();
     if (this.#pings.length === 0 && nowMs - this.#period.startMs >= 2 * PERIOD_MS) this.#restart(nowMs);
@@ -127,7 +134,7 @@ export class SendWindow {
     this.#round = { startMs: nowMs, rttMs: Infinity, peakBytes: this.#flightBytes };
     if (rttMs < this.#foreign.rttMs * DRAIN_FACTOR) this.#foreign.untilMs = -Infinity;
     const foreignMs = nowMs < this.#foreign.untilMs ? this.#foreign.rttMs : 0;
-    const baseMs = Math.max(foreignMs, Math.min(this.#period.rttMs, this.#period.earlierRttMs));
+    const baseMs = Math.max(foreignMs, this.#baseRttMs);
     const targetMs = baseMs + Math.max(QUEUE_MS_MIN, baseMs * QUEUE_SHARE);
     const factor = Math.min(2, Math.max(1 / 2, Math.sqrt(targetMs / rttMs)));
     const usedBytes = Math.min(this.#windowBytes, peakBytes);
