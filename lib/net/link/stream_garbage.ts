@@ -1,10 +1,8 @@
 import { KIB, MIB } from "../../base/mod.ts";
+import { readHeapBytes, RUNTIME_COLLECTOR, TransferGarbage } from "./transfer_garbage.ts";
 
-/**
- * A full garbage collection is forced after this many bytes of large stream items. It takes about 4 ms; a
- * young-generation collection frees too little.
- */
-const COLLECT_BYTES = 8 * MIB;
+/** The growth of the heap that causes a full collection. A worker's is cheaper than an agent's. */
+const GROWTH_BYTES = 8 * MIB;
 /**
  * The minimum size of a stream item that counts towards a forced garbage collection. The wrapper objects of smaller
  * items already make the runtime collect often enough.
@@ -16,15 +14,20 @@ const LARGE_ITEM_BYTES = 8 * KIB;
  */
 const HEAP_BYTES_MAX = 48 * MIB;
 
-let uncollectedBytes = 0;
+const garbage = new TransferGarbage({
+  collectYoung: () => unlessHeapIsLarge(RUNTIME_COLLECTOR.collectYoung),
+  collectAll: () => unlessHeapIsLarge(RUNTIME_COLLECTOR.collectAll),
+}, GROWTH_BYTES);
 
 /**
- * Counts a sent or received item of a proxy method or relay, and periodically forces a garbage collection. Otherwise
+ * Counts a sent or received item of a proxy method, and periodically forces a garbage collection. Otherwise
  * the runtime lets 60 to 100 MiB of a fast download's buffers pile up.
  */
 export function countStreamGarbage(itemBytes: number): void {
-  if (itemBytes < LARGE_ITEM_BYTES || (uncollectedBytes += itemBytes) < COLLECT_BYTES) return;
-  uncollectedBytes = 0;
-  const { heapSize } = process.getBuiltinModule("bun:jsc") as typeof import("bun:jsc");
-  if (heapSize() < HEAP_BYTES_MAX) Bun.gc(true);
+  if (itemBytes >= LARGE_ITEM_BYTES) garbage.count(itemBytes);
+}
+
+function unlessHeapIsLarge(collect: () => number): number {
+  const bytes = readHeapBytes();
+  return bytes < HEAP_BYTES_MAX ? collect() : bytes;
 }

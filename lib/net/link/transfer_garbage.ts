@@ -12,30 +12,38 @@ export interface Collector {
 }
 
 /**
- * Frees the buffers of a transfer between agents, of which the runtime lets over 150 MiB pile up. A full collection stops
+ * Frees the buffers of a transfer, of which the runtime lets over 150 MiB pile up. A full collection stops
  * an agent for about 100 ms, in which the line idles. So it runs only when many buffers have survived the cheap ones.
  */
 export class TransferGarbage {
   #youngBytes = 0;
   #liveBytes = Infinity;
 
-  constructor(private readonly collector: Collector) {}
+  constructor(private readonly collector: Collector, private readonly growthBytesMin: number = GROWTH_BYTES_MIN) {}
 
   /** Counts bytes that were sent or received. */
   count(bytes: number): void {
     if ((this.#youngBytes += bytes) < YOUNG_BYTES) return;
     const heapBytes = this.collector.collectYoung();
     [this.#youngBytes, this.#liveBytes] = [0, Math.min(this.#liveBytes, heapBytes)];
-    if (heapBytes - this.#liveBytes < Math.max(GROWTH_BYTES_MIN, this.#liveBytes / 2)) return;
+    if (heapBytes - this.#liveBytes < Math.max(this.growthBytesMin, this.#liveBytes / 2)) return;
     this.#liveBytes = this.collector.collectAll();
   }
 }
 
-/** The garbage of this process. */
-export const transferGarbage: TransferGarbage = new TransferGarbage({
-  collectYoung: () => (jsc().edenGC(), jsc().heapSize()),
-  collectAll: () => (Bun.gc(true), jsc().heapSize()),
-});
+/** The garbage collector of this process. */
+export const RUNTIME_COLLECTOR: Collector = {
+  collectYoung: () => (jsc().edenGC(), readHeapBytes()),
+  collectAll: () => (Bun.gc(true), readHeapBytes()),
+};
+
+/** The garbage of an agent's tunnels, relays and copies. */
+export const transferGarbage: TransferGarbage = new TransferGarbage(RUNTIME_COLLECTOR);
+
+/** Returns the size of this process's heap. */
+export function readHeapBytes(): number {
+  return jsc().heapSize();
+}
 
 function jsc(): typeof import("bun:jsc") {
   return process.getBuiltinModule("bun:jsc") as typeof import("bun:jsc");

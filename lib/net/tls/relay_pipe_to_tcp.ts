@@ -1,5 +1,5 @@
 import { answerWithin, CellError, formatAddress, MINUTE, SECOND } from "../../base/mod.ts";
-import { countStreamGarbage } from "../link/mod.ts";
+import { transferGarbage } from "../link/mod.ts";
 import { piecesOf, PIPE_BYTES } from "./relay_pipe_outbox.ts";
 import { prepare } from "./tcp_tuning.ts";
 import { networkError } from "./tls_errors.ts";
@@ -8,6 +8,8 @@ import { networkError } from "./tls_errors.ts";
 export const RELAY_IDLE_MS = 5 * MINUTE;
 /** How long the port behind a relay may take to accept; it is on the same machine. */
 export const RELAY_CONNECT_MS = 2 * SECOND;
+/** A relayed byte leaves one copy behind, where `transferGarbage` expects several. */
+const GARBAGE_SHARE = 1 / 4;
 
 /** The destination of a relay. */
 export interface PipeToTcpOptions {
@@ -102,7 +104,7 @@ class RelayedConnection {
         this.inboxBytes -= chunk.length;
         if (this.inboxBytes <= PIPE_BYTES / 2) this.socket?.resume();
         yield* piecesOf(chunk);
-        countStreamGarbage(chunk.length);
+        transferGarbage.count(chunk.length * GARBAGE_SHARE);
       } else if (this.closed) {
         if (this.error !== undefined) throw this.error;
         return;
@@ -149,7 +151,7 @@ class RelayedConnection {
       const { done, value } = await source.next();
       if (done) return;
       await this.send(value);
-      countStreamGarbage(value.length);
+      transferGarbage.count(value.length * GARBAGE_SHARE);
     }
   }
 
