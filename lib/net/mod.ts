@@ -30,6 +30,7 @@ export {
   type LocalPeer,
   lossReason,
   lost,
+  type OpenTunnel,
   type Peer,
   QUEUE_HIGH_BYTES,
   QUEUE_LOW_BYTES,

@@ -8,13 +8,15 @@
  * its own addresses. If not, the node sets a flag in its record and keeps a connection open to each of the two: a
  * reverse tunnel. These two members are its relays. They call the node's agent over the tunnel, and forward other
  * nodes' connections through it with `pass`. Every node computes the same two relays from the member list. Hole
- * punching was rejected: it fails with many routers, so it needs a relay anyway.
+ * punching was rejected: it fails with many routers, so it needs a relay anyway. A busy tunnel moves to a second
+ * connection (`bypass/`).
  *
  * A firewall shows in no address, so the relays try to connect, and repeat that from time to time. Only a node whose
  * private address was visibly translated gets its tunnels without the attempt, which takes seconds to fail.
  */
 export { AgentListener } from "./agent_listener.ts";
 export { bindAddress } from "./bind_address.ts";
+export { Tunnel } from "./bypass/mod.ts";
 export { type AgentDialer, dialAgent, isReachable } from "./dial_agent.ts";
 export { isLoopbackOnly, ownAddresses } from "./own_addresses.ts";
 export { PeerPool } from "./peer_pool.ts";

@@ -54,6 +54,7 @@ async function boardWithTunnel(isTranslated = true, address = "192.168.1.11") {
         yield* bytes;
       },
     }),
+    dialBypass: () => undefined,
     peerOf: (node) => agentPeer("cluster", node, node),
     accept(link): void {
       world.tunnels++;

@@ -1,6 +1,7 @@
 import { type Link, type RemotePeer, tunnelLink } from "../../net/mod.ts";
 import { answerWithin, backoffMs, isPrivateAddress, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
+import { BypassOpener, type DialBypass } from "./bypass/mod.ts";
 import { rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";
 import type { PeerApi } from "../peer_api/mod.ts";
 
@@ -40,6 +41,8 @@ export interface ReverseTunnelsOptions {
   /** Returns all members, this node first. */
   members(): readonly Pick<ClusterMember, "state" | "record">[];
   agentOf(node: string): Pick<PeerApi, "isBehindRouter" | "reachBack" | "tether">;
+  /** See `DialBypass`. */
+  dialBypass(node: string): ReturnType<DialBypass>;
   peerOf(node: string): RemotePeer;
   /** Answers a relay's calls over `link`. */
   accept(link: Link): void;
@@ -213,7 +216,8 @@ export class ReverseTunnels implements Disposable {
   #openTunnel(node: string, state: RelayState): void {
     if (state.link !== undefined) return;
     const agent = this.options.agentOf(node);
-    const { link, ended } = tunnelLink((bytes) => agent.tether(bytes), this.options.peerOf(node));
+    const { tunnel } = new BypassOpener(() => this.options.dialBypass(node), this.options.log);
+    const { link, ended } = tunnelLink((bytes) => tunnel.run(agent.tether, bytes), this.options.peerOf(node));
     state.link = link;
     this.options.accept(link);
     // Send a gossip hello. After a power cut, an agent of version fdf4ef19 answers an unknown node's pings, but adds

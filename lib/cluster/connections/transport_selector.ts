@@ -69,8 +69,11 @@ export class TransportSelector {
    * 100 Mbit/s, and loses packets whenever its receiver is busy. It still wins on a path that loses packets.
    */
   isTlsFasterForBulk(node: string): boolean {
-    const { transport, lossAges } = this.#paths.get(node) ?? UNKNOWN_PATH;
-    return transport === "quic" && lossAges.length < LOSSES_MIN;
+    return !this.isTlsFaster(node) && !this.losesPackets(node);
+  }
+
+  losesPackets(node: string): boolean {
+    return (this.#paths.get(node) ?? UNKNOWN_PATH).lossAges.length >= LOSSES_MIN;
   }
 
   /**

@@ -1,5 +1,7 @@
 import { type GossipNode, type NodeRecord, targetOf } from "../gossip/mod.ts";
-import { isBehindRouter, isReachable, reachBack, ReverseTunnels } from "../connections/mod.ts";
+import { SECOND } from "../../base/mod.ts";
+import { dialAgent, isBehindRouter, isReachable, reachBack, ReverseTunnels } from "../connections/mod.ts";
+import { canAbandonConnect } from "../../host/sys/mod.ts";
 import { CoordinateManager } from "../coordinates/mod.ts";
 import { Admission, InvalidTokenLog } from "../joining/mod.ts";
 import { AuthorityManager } from "../authorities/mod.ts";
@@ -13,6 +15,8 @@ import type { NetworkContext } from "./network_context.ts";
 
 /** The maximum number of gossip contacts given to a new member. */
 const CONTACTS_MAX = 8;
+/** The timeout for connecting the bypass of a reverse tunnel. */
+const BYPASS_DIAL_MS = 5 * SECOND;
 
 /** Creates the `AuthorityManager`, which starts tracking the root list at once. */
 export function makeAuthorityManager(context: NetworkContext): AuthorityManager {
@@ -160,6 +164,11 @@ export function makeReverseTunnels(context: NetworkContext): ReverseTunnels {
     members: () => context.startedGossip().members(),
     agentOf: (node) => context.remoteNodes.agentOf(node),
     peerOf: (node) => context.peerOf(node),
+    dialBypass(node) {
+      const relay = context.gossip?.member(node)?.record;
+      if (relay === undefined || !canAbandonConnect() || context.transports.losesPackets(node)) return undefined;
+      return dialAgent(targetOf(relay), context.dialer, AbortSignal.timeout(BYPASS_DIAL_MS), true);
+    },
     accept: (link) => context.listener.accept(link),
     ping: (node) => context.startedGossip().ping(node),
     greet: (node) => context.startedGossip().greet(node),

@@ -1,10 +1,10 @@
-import { type Link, type RemotePeer, tunnelLink } from "../../net/mod.ts";
+import { type OpenTunnel, type RemotePeer, tunnelLink } from "../../net/mod.ts";
 import { CellError, ConnectionQuota, holdsWithin } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { pipeToTcp } from "../../net/tls/mod.ts";
 import { currentCall, IncomingStream } from "../../rpc/mod.ts";
 import { type LocalNode, type PeerAnswers, TUNNEL_WINDOW_BYTES } from "../peer_api/mod.ts";
-import { type PeerPool, type RelayTable, relayToSandbox, sandboxSocketOf } from "../connections/mod.ts";
+import { type PeerPool, type RelayTable, relayToSandbox, sandboxSocketOf, Tunnel } from "../connections/mod.ts";
 import type { AdvertisementTable } from "../service_discovery/mod.ts";
 
 /** The maximum number of concurrent connections relayed to this node's instances, in total and from one node. */
@@ -44,6 +44,8 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
   const relays = new ConnectionQuota({ max: RELAYS_MAX, nodeMax: NODE_RELAYS_MAX });
   const tunnels = new ConnectionQuota({ max: AGENT_TUNNELS_MAX, nodeMax: NODE_TUNNELS_MAX });
   const reverseTunnels = new ConnectionQuota({ max: REVERSE_TUNNELS_MAX, nodeMax: NODE_REVERSE_TUNNELS_MAX });
+  const bypasses = new ConnectionQuota({ max: REVERSE_TUNNELS_MAX, nodeMax: NODE_REVERSE_TUNNELS_MAX });
+  const newestTunnels = new Map<string, Tunnel>();
   return {
     async *relay(caller, instance, bytes) {
       const port = instance === NUCLEUS ? ends.nodePort() : ends.advertisements.of(instance)?.tlsPort;
@@ -80,16 +82,40 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
 
     async *tether({ node }, bytes) {
       using _slot = reverseTunnels.take(node, "keeping a connection to this agent");
-      yield* carry(
-        ends.peerOf(node),
-        bytes,
-        (link) => ends.peers.takeReverseTunnel(node, link, () => ends.relayTable.dismissCallersOf(node, "all")),
-      );
+      const tunnel = new Tunnel();
+      const { open, response } = answering(bytes);
+      const { link } = tunnelLink((sent) => tunnel.run(open, sent), ends.peerOf(node));
+      newestTunnels.set(node, tunnel);
+      try {
+        ends.peers.takeReverseTunnel(node, link, () => ends.relayTable.dismissCallersOf(node, "all"));
+        yield* await response;
+      } finally {
+        if (newestTunnels.get(node) === tunnel) newestTunnels.delete(node);
+        link.destroy();
+      }
+    },
+
+    async *bypass({ node }, bytes) {
+      const what = "moving a tunnel to another connection";
+      const tunnel = newestTunnels.get(node);
+      if (tunnel === undefined) throw new CellError("UNAVAILABLE", `${what}: the caller has no tunnel to this agent`);
+      using _slot = bypasses.take(node, what);
+      const { open, response } = answering(bytes);
+      // The caller logs why a bypass has ended.
+      void tunnel.bypass(open);
+      yield* await response;
     },
 
     async *agent({ node }, bytes) {
       using _slot = tunnels.take(node, "reaching this agent");
-      yield* carry(ends.peerOf(node), bytes, (link) => ends.node.acceptAgent(link));
+      const { open, response } = answering(bytes);
+      const { link } = tunnelLink(open, ends.peerOf(node));
+      try {
+        ends.node.acceptAgent(link);
+        yield* await response;
+      } finally {
+        link.destroy();
+      }
     },
   };
 }
@@ -100,21 +126,16 @@ function widenBetweenAgents(instance: string, bytes: AsyncIterable<Uint8Array>):
   if (isBetweenAgents && bytes instanceof IncomingStream) bytes.widen(TUNNEL_WINDOW_BYTES);
 }
 
-/** Wraps the request and response streams of a call from `peer` as a `Link`, and passes the link to `use`. */
-async function* carry(
-  peer: RemotePeer,
-  bytes: AsyncIterable<Uint8Array>,
-  use: (link: Link) => void,
-): AsyncGenerator<Uint8Array, void, void> {
-  const outgoing = Promise.withResolvers<AsyncIterable<Uint8Array>>();
-  const { link } = tunnelLink(async function* (sent) {
-    outgoing.resolve(sent);
-    yield* bytes;
-  }, peer);
-  try {
-    use(link);
-    yield* await outgoing.promise;
-  } finally {
-    link.destroy();
-  }
+/** Presents a call that has arrived as an `OpenTunnel`. The handler yields the items of `response`. */
+function answering(
+  request: AsyncIterable<Uint8Array>,
+): { open: OpenTunnel; response: Promise<AsyncIterable<Uint8Array>> } {
+  const { promise: response, resolve } = Promise.withResolvers<AsyncIterable<Uint8Array>>();
+  return {
+    response,
+    async *open(sent) {
+      resolve(sent);
+      yield* request;
+    },
+  };
 }

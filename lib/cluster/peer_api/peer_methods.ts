@@ -409,6 +409,8 @@ export const PEER_METHODS = {
   },
   /** Opens a reverse tunnel, over which this agent calls the caller's methods. */
   tether: { from: "agent", params: [pipe], result: piece, resultStream: true, windowBytes: TUNNEL_WINDOW_BYTES },
+  /** Carries the bytes of the caller's reverse tunnel for a while, on another connection. */
+  bypass: { from: "agent", params: [pipe], result: piece, resultStream: true, windowBytes: TUNNEL_WINDOW_BYTES },
   /**
    * Announces that the calling agent is about to restart. This agent tells the clients that it relays to that node to
    * start no more calls.

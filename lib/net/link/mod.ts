@@ -52,7 +52,7 @@ export {
   type StreamLinkOptions,
 } from "./stream_link.ts";
 export { countStreamGarbage } from "./stream_garbage.ts";
-export { tunnelLink } from "./tunnel_link.ts";
+export { type OpenTunnel, tunnelLink } from "./tunnel_link.ts";
 export { lossReason } from "./loss_reason.ts";
 export { abandonedHandshake, refusalLogLine } from "./abandoned_handshake.ts";
 export { transferGarbage } from "./transfer_garbage.ts";
