@@ -67,6 +67,11 @@ const ACTIONS = {
   /** The milliseconds of one request. */
   once: (): Promise<number> => timedMs(() => page("/")),
 
+  isAnswered: (): Promise<boolean> => page("/").then(() => true, () => false),
+
+  /** The milliseconds of a download. */
+  download: (bytes: number): Promise<number> => timedMs(() => download(bytes, null)),
+
   /** The milliseconds of an upload and a download at once. */
   transfer: (bytes: number): Promise<number> =>
     timedMs(() => Promise.all([upload(bytes, null), download(bytes, null)])),

@@ -5,7 +5,8 @@ import { until } from "../../../test/harness/mod.ts";
 import { AgentHome, type CaseContext, condaProgram, freePort, type Program, unpackDebian } from "../../harness/mod.ts";
 import type { Front } from "./web_client.ts";
 
-const APP_PATH = join(import.meta.dir, "../../services/web_app.ts");
+/** The file of the application. */
+export const APP_PATH: string = join(import.meta.dir, "../../services/web_app.ts");
 
 /** The source of the application. */
 export const APP_SOURCE: string = readFileSync(APP_PATH, "utf8");

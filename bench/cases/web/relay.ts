@@ -93,23 +93,26 @@ export const webBeside: Case = {
   },
 };
 
-function skipsWithoutStage({ progress }: CaseContext): boolean {
+/** Whether this machine cannot build the home stage. Says why. */
+export function skipsWithoutStage({ progress }: CaseContext): boolean {
   const reason = whyNoHomeStage();
   if (reason !== undefined) progress(`skipped: ${reason}`);
   return reason !== undefined;
 }
 
-function startStage(line: HomeStageOptions): Promise<HomeStage> {
+/** Starts a VPS and one board. */
+export function startStage(line: HomeStageOptions): Promise<HomeStage> {
   return HomeStage.start({ ...line, nodes: { vps: { network: [] }, ann: { network: [] } } });
 }
 
 /** Resolves to a client on the VPS. The program runs on the Bun in Cell's executable, which the stage's user may read. */
-async function deployOnBoard(
+export async function deployOnBoard(
   { resources }: CaseContext,
   stage: HomeStage,
   name: "program" | "fetch",
 ): Promise<WebClient> {
   const [vps, board] = [stage.node("vps"), stage.node("ann")];
+  for (const { home } of [vps, board]) resources.adoptHome(home);
   await untilNodeSpecsKnown(stage.cluster.nodes);
   await vps.ok(["deploy", "gateway"]);
   const bun = ["env", "BUN_BE_BUN=1", readlinkSync(`/proc/${await board.agentPid()}/exe`)];
