@@ -91,14 +91,13 @@ export class AutomaticMembers {
     await using agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
     const known = await agent.members();
     if (known.length === 1) return;
-    const hasChoice = known.length > MEMBERS_WANTED;
-    const intermittent = hasChoice ? await unlessTooOld(agent.intermittentNodes()) ?? [] : [];
-    const own = nodeOf(this.member.id!, known)?.id;
-    const witnesses = hasChoice && silent.length === 0 ? await witnessesOfAbsence(own, members, known) : [];
+    // The replacement of a silent member does not wait for other nodes' agents.
+    const asked = silent.length === 0 ? members : [];
+    const intermittent = known.length > MEMBERS_WANTED ? await intermittentNodes(agent, asked, known) : [];
     const nodes = storeNodesOf(await agent.fleet(), known, this.member.id!).map((node) => ({
       ...node,
       isAble: node.isAble && nowMs >= (this.#refusedUntilMs.get(node.id) ?? 0),
-      isIntermittent: node.id === own ? witnesses.length > 0 : intermittent.includes(node.id),
+      witnesses: intermittent.filter((ids) => ids.includes(node.id)).length,
     }));
     const change = nextChange(members, nodes, (member) => nowMs - (this.#silentSinceMs.get(member) ?? nowMs));
     if (change === undefined) return;
@@ -113,8 +112,8 @@ export class AutomaticMembers {
     if ("remove" in change) {
       const { remove } = change;
       if (remove !== this.member.id) return await this.#remove(remove, nodeOf(remove, live)?.id, members);
-      // A leader does not remove itself. It hands over leadership to a member that will come to the same result.
-      return await this.membership.handOver((id) => witnesses.length === 0 || witnesses.includes(id));
+      // A leader does not remove itself. The next leader asks the same agents, and comes to the same result.
+      return await this.membership.handOver();
     }
     await this.#add(change.add, { ...request, env: this.env });
     // Check again at once, to remove the member that was replaced. Until then the store has four members, and a
@@ -165,22 +164,23 @@ export class AutomaticMembers {
 }
 
 /**
- * Returns the members whose agents say that the node `own` comes and goes. A node cannot count its own absences: it
- * does not run during them, or takes them for those of the others.
+ * Returns the nodes that come and go: one list from this node's agent, and one from that of each other member. A node
+ * cannot count its own absences: it does not run during them, or takes them for those of the others.
  */
-async function witnessesOfAbsence(
-  own: string | undefined,
+async function intermittentNodes(
+  ownAgent: AgentClient,
   members: readonly MemberStatus[],
   known: readonly Node[],
-): Promise<string[]> {
+): Promise<string[][]> {
+  const own = await unlessTooOld(ownAgent.intermittentNodes()) ?? [];
   const answers = await Promise.allSettled(members.map(async ({ member }) => {
     const node = nodeOf(member, known);
-    if (node?.state !== "alive" || node.id === own) return [];
+    if (node?.state !== "alive" || node.isSelf) return [];
     await using agent = await connectToAgent({ node: node.id, timeoutMs: ASK_MS_MAX });
-    return (await agent.intermittentNodes()).some((id) => id === own) ? [member] : [];
+    return await agent.intermittentNodes();
   }));
-  // An agent that is too old or does not answer is no witness, and must not delay other changes.
-  return answers.flatMap((answer) => answer.status === "fulfilled" ? answer.value : []);
+  // An agent that is too old or does not answer is no witness, and must not prevent other changes.
+  return [own, ...answers.map((answer) => answer.status === "fulfilled" ? answer.value : [])];
 }
 
 /** The request that deploys a node's package of the store again; undefined if the node has none. */

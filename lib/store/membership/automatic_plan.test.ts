@@ -4,7 +4,7 @@ import { GONE_MS, hasUsersMember, type MemberChange, nextChange } from "./automa
 
 /**
  * Members: the first leads, "?" is silent, "!" long silent, "+" learns. Nodes: "*" owns, "!" is away, "'" is in another
- * zone, "~" comes and goes.
+ * zone, "''" in a third. Two members see "~" come and go, but only one sees "-" do so.
  */
 const CASES: [what: string, members: string, nodes: string, change: MemberChange | undefined][] = [
   ["one member rests with the owner of two nodes", "a", "a* b", undefined],
@@ -33,6 +33,12 @@ const CASES: [what: string, members: string, nodes: string, change: MemberChange
   ["a laptop's successor may be in the laptop's zone", "a b c", "a* b c~' d e'", { add: ["e"] }],
   ["a laptop does not take the place of another", "a b c", "a~ b* c d~", undefined],
   ["a laptop keeps its member while another member is silent", "a b c?", "a~ b* c d", undefined],
+  ["a home keeps its members although the member beyond its line has missed them", "a b c", "a*- b- c d", undefined],
+  ["a node that any member has missed is no successor", "a b c", "a~ b* c d-", undefined],
+  ["the member that most others have missed goes", "a b c d", "a* b~ c d-", { remove: "b.1" }],
+  ["a single witness does not depose the leader", "a b c d", "a*- b c d", { remove: "d.1" }],
+  ["two reboots do not cost a store its third zone", "a b c", "a* b' c~'' d", undefined],
+  ["a store in three zones moves a member within its zone", "a b c", "a* b' c~'' d e''", { add: ["e"] }],
   ["nothing changes without a service with [cell.data]", "a b", "", undefined],
 ];
 
@@ -52,8 +58,8 @@ test.each(CASES)("%s", (_, members, nodes, change) => {
       isLive,
       isAble: isLive,
       isOwner: word.includes("*"),
-      place: String(word.includes("'")),
-      isIntermittent: word.includes("~"),
+      place: String(word.split("'").length),
+      witnesses: word.includes("~") ? 2 : Number(word.includes("-")),
     };
   });
   const silentMsOf = (member: string) => new RegExp(`${member[0]}\\+?!`).test(members) ? GONE_MS : 0;

@@ -11,6 +11,8 @@ import type { MemberStatus } from "../role_api.ts";
 export const MEMBERS_WANTED = 3;
 /** A member is replaced when it has not answered for this long, and its node is away. Until then a second loss stops the store. */
 export const GONE_MS: number = 30 * SECOND;
+/** A working member moves only if its node has this many `witnesses`. A single one may have lost its own line. */
+const WITNESSES_MIN = 2;
 
 /** The facts about a node that decide whether it gets a store member. */
 export interface StoreNode {
@@ -20,10 +22,14 @@ export interface StoreNode {
   readonly isAble: boolean;
   /** Whether the node runs a service with replicated data (`[cell.data]`). */
   readonly isOwner: boolean;
-  /** Whether the node comes and goes, so that it has a member only if no other node can. @default false */
-  readonly isIntermittent?: boolean;
+  /** The number of members whose agents say that this node comes and goes. @default 0 */
+  readonly witnesses?: number;
   /** The node's region and zone. */
   readonly place: string;
+}
+
+interface PlacedMember extends Omit<MemberStatus, "node"> {
+  readonly node: StoreNode | undefined;
 }
 
 /** One membership change: the ids of the nodes to add a member on, or the member to remove. */
@@ -76,18 +82,13 @@ export function nextChange(
   );
   const kept = all.filter((one) => !lost.includes(one));
   const spare = nodes.filter((node) => node.isAble && !all.some((one) => one.node === node));
-  if (kept.length === MEMBERS_WANTED && lost.length === 0) {
-    const steady = kept.map(({ node }) => node).filter((node) => !node?.isIntermittent);
-    if (steady.length === MEMBERS_WANTED || kept.some(({ is_reachable }) => !is_reachable)) return undefined;
-    const successor = bestNode(spare.filter(({ isIntermittent }) => !isIntermittent), steady);
-    return successor && { add: [successor.id] };
-  }
   if (kept.length >= MEMBERS_WANTED) {
-    const surplus = lost[0] ?? kept.find(({ is_reachable }) => !is_reachable) ??
-      kept.findLast(({ role, node }) => role !== "leader" && node?.isIntermittent) ??
-      kept.find(({ node }) => node?.isIntermittent) ??
-      kept.findLast(({ role }) => role !== "leader")!;
-    return { remove: surplus.member };
+    const silent = lost[0] ?? kept.find(({ is_reachable }) => !is_reachable);
+    const leaving = leastSteady(kept);
+    if (all.length > MEMBERS_WANTED) return { remove: (silent ?? leaving).member };
+    if (silent !== undefined || witnessesOf(leaving.node) < WITNESSES_MIN) return undefined;
+    const successor = successorOf(leaving, kept, spare);
+    return successor && { add: [successor.id] };
   }
   if (kept.length + spare.length >= MEMBERS_WANTED) {
     const chosen = kept.map(({ node }) => node);
@@ -105,10 +106,34 @@ export function nextChange(
   return other && { remove: other.member };
 }
 
+function witnessesOf(node: StoreNode | undefined): number {
+  return node?.witnesses ?? 0;
+}
+
+/** Returns the last member with the most witnesses. The leader needs more than all others, and `WITNESSES_MIN`. */
+function leastSteady(members: readonly PlacedMember[]): PlacedMember {
+  const leader = members.filter(({ role, node }) => role === "leader" && witnessesOf(node) >= WITNESSES_MIN);
+  const others = members.filter(({ role }) => role !== "leader");
+  return [...leader, ...others].sort((one, other) => witnessesOf(one.node) - witnessesOf(other.node)).at(-1)!;
+}
+
+/** Returns a node that stays up, for the place of `leaving`. A store that survives the loss of any zone still does. */
+function successorOf(
+  leaving: PlacedMember,
+  members: readonly PlacedMember[],
+  spare: readonly StoreNode[],
+): StoreNode | undefined {
+  const staying = members.filter((one) => one !== leaving).map(({ node }) => node);
+  const isSpreadWith = (third: StoreNode | undefined): boolean =>
+    new Set([...staying, third].map((node) => node?.place)).size === MEMBERS_WANTED;
+  const best = bestNode(spare.filter((node) => witnessesOf(node) === 0), staying);
+  return isSpreadWith(leaving.node) && !isSpreadWith(best) ? undefined : best;
+}
+
 /** Returns the best of `spare` to join the `chosen` nodes: one that stays up, and then one in another zone. */
 function bestNode(spare: readonly StoreNode[], chosen: readonly (StoreNode | undefined)[]): StoreNode | undefined {
   const left = spare.filter((node) => !chosen.includes(node));
-  const steady = left.filter(({ isIntermittent }) => !isIntermittent);
+  const steady = left.filter((node) => witnessesOf(node) === 0);
   const best = steady.length > 0 ? steady : left;
   return best.find(({ place }) => !chosen.some((node) => node?.place === place)) ?? best[0];
 }
