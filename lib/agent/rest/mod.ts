@@ -3,7 +3,7 @@
  *
  * The runtime compiles each function that has run often enough, however long that took. So within minutes it compiles
  * all periodic jobs of an idle process, whose private memory nearly doubles. A process _at rest_ therefore drops its
- * compiled code, and compiles only functions that run very often. Load ends the rest within a second or two.
+ * compiled code, and compiles only functions that run very often. Load ends the rest within seconds.
  *
  * A resting process does all its work as before, so no timeout and no outage depends on it. Workers with a user's code
  * never rest: that code runs as it would without Cell.

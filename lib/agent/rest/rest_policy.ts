@@ -2,6 +2,9 @@ import { MINUTE, SECOND } from "../../base/mod.ts";
 
 /** The share of a core between two samples that ends a rest at once. A garbage collection alone stays below it. */
 const BUSY_SHARE = 0.25;
+/** This much CPU time within `RECENT_MS` also ends a rest. On a crowded machine, a busy process gets no larger share. */
+const RECENT_CPU_MS_MAX = 1 * SECOND;
+const RECENT_MS = 10 * SECOND;
 /** A process rests if it has used less than this share of a core over a whole window. */
 const IDLE_SHARE = 0.05;
 /**
@@ -19,21 +22,24 @@ export interface CpuSample {
 
 /** Decides by its CPU time whether a process rests. */
 export class RestPolicy {
-  #last: CpuSample;
+  /** The samples of the last `RECENT_MS`, oldest first, but none from before the last load. Never empty. */
+  #recent: CpuSample[];
   #windowStart: CpuSample;
   #windowMs = WINDOW_MS_MIN;
 
   constructor(first: CpuSample) {
-    this.#last = this.#windowStart = first;
+    this.#recent = [first];
+    this.#windowStart = first;
   }
 
   /** Returns the step that is due. "rest" repeats after each idle window, since a resting process compiles a little. */
   next(sample: CpuSample): "rest" | "work" | undefined {
     const shareSince = ({ atMs, cpuMs }: CpuSample): number => (sample.cpuMs - cpuMs) / (sample.atMs - atMs);
+    const [oldest, last] = [this.#recent[0]!, this.#recent.at(-1)!];
     // After a late timer, the next sample may follow too soon to give a meaningful share.
-    if (sample.atMs - this.#last.atMs < SECOND / 2) return undefined;
-    const isBusy = shareSince(this.#last) >= BUSY_SHARE;
-    this.#last = sample;
+    if (sample.atMs - last.atMs < SECOND / 2) return undefined;
+    const isBusy = shareSince(last) >= BUSY_SHARE || sample.cpuMs - oldest.cpuMs >= RECENT_CPU_MS_MAX;
+    this.#recent = isBusy ? [sample] : [...this.#recent, sample].filter(({ atMs }) => sample.atMs - atMs < RECENT_MS);
     if (!isBusy && sample.atMs - this.#windowStart.atMs < this.#windowMs) return undefined;
     const isIdle = !isBusy && shareSince(this.#windowStart) < IDLE_SHARE;
     this.#windowStart = sample;
