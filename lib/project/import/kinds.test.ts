@@ -247,6 +247,11 @@ test("a password in a Procfile becomes a variable of the command", () => {
   expect(text).not.toContain("hidden");
 });
 
+test("a command with arithmetic keeps its exec", () => {
+  expect(imported({ Procfile: "web: exec gunicorn -w $((N + 1)) app", "requirements.txt": "gunicorn" }))
+    .toContain("exec python3 -m gunicorn");
+});
+
 test("a program is recognized behind exec and quoted variables", () => {
   expect(imported({ Procfile: "web: A='b c' exec gunicorn -w $(nproc) app", "requirements.txt": "gunicorn" }))
     .toContain("A='b c' exec python3 -m gunicorn -w $(nproc) app --bind");

@@ -39,7 +39,11 @@ function masked(line: string): string {
 export function mapSteps(line: string, rewrite: (step: string) => string): string {
   return line.replace(
     /(\s*(?:\w+=(?:[^\s"']|"[^"]*"|'[^']*')*\s+)*)(exec +)?([^&;]*[^&;\s])/g,
-    (_, before: string, exec: string | undefined, step: string) =>
-      before + (exec ? withExec(rewrite(step)) : rewrite(step)),
+    (_, before: string, exec: string = "", written: string) => {
+      const step = rewrite(written);
+      // The step may have become a script, in which `exec` belongs before the last program.
+      const isScript = /[&;|\n]|^\w+=/.test(masked(step)) || SHELL_COMMAND.test(step);
+      return before + (exec !== "" && isScript ? withExec(step) : exec + step);
+    },
   );
 }
