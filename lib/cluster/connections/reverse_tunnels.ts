@@ -1,7 +1,7 @@
 import { type Link, type RemotePeer, tunnelLink } from "../../net/mod.ts";
 import { answerWithin, backoffMs, isPrivateAddress, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
-import { BypassOpener, type DialBypass } from "./bypass/mod.ts";
+import { BypassOpener, type DialBypass, type Tunnel } from "./bypass/mod.ts";
 import { rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";
 import type { PeerApi } from "../peer_api/mod.ts";
 
@@ -74,6 +74,7 @@ interface RelayState {
   /** Whether the last probe with a result has reached this node. */
   wasReached?: boolean;
   link?: Link | undefined;
+  tunnel?: Tunnel;
   /** The timer that says hello after the tunnel has ended. */
   hellos?: Timer;
 }
@@ -219,6 +220,7 @@ export class ReverseTunnels implements Disposable {
     const { tunnel } = new BypassOpener(() => this.options.dialBypass(node), this.options.log);
     const { link, ended } = tunnelLink((bytes) => tunnel.run(agent.tether, bytes), this.options.peerOf(node));
     state.link = link;
+    state.tunnel = tunnel;
     this.options.accept(link);
     // Send a gossip hello. After a power cut, an agent of version fdf4ef19 answers an unknown node's pings, but adds
     // that node as a member only after a hello.
@@ -248,6 +250,8 @@ export class ReverseTunnels implements Disposable {
 
   #closeTunnel(node: string): void {
     this.#relays.get(node)?.link?.destroy();
+    // A tunnel whose own call is stuck does not notice the end of its link.
+    this.#relays.get(node)?.tunnel?.close();
     this.#relays.delete(node);
   }
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from "bun:test";
 import { setImmediate as settle } from "node:timers/promises";
-import { CellError, KIB, Notifier } from "../../../base/mod.ts";
+import { CellError, KIB, MS, Notifier, SECOND } from "../../../base/mod.ts";
 import type { OpenTunnel } from "../../../net/mod.ts";
 import { TUNNEL_WINDOW_BYTES } from "../../peer_api/mod.ts";
 import { encodeMark } from "./mark.ts";
@@ -54,12 +54,12 @@ function world(isRead = true) {
   const incoming = relay.run(over(back, own), new Wire().read());
   const ended = (isRead ? received.fill(incoming) : incoming.next()).catch((error: unknown) => error);
   const send = (text: string): Promise<void> => source.set({}, Buffer.from(text));
-  async function bypass(): Promise<Wire> {
+  async function bypass(): Promise<{ there: Wire; back: Wire }> {
     const [there, back] = [new Wire(), new Wire()];
     void board.bypass(over(there, back));
     void relay.bypass(over(back, there));
     await settle();
-    return there;
+    return { there, back };
   }
   return { board, source, own, received, ended, send, bypass };
 }
@@ -91,6 +91,7 @@ test("the bytes of a bypass wait for those that they have overtaken", async () =
   await send("one");
   await bypass();
   await send("two");
+  await passIntervals(2 * SECOND / MARK_MS);
   await own.set({ isHeld: false });
   expect([own.text, received.text]).toEqual(["one", "onetwo"]);
 });
@@ -98,8 +99,8 @@ test("the bytes of a bypass wait for those that they have overtaken", async () =
 test("a bypass that falls silent loses and repeats no byte, even if it delivers later", async () => {
   const { own, received, send, bypass } = world();
   for (const round of [1, 2]) {
-    const wire = await bypass();
-    await passIntervals(2 * SILENT_INTERVALS_MAX);
+    const { there: wire } = await bypass();
+    await passIntervals(SECOND / MARK_MS);
     await send("acknowledged,");
     await passIntervals(1);
     await send("arrived,");
@@ -113,9 +114,32 @@ test("a bypass that falls silent loses and repeats no byte, even if it delivers 
   expect(own.text).not.toContain("acknowledged");
 });
 
+test.each([
+  { held: ["there", "back"] as const, delayMs: 250 * MS },
+  { held: ["there"] as const, delayMs: 500 * MS },
+])("a stalled bypass delays bytes briefly, and is used again when it recovers: %j", async ({ held, delayMs }) => {
+  const { own, received, send, bypass } = world();
+  const wires = await bypass();
+  for (const name of held) await wires[name].set({ isHeld: true });
+  await send("heartbeat,");
+  await passIntervals(delayMs / MARK_MS);
+  expect(received.text).toBe("heartbeat,");
+  for (const name of held) await wires[name].set({ isHeld: false });
+  await passIntervals(SECOND / MARK_MS);
+  await send("download");
+  expect(received.text).toBe("heartbeat,download");
+  expect(own.text).not.toContain("download");
+});
+
+test("a closed tunnel calls no bypass, which the relay would attach to the next tunnel", async () => {
+  const { board, source } = world();
+  await source.set({ isEnded: true });
+  expect(await board.bypass(() => expect.unreachable())).toBeUndefined();
+});
+
 test("a tunnel that closes delivers the bytes of its bypass first, each once", async () => {
   const { source, received, ended, send, bypass } = world();
-  const wire = await bypass();
+  const { there: wire } = await bypass();
   await send("one");
   await wire.set({ isHeld: true });
   await send("two");

@@ -5,12 +5,17 @@ import { TunnelReceiver } from "./tunnel_receiver.ts";
 import { Path, TunnelSender } from "./tunnel_sender.ts";
 
 /** Each end sends a mark through a bypass at this interval, and after receiving this many bytes. */
-export const MARK_MS: number = 200 * MS;
+export const MARK_MS: number = 50 * MS;
 const MARK_AFTER_BYTES = 256 * KIB;
-/** A bypass is given up after this many intervals without an item. It holds up the store's heartbeats until then. */
-export const SILENT_INTERVALS_MAX = 3;
-/** Before its first item a bypass carries nothing, so it may take longer. */
-const OPENING_INTERVALS_MAX = 25;
+/**
+ * A bypass has stalled after this many intervals without an item. It holds up the store's heartbeats until then, so
+ * this must be well below the election timeout.
+ */
+const STALL_INTERVALS = 5;
+/** A bypass is used again this many intervals after a stall. Each stall may send a whole window twice. */
+const RECOVERY_INTERVALS = 10;
+/** A bypass is given up after this many intervals without an item. */
+export const SILENT_INTERVALS_MAX = 100;
 
 /** One end of a reverse tunnel. */
 export class Tunnel {
@@ -24,7 +29,7 @@ export class Tunnel {
 
   /** Sends `outgoing` and yields the incoming bytes. `open` makes the tunnel's own call. Call it only once. */
   async *run(open: OpenTunnel, outgoing: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    const incoming = { isClosed: false };
+    const incoming = { isClosed: false, isReaderWaiting: false };
     const reading = this.#receiver.read(
       open(this.#sender.itemsOf(this.#own)),
       incoming,
@@ -39,24 +44,32 @@ export class Tunnel {
     } finally {
       incoming.isClosed = true;
       this.#receiver.onPathClosed();
-      this.#close();
+      this.close();
     }
   }
 
-  /** Moves the tunnel to the call that `open` makes. Resolves when it has moved back, with the error that caused that, if any. */
+  /** Moves the tunnel to the call that `open` makes. Resolves when that has ended, with its error, if any. */
   bypass(open: OpenTunnel): Promise<unknown> {
+    // The relay would attach the call to this node's next tunnel.
+    if (this.#own.isClosed) return Promise.resolve();
     this.endBypass();
     const { promise, resolve } = Promise.withResolvers<unknown>();
     const path = new Path();
-    let intervalsLeft = OPENING_INTERVALS_MAX;
+    let silentIntervals = 0;
+    let recoveryIntervalsLeft = 0;
     let markedBytes: number | undefined;
     const sendMark = (): void => {
       markedBytes = this.#receiver.receivedBytes;
       path.sendMark();
     };
     const timer = setInterval(() => {
-      if (intervalsLeft-- === 0) end(new CellError("UNAVAILABLE", "its other end is silent"));
-      else if (markedBytes !== undefined) sendMark();
+      if (++silentIntervals > SILENT_INTERVALS_MAX) return end(new CellError("UNAVAILABLE", "its other end is silent"));
+      if (markedBytes === undefined) return;
+      const isStalled = silentIntervals >= STALL_INTERVALS;
+      recoveryIntervalsLeft = isStalled ? RECOVERY_INTERVALS : Math.max(0, recoveryIntervalsLeft - 1);
+      if (isStalled) this.#sender.switchTo(this.#own);
+      // Missing marks tell the other end that its bytes do not arrive.
+      if (!isStalled || path.isReaderWaiting) sendMark();
     }, MARK_MS).unref();
     const end = this.#endBypass = (error?: unknown): void => {
       if (path.isClosed) return;
@@ -68,15 +81,14 @@ export class Tunnel {
     };
     path.sendMark();
     this.#receiver.read(open(this.#sender.itemsOf(path)), path, (mark) => {
-      intervalsLeft = SILENT_INTERVALS_MAX;
+      silentIntervals = 0;
       if (mark !== undefined) {
         this.#sender.acknowledge(mark.receivedBytes);
         // Switch only now, because a mark proves that the other end knows marks.
-        this.#sender.switchTo(path);
+        if (recoveryIntervalsLeft === 0) this.#sender.switchTo(path);
       }
       if (markedBytes === undefined || this.#receiver.receivedBytes - markedBytes >= MARK_AFTER_BYTES) sendMark();
     }).then(end, end);
-    if (this.#own.isClosed) end();
     return promise;
   }
 
@@ -85,12 +97,18 @@ export class Tunnel {
     this.#endBypass?.();
   }
 
+  /** Ends the outgoing bytes after those that are queued, and allows no further bypass. */
+  close(): void {
+    this.endBypass();
+    this.#own.close();
+  }
+
   async #sendAll(outgoing: AsyncIterable<Uint8Array>): Promise<void> {
     for await (const chunk of outgoing) {
       this.onBytes(chunk.length);
       await this.#sender.send(chunk);
     }
-    this.#close();
+    this.close();
   }
 
   /** The tunnel's own call resumes at bytes that have arrived. No other path would fill a gap in it. */
@@ -101,10 +119,5 @@ export class Tunnel {
       "INVALID_ARGUMENT",
       `resuming a tunnel: expected an offset up to ${receivedBytes}, found ${mark.offset}`,
     );
-  }
-
-  #close(): void {
-    this.endBypass();
-    this.#own.close();
   }
 }

@@ -11,7 +11,7 @@ export class TunnelReceiver {
   /** Reads the items of one path until they end or `path` is closed. `onItem` gets the mark, if an item is one. */
   async read(
     items: AsyncIterable<Uint8Array>,
-    path: Pick<Path, "isClosed">,
+    path: Pick<Path, "isClosed" | "isReaderWaiting">,
     onItem: (mark?: Mark) => void,
   ): Promise<void> {
     let offset = 0;
@@ -23,7 +23,9 @@ export class TunnelReceiver {
       else if (!isMarkNext) {
         // A new bypass may overtake the last bytes of the tunnel's own call.
         while (!path.isClosed && (this.#chunk !== undefined || offset > this.receivedBytes)) {
+          path.isReaderWaiting = true;
           await this.#changed.after(this.#changed.count);
+          path.isReaderWaiting = false;
         }
         if (!path.isClosed) this.#accept(item.subarray(this.receivedBytes - offset));
         offset += item.length;

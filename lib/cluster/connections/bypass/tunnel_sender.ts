@@ -11,6 +11,8 @@ interface Chunk {
 export class Path {
   isClosed = false;
   isMarkDue = false;
+  /** Whether an item has arrived, but must wait for earlier bytes or for the consumer. */
+  isReaderWaiting = false;
   readonly changed: Notifier = new Notifier();
 
   sendMark(): void {
