@@ -16,7 +16,7 @@
  */
 export { AgentListener } from "./agent_listener.ts";
 export { bindAddress } from "./bind_address.ts";
-export { Tunnel } from "./bypass/mod.ts";
+export { dialBypass, Tunnel } from "./bypass/mod.ts";
 export { type AgentDialer, dialAgent, isReachable } from "./dial_agent.ts";
 export { isLoopbackOnly, ownAddresses } from "./own_addresses.ts";
 export { PeerPool } from "./peer_pool.ts";

@@ -1,6 +1,5 @@
 import { type GossipNode, type NodeRecord, targetOf } from "../gossip/mod.ts";
-import { SECOND } from "../../base/mod.ts";
-import { dialAgent, isBehindRouter, isReachable, reachBack, ReverseTunnels } from "../connections/mod.ts";
+import { dialBypass, isBehindRouter, isReachable, reachBack, ReverseTunnels } from "../connections/mod.ts";
 import { canAbandonConnect } from "../../host/sys/mod.ts";
 import { CoordinateManager } from "../coordinates/mod.ts";
 import { Admission, InvalidTokenLog } from "../joining/mod.ts";
@@ -15,8 +14,6 @@ import type { NetworkContext } from "./network_context.ts";
 
 /** The maximum number of gossip contacts given to a new member. */
 const CONTACTS_MAX = 8;
-/** The timeout for connecting the bypass of a reverse tunnel. */
-const BYPASS_DIAL_MS = 5 * SECOND;
 
 /** Creates the `AuthorityManager`, which starts tracking the root list at once. */
 export function makeAuthorityManager(context: NetworkContext): AuthorityManager {
@@ -167,7 +164,7 @@ export function makeReverseTunnels(context: NetworkContext): ReverseTunnels {
     dialBypass(node) {
       const relay = context.gossip?.member(node)?.record;
       if (relay === undefined || !canAbandonConnect() || context.transports.losesPackets(node)) return undefined;
-      return dialAgent(targetOf(relay), context.dialer, AbortSignal.timeout(BYPASS_DIAL_MS), true);
+      return dialBypass(relay, context.dialer);
     },
     accept: (link) => context.listener.accept(link),
     ping: (node) => context.startedGossip().ping(node),

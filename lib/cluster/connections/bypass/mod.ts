@@ -5,7 +5,7 @@
  * runtime's QUIC handles each packet singly, and needs several times the CPU time of TLS for a download. So the node
  * behind the router opens a bypass during large transfers (`bypass_opener.ts`), and both ends send through it.
  *
- * A sender keeps the bytes that it gave to a bypass until they are acknowledged. Whenever a bypass ends or falls silent,
+ * A sender keeps the bytes that it gave to a bypass until they are acknowledged. Whenever a bypass ends or stalls,
  * it sends them again in the tunnel's own call (`tunnel_sender.ts`). The receiver drops the duplicates
  * (`tunnel_receiver.ts`). So the calls in the tunnel survive the loss of a bypass.
  *
@@ -15,4 +15,5 @@
  * other end may be of an earlier release. Each end buffers at most `TUNNEL_WINDOW_BYTES` and a few chunks.
  */
 export { BypassOpener, type DialBypass } from "./bypass_opener.ts";
+export { dialBypass } from "./dial_bypass.ts";
 export { Tunnel } from "./tunnel.ts";
