@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, symlinkSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { readApp } from "../app/mod.ts";
@@ -154,9 +154,13 @@ test.each<[string, Files, string[]]>([
     ...Object.fromEntries(["mail/1", "pw", "../other/1", "a.ini"].map((name) => [name, ""])),
   }, ['writable = ["site.fossil mail/"]', "For copies on others"]],
   ["a program of npm that gets a folder and a port", {
-    "package.json": { scripts: { start: "tiddlywiki wiki --listen port=8081" } },
-    "wiki/tiddlers/Home.tid": "",
-  }, ["port={port}", "\n[cell.http]", "may  The files in wiki/ are read-only"]],
+    "package.json": { scripts: { start: "notebook wiki --listen port=8081" } },
+    "wiki/pages/Home.md": "",
+  }, ["port={port}", "\n[cell.http]", "must  The files in wiki/ are read-only"]],
+  ["a program that gets a folder of databases", {
+    "Procfile": "web: java -jar h2.jar -baseDir ./db -scripts sql",
+    ...Object.fromEntries(["db/shop.mv.db", "db/.gitkeep", "sql/sample.db", "sql/1.sql"].map((name) => [name, ""])),
+  }, ['writable = ["db/"]', "must  The files in sql/ are read-only"]],
 ])("%s", (_, files, expected) => {
   const text = imported(files);
   for (const part of expected) expect(text).toContain(part);
@@ -234,11 +238,34 @@ test.each([
   ["a serve --http='127.0.0.1:8090'", "a serve --http='{host}:{port}'"],
   ["a -addr :$PORT", "a -addr {host}:{port}"],
   ["java -Ddb.port=5432 -Dserver.port=80 -jar a.jar", "java -Ddb.port=5432 -Dserver.port={port} -jar a.jar"],
+  ["uwsgi --listen 1024 --http :8000", "uwsgi --listen 1024 --http {host}:{port}"],
   ["a --httpPort=80", "a --httpPort={port}"],
   ["python3 -m http.server 8000", "python3 -m http.server {port}"],
   ["a --port 80 --http-port 81", "a --port {port} --http-port 81"],
   ["a --server localhost:6379 --addr db:5432 --listen 10.0.0.1 --web 4", undefined],
 ])("the address in %s", (line, assigned) => expect(withAssignedAddress(line)).toBe(assigned ?? line));
+
+test.each(["wiki/", ""])("TiddlyWiki can change the tiddlers that are shipped in ./%s", (folder) => {
+  const text = imported({
+    "package.json": { scripts: { start: `tiddlywiki ${folder} --listen port=8081` } },
+    [`${folder}tiddlywiki.info`]: {},
+    [`${folder}tiddlers/Home.tid`]: "",
+    [`${folder}tiddlers/macro.js`]: "",
+  });
+  expect(text).toContain(`writable = ["${folder}tiddlers/"]`);
+  expect(text).not.toContain("read-only");
+});
+
+test("the router of PHP closes the folders of a site that is a link", () => {
+  mkdirSync(project.path, { recursive: true });
+  symlinkSync("site", join(project.path, "public"));
+  expect(imported({ "site/index.php": "", "site/conf/.htaccess": "Deny from all" })).toContain("['/conf/']");
+});
+
+test("a closed data folder of PHP is not writable if it has code or belongs to a library", () => {
+  const rules = { "vendor/fonts/data/.htaccess": "Deny from all", "data/.htaccess": "Deny from all" };
+  expect(imported({ "index.php": "", "data/scripts/update.php": "", ...rules })).not.toContain("writable");
+});
 
 test("a password in a Procfile becomes a variable of the command", () => {
   const text = imported({ Procfile: "web: serve --db-pw hidden 'a b'\nrelease: URL=pg://ann:hidden@db migrate" });

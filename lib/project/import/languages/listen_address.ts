@@ -25,7 +25,8 @@ function withOtherOption(server: string): string {
   let hasPort = server.includes("{port}");
   return server.replace(ADDRESS_OPTION, (option, start: string, name: string, host: string = "") => {
     const isOwn = OWN_NAME.test(name) && (LISTENING_NAME.test(name) || EVERY_HOST.test(host));
-    if (!isOwn || (hasPort && !option.endsWith("{port}"))) return option;
+    const isBacklog = name === "listen" && server.includes("uwsgi");
+    if (!isOwn || isBacklog || (hasPort && !option.endsWith("{port}"))) return option;
     hasPort = true;
     return `${start}${host && "{host}:"}{port}`;
   });

@@ -1,4 +1,6 @@
-import { basename, dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
+import { orElse } from "../../../base/mod.ts";
+import { hasLinkOnTheWay } from "../../package/unbundled/mod.ts";
 import type { ProjectFolder } from "../project_folder.ts";
 import { commandOf } from "./command_line.ts";
 import { readAccessRules, ROUTER_FILE, routerScript } from "./php_access.ts";
@@ -54,10 +56,15 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
   };
 }
 
-/** The paths that the sources write, and each `closed` folder that is named `data` and has no code. */
+/** The paths that the sources write, and the `closed` folders that hold the site's data. */
 function dataPaths(project: ProjectFolder, closed: readonly string[]): string[] {
-  const sources = readSources(project, /\.php$/);
-  const folders = closed.filter((folder) => basename(folder) === "data").map((folder) => `${folder}/`)
-    .filter((folder) => !sources.some(({ path }) => path.startsWith(folder)));
-  return [...new Set([...writtenPaths(project, sources), ...folders])];
+  const folders = closed.filter((folder) => isDataFolder(project, folder)).map((folder) => `${folder}/`);
+  return [...new Set([...writtenPaths(project, readSources(project, /\.php$/)), ...folders])];
+}
+
+/** No later deploy changes a writable folder, so it must hold neither code nor a library's files. */
+function isDataFolder(project: ProjectFolder, folder: string): boolean {
+  const path = join(project.path, folder);
+  return basename(folder) === "data" && !folder.split("/").includes("vendor") && !hasLinkOnTheWay(path, project.path) &&
+    orElse(() => new Bun.Glob("**/*.php").scanSync(path).next().done === true, true);
 }

@@ -41,12 +41,12 @@ export function readAccessRules(project: ProjectFolder, root: string): AccessRul
   return { closed, ignored };
 }
 
-/** Lists the `.htaccess` files, each before those below it. Behind a link, only the topmost one is found. */
-function accessFiles(project: ProjectFolder, folder: string): string[] {
+/** Lists the `.htaccess` files, each before those below it. Behind an inner link, only the topmost one is found. */
+function accessFiles(project: ProjectFolder, root: string, folder: string = root): string[] {
   const file = join(folder, ".htaccess");
   const names = project.list(folder).filter((name) => !SKIPPED_NAME.test(name));
-  const isLink = folder !== "." && names.length > 0 && lstatSync(join(project.path, folder)).isSymbolicLink();
-  const inner = isLink ? [] : names.flatMap((name) => accessFiles(project, join(folder, name)));
+  const isLink = folder !== root && names.length > 0 && lstatSync(join(project.path, folder)).isSymbolicLink();
+  const inner = isLink ? [] : names.flatMap((name) => accessFiles(project, root, join(folder, name)));
   return project.hasFile(file) ? [file, ...inner] : inner;
 }
 
