@@ -46,6 +46,9 @@ test("behind trusted proxies the client is the last address that is none of them
 test.each<[Record<string, string>, string]>([
   [{ host: "shop:8080" }, "8080"],
   [{ host: "[::1]" }, "80"],
+  [{ host: "shop:0" }, "80"],
+  [{ host: "shop:65536" }, "80"],
+  [{ "connection": "X-Forwarded-Port", "x-forwarded-port": "444" }, "80"],
   [{ "x-forwarded-proto": "https" }, "443"],
   [{ "host": "inner:8080", "x-forwarded-host": "outer, inner:81", "x-forwarded-proto": "https,http" }, "443"],
   [{ "x-forwarded-host": "[::1]:8443, inner", "x-forwarded-proto": "https" }, "8443"],

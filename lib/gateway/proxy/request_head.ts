@@ -29,6 +29,7 @@ const FROM_PROXY = /^(?:x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$/;
 const SECURE_PROTOCOL = /^(?:https|wss)\b/i;
 /** Matches the port of the first host in a list, which is the one that the client has named. */
 const PORT_OF_HOST = /^[^,]*:(\d{1,5})(?:[ ,]|$)/;
+const PORT_MAX = 65_535;
 
 /** The head that a service gets for a request. `peer` is the address at the other end of the connection. */
 export function requestHead(
@@ -52,16 +53,23 @@ export function requestHead(
   const before = isTrusted ? headers.get("x-forwarded-for") : null;
   forwarded.push("x-forwarded-for", before ? `${before}, ${address}` : address);
   const keepOrSet = (name: string, own: string): string => {
-    const ofProxy = isTrusted ? headers.get(name) : null;
+    const ofProxy = isTrusted && !ofConnection?.includes(name) ? headers.get(name) : null;
     if (ofProxy === null) forwarded.push(name, own);
     return ofProxy ?? own;
   };
   const protocol = keepOrSet("x-forwarded-proto", url.startsWith("https:") ? "https" : "http");
   const host = keepOrSet("x-forwarded-host", headers.get("host") ?? "");
   // Some programs, such as Radicale, fail on a forwarded host without a forwarded port.
-  keepOrSet("x-forwarded-port", PORT_OF_HOST.exec(host)?.[1] ?? (SECURE_PROTOCOL.test(protocol) ? "443" : "80"));
+  keepOrSet("x-forwarded-port", String(clientPort(host, protocol)));
   if (requestId !== undefined) forwarded.push(REQUEST_ID_HEADER, requestId);
   return { method, target, headers: forwarded, address: before ? proxies.clientOf(address, before) : address };
+}
+
+/** The port in the client's URL. The listener has another one behind a router, a relay or a tunnel. */
+function clientPort(host: string, protocol: string): number {
+  const port = Number(PORT_OF_HOST.exec(host)?.[1] ?? 0);
+  if (port > 0 && port <= PORT_MAX) return port;
+  return SECURE_PROTOCOL.test(protocol) ? 443 : 80;
 }
 
 /** Whether the client has used HTTPS. A head has the client's X-Forwarded-Proto only from a trusted proxy. */
