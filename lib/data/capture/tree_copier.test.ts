@@ -43,6 +43,26 @@ describe.skipIf(process.platform !== "linux")("copying a tree", () => {
     expect([...slow.table.entries.keys()]).toEqual(["large"]);
   });
 
+  test.each(["written", "renamed"])(
+    "a file that is %s in place of a skipped link is in the same batch",
+    async (how) => {
+      using folder = new CapturedFolder();
+      const slow = folder.newCopy();
+      await slow.pull();
+      folder.write("large", Buffer.alloc(MIB, 1));
+      fs.symlinkSync("../../packages/.shown/web/files/page", folder.at("page"));
+      let groups = 0;
+      await slow.pull(async () => {
+        if (groups++ > 0) return;
+        await folder.newCopy().pull();
+        if (how === "written") fs.rmSync(folder.at("page"));
+        folder.write(how === "written" ? "page" : "draft", "edited");
+        if (how === "renamed") fs.renameSync(folder.at("draft"), folder.at("page"));
+      });
+      expect(slow.text("page")).toBe("edited");
+    },
+  );
+
   test("no copy runs as the user who has written it", async () => {
     using folder = new CapturedFolder();
     folder.write("tool");
