@@ -18,9 +18,11 @@ const HIDDEN = "(hidden)";
 const SHORT_DIGEST_LENGTH = "sha256:".length + 12;
 
 /** The part of a package's manifest that a preview compares. */
-export type ComparedManifest = Partial<
-  Pick<ReturnType<typeof packageManifest>, "isPublic" | "settings" | "allow" | "routing" | "capsid" | "image">
->;
+export type ComparedManifest =
+  & Partial<
+    Pick<ReturnType<typeof packageManifest>, "isPublic" | "settings" | "allow" | "routing" | "capsid" | "image">
+  >
+  & { readonly writable?: string[] };
 
 /** A service before or after a deploy. */
 export interface ServiceDescription extends Omit<ReleaseCode, "species"> {
@@ -46,7 +48,7 @@ export interface PreviewNotes {
 export function comparedManifest(sha256: string): ComparedManifest | undefined {
   const manifest = orElse(() => packageManifest(sha256), undefined);
   if (manifest === undefined) return undefined;
-  const { isPublic, settings, allow, routing, capsid, image } = manifest;
+  const { isPublic, settings, allow, routing, capsid, image, tree } = manifest;
   return {
     ...isPublic && { isPublic },
     ...settings && { settings },
@@ -54,6 +56,7 @@ export function comparedManifest(sha256: string): ComparedManifest | undefined {
     ...routing && { routing },
     ...capsid && { capsid },
     ...image && { image },
+    ...tree?.declared && { writable: tree.declared.toSorted() },
   };
 }
 
@@ -107,6 +110,7 @@ function textsOf(description: ServiceDescription): Map<string, string> {
     service: {
       swap: swap === "auto" ? undefined : swap,
       isPublic: manifest?.isPublic,
+      writable: manifest?.writable,
       minReplicas: minReplicas === ALWAYS_ALL ? undefined : minReplicas,
       maxReplicas,
       idleMs: idleMs === IDLE_MS_DEFAULT ? undefined : idleMs,
