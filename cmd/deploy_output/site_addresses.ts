@@ -1,5 +1,5 @@
 import { SECOND } from "../../lib/base/mod.ts";
-import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, findKept, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { openService } from "../../lib/service/mod.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
 import { say } from "../terminal/stderr.ts";
@@ -8,10 +8,10 @@ import { sayPublicAddresses } from "./public_addresses.ts";
 const GATEWAY = "gateway";
 const ANSWER_MS_MAX = 5 * SECOND;
 
-/** Prints the URLs of a service with `[cell.http]`, or how to start the gateway that it needs. */
+/** Prints the URLs of a service with `[cell.http]`, or how to start the gateway that it needs, unless it is stopped. */
 export async function saySiteAddresses(agent: AgentClient, service: string, isDetached: boolean): Promise<void> {
   const sites = (await unlessTooOld(agent.sites()) ?? []).filter((site) => site.service === service);
-  if (sites.length === 0) return;
+  if (sites.length === 0 || (await findKept(agent, service))?.isStopped) return;
   const hasHosts = sites.some(({ hosts }) => hosts.length > 0);
   if (hasHosts && await sayPublicAddresses(service, sites, isDetached)) return;
   const gateways = await agent.discover(GATEWAY);
