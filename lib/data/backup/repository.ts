@@ -156,7 +156,7 @@ export class Repository {
     // Do not suggest a restore if another service has adopted this backup, since it would bring that service's data.
     const advice = !isOwn(newest) && generations.some(isOwn)
       ? "Another service has adopted it. Name"
-      : "Bring that back with cell data restore, or name";
+      : "cell data restore replaces the present data with it. To keep both, name";
     throw new CellError(
       "FAILED_PRECONDITION",
       `the place has the backup of ${whose}, which is left as it is. ${advice} another place in cell.toml`,

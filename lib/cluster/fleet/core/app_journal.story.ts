@@ -79,6 +79,7 @@ test("a name belongs to its application until the service is removed", () => {
   const { world, ann, writer, reader, publish } = twoNodes();
   publish(writer.finish("shop", ["hello"], 1000));
   expect(() => reader.begin("blog", 0, ["hello"], 0)).toThrow("hello belongs to the application shop");
+  expect(() => reader.begin("blog", 0, ["hello"], 0)).toThrow("[app] prefix = true");
   ann.remove("hello");
   ann.keep("hello", "v2");
   world.settle();

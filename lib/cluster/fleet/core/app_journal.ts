@@ -148,7 +148,11 @@ export class AppJournal {
     const record = this.latest(service);
     if (record === undefined || record.app === app) return record;
     if (!this.#isKept(service)) return undefined;
-    throw new CellError("ALREADY_EXISTS", `deploying ${app}: ${service} belongs to the application ${record.app}`);
+    throw new CellError(
+      "ALREADY_EXISTS",
+      `deploying ${app}: ${service} belongs to the application ${record.app}. ` +
+        "Give yours another [cell] name, or write into the application's cell.toml: [app] prefix = true",
+    );
   }
 
   /**
