@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { mkdirSync, symlinkSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { readApp } from "../app/mod.ts";
@@ -144,6 +144,7 @@ test.each<[string, Files, string[]]>([
   }, [
     "display_errors=0",
     "-t . cell-router.php",
+    "preg_match('~/[.](?!well-known/)~'",
     "foreach (['/data/', '/vendor/ann\\'s/'] as",
     'writable = ["data/"]',
     "must  PHP's own server ignores the rules that deny access in admin/.htaccess, images/.htaccess, lib/.htaccess.",

@@ -50,7 +50,7 @@ function accessFiles(project: ProjectFolder, root: string, folder: string = root
   return project.hasFile(file) ? [file, ...inner] : inner;
 }
 
-/** The router script that refuses the files of the `closed` folders, and leaves all other requests to the server. */
+/** The router script that refuses dot names and the `closed` folders, and leaves all other requests to the server. */
 export function routerScript(root: string, closed: readonly string[]): OtherFile {
   const prefixes = closed.map((folder) => `'/${relative(root, folder).replace(/['\\]/g, "\\$&")}/'`);
   return {
@@ -63,6 +63,11 @@ foreach ([${prefixes.join(", ")}] as $cellClosedFolder) {
         http_response_code(403);
         exit;
     }
+}
+// Names such as .htpasswd are private too.
+if (preg_match('~/[.](?!well-known/)~', $_SERVER['SCRIPT_NAME'])) {
+    http_response_code(403);
+    exit;
 }
 return false;
 `,
