@@ -14,6 +14,8 @@ import type { Program } from "../command/command.ts";
 import { SERVER_COMMAND } from "../remote/protocol.ts";
 import { takeRemoteOption } from "../remote/remote_option.ts";
 import { THIS_MACHINE } from "../remote/ssh.ts";
+import { SET_SUDO_PROMPT, SUDO_END } from "../remote/sudo_password.ts";
+import { say } from "../terminal/stderr.ts";
 import { HostShell } from "../setup/host_shell.ts";
 import { AGENT_BINARY, AGENT_HOME, COMMAND_BINARY, UNIT } from "../remote/setup_layout.ts";
 import { AWAIT_AGENT } from "../setup/plan.ts";
@@ -24,6 +26,9 @@ import { asksForHelp } from "./remote_routing.ts";
  * has run the command.
  */
 export async function routeToSystemNode(program: Program, words: string[]): Promise<string[] | undefined> {
+  // The forced command of an ssh key has replaced the script that would print this. If the key logs in as the agent's
+  // user, that user can read the prompt in this variable.
+  if (words[0] === SERVER_COMMAND && process.env["SSH_ORIGINAL_COMMAND"]?.includes(SET_SUDO_PROMPT)) say(SUDO_END);
   const owner = statSync(dirname(AGENT_BINARY)).uid;
   if (process.env["CELL_HOME"] && home() !== AGENT_HOME) return words;
   const uid = effectiveUserId();

@@ -8,7 +8,7 @@ import { STDERR } from "../terminal/tty.ts";
 
 /**
  * In the command of an `Ssh`, this sets the prompt of `SUDO` to a random text. If a key forces another command, only the
- * login's environment has that text, and every version of Cell drops it before a program of the agent's user runs.
+ * login's environment has that text, and every version of Cell drops it when it switches to the agent's user.
  */
 export const SET_SUDO_PROMPT = "cell_prompt=";
 /** The prefix that runs a command as root, after `SET_SUDO_PROMPT`. */

@@ -1,7 +1,8 @@
 /** Setup, a reboot and an upgrade under a real systemd. Each test goes on from the state that the one before has left. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { statSync } from "node:fs";
-import { AGENT_BINARY } from "../../cmd/remote/setup_layout.ts";
+import { AGENT_BINARY, COMMAND_BINARY } from "../../cmd/remote/setup_layout.ts";
+import { SET_SUDO_PROMPT, SUDO_END } from "../../cmd/remote/sudo_password.ts";
 import { AS_AGENT } from "../../cmd/setup/host_facts.ts";
 import { until } from "../harness/mod.ts";
 import { otherBuild } from "../upgrade/binaries.ts";
@@ -65,6 +66,11 @@ describe.skipIf(lacksSystemdMachine())("a new machine", () => {
     expect(await asAnn(`call meter echo - --remote ann@vps < ${vps.laptop.write("in", '"ab"\n')}`)).toContain("abab");
     const { exit, stderr } = await vps.cell("status", "--remote", "ann@vps");
     expect([exit, stderr]).toEqual([1, expect.stringContaining("NOPASSWD")]);
+  });
+
+  test("a forced command ends the prompts before the agent's binary runs", async () => {
+    const forced = `SSH_ORIGINAL_COMMAND=${SET_SUDO_PROMPT} ${COMMAND_BINARY} ssh-server </dev/null 2>&1 >/dev/null`;
+    expect(await vps.shell(`${forced}; true`)).toStartWith(SUDO_END);
   });
 
   test("doctor names a closed device, and after its advice and a reboot the service reads it", async () => {
