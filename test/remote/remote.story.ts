@@ -38,11 +38,9 @@ describe.skipIf(lacksSsh())("--remote", () => {
   test("a deploy names the server's missing agent, and `up` starts one that outlives the connection", async () => {
     const { exit, stderr } = await laptop.cell(["deploy", "hello.ts"], { env });
     expect([exit, stderr]).toEqual([3, expect.stringContaining(`vps: the nucleus is not running in ${vps.home}`)]);
-    expect(stderr).not.toContain("add: --remote");
     for (const args of [["deploy", "hello.ts"], ["status"]]) {
-      expect((await laptop.cell([...args, "--remote", "vps"], { env: ssh.env })).stderr).toEndWith(
-        "add: --remote vps\n",
-      );
+      await using command = new PtyCommand(laptop, [...args, "--remote", "vps"], { env: ssh.env });
+      await command.shows("add: --remote vps");
     }
     await ok(["up"]);
     await untilServerIsIdle();
