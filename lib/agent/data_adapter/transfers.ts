@@ -51,7 +51,7 @@ const [STORE_MS_MAX, PROBE_MS_MAX] = [3 * SECOND, 7 * SECOND];
 /** How long after its pull a command of Cell 0.2.0 may ask which files were left out. */
 const OMITTED_KEPT_MS = 30 * SECOND;
 /** How long a push or a restore waits for a database server to start on its new files. */
-const RECOVERY_MS_MAX = 10 * MINUTE;
+const START_MS_MAX = 10 * MINUTE;
 
 interface Entry extends OwnedData {
   readonly metaFolder: string;
@@ -181,7 +181,7 @@ export class Transfers implements DataTransferApi {
     const check = (staged: string): void => assertFillsVolume(staged, image?.volumes ?? []);
     const signal = currentCall()?.signal;
     yield await this.#replace(service, frames, signal, check);
-    await this.#untilRecovered(service, signal);
+    await this.#untilStarted(service, signal);
   }
 
   async *restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void> {
@@ -199,18 +199,18 @@ export class Transfers implements DataTransferApi {
     // Ignore a failed upload here: the backup's status reports it.
     await next?.backup.flushed().catch(() => {});
     yield { ...replaced, isAdopted };
-    await this.#untilRecovered(service, signal);
+    await this.#untilStarted(service, signal);
   }
 
-  /** Waits while a service with `open_files` starts, so that the user's next command can query it. */
-  async #untilRecovered(service: string, signal: AbortSignal | undefined): Promise<void> {
+  /** Waits while a service with `open_files` starts, so that the user's next command can reach it. */
+  async #untilStarted(service: string, signal: AbortSignal | undefined): Promise<void> {
     const isOver = (): boolean => {
       if (signal?.aborted || !this.#entries.get(service)?.settings().openFiles) return true;
       if (this.options.fleet().plan(service)?.size.isStopped !== false) return true;
       const view = this.options.local.supervisor.core.service(service);
       return view !== undefined && (view.up > 0 || view.state === "down");
     };
-    await holdsWithin(RECOVERY_MS_MAX, isOver);
+    await holdsWithin(START_MS_MAX, isOver);
   }
 
   schemaChanges(service: string, release: number): Promise<SchemaChanges | null> {

@@ -50,13 +50,11 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
   const site = settings.http && siteAdvice(opened, settings.http);
   const container = await openContainer(opened, "instance", note);
   if (container !== undefined) children.watchLines((text) => container.observe(text));
-  const pidFiles = worker.interceptor && await import("../../data/intercept/mod.ts");
   return await serveProgram(schema, claim, note, { ...serving, site }, {
     settings,
     container,
     serveSite,
     interceptor: worker.interceptor,
-    isRecovering: pidFiles && (() => pidFiles.isRecovering(dataDirectory(claim.name))),
     entry: !hasEntry || container ? undefined : {
       load: () => importFile(opened.entry, { log: hasMethods ? note : () => {}, name: manifest.entry }),
       handlersOf: hasMethods ? (exports) => handlersOf(manifest.entry, exports, { ...manifest, schema }) : undefined,

@@ -32,5 +32,5 @@
  */
 export { Interceptor, type InterceptorPorts } from "./interceptor.ts";
 export { runLauncher } from "./launcher.ts";
-export { isRecovering, removePidFiles } from "./pid_files.ts";
+export { removePidFiles } from "./pid_files.ts";
 export { DISK_FULL, LOG_SUFFIX, type LogRecord, RECORDS, WriteLogReader, WriteLogWriter } from "./write_log.ts";

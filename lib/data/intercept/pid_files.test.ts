@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isRecovering, removePidFiles } from "./pid_files.ts";
+import { removePidFiles } from "./pid_files.ts";
 import { WriteLogWriter } from "./write_log.ts";
 
 test("only a file that has both the name and the contents of a pid file is removed", () => {
@@ -26,19 +26,4 @@ test.skipIf(process.platform !== "linux")("a pid file stays while a task runs th
     expect(removePidFiles(folder)).toEqual(["earlier.pid"]);
   }
   expect(removePidFiles(folder)).toEqual(["task.pid"]);
-});
-
-test.each([
-  ["15", "", true],
-  ["15", "starting\n", true],
-  ["15", "ready   \n", false],
-  ["15", "standby \n", false],
-  ["9.6", "", false],
-])("PostgreSQL %s with the state %j recovers: %p", (version, state, expected) => {
-  using stack = new DisposableStack();
-  const folder = stack.adopt(mkdtempSync(join(tmpdir(), "cell-test-")), (path) => rmSync(path, { recursive: true }));
-  mkdirSync(join(folder, "db"));
-  writeFileSync(join(folder, "db/PG_VERSION"), `${version}\n`);
-  writeFileSync(join(folder, "db/postmaster.pid"), `12\n/db\n1\n5432\n\n*\n1 2\n${state}`);
-  expect(isRecovering(folder)).toBe(expected);
 });

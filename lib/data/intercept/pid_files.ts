@@ -1,5 +1,4 @@
 import { lstatSync, readdirSync, readFileSync, unlinkSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
 import { KIB, tolerating } from "../../base/mod.ts";
 import { interceptedSinceMs } from "./write_log.ts";
 
@@ -17,34 +16,19 @@ const UNUSABLE = ["ENOENT", "EACCES"];
  * A file that a running `cell exec` may have written stays, because it keeps a second server away from the data.
  */
 export function removePidFiles(folder: string): string[] {
+  const [parents, removed] = [[""], [] as string[]];
   const beforeMs = interceptedSinceMs(folder);
-  return [...pidFiles(folder)].filter((path) => tolerating(UNUSABLE, () => removeIfPid(`${folder}/${path}`, beforeMs)));
-}
-
-/**
- * Whether a PostgreSQL in a data folder is still starting. It opens its port before its recovery, and refuses queries
- * meanwhile. Since version 10, the eighth line of its pid file has its state, from shortly after the port opens.
- */
-export function isRecovering(folder: string): boolean {
-  const read = (path: string): string => tolerating(UNUSABLE, () => readFileSync(join(folder, path), "latin1")) ?? "";
-  return pidFiles(folder).some((path) =>
-    basename(path) === "postmaster.pid" && Number(read(join(dirname(path), "PG_VERSION"))) >= 10 &&
-    !/^(?:ready|standby)/.test(read(path).split("\n")[7] ?? "")
-  );
-}
-
-/** The relative paths of the files that are named like pid files. */
-function* pidFiles(folder: string): Generator<string> {
-  const parents = [""];
   let names = 0;
   for (const parent of parents) {
     for (const entry of tolerating(UNUSABLE, () => readdirSync(`${folder}/${parent}`, { withFileTypes: true })) ?? []) {
-      if (++names > NAMES_MAX) return;
+      if (++names > NAMES_MAX) return removed;
       const path = parent + entry.name;
       if (entry.isDirectory()) parents.push(`${path}/`);
-      else if (entry.isFile() && PID_FILE_NAME.test(entry.name)) yield path;
+      if (!entry.isFile() || !PID_FILE_NAME.test(entry.name)) continue;
+      if (tolerating(UNUSABLE, () => removeIfPid(`${folder}/${path}`, beforeMs))) removed.push(path);
     }
   }
+  return removed;
 }
 
 /** A pid file is empty if the crash came just after its creation. */

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { answerWithin, CellError, holdsWithin, MS, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, MS, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
 import type { TreeWatcher } from "../../host/sys/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
@@ -18,7 +18,6 @@ import { fillTemplates } from "../process/mod.ts";
 const SETTLE_MS = 1 * SECOND;
 /** How long to wait after loading an entry to see whether it opens an optional server. */
 const LISTEN_MS_MAX = 100 * MS;
-const RECOVERY_POLL_MS = 50 * MS;
 
 /** The TypeScript entry of a service. */
 export interface ProgramEntry {
@@ -41,8 +40,6 @@ export interface ProgramOptions extends TunnelsOptions, Pick<ChildOptions, "inte
   dataFolder(): string;
   /** The folder that no second process of a database may use; undefined for other services. */
   readonly exclusiveFolder: string | undefined;
-  /** Whether a database still refuses queries at its open port. */
-  readonly isRecovering?: (() => boolean) | undefined;
   /** Aborts shortly before this process is killed. The program then gets its `stop_signal`, whatever calls are open. */
   readonly lastChance?: AbortSignal;
   readonly startTimeoutMs: number;
@@ -246,7 +243,7 @@ async function untilReady(
   child: ChildProgram | undefined,
   port: ProgramPort | undefined,
   errors: StartErrors,
-  { readyByMs, startTimeoutMs, givesUpEarly, isRecovering, container, flushOutput }: ProgramOptions,
+  { readyByMs, startTimeoutMs, givesUpEarly, container, flushOutput }: ProgramOptions,
 ): Promise<void> {
   const ended = new AbortController();
   void child?.ended.then((how) => ended.abort(how));
@@ -258,11 +255,6 @@ async function untilReady(
   const problem = check && await awaitHealth((signal) => check(signal, onStatus), readyByMs, givenUp);
   if (check === undefined && child !== undefined) {
     await answerWithin(child.ended, Math.min(SETTLE_MS, (readyByMs - performance.now()) / 2));
-  }
-  if (problem === undefined && isRecovering !== undefined) {
-    // A longer recovery does not fail the start, because the next start would begin it again.
-    const isOver = (): boolean => ended.signal.aborted || !isRecovering();
-    await holdsWithin(readyByMs - SETTLE_MS - performance.now(), isOver, { intervalMs: RECOVERY_POLL_MS });
   }
   const failure = (message: string): CellError => {
     // The container's advice depends on the output.
