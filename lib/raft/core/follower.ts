@@ -3,7 +3,14 @@ import { acceptAppend } from "./accept_append.ts";
 import { acceptSnapshot } from "./accept_snapshot.ts";
 import { ForwardedReads } from "./forwarded_reads.ts";
 import type { MemberState } from "./member_state.ts";
-import { type Append, type Heartbeat, type Message, REST_ROUND, type SnapshotSent } from "./raft_message.ts";
+import {
+  type Append,
+  type Heartbeat,
+  type Message,
+  REST_ROUND,
+  type SnapshotSent,
+  STAY_AWAKE,
+} from "./raft_message.ts";
 
 /**
  * The Raft role of a member that replicates a leader's log, or waits for a leader. Each new leader gets a new
@@ -43,6 +50,7 @@ export class Follower {
     if (message.kind === "snapshot") return acceptSnapshot(this.state, message);
     this.state.commitTo(message.commitIndex);
     if (message.round === REST_ROUND) {
+      if (message.commitIndex === STAY_AWAKE) return;
       this.#rest = { untilMs: nowMs + this.state.options.restMs, timeoutMs: this.state.drawTimeoutMs() };
     }
     this.#answer(message);

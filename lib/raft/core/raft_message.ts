@@ -53,6 +53,8 @@ export interface AppendRefused extends Envelope {
 
 /** The round of a heartbeat that lets a follower rest (resting_followers.ts). Rounds that prove leadership start at 1. */
 export const REST_ROUND = 0;
+/** With this commit index, a heartbeat of `REST_ROUND` only tells a follower that the resting ones have answered. */
+export const STAY_AWAKE = 0;
 
 /** A leader's periodic message that asserts its leadership and carries the commit index. */
 export interface Heartbeat extends Envelope {

@@ -1,9 +1,9 @@
 import { expect, spyOn, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
 import { uniformLatency } from "../../base/sim/mod.ts";
-import { decodeMessage } from "./message_codec.ts";
+import { decodeMessage, encodeMessage } from "./message_codec.ts";
 import { DEFAULTS } from "./options.ts";
-import { REST_ROUND } from "./raft_message.ts";
+import { REST_ROUND, STAY_AWAKE } from "./raft_message.ts";
 import { groupWithLeader, write } from "./testing/group_fixtures.ts";
 import type { SimulatedGroup } from "./testing/simulated_group.ts";
 import type { SimulatedMember } from "./testing/simulated_member.ts";
@@ -82,4 +82,37 @@ test("a follower of release 0.2.0, which takes the round of rest for a repeated 
   using send = spyOn(group, "send");
   group.run(12 * SECOND);
   expect(send.mock.calls.map(([, , packet]) => decodeMessage(packet).kind)).not.toContain("vote_request");
+});
+
+test("the follower that does not rest is told whenever the resting one has answered", () => {
+  const { group, near, far } = restingGroup();
+  const countNews = (): number => {
+    using step = spyOn(near.raft, "step");
+    group.run(2 * DEFAULTS.restMs);
+    return step.mock.calls.filter(([message]) => message.kind === "heartbeat" && message.round === REST_ROUND).length;
+  };
+  group.run(SECOND / 2);
+  expect(countNews()).toBe(2);
+  group.crash(far.id);
+  expect(countNews()).toBe(0);
+});
+
+test("news of the resting follower does not delay an election", () => {
+  const { group, leader: { id: from, raft: { term } }, near } = restingGroup();
+  const news = { kind: "heartbeat", from, to: near.id, term, round: REST_ROUND, commitIndex: STAY_AWAKE } as const;
+  group.send(from, near.id, encodeMessage(news));
+  group.run(DEFAULTS.heartbeatMs / 10);
+  group.crash(from);
+  group.run(TIMEOUT_MS_MAX);
+  expect(near.raft.isLeader).toBe(true);
+});
+
+test("five resting members replace their leader within the usual timeout if any follower fails with it", () => {
+  for (let lost = 0; lost < 4; lost++) {
+    const { group, leader, followers } = groupWithLeader(["a", "b", "c", "d", "e"], { seed: 1 });
+    group.run(DEFAULTS.restAfterMs + SECOND / 2);
+    for (const { id } of [leader, followers[lost]!]) group.crash(id);
+    group.run(TIMEOUT_MS_MAX);
+    expect(followers.some(({ raft }) => raft.isLeader)).toBe(true);
+  }
 });

@@ -20,3 +20,11 @@ test("a poll identifies a resting member only once its rare heartbeat is overdue
   const isDueAt = (nowMs: number): boolean => isIdentifyDue({ member: "ann", leader: "ann" }, bob, nowMs);
   expect([3000, 3500].map(isDueAt)).toEqual([false, true]);
 });
+
+test("an introduction lasts a minute, as long as the store rests", () => {
+  const isDue = (restedAtMs: number, nowMs: number): boolean => {
+    const bob = { introduction: { member: "bob", leader: "ann" }, introducedAtMs: 0, heardAtMs: nowMs, restedAtMs };
+    return isIdentifyDue({ member: "ann", leader: "ann" }, bob, nowMs);
+  };
+  expect([isDue(58_000, 59_000), isDue(59_000, 60_000), isDue(20_000, 23_000)]).toEqual([false, true, true]);
+});

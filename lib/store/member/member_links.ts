@@ -74,8 +74,9 @@ export class MemberLinks {
     const heartbeat = messages.find((one) => one.kind === "heartbeat" || one.kind === "heartbeat_answer");
     if (heartbeat === undefined) return;
     const isRest = heartbeat.round === REST_ROUND;
-    // A leader lets a follower rest only while all members answer, so that heartbeat is news of them all.
-    const heard = isRest && heartbeat.kind === "heartbeat" ? this.all() : [this.of(heartbeat.from)];
+    // A leader lets a follower rest only while all members answer, so that heartbeat is news of them all. A silent
+    // instance may have been removed from the group.
+    const heard = isRest && heartbeat.kind === "heartbeat" ? this.answering() : [this.of(heartbeat.from)];
     const nowMs = performance.now();
     for (const link of heard) {
       if (link === undefined || !isIntroductionCurrent(this.options.own(), link, nowMs)) continue;
@@ -217,7 +218,7 @@ export class MemberLinks {
       const known = this.#links.get(endpoint);
       const messages = known?.client === client ? known.messages : new RaftMessageStream(client);
       const times = { introducedAtMs: performance.now(), heardAtMs: performance.now() };
-      this.#links.set(endpoint, { endpoint, place, client, messages, introduction, ...times });
+      this.#links.set(endpoint, { ...known, endpoint, place, client, messages, introduction, ...times });
       if (known?.client !== client || !Bun.deepEquals(known.introduction, introduction)) this.options.onLink();
     } catch (error) {
       if (this.#links.get(endpoint)?.client !== client) void client.close();
