@@ -1,6 +1,6 @@
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
-import { DAY, MINUTE } from "../../../lib/base/mod.ts";
+import { DAY, MINUTE, SECOND } from "../../../lib/base/mod.ts";
 import { untilNodeSpecsKnown } from "../../../test/cluster/fleet/hello_fixture.ts";
 import { HomeStage, until, whyNoHomeStage } from "../../../test/harness/mod.ts";
 import { releasedBinary, whyNoReleasedBinary } from "../../../test/release/previous/released_binary.ts";
@@ -10,7 +10,9 @@ import { interfaceBytes } from "./interface_bytes.ts";
 
 /** After a deploy, the nodes compare their records more often for this long. */
 const SETTLE_MS = 1 * MINUTE;
-const REST_MS = MINUTE / 2;
+/** After a change of leaders, the store's followers rest within this time. */
+const TRANSFER_MS = 10 * SECOND;
+const REST_MS = 1 * MINUTE;
 /** The store's leader decides how many heartbeats cross the line. */
 const LEADERS = ["ann", "vps"] as const;
 
@@ -62,6 +64,7 @@ async function monthlyGb(stage: HomeStage, leader: (typeof LEADERS)[number]): Pr
     return members.find(({ member }) => member.startsWith(nodeId.slice(0, 8)));
   }, `a member of the store on ${leader}`);
   await vps.call("consensus", "transfer", JSON.stringify({ to: member }));
+  await Bun.sleep(TRANSFER_MS);
   const pid = await vps.agentPid();
   const before = interfaceBytes(pid);
   await Bun.sleep(REST_MS);
