@@ -1,12 +1,13 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type * as Api from "./role_api.ts";
 import { until } from "../../test/harness/mod.ts";
-import { MIB } from "../base/mod.ts";
+import { MIB, MINUTE } from "../base/mod.ts";
 import { rejection } from "../base/testing/mod.ts";
 import { CheckpointLoader } from "./kv/mod.ts";
 import { FullDisk } from "../project/package/testing/full_disk.ts";
+import { AUTOMATIC, LeaderPlacement } from "./membership/mod.ts";
 import { LOCK_FILE } from "./storage/mod.ts";
 import { TestMembers } from "./testing/mod.ts";
 
@@ -86,6 +87,23 @@ test("a member whose disk refuses something waits for it, and goes on by itself"
   renameSync(`${log}.away`, log);
   await members.untilVoters(1);
   expect(await client.call("read", [{ key: "a" }])).toMatchObject({ value: "kept" });
+});
+
+test("an automatic store does not review a leader that an operator has chosen", async () => {
+  using check = spyOn(LeaderPlacement.prototype, "check");
+  await using members = await TestMembers.start(3, { [AUTOMATIC]: "true" });
+  await until(() => new Set(check.mock.contexts).size === 3, "a check by each member");
+  const placements = [...new Set(check.mock.contexts)] as LeaderPlacement[];
+  // A review fails here, because it finds no agent.
+  const isReviewedAfter = (laterMs: number): Promise<boolean> => {
+    using _clock = spyOn(performance, "now").mockReturnValue(performance.now() + laterMs);
+    return Promise.all(placements.map((placement) => placement.check())).then(() => false, () => true);
+  };
+  await members.untilVoters(3);
+  expect(await isReviewedAfter(10 * MINUTE)).toBe(true);
+  const [chosen, called] = (await members.untilVoters(3)).filter(({ role }) => role === "voter");
+  await (await members.connectTo(called!.instance!)).call("transfer", [{ to: chosen!.member }]);
+  expect(await isReviewedAfter(20 * MINUTE)).toBe(false);
 });
 
 test("a leader whose disk is nearly full hands over to a member that has free space", async () => {

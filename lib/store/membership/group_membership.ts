@@ -14,7 +14,14 @@ const RETRY_MS = 200 * MS;
 
 /** Lists and changes the store's members. The leader makes the changes; other members forward the requests to it. */
 export class GroupMembership {
+  #appointedTerm: number | undefined;
+
   constructor(private readonly member: StoreMember) {}
+
+  /** Whether an operator has chosen this member as the leader of the current term. */
+  get isAppointed(): boolean {
+    return this.member.hasReplica && this.member.replica.term === this.#appointedTerm;
+  }
 
   status(): Api.StoreStatus {
     const { member } = this;
@@ -105,6 +112,15 @@ export class GroupMembership {
         return replica.leaderId === to;
       }, `handing over leadership to ${to}`);
     });
+  }
+
+  /** Like `transfer`, for an operator: the new leader then knows that it `isAppointed`. */
+  async appoint(to: string): Promise<void> {
+    const { member } = this;
+    await this.transfer(to);
+    if (to === member.id) this.#appointedTerm = member.replica.term;
+    // Raft does not tell a leader why it took over, so the member that the operator called repeats the request there.
+    else if (callerName() !== member.service) await member.links.call(to, "transfer", { to });
   }
 
   /** If this member leads and its disk is nearly full, hands leadership to a voter that has free space, if there is one. */

@@ -8,7 +8,7 @@ import type { StoreMember } from "../member/mod.ts";
 import { nodeOf } from "./automatic_plan.ts";
 import type { GroupMembership } from "./group_membership.ts";
 
-/** A leader keeps its office at least this long, so that a restart or an operator's transfer is not undone at once. */
+/** A member leads at least this long, so that leadership does not return at once to a node that is restarting. */
 const REVIEW_MS = 5 * MINUTE;
 const ASK_MS_MAX = 10 * SECOND;
 
@@ -29,7 +29,7 @@ export function betterLeaders(leader: string, voters: readonly PlacedVoter[]): s
   return sites.find(({ length }) => 2 * length > voters.length)?.map(({ id }) => id) ?? [];
 }
 
-/** Hands leadership to one of the `betterLeaders`. */
+/** Hands leadership to one of the `betterLeaders`, unless an operator has chosen this leader. */
 export class LeaderPlacement {
   #reviewAtMs = performance.now() + REVIEW_MS;
 
@@ -40,7 +40,7 @@ export class LeaderPlacement {
     const { member } = this;
     const isLeading = member.hasReplica && member.replica.isLeader;
     const voters = isLeading ? member.replica.status().configuration.voters : [];
-    const hasChoice = voters.length > 1;
+    const hasChoice = voters.length > 1 && !this.membership.isAppointed;
     if (hasChoice && performance.now() < this.#reviewAtMs) return;
     this.#reviewAtMs = performance.now() + REVIEW_MS;
     if (!hasChoice) return;
@@ -50,6 +50,7 @@ export class LeaderPlacement {
 
   async #locate(voters: readonly string[]): Promise<PlacedVoter[]> {
     const { links } = this.member;
+    await links.refresh();
     await using agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
     const nodes = await agent.members();
     const exposures = await unlessTooOld(agent.nodeExposures()) ?? [];

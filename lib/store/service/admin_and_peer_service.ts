@@ -33,7 +33,7 @@ export class AdminAndPeerService {
 
   async transfer({ to }: Parameters<typeof Api.transfer>[0]): Promise<void> {
     await this.#assertAdmin();
-    await this.membership.transfer(to);
+    await (this.isAutomatic ? this.membership.appoint(to) : this.membership.transfer(to));
   }
 
   async remove_member({ member }: Parameters<typeof Api.remove_member>[0]): Promise<void> {

@@ -21,9 +21,11 @@ export class TestMembers implements AsyncDisposable {
   readonly #running = new Map<number, RunningService>();
   readonly #clients: { close(): Promise<void> }[] = [];
 
+  constructor(private readonly env: Readonly<Record<string, string>> = {}) {}
+
   /** Members 1 to `count`, all with a vote. */
-  static async start(count: number): Promise<TestMembers> {
-    const members = new TestMembers();
+  static async start(count: number, env?: Readonly<Record<string, string>>): Promise<TestMembers> {
+    const members = new TestMembers(env);
     for (let number = 1; number <= count; number++) await members.start(number);
     await members.untilVoters(count);
     return members;
@@ -33,7 +35,8 @@ export class TestMembers implements AsyncDisposable {
     const schema = { ...document as unknown as Schema, name: SERVICE };
     const claim = await claimInstance(SERVICE, number, { species: schema.species, release: 1 });
     const log = (line: string): void => void this.log.push(`${number}: ${line}`);
-    this.#running.set(number, await hostRole(new ConsensusRole(() => Promise.resolve()), { schema, claim, log }));
+    const role = new ConsensusRole(() => Promise.resolve());
+    this.#running.set(number, await hostRole(role, { schema, claim, log, env: this.env }));
   }
 
   async stop(number: number): Promise<void> {
