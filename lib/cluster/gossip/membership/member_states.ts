@@ -183,8 +183,20 @@ export class MemberStates {
     for (const { id, incarnation } of this.#suspicionTimers.over(nowMs)) {
       this.context.stats.declared++;
       const member = this.#accusable(id, incarnation);
-      if (member !== undefined) this.#setGone(member, "failed", nowMs);
+      if (member !== undefined) this.#declareFailed(member, nowMs);
     }
+  }
+
+  /**
+   * Marks a suspect as failed. If this node may have been offline itself, it tells the others only of its suspicion,
+   * which may never have reached them. They would accept a failure at once.
+   */
+  #declareFailed(member: Member, nowMs: number): void {
+    const { awareness, self } = this.context;
+    const { id, incarnation, suspicion } = member;
+    const isDoubtful = suspicion?.confirmations === 0 && (suspicion.expected > 0 || awareness.score > 0);
+    this.#setGone(member, "failed", nowMs);
+    if (isDoubtful) this.#tell({ kind: "suspect", id, incarnation, from: self.id });
   }
 
   /** Extends all suspicion timers by `lostMs`. */

@@ -83,6 +83,20 @@ test("a partition shorter than a probe is noticed by nobody, and after one of se
   }
 }, SOAK_LIMIT_MS);
 
+test.each([[3, 7], [5, 25]])("one of %d nodes that was offline for %d s makes no other fail", (nodes, seconds) => {
+  for (const seed of [1, 2, 3].slice(0, seedCount(1, 3, 3))) {
+    const cluster = new SimulatedCluster({ seed, nodes }).startTogether();
+    const laptop = cluster.nodes[0]!;
+    cluster.run(3 * SECOND);
+    cluster.network.partition([[laptop.address]]);
+    cluster.run(seconds * SECOND);
+    cluster.network.heal();
+    cluster.runUntil(() => cluster.agrees(), MINUTE, "all agree");
+    const amongOthers = cluster.notices.filter(({ by, about }) => by !== laptop.number && about !== laptop.id);
+    expect(amongOthers.filter(({ change }) => change === "failed")).toEqual([]);
+  }
+});
+
 test("nodes that do not hear each other are kept alive by those who hear both", () => {
   seeds("nodes that do not hear each other", 1, (seed) => {
     const options = { seed, nodes: 10, probeStreams: false };

@@ -11,7 +11,7 @@ export class Suspicion {
 
   constructor(
     first: NodeId,
-    private readonly expected: number,
+    readonly expected: number,
     private readonly minMs: number,
     private readonly maxMs: number,
     nowMs: number,
