@@ -1,25 +1,28 @@
-import { ifWellFormed, SECOND } from "../../../base/mod.ts";
-import type { Signed } from "./record_types.ts";
+import { ifWellFormed, MS, SECOND } from "../../../base/mod.ts";
+import { RandomTurns, ringAfter } from "./exchange_partners.ts";
+import { NO_VERSION, type Signed } from "./record_types.ts";
 import { answerExchange, offerOf, RecordExchange } from "./record_exchange.ts";
 import type { RecordStore } from "./record_store.ts";
-import { keyOf } from "./signed_record.ts";
+import { MANY_NODES, nodeCountOf } from "./service_node_count.ts";
+import { isPersonal, keyOf } from "./signed_record.ts";
 
 /** A starting node waits this long for the records of a node that was there before it. */
 export const LISTEN_MS_MAX = 5 * SECOND;
 /** The bounds on the pause between anti-entropy exchanges. The pause is half the time since the last record change. */
 const PAUSE_MS_MIN = 1 * SECOND;
 const PAUSE_MS_MAX = 30 * SECOND;
-/** From this number of nodes on, a cluster or a service counts as large: a roll-out changes records all the time. */
-const MANY_NODES = 10;
 /** `PAUSE_MS_MIN` of a large cluster, where an exchange mostly finds records whose broadcasts are on their way. */
 const LARGE_PAUSE_MS_MIN = 5 * SECOND;
-/** A large service's status "starting" is broadcast only after this time. Usually the result replaces it before. */
-const PROGRESS_DELAY_MS = 5 * SECOND;
+/**
+ * A large service's status "waiting" or "starting" is broadcast only after a delay, which grows like the duration of a
+ * roll-out. Usually the result replaces it before. The maximum is far below `SILENCE_MS_MAX`.
+ */
+const PROGRESS_DELAY = { perNodeMs: 450 * MS, maxMs: 15 * SECOND };
 /** The maximum number of concurrent exchanges. An unresponsive node blocks only one of them. */
 const EXCHANGES_MAX = 3;
 /**
  * The maximum number of new records from one anti-entropy exchange that are also broadcast. With more, as when a
- * returning node catches up, none is.
+ * returning node catches up, only a large cluster broadcasts some.
  */
 const PASSED_ON_MAX = 16;
 /** The maximum number of members to which an urgent record is sent directly. They then broadcast it. */
@@ -41,6 +44,7 @@ export interface FleetWire {
 
 /** The dependencies of a `RecordSpreader`. */
 export interface SpreaderOptions {
+  readonly keys: { readonly self: string };
   readonly records: RecordStore;
   readonly wire: FleetWire;
   steadyMs(): number;
@@ -58,16 +62,16 @@ export class RecordSpreader {
   /** The members that have just appeared, which may have records that this node lacks. */
   #newPeers: string[] = [];
   readonly #exchanging = new Set<string>();
-  /** The statuses that wait for `PROGRESS_DELAY_MS`, by key, the oldest first. */
+  /** The statuses that wait for `PROGRESS_DELAY`, by key, the oldest first. */
   readonly #delayed = new Map<string, { readonly record: Signed; readonly untilMs: number }>();
-  /** The member that answered the last periodic exchange, and until when a large cluster keeps choosing it. */
-  #partner: { readonly node: string; readonly untilMs: number } | undefined;
+  readonly #randomTurns: RandomTurns;
   #changedAtMs: number;
   #exchangeAtMs = Infinity;
   #early: { readonly bytes: Uint8Array; readonly untilMs: number }[] = [];
 
   constructor(private readonly options: SpreaderOptions) {
     this.#changedAtMs = options.steadyMs();
+    this.#randomTurns = new RandomTurns(this.#changedAtMs);
     this.#listensUntilMs = options.hasOthers ? this.#changedAtMs + LISTEN_MS_MAX : -Infinity;
   }
 
@@ -94,8 +98,11 @@ export class RecordSpreader {
   /** Sets the other live members, with which records are exchanged. `newPeers` are those that have just appeared. */
   setPeers(peers: readonly string[], newPeers: readonly string[]): void {
     const isFirst = this.#peers.length === 0;
+    // In a large cluster, only its two neighbours meet a new member. Otherwise each join costs a connection to all.
+    const ring = ringAfter(this.options.keys.self, peers);
+    const met = this.#isLarge ? newPeers.filter((node) => node === ring[0] || node === ring.at(-1)) : newPeers;
     this.#peers = peers;
-    this.#newPeers = [...new Set([...this.#newPeers, ...newPeers])];
+    this.#newPeers = [...new Set([...this.#newPeers, ...met])];
     if (isFirst && peers.length > 0) this.#exchangeAtMs = this.options.steadyMs() + PAUSE_MS_MIN;
     this.#retryEarly();
     this.#exchangeWithNewPeers();
@@ -105,7 +112,8 @@ export class RecordSpreader {
   tell(record: Signed): void {
     if (!this.#isMereProgress(record)) return this.#broadcast(record);
     const key = keyOf(record.body.kind, record.subject, record.writer);
-    const untilMs = this.#delayed.get(key)?.untilMs ?? this.options.steadyMs() + PROGRESS_DELAY_MS;
+    const delayMs = Math.min(this.#peers.length * PROGRESS_DELAY.perNodeMs, PROGRESS_DELAY.maxMs);
+    const untilMs = this.#delayed.get(key)?.untilMs ?? this.options.steadyMs() + delayMs;
     this.#delayed.set(key, { record, untilMs });
   }
 
@@ -152,18 +160,14 @@ export class RecordSpreader {
     if (nowMs < this.#exchangeAtMs) return;
     const pauseMs = Math.min(Math.max((nowMs - this.#changedAtMs) / 2, this.#pauseMsMin), PAUSE_MS_MAX);
     this.#exchangeAtMs = this.#peers.length === 0 ? Infinity : nowMs + pauseMs;
-    // In a large cluster, a random member needs a new connection, which costs as much as five exchanges.
-    const { node = "", untilMs = 0 } = this.#partner ?? {};
-    const isUsable = this.#peers.includes(node) && !this.#exchanging.has(node);
-    if (this.#isLarge && nowMs < untilMs && isUsable) return this.#meet(node);
     // Prefer members whose `NodeSpec` record this node has. Any other member either runs an old version of Cell, or has
     // just joined and starts an exchange itself.
     const known = this.#peers.filter((node) => this.options.records.table.get("node", "", node) !== undefined);
     const peers = known.length > 0 ? known : this.#peers;
-    const peer = peers[Math.floor(this.options.random() * peers.length)];
-    if (peer === undefined) return;
-    this.#partner = { node: peer, untilMs: nowMs + PAUSE_MS_MAX };
-    this.#meet(peer);
+    const [successor] = ringAfter(this.options.keys.self, peers);
+    if (successor === undefined) return;
+    const isRandom = !this.#isLarge || this.#exchanging.has(successor) || this.#randomTurns.take(nowMs);
+    this.#meet(isRandom ? peers[Math.floor(this.options.random() * peers.length)]! : successor);
   }
 
   /** Compares all records with a member, which refreshes its status of `service` first. `done` is called also when that fails. */
@@ -172,7 +176,7 @@ export class RecordSpreader {
     const onAnswer = (answer: Uint8Array | undefined): void => {
       const step = answer && ifWellFormed(() => ({ request: exchange.next(answer) }));
       if (step?.request !== undefined) return this.options.wire.exchange(node, step.request, onAnswer);
-      if (step === undefined && node === this.#partner?.node) this.#partner = undefined;
+      if (step === undefined) this.#randomTurns.onFailure();
       if (step !== undefined && !exchange.isPeerListening) {
         this.#listensUntilMs = -Infinity;
         // One exchange with an up-to-date node is enough, so skip the other new peers.
@@ -208,8 +212,12 @@ export class RecordSpreader {
       if (typeof result === "object") accepted.push(result);
       else if (result !== "known") records.refused[result]++;
     }
-    if (accepted.length > PASSED_ON_MAX) this.#hurry();
-    else for (const record of accepted) this.tell(record);
+    if (accepted.length <= PASSED_ON_MAX) return accepted.forEach((record) => this.tell(record));
+    this.#hurry();
+    if (!this.#isLarge) return;
+    this.#randomTurns.onBacklog();
+    // Few members meet a returning node, so the others depend on them for the commands that it took while away.
+    for (const record of accepted) if (!isPersonal(record.body.kind)) this.tell(record);
   }
 
   #broadcast({ body: { kind }, subject, writer, bytes }: Signed): void {
@@ -219,11 +227,13 @@ export class RecordSpreader {
     if (kind !== "note") this.#hurry();
   }
 
-  /** Whether a record says that one of a large service's nodes is starting, and nothing that other nodes wait for. */
+  /** Whether a record says that one of a large service's nodes waits or starts, and nothing that other nodes need. */
   #isMereProgress({ body, subject }: Signed): boolean {
-    if (body.kind !== "holding" || body.attempt?.state !== "starting") return false;
-    if (body.attempt.hook !== undefined || body.isLeaving || body.hasLease) return false;
-    return this.options.records.table.group("holding", subject).filter((one) => one.body.isHeld).length >= MANY_NODES;
+    if (body.kind !== "holding" || !body.isHeld || body.isLeaving || body.hasLease) return false;
+    const isWaiting = body.release === NO_VERSION && body.replicas === 0 && !body.hasData && !body.isTakenOver;
+    const { attempt } = body;
+    const isUnderWay = attempt === undefined ? isWaiting : attempt.state === "starting" && attempt.hook === undefined;
+    return isUnderWay && nodeCountOf(subject, this.options.records.table) >= MANY_NODES;
   }
 
   #retryEarly(): void {

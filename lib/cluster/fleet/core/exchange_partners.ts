@@ -1,0 +1,40 @@
+/**
+ * A connection costs as many bytes as five exchanges of records, and far more CPU time. So a node of a large cluster
+ * keeps exchanging with its successor in the ring of ids. Unlike fixed random partners, the ring connects all nodes.
+ * It spreads records slowly, so a random member takes the successor's turn whenever the ring may not be enough.
+ */
+import { MINUTE, SECOND } from "../../../base/mod.ts";
+
+/** The time between two exchanges with random members: after missed broadcasts, and at rest. */
+const RANDOM_MS_MIN = 30 * SECOND;
+const RANDOM_MS_MAX = 5 * MINUTE;
+
+/** Orders `peers` along the ring of ids, from the successor of `self` to its predecessor. */
+export function ringAfter(self: string, peers: readonly string[]): string[] {
+  const sorted = peers.toSorted();
+  return [...sorted.filter((id) => id > self), ...sorted.filter((id) => id < self)];
+}
+
+/** Decides which periodic exchanges of a large cluster go to a random member. */
+export class RandomTurns {
+  #pauseMs: number = RANDOM_MS_MAX;
+
+  constructor(private lastAtMs: number) {}
+
+  /** Call it after an exchange with so many new records that other nodes probably lack them too. */
+  onBacklog(): void {
+    this.#pauseMs = Math.min(this.#pauseMs, RANDOM_MS_MIN);
+  }
+
+  /** Call it after an exchange has failed. */
+  onFailure(): void {
+    this.#pauseMs = 0;
+  }
+
+  /** Whether the exchange that begins now goes to a random member. */
+  take(nowMs: number): boolean {
+    if (nowMs < this.lastAtMs + this.#pauseMs) return false;
+    [this.lastAtMs, this.#pauseMs] = [nowMs, RANDOM_MS_MAX];
+    return true;
+  }
+}
