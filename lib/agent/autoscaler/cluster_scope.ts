@@ -60,7 +60,17 @@ export class ClusterScope implements Scope {
     if (typeof keep === "number") {
       return { mode: scalingModeOf({ rules }, isFixed), rules, replicas: keep, minReplicas, maxReplicas };
     }
-    return { mode: "manual", rules, replicas: this.fleet.plan(service)?.ownShares.size ?? 0, minReplicas, maxReplicas };
+    const { fleet } = this;
+    return {
+      mode: "manual",
+      rules,
+      // Only a report reads the count, which costs a plan. The supervisor reads the rules at each of its steps.
+      get replicas(): number {
+        return fleet.plan(service)?.ownShares.size ?? 0;
+      },
+      minReplicas,
+      maxReplicas,
+    };
   }
 
   isMeasured(service: string): boolean {

@@ -24,6 +24,8 @@ import { type HistoryState, lastLogAtMs, readState, writeState } from "./state_f
 
 /** Changes of members and records come in bursts, and are looked at together after this time. */
 const BURST_MS = 200 * MS;
+/** A look reads all members, so a large cluster waits this long for each, up to `FRESH_MS`. */
+const BURST_PER_MEMBER_MS = 40 * MS;
 /** The interval of the checks for findings at rest. */
 const CHECK_MS = 1 * MINUTE;
 /** After a fault, the findings are checked this much later, when a quick recovery is over. */
@@ -136,10 +138,12 @@ export class HistoryRecorder implements HistoryApi {
 
   #lookSoon(services: readonly string[] = []): void {
     for (const service of services) this.#changed.add(service);
-    this.#lookTimer ??= setTimeout(() => {
+    if (this.#lookTimer !== undefined) return;
+    const scaledMs = Math.min(this.options.fleet.nodes().length * BURST_PER_MEMBER_MS, FRESH_MS);
+    this.#lookTimer = setTimeout(() => {
       this.#lookTimer = undefined;
       void this.#attempt(() => this.#look());
-    }, BURST_MS).unref();
+    }, Math.max(BURST_MS, scaledMs)).unref();
   }
 
   /** Records the changes of members and kept services. */

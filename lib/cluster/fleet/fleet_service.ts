@@ -34,6 +34,8 @@ import type { DeployPort } from "./agent_interfaces.ts";
  * event.
  */
 const POLL_MS_MAX = 500 * MS;
+/** The least pause between two reports of progress, for each member. */
+const PAUSE_PER_NODE_MS = 5 * MS;
 /** The number of services that `fleet` describes before it yields to the event loop. */
 const SERVICES_PER_SLICE = 20;
 
@@ -194,6 +196,8 @@ export class FleetService implements Omit<FleetApi, "releases"> {
       if (text !== told) yield step;
       if (isLast) return;
       told = text;
+      // A step lists all nodes, and the status of each node causes one.
+      await Bun.sleep(Math.min(session.core.membership.size * PAUSE_PER_NODE_MS, POLL_MS_MAX));
       await fleet.stepped.after(seen, signal, POLL_MS_MAX);
     }
   }

@@ -16,6 +16,7 @@ import { type FleetMember, type MemberNode, membershipOf, obeys } from "./fleet_
 import { type ChoiceContext, desiredStateOf, type Plan, planOf } from "./service_plan.ts";
 import { fitsIntoRecord, hasAuthor, isRecordSubject, isSameBody, serviceOf } from "./signed_record.ts";
 import { type ReconcilerOptions, ServiceReconciler, unheldStatus } from "./service_reconciler.ts";
+import { StatusBatches } from "./status_batches.ts";
 import type { LocalState } from "./supervisor_interface.ts";
 import { SuspectOwnerWatch, type SuspectOwnerWatchOptions } from "./suspect_owner_watch.ts";
 import type { FleetKeys } from "./writer_certificates.ts";
@@ -77,6 +78,7 @@ export class FleetCore {
   readonly #suspectOwners: SuspectOwnerWatch;
   readonly #downgrades = new DowngradeDetector();
   readonly #absences = new NodeAbsences();
+  readonly #batches = new StatusBatches();
   readonly #extras = new Map<string, ReadonlyMap<string, number>>();
   /** Services to reconcile, the longest waiting first. */
   readonly #due = new Set<string>();
@@ -117,7 +119,7 @@ export class FleetCore {
   get nextAtMs(): number {
     const isDue = this.#isAllDue || this.#due.size > 0;
     const plansAtMs = this.spreader.isListening ? Infinity : isDue ? -Infinity : this.#reconcilersAtMs;
-    const watchesAtMs = Math.min(this.#downgrades.nextAtMs, this.#suspectOwners.nextAtMs);
+    const watchesAtMs = Math.min(this.#downgrades.nextAtMs, this.#suspectOwners.nextAtMs, this.#batches.nextAtMs);
     return Math.min(this.spreader.nextAtMs, this.#sweepAtMs, this.#programsAtMs, watchesAtMs, plansAtMs);
   }
 
@@ -230,6 +232,7 @@ export class FleetCore {
     const nowMs = this.options.steadyMs();
     this.spreader.tick();
     this.#suspectOwners.tick(nowMs);
+    for (const service of this.#batches.take(nowMs)) this.#due.add(service);
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
     if (this.#isPublic !== this.options.isPublic()) [this.#isPublic, this.#isAllDue] = [!this.#isPublic, true];
     if (this.#isAllDue || nowMs >= Math.min(this.#downgrades.nextAtMs, this.#programsAtMs)) this.#checkSpecs(nowMs);
@@ -360,8 +363,9 @@ export class FleetCore {
   #onChange(record: Signed, replaced: Signed | undefined): void {
     const { kind } = record.body;
     if (replaced !== undefined) this.#endorser.onReplaced(replaced, record);
+    const isDeferred = this.#batches.defer(record, this.records.table, this.options.steadyMs());
     if (kind === "node") [this.#membership, this.#isAllDue] = [undefined, true];
-    else if (kind !== "note" && serviceOf(record) !== "") this.#due.add(serviceOf(record));
+    else if (!isDeferred && kind !== "note" && serviceOf(record) !== "") this.#due.add(serviceOf(record));
     if (hasAuthor(kind) && this.#programsOf(record.subject).length > 0) this.#programsAtMs = -Infinity;
     this.options.onRecord(record);
     this.options.wake();

@@ -4,7 +4,7 @@ import { IS_SOAK } from "../../../base/testing/mod.ts";
 import { Random } from "../../../base/sim/mod.ts";
 import { sha256OfText } from "../sha256_of_text.ts";
 import type { Move } from "./record_types.ts";
-import { type Candidate, naturalLog, place } from "./placement.ts";
+import { type Candidate, naturalLog, place, rankNodes } from "./placement.ts";
 import { unevenNodes } from "./testing/placement_cases.ts";
 
 const SERVICES = Array.from({ length: 400 }, (_, index) => `service-${index}`);
@@ -42,6 +42,11 @@ test("the logarithm is that of the runtime, within two units of the last place",
   ];
   const errors = values.map((x) => Math.abs(naturalLog(x) / Math.log(x) - 1));
   expect(Math.max(...errors)).toBeLessThanOrEqual(2 * Number.EPSILON);
+});
+
+test("the ranking is the order of placement, which released nodes use for the waves of a roll-out", () => {
+  const nodes = unevenNodes(30);
+  expect(rankNodes("hello", nodes, sha256OfText)).toEqual(placed("hello", nodes, nodes.length));
 });
 
 test("a node that leaves causes only its own replicas to start, and one that joins takes only its share", () => {

@@ -66,6 +66,13 @@ export function place(rules: PlacementRules, nodes: readonly Candidate[], count:
   return chosen;
 }
 
+/** The ids of all nodes, in the order in which `place` gives each its first replica if it spreads only by node. */
+export function rankNodes(service: string, nodes: readonly Candidate[], sha256: Sha256): string[] {
+  return scoreNodes(nodes, (node) => scoreOf(service, node, sha256)).sort(compareScoredNodes).map(({ node }) =>
+    node.id
+  );
+}
+
 /**
  * Returns a node's score for a service, by weighted rendezvous hashing (Schindelhauer and Schomaker, 2005). A node's
  * chance of the highest score equals its share of the total capacity.

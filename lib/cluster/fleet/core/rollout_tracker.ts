@@ -76,7 +76,9 @@ export class RolloutTracker {
    * longer chosen, or the placement would choose it again and again.
    */
   #followUnheard({ live, candidates, reports, silent }: Plan, nowMs: number): void {
-    for (const node of live) if (!this.#unheard.has(node)) this.#unheard.set(node, nowMs);
+    for (const node of live) {
+      if (!this.#unheard.has(node) && !isHeard(reports.get(node))) this.#unheard.set(node, nowMs);
+    }
     this.#unheardAtMs = Infinity;
     for (const [node, sinceMs] of this.#unheard) {
       const isAwaited = silent?.has(node)

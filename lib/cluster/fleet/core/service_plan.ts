@@ -21,7 +21,7 @@ import {
 } from "./data_placement.ts";
 import { type CopyPlan, copyPlanOf, highestEpoch } from "./copy_placement.ts";
 import { hasOldSpecies } from "./old_species.ts";
-import { place, type Sha256 } from "./placement.ts";
+import { place, rankNodes, type Sha256 } from "./placement.ts";
 import { formerLeaseOwnerOf, isStranded, substitutesOf } from "./substitute_nodes.ts";
 import type { RecordStore } from "./record_store.ts";
 import { passedSize, undoneSize } from "./size_trial.ts";
@@ -378,9 +378,7 @@ function sharesOf(
   nodes: readonly MemberNode[],
   sha256: Sha256,
 ): Map<string, number> {
-  if (keep === "every-node") {
-    return new Map(place({ service, spread: "node", pins: [] }, nodes, nodes.length, sha256).map((id) => [id, 1]));
-  }
+  if (keep === "every-node") return new Map(rankNodes(service, nodes, sha256).map((id) => [id, 1]));
   const count = keep === "exactly-one" ? 1 : keep;
   const shares = new Map<string, number>();
   const rules = { service, spread, pins, isOnePerNode };
