@@ -19,6 +19,11 @@ export const SAMPLES_MIN = 8;
  */
 export const PAUSE_PER_MEMBER_MS = 250 * MS;
 /**
+ * Every node verifies and forwards every statement, and busy machines move coordinates all the time. So above `members`,
+ * the pause after a broadcast or a fetch grows with the size once more, by up to `factorMax`.
+ */
+const LARGE = { members: 10, factorMax: 10 };
+/**
  * The pause between coordinate broadcasts is also at least `share` of the time since the first sample, up to `maxMs`,
  * so that a noisy network becomes quiet. It is longer for a small coordinate change, which affects no caller's routing.
  */
@@ -172,6 +177,11 @@ export class CoordinateManager {
     return this.options.gossip.live * PAUSE_PER_MEMBER_MS;
   }
 
+  /** `#intervalMs`, lengthened for a large cluster. */
+  get #repeatMs(): number {
+    return this.#intervalMs * Math.min(Math.max(this.options.gossip.live / LARGE.members, 1), LARGE.factorMax);
+  }
+
   #measure(node: string, rttMs: number): void {
     if (this.#vivaldi.measure(rttMs, node) && this.#estimate(node)) this.options.onEstimate(node);
   }
@@ -201,8 +211,9 @@ export class CoordinateManager {
     this.#toldAtMs ??= nowMs - Math.random() * this.#intervalMs;
     const isSmall = this.#told !== undefined && movementMs(this.#told, coordinate) < SHOWN_MS_MIN;
     const { share, maxMs } = isSmall ? PAUSES.small : PAUSES.large;
-    const grownMs = this.#told === undefined ? 0 : Math.min(share * (nowMs - this.#firstSampleAtMs), maxMs);
-    if (nowMs - this.#toldAtMs < Math.max(this.#intervalMs, grownMs)) return;
+    const grownMs = Math.min(share * (nowMs - this.#firstSampleAtMs), maxMs);
+    const pauseMs = this.#told === undefined ? this.#intervalMs : Math.max(this.#repeatMs, grownMs);
+    if (nowMs - this.#toldAtMs < pauseMs) return;
     this.#toldAtMs = nowMs;
     this.#broadcasts++;
     const version = Math.max(Date.now(), this.#table.versionOf(gossip.id) + 1);
@@ -229,7 +240,7 @@ export class CoordinateManager {
     this.#fetchAtMs = Infinity;
     // After a failure, the next sample with a newer version tries again.
     const statements = await this.options.fetch(node).catch(() => []);
-    this.#fetchAtMs = performance.now() + this.#intervalMs;
+    this.#fetchAtMs = performance.now() + (statements.length === 0 ? this.#intervalMs : this.#repeatMs);
     if (this.#isStopped) return;
     for (const { id } of this.#table.takeFetched(statements)) this.#onStatement(id);
   }

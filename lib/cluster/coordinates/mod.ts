@@ -9,7 +9,7 @@
  *
  * **Published coordinates** are signed statements (`signed_coordinate.ts`) that gossip broadcasts. A node forwards a
  * statement only if it is valid and newer than the node's own copy (`coordinate_table.ts`). The whole cluster
- * broadcasts at most four statements a second.
+ * broadcasts at most four statements a second, and a tenth of that once a hundred nodes have published their first.
  *
  * **Repair.** An answer to a ping also carries the version of the answering node's statement. If the receiver's copy is
  * older, it fetches all statements from that node. This lets a new node, a restarted node and the halves of a healed

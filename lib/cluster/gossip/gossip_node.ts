@@ -28,6 +28,8 @@ import { openGossipSocket, type UdpSocket } from "./transport/udp_socket.ts";
 
 /** The maximum time that `leave` spends announcing this node's departure. */
 const LEAVE_MS_MAX = 3 * SECOND;
+/** About this many members connect to a newcomer that has greeted the whole LAN, and is slow to connect itself. */
+const CONNECTING_MEMBERS = 8;
 
 /** Gossip counters since the node started. */
 export interface GossipStats {
@@ -368,6 +370,7 @@ export class GossipNode {
   #actOnHello({ kind, heard }: HelloAction): void {
     const { record, from, isMulticast } = heard;
     if (kind === "connect") {
+      if (isMulticast && this.#options.random() * this.live >= CONNECTING_MEMBERS) return;
       const target = targetOf(record, from.host);
       this.#options.events.onHello?.(target);
       return this.#calls.exchange(target);
@@ -441,7 +444,8 @@ export class GossipNode {
 
   #rememberMembers(): void {
     const { contactList } = this.#seedDialer;
-    if (contactList.meet(this.#state.liveContacts(REMEMBERED_MAX))) {
+    const isCurrent = contactList.isFullOf((address) => this.#isMemberAt(address));
+    if (!isCurrent && contactList.meet(this.#state.liveContacts(REMEMBERED_MAX))) {
       this.#options.events.onContacts?.(contactList.remembered());
     }
     this.#absentDialer.onMembersChanged(this.#options.clocks.steadyMs());

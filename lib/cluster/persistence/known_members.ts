@@ -7,6 +7,8 @@ import type { AbsentMember, NodeRecord } from "../gossip/mod.ts";
 const FORMAT = 1;
 /** The delay before a write, so that several members' changes are written together. */
 const WRITE_AFTER_MS = 1 * SECOND;
+/** A long list waits `WRITE_AFTER_MS` for each so many members, because it changes more often and costs more. */
+const MEMBERS_PER_DELAY = 10;
 /** A remembered member counts as missing if gossip has not reported it this long after the network came on. */
 const ARRIVAL_MS = 3 * SECOND;
 /** The maximum number of members remembered. Beyond it, the oldest entry is evicted. */
@@ -200,7 +202,8 @@ export class KnownMembers {
   }
 
   #writeSoon(): void {
-    this.#timer ??= setTimeout(() => this.flush(), WRITE_AFTER_MS);
+    const delayMs = WRITE_AFTER_MS * Math.max(1, this.#members.size / MEMBERS_PER_DELAY);
+    this.#timer ??= setTimeout(() => this.flush(), delayMs);
     this.#timer.unref();
   }
 

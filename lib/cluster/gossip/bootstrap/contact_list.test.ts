@@ -21,6 +21,13 @@ test("meeting somebody new is a change, meeting the same is not, and who failed 
   expect(contactList.remembered().sort()).toEqual(["a:1", "b:1"]);
 });
 
+test("the list needs no further contact while it is full of live members", () => {
+  const met = Array.from({ length: REMEMBERED_MAX }, (_, index) => `n${index}:1`);
+  expect(new ContactList([], met).isFullOf((address) => met.includes(address))).toBe(true);
+  expect(new ContactList([], met).isFullOf((address) => address !== "n3:1")).toBe(false);
+  expect(new ContactList([], met.slice(1)).isFullOf(() => true)).toBe(false);
+});
+
 test("what is no contact is passed over, and both lists are bounded", () => {
   const many = Array.from({ length: 200 }, (_, index) => `n${index}:1`);
   const contactList = new ContactList(["", "nothing", ...many], [...many, "x"]);

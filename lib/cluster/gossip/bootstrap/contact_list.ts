@@ -48,6 +48,12 @@ export class ContactList {
     return before.length !== after.size || before.some((text) => !after.has(text));
   }
 
+  /** Whether the list is full of live members. Replacing one of them would cost a write and gain nothing. */
+  isFullOf(isMemberAt: (address: string) => boolean): boolean {
+    return this.#met.size === REMEMBERED_MAX &&
+      this.#met.values().every(({ gossip }) => isMemberAt(formatAddress(gossip.host, gossip.port)));
+  }
+
   /** Forgets the node that was met at this HOST:NODEPORT. */
   forget(address: string): void {
     for (const [text, { gossip, nodePort }] of this.#met) {

@@ -86,3 +86,14 @@ test("a node behind a router does not wait for a restarted member to connect", (
   handler.hear(heard("vps", { isMulticast: false }), 3, 0);
   expect([...handler.take(0), ...handler.take(0)].map(({ kind }) => kind)).toEqual(["answer", "connect"]);
 });
+
+test("a newcomer connects to three of the members that answer, and to more only while it does not know them", () => {
+  const action = helloHandler();
+  const members = [..."abcdefgh"];
+  for (const id of members) action.hear(heard(id, { wantsAnswer: false, isMulticast: false }), 1, 0);
+  expect(action.take(0)).toHaveLength(3);
+  expect(action.take(1000)).toHaveLength(1);
+  for (const id of members) known.add(id);
+  expect(action.take(2000)).toEqual([]);
+  expect(action.nextAtMs).toBe(Infinity);
+});

@@ -1,4 +1,4 @@
-import { SECOND, setBounded } from "../../../base/mod.ts";
+import { SECOND, setBounded, TokenBucket } from "../../../base/mod.ts";
 import type { NodeRecord } from "../node_record/node_record.ts";
 import type { SocketAddress } from "../transport/socket_address.ts";
 
@@ -20,6 +20,13 @@ const PATIENCE_MS = 1 * SECOND;
  * know.
  */
 const REPEAT_MS_MAX = 5 * SECOND;
+
+/**
+ * The limit on connections to members that have answered a hello. They all answer at once, and the first exchange makes
+ * all of them known.
+ */
+const CONNECTS_PER_SECOND = 1;
+const CONNECTS_BURST = 3;
 
 /** A hello datagram received from another node. */
 export interface ReceivedHello {
@@ -48,7 +55,7 @@ interface Pending {
 
 /**
  * Decides which side connects after a hello. Members answer the newcomer, which connects to the first member that
- * answers, so it makes one connection even among a hundred nodes. If it has not connected after a second, this node
+ * answers, so it makes few connections even among a hundred nodes. If it has not connected after a second, this node
  * connects to it. That is skipped if the newcomer has become known meanwhile, unless it repeats its hello, which shows
  * that it does not know this node. A node behind a router connects at once, because the newcomer cannot.
  */
@@ -60,6 +67,7 @@ export class HelloHandler {
    * repeated hellos.
    */
   readonly #lastHelloMs = new Map<string, number>();
+  readonly #connects = new TokenBucket(CONNECTS_PER_SECOND, CONNECTS_BURST, 0);
 
   /** `isKnown` reports whether the record, or a newer record of the same node, belongs to a live member. */
   constructor(
@@ -95,6 +103,10 @@ export class HelloHandler {
       this.#pending.delete(nodeId);
       const isKnown = this.isKnown(heard.record);
       if (isKnown && !isForced && (kind === "connect" || heard.isMulticast)) return [];
+      if (!heard.wantsAnswer && !isForced && !this.#connects.take(nowMs)) {
+        this.#plan(kind, heard, nowMs + SECOND / CONNECTS_PER_SECOND);
+        return [];
+      }
       const patienceMs = this.isBehindRouter() && !heard.isMulticast ? 0 : PATIENCE_MS;
       if (kind === "answer") this.#plan("connect", heard, nowMs + patienceMs * (1 + this.random()));
       return [{ kind, heard }];
