@@ -6,7 +6,8 @@
  * @soak 20 minutes
  */
 import { describe, expect } from "bun:test";
-import { MINUTE, SECOND } from "../../lib/base/mod.ts";
+import { interfaceBytes } from "../../bench/cases/traffic/interface_bytes.ts";
+import { MINUTE, SECOND, sum } from "../../lib/base/mod.ts";
 import { inSoak } from "../../lib/base/testing/mod.ts";
 import { type ClusterNode, Lan, startLanCluster, until, whyNoLan } from "../harness/mod.ts";
 
@@ -62,9 +63,17 @@ describe.skipIf(whyNoLan() !== undefined)(`${NODES} nodes`, () => {
     const { nodes } = cluster;
     const first = nodes[0]!;
     report("all have joined");
-    await first.deploy("hello", helloSource(1), ["--keep", "every-node"]);
+    const pids = await Promise.all(nodes.map((node) => node.agentPid()));
+    const sent = (): number => sum(pids.map((pid) => interfaceBytes(pid).sent));
+    const measure = async <T>(what: string, action: () => Promise<T>): Promise<T> => {
+      const [before, startMs] = [sent(), performance.now()];
+      const result = await action();
+      const [seconds, kilobytes] = [(performance.now() - startMs) / SECOND, (sent() - before) / NODES / 1000];
+      report(`${what} took ${seconds.toFixed(1)} s and ${kilobytes.toFixed(1)} KB a node`);
+      return result;
+    };
+    await measure("the deploy", () => first.deploy("hello", helloSource(1), ["--keep", "every-node"]));
     await untilAllRun(first, 1);
-    report("release 1 runs everywhere");
 
     await first.serve("caller.ts", CALLER);
     const deployed = first.cell(["deploy", first.write("hello.ts", helloSource(2))]);
@@ -92,7 +101,11 @@ describe.skipIf(whyNoLan() !== undefined)(`${NODES} nodes`, () => {
     report(`release 2 runs everywhere, after ${answered} calls`);
     expect(failures).toEqual([]);
     expect(answered).toBeGreaterThan(100);
-    expect((await first.ok(["ps", "--all"])).stdout.match(/hello@/g)?.length).toBeGreaterThanOrEqual(NODES);
-    report("ps --all has answered");
+    for (const what of ["ps --all", "ps --all over open connections"]) {
+      const { stdout } = await measure(what, () => first.ok(["ps", "--all"]));
+      expect(stdout.match(/hello@/g)?.length).toBeGreaterThanOrEqual(NODES);
+    }
+    // On a busy machine an instance may be degraded, which fails this command.
+    await measure("health --all", () => first.cell(["health", "--all"]));
   });
 });
