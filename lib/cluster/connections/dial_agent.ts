@@ -9,6 +9,8 @@ import type { PeerApi } from "../peer_api/mod.ts";
 
 /** How long `isReachable` tries. The node that has asked waits 5 s for the answer. */
 const REACH_MS_MAX = 3 * SECOND;
+/** How long a member of a large LAN may take for its TLS handshake, before QUIC is tried too. */
+const HANDSHAKE_PATIENCE_MS = 3 * SECOND;
 
 /** The dependencies of `dialAgent`. */
 export interface AgentDialer {
@@ -24,6 +26,11 @@ export interface AgentDialer {
   relaysOf(node: string): readonly NodeRecord[];
   agentOf(node: string): Pick<PeerApi, "pass">;
   isTlsFaster(node: string): boolean;
+  /**
+   * Whether `node` is one of many members in a private network. Connections to them are short, so the handshake is most
+   * of their cost. That of TLS is the cheaper one, and a second one beside it only delays a busy agent further.
+   */
+  isOnLargeLan(node: string): boolean;
 }
 
 /**
@@ -60,6 +67,9 @@ export function dialAgent(
     return dialTls({ ...options, registry, pipe });
   };
   const target = node === undefined ? `an agent at ${hosts[0]}` : `the agent of node ${shortId(node)}`;
+  if (node !== undefined && dialer.isOnLargeLan(node)) {
+    return staggeredDial([...relayed, ...tls, ...quic], dial, { target, signal, answeredMs: HANDSHAKE_PATIENCE_MS });
+  }
   const direct = node !== undefined && dialer.isTlsFaster(node) ? tlsFirst([...quic, ...tls]) : [...quic, ...tls];
   return staggeredDial([...relayed, ...isBulk ? [...tls, ...quic] : direct], dial, { target, signal });
 }

@@ -1,4 +1,13 @@
-import { ANY_HOSTS, CellError, formatAddress, holdsWithin, MS, Notifier, SECOND } from "../../base/mod.ts";
+import {
+  ANY_HOSTS,
+  CellError,
+  formatAddress,
+  holdsWithin,
+  isPrivateAddress,
+  MS,
+  Notifier,
+  SECOND,
+} from "../../base/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
@@ -42,6 +51,9 @@ const TUNNELS_RETURN_MS = 5 * SECOND;
 /** How long to wait for a network address before a token is created, and the poll interval meanwhile. */
 const ADDRESS_MS_MAX = 3 * SECOND;
 const ADDRESS_POLL_MS = 100 * MS;
+
+/** See `AgentDialer.isOnLargeLan`. */
+const LARGE_LAN_MEMBERS = 10;
 
 /** The settings and dependencies of a `Network`. */
 export interface NetworkInputs {
@@ -143,6 +155,7 @@ export class NetworkContext {
       relaysOf: (node) => this.remoteNodes.relaysOf(node).filter(({ nodeId }) => nodeId !== this.identity.nodeId),
       agentOf: (node) => this.remoteNodes.agentOf(node),
       isTlsFaster: (node) => this.isTlsFaster(node),
+      isOnLargeLan: (node) => this.#isOnLargeLan(node),
     };
   }
 
@@ -206,8 +219,16 @@ export class NetworkContext {
 
   /** Reconnects to a node and notifies watchers, because the faster transport to it has changed. */
   #onTransport(node: string): void {
-    this.peers.renew(node);
+    if (!this.#isOnLargeLan(node)) this.peers.renew(node);
     this.options.changes.notifyEach(this.gossip?.catalog.servicesOf(node) ?? []);
+  }
+
+  #isOnLargeLan(node: string): boolean {
+    const { gossip, transports } = this;
+    if (gossip === undefined || gossip.live < LARGE_LAN_MEMBERS || !canAbandonConnect()) return false;
+    const record = gossip.member(node)?.record;
+    const isLossless = transports.isTlsFaster(node) || transports.isTlsFasterForBulk(node);
+    return record !== undefined && !record.isBehindRouter && isPrivateAddress(record.addresses[0]!) && isLossless;
   }
 
   #whereabouts(node: string): string | undefined {

@@ -245,3 +245,9 @@ test("an open port holds back QUIC for a stagger, and the relay for longer", () 
   elapse();
   expect(timers).toMatchObject([{ delayMs: ANSWERED_STAGGER_MS }]);
 });
+
+test("a caller may hold back QUIC for longer behind an open port", () => {
+  const { timers, attempt } = setUp(TLS_FIRST, { answeredMs: 3000 });
+  attempt("tls").onAnswer();
+  expect(timers).toMatchObject([{ delayMs: 3000 }]);
+});

@@ -30,6 +30,8 @@ export interface StaggeredDialOptions {
    * one's first attempt hangs. @default Each is tried once.
    */
   readonly isRepeated?: (candidate: DialCandidate, error: CellError) => boolean;
+  /** The delay after a candidate has called `onAnswer`, before any other. @default see `ANSWERED_STAGGER_MS` */
+  readonly answeredMs?: number;
   /** Cancels the dial. */
   readonly signal?: AbortSignal;
 }
@@ -170,7 +172,7 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
     this.attempts.add(controller);
     const onAnswer = (): void => {
       this.isAnswered = true;
-      this.nextAfter(this.takeStaggerMs());
+      this.nextAfter(this.options.answeredMs ?? this.takeStaggerMs());
     };
     try {
       const link = await this.dial(candidate, controller.signal, onAnswer);

@@ -5,7 +5,7 @@
  */
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 
-/** The time between two exchanges with random members: after missed broadcasts, and at rest. */
+/** The time between two exchanges with random members: after `hurry`, and otherwise. */
 const RANDOM_MS_MIN = 30 * SECOND;
 const RANDOM_MS_MAX = 5 * MINUTE;
 
@@ -21,14 +21,9 @@ export class RandomTurns {
 
   constructor(private lastAtMs: number) {}
 
-  /** Call it after an exchange with so many new records that other nodes probably lack them too. */
-  onBacklog(): void {
-    this.#pauseMs = Math.min(this.#pauseMs, RANDOM_MS_MIN);
-  }
-
-  /** Call it after an exchange has failed. */
-  onFailure(): void {
-    this.#pauseMs = 0;
+  /** Call it when an exchange has failed, or has brought records that most nodes probably lack. */
+  hurry(): void {
+    this.#pauseMs = RANDOM_MS_MIN;
   }
 
   /** Whether the exchange that begins now goes to a random member. */

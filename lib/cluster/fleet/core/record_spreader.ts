@@ -166,7 +166,7 @@ export class RecordSpreader {
     const peers = known.length > 0 ? known : this.#peers;
     const [successor] = ringAfter(this.options.keys.self, peers);
     if (successor === undefined) return;
-    const isRandom = !this.#isLarge || this.#exchanging.has(successor) || this.#randomTurns.take(nowMs);
+    const isRandom = !this.#isLarge || this.#randomTurns.take(nowMs);
     this.#meet(isRandom ? peers[Math.floor(this.options.random() * peers.length)]! : successor);
   }
 
@@ -176,7 +176,7 @@ export class RecordSpreader {
     const onAnswer = (answer: Uint8Array | undefined): void => {
       const step = answer && ifWellFormed(() => ({ request: exchange.next(answer) }));
       if (step?.request !== undefined) return this.options.wire.exchange(node, step.request, onAnswer);
-      if (step === undefined) this.#randomTurns.onFailure();
+      if (step === undefined) this.#randomTurns.hurry();
       if (step !== undefined && !exchange.isPeerListening) {
         this.#listensUntilMs = -Infinity;
         // One exchange with an up-to-date node is enough, so skip the other new peers.
@@ -215,7 +215,8 @@ export class RecordSpreader {
     if (accepted.length <= PASSED_ON_MAX) return accepted.forEach((record) => this.tell(record));
     this.#hurry();
     if (!this.#isLarge) return;
-    this.#randomTurns.onBacklog();
+    const byWriter = Map.groupBy(accepted, ({ writer }) => writer);
+    if (byWriter.values().some(({ length }) => length > PASSED_ON_MAX)) this.#randomTurns.hurry();
     // Few members meet a returning node, so the others depend on them for the commands that it took while away.
     for (const record of accepted) if (!isPersonal(record.body.kind)) this.tell(record);
   }

@@ -56,6 +56,22 @@ test("who does not answer is probed by others and over a stream, then suspected"
   expect(changesIn(harness.pass(500))).toEqual([["suspected", target]]);
 });
 
+test.each([[3, true], [20, false]])(
+  "after a late answer among %d members, a stream is tried: %p",
+  (members, isTried) => {
+    const harness = new SingleNodeHarness().know(members);
+    const triesStream = (): boolean => {
+      const { sequence } = nextPing(harness);
+      const effects = harness.pass(LAN.probeTimeoutMs + 100);
+      harness.hear({ kind: "ack", sequence });
+      return effects.some(({ kind }) => kind === "probe_stream");
+    };
+    expect([triesStream(), triesStream()]).toEqual([true, isTried]);
+    for (let second = 0; second < 61; second++) harness.hear({ kind: "ack", sequence: nextPing(harness).sequence });
+    expect(triesStream()).toBe(true);
+  },
+);
+
 test("an answer by any way keeps a member alive", () => {
   for (const way of ["direct", "indirect", "stream"]) {
     const harness = new SingleNodeHarness().know(9);

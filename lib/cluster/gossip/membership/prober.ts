@@ -1,4 +1,4 @@
-import { setBounded } from "../../../base/mod.ts";
+import { MINUTE, setBounded } from "../../../base/mod.ts";
 import type { Awareness } from "./local_health_awareness.ts";
 import type { MemberStates } from "./member_states.ts";
 import type { PacketBuilder } from "./packet_builder.ts";
@@ -12,6 +12,12 @@ import type { MembershipStats } from "./stats.ts";
 
 /** The maximum number of outstanding pings that are timed. Beyond it, the oldest is dropped. */
 const TIMED_MAX = 16;
+/**
+ * From this size on, a probe over a stream usually needs a handshake. Between busy machines that never ends in time,
+ * and makes them miss further pings. So a node that has seen delays does without streams for `BUSY_MS`.
+ */
+const MANY_MEMBERS = 10;
+const BUSY_MS = 1 * MINUTE;
 
 /** A running probe. Its deadlines are scaled by the health score at its start. */
 interface Probe {
@@ -49,6 +55,9 @@ export class Prober {
   readonly #indirectProbes = new IndirectProbes();
   /** This node's own pings, by sequence. */
   readonly #timed = new Map<number, { readonly id: NodeId; readonly sentAtMs: number }>();
+  /** The members that have answered only over a stream. They are probed over one even when nodes are busy. */
+  readonly #needStreams = new WeakSet<Member>();
+  #busyUntilMs = -Infinity;
   #probe: Probe | undefined;
   #startAtMs: number;
   #sequence: number;
@@ -104,7 +113,9 @@ export class Prober {
     const timed = this.#timed.get(sequence);
     this.#timed.delete(sequence);
     if (timed !== undefined) {
-      this.context.packets.push({ kind: "round_trip", id: timed.id, rttMs: nowMs - timed.sentAtMs });
+      const rttMs = nowMs - timed.sentAtMs;
+      this.context.packets.push({ kind: "round_trip", id: timed.id, rttMs });
+      if (rttMs > this.context.options.probeTimeoutMs) this.#busyUntilMs = nowMs + BUSY_MS;
     }
     const indirect = this.#indirectProbes.take(sequence);
     if (indirect !== undefined) this.context.packets.send(indirect.to, { kind: "ack", sequence: indirect.sequence });
@@ -187,6 +198,7 @@ export class Prober {
     for (const other of others) {
       packets.send(other, { kind: "probe_request", sequence, target: member.id, wantsNack });
     }
+    if (states.live >= MANY_MEMBERS && nowMs < this.#busyUntilMs && !this.#needStreams.has(member)) return;
     packets.push({ kind: "probe_stream", id: member.id, address: member.address, timeoutMs: probe.endMs - nowMs });
   }
 
@@ -205,6 +217,7 @@ export class Prober {
     this.#probe = undefined;
     stats.probesFailed++;
     if (isReachedByStream) {
+      this.#needStreams.add(member);
       return;
     }
     awareness.apply(nacksExpected === 0 ? 1 : nacksExpected - nackedBy.size);
