@@ -7,6 +7,8 @@ export const HURRY_MS = 200 * MS;
 /** The number of extra pings for each new member. At most `PINGS_OWED_MAX` are pending. */
 export const PINGS_PER_MEMBER = 12;
 export const PINGS_OWED_MAX = 48;
+/** Among more members than this, a further one hardly moves the coordinates of the others. */
+const HURRYING_MEMBERS_MAX = 12;
 
 /**
  * Sends pings in addition to gossip's probes. A stable cluster needs none, unless it is so large that random probes
@@ -30,7 +32,7 @@ export class ExtraPings {
    * Samples faster for a few seconds because `members` nodes have joined. In a large cluster, only a new node does so.
    */
   hurry(members: number): void {
-    if (members === 0 || (this.#isLarge && this.#sent >= PINGS_OWED_MAX)) return;
+    if (members === 0 || (this.gossip.live > HURRYING_MEMBERS_MAX && this.#sent >= PINGS_OWED_MAX)) return;
     this.#owed = Math.min(PINGS_OWED_MAX, this.#owed + members * PINGS_PER_MEMBER);
     this.#timer ??= setInterval(() => this.#pingNext(), HURRY_MS).unref();
   }

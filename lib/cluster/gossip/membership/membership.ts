@@ -10,7 +10,7 @@ import { LAN, type MembershipOptions } from "./membership_options.ts";
 import { decodePacket, encodeMessage } from "./packet.ts";
 import { ProbeOrder } from "./probe_order.ts";
 import { Prober } from "./prober.ts";
-import { RING_MEMBERS_MIN, RING_RANDOM_SENDS, ringNeighbours } from "./ring.ts";
+import { RING_MEMBERS_MIN } from "./ring.ts";
 import { PeriodicRounds } from "./periodic_rounds.ts";
 import { decodeState, digestOf, encodeState } from "./push_pull_state.ts";
 import { type MembershipStats, newStats } from "./stats.ts";
@@ -101,8 +101,9 @@ export class Membership {
 
   /** When `tick` should next be called; Infinity while this node knows no other member. */
   get nextAtMs(): number {
-    const gossips = this.#packets.hasRumours && this.#states.table.size > 0;
-    return gossips ? Math.min(this.#rounds.gossipAtMs, this.#dueMs) : this.#dueMs;
+    if (this.#states.table.size === 0) return this.#dueMs;
+    const gossipAtMs = this.#packets.hasRumours ? this.#rounds.gossipAtMs : Infinity;
+    return Math.min(gossipAtMs, this.#packets.forNeighbours.size > 0 ? this.#rounds.ringAtMs : Infinity, this.#dueMs);
   }
 
   /**
@@ -126,10 +127,9 @@ export class Membership {
       }
       // Run this after the prober, whose result may be the confirmation that ends a suspicion.
       if (!isLeaving) this.#states.tick(nowMs);
-      if (isAlone || this.#rounds.gossipAtMs > nowMs) return;
-      this.#rounds.gossip(nowMs);
-      if (this.#packets.forNeighbours.size === 0) return;
-      this.#packets.tellNeighbours(ringNeighbours(this.self.id, this.#states.table.values()));
+      if (isAlone) return;
+      if (this.#rounds.ringAtMs <= nowMs || isLeaving) this.#rounds.ring(this.self.id, nowMs);
+      if (this.#rounds.gossipAtMs <= nowMs) this.#rounds.gossip(nowMs);
     });
   }
 
@@ -157,14 +157,12 @@ export class Membership {
       throw new CellError("INVALID_ARGUMENT", `${found}; expected at most ${BROADCAST_BYTES_MAX}`);
     }
     this.#noticeLostTime(nowMs);
-    const { broadcasts, forNeighbours, rumours, timesMax } = this.#packets;
-    const message = encodeMessage({ kind: "broadcast", payload });
-    // While members come and go, the nodes disagree about the ring, and it has gaps.
-    const usesRing = mayUseRing && this.live >= RING_MEMBERS_MIN && rumours.size === 0;
-    broadcasts.put(key, message, usesRing ? timesMax - RING_RANDOM_SENDS : 0);
-    if (usesRing) forNeighbours.put(key, message);
-    else forNeighbours.remove(key);
-    this.stats.broadcastsDropped = this.#packets.broadcasts.dropped;
+    const { broadcasts, forNeighbours } = this.#packets;
+    const usesRing = mayUseRing && this.live >= RING_MEMBERS_MIN;
+    const [used, unused] = usesRing ? [forNeighbours, broadcasts] : [broadcasts, forNeighbours];
+    used.put(key, encodeMessage({ kind: "broadcast", payload }));
+    unused.remove(key);
+    this.stats.broadcastsDropped = broadcasts.dropped + forNeighbours.dropped;
   }
 
   /**

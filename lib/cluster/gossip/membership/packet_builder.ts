@@ -18,7 +18,7 @@ export class PacketBuilder {
   readonly rumours = new BroadcastQueue(RUMOURS_MAX);
   /** The payloads queued by `Membership.broadcast`. */
   readonly broadcasts = new BroadcastQueue(BROADCASTS_MAX);
-  /** The broadcasts that have yet to be sent to the neighbours in the ring. */
+  /** The broadcasts that have yet to be sent to the neighbours in the ring, and to a few random members. */
   readonly forNeighbours = new BroadcastQueue(BROADCASTS_MAX);
   #effects: Effect[] = [];
 
@@ -30,7 +30,7 @@ export class PacketBuilder {
   ) {}
 
   get hasRumours(): boolean {
-    return this.rumours.size > 0 || this.broadcasts.size > 0 || this.forNeighbours.size > 0;
+    return this.rumours.size > 0 || this.broadcasts.size > 0;
   }
 
   /** The number of times that each rumour is sent, at the current cluster size. */

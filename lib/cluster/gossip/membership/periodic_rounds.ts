@@ -1,8 +1,9 @@
 import type { MemberStates } from "./member_states.ts";
 import type { PacketBuilder } from "./packet_builder.ts";
-import { isLive, type Member } from "./member.ts";
+import { isLive, type Member, type NodeId } from "./member.ts";
 import type { MembershipOptions } from "./membership_options.ts";
 import { pushPullMs } from "./cluster_size_scaling.ts";
+import { RING_RANDOM_SENDS, ringNeighbours, ringPauseMs } from "./ring.ts";
 
 /**
  * A new node runs another push/pull within this many gossip intervals, to catch the rumours that it missed while
@@ -14,6 +15,8 @@ const NEWCOMER_INTERVALS = 25;
 export class PeriodicRounds {
   /** The earliest time of the next gossip round. */
   gossipAtMs = 0;
+  /** The earliest time of the next round of the ring. */
+  ringAtMs = 0;
   #pushPullAtMs = 0;
   #reconnectAtMs = 0;
 
@@ -60,6 +63,17 @@ export class PeriodicRounds {
     for (const member of this.states.table.draw(gossipNodes, hears)) {
       if (!this.packets.gossip(member)) return;
     }
+  }
+
+  /** Sends the broadcasts that take the ring, if there are any. */
+  ring(self: NodeId, nowMs: number): void {
+    const { states: { table, live }, packets, options: { gossipIntervalMs } } = this;
+    if (packets.forNeighbours.size === 0) return;
+    const neighbours = ringNeighbours(self, table.values());
+    const count = RING_RANDOM_SENDS[packets.rumours.size === 0 ? "calm" : "changing"];
+    const others = table.draw(count, (member) => isLive(member) && !neighbours.includes(member));
+    packets.tellNeighbours([...neighbours, ...others]);
+    this.ringAtMs = nowMs + (packets.forNeighbours.size > 0 ? gossipIntervalMs : ringPauseMs(gossipIntervalMs, live));
   }
 
   /** Starts a push/pull with a random member. Also forgets members that have been gone for `goneKeptMs`. */

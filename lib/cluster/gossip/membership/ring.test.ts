@@ -3,6 +3,7 @@ import { SECOND } from "../../../base/mod.ts";
 import { RING_MEMBERS_MIN } from "./ring.ts";
 import { runBroadcasts } from "./testing/broadcast_experiment.ts";
 import { SimulatedCluster } from "./testing/simulated_cluster.ts";
+import { messagesIn, SingleNodeHarness } from "./testing/single_node_harness.ts";
 
 function clusterAtRest(nodes: number): SimulatedCluster {
   const cluster = new SimulatedCluster({ seed: 1, nodes }).startTogether();
@@ -21,6 +22,15 @@ test("a crash that nobody has noticed does not cut the ring", () => {
   const cluster = clusterAtRest(16);
   cluster.nodes[5]!.machine.crash();
   expect(runBroadcasts(cluster, 15, true).missed).toBe(0);
+});
+
+test("a large cluster sends the first broadcast at once, and collects the next ones for a second", () => {
+  const harness = new SingleNodeHarness().know(99);
+  const sentWithin = (key: string, durationMs: number): number => {
+    harness.core.broadcast(key, new Uint8Array(1), harness.nowMs, true);
+    return messagesIn(harness.pass(durationMs), "broadcast").length;
+  };
+  expect([sentWithin("a", 0), sentWithin("b", 900), sentWithin("c", 100)]).toEqual([4, 0, 8]);
 });
 
 test("a small cluster does not use the ring", () => {

@@ -10,10 +10,23 @@ import type { Member, NodeId } from "./member.ts";
 
 /** A smaller cluster sends a broadcast only four times anyway. */
 export const RING_MEMBERS_MIN = 10;
-/** The number of random members that get a broadcast in addition to the neighbours. */
-export const RING_RANDOM_SENDS = 2;
+/**
+ * The number of random members that get a broadcast in addition to the neighbours. While members come and go, the nodes
+ * disagree about the ring, and it has gaps.
+ */
+export const RING_RANDOM_SENDS = { calm: 2, changing: 4 } as const;
 /** The maximum number of packets that a neighbour gets in one gossip round. */
 export const RING_PACKETS_MAX = 8;
+/** The pause after a round is one gossip interval for each `RING_MEMBERS_MIN` members, up to this many. */
+const PAUSE_INTERVALS_MAX = 5;
+
+/**
+ * Returns the pause after a round of the ring. A packet costs more CPU time than the records in it, and a large
+ * cluster has new records all through a roll-out. A broadcast after a quiet time does not wait.
+ */
+export function ringPauseMs(gossipIntervalMs: number, live: number): number {
+  return gossipIntervalMs * Math.min(live / RING_MEMBERS_MIN, PAUSE_INTERVALS_MAX);
+}
 
 /** Returns the alive members whose ids follow and precede `self`. The smallest id follows the largest. */
 export function ringNeighbours(self: NodeId, members: readonly Member[]): Member[] {
