@@ -8,6 +8,7 @@ import { DowngradeDetector } from "./node_downgrade_detector.ts";
 import { EMPTY_STATUS, type NodeSpec, type NodeStatus, type RecordBody, type Signed } from "./record_types.ts";
 import { isReplaceAfterChosen } from "./data_placement.ts";
 import { PlacementView } from "./placement_view.ts";
+import { PlanPauses } from "./plan_pauses.ts";
 import { hasEarlierRelease, markOutcome } from "./secret_changes.ts";
 import { reportOf, type ServiceStatusReport } from "./service_status_report.ts";
 import { RecordStore, REFRESH_MS, type StoredEntry, UNHELD_REFRESH_MS } from "./record_store.ts";
@@ -16,7 +17,6 @@ import { type FleetMember, type MemberNode, membershipOf, obeys } from "./fleet_
 import { type ChoiceContext, desiredStateOf, type Plan, planOf } from "./service_plan.ts";
 import { fitsIntoRecord, hasAuthor, isRecordSubject, isSameBody, serviceOf } from "./signed_record.ts";
 import { type ReconcilerOptions, ServiceReconciler, unheldStatus } from "./service_reconciler.ts";
-import { StatusBatches } from "./status_batches.ts";
 import type { LocalState } from "./supervisor_interface.ts";
 import { SuspectOwnerWatch, type SuspectOwnerWatchOptions } from "./suspect_owner_watch.ts";
 import type { FleetKeys } from "./writer_certificates.ts";
@@ -78,7 +78,7 @@ export class FleetCore {
   readonly #suspectOwners: SuspectOwnerWatch;
   readonly #downgrades = new DowngradeDetector();
   readonly #absences = new NodeAbsences();
-  readonly #batches = new StatusBatches();
+  readonly #pauses = new PlanPauses();
   readonly #extras = new Map<string, ReadonlyMap<string, number>>();
   /** Services to reconcile, the longest waiting first. */
   readonly #due = new Set<string>();
@@ -119,7 +119,7 @@ export class FleetCore {
   get nextAtMs(): number {
     const isDue = this.#isAllDue || this.#due.size > 0;
     const plansAtMs = this.spreader.isListening ? Infinity : isDue ? -Infinity : this.#reconcilersAtMs;
-    const watchesAtMs = Math.min(this.#downgrades.nextAtMs, this.#suspectOwners.nextAtMs, this.#batches.nextAtMs);
+    const watchesAtMs = Math.min(this.#downgrades.nextAtMs, this.#suspectOwners.nextAtMs, this.#pauses.nextAtMs);
     return Math.min(this.spreader.nextAtMs, this.#sweepAtMs, this.#programsAtMs, watchesAtMs, plansAtMs);
   }
 
@@ -232,7 +232,8 @@ export class FleetCore {
     const nowMs = this.options.steadyMs();
     this.spreader.tick();
     this.#suspectOwners.tick(nowMs);
-    for (const service of this.#batches.take(nowMs)) this.#due.add(service);
+    // A change of the members ends all pauses, so that none delays a fail-over.
+    for (const service of this.#pauses.take(this.#isAllDue ? Infinity : nowMs)) this.#due.add(service);
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
     if (this.#isPublic !== this.options.isPublic()) [this.#isPublic, this.#isAllDue] = [!this.#isPublic, true];
     if (this.#isAllDue || nowMs >= Math.min(this.#downgrades.nextAtMs, this.#programsAtMs)) this.#checkSpecs(nowMs);
@@ -243,12 +244,13 @@ export class FleetCore {
     const count = Math.ceil(SCORES_PER_TICK / (this.membership.size + SCORES_PER_SERVICE));
     for (const service of this.#due.values().take(count).toArray()) {
       this.#due.delete(service);
-      this.#step(service);
+      if (!this.#pauses.defer(service)) this.#step(service);
     }
   }
 
   #step(service: string): void {
-    const { host } = this.options;
+    const { host, steadyMs } = this.options;
+    const startMs = steadyMs();
     this.#endorser.reclaim(service, this.context);
     const plan = this.plan(service);
     const local = host.view(service);
@@ -275,6 +277,7 @@ export class FleetCore {
     const dataReturn = this.#returns.get(service);
     dataReturn?.step(plan, status);
     this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, dataReturn?.nextAtMs ?? Infinity);
+    this.#pauses.onStep(service, plan.live.length, steadyMs() - startMs, steadyMs());
   }
 
   /** Returns the kept services, the local services, and the services for which this node has published a status. */
@@ -363,9 +366,8 @@ export class FleetCore {
   #onChange(record: Signed, replaced: Signed | undefined): void {
     const { kind } = record.body;
     if (replaced !== undefined) this.#endorser.onReplaced(replaced, record);
-    const isDeferred = this.#batches.defer(record, this.records.table, this.options.steadyMs());
     if (kind === "node") [this.#membership, this.#isAllDue] = [undefined, true];
-    else if (!isDeferred && kind !== "note" && serviceOf(record) !== "") this.#due.add(serviceOf(record));
+    else if (kind !== "note" && serviceOf(record) !== "") this.#due.add(serviceOf(record));
     if (hasAuthor(kind) && this.#programsOf(record.subject).length > 0) this.#programsAtMs = -Infinity;
     this.options.onRecord(record);
     this.options.wake();

@@ -44,7 +44,6 @@ export interface FleetWire {
 
 /** The dependencies of a `RecordSpreader`. */
 export interface SpreaderOptions {
-  readonly keys: { readonly self: string };
   readonly records: RecordStore;
   readonly wire: FleetWire;
   steadyMs(): number;
@@ -99,7 +98,7 @@ export class RecordSpreader {
   setPeers(peers: readonly string[], newPeers: readonly string[]): void {
     const isFirst = this.#peers.length === 0;
     // In a large cluster, only its two neighbours meet a new member. Otherwise each join costs a connection to all.
-    const ring = ringAfter(this.options.keys.self, peers);
+    const ring = ringAfter(this.options.records.self, peers);
     const met = this.#isLarge ? newPeers.filter((node) => node === ring[0] || node === ring.at(-1)) : newPeers;
     this.#peers = peers;
     this.#newPeers = [...new Set([...this.#newPeers, ...met])];
@@ -164,7 +163,7 @@ export class RecordSpreader {
     // just joined and starts an exchange itself.
     const known = this.#peers.filter((node) => this.options.records.table.get("node", "", node) !== undefined);
     const peers = known.length > 0 ? known : this.#peers;
-    const [successor] = ringAfter(this.options.keys.self, peers);
+    const [successor] = ringAfter(this.options.records.self, peers);
     if (successor === undefined) return;
     const isRandom = !this.#isLarge || this.#randomTurns.take(nowMs);
     this.#meet(isRandom ? peers[Math.floor(this.options.random() * peers.length)]! : successor);

@@ -86,6 +86,11 @@ export class RecordStore {
     }
   }
 
+  /** The id of this node. */
+  get self(): string {
+    return this.options.keys.self;
+  }
+
   /** Yields all entries needed to rewrite the record file. */
   *entries(): Iterable<StoredEntry> {
     for (const { certificate } of this.writers.all()) yield { kind: "certificate", bytes: certificate };

@@ -41,8 +41,6 @@ export const EMPTY_WAIT_MS = 10 * SECOND;
  */
 const BUSY_POLL_MS = 100 * MS;
 const IDLE_POLL_MS = 10 * SECOND;
-/** A poll costs a plan, so a service on many nodes is polled less often: after this time for each. */
-const POLL_PER_NODE_MS = 10 * MS;
 
 /** The dependencies of a `ServiceReconciler`. */
 export interface ReconcilerOptions {
@@ -109,8 +107,7 @@ export class ServiceReconciler {
     // failed release's attempt while the previous release is restored.
     const attempt = status.attempt?.release === plan.releases[0]?.id ? status.attempt : undefined;
     const isBusy = attempt === undefined ? local?.isSettled === false : attempt.state === "starting";
-    const busyMs = Math.max(BUSY_POLL_MS, plan.live.length * POLL_PER_NODE_MS);
-    if (local !== undefined) this.#wakeAt(nowMs + (isBusy && !local.isHeldBack ? busyMs : IDLE_POLL_MS));
+    if (local !== undefined) this.#wakeAt(nowMs + (isBusy && !local.isHeldBack ? BUSY_POLL_MS : IDLE_POLL_MS));
     else if (status.hasData) this.#wakeAt(nowMs + IDLE_POLL_MS);
     if (!this.#action.isRunning) this.#wakeAt(this.#action.retryAtMs);
     this.#withData = nodesWithData(plan);

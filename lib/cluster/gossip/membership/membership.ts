@@ -128,7 +128,9 @@ export class Membership {
       // Run this after the prober, whose result may be the confirmation that ends a suspicion.
       if (!isLeaving) this.#states.tick(nowMs);
       if (isAlone) return;
-      if (this.#rounds.ringAtMs <= nowMs || isLeaving) this.#rounds.ring(this.self.id, nowMs);
+      if (this.#rounds.ringAtMs <= nowMs || isLeaving) {
+        this.#rounds.ring(this.self.id, this.#prober.seesDelays(nowMs), nowMs);
+      }
       if (this.#rounds.gossipAtMs <= nowMs) this.#rounds.gossip(nowMs);
     });
   }

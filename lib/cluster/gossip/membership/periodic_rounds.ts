@@ -66,14 +66,15 @@ export class PeriodicRounds {
   }
 
   /** Sends the broadcasts that take the ring, if there are any. */
-  ring(self: NodeId, nowMs: number): void {
+  ring(self: NodeId, areNodesBusy: boolean, nowMs: number): void {
     const { states: { table, live }, packets, options: { gossipIntervalMs } } = this;
     if (packets.forNeighbours.size === 0) return;
     const neighbours = ringNeighbours(self, table.values());
     const count = RING_RANDOM_SENDS[packets.rumours.size === 0 ? "calm" : "changing"];
     const others = table.draw(count, (member) => isLive(member) && !neighbours.includes(member));
     packets.tellNeighbours([...neighbours, ...others]);
-    this.ringAtMs = nowMs + (packets.forNeighbours.size > 0 ? gossipIntervalMs : ringPauseMs(gossipIntervalMs, live));
+    const hasMore = packets.forNeighbours.size > 0;
+    this.ringAtMs = nowMs + (hasMore ? gossipIntervalMs : ringPauseMs(gossipIntervalMs, live, areNodesBusy));
   }
 
   /** Starts a push/pull with a random member. Also forgets members that have been gone for `goneKeptMs`. */

@@ -82,6 +82,11 @@ export class Prober {
     this.#startAtMs = nowMs + this.context.random() * this.context.options.probeIntervalMs;
   }
 
+  /** Whether a recent answer was late, which suggests that this node or others are busy. */
+  seesDelays(nowMs: number): boolean {
+    return nowMs < this.#busyUntilMs;
+  }
+
   tick(nowMs: number): void {
     for (const { to, sequence, wantsNack } of this.#indirectProbes.takeEnded(nowMs)) {
       if (wantsNack) this.context.packets.send(to, { kind: "nack", sequence });
@@ -115,7 +120,7 @@ export class Prober {
     if (timed !== undefined) {
       const rttMs = nowMs - timed.sentAtMs;
       this.context.packets.push({ kind: "round_trip", id: timed.id, rttMs });
-      if (rttMs > this.context.options.probeTimeoutMs) this.#busyUntilMs = nowMs + BUSY_MS;
+      if (rttMs > this.context.options.probeTimeoutMs / 2) this.#busyUntilMs = nowMs + BUSY_MS;
     }
     const indirect = this.#indirectProbes.take(sequence);
     if (indirect !== undefined) this.context.packets.send(indirect.to, { kind: "ack", sequence: indirect.sequence });
@@ -198,7 +203,7 @@ export class Prober {
     for (const other of others) {
       packets.send(other, { kind: "probe_request", sequence, target: member.id, wantsNack });
     }
-    if (states.live >= MANY_MEMBERS && nowMs < this.#busyUntilMs && !this.#needStreams.has(member)) return;
+    if (states.live >= MANY_MEMBERS && this.seesDelays(nowMs) && !this.#needStreams.has(member)) return;
     packets.push({ kind: "probe_stream", id: member.id, address: member.address, timeoutMs: probe.endMs - nowMs });
   }
 

@@ -24,13 +24,16 @@ test("a crash that nobody has noticed does not cut the ring", () => {
   expect(runBroadcasts(cluster, 15, true).missed).toBe(0);
 });
 
-test("a large cluster sends the first broadcast at once, and collects the next ones for a second", () => {
+test("a busy cluster sends the first broadcast at once, and collects the next ones for a second", () => {
   const harness = new SingleNodeHarness().know(99);
+  const ping = harness.passUntil("ping").flatMap(({ messages }) => messages).find((one) => one.kind === "ping")!;
+  harness.pass(400);
+  harness.hear({ kind: "ack", sequence: ping.sequence });
   const sentWithin = (key: string, durationMs: number): number => {
     harness.core.broadcast(key, new Uint8Array(1), harness.nowMs, true);
     return messagesIn(harness.pass(durationMs), "broadcast").length;
   };
-  expect([sentWithin("a", 0), sentWithin("b", 900), sentWithin("c", 100)]).toEqual([4, 0, 8]);
+  expect([sentWithin("a", 0), sentWithin("b", 900), sentWithin("c", 101)]).toEqual([4, 0, 8]);
 });
 
 test("a small cluster does not use the ring", () => {

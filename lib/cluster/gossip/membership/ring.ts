@@ -18,14 +18,14 @@ export const RING_RANDOM_SENDS = { calm: 2, changing: 4 } as const;
 /** The maximum number of packets that a neighbour gets in one gossip round. */
 export const RING_PACKETS_MAX = 8;
 /** The pause after a round is one gossip interval for each `RING_MEMBERS_MIN` members, up to this many. */
-const PAUSE_INTERVALS_MAX = 5;
+const PAUSE_INTERVALS_MAX = { idle: 2, busy: 5 };
 
 /**
- * Returns the pause after a round of the ring. A packet costs more CPU time than the records in it, and a large
- * cluster has new records all through a roll-out. A broadcast after a quiet time does not wait.
+ * Returns the pause after a round of the ring. A packet costs more CPU time than the records in
+ * it, and a large cluster has new records all through a roll-out.
  */
-export function ringPauseMs(gossipIntervalMs: number, live: number): number {
-  return gossipIntervalMs * Math.min(live / RING_MEMBERS_MIN, PAUSE_INTERVALS_MAX);
+export function ringPauseMs(gossipIntervalMs: number, live: number, areNodesBusy: boolean): number {
+  return gossipIntervalMs * Math.min(live / RING_MEMBERS_MIN, PAUSE_INTERVALS_MAX[areNodesBusy ? "busy" : "idle"]);
 }
 
 /** Returns the alive members whose ids follow and precede `self`. The smallest id follows the largest. */

@@ -47,6 +47,6 @@ export function runBroadcasts(cluster: SimulatedCluster, writers: number, mayUse
     new DataView(record.buffer).setUint16(0, writer);
     hear(up[writer]!, record);
   }
-  cluster.runUntil(() => timeline.now - heardAtMs > 1.2 * SECOND, Infinity, "the broadcasts have ended");
+  cluster.runUntil(() => timeline.now - heardAtMs > SECOND, Infinity, "the broadcasts have ended");
   return { convergedMs: newsAtMs - startMs, bytesPerNode: (sentBytes() - bytesBefore) / up.length, missed };
 }
