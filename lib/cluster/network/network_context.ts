@@ -227,8 +227,8 @@ export class NetworkContext {
     const { gossip, transports } = this;
     if (gossip === undefined || gossip.live < LARGE_LAN_MEMBERS || !canAbandonConnect()) return false;
     const record = gossip.member(node)?.record;
-    const isLossless = transports.isTlsFaster(node) || transports.isTlsFasterForBulk(node);
-    return record !== undefined && !record.isBehindRouter && isPrivateAddress(record.addresses[0]!) && isLossless;
+    return record !== undefined && !record.isBehindRouter && isPrivateAddress(record.addresses[0]!) &&
+      !transports.losesPackets(node);
   }
 
   #whereabouts(node: string): string | undefined {
