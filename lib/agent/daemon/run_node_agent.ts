@@ -9,6 +9,9 @@ import { startPublisherKeepalive } from "./publisher_keepalive_timer.ts";
 import { ENDING_SIGNALS, takeClaim } from "./binary_upgrade.ts";
 import { startWatchdog } from "./systemd_watchdog.ts";
 
+/** The agent of a larger cluster does not rest: its gossip never pauses for long, and is dear without compiled code. */
+const RESTING_MEMBERS_MAX = 9;
+
 /** A shell's exit code for a process that signal n ended is 128 + n. */
 const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
 
@@ -41,8 +44,8 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
   releaseSignals(ENDING_SIGNALS);
   try {
     hosted = hostAgent(options, takeClaim());
-    const { service } = await hosted;
-    restWhenIdle();
+    const { agent, service } = await hosted;
+    restWhenIdle(() => agent.parts.kept.fleet.nodes().length <= RESTING_MEMBERS_MAX);
     using _alive = startPublisherKeepalive(options);
     await service.stopped;
     if (service.lost !== undefined) throw service.lost;

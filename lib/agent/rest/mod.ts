@@ -6,6 +6,6 @@
  * compiled code, and compiles only functions that run very often. Load ends the rest within seconds.
  *
  * A resting process does all its work as before, so no timeout and no outage depends on it. Workers with a user's code
- * never rest: that code runs as it would without Cell.
+ * never rest: that code runs as it would without Cell. Neither does the agent of a large cluster.
  */
 export { restWhenIdle } from "./rest_when_idle.ts";

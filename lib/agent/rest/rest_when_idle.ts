@@ -10,13 +10,13 @@ const RESTING_JIT_SCALE = 200;
  */
 const RESTING_BYTES_MAX = 128 * MIB;
 
-/** Lets this process rest whenever it is idle, until it exits. */
-export function restWhenIdle(): void {
+/** Lets this process rest whenever it is idle and `mayRest` agrees, until it exits. */
+export function restWhenIdle(mayRest: () => boolean = () => true): void {
   const policy = new RestPolicy(sampleCpu());
   repeatAligned(SECOND, new AbortController().signal, () => {
     const step = policy.next(sampleCpu());
     if (step === undefined) return;
-    const rests = step === "rest" && privateMemoryBytes() < RESTING_BYTES_MAX;
+    const rests = step === "rest" && mayRest() && privateMemoryBytes() < RESTING_BYTES_MAX;
     Bun.unsafe.setJITPolicy(rests ? RESTING_JIT_SCALE : 1);
     // This function is deprecated, but `Bun.gc` keeps all code that still runs now and then.
     if (rests) Bun.shrink();
