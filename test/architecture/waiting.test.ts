@@ -11,6 +11,7 @@ const OWN_LOOPS = {
     "cmd/observe/merged_logs/merged_lines.ts",
     "lib/agent/fleet_adapter/species/species_monitor.ts",
     "lib/cluster/fleet/fleet_driver.ts",
+    "lib/cluster/fleet/fleet_service.ts",
     "lib/events/service/event_hand_over.ts",
     "lib/gateway/catalog/blocking_queries.ts",
     "lib/gateway/dashboard/page/form_call.ts",
