@@ -133,6 +133,7 @@ test.each<[string, Files, string[]]>([
     'writable = ["app.db"]',
   ]],
   ["PHP that would serve its database", { "index.php": '__DIR__ . "/app.db"' }, ["must  Visitors can download app.db"]],
+  ["PHP that would serve the dot files of its project", { "index.php": "" }, ["-t . cell-router.php"]],
   ["PHP that closes folders with .htaccess", {
     "index.php": "$lang['btn_upload'] = 'Upload';",
     "data/.htaccess": "<IfModule mod_authz_core.c>\n  Require all denied\n</IfModule>",

@@ -21,7 +21,9 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
   const rules = readAccessRules(project, root);
   const closed = ownLine === undefined ? rules.closed : [];
   const ignored = [...rules.ignored, ...when(ownLine !== undefined, ...rules.closed.map((one) => `${one}/.htaccess`))];
-  const line = ownLine ?? [SERVER, "-t", root, ...when(closed.length > 0, ROUTER_FILE)].join(" ");
+  // The top folder of a project has dot files that are no part of the site.
+  const hasRouter = ownLine === undefined && (root === "." || closed.length > 0);
+  const line = ownLine ?? [SERVER, "-t", root, ...when(hasRouter, ROUTER_FILE)].join(" ");
   const [hasComposer, isLaravel] = [project.hasFile("composer.json"), project.hasFile("artisan")];
   const data = isLaravel ? ["storage/", "database/database.sqlite"] : dataPaths(project, rules.closed);
   const served = data.filter((path) => !path.endsWith("/") && (root === "." || path.startsWith(`${root}/`)))
@@ -29,7 +31,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
   return {
     title: `${isLaravel ? "Laravel" : "PHP"}, with PHP's own server`,
     build: when(hasComposer, ["composer", "install", "--no-dev", "--no-interaction"]),
-    otherFiles: when(closed.length > 0, routerScript(root, closed)),
+    otherFiles: when(hasRouter, routerScript(root, closed)),
     command: commandOf(line),
     beforeRelease: isLaravel ? ["php", "artisan", "migrate", "--force"] : undefined,
     files: when(hasComposer, "vendor"),
