@@ -226,6 +226,13 @@ test("an unwritten event counts as queued only after a write that has succeeded"
   expect(queued).toEqual([[], ["found s.handle"], [], ["found s.handle"]]);
 });
 
+test("an unwritten event with a key does not count as queued", () => {
+  const world = oneNode({}, { shardBy: "key" });
+  world.publish("a", "k");
+  world.pass(100);
+  expect(world.node("a").agent!.core.queuedHandlers(world.publish("a", "k").id)).toEqual([]);
+});
+
 test("a sleeping service is woken on one node, and events wait for a node that is down", () => {
   const world = new SimulatedCluster(1, ["a", "b", "c"]);
   world.deploy(["b", "c"], "s", {});

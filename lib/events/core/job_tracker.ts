@@ -122,10 +122,14 @@ export class JobTracker {
     return this.#published.has(id);
   }
 
-  /** Returns the handlers of a published event, even before it is written; none unless disk writes are succeeding. */
+  /**
+   * Returns the handlers of a published event, even before it is written; none unless disk writes are succeeding. An
+   * event with a key has none either: if its write is lost, a later event of another publisher could pass it.
+   */
   queuedHandlers(id: string): string[] {
     const jobs = this.#published.get(id)?.event.jobs ?? [];
-    return this.#isDiskSound ? jobs.map(({ backlog }) => backlog.handler) : [];
+    if (!this.#isDiskSound || jobs.some(({ key }) => key !== null)) return [];
+    return jobs.map(({ backlog }) => backlog.handler);
   }
 
   /** Makes the jobs ready whose retry delay has passed. */

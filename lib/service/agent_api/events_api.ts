@@ -131,7 +131,7 @@ export interface EventsApi {
   publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]>; // @remote @process @idempotent
   /**
    * Returns the handlers for which each event is queued, even if `publishEvents` is still writing it. The list is empty
-   * for an unknown event, and while the disk is failing.
+   * for an unknown event, for one with an ordering key, and while the disk is failing.
    */
   queuedHandlers(ids: string[]): Promise<string[][]>; // @process @idempotent
   /** Like `publishEvents`, for events that wait until they are due. A node keeps a million of them, or 1 GiB. */
