@@ -101,6 +101,25 @@ test.each([
   expect(sent).toEqual(expected);
 });
 
+test("later publishers get the refusal of a queued event, and a stopping worker sends it again", async () => {
+  const [write, stored] = [Promise.withResolvers<PublishOutcome[]>(), [] as string[]];
+  let isFull = true;
+  const owner = new Owner("full", {
+    publishEvents: (events) => {
+      if (isFull) return write.promise;
+      stored.push(...events.map(({ id }) => id));
+      return Promise.resolve([ACCEPTED]);
+    },
+    queuedHandlers: () => Promise.resolve([ACCEPTED.handlers]),
+  });
+  await owner.publish("queued");
+  write.resolve([FULL]);
+  await expect(owner.publish("later")).rejects.toMatchObject(FULL.error!);
+  isFull = false;
+  await owner.journal.flush();
+  expect(stored).toEqual(["queued"]);
+});
+
 test("a publisher learns of a refusal among queued events", async () => {
   const { owner } = withSlowDisk("mixed", new Promise((resolve) => setImmediate(() => resolve([ACCEPTED, FULL]))));
   expect(await owner.publish("queued", "refused")).toEqual([ACCEPTED, FULL]);

@@ -2,6 +2,7 @@ import type { Database } from "bun:sqlite";
 import { existsSync } from "node:fs";
 import { CellError, MIB, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { EventsApi, OutgoingEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
+import { publishError } from "../../service/publishing/mod.ts";
 import { LateOutcomes } from "./late_outcomes.ts";
 import type { WriteConfirmer } from "./write_confirmer.ts";
 
@@ -88,6 +89,11 @@ export class EventJournal {
     return answer.outcomes;
   }
 
+  /** Waits until the agent has stored all events, unless it is late or refuses. A removed service has no next worker. */
+  async flush(): Promise<void> {
+    await this.ports.unlessLate(() => this.#replay()).catch((error: unknown) => this.#warn(error));
+  }
+
   /** Deletes the events that are handled, dead or dropped. It writes nothing if there are none. */
   async sweep(): Promise<void> {
     if (this.#published.size === 0) return;
@@ -147,7 +153,7 @@ export class EventJournal {
     for (const [index, { error }] of outcomes.entries()) {
       // Skip an event that the agent rejects as invalid, so that it does not block the others. Its publisher was never
       // told that it was accepted.
-      if (error !== null && error.code !== "INVALID_ARGUMENT") throw new CellError("UNAVAILABLE", error.message);
+      if (error !== null && error.code !== "INVALID_ARGUMENT") throw publishError(error);
       this.#published.set(events[index]!.id, this.#unsent.shift()!.row);
     }
   }

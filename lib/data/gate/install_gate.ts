@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { answerWithin, MS } from "../../base/mod.ts";
+import { answerWithin, MS, SECOND } from "../../base/mod.ts";
 import { dataDirectory, PermitFile } from "../../host/home/mod.ts";
 import { setOutputHold } from "../../rpc/mod.ts";
 import type { EventParty, PublishOutcome } from "../../service/agent_api/mod.ts";
@@ -23,6 +23,8 @@ const EVENTS_FILE = ".cell-events";
  * so an absent agent must not delay the shutdown.
  */
 const LAST_SWEEP_MS_MAX = 200 * MS;
+/** How long a worker that shuts down waits for the agent to store its events. The next worker sends the rest. */
+const FLUSH_MS_MAX = 1 * SECOND;
 
 /** The options of `installGate`. */
 export interface GateOptions extends InterceptOptions {
@@ -54,6 +56,8 @@ export async function installGate(options: GateOptions): Promise<InstalledGate> 
   for (const journal of journals) journal.resume();
   const drain = async (): Promise<void> => {
     await gate.released();
+    const [immediate] = journals;
+    await answerWithin(immediate.flush(), FLUSH_MS_MAX);
     await answerWithin(Promise.allSettled(journals.map((journal) => journal.sweep())), LAST_SWEEP_MS_MAX);
   };
   return { drain, interceptor: await interceptWorker(options, hasOpenFiles, gate) };
@@ -72,7 +76,7 @@ async function install(
   { watch, mappings }: { readonly watch?: WriteWatch; readonly mappings?: MappingWatch | undefined },
   hasLease: () => boolean,
   log: (line: string) => void,
-): Promise<{ gate: OutputGate; journals: (EventJournal | DelayedJournal)[] }> {
+): Promise<{ gate: OutputGate; journals: [EventJournal, DelayedJournal] }> {
   const { service, fence, folder } = owner;
   const agent = new AgentConnection(service);
   const confirmer = new WriteConfirmer({

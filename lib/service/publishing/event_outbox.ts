@@ -65,8 +65,13 @@ export class EventOutbox<Event extends OutgoingEvent = OutgoingEvent> {
 }
 
 function settle({ event: { id }, resolve, reject }: Unsent, { handlers, error }: PublishOutcome): void {
-  if (error === null) return resolve({ id, handlers });
+  if (error === null) resolve({ id, handlers });
+  else reject(publishError(error));
+}
+
+/** Converts the agent's refusal of an event to the error that its publisher gets. */
+export function publishError(error: NonNullable<PublishOutcome["error"]>): CellError {
   const code = CODES.find((known) => known === error.code) ?? "UNKNOWN";
   const failure = new CellError(code, error.message, { retryable: error.retryable });
-  reject(failure.retryable ? unserved(failure, NUCLEUS) : failure);
+  return failure.retryable ? unserved(failure, NUCLEUS) : failure;
 }
