@@ -5,6 +5,7 @@ import { processEntry } from "../process/process_table_entry.ts";
 import { ProcessTree } from "../process/process_tree.ts";
 import { decodeName } from "./file_names.ts";
 import { fileFunctions } from "./libc_bindings.ts";
+import { NewPidRange, pidsFrom } from "./new_processes.ts";
 
 /** How long the mappings of a process are assumed to be the same while their total size is. */
 const TRUSTED_MS = 2 * SECOND;
@@ -57,7 +58,9 @@ export class ProcessFiles implements Disposable {
   #loadavg: number | undefined;
   readonly #processes = new Map<number, Process>();
   #trees = new Map<number, ProcessTree>();
-  #lastPid: string | undefined;
+  /** The number of threads and the last pid at the last search. A fork changes the pid first, and the number later. */
+  #tasks: string | undefined;
+  readonly #newPids = new NewPidRange();
   #mappings: readonly Mapping[] = [];
   #reviewed = { atMs: performance.now(), pageFaults: 0 };
   #searchedAtMs = -Infinity;
@@ -104,7 +107,7 @@ export class ProcessFiles implements Disposable {
     for (const { statm } of this.#processes.values()) if (statm !== undefined) closeSync(statm);
     this.#processes.clear();
     this.#searchedAtMs = -Infinity;
-    [this.#lastPid, this.#mappings] = [undefined, []];
+    [this.#tasks, this.#mappings] = [undefined, []];
   }
 
   [Symbol.dispose](): void {
@@ -130,11 +133,14 @@ export class ProcessFiles implements Disposable {
     }
     this.#searchedAtMs = nowMs;
     this.#loadavg ??= openIfReadable("/proc/loadavg");
-    const [roots, lastPid] = [this.roots(), scratch.toString("latin1", 0, readLine(this.#loadavg)).split(" ").at(-1)];
-    if (lastPid === this.#lastPid && roots.every((root) => this.#trees.has(root))) return;
-    this.#lastPid = lastPid;
+    const [roots, tasks] = [this.roots(), scratch.toString("latin1", 0, readLine(this.#loadavg)).split("/").at(-1)!];
+    const knowsOldProcesses = this.#tasks !== undefined && roots.every((root) => this.#trees.has(root));
+    if (knowsOldProcesses && tasks === this.#tasks) return;
+    this.#tasks = tasks;
+    const firstPid = this.#newPids.firstPid(Number(tasks.split(" ")[1]), nowMs);
+    const recent = knowsOldProcesses && firstPid > 0 ? pidsFrom(firstPid) : undefined;
     this.#trees = new Map(roots.map((root) => [root, this.#trees.get(root) ?? ProcessTree.below(root)]));
-    for (const pid of this.#trees.values().flatMap((tree) => tree.pids())) {
+    for (const pid of this.#trees.values().flatMap((tree) => recent ? tree.descendantsAmong(recent) : tree.pids())) {
       if (this.#processes.has(pid)) continue;
       this.#processes.set(pid, { pid, statm: openIfReadable(`/proc/${pid}/statm`), mappings: [] });
     }

@@ -71,7 +71,12 @@ export class ProcessTree {
   pids(): number[] {
     const pids = new Set(allPids());
     for (const pid of this.#judged.keys()) if (!pids.has(pid)) this.#judged.delete(pid);
-    return [this.rootPid, ...[...pids].filter((pid) => this.#isDescendant(pid))];
+    return [this.rootPid, ...this.descendantsAmong([...pids])];
+  }
+
+  /** Returns the given pids that belong to descendants. Call `pids` now and then, which forgets ended processes. */
+  descendantsAmong(pids: readonly number[]): number[] {
+    return pids.filter((pid) => this.#isDescendant(pid));
   }
 
   /**
