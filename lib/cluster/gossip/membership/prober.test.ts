@@ -72,6 +72,17 @@ test.each([[3, true], [20, false]])(
   },
 );
 
+test("members that are always far away do not stop the probes over streams", () => {
+  const harness = new SingleNodeHarness().know(10);
+  for (let second = 0; second < 90; second++) {
+    const { sequence } = nextPing(harness);
+    harness.pass(300);
+    harness.hear({ kind: "ack", sequence });
+  }
+  nextPing(harness);
+  expect(harness.pass(LAN.probeTimeoutMs + 100).map(({ kind }) => kind)).toContain("probe_stream");
+});
+
 test("an answer by any way keeps a member alive", () => {
   for (const way of ["direct", "indirect", "stream"]) {
     const harness = new SingleNodeHarness().know(9);

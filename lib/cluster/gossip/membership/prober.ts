@@ -57,6 +57,7 @@ export class Prober {
   readonly #timed = new Map<number, { readonly id: NodeId; readonly sentAtMs: number }>();
   /** The members that have answered only over a stream. They are probed over one even when nodes are busy. */
   readonly #needStreams = new WeakSet<Member>();
+  readonly #fastestRttMs = new WeakMap<Member, number>();
   #busyUntilMs = -Infinity;
   #probe: Probe | undefined;
   #startAtMs: number;
@@ -120,7 +121,7 @@ export class Prober {
     if (timed !== undefined) {
       const rttMs = nowMs - timed.sentAtMs;
       this.context.packets.push({ kind: "round_trip", id: timed.id, rttMs });
-      if (rttMs > this.context.options.probeTimeoutMs / 2) this.#busyUntilMs = nowMs + BUSY_MS;
+      if (this.#noteRoundTrip(timed.id, rttMs)) this.#busyUntilMs = nowMs + BUSY_MS;
     }
     const indirect = this.#indirectProbes.take(sequence);
     if (indirect !== undefined) this.context.packets.send(indirect.to, { kind: "ack", sequence: indirect.sequence });
@@ -164,6 +165,15 @@ export class Prober {
 
   onStream(id: NodeId, isReached: boolean): void {
     if (this.#probe?.member.id === id && isReached) this.#probe.isReachedByStream = true;
+  }
+
+  /** Records a round trip, and returns whether it was late. A member that always takes that long is distant, not busy. */
+  #noteRoundTrip(id: NodeId, rttMs: number): boolean {
+    const member = this.context.states.table.get(id);
+    if (member === undefined) return false;
+    const fastestMs = this.#fastestRttMs.get(member);
+    this.#fastestRttMs.set(member, Math.min(rttMs, fastestMs ?? Infinity));
+    return rttMs - (fastestMs ?? 0) > this.context.options.probeTimeoutMs / 2;
   }
 
   #start(nowMs: number): void {
