@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { afterEach, expect, jest, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Member } from "../../service/agent_api/mod.ts";
@@ -11,6 +11,7 @@ const LISTENS_AT = { addresses: ["192.0.2.1", "2001:db8::1"], gossipPort: 7044, 
 const RECORD = { ...LISTENS_AT, isBehindRouter: false, knowsRoots: true };
 let path: string;
 eachInFolder((folder) => void (path = join(folder, "members.json")));
+afterEach(() => void jest.useRealTimers());
 
 const lines: string[] = [];
 const open = (cluster = "c") => new KnownMembers(path, cluster, (line) => lines.push(line));
@@ -92,5 +93,27 @@ test("a node counts from its admission until its removal, also after a crash and
   }
   known.forget("bob");
   known.flush();
+  expect(open().isEmpty).toBe(true);
+});
+
+test.each([[4, 1000], [50, 5000], [500, 10_000]])("a list of %d members is written after %d ms", (count, delayMs) => {
+  jest.useFakeTimers();
+  const known = open();
+  for (let index = 1; index < count; index++) known.see(member(`n${index}`), RECORD);
+  known.flush();
+  known.see(member("ann"), RECORD);
+  jest.advanceTimersByTime(delayMs - 1);
+  expect(names(open())).toHaveLength(count - 1);
+  jest.advanceTimersByTime(1);
+  expect(names(open())).toHaveLength(count);
+});
+
+test("a removed node stays forgotten after a crash", () => {
+  const known = open();
+  known.see(member("ann"), RECORD);
+  known.admit("bob", "bob");
+  known.forget("ann");
+  expect(names(open())).toEqual([]);
+  known.forget("bob");
   expect(open().isEmpty).toBe(true);
 });

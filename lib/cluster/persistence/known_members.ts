@@ -9,6 +9,7 @@ const FORMAT = 1;
 const WRITE_AFTER_MS = 1 * SECOND;
 /** A long list waits `WRITE_AFTER_MS` for each so many members, because it changes more often and costs more. */
 const MEMBERS_PER_DELAY = 10;
+const WRITE_AFTER_MS_MAX = 10 * SECOND;
 /** A remembered member counts as missing if gossip has not reported it this long after the network came on. */
 const ARRIVAL_MS = 3 * SECOND;
 /** The maximum number of members remembered. Beyond it, the oldest entry is evicted. */
@@ -101,11 +102,16 @@ export class KnownMembers {
     this.#writeSoon();
   }
 
-  /** Forgets a node. Returns its HOST:NODEPORT, unless another node has the same address. */
+  /**
+   * Forgets a node, and writes that at once, because gossip reports a removal only once. Returns its HOST:NODEPORT,
+   * unless another node has the same address.
+   */
   forget(id: string): string | undefined {
     const { address } = this.#members.get(id) ?? this.#departed.get(id) ?? {};
+    const wasAdmitted = this.#admitted.some((other) => other.id === id);
     this.#admitted = this.#admitted.filter((other) => other.id !== id);
-    if (this.#members.delete(id) || this.#departed.delete(id)) this.#writeSoon();
+    if (this.#members.delete(id) || this.#departed.delete(id) || wasAdmitted) this.#writeSoon();
+    this.flush();
     const others = [...this.#members.values(), ...this.#departed.values()];
     return others.some((other) => other.address === address) ? undefined : address;
   }
@@ -203,7 +209,7 @@ export class KnownMembers {
 
   #writeSoon(): void {
     const delayMs = WRITE_AFTER_MS * Math.max(1, this.#members.size / MEMBERS_PER_DELAY);
-    this.#timer ??= setTimeout(() => this.flush(), delayMs);
+    this.#timer ??= setTimeout(() => this.flush(), Math.min(delayMs, WRITE_AFTER_MS_MAX));
     this.#timer.unref();
   }
 
