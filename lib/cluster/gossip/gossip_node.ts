@@ -12,7 +12,7 @@ import { type MulticastOptions, validateMulticast } from "./lan_discovery/mod.ts
 import { Exchanger } from "./push_pull/exchanger.ts";
 import { type ClusterMember, type GossipOptions, validateGossip, type ValidGossipOptions } from "./gossip_options.ts";
 import { GossipState } from "./gossip_state.ts";
-import { type HelloAction, HelloHandler } from "./bootstrap/hello_handler.ts";
+import { type HelloAction, HelloHandler, isChosenToConnect } from "./bootstrap/hello_handler.ts";
 import { DatagramDispatcher } from "./datagram_dispatcher.ts";
 import { encodeKeys } from "./keys/key_rotation_policy.ts";
 import { SeedDialer } from "./bootstrap/seed_dialer.ts";
@@ -28,8 +28,6 @@ import { openGossipSocket, type UdpSocket } from "./transport/udp_socket.ts";
 
 /** The maximum time that `leave` spends announcing this node's departure. */
 const LEAVE_MS_MAX = 3 * SECOND;
-/** About this many members connect to a newcomer that has greeted the whole LAN, and is slow to connect itself. */
-const CONNECTING_MEMBERS = 8;
 
 /** Gossip counters since the node started. */
 export interface GossipStats {
@@ -370,7 +368,7 @@ export class GossipNode {
   #actOnHello({ kind, heard }: HelloAction): void {
     const { record, from, isMulticast } = heard;
     if (kind === "connect") {
-      if (isMulticast && this.#options.random() * this.live >= CONNECTING_MEMBERS) return;
+      if (!isChosenToConnect(heard, this.live, this.#options.random())) return;
       const target = targetOf(record, from.host);
       this.#options.events.onHello?.(target);
       return this.#calls.exchange(target);

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
-import { HelloHandler, PENDING_HELLOS_MAX, type ReceivedHello } from "./hello_handler.ts";
+import { seededRandom } from "../../../base/mod.ts";
+import { HelloHandler, isChosenToConnect, PENDING_HELLOS_MAX, type ReceivedHello } from "./hello_handler.ts";
 import type { NodeRecord } from "../node_record/node_record.ts";
 
 const known = new Set<string>();
@@ -87,13 +88,32 @@ test("a node behind a router does not wait for a restarted member to connect", (
   expect([...handler.take(0), ...handler.take(0)].map(({ kind }) => kind)).toEqual(["answer", "connect"]);
 });
 
-test("a newcomer connects to three of the members that answer, and to more only while it does not know them", () => {
+test("a newcomer connects to four of the members that answer, and to more only while it does not know them", () => {
   const action = helloHandler();
   const members = [..."abcdefgh"];
   for (const id of members) action.hear(heard(id, { wantsAnswer: false, isMulticast: false }), 1, 0);
-  expect(action.take(0)).toHaveLength(3);
+  expect(action.take(0)).toHaveLength(4);
   expect(action.take(1000)).toHaveLength(1);
   for (const id of members) known.add(id);
   expect(action.take(2000)).toEqual([]);
   expect(action.nextAtMs).toBe(Infinity);
 });
+
+test("unreachable nodes that repeat their hellos do not take all connections", () => {
+  const handler = new HelloHandler(() => false, seededRandom(1));
+  const connected: string[] = [];
+  for (let nowMs = 0; nowMs < 30_000; nowMs += 250) {
+    const senders = nowMs % 1000 === 0 ? ["ada", "bob"] : nowMs === 10_500 ? ["cy"] : [];
+    for (const id of senders) handler.hear(heard(id, { wantsAnswer: false, isMulticast: false }), 1, nowMs);
+    connected.push(...handler.take(nowMs).map(({ heard }) => heard.record.nodeId));
+  }
+  expect(connected).toContain("cy");
+});
+
+test.each([[5, true, 5], [100, true, 8], [100, false, 100]])(
+  "of %d members that hear a hello (multicast: %p), %d connect",
+  (live, isMulticast, count) => {
+    const draws = Array.from({ length: live }, (_, index) => (index + 0.5) / live);
+    expect(draws.filter((draw) => isChosenToConnect(heard("ada", { isMulticast }), live, draw))).toHaveLength(count);
+  },
+);

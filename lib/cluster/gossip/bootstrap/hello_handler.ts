@@ -26,7 +26,9 @@ const REPEAT_MS_MAX = 5 * SECOND;
  * all of them known.
  */
 const CONNECTS_PER_SECOND = 1;
-const CONNECTS_BURST = 3;
+const CONNECTS_BURST = 4;
+/** About this many members connect to a newcomer that has greeted the whole LAN, and is slow to connect itself. */
+const CONNECTING_MEMBERS = 8;
 
 /** A hello datagram received from another node. */
 export interface ReceivedHello {
@@ -51,6 +53,11 @@ interface Pending {
   readonly atMs: number;
   /** Whether to act even if the sender is a known member. */
   readonly isForced?: boolean;
+}
+
+/** Whether this node, as one of `live` members, carries out a "connect". `draw` is a random number from 0 to 1. */
+export function isChosenToConnect({ isMulticast }: ReceivedHello, live: number, draw: number): boolean {
+  return !isMulticast || draw * live < CONNECTING_MEMBERS;
 }
 
 /**
@@ -104,7 +111,8 @@ export class HelloHandler {
       const isKnown = this.isKnown(heard.record);
       if (isKnown && !isForced && (kind === "connect" || heard.isMulticast)) return [];
       if (!heard.wantsAnswer && !isForced && !this.#connects.take(nowMs)) {
-        this.#plan(kind, heard, nowMs + SECOND / CONNECTS_PER_SECOND);
+        // After a fixed delay, a node that repeats its hello every second could come first each time.
+        this.#plan(kind, heard, nowMs + (0.5 + this.random()) * SECOND / CONNECTS_PER_SECOND);
         return [];
       }
       const patienceMs = this.isBehindRouter() && !heard.isMulticast ? 0 : PATIENCE_MS;
