@@ -2,15 +2,12 @@ import { CellError, stopBudget, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { notifySystemd, releaseSignals, withholdLowPorts } from "../../host/sys/mod.ts";
 import { longestDrainMs, raiseAgentPriority } from "../process/mod.ts";
-import { restWhenIdle } from "../rest/mod.ts";
+import { mayAgentRest, restWhenIdle } from "../rest/mod.ts";
 import { hostAgent, type HostedAgent } from "./host_agent.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { startPublisherKeepalive } from "./publisher_keepalive_timer.ts";
 import { ENDING_SIGNALS, takeClaim } from "./binary_upgrade.ts";
 import { startWatchdog } from "./systemd_watchdog.ts";
-
-/** The agent of a larger cluster does not rest: its gossip never pauses for long, and is dear without compiled code. */
-const RESTING_MEMBERS_MAX = 9;
 
 /** A shell's exit code for a process that signal n ended is 128 + n. */
 const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
@@ -45,7 +42,7 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
   try {
     hosted = hostAgent(options, takeClaim());
     const { agent, service } = await hosted;
-    restWhenIdle(() => agent.parts.kept.fleet.nodes().length <= RESTING_MEMBERS_MAX);
+    restWhenIdle(() => mayAgentRest(agent.parts.kept.fleet.nodes()));
     using _alive = startPublisherKeepalive(options);
     await service.stopped;
     if (service.lost !== undefined) throw service.lost;

@@ -8,4 +8,5 @@
  * A resting process does all its work as before, so no timeout and no outage depends on it. Workers with a user's code
  * never rest: that code runs as it would without Cell. Neither does the agent of a large cluster.
  */
+export { mayAgentRest } from "./rest_policy.ts";
 export { restWhenIdle } from "./rest_when_idle.ts";

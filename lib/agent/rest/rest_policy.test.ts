@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
-import { RestPolicy } from "./rest_policy.ts";
+import { mayAgentRest, RestPolicy } from "./rest_policy.ts";
 
 const CASES: [what: string, phases: [seconds: number, cpuMsPerSecond: number][], steps: string][] = [
   ["an idle process rests ever less often", [[910, 10]], "rest@10 rest@30 rest@70 rest@150 rest@310 rest@610 rest@910"],
@@ -23,3 +23,10 @@ test.each(CASES)("%s", (_, phases, expected) => {
 test("a few busy milliseconds between two close samples are no load", () => {
   expect(new RestPolicy({ atMs: 990, cpuMs: 0 }).next({ atMs: 1000, cpuMs: 8 })).toBeUndefined();
 });
+
+test.each([[0, 0, true], [9, 9, true], [10, 10, false], [3, 30, true]])(
+  "with %d of %d members live, an agent may rest: %p",
+  (live, length, mayRest) => {
+    expect(mayAgentRest(Array.from({ length }, (_, index) => ({ isLive: index < live })))).toBe(mayRest);
+  },
+);

@@ -13,6 +13,13 @@ const IDLE_SHARE = 0.05;
  */
 const WINDOW_MS_MIN = 10 * SECOND;
 const WINDOW_MS_MAX = 5 * MINUTE;
+/** Among more live members, gossip never pauses for long, and is expensive without compiled code. */
+const RESTING_MEMBERS_MAX = 9;
+
+/** Whether an agent's cluster is small enough for a rest. */
+export function mayAgentRest(members: readonly { readonly isLive: boolean }[]): boolean {
+  return members.filter(({ isLive }) => isLive).length <= RESTING_MEMBERS_MAX;
+}
 
 /** The CPU time that a process has used until `atMs`. */
 export interface CpuSample {
