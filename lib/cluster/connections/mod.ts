@@ -18,6 +18,7 @@ export { AgentListener } from "./agent_listener.ts";
 export { bindAddress } from "./bind_address.ts";
 export { dialBypass, Tunnel } from "./bypass/mod.ts";
 export { type AgentDialer, dialAgent, isReachable } from "./dial_agent.ts";
+export { isOnLargeLan } from "./large_lan.ts";
 export { isLoopbackOnly, ownAddresses } from "./own_addresses.ts";
 export { PeerPool } from "./peer_pool.ts";
 export { portsToTry } from "./port_binding.ts";

@@ -171,6 +171,19 @@ test.each([["valid", 1], ["forged", 2]])("a fetch of many %s statements of one n
   expect([line.fetches, line.verified]).toEqual([1, 1]);
 });
 
+test.each([[5, 1250], [20, 10_000]])("one of %d members pauses %d ms between two fetches", async (members, pauseMs) => {
+  const line = new Line(Array<number>(members).fill(0));
+  line.fetched = floodSignedBy(1).slice(0, 1);
+  const fetches: number[] = [];
+  for (const passedMs of [0, pauseMs - 1, 2]) {
+    steady.nowMs += passedMs;
+    line.managers[0]!.onRoundTrip(idOf(2), 80, encodeSample({ version: 1, coordinate: PLACE }));
+    await fetchesDone();
+    fetches.push(line.fetches);
+  }
+  expect(fetches).toEqual([1, 1, 2]);
+});
+
 test("broadcasts of a node that keeps no pause are neither checked nor passed on", () => {
   const line = new Line([0, 30, 80]);
   line.losesBroadcasts = true;
@@ -295,7 +308,7 @@ function pingsAmong(others: number): { pings: ExtraPings; pinged: string[] } {
 }
 
 test("a node hurries for a bounded time, and in a large cluster only once", () => {
-  for (const [others, total] of [[8, 2 * PINGS_OWED_MAX], [100, PINGS_OWED_MAX]] as const) {
+  for (const [others, total] of [[8, 2 * PINGS_OWED_MAX], [12, PINGS_OWED_MAX], [100, PINGS_OWED_MAX]] as const) {
     const { pings, pinged } = pingsAmong(others);
     for (let times = 0; times < 2; times++) {
       pings.hurry(others);

@@ -1,13 +1,4 @@
-import {
-  ANY_HOSTS,
-  CellError,
-  formatAddress,
-  holdsWithin,
-  isPrivateAddress,
-  MS,
-  Notifier,
-  SECOND,
-} from "../../base/mod.ts";
+import { ANY_HOSTS, CellError, formatAddress, holdsWithin, MS, Notifier, SECOND } from "../../base/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
@@ -35,6 +26,7 @@ import {
   type AgentListener,
   dialAgent,
   isLoopbackOnly,
+  isOnLargeLan,
   ownAddresses,
   PeerPool,
   RelayTable,
@@ -51,9 +43,6 @@ const TUNNELS_RETURN_MS = 5 * SECOND;
 /** How long to wait for a network address before a token is created, and the poll interval meanwhile. */
 const ADDRESS_MS_MAX = 3 * SECOND;
 const ADDRESS_POLL_MS = 100 * MS;
-
-/** See `AgentDialer.isOnLargeLan`. */
-const LARGE_LAN_MEMBERS = 10;
 
 /** The settings and dependencies of a `Network`. */
 export interface NetworkInputs {
@@ -225,10 +214,9 @@ export class NetworkContext {
 
   #isOnLargeLan(node: string): boolean {
     const { gossip, transports } = this;
-    if (gossip === undefined || gossip.live < LARGE_LAN_MEMBERS || !canAbandonConnect()) return false;
+    if (gossip === undefined || !canAbandonConnect()) return false;
     const record = gossip.member(node)?.record;
-    return record !== undefined && !record.isBehindRouter && isPrivateAddress(record.addresses[0]!) &&
-      !transports.losesPackets(node);
+    return record !== undefined && isOnLargeLan(record, gossip.live, transports.losesPackets(node));
   }
 
   #whereabouts(node: string): string | undefined {
