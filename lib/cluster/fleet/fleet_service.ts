@@ -20,6 +20,7 @@ import {
   isCopyBeingReplaced,
   isPublicNode,
   isRecordSubject,
+  MANY_NODES,
   type MemberNode,
   whereaboutsOf,
 } from "./core/mod.ts";
@@ -34,7 +35,7 @@ import type { DeployPort } from "./agent_interfaces.ts";
  * event.
  */
 const POLL_MS_MAX = 500 * MS;
-/** The least pause between two reports of progress, for each member. */
+/** The least pause between two reports of progress, for each member of a large cluster. */
 const PAUSE_PER_NODE_MS = 5 * MS;
 /** The number of services that `fleet` describes before it yields to the event loop. */
 const SERVICES_PER_SLICE = 20;
@@ -197,7 +198,8 @@ export class FleetService implements Omit<FleetApi, "releases"> {
       if (isLast) return;
       told = text;
       // A step lists all nodes, and the status of each node causes one.
-      await Bun.sleep(Math.min(session.core.membership.size * PAUSE_PER_NODE_MS, POLL_MS_MAX));
+      const { size } = session.core.membership;
+      if (size >= MANY_NODES) await Bun.sleep(Math.min(size * PAUSE_PER_NODE_MS, POLL_MS_MAX));
       await fleet.stepped.after(seen, signal, POLL_MS_MAX);
     }
   }

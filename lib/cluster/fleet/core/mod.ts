@@ -41,3 +41,4 @@ export type { Extensions, ExtensionType } from "./extensions.ts";
 export { isPublicNode } from "./first_data_node.ts";
 export type { Exemption, LeaseState } from "./lease_terms.ts";
 export { LAPTOP_LABEL } from "./node_absences.ts";
+export { MANY_NODES } from "./service_node_count.ts";
