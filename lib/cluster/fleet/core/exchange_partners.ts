@@ -8,6 +8,8 @@ import { MINUTE, SECOND } from "../../../base/mod.ts";
 /** The time between two exchanges with random members: after `hurry`, and otherwise. */
 const RANDOM_MS_MIN = 30 * SECOND;
 const RANDOM_MS_MAX = 5 * MINUTE;
+/** Up to this many writers, or records of one writer, count as few. */
+const FEW_MAX = 16;
 
 /** Orders `peers` along the ring of ids, from the successor of `self` to its predecessor. */
 export function ringAfter(self: string, peers: readonly string[]): string[] {
@@ -21,9 +23,18 @@ export class RandomTurns {
 
   constructor(private lastAtMs: number) {}
 
-  /** Call it when an exchange has failed, or has brought records that most nodes probably lack. */
+  /** Call it when an exchange has failed. */
   hurry(): void {
     this.#pauseMs = RANDOM_MS_MIN;
+  }
+
+  /**
+   * Takes the writer of each record of an exchange that has brought too many to broadcast. Records mostly from a few
+   * writers suggest that these nodes were cut off. They enter the ring at few places, so most nodes still lack them.
+   */
+  onCatchUp(writers: readonly string[]): void {
+    const byWriter = Map.groupBy(writers, (writer) => writer);
+    if (byWriter.size <= FEW_MAX || byWriter.values().some(({ length }) => length > FEW_MAX)) this.hurry();
   }
 
   /** Whether the exchange that begins now goes to a random member. */

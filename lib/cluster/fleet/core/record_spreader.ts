@@ -214,8 +214,7 @@ export class RecordSpreader {
     if (accepted.length <= PASSED_ON_MAX) return accepted.forEach((record) => this.tell(record));
     this.#hurry();
     if (!this.#isLarge) return;
-    const byWriter = Map.groupBy(accepted, ({ writer }) => writer);
-    if (byWriter.values().some(({ length }) => length > PASSED_ON_MAX)) this.#randomTurns.hurry();
+    this.#randomTurns.onCatchUp(accepted.map(({ writer }) => writer));
     // Few members meet a returning node, so the others depend on them for the commands that it took while away.
     for (const record of accepted) if (!isPersonal(record.body.kind)) this.tell(record);
   }
