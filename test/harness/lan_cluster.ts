@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { mapConcurrent, MINUTE } from "../../lib/base/mod.ts";
 import type { FleetStatus } from "../../lib/service/agent_api/mod.ts";
 import { TestCluster } from "./cluster.ts";
@@ -7,11 +8,14 @@ import { until } from "./until.ts";
 
 /** More agents that start at once would take the processor from the members, which would then suspect each other. */
 const JOINING_MAX = 2;
+/** With more agents on each core, their turns take longer than the probes of a LAN wait. They then get the preset "wan". */
+const LAN_AGENTS_PER_CORE_MAX = 25;
 
 /** Starts a node on each host of a LAN, however many those are. Resolves when each node knows the labels of all. */
 export async function startLanCluster(lan: Lan, binary: string = BINARY): Promise<TestCluster> {
+  const network = lan.hosts.length / availableParallelism() > LAN_AGENTS_PER_CORE_MAX ? ['preset = "wan"'] : [];
   const cluster = TestCluster.ofHomes(Object.fromEntries(
-    lan.hosts.map((host, index) => [`node-${index + 1}`, { host, command: host.command.with(-1, binary) }]),
+    lan.hosts.map((host, index) => [`node-${index + 1}`, { host, network, command: host.command.with(-1, binary) }]),
   ));
   await using starting = new AsyncDisposableStack();
   const { nodes } = starting.use(cluster);
