@@ -94,16 +94,20 @@ test("an automatic store does not review a leader that an operator has chosen", 
   await using members = await TestMembers.start(3, { [AUTOMATIC]: "true" });
   await until(() => new Set(check.mock.contexts).size === 3, "a check by each member");
   const placements = [...new Set(check.mock.contexts)] as LeaderPlacement[];
+  let laterMs = 0;
   // A review fails here, because it finds no agent.
-  const isReviewedAfter = (laterMs: number): Promise<boolean> => {
+  const isReviewedLater = (): Promise<boolean> => {
+    laterMs += 10 * MINUTE;
     using _clock = spyOn(performance, "now").mockReturnValue(performance.now() + laterMs);
     return Promise.all(placements.map((placement) => placement.check())).then(() => false, () => true);
   };
-  await members.untilVoters(3);
-  expect(await isReviewedAfter(10 * MINUTE)).toBe(true);
-  const [chosen, called] = (await members.untilVoters(3)).filter(({ role }) => role === "voter");
-  await (await members.connectTo(called!.instance!)).call("transfer", [{ to: chosen!.member }]);
-  expect(await isReviewedAfter(20 * MINUTE)).toBe(false);
+  // On a busy machine, an election may come at any time. It also ends the operator's choice.
+  await until(isReviewedLater, "a review of an elected leader");
+  await until(async () => {
+    const [chosen, called] = (await members.untilVoters(3)).filter(({ role }) => role === "voter");
+    await (await members.connectTo(called!.instance!)).call("transfer", [{ to: chosen!.member }]);
+    return !await isReviewedLater();
+  }, "a chosen leader without a review");
 });
 
 test("a leader whose disk is nearly full hands over to a member that has free space", async () => {

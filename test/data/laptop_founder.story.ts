@@ -1,5 +1,6 @@
 /** A store that Cell founds on a node that comes and goes. */
 import { expect, test } from "bun:test";
+import { MINUTE } from "../../lib/base/mod.ts";
 import type { FleetStatus } from "../../lib/service/agent_api/mod.ts";
 import type { MemberStatus } from "../../lib/store/client/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
@@ -30,11 +31,13 @@ test.skipIf(process.platform !== "linux")("the store leaves a founder that was a
   bob.write("hello/hello.ts", 'export function greet(): string {\n  return "hello";\n}\n');
   bob.write("hello/cell.toml", "[cell.data]\n");
   expect((await bob.ok(["deploy", "hello/hello.ts"])).stderr).toContain("founding it on ann");
-  await until(async () => {
+  const hasLeft = async (): Promise<boolean> => {
     const members = await bob.call<MemberStatus[]>("consensus", "members").catch(() => []);
     return members.map(({ node }) => node).sort().join() === "bob,cid,dan";
-  }, "the store to leave ann");
+  };
+  // The leader skips a node for a minute if its agent has answered too late.
+  await until(hasLeft, "the store to leave ann", 3 * MINUTE);
   await ann.ok(["down"]);
   await bob.ok(["kv", "put", "after", "ann"]);
   expect(await bob.call<string>("hello", "greet")).toBe("hello");
-});
+}, 6 * MINUTE);

@@ -3,7 +3,8 @@ import { MIB, MINUTE } from "../../lib/base/mod.ts";
 import { HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
 
 const SITE = `const pull = async (body) => (await Bun.sleep(20), body.enqueue(new Uint8Array(65536)));
-export default { fetch: (): Response => new Response(new ReadableStream({ pull })) };`;
+export default { fetch: ({ url }: Request): Response =>
+  new Response(url.endsWith("/ready") ? "ready" : new ReadableStream({ pull })) };`;
 
 test.skipIf(whyNoHomeStage() !== undefined)(
   "a download from a board goes on when the router gets a new address",
@@ -14,9 +15,11 @@ test.skipIf(whyNoHomeStage() !== undefined)(
     ann.write("site/index.ts", SITE);
     ann.write("site/cell.toml", "[cell.http]");
     await ann.ok(["deploy", "./site"]);
-    await until(async () => (await vps.discover("site")).length > 0, "the VPS to know the site");
     const onVps = ["nsenter", `--net=${stage.network.namespacePath("vps")}`];
-    await using curl = Bun.spawn([...onVps, "curl", "-sS", "--noproxy", "*", "-HHost: site", "http://127.0.0.1:8080"]);
+    const get = (path: string): Bun.Subprocess<"ignore", "pipe", "inherit"> =>
+      Bun.spawn([...onVps, "curl", "-sS", "--noproxy", "*", "-HHost: site", `http://127.0.0.1:8080${path}`]);
+    await until(async () => await get("/ready").stdout.text() === "ready", "the gateway to reach the site");
+    await using curl = get("/");
     const body = curl.stdout.getReader();
     const receive = async (bytes: number): Promise<void> => {
       while (bytes > 0) bytes -= ((await body.read()).value ?? expect.unreachable("the download has ended")).length;

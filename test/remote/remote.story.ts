@@ -41,6 +41,7 @@ describe.skipIf(lacksSsh())("--remote", () => {
     for (const args of [["deploy", "hello.ts"], ["status"]]) {
       await using command = new PtyCommand(laptop, [...args, "--remote", "vps"], { env: ssh.env });
       await command.shows("add: --remote vps");
+      await command.exited();
     }
     await ok(["up"]);
     await untilServerIsIdle();
