@@ -1,6 +1,7 @@
 /**
  * A campus: many real agents on one LAN, of which a third are laptops that sleep during a roll-out. CELL_NODES sets
- * their number. A hundred need about 12 GB, and room for 10,000 entries in `net.ipv4.neigh.default.gc_thresh3`.
+ * their number. A hundred need 17 minutes of two cores,
+ * 12 GB, and room for 10,000 entries in `net.ipv4.neigh.default.gc_thresh3`.
  *
  * @exclusive in a soak
  * @soak 20 minutes
