@@ -78,6 +78,13 @@ test("an accused node refutes above the accusation, and doubts its own health", 
   expect(harness.core.stats.refutations).toBe(2);
 });
 
+test("a node answers an accusation of its earlier run with its present record", () => {
+  const harness = new SingleNodeHarness({}, 7).know(1);
+  const effects = harness.hear(suspect(0, 6), { kind: "ping", sequence: 1, target: harness.id });
+  expect(messagesIn(effects, "alive")).toEqual([aliveOf(0, 7)]);
+  expect(harness.core.healthScore).toBe(0);
+});
+
 test("nobody can push a node to the end of the numbers", () => {
   const harness = new SingleNodeHarness().know(1);
   for (const incarnation of [INCARNATION_MAX, INCARNATION_MAX - 1, INCARNATION_JUMP_MAX + 1]) {

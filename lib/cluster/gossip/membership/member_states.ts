@@ -302,6 +302,8 @@ export class MemberStates {
 
   #refute(incarnation: number): void {
     if (this.isLeaving) return;
+    // The accuser has missed this node's restart. Routers may keep the members that know of it from telling the accuser.
+    if (incarnation < this.context.incarnation) return this.announce();
     const result = this.own.accused(incarnation);
     this.#refuted(result);
     if (result !== "refuted") return;

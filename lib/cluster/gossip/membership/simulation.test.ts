@@ -97,6 +97,25 @@ test.each([[3, 7], [5, 25]])("one of %d nodes that was offline for %d s makes no
   }
 });
 
+test("a rebooted node clears its suspicion, although its first contact cannot tell the others", () => {
+  // With these seeds, no exchange of state happens to tell the boards in time.
+  for (const seed of [9, 17]) {
+    const cluster = new SimulatedCluster({ seed, nodes: 4 }).startTogether();
+    const [vps, laptop, boards] = [cluster.nodes[0]!, cluster.nodes[1]!, cluster.nodes.slice(2)];
+    for (const { address } of boards) {
+      cluster.network.cut(laptop.address, address);
+      cluster.network.cut(address, laptop.address);
+    }
+    cluster.run(3 * SECOND);
+    vps.machine.crash();
+    cluster.run(3 * SECOND);
+    vps.start(100);
+    vps.contact([laptop.address]);
+    cluster.runUntil(() => boards.every(({ core }) => core.member(vps.id)!.incarnation >= 100), MINUTE, "it is back");
+    expect(cluster.notices.filter(({ about, change }) => about === vps.id && change === "failed")).toEqual([]);
+  }
+});
+
 test("nodes that do not hear each other are kept alive by those who hear both", () => {
   seeds("nodes that do not hear each other", 1, (seed) => {
     const options = { seed, nodes: 10, probeStreams: false };
