@@ -41,6 +41,15 @@ test("a return is taken neither for an earlier start nor for a later one", () =>
   expect(lines.map(({ kind }) => kind).join()).toBe("node-started,node-lost,node-back,node-lost,node-started");
 });
 
+test("a return is not taken for a later start if the node has recorded something in between", () => {
+  const vps = { node: "vps", entries: [seen("node-lost", 1), { ...seen("node-back", 25), lengthMs: 24 * SECOND }] };
+  const started = { ...seen("node-back", 118), kind: "node-started", isObserved: false };
+  const between = { at: new Date(60 * SECOND), kind: "deploy", text: "" };
+  const lines = mergeHistories([vps, { node: "bob", entries: [between, started] }]);
+  expect(lines.map(({ kind }) => kind).join()).toBe("node-lost,node-back,deploy,node-started");
+  expect(lines.map(({ lengthMs }) => lengthMs)).toEqual([undefined, 24 * SECOND, undefined, undefined]);
+});
+
 test("an outage counts from the first node that noticed it", () => {
   const [line] = mergeHistories([
     { node: "ann", entries: [{ ...seen("node-back", 10), lengthMs: 4 * SECOND }] },

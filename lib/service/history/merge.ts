@@ -30,13 +30,16 @@ export function mergeHistories(histories: readonly NodeHistory[]): TimelineEntry
   const events: Report[][] = [];
   const latest = new Map<string, Report[]>();
   const latestOfNode = new Map<string | undefined, Report[]>();
+  const latestOfWitness = new Map<string, Report>();
   for (const report of reports.sort(byTime)) {
     const key = eventKey(report);
     const isOfNode = report.kind.startsWith("node-");
     const event = report.key === undefined ? undefined : latest.get(key);
     // A loss separates two starts, and a return two losses. Only a goodbye may be noticed after the next start.
     const isOver = isOfNode && report.kind !== "node-stopped" && event !== latestOfNode.get(report.node);
-    if (event !== undefined && !isOver && belongsTo(event, report)) event.push(report);
+    const previous = latestOfWitness.get(report.witness);
+    latestOfWitness.set(report.witness, report);
+    if (event !== undefined && !isOver && belongsTo(event, report, previous)) event.push(report);
     else {
       events.push([report]);
       latest.set(key, events.at(-1)!);
@@ -66,7 +69,10 @@ function eventKey({ service, key, kind }: HistoryEntry): string {
   return [service, key, kind === "finding-closed"].join();
 }
 
-function belongsTo(event: readonly Report[], report: Report): boolean {
+/** `previous` is the preceding report of the same witness. */
+function belongsTo(event: readonly Report[], report: Report, previous: Report | undefined): boolean {
+  // A node that has recorded something since its return was already running, so this start is a later one.
+  if (report.kind === "node-started" && previous !== undefined && byTime(previous, event[0]!) > 0) return false;
   return byTime(report, event[0]!) <= SAME_EVENT_MS_MAX &&
     !event.some(({ witness, isObserved }) => witness === report.witness && isObserved === report.isObserved);
 }
