@@ -5,6 +5,8 @@
 const PAUSE_MS_MIN = 10;
 const PAUSE_MS_MAX = 200;
 const PAUSE_SHARE = 0.1;
+/** A poll that starts a process takes a core while it runs, so the pause after it is twice its duration, up to this. */
+const PAUSE_AFTER_SLOW_POLL_MS_MAX = 500;
 /**
  * A test that waits longer than this for a condition has found a defect, also on a machine that is slow and busy: only a test
  * that fails takes so long. Tests that wait are given more, so that it is the condition that is named.
@@ -19,12 +21,17 @@ export async function until<T>(
 ): Promise<NonNullable<T>> {
   const startedAtMs = performance.now();
   for (;;) {
+    const polledAtMs = performance.now();
     const answer = await condition();
     if (answer) return answer;
     const waitedMs = performance.now() - startedAtMs;
     if (waitedMs > waitMs) {
       throw new Error(`waited ${waitMs} ms for ${typeof what === "string" ? what : what()}`);
     }
-    await Bun.sleep(Math.min(Math.max(waitedMs * PAUSE_SHARE, PAUSE_MS_MIN), PAUSE_MS_MAX));
+    await Bun.sleep(Math.max(
+      PAUSE_MS_MIN,
+      Math.min(waitedMs * PAUSE_SHARE, PAUSE_MS_MAX),
+      Math.min(2 * (performance.now() - polledAtMs), PAUSE_AFTER_SLOW_POLL_MS_MAX),
+    ));
   }
 }
