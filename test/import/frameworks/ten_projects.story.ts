@@ -2,7 +2,6 @@
  * Projects of real frameworks go through `cell import` and `cell deploy . --remote` without an edit.
  *
  * @network the builds install packages
- * @exclusive
  * @not in CI
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
@@ -24,6 +23,16 @@ const EXPRESS = {
 db.exec("create table if not exists visits (at)");
 require("express")().get("/visit", (_, response) => {
   response.send("visit " + db.prepare("insert into visits values (1)").run().lastInsertRowid);
+}).listen(process.env.PORT, process.env.HOST);`,
+};
+/** The next release writes with Python's SQLite, because each install of better-sqlite3 compiles for a minute. */
+const NEXT_EXPRESS = {
+  "package.json": JSON.stringify({ scripts: { start: "node index.js" }, dependencies: { "express": "5.3.0" } }),
+  "index.js": `const file = require("path").join(__dirname, "visits.db");
+const insert = "import sqlite3, sys; db = sqlite3.connect(sys.argv[1], isolation_level=None); " +
+  "print(db.execute('insert into visits values (1)').lastrowid, end='')";
+require("express")().get("/visit", (_, response) => {
+  response.send("guest " + require("child_process").execFileSync("python3", ["-c", insert, file]));
 }).listen(process.env.PORT, process.env.HOST);`,
 };
 const GO = {
@@ -134,10 +143,10 @@ describe.skipIf(process.geteuid?.() !== 0 || lacksSsh() || lacksTools("unshare")
     );
   });
 
-  test.skipIf(lacksTools("npm", "g++"))("of express keeps its database in the next release", async () => {
+  test.skipIf(lacksTools("npm", "g++", "python3"))("of express keeps its database in the next release", async () => {
     await deploy("express", EXPRESS);
     expect(await page("express", "/visit")).toBe("visit 1");
-    await deploy("express", { ...EXPRESS, "index.js": EXPRESS["index.js"].replace('"visit "', '"guest "') });
+    await deploy("express", NEXT_EXPRESS);
     expect(await page("express", "/visit")).toBe("guest 2");
   });
 
