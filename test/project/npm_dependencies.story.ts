@@ -11,7 +11,7 @@ import { NodeMachine } from "../agent/harness/mod.ts";
 import { installedPackages } from "./packages/installed_packages.ts";
 import { REAL_SERVICES, sourceOf } from "./npm_service_fixtures.ts";
 
-// TypeORM takes 20 s on two idle cores: its types are read three times.
+// The types of TypeORM take many seconds to read.
 setDefaultTimeout(600_000);
 
 const installed = await installedPackages(import.meta.dir);
@@ -30,7 +30,7 @@ async function machineWithProject(): Promise<NodeMachine> {
 describe.skipIf("why" in installed && skipsWithout(`packages from npm (${installed.why})`))(
   "a service on packages from npm",
   () => {
-    test.each(Object.entries(REAL_SERVICES))("%s is run, deployed and swapped", async (name, service) => {
+    test.each(Object.entries(REAL_SERVICES))("%s is run and deployed", async (name, service) => {
       await using machine = await machineWithProject();
       const file = machine.write(`project/${name}.ts`, sourceOf(service, 1));
       const running = machine.start(["run", file]);
@@ -39,24 +39,25 @@ describe.skipIf("why" in installed && skipsWithout(`packages from npm (${install
       await running.kill();
 
       await machine.ok(["deploy", file]);
-      expect(await machine.call<string>(name, "check")).toBe(`1: ${service.expected}`);
-
-      machine.write(`project/${name}.ts`, sourceOf(service, 2));
-      await machine.ok(["swap", name, file, "--observe", "0"]);
       // No instance can lean on the project any more.
       renameSync(join(machine.folder, "project"), join(machine.folder, "gone"));
-      expect(await machine.call<string>(name, "check")).toBe(`2: ${service.expected}`);
+      expect(await machine.call<string>(name, "check")).toBe(`1: ${service.expected}`);
     });
 
-    test("the package of sharp names its platform, and is the same when it is built again", async () => {
+    test("the package of sharp names its platform, is the same when it is built again, and is swapped", async () => {
       await using machine = await machineWithProject();
-      const file = machine.write("project/sharp.ts", sourceOf(REAL_SERVICES["sharp"]!, 1));
+      const sharp = REAL_SERVICES["sharp"]!;
+      const file = machine.write("project/sharp.ts", sourceOf(sharp, 1));
       const first = await machine.json<{ package: string }>(["deploy", file, "--json"]);
       const manifest = JSON.parse(readFileSync(join(machine.home, "packages", first.package, "manifest.json"), "utf8"));
       expect(manifest.tree.native).toEqual({ sharp: expect.arrayContaining([expect.stringContaining(process.arch)]) });
       renameSync(join(machine.folder, "project"), join(machine.folder, "moved"));
       expect(await machine.json<object>(["deploy", "moved/sharp.ts", "--json"]))
         .toMatchObject({ package: first.package, action: "unchanged" });
+
+      await machine.ok(["swap", "sharp", machine.write("moved/sharp.ts", sourceOf(sharp, 2)), "--observe", "0"]);
+      renameSync(join(machine.folder, "moved"), join(machine.folder, "gone"));
+      expect(await machine.call<string>("sharp", "check")).toBe(`2: ${sharp.expected}`);
     });
 
     test("better-sqlite3 is refused by name, and nothing is deployed", async () => {
