@@ -139,7 +139,6 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
     "test/service",
     "test/project/packages",
     "test/release/previous/calls",
-    "test/release/previous/untagged_unions",
   ],
   "lib/service": ["test/service", "test/agent"],
   "lib/service/agent_client": ["test/agent"],

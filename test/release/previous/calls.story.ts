@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
 import { BINARY, type ClusterNode, COMMAND, TestCluster } from "../../harness/mod.ts";
 import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { ANSWER, ANSWERS, callAnswers } from "./untagged_unions.ts";
 import { IN_PLACE, install } from "./upgrade_methods.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
@@ -40,10 +41,13 @@ for (const commit of RELEASED_COMMITS) {
       const echo = node.write("echo.ts", ECHO);
       const older = node.start(["run", echo, "--name", "older"], { command: released });
       const newer = node.start(["run", echo, "--name", "newer"]);
-      await Promise.all([older.serving(), newer.serving()]);
+      const answers = node.start(["run", node.write("answers.ts", ANSWERS)]);
+      await Promise.all([older.serving(), newer.serving(), answers.serving()]);
+      expect((await node.ok(["call", "answers", "answer", ANSWER])).stdout).toBe(`${ANSWER}\n`);
       await callOver(["uds", "shm"], node, "older");
       node.command = released;
       await callOver(["uds", "shm"], node, "newer");
+      await callAnswers(node, commit);
     });
 
     test.concurrent("understand each other's commands, and one takes the place of the other while services run", async () => {
@@ -103,6 +107,8 @@ for (const commit of RELEASED_COMMITS) {
       expect((await script(older, "from-older")).stdout).toContain(
         commit === "5e40779" ? "no service named from-older is deployed here" : "repeat\n",
       );
+      await newer.deploy("answers", ANSWERS);
+      await callAnswers(older, commit);
     });
   });
 }
