@@ -127,7 +127,7 @@ public class Main {
   }
 }
 `,
-    command: "javac *.java && java Main",
+    command: "javac -J-XX:TieredStopAtLevel=1 *.java && java Main",
   },
   {
     language: "C",

@@ -10,7 +10,7 @@ const WAYS: Readonly<Record<string, readonly [file: string, command: string]>> =
   go: ["main.go", "go mod init example && go run ."],
   typescript: ["main.ts", `"${process.execPath}" main.ts`],
   rust: ["src/main.rs", "rustc --edition 2021 src/main.rs && ./main"],
-  java: ["Main.java", "javac *.java && java Main"],
+  java: ["Main.java", "javac -J-XX:TieredStopAtLevel=1 *.java && java Main"],
   c: ["main.c", "gcc -std=c11 main.c -pthread && ./a.out"],
 };
 
