@@ -5,12 +5,15 @@ import { releasedBinary, type ReleasedCommit, whyNoReleasedBinary } from "./rele
 import { type Check, type StoredThing, storedThingsOf } from "./state_checks/mod.ts";
 import { install, untilHealthy, type Upgrade } from "./upgrade_methods.ts";
 
-/** Defines a test for each kind of stored thing. The binary of `commit` makes all of them in one home, which is then upgraded. */
-export function describeFullHome(commit: ReleasedCommit, upgrade: Upgrade): void {
+/**
+ * Defines a test for each kind of stored thing. The binary of `commit` makes all of them in one home, which is then upgraded.
+ * `leftOut` has the things to which this way of upgrading does the same as another one that is tested.
+ */
+export function describeFullHome(commit: ReleasedCommit, upgrade: Upgrade, leftOut: readonly StoredThing[] = []): void {
   const why = whyNoReleasedBinary(commit);
-  const title = `a home of ${commit} with every kind of stored thing, ${upgrade.title} (${why ?? "built"})`;
+  const title = `a full home of ${commit}, ${upgrade.title} (${why ?? "built"})`;
   describe.skipIf(why !== undefined)(title, () => {
-    const things = storedThingsOf(commit);
+    const things = storedThingsOf(commit).filter((thing) => !leftOut.includes(thing));
     const cleanup = new AsyncDisposableStack();
     const checks = new Map<StoredThing, Check>();
 

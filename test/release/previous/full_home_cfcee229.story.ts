@@ -2,9 +2,10 @@
 import { setDefaultTimeout } from "bun:test";
 import { describeFullHome } from "./full_home.ts";
 import { BUILD_MS_MAX } from "./released_binary.ts";
-import { FROM_BACKUP, IN_PLACE } from "./upgrade_methods.ts";
+import { macroPins, registry } from "./state_checks/mod.ts";
+import { IN_PLACE } from "./upgrade_methods.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 
-// `../newest/full_home.story.ts` has the upgrade after a stop.
-for (const upgrade of [IN_PLACE, FROM_BACKUP]) describeFullHome("cfcee229", upgrade);
+// These two have no running worker to take over. `../newest/full_home.story.ts` checks their files after a stop.
+describeFullHome("cfcee229", IN_PLACE, [macroPins, registry]);

@@ -21,6 +21,7 @@ import { store } from "./store.ts";
 import type { StoredThing } from "./check_interface.ts";
 import { swapMode } from "./swap_mode.ts";
 
+export { macroPins, registry };
 export type { Check, StoredThing } from "./check_interface.ts";
 
 /** The identity is made first, because its token founds the cluster. The data is last, because it adds a node. */

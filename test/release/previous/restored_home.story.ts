@@ -1,0 +1,10 @@
+import { setDefaultTimeout } from "bun:test";
+import { describeFullHome } from "./full_home.ts";
+import { BUILD_MS_MAX } from "./released_binary.ts";
+import { macroPins } from "./state_checks/mod.ts";
+import { FROM_BACKUP } from "./upgrade_methods.ts";
+
+setDefaultTimeout(BUILD_MS_MAX);
+
+// Pins are in a project's folder, which a restore does not touch.
+for (const commit of ["fdf4ef19", "cfcee229"] as const) describeFullHome(commit, FROM_BACKUP, [macroPins]);
