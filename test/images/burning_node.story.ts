@@ -5,7 +5,7 @@ import { MINUTE } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import type { NodeDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
-import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
+import { type ClusterNode, type Finished, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
 import { portIntoNamespace } from "../programs/third_party/namespace_port.ts";
 import { debianImage, lacksDebianImages, lacksRegistry, REGISTRY_LOGIN, startRegistry } from "./kit/mod.ts";
 
@@ -32,12 +32,22 @@ volumes = ["/data"]
 [cell.data]`;
 
 const POSTGRES_SETTINGS = '[cell.env]\nPOSTGRES_PASSWORD = "secret"\n[cell.tcp]\n[cell.data]\nopen_files = true';
+const CLIENT_SETTINGS = 'command = ["sleep", "infinity"]\nvolumes = []\nuses = ["db"]';
 
 const isSkipped = whyNoHomeStage() !== undefined || lacksTools("bwrap") || lacksRegistry() || lacksDebianImages();
 
 /** Runs a statement in PostgreSQL's container, on whichever node that is. */
 function psql(node: ClusterNode, statement: string): Promise<string> {
   return node.ok(["exec", "db", "--", "psql", "-U", "postgres", "-Atc", statement]).then(({ stdout }) => stdout);
+}
+
+/** PostgreSQL trusts loopback, so a connection from another node must not seem to come from there. */
+async function expectPasswordChecked(client: ClusterNode): Promise<void> {
+  const query = (password: string): Promise<Finished> =>
+    client.cell(["exec", "psql", "--", "psql", `postgres://postgres:${password}@db:5432`, "-Atc", "SELECT 6 * 7"]);
+  await until(async () => (await client.discover("db")).some(({ node }) => node !== client.name), "PostgreSQL's move");
+  expect(await query("secret")).toMatchObject({ exit: 0, stdout: "42\n" });
+  expect((await query("wrong")).stderr).toContain("password authentication failed");
 }
 
 async function moveTo(owner: ClusterNode, service: string): Promise<void> {
@@ -69,10 +79,14 @@ test.skipIf(isSkipped)(
       ann.write("db/cell.toml", `[cell]\nimage = "${postgres}"\n${POSTGRES_SETTINGS}`);
       await ann.ok(["secret", "set", "db", "CELL_REGISTRY_LOGIN", "--new"], { stdin: login });
       await ann.ok(["deploy", "./db"]);
+      ann.write("psql/cell.toml", `[cell]\nimage = "${postgres}"\n${CLIENT_SETTINGS}`);
+      await ann.ok(["secret", "set", "psql", "CELL_REGISTRY_LOGIN", "--new"], { stdin: login });
+      await ann.ok(["deploy", "./psql", "--keep", "1", "--where", "node=vps"]);
     }
     for (const { home } of stage.cluster.nodes) expect(readdirSync(join(home, "images/v1/roots"))).toHaveLength(2);
     for (const service of ["notes", "db"]) await moveTo(ann, service);
     await vps.ok(["deploy", "gateway"]);
+    await expectPasswordChecked(vps);
     await using gateway = await portIntoNamespace(
       stage.network.namespacePath("vps"),
       8080,

@@ -1,5 +1,5 @@
 /**
- * nginx, Redis, PostgreSQL and a Python application from a registry with token login. The registry is on the VPS's loopback,
+ * nginx, Redis and a Python application from a registry with token login. The registry is on the VPS's loopback,
  * so the boards get every layer from the cluster. The agents run as a normal user.
  */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
-import { type ClusterNode, type Finished, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
+import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
 import { startNamespaceRelay } from "../harness/namespace_relay.ts";
 import {
   busyboxImage,
@@ -42,8 +42,6 @@ const NGINX = "server { listen 80; root /usr/share/nginx/html; location /visit {
 /** The settings of each service, beside its image. */
 const SETTINGS = {
   cache: "[cell.tcp]",
-  db: '[cell.env]\nPOSTGRES_PASSWORD = "right"\n[cell.tcp]',
-  psql: 'command = ["sleep", "infinity"]\nvolumes = []\nuses = ["db"]',
   app: 'mounts = { "/app" = "." }\ncommand = ["python3", "/app/app.py"]\nuses = ["cache"]\n[cell.http]\nport = 8000',
   web:
     'mounts = { "/etc/nginx/conf.d/default.conf" = "site.conf" }\nuses = ["app"]\n[cell.http]\nhosts = ["shop.test"]',
@@ -106,15 +104,6 @@ describe.skipIf(isSkipped)("images on the home stage", () => {
     await deploy("web", "nginx", "vps");
     await until(async () => (await ask("GET", "/")).includes("Welcome to nginx"), "the site to answer");
     expect(await ask("POST", "/visit")).toBe("visit 1, login None");
-  }, TIMEOUT_MS);
-
-  test("PostgreSQL, which trusts loopback, refuses a wrong password from another node", async () => {
-    await deploy("db", "postgres", "ann");
-    await deploy("psql", "postgres", "vps");
-    const query = (password: string): Promise<Finished> =>
-      vps.cell(["exec", "psql", "--", "psql", `postgres://postgres:${password}@db:5432`, "-Atc", "SELECT 6 * 7"]);
-    expect(await query("right")).toMatchObject({ exit: 0, stdout: "42\n" });
-    expect((await query("wrong")).stderr).toContain("password authentication failed");
   }, TIMEOUT_MS);
 
   test("a corrupt layer fails the deploy, and the old release keeps serving", async () => {
