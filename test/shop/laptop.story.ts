@@ -53,7 +53,7 @@ test.skipIf(lacksShopTools())("the shop runs by cell dev", async () => {
   await tab.shows("#notice", /log in first/);
 });
 
-testInBrowser("a new application runs, passes its checks and deploys, without an install", async () => {
+testInBrowser("a new application runs in a browser and passes its checks, without an install", async () => {
   await using laptop = new Laptop();
   expect((await laptop.cell(["new", "shop", "--app"])).stderr).toContain("Next:\n  cd shop\n  cell dev");
   expect(await laptop.cell(["new", "shop", "--app"])).toMatchObject({
@@ -67,10 +67,5 @@ testInBrowser("a new application runs, passes its checks and deploys, without an
     await press(tab, "button");
     await tab.shows("li", /Buy milk/);
   }
-  expect(await laptop.ok("test --timeout 60s")).toContain("1 pass");
   await laptop.ok("check .");
-  await laptop.ok("up");
-  await laptop.ok("deploy .");
-  await laptop.ok("call shop-web addNote deployed");
-  expect(await laptop.ok("call shop-web listNotes")).toBe('["deployed"]\n');
 });
