@@ -13,9 +13,9 @@ import { type Round, testsOnOneStage } from "./shared_scene.ts";
 const test = testsOnOneStage();
 const inSoak = (title: string, round: Round): void => test(title, round, IS_SOAK);
 
-test("the owner's agent restarts, and then it and the workers are killed", async (scene) => {
+test("the owner's agent restarts, and then it, the workers and both are killed", async (scene) => {
   await scene.stage.moveTo("ann");
-  for (const fault of [faults.restartAgent, faults.killAgent, faults.killWorkers]) {
+  for (const fault of [faults.restartAgent, faults.killAgent, faults.killWorkers, faults.kill]) {
     await fault(scene, "ann");
     await scene.clients.untilAnswered();
   }
@@ -50,6 +50,11 @@ test("all machines lose their power, and the owner comes back last", async (scen
 test("the owner is cut off with its clients", async (scene) => {
   await scene.stage.moveTo("vps");
   await faults.partition(scene, "vps");
+});
+
+test("a machine freezes that owns one service and follows the others", async (scene) => {
+  await scene.stage.moveTo("vps", ["drizzle"]);
+  await faults.freeze(scene, "vps");
 });
 
 inSoak("the owner freezes", async (scene) => {

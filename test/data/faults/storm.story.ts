@@ -1,9 +1,9 @@
 /**
- * Seeded storms of faults, with the owners spread over the machines. A soak plays all faults, and CELL_SEED repeats the
- * choices of one of its seeds.
+ * Seeded storms of faults, with the owners spread over the machines. Only a soak plays them, and CELL_SEED repeats
+ * the choices of one of its seeds.
  *
  * @soak 15 minutes
- * @exclusive because its clients keep the cores busy
+ * @exclusive in a soak, because its clients keep the cores busy
  */
 import { describe } from "bun:test";
 import { Random } from "../../../lib/base/sim/mod.ts";
@@ -19,7 +19,7 @@ const SEEDS = CELL_SEED === undefined
   : [Number(CELL_SEED)];
 /** The VPS keeps its home, because it admits the new nodes. */
 const OF_BOARDS = [faults.deleteHome, faults.destroy];
-const ALL_FAULTS = [
+const FAULTS = [
   ...OF_BOARDS,
   faults.kill,
   faults.killAgent,
@@ -33,9 +33,7 @@ const ALL_FAULTS = [
   faults.fillDisk,
   faults.damageWhileOff,
 ];
-/** The short form of `machines.story.ts` has none of these. */
-const SHORT_FAULTS = [faults.kill, faults.freeze, faults.cutPower];
-const FAULTS = IS_SOAK || CELL_SEED !== undefined ? ALL_FAULTS : SHORT_FAULTS;
+const IS_WANTED = IS_SOAK || CELL_SEED !== undefined;
 
 for (const seed of SEEDS) {
   describe(`no answered write is lost in a storm (seed ${seed})`, () => {
@@ -47,7 +45,7 @@ for (const seed of SEEDS) {
       test(`${fault.name} on ${machine}, which owns ${service}`, async (scene) => {
         await scene.stage.moveTo(machine, [service]);
         await fault(scene, machine);
-      });
+      }, IS_WANTED);
     }
   });
 }
