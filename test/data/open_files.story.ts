@@ -1,12 +1,14 @@
-/** A service keeps files open while its owner dies. */
+/** A service keeps files open, and has a delayed event, while its owner dies. */
 import { expect, test } from "bun:test";
 import { MINUTE } from "../../lib/base/mod.ts";
-import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
+import type { DelayedEvent, OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import type { MemberStatus } from "../../lib/store/client/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
 const SOURCE = `import { ftruncateSync, openSync, readFileSync, writeFileSync, writeSync } from "node:fs";
+import { event, method } from "cell";
+const reminder = event<{ user: string }>("reminder");
 const log = openSync("orders", "a");
 const mappings: Uint8Array[] = [];
 writeFileSync("table", "table");
@@ -18,6 +20,10 @@ export function beginUpload(): void {
   setInterval(() => writeSync(fd, "frame"), 100);
 }
 export function map(): void { mappings.push(Bun.mmap("table").fill(1)); }
+export const remind = method({ on: "reminder", shardBy: "user" }, (_: { user: string }): void => {});
+export async function plan(after: string): Promise<string> {
+  return (await reminder.later({ user: "ada" }, { after, key: "ada" })).id;
+}
 `;
 
 function status(node: ClusterNode): Promise<OwnedDataStatus> {
@@ -31,7 +37,7 @@ async function canFailOver(node: ClusterNode): Promise<boolean> {
 }
 
 test.skipIf(process.platform !== "linux")(
-  "a log and an upload fail over with all answered writes, and a mapped file is unprotected by its answer",
+  "a log, an upload and a delayed event fail over with all answered writes, and a mapped file is unprotected by its answer",
   async () => {
     await using cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
     const ann = cluster.nodes[0]!;
@@ -45,6 +51,9 @@ test.skipIf(process.platform !== "linux")(
       ClusterNode,
       ClusterNode,
     ];
+    // The second event replaces the first.
+    await other.call("shop", "plan", "1h");
+    const eventId = await other.call<string>("shop", "plan", "2h");
     // The truncation is safe only if the agent sees the sandboxed worker's descriptor, and so its append mode.
     for (const call of ["beginUpload", "place old", "clear", "place a", "place b", "place c"]) {
       await other.ok(["call", "shop", ...call.split(" ")]);
@@ -52,6 +61,9 @@ test.skipIf(process.platform !== "linux")(
     await owner.kill();
     const orders = (): Promise<string | undefined> => other.call<string>("shop", "orders").catch(() => undefined);
     expect(await until(orders, "a follower to take over", 2 * MINUTE)).toBe("abc");
+    const delayedIds = async (): Promise<string> =>
+      (await other.json<DelayedEvent[]>(["events", "delayed", "--json"])).map(({ id }) => id).join();
+    await until(async () => await delayedIds() === eventId, "the next owner to have the event");
 
     await other.ok(["call", "shop", "map"]);
     expect((await status(other)).unprotected).toEqual([{ path: "table", reason: expect.stringContaining("mapped") }]);

@@ -1,9 +1,7 @@
-/** Delayed events with real agents. */
+/** Delayed events with real agents. `test/data/open_files.story.ts` has their failover. */
 import { expect, test } from "bun:test";
-import { mkdirSync } from "node:fs";
-import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
-import type { DelayedEvent, OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
+import type { DelayedEvent } from "../../lib/service/agent_api/mod.ts";
 import { ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
 const REMINDERS = `import { event, method } from "cell";
@@ -49,26 +47,3 @@ test("an event replaces the one of its key on another node", async () => {
   const id = await bob.call<string>("second", "plan", "kept", "2h");
   await until(async () => String(await delayedIds(ann)) === id, "the later event to be the only one");
 }, 2 * MINUTE);
-
-test.skipIf(process.platform !== "linux")("the delayed event of a service with copies outlives its node", async () => {
-  await using cluster = await TestCluster.start({ ann: {}, bob: {}, cat: {} });
-  const ann = cluster.node("ann");
-  await ann.ok(["deploy", "consensus", "--instances", "3"]);
-  mkdirSync(join(ann.folder, "reminders"));
-  ann.write("reminders/index.ts", REMINDERS);
-  ann.write("reminders/cell.toml", "[cell.data]\ncopies = 3\n");
-  await ann.ok(["deploy", "reminders"]);
-  const [owner, other] = await until(
-    async () => {
-      const { copies } = await ann.json<OwnedDataStatus>(["data", "reminders", "--json"]);
-      const isInSync = copies.length === 3 && copies.slice(1).every(({ state }) => state === "in sync");
-      return isInSync ? copies.map(({ node }) => cluster.node(node)) : undefined;
-    },
-    "three copies",
-    MINUTE,
-  );
-  await ann.call("reminders", "plan", "replaced", "1h");
-  const id = await ann.call<string>("reminders", "plan", "kept", "2h");
-  await owner!.kill();
-  await until(async () => String(await delayedIds(other!)) === id, "the next owner to have the event", 2 * MINUTE);
-}, 5 * MINUTE);

@@ -97,7 +97,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/deploy": DEPLOY_STORIES,
   "lib/deploy/images": ["test/images"],
   "lib/dht": ["test/dht"],
-  "lib/events": ["test/events", "test/home_stage/schedule_storm"],
+  "lib/events": ["test/events", "test/data/open_files", "test/home_stage/schedule_storm"],
   "lib/gateway": ["test/gateway", "test/programs"],
   "lib/gateway/acme": ["test/https"],
   "lib/gateway/certificates": ["test/https"],
