@@ -1,5 +1,5 @@
 #!/bin/sh
-# A client places orders without a pause. Three times the machine that has the database is destroyed, and a new one joins.
+# A client keeps placing orders. Three times the machine that has the database is destroyed, and a new one joins.
 # In the end the database has every order that was answered. The machines are homes on this Linux computer.
 #
 #     sh examples/lose-a-machine.sh
@@ -57,6 +57,7 @@ on vps cell deploy "$here/orders" --where 'node!=vps'
   number=0
   until [ -e "$work/stop" ] || [ $((number += 1)) -gt 100000 ]; do
     if on vps cell call orders place "item-$number" 2>/dev/null; then echo "item-$number" >>"$work/answered"; fi
+    sleep 0.2
   done
 ) &
 

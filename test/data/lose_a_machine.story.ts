@@ -1,4 +1,3 @@
-/** @exclusive because its clients keep the cores busy */
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";

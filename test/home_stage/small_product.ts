@@ -1,5 +1,6 @@
 /** A small product that uses every way to run a service, and the check that all of it is back. */
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
+import { IS_SOAK } from "../../lib/base/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, type HomeStage, until } from "../harness/mod.ts";
 
@@ -31,8 +32,8 @@ export async function callAll(): Promise<void> {
 
 const CALLS = [...BACK_ENDS.map((name) => [name, "ping"]), ["front", "callAll"]]
   .map((call) => ["call", ...call, "--timeout", "5s"]);
-/** A check starts many processes, which would take the processor from the machines that are booting. */
-const CHECK_PAUSE_MS = 500;
+/** A check starts many processes, which would take the processor from the machines that are booting. A soak times the return. */
+const CHECK_PAUSE_MS = IS_SOAK ? 500 : 2 * SECOND;
 
 /** Deploys the product, and waits until all of it answers. */
 export async function deployProduct(stage: HomeStage): Promise<void> {

@@ -1,6 +1,10 @@
 import { expect, test } from "bun:test";
+import { IS_SOAK } from "../../lib/base/testing/mod.ts";
 import { type ClusterNode, type Running, TestCluster } from "../harness/mod.ts";
 import { untilVoters } from "./wait_for_voters.ts";
+
+/** The pause of each of the sixteen callers. */
+const PAUSE_MS = IS_SOAK ? 0 : 150;
 
 /** Calls the store as a service does, without request numbers. Prints each failure, and the count when a file appears. */
 const LOAD = `
@@ -24,6 +28,7 @@ console.log("ready");
 await Promise.all([...kinds, ...kinds].map(async (call, index) => {
   for (; !existsSync("stop"); calls++) {
     await call().catch((error) => console.log("failed", index % kinds.length, new Date().toISOString(), error.message));
+    await Bun.sleep(${PAUSE_MS});
   }
 }));
 console.log("calls", calls);

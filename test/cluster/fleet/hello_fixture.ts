@@ -14,14 +14,14 @@ export function helloSource(word: string): string {
 /** A version that ends as it starts. */
 export const CRASHING_SOURCE = `${helloSource("bad")}throw new Error("no database");\n`;
 
-/** Eight callers make about 1,000 calls a second. The method is not idempotent, so no call that has begun is made again. */
+/** Eight callers make about 200 calls a second. The method is not idempotent, so no call that has begun is made again. */
 const CALLER_SOURCE = `import { connect } from "cell";
 const hello = await connect("hello");
 const counts = { answered: 0, failures: [] as string[] };
 async function keepCalling(): Promise<never> {
   for (;;) {
     await hello.call("greet", []).then(() => counts.answered++, (error) => counts.failures.push(String(error)));
-    await Bun.sleep(5);
+    await Bun.sleep(35);
   }
 }
 for (let caller = 0; caller < 8; caller++) void keepCalling();
