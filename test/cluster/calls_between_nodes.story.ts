@@ -28,7 +28,7 @@ function named(node: ClusterNode): string[] {
   return ["--env", `NODE_NAME=${node.name}`];
 }
 
-/** Two nodes, with hello on the first, for the tests that leave both as they are. */
+/** Two nodes, with hello on the first, until the last of their tests kills that node. */
 let pair: TestCluster;
 
 beforeAll(async () => {
@@ -122,7 +122,7 @@ test("cell run heeds the list of the folder, and refuses one that is none", asyn
   expect(refused.stderr).toContain("cell.toml:2: [cell.access] alow: there is no such key. Did you mean allow?");
 });
 
-/** What one caller on `node` is answered from, while it calls without a pause until it is told to stop. */
+/** What one caller on `node` is answered from, while it keeps calling until it is told to stop. */
 async function callingFrom(node: ClusterNode) {
   const source = `
 import { connect } from "cell";
@@ -132,7 +132,7 @@ for (;;) {
   const answer = await hello.call("greet", ["x"]).then(({ from }) => from, (error) => \`\${error.code}: \${error.message}\`);
   if (answer !== last) console.log(answer);
   last = answer;
-  await Bun.sleep(5);
+  await Bun.sleep(20);
 }
 `;
   const running = node.start(["run", node.write("calling.ts", source)]);
@@ -141,29 +141,8 @@ for (;;) {
   return { running, lines };
 }
 
-// From here on tests wait longer than they work.
-test.concurrent("what only a node has that does not answer is not said to be nowhere, and is told at once", async () => {
-  await using cluster = await TestCluster.start(2);
-  const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
-  await one.deploy("hello", HELLO, named(one));
-  await until(
-    async () => (await two.ask<Whereabouts>("whereabouts", "hello")).deployedOn.includes("node-1"),
-    "node-2 to know where hello is deployed",
-  );
-  await one.kill();
-  await cluster.untilSeen(two, "node-1", "failed");
-  // A call that waited for the node would end at its deadline, with another error.
-  expect(await two.cell(["call", "hello", "greet", "Ada", "--timeout", "15s"])).toEqual({
-    exit: 3,
-    stdout: "",
-    stderr: "error: UNAVAILABLE: hello is deployed on node-1, which is away\n",
-  });
-});
-
-test.concurrent("calls between nodes go on while their agents are dead, and are found again when they are back", async () => {
-  await using cluster = await TestCluster.start(2);
-  const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
-  await one.deploy("hello", HELLO, named(one));
+test("calls between nodes go on while their agents are dead, and are found again when they are back", async () => {
+  const [one, two] = pair.nodes as [ClusterNode, ClusterNode];
   const { running, lines } = await callingFrom(two);
   await until(() => lines().at(-1) === "node-1", "an answer");
   await one.killAgent();
@@ -173,6 +152,7 @@ test.concurrent("calls between nodes go on while their agents are dead, and are 
   expect(running.stdout.length).toBe(before);
   await one.up();
   await two.up();
+  await pair.untilAgreed();
   await until(
     async () => (await two.cell(["call", "hello", "greet", "Ada"])).stdout.includes("node-1"),
     "a new caller to find it",
@@ -181,15 +161,29 @@ test.concurrent("calls between nodes go on while their agents are dead, and are 
   expect(lines()).toEqual(["node-1"]);
 });
 
-test.concurrent("a new release on another node costs its callers no call", async () => {
-  await using cluster = await TestCluster.start(2);
-  const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
-  await one.deploy("hello", HELLO, ["--env", "NODE_NAME=first"]);
+test("a new release on another node costs its callers no call", async () => {
+  const [one, two] = pair.nodes as [ClusterNode, ClusterNode];
   const { running, lines } = await callingFrom(two);
   await one.deploy("hello", `${HELLO}\nexport const added = () => 1;\n`, ["--env", "NODE_NAME=second"]);
   await until(() => lines().at(-1) === "second", "the new release to answer");
   await running.kill();
-  expect(lines()).toEqual(["first", "second"]);
+  expect(lines()).toEqual(["node-1", "second"]);
+});
+
+test("what only a node has that does not answer is not said to be nowhere, and is told at once", async () => {
+  const [one, two] = pair.nodes as [ClusterNode, ClusterNode];
+  await until(
+    async () => (await two.ask<Whereabouts>("whereabouts", "hello")).deployedOn.includes("node-1"),
+    "node-2 to know where hello is deployed",
+  );
+  await one.kill();
+  await pair.untilSeen(two, "node-1", "failed");
+  // A call that waited for the node would end at its deadline, with another error.
+  expect(await two.cell(["call", "hello", "greet", "Ada", "--timeout", "15s"])).toEqual({
+    exit: 3,
+    stdout: "",
+    stderr: "error: UNAVAILABLE: hello is deployed on node-1, which is away\n",
+  });
 });
 
 const HOLDING = `

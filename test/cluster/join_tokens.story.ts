@@ -1,15 +1,18 @@
-import { expect, test } from "bun:test";
+import { afterAll, beforeAll, expect, test } from "bun:test";
 import { parseToken } from "../../lib/net/identity/mod.ts";
 import { dialTls } from "../../lib/net/tls/mod.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
-/** Nodes of which the first has made a cluster, and the others have not joined. */
-async function strangers(count: number): Promise<{ cluster: TestCluster; first: ClusterNode; others: ClusterNode[] }> {
-  const cluster = TestCluster.ofHomes(count);
-  await Promise.all(cluster.nodes.map((node) => node.up()));
-  const [first, ...others] = cluster.nodes;
-  return { cluster, first: first!, others };
+/** The first node makes the tokens. Two others join it in the course of the tests, and the last founds its own cluster. */
+const strangers = TestCluster.ofHomes(4);
+const [first, two, three, foreigner] = strangers.nodes as [ClusterNode, ClusterNode, ClusterNode, ClusterNode];
+beforeAll(() => Promise.all(strangers.nodes.map((node) => node.up())));
+afterAll(() => strangers[Symbol.asyncDispose]());
+
+/** One of the two nodes that has not joined yet. */
+async function outsider(): Promise<ClusterNode> {
+  return (await two.cluster()).network ? three : two;
 }
 
 async function refused(node: ClusterNode, token: string): Promise<string> {
@@ -19,54 +22,39 @@ async function refused(node: ClusterNode, token: string): Promise<string> {
   return stderr;
 }
 
-test.concurrent("a token admits as many nodes as it was made for", async () => {
-  const { cluster, first, others: [two, three] } = await strangers(3);
-  await using _cluster = cluster;
-  const token = await first.token();
-  await two!.join(token);
-  expect(await refused(three!, token)).toContain("admitted as many machines as it was made for");
-});
-
-test.concurrent("of two nodes that show a token for one at the same time one joins", async () => {
-  const { cluster, first, others } = await strangers(3);
-  await using _cluster = cluster;
-  const token = await first.token();
-  const exits = await Promise.all(others.map((node) => node.cell(["call", "nucleus", "join", token])));
-  expect(exits.map(({ exit }) => exit === 0).sort()).toEqual([false, true]);
-});
-
-test.concurrent("a token that has expired, or was revoked, admits nobody", async () => {
-  const { cluster, first, others: [two] } = await strangers(2);
-  await using _cluster = cluster;
+test("a token that has expired, or was revoked, admits nobody", async () => {
   const short = await first.call<{ token: string; id: string }>("nucleus", "createToken", '{"ttlMs":1000}');
   await until(async () => (await first.ask<unknown[]>("tokens")).length === 0, "the token to expire");
-  expect(await refused(two!, short.token)).toContain("expired");
+  expect(await refused(two, short.token)).toContain("expired");
   const revoked = await first.call<{ token: string; id: string }>("nucleus", "createToken", "{}");
   await first.call("nucleus", "revokeToken", revoked.id);
-  expect(await refused(two!, revoked.token)).toContain("does not know it");
+  expect(await refused(two, revoked.token)).toContain("does not know it");
 });
 
-test.concurrent(
+test(
   "a token with a wrong letter is refused before anybody is asked, and one of another cluster by whoever is asked",
   async () => {
-    const { cluster, first, others: [two, three] } = await strangers(3);
-    await using _cluster = cluster;
     const token = await first.token();
     const letter = token.at(20) === "A" ? "B" : "A";
-    expect(await refused(two!, token.slice(0, 20) + letter + token.slice(21))).toContain("typing error");
-    expect(await refused(two!, token.slice(0, -10))).toContain("cut off");
+    expect(await refused(two, token.slice(0, 20) + letter + token.slice(21))).toContain("typing error");
+    expect(await refused(two, token.slice(0, -10))).toContain("cut off");
     // The token of another cluster, whose address is now one of ours.
-    const foreign = await three!.token();
+    const foreign = await foreigner.token();
     const { addresses, nodePort } = await first.cluster();
-    const { exit, stderr } = await two!.cell(["call", "nucleus", "join", foreign, `${addresses[0]}:${nodePort}`]);
+    const { exit, stderr } = await two.cell(["call", "nucleus", "join", foreign, `${addresses[0]}:${nodePort}`]);
     expect({ exit, stderr }).toMatchObject({ exit: 5 });
     expect(stderr).toContain("another");
   },
 );
 
-test.concurrent("a right token admits while others show wrong ones without end", async () => {
-  const { cluster, first, others: [two] } = await strangers(2);
-  await using _cluster = cluster;
+test("of two nodes that show a token for one at the same time one joins, and the token is used up", async () => {
+  const token = await first.token();
+  const exits = await Promise.all([two, three].map((node) => node.cell(["call", "nucleus", "join", token])));
+  expect(exits.map(({ exit }) => exit === 0).sort()).toEqual([false, true]);
+  expect(await refused(await outsider(), token)).toContain("admitted as many machines as it was made for");
+});
+
+test("a right token admits while others show wrong ones without end", async () => {
   const token = await first.token();
   const { nodePort } = await first.cluster();
   const { fingerprint } = parseToken(token);
@@ -85,15 +73,15 @@ test.concurrent("a right token admits while others show wrong ones without end",
     }
   })();
   await until(() => wrongCount >= 500, "many wrong tokens");
-  await two!.join(token);
+  await (await outsider()).join(token);
   isOver = true;
   await guessing;
-  await cluster.untilAgreed();
+  await strangers.untilAgreed([first, two, three]);
   const { stdout } = await first.ok(["logs", "nucleus"]);
   expect(stdout).toContain("100 join tokens that cannot be used came from 127.0.0.0/24");
 });
 
-test.concurrent("two nodes of one name are refused, and the token can still be used", async () => {
+test("two nodes of one name are refused, and the token can still be used", async () => {
   await using cluster = TestCluster.ofHomes({ ann: {}, bob: {}, "bob-2": {} });
   const [ann, bob, other] = cluster.nodes;
   await Promise.all([ann!.up(), bob!.up()]);

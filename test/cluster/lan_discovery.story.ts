@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { ClusterNode, Lan, TestCluster, until, whyNoLan } from "../harness/mod.ts";
 
 const why = whyNoLan();
@@ -11,23 +11,7 @@ function boards(lan: Lan, names: readonly string[], from = 0): { [name: string]:
 }
 
 const onLan = test.skipIf(why !== undefined);
-/** For those that wait longer than they work. */
-const besideOthers = test.concurrent.skipIf(why !== undefined);
 const suffix = why === undefined ? "" : ` (skipped: ${why})`;
-
-onLan(`boards on one LAN are a cluster, and a name is called on whichever has it${suffix}`, async () => {
-  using lan = new Lan(3);
-  await using cluster = await TestCluster.start(boards(lan, ["ann", "bob", "cid"]));
-  const [ann, bob, cid] = cluster.nodes;
-  expect((await ann!.members()).map(({ address }) => address)).toEqual([
-    "10.42.0.1:9043",
-    "10.42.0.2:9043",
-    "10.42.0.3:9043",
-  ]);
-  await bob!.deploy("hello", HELLO);
-  expect(await ann!.call<string>("hello", "greet", "ann")).toContain("Hello, ann");
-  expect(await cid!.call<string>("hello", "greet", "cid")).toContain("Hello, cid");
-});
 
 onLan(`a board finds its cluster although all addresses that it knows have changed${suffix}`, async () => {
   using lan = new Lan(2);
@@ -61,7 +45,7 @@ onLan(`two clusters on one LAN do not see each other${suffix}`, async () => {
   }
 });
 
-besideOthers(
+onLan(
   `a machine finds the cluster of its token on the LAN when no address in it leads anywhere${suffix}`,
   async () => {
     using lan = new Lan(2);
@@ -80,25 +64,6 @@ besideOthers(
   },
 );
 
-besideOthers(
-  `a board whose cable is pulled is routed around, and is back when it is put in again${suffix}`,
-  async () => {
-    using lan = new Lan(3);
-    await using cluster = await TestCluster.start(boards(lan, ["ann", "bob", "cid"]));
-    const [ann, bob, cid] = cluster.nodes;
-    await Promise.all([bob!, cid!].map((node) => node.deploy("hello", HELLO)));
-    const seenBy = async (node: ClusterNode) => (await node.discover("hello")).map((one) => one.node).sort();
-    await until(async () => (await seenBy(ann!)).join() === "bob,cid", "both instances");
-    lan.disconnect(1);
-    await cluster.untilSeen(ann!, "bob", "failed");
-    await until(async () => (await seenBy(ann!)).join() === "cid", "the unreachable instance to be left out");
-    for (let call = 0; call < 5; call++) expect(await ann!.call<string>("hello", "greet", "x")).toContain("Hello, x");
-    lan.connect(1);
-    await cluster.untilAgreed();
-    await until(async () => (await seenBy(ann!)).join() === "bob,cid", "both instances again");
-  },
-);
-
 /** Calls without end; says how many were answered, and each failure. */
 const CALLER = `
 import { connect } from "cell";
@@ -110,20 +75,55 @@ for (let answered = 0;; answered++) {
 }
 `;
 
-besideOthers(`a node that loses its way to one caller goes on answering the others${suffix}`, async () => {
-  using lan = new Lan(3);
-  await using cluster = await TestCluster.start(boards(lan, ["ann", "bob", "cid"]));
-  const [ann, bob, cid] = cluster.nodes;
-  await bob!.deploy("hello", HELLO);
-  const [cut, kept] = await Promise.all([ann!, cid!].map(async (node) => {
-    await until(async () => (await node.discover("hello")).length === 1, "hello to be known");
-    const running = node.start(["run", node.write("caller.ts", CALLER)]);
-    await running.until(() => running.stdout.includes("answered 50"), "calls to be answered");
-    return running;
-  }));
-  lan.cutOff(1, 0);
-  const { length } = kept!.stdout;
-  await kept!.until(() => kept!.stdout.slice(length).split("\n").length > 50, "500 further calls");
-  expect(kept!.stdout).not.toContain("failed");
-  await Promise.all([cut!.kill(), kept!.kill()]);
+describe.skipIf(why !== undefined)(`three boards, with hello on bob${suffix}`, () => {
+  const parts = new AsyncDisposableStack();
+  let lan: Lan;
+  let cluster: TestCluster;
+  beforeAll(async () => {
+    lan = parts.use(new Lan(3));
+    cluster = parts.use(await TestCluster.start(boards(lan, ["ann", "bob", "cid"])));
+    await cluster.node("bob").deploy("hello", HELLO);
+  });
+  afterAll(() => parts.disposeAsync());
+
+  test("boards on one LAN are a cluster, and a name is called on whichever has it", async () => {
+    const [ann, , cid] = cluster.nodes;
+    expect((await ann!.members()).map(({ address }) => address)).toEqual([
+      "10.42.0.1:9043",
+      "10.42.0.2:9043",
+      "10.42.0.3:9043",
+    ]);
+    expect(await ann!.call<string>("hello", "greet", "ann")).toContain("Hello, ann");
+    expect(await cid!.call<string>("hello", "greet", "cid")).toContain("Hello, cid");
+  });
+
+  test("a board whose cable is pulled is routed around, and is back when it is put in again", async () => {
+    const [ann, , cid] = cluster.nodes;
+    await cid!.deploy("hello", HELLO);
+    const seenBy = async (node: ClusterNode) => (await node.discover("hello")).map((one) => one.node).sort();
+    await until(async () => (await seenBy(ann!)).join() === "bob,cid", "both instances");
+    lan.disconnect(1);
+    await cluster.untilSeen(ann!, "bob", "failed");
+    await until(async () => (await seenBy(ann!)).join() === "cid", "the unreachable instance to be left out");
+    for (let call = 0; call < 5; call++) expect(await ann!.call<string>("hello", "greet", "x")).toContain("Hello, x");
+    lan.connect(1);
+    await cluster.untilAgreed();
+    await until(async () => (await seenBy(ann!)).join() === "bob,cid", "both instances again");
+    await cid!.ok(["rm", "hello"]);
+  });
+
+  test("a node that loses its way to one caller goes on answering the others", async () => {
+    const [ann, , cid] = cluster.nodes;
+    const [cut, kept] = await Promise.all([ann!, cid!].map(async (node) => {
+      await until(async () => (await node.discover("hello")).length === 1, "hello to be known");
+      const running = node.start(["run", node.write("caller.ts", CALLER)]);
+      await running.until(() => running.stdout.includes("answered 50"), "calls to be answered");
+      return running;
+    }));
+    lan.cutOff(1, 0);
+    const { length } = kept!.stdout;
+    await kept!.until(() => kept!.stdout.slice(length).split("\n").length > 50, "500 further calls");
+    expect(kept!.stdout).not.toContain("failed");
+    await Promise.all([cut!.kill(), kept!.kill()]);
+  });
 });

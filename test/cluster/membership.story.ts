@@ -1,26 +1,29 @@
-import { expect, test } from "bun:test";
+import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { TestCluster, until } from "../harness/mod.ts";
 
-test.concurrent(
-  "five nodes know each other; one that is killed has failed for all others, and is back when it is started again",
+/** Three nodes. Each of their tests but the last leaves all of them alive. */
+let cluster: TestCluster;
+beforeAll(async () => void (cluster = await TestCluster.start(3)));
+afterAll(() => cluster?.[Symbol.asyncDispose]());
+
+test(
+  "the nodes know each other; one that is killed has failed for all others, and is back when it is started again",
   async () => {
-    await using cluster = await TestCluster.start(5);
-    const [first, ...others] = cluster.nodes;
+    const [one, two, three] = cluster.nodes;
     for (const node of cluster.nodes) {
       const members = await node.members();
       expect(members.map(({ name }) => name)).toEqual(cluster.nodes.map(({ name }) => name));
       expect(members.filter(({ isSelf }) => isSelf).map(({ name }) => name)).toEqual([node.name]);
     }
-    await others[3]!.kill();
-    for (const node of [first!, ...others.slice(0, 3)]) await cluster.untilSeen(node, "node-5", "failed");
-    await others[3]!.up();
+    await three!.kill();
+    for (const node of [one!, two!]) await cluster.untilSeen(node, "node-3", "failed");
+    await three!.up();
     await cluster.untilAgreed();
   },
 );
 
-test.concurrent("a node that leaves has left, not failed, and comes back without a token", async () => {
-  await using cluster = await TestCluster.start(3);
+test("a node that leaves has left, not failed, and comes back without a token", async () => {
   const [one, two, three] = cluster.nodes;
   await two!.call("nucleus", "leave");
   for (const node of [one!, three!]) await cluster.untilSeen(node, "node-2", "left");
@@ -30,25 +33,7 @@ test.concurrent("a node that leaves has left, not failed, and comes back without
   await cluster.untilAgreed();
 });
 
-test.concurrent(
-  "an agent that goes down says goodbye, and one that is replaced by its new binary stays a member",
-  async () => {
-    await using cluster = await TestCluster.start(2);
-    const [one, two] = cluster.nodes;
-    await two!.ok(["restart", "nucleus"]);
-    await cluster.untilSeen(one!, "node-2", "alive");
-    await until(async () => (await two!.members()).length === 2, "the new agent to know its cluster");
-    // It may have been suspected while it was away for a moment.
-    const state = (await one!.members()).find(({ name }) => name === "node-2")?.state;
-    expect(["alive", "suspect"]).toContain(state ?? "gone");
-    await cluster.untilAgreed();
-    await two!.ok(["down"]);
-    await cluster.untilSeen(one!, "node-2", "left");
-  },
-);
-
-test.concurrent("who follows a service hears that a node which has it answers nobody, and that it is back", async () => {
-  await using cluster = await TestCluster.start({ one: {}, two: {} });
+test("who follows a service hears that a node which has it answers nobody, and that it is back", async () => {
   const [one, two] = cluster.nodes;
   await two!.deploy("hello", "export function greet(name: string): string {\n  return name;\n}\n");
   await until(async () => (await one!.discover("hello")).length === 1, "the instance to be known");
@@ -60,12 +45,14 @@ test.concurrent("who follows a service hears that a node which has it answers no
   await watching.until(() => told().at(-1) === true, "the suspicion");
   two!.thaw();
   await watching.until(() => told().length > 2 && told().at(-1) === undefined, "its end");
+  await watching.kill();
+  await two!.ok(["rm", "hello"]);
+  await cluster.untilAgreed();
 });
 
-test.concurrent(
+test(
   "a node that was removed is shut out of everything, for good, and comes back with a new token as another node",
   async () => {
-    await using cluster = await TestCluster.start(3);
     const [one, two, three] = cluster.nodes;
     const idBefore = (await three!.cluster()).nodeId;
     await one!.call("nucleus", "removeMember", "node-3");
@@ -79,33 +66,27 @@ test.concurrent(
   },
 );
 
-test.concurrent("a node that is removed while it is off is not kept among the addresses to dial", async () => {
-  await using cluster = await TestCluster.start({ one: {}, two: {} });
-  const [one, two] = [cluster.node("one"), cluster.node("two")];
-  const { address } = (await two.members()).find(({ isSelf }) => isSelf)!;
-  const isKept = () => readFileSync(`${one.home}/keys/cluster.json`, "utf8").includes(`/${address.split(":")[1]}"`);
-  await until(isKept, "one to remember two");
-  await two.ok(["down"]);
-  await one.ok(["restart", "nucleus"]);
-  await one.ok(["members", "remove", "two"]);
-  await one.ok(["down"]);
-  expect(isKept()).toBe(false);
-});
+test(
+  "an agent that goes down says goodbye, and one that is replaced by its new binary stays a member",
+  async () => {
+    const [one, two] = cluster.nodes;
+    await two!.ok(["restart", "nucleus"]);
+    await cluster.untilSeen(one!, "node-2", "alive");
+    await until(async () => (await two!.members()).length === 3, "the new agent to know its cluster");
+    // It may have been suspected while it was away for a moment.
+    const state = (await one!.members()).find(({ name }) => name === "node-2")?.state;
+    expect(["alive", "suspect"]).toContain(state ?? "gone");
+    await cluster.untilAgreed();
+    await two!.ok(["down"]);
+    await cluster.untilSeen(one!, "node-2", "left");
+    await two!.up();
+    await cluster.untilAgreed();
+  },
+);
 
-test.concurrent("a node that is no holder, and no manager of one, makes no tokens and removes no nodes", async () => {
-  await using cluster = await TestCluster.start({ one: { network: ["managers = []"] }, two: {} });
-  const two = cluster.node("two");
-  for (const args of [["token", "create"], ["members", "remove", "f".repeat(32)], ["members", "promote", "two"]]) {
-    const stderr = expect.stringContaining("Node one does not have two among the managers");
-    expect(await two.cell(args)).toMatchObject({ exit: 1, stdout: "", stderr });
-  }
-  await cluster.untilAgreed();
-});
-
-test.concurrent(
+test(
   "what a node knows of its cluster is whole after a crash at any time, and its agent starts without it",
   async () => {
-    await using cluster = await TestCluster.start(2);
     const [one, two] = cluster.nodes;
     for (let crash = 0; crash < 5; crash++) {
       await two!.kill();
@@ -120,3 +101,26 @@ test.concurrent(
     await cluster.untilSeen(two!, "node-1", "left");
   },
 );
+
+test("a node that is removed while it is off is not kept among the addresses to dial", async () => {
+  await using pair = await TestCluster.start({ one: {}, two: {} });
+  const [one, two] = [pair.node("one"), pair.node("two")];
+  const { address } = (await two.members()).find(({ isSelf }) => isSelf)!;
+  const isKept = () => readFileSync(`${one.home}/keys/cluster.json`, "utf8").includes(`/${address.split(":")[1]}"`);
+  await until(isKept, "one to remember two");
+  await two.ok(["down"]);
+  await one.ok(["restart", "nucleus"]);
+  await one.ok(["members", "remove", "two"]);
+  await one.ok(["down"]);
+  expect(isKept()).toBe(false);
+});
+
+test("a node that is no holder, and no manager of one, makes no tokens and removes no nodes", async () => {
+  await using pair = await TestCluster.start({ one: { network: ["managers = []"] }, two: {} });
+  const two = pair.node("two");
+  for (const args of [["token", "create"], ["members", "remove", "f".repeat(32)], ["members", "promote", "two"]]) {
+    const stderr = expect.stringContaining("Node one does not have two among the managers");
+    expect(await two.cell(args)).toMatchObject({ exit: 1, stdout: "", stderr });
+  }
+  await pair.untilAgreed();
+});

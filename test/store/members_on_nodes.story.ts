@@ -1,5 +1,5 @@
-import { describe, expect, test } from "bun:test";
-import { renameSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { startRealisticCluster } from "../harness/realistic_cluster.ts";
@@ -47,50 +47,6 @@ describe("on the home stage, or else on loopback", () => {
   });
 });
 
-test("a node ends members only when the store can do without them, and a refusal changes nothing", async () => {
-  await using cluster = await TestCluster.start(2);
-  const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
-  await one.ok(["deploy", "consensus", "--on", "node-1", "--instances", "2"]);
-  await two.ok(["deploy", "consensus"]);
-  await untilVoters(one, "node-1", "node-1", "node-2");
-  expect((await one.cell(["consensus", "transfer", "node-1"])).stderr).toContain("node-1 has 2 members: write which, ");
-  await two.ok(["down"]);
-  await cluster.untilSeen(one, "node-2", "left");
-  for (const fewer of [["scale", "consensus", "1"], ["deploy", "consensus", "--on", "node-1", "--instances", "1"]]) {
-    const refused = await one.cell(fewer);
-    expect(refused).toMatchObject({ exit: 1, stdout: "" });
-    expect(refused.stderr).toContain("remove what is gone for good first: cell consensus remove ");
-  }
-  expect(await one.call("consensus", "write", "key=a", "value=b")).toEqual({ revision: 1 });
-  await two.up();
-  await untilVoters(one, "node-1", "node-1", "node-2");
-  await one.ok(["scale", "consensus", "1"]);
-  await untilVoters(one, "node-1", "node-2");
-  expect(await one.call("consensus", "read", "key=a")).toMatchObject({ value: "b" });
-});
-
-test("a cluster is not healthy while its store has no majority, and each of its nodes is", async () => {
-  await using cluster = await TestCluster.start(2);
-  const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
-  const untilHealth = (exit: number) =>
-    until(async () => {
-      const health = await one.cell(["health", "--all"]);
-      return health.exit === exit ? health : undefined;
-    }, `health --all to exit with ${exit}`);
-  await one.ok(["deploy", "consensus", "--instances", "2"]);
-  await untilVoters(one, "node-1", "node-2");
-  await untilHealth(0);
-  await two.ok(["down"]);
-  await cluster.untilSeen(one, "node-2", "left");
-  const line = "consensus: no majority: 1 of 2 members answers";
-  const { stdout, stderr } = await untilHealth(1);
-  expect([stdout, stderr]).toEqual([expect.stringContaining(`node node-1: ${line}`), ""]);
-  // The agent omits the warning if the store is slow to answer.
-  await until(async () => (await one.ok(["health"])).stderr.includes(`warn: ${line}`), "health to warn of the store");
-  await two.up();
-  await untilHealth(0);
-});
-
 test("a removed node's member is warned of, and a snapshot founds the next store before any agent can write", async () => {
   await using cluster = await TestCluster.start(3);
   const [one, two, three] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
@@ -122,21 +78,70 @@ test("a removed node's member is warned of, and a snapshot founds the next store
     .toMatch(/warning: the store has lost 1 of its 3 members.*cell consensus remove [0-9a-f]{8}\./);
 });
 
-test("a node that has not heard of the founding node since its start makes no store of a snapshot", async () => {
-  await using cluster = await TestCluster.start(2);
-  const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
-  const snapshot = join(one.folder, "store.snapshot");
-  await one.ok(["deploy", "consensus"]);
-  await one.ok(["consensus", "snapshot", "save", snapshot]);
-  await two.ok(["down"]);
-  await one.kill();
-  await two.up();
-  expect(await two.cell(["consensus", "snapshot", "restore", snapshot]))
-    .toMatchObject({ exit: 1, stderr: expect.stringContaining("founding the cluster's store") });
-});
+describe("on two nodes, where each test goes on from the one before", () => {
+  let cluster: TestCluster;
+  let one: ClusterNode, two: ClusterNode;
+  beforeAll(async () => {
+    cluster = await TestCluster.start(2);
+    [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
+  });
+  afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-test("a call of a role that no node has names the command that starts it", async () => {
-  await using cluster = await TestCluster.start(2);
-  expect((await cluster.node("node-2").cell(["call", "consensus", "status"])).stderr)
-    .toContain("It is a role: `cell deploy consensus` starts it. No other node");
+  test("a call of a role that no node has names the command that starts it", async () => {
+    expect((await two.cell(["call", "consensus", "status"])).stderr)
+      .toContain("It is a role: `cell deploy consensus` starts it. No other node");
+  });
+
+  test("a node ends members only when the store can do without them, and a refusal changes nothing", async () => {
+    await one.ok(["deploy", "consensus", "--on", "node-1", "--instances", "2"]);
+    await two.ok(["deploy", "consensus"]);
+    await untilVoters(one, "node-1", "node-1", "node-2");
+    expect((await one.cell(["consensus", "transfer", "node-1"])).stderr).toContain(
+      "node-1 has 2 members: write which, ",
+    );
+    await two.ok(["down"]);
+    await cluster.untilSeen(one, "node-2", "left");
+    for (const fewer of [["scale", "consensus", "1"], ["deploy", "consensus", "--on", "node-1", "--instances", "1"]]) {
+      const refused = await one.cell(fewer);
+      expect(refused).toMatchObject({ exit: 1, stdout: "" });
+      expect(refused.stderr).toContain("remove what is gone for good first: cell consensus remove ");
+    }
+    expect(await one.call("consensus", "write", "key=a", "value=b")).toEqual({ revision: 1 });
+    await two.up();
+    await untilVoters(one, "node-1", "node-1", "node-2");
+    await one.ok(["scale", "consensus", "1"]);
+    await untilVoters(one, "node-1", "node-2");
+    expect(await one.call("consensus", "read", "key=a")).toMatchObject({ value: "b" });
+  });
+
+  test("a cluster is not healthy while its store has no majority, and each of its nodes is", async () => {
+    const untilHealth = (exit: number) =>
+      until(async () => {
+        const health = await one.cell(["health", "--all"]);
+        return health.exit === exit ? health : undefined;
+      }, `health --all to exit with ${exit}`);
+    await untilHealth(0);
+    await two.ok(["down"]);
+    await cluster.untilSeen(one, "node-2", "left");
+    const line = "consensus: no majority: 1 of 2 members answers";
+    const { stdout, stderr } = await untilHealth(1);
+    expect([stdout, stderr]).toEqual([expect.stringContaining(`node node-1: ${line}`), ""]);
+    // The agent omits the warning if the store is slow to answer.
+    await until(async () => (await one.ok(["health"])).stderr.includes(`warn: ${line}`), "health to warn of the store");
+    await two.up();
+    await untilHealth(0);
+  });
+
+  test("a node that has not heard of the founding node since its start makes no store of a snapshot", async () => {
+    await two.ok(["rm", "consensus"]);
+    await untilVoters(one, "node-1");
+    rmSync(join(two.home, "data", "consensus"), { recursive: true, force: true });
+    const snapshot = join(one.folder, "store.snapshot");
+    await one.ok(["consensus", "snapshot", "save", snapshot]);
+    await two.ok(["down"]);
+    await one.kill();
+    await two.up();
+    expect(await two.cell(["consensus", "snapshot", "restore", snapshot]))
+      .toMatchObject({ exit: 1, stderr: expect.stringContaining("founding the cluster's store") });
+  });
 });

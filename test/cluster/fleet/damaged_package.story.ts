@@ -1,45 +1,57 @@
 /** A failover and the deploy of a large package leave the verification to the worker, so they have to cope with damage. */
-import { expect, test } from "bun:test";
+import { afterAll, beforeAll, expect, test } from "bun:test";
 import { appendFileSync, chmodSync, readFileSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { MANY_FILES } from "../../../lib/project/package/store/open_package.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
-import { TestCluster, until } from "../../harness/mod.ts";
-import { untilNodeSpecsKnown } from "./hello_fixture.ts";
+import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import { chosenNodes, untilNodeSpecsKnown } from "./hello_fixture.ts";
 
-test.concurrent.each(["service.js", "schema.json"])("a node takes over although its %s is damaged", async (file) => {
-  await using cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
-  const ann = cluster.node("ann");
+const cluster = TestCluster.ofHomes({ ann: {}, bob: {}, cid: {} });
+const [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+beforeAll(async () => {
+  await cluster.form();
   await untilNodeSpecsKnown(cluster.nodes);
-  await ann.ok(["deploy", "consensus", "--instances", "3"]);
-  ann.write("hello/index.ts", "export const greet = (): number => 1;");
-  // Ann only keeps an intact package.
-  ann.write("hello/cell.toml", '[cell.data]\ncopies = 2\n[cell.cluster]\nwhere = ["node!=ann"]\n');
-  await ann.ok(["deploy", "hello"]);
-  const kept = (): Promise<KeptService> => ann.ask<KeptService>("kept", "hello");
-  const runningOn = async (): Promise<string[]> => (await kept()).holders.flatMap(({ node, up }) => up ? [node] : []);
-  await until(async () => (await kept()).copies?.filter(({ isCurrent }) => isCurrent).length === 2, "two copies");
-  const [owner, follower] = (await runningOn()).includes("bob") ? ["bob", "cid"] : ["cid", "bob"];
+});
+afterAll(() => cluster[Symbol.asyncDispose]());
 
-  const path = join(cluster.node(follower).home, "packages", (await kept()).releases[0]!.package, file);
+const kept = (service: string): Promise<KeptService> => ann.ask("kept", service);
+
+/** Deploys a service that bob owns, and damages a file of its package on cid. Ann only keeps an intact package. */
+async function deployDamaged(
+  service: string,
+  file: string,
+): Promise<{ service: string; path: string; intact: string }> {
+  ann.write(`${service}/index.ts`, `export const ${service} = (): number => 1;`);
+  ann.write(`${service}/cell.toml`, '[cell.data]\ncopies = 2\n[cell.cluster]\nwhere = ["node!=ann"]\n');
+  await ann.ok(["deploy", service]);
+  if (chosenNodes(await kept(service)).includes("cid")) await ann.ok(["move", service, "cid", "bob"]);
+  await until(
+    async () => (await kept(service)).copies?.filter(({ isCurrent }) => isCurrent).length === 2,
+    "two copies",
+  );
+  await untilRunningOn(service, "bob");
+
+  const path = join(cid.home, "packages", (await kept(service)).releases[0]!.package, file);
   const intact = readFileSync(path, "utf8");
   chmodSync(path, 0o600);
   appendFileSync(path, "damage");
-  await cluster.node(owner).kill();
-  await until(async () => (await runningOn()).includes(follower), `hello to run on ${follower}`);
-  expect(readFileSync(path, "utf8")).toBe(intact);
-});
+  return { service, path, intact };
+}
+
+async function untilRunningOn(service: string, name: string): Promise<void> {
+  const runningOn = async (): Promise<string> =>
+    (await kept(service)).holders.flatMap(({ node, up }) => up ? [node] : []).join();
+  await until(async () => await runningOn() === name, `${service} to run on ${name}`);
+}
 
 test.skipIf(process.platform !== "linux")(
   "a node repairs the unseen damage that a large package inherits",
   async () => {
-    await using cluster = await TestCluster.start({ ann: {}, bob: {} });
-    const [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
-    await untilNodeSpecsKnown(cluster.nodes);
     for (let index = 0; index < MANY_FILES; index++) ann.write(`site/${index}.txt`, "intact");
     const deploy = ["deploy", "site", "--keep", "1", "--where", "node=bob", "--observe", "0"];
     const newestFile = async (): Promise<string> => {
-      const { releases } = await ann.ask<KeptService>("kept", "site");
+      const { releases } = await kept("site");
       return join(bob.home, "packages", releases.toSorted((a, b) => b.number - a.number)[0]!.package, "app/0.txt");
     };
     ann.write("site/index.html", "first");
@@ -55,3 +67,13 @@ test.skipIf(process.platform !== "linux")(
     expect(readFileSync(await newestFile(), "utf8")).toBe("intact");
   },
 );
+
+test("a node takes over although its service.js or its schema.json is damaged", async () => {
+  await ann.ok(["deploy", "consensus", "--instances", "3"]);
+  const damaged = [await deployDamaged("code", "service.js"), await deployDamaged("types", "schema.json")];
+  await bob.kill();
+  for (const { service, path, intact } of damaged) {
+    await untilRunningOn(service, "cid");
+    expect(readFileSync(path, "utf8")).toBe(intact);
+  }
+});

@@ -1,6 +1,6 @@
 /** An `exactly-one` service on three real agents with a store of three members. Each test goes on where the one before has ended. */
 import { Database } from "bun:sqlite";
-import { afterAll, beforeAll, expect, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { closeSync, existsSync, openSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { inSoak } from "../../../lib/base/testing/mod.ts";
@@ -209,30 +209,34 @@ test("without a majority the instance ends, nothing takes over, and health --all
   expect(last()).toEqual(before);
 });
 
-test("a node without a member of the store gets a lease, too", async () => {
-  await using pair = await TestCluster.start({ dan: {}, eve: {} });
-  const dan = pair.node("dan");
-  await untilNodeSpecsKnown(pair.nodes);
-  await dan.ok(["deploy", "consensus"]);
-  dan.write("hello.ts", "export const greet = (): number => 1;");
-  await dan.ok(["deploy", "hello.ts", "--keep", "exactly-one", "--where", "node=eve"]);
-  expect((await dan.ok(["kv", "get", "cell/exactly-one/hello"])).stdout).toBe("eve\n");
-});
+describe("on two nodes, of which one has the store", () => {
+  let pair: TestCluster;
+  let dan: ClusterNode;
+  beforeAll(async () => {
+    pair = await TestCluster.start({ dan: {}, eve: {} });
+    dan = pair.node("dan");
+    await untilNodeSpecsKnown(pair.nodes);
+    await dan.ok(["deploy", "consensus"]);
+  });
+  afterAll(() => pair?.[Symbol.asyncDispose]());
 
-test("a failed release that came with exactly-one leaves two replicas, which swap as they did", async () => {
-  await using pair = await TestCluster.start({ fay: {}, gus: {} });
-  const fay = pair.node("fay");
-  await untilNodeSpecsKnown(pair.nodes);
-  await fay.ok(["deploy", "consensus"]);
-  fay.write("hello.ts", helloSource("one"));
-  fay.write("bad.ts", CRASHING_SOURCE);
-  await fay.ok(["deploy", "hello.ts", "--keep", "2"]);
-  expect(await fay.cell(["deploy", "bad.ts", "--name", "hello", "--keep", "exactly-one"])).toMatchObject({ exit: 1 });
-  await untilRunning(fay, ["fay:1", "gus:1"]);
-  for (const { home } of pair.nodes) {
-    using state = new Database(join(home, "state.db"), { readonly: true });
-    expect(state.query("SELECT settings ->> 'swap' AS swap FROM services WHERE name = 'hello'").get()).toEqual({
-      swap: "auto",
-    });
-  }
+  test("a node without a member of the store gets a lease, too", async () => {
+    dan.write("only.ts", "export const greet = (): number => 1;");
+    await dan.ok(["deploy", "only.ts", "--keep", "exactly-one", "--where", "node=eve"]);
+    expect((await dan.ok(["kv", "get", "cell/exactly-one/only"])).stdout).toBe("eve\n");
+  });
+
+  test("a failed release that came with exactly-one leaves two replicas, which swap as they did", async () => {
+    dan.write("hello.ts", helloSource("one"));
+    dan.write("bad.ts", CRASHING_SOURCE);
+    await dan.ok(["deploy", "hello.ts", "--keep", "2"]);
+    expect(await dan.cell(["deploy", "bad.ts", "--name", "hello", "--keep", "exactly-one"])).toMatchObject({ exit: 1 });
+    await untilRunning(dan, ["dan:1", "eve:1"]);
+    for (const { home } of pair.nodes) {
+      using state = new Database(join(home, "state.db"), { readonly: true });
+      expect(state.query("SELECT settings ->> 'swap' AS swap FROM services WHERE name = 'hello'").get()).toEqual({
+        swap: "auto",
+      });
+    }
+  });
 });
