@@ -2,11 +2,11 @@
 # Fifty nodes of a DHT on this machine hold a hundred values. Half of the nodes are killed, the authors among them, and every
 # value is still there. Each node has a home and a key of its own, and none belongs to a cluster.
 #
-#     sh examples/dht-swarm.sh
+#     sh examples/dht-swarm.sh [NODES [KEYS]]    at least 10 nodes
 set -eu
 work=$(mktemp -d)
-nodes=50
-keys=100
+nodes=${1:-50}
+keys=${2:-100}
 
 # `on 7 cell ...` is what somebody would type at the seventh machine.
 on() {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { dirname } from "node:path";
-import { IS_SOAK } from "../../lib/base/testing/mod.ts";
+import { IS_SOAK, soakSize } from "../../lib/base/testing/mod.ts";
 import type { DeployRequest } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { until } from "../harness/mod.ts";
@@ -205,14 +205,14 @@ test("a service that does what is said about its gap has none any more", async (
   await machine.ok(["rm", "learner"]);
 });
 
-test("a port that is shared is swapped ten times without a failed call", async () => {
+test("a port that is shared is swapped again and again without a failed call", async () => {
   const source = `
     const server = Bun.serve({ port: ${port}, hostname: "127.0.0.1", reusePort: true, fetch: () => new Response("ok") });
     process.on("SIGTERM", () => server.stop());
     export function version(): string { return "shared"; }`;
   await machine.deploy("shared", source);
   await using load = await Load.start("shared", { method: "version" });
-  for (let round = 0; round < 10; round++) {
+  for (let round = 0; round < soakSize(3, 10); round++) {
     expect(await renew("shared", round)).toBeNull();
     expect(await answer()).toBe("ok");
   }

@@ -33,7 +33,7 @@ async function copyBeside(command: string[], rows: number): Promise<void> {
   await using program = Bun.spawn(command, { cwd: folder.path });
   const copies = [folder.newCopy(), folder.newCopy()];
   await Promise.all(copies.map(async (copy) => {
-    for (let batches = 0; batches < soakSize(12, 60);) {
+    for (let batches = 0; batches < soakSize(6, 60);) {
       const answered = readFileSync(folder.at("../answered")).readUInt32LE();
       if (await copy.pull() > 0) batches++;
       const [count, upload, mirrored] = copy.query("SELECT * FROM progress, mirror") as number[];

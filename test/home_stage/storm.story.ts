@@ -14,7 +14,7 @@ import { BUSY_RETURN_MS_MAX, deployProduct, RETURN_MS_MAX, untilBack } from "./s
 import { chooseRound, describeRound, play } from "./storm_moves.ts";
 
 const SEED = Number(process.env["CELL_SEED"] ?? 1);
-const ROUNDS = 3;
+const ROUNDS = IS_SOAK || "CELL_SEED" in process.env ? 3 : 2;
 const WAIT_MS = IS_SOAK ? RETURN_MS_MAX : BUSY_RETURN_MS_MAX;
 /** Before gossip has noticed, after it has, and after routers and connections have timed out. */
 const OUTAGES_MS = IS_SOAK

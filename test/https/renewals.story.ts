@@ -17,14 +17,10 @@ const LIFE_MS = IS_SOAK ? 2 * MINUTE : 58 * SECOND;
 const ROUNDS = soakSize(1, 1);
 /** More than a visitor makes in the whole story. */
 const VISITS_MAX = 100_000 * ROUNDS;
-const ORDER_STEPS: readonly AcmeStep[] = [
-  "new order",
-  "authorization",
-  "challenge",
-  "finalize",
-  "order status",
-  "certificate",
-];
+/** The unit tests in `lib/gateway/certificates` lose the orderer after every step. */
+const ORDER_STEPS: readonly AcmeStep[] = IS_SOAK
+  ? ["new order", "authorization", "challenge", "finalize", "order status", "certificate"]
+  : ["new order", "certificate"];
 
 describe.skipIf(lacksPublicStage() || lacksTools("faketime", "ss"))("renewals on two public nodes", () => {
   let stage: PublicStage;

@@ -18,7 +18,7 @@ import type { LoadReport } from "./processes/call_load.ts";
  * kill -9 of one side of many connections at random moments of every kind of call, thousands of them going on. Whatever
  * had begun ends, the other side works on, and nothing of the dead is kept.
  */
-const KILLS = { uds: soakSize(8, 40), shm: soakSize(0, 100), auto: soakSize(16, 100) };
+const KILLS = { uds: soakSize(8, 40), shm: soakSize(0, 100), auto: soakSize(8, 100) };
 /** Processes that are killed in turns: while one starts again the others are under load. */
 const VICTIMS = 4;
 /** A kill comes at any moment of the first calls of a process... */

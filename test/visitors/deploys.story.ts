@@ -2,16 +2,17 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { MINUTE } from "../../lib/base/mod.ts";
-import { lacksTools, skipsWithout } from "../../lib/base/testing/mod.ts";
+import { IS_SOAK, lacksTools, skipsWithout } from "../../lib/base/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { Tab } from "../gateway/clients/browser.ts";
 import { TestGateway } from "../gateway/test_gateway.ts";
 import { TestCluster, until } from "../harness/mod.ts";
 import { buildVersions, VITE_FOLDER } from "./vite_application.ts";
 
-const DEPLOYS = 10;
+/** With the rollbacks, these are more releases than a node keeps. */
+const DEPLOYS = IS_SOAK ? 10 : 5;
 /** One version is rolled back as a canary, which only one node has run, and one after its roll-out. */
-const [UNDONE_CANARY, ROLLED_BACK] = [4, 8];
+const [UNDONE_CANARY, ROLLED_BACK] = IS_SOAK ? [4, 8] : [2, 4];
 /** A slow line leaves time for a release to end between a page and its scripts. */
 const SLOW_LINE = { offline: false, latency: 200, downloadThroughput: -1, uploadThroughput: -1 };
 
@@ -112,7 +113,7 @@ test("a visitor of a program stays with its release at every gateway, and gets t
 }, 3 * MINUTE);
 
 test.skipIf(lacksTools("chromium") || (!existsSync(VITE_FOLDER) && skipsWithout("Vite")))(
-  "Chromium loads a Vite application through ten deploys, two of them rolled back, without an error",
+  `Chromium loads a Vite application through ${DEPLOYS} deploys, two of them rolled back, without an error`,
   async () => {
     await buildVersions(ann, DEPLOYS);
     await ann.ok(["deploy", "0/web", "--keep", "every-node"]);

@@ -7,6 +7,7 @@
 import { describe, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
 import {
+  inSoak,
   IS_SOAK,
   lacksTools,
   propertySeeds,
@@ -37,7 +38,8 @@ describe.skipIf(isSkipped)("random losses", () => {
     SOAK_LIMIT_MS,
   );
 
-  test.each(["a skipped sync", "a skipped rename", "only the synced file"] as const)(
+  // These check the test itself, and each takes up to 40 further losses.
+  inSoak.each(["a skipped sync", "a skipped rename", "only the synced file"] as const)(
     "they show this mistake: %s",
     async (mistake) => {
       await expect(loseOwners(redis, 40, SEED, mistake)).rejects.toThrow(/writes are lost|the copy differs/);

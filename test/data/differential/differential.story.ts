@@ -7,15 +7,16 @@ import { expect, test } from "bun:test";
 import { cpSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../../lib/base/mod.ts";
-import { propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../../lib/base/testing/soak_test_sizes.ts";
+import { IS_SOAK, propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../../lib/base/testing/soak_test_sizes.ts";
 import type { NodeDataStatus } from "../../../lib/service/agent_api/mod.ts";
 import type { MemberStatus } from "../../../lib/store/client/mod.ts";
 import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 
 const WAIT_MS = 2 * MINUTE;
-/** Each seed of the run stands for three programs. */
-const SEEDS = propertySeeds().flatMap((seed) => [1, 2, 3].map((program) => 10 * seed + program));
+/** Each seed of the run stands for these programs, which run at the same time. */
+const PROGRAMS = IS_SOAK ? [1, 2, 3] : [1, 2];
+const SEEDS = propertySeeds().flatMap((seed) => PROGRAMS.map((program) => 10 * seed + program));
 const SERVICE = `import { durable } from "cell";
 import { describeTree, runRound } from "./program/programs.ts";
 export function run({ seeds, round }: { seeds: number[]; round: number }): Promise<string[]> {

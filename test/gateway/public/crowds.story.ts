@@ -1,6 +1,7 @@
 /**
- * The bounds of memory here are those of docs/services/http.md.
+ * The crowds and the bounds of memory of a soak are those of docs/internals/design/http.md.
  *
+ * @soak 4 minutes
  * @exclusive because a crowd that arrives slowly runs into the timeouts of the gateway
  */
 import { afterEach, beforeEach, expect, test as anyTest } from "bun:test";
@@ -10,12 +11,14 @@ import { constants } from "node:http2";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { MIB, MINUTE } from "../../../lib/base/mod.ts";
-import { lacksTools } from "../../../lib/base/testing/mod.ts";
+import { IS_SOAK, lacksTools } from "../../../lib/base/testing/mod.ts";
 import { privateMemoryBytesOf } from "../../../lib/host/sys/mod.ts";
 import { Running, TestCluster, until } from "../../harness/mod.ts";
 import { answerOf, deployShop, HOST, PublicGateway } from "./public_gateway.ts";
 
 const CROWD_MS_MAX = 3 * MINUTE;
+const IDLE = IS_SOAK ? { connections: 10_000, growthMibMax: 160 } : { connections: 2000, growthMibMax: 80 };
+const RESETS = IS_SOAK ? { connections: 100, growthMibMax: 128 } : { connections: 20, growthMibMax: 96 };
 
 const test = anyTest.skipIf(lacksTools("openssl", "prlimit"));
 let cluster: TestCluster;
@@ -65,9 +68,9 @@ test("2,000 handshakes that stall time out", async () => {
   expect(await crowd.exited()).toBe(0);
 });
 
-test("10,000 idle connections stay open", async () => {
-  expect(await growthBeside("idle", 10_000)).toBeLessThan(160);
-  expect(readdirSync(`/proc/${gateway.own.running.pid}/fd`).length).toBeGreaterThan(10_000);
+test(`${IDLE.connections} idle connections stay open`, async () => {
+  expect(await growthBeside("idle", IDLE.connections)).toBeLessThan(IDLE.growthMibMax);
+  expect(readdirSync(`/proc/${gateway.own.running.pid}/fd`).length).toBeGreaterThan(IDLE.connections);
 }, CROWD_MS_MAX);
 
 test("near the limit of open files, the client with the most connections loses some", async () => {
@@ -83,8 +86,8 @@ test("near the limit of open files, the client with the most connections loses s
   other.destroy();
 });
 
-test("100,000 requests that are reset at once leave nothing in the program", async () => {
-  expect(await growthBeside("resets", 100)).toBeLessThan(128);
+test(`${RESETS.connections},000 requests that are reset at once leave nothing in the program`, async () => {
+  expect(await growthBeside("resets", RESETS.connections)).toBeLessThan(RESETS.growthMibMax);
   await gateway.untilHeld(0);
 });
 

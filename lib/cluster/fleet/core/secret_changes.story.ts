@@ -221,5 +221,5 @@ function storm(seed: number): void {
 test("two changes of a secret with the same time come to one value", () => storm(95));
 
 test("after any storm, every instance has the last change of each secret", () => {
-  forEachSeed({ file: import.meta.path, test: "after any storm", count: seedCount(4, 60, 600) }, storm);
+  forEachSeed({ file: import.meta.path, test: "after any storm", count: seedCount(4, 12, 600) }, storm);
 }, SOAK_LIMIT_MS);
