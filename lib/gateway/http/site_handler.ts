@@ -16,19 +16,23 @@ import type { ClientSocket } from "../websocket/mod.ts";
 import type { CallHandler, CallRequest } from "./call_handler.ts";
 import { allowOrigin, preflightResponse } from "./cors.ts";
 import { decodedSegment, type RequestTarget } from "./request_target.ts";
-import { answerWithPassword } from "./site_password.ts";
+import { SitePasswords } from "./site_password.ts";
 
 /**
  * Answers the requests for a service with `[cell.http]`. A path below the prefix in its `methods` setting calls a typed
  * method. Other requests go through the reverse proxy.
  */
 export class SiteHandler {
+  readonly #passwords: SitePasswords;
+
   constructor(
     private readonly view: Gateway["view"],
     private readonly gate: Gate,
     private readonly calls: CallHandler,
     private readonly proxy: HttpProxy,
-  ) {}
+  ) {
+    this.#passwords = new SitePasswords(proxy);
+  }
 
   /** Answers a request for a site. Resolves to undefined after a WebSocket upgrade. Throws the error to answer with. */
   answer(
@@ -69,11 +73,11 @@ export class SiteHandler {
 
   #answerVisitor(asked: SiteRequest, site: Site, target: RequestTarget, grant: Grant): Promise<Response | undefined> {
     if (!site.hasPassword) return this.#forward(asked, site, target, grant);
-    const checker = methodIn(target.path, site.methods) === undefined ? undefined : this.proxy;
+    const isTyped = methodIn(target.path, site.methods) !== undefined;
     // A preflight never has a password. Its answer is the same for any name of a method.
-    const origin = checker && asked.request.method === "OPTIONS" ? this.gate.listedOrigin(asked.request) : undefined;
+    const origin = isTyped && asked.request.method === "OPTIONS" ? this.gate.listedOrigin(asked.request) : undefined;
     if (origin !== undefined) return Promise.resolve(preflightResponse(asked.request, origin));
-    return answerWithPassword(asked, checker, (head) => this.#forward({ ...asked, head }, site, target, grant));
+    return this.#passwords.answer(asked, isTyped, (head) => this.#forward({ ...asked, head }, site, target, grant));
   }
 
   #forward(

@@ -1,12 +1,32 @@
 import { expect, test } from "bun:test";
+import { PASSWORD_CHALLENGE } from "../../service/proxy_protocol/mod.ts";
 import type { SiteRequest } from "../proxy/mod.ts";
-import { answerWithPassword } from "./site_password.ts";
+import { SitePasswords } from "./site_password.ts";
+
+const CONFIRMED = { status: 204, headers: { "www-authenticate": PASSWORD_CHALLENGE } };
+
+function visit(password: string, address = "192.0.2.1", service = "web"): SiteRequest {
+  const request = new Request("http://web/", { headers: { authorization: `Basic ${btoa(`:${password}`)}` } });
+  const head = { method: "GET", target: "/", headers: [], address };
+  return Object({ request, head, service, server: { timeout() {} } });
+}
 
 test.each(["public, max-age=60", "no-store"])("no CDN may keep a protected page with %s", async (forBrowsers) => {
-  const request = new Request("http://web/", { headers: { authorization: `Basic ${btoa(":a")}` } });
-  const head: SiteRequest["head"] = { method: "GET", target: "/", headers: [], address: "" };
   const headers = { "cache-control": forBrowsers, "cdn-cache-control": "max-age=60", "x-accel-expires": "60" };
-  const asked = { request, head } as SiteRequest;
-  const response = await answerWithPassword(asked, undefined, async () => new Response(null, { headers }));
+  const passwords = new SitePasswords({ answer: async () => new Response(null, CONFIRMED) });
+  const response = await passwords.answer(visit("a"), false, async () => new Response(null, { headers }));
   expect([...response!.headers]).toEqual([["cache-control", `private, ${forBrowsers.replace("public, ", "")}`]]);
+});
+
+test.each([200, 204, 302, 404, 500])("an open release that answers %d gets only confirmed visitors", async (status) => {
+  let answer: ResponseInit = { status };
+  const passwords = new SitePasswords({ answer: async () => new Response(null, answer) });
+  const statusOf = async (asked: SiteRequest, isTyped = false): Promise<number | undefined> =>
+    (await passwords.answer(asked, isTyped, async () => new Response()))?.status;
+  expect([await statusOf(visit("a")), await statusOf(visit("a"), true)]).toEqual([503, 503]);
+  answer = CONFIRMED;
+  expect(await statusOf(visit("a"))).toBe(200);
+  answer = { status };
+  const visits = [visit("a"), visit("b"), visit("a", "192.0.2.2"), visit("a", undefined, "blog")];
+  expect(await Promise.all(visits.map((one) => statusOf(one)))).toEqual([200, 503, 503, 503]);
 });

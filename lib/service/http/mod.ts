@@ -9,8 +9,9 @@
  * An export is called directly (`fetch_source.ts`). Its WebSockets and `routes` need a `Bun.serve`, which the same
  * client reaches at a Unix socket (`private_server.ts`).
  *
- * **The worker checks a site's password** (`password_guard.ts`), before it looks at host or path. The gateway only moves the
+ * **The worker checks a site's password** (`password_guard.ts`), before it looks at host or path. The gateway moves the
  * visitor's credentials into a header of its own. A request without that header, as from an older gateway, is refused.
+ * The gateway has a new visitor's credentials confirmed first, because another release may have no guard.
  *
  * **Rejected alternatives.**
  * - Comparing the password in the gateway: every node would need the secret, and a late record would leave the site open.

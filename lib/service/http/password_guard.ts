@@ -26,7 +26,8 @@ interface Answer {
   readonly headers?: readonly string[];
 }
 
-const RIGHT: Answer = { status: 204, text: "" };
+/** The header tells this answer from the 204 of a program without a guard. */
+const RIGHT: Answer = { status: 204, text: "", headers: ["www-authenticate", PASSWORD_CHALLENGE] };
 const WRONG: Answer = { status: 401, text: "401 Unauthorized\n", headers: ["www-authenticate", PASSWORD_CHALLENGE] };
 const LIMITED: Answer = { status: 429, text: "429 Too Many Requests\n", headers: ["retry-after", `${GUESS_SECONDS}`] };
 const CLOSED: Answer = {
