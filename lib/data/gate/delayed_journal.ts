@@ -85,6 +85,11 @@ export class DelayedJournal {
     }
   }
 
+  /** See `EventJournal.flush`. */
+  async flush(): Promise<void> {
+    await this.#replay().catch((error: unknown) => this.#warn(error));
+  }
+
   /** Deletes the events that are handled, dead, dropped or replaced. It writes nothing if there are none. */
   async sweep(): Promise<void> {
     if (this.#publishedRow === 0) return;

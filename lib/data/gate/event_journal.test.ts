@@ -164,4 +164,10 @@ test.each(
   thawed.resolve();
   await publish("event-03");
   expect(received).toEqual(["event-01", "event-02", "event-03"]);
+
+  // A worker that stops waits even for a late agent.
+  agent = "frozen";
+  await publish("event-04");
+  await journal.flush();
+  expect(received.at(-1)).toBe("event-04");
 });

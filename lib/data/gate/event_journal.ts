@@ -89,9 +89,9 @@ export class EventJournal {
     return answer.outcomes;
   }
 
-  /** Waits until the agent has stored all events, unless it is late or refuses. A removed service has no next worker. */
+  /** Waits until the agent has stored all events, unless it refuses. A removed service has no next worker. */
   async flush(): Promise<void> {
-    await this.ports.unlessLate(() => this.#replay()).catch((error: unknown) => this.#warn(error));
+    await this.#replay().catch((error: unknown) => this.#warn(error));
   }
 
   /** Deletes the events that are handled, dead or dropped. It writes nothing if there are none. */

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { answerWithin, MS, SECOND } from "../../base/mod.ts";
+import { answerWithin, DRAIN_GRACE_MS, MS } from "../../base/mod.ts";
 import { dataDirectory, PermitFile } from "../../host/home/mod.ts";
 import { setOutputHold } from "../../rpc/mod.ts";
 import type { EventParty, PublishOutcome } from "../../service/agent_api/mod.ts";
@@ -24,7 +24,7 @@ const EVENTS_FILE = ".cell-events";
  */
 const LAST_SWEEP_MS_MAX = 200 * MS;
 /** How long a worker that shuts down waits for the agent to store its events. The next worker sends the rest. */
-const FLUSH_MS_MAX = 1 * SECOND;
+const FLUSH_MS_MAX = DRAIN_GRACE_MS;
 
 /** The options of `installGate`. */
 export interface GateOptions extends InterceptOptions {
@@ -56,8 +56,8 @@ export async function installGate(options: GateOptions): Promise<InstalledGate> 
   for (const journal of journals) journal.resume();
   const drain = async (): Promise<void> => {
     await gate.released();
-    const [immediate] = journals;
-    await answerWithin(immediate.flush(), FLUSH_MS_MAX);
+    const flushed = await answerWithin(Promise.all(journals.map((journal) => journal.flush())), FLUSH_MS_MAX);
+    if (!flushed) log("warn: the agent has not stored all events in time. The service's next start publishes the rest");
     await answerWithin(Promise.allSettled(journals.map((journal) => journal.sweep())), LAST_SWEEP_MS_MAX);
   };
   return { drain, interceptor: await interceptWorker(options, hasOpenFiles, gate) };
