@@ -183,7 +183,7 @@ export class FleetWiring {
         this.fleet.nodes().flatMap((node) => node.spec === undefined ? [] : [{ ...node, sealKey: node.spec.sealKey }]),
       current: (service) => this.fleet.current(service),
       packagesOf: (service) => this.#packagesOf(service),
-      packages: () => this.fleet.releaseArtifacts()?.map((release) => release.package) ?? [],
+      releases: () => this.fleet.releaseArtifacts() ?? [],
       takeOver: (service, hasVariables) => this.takeover.fetch(service, hasVariables),
       makeRoom: (base) => this.options.local.makeRoom(base),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),

@@ -30,6 +30,7 @@ import type {
 import { keysDirectory, sealedFolder } from "../../../host/home/mod.ts";
 import type { TakenSettings } from "../secrets/takeover_settings.ts";
 import { appHadSecrets, opensEarlierSecrets } from "./earlier_secrets.ts";
+import { exposureOf, otherKeyUses } from "./reused_key.ts";
 import { backsUpSecrets } from "./worker_variables.ts";
 
 /** The maximum number of nodes whose reasons a warning lists. */
@@ -51,8 +52,8 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
   current(service: string): ReleaseArtifacts | undefined;
   /** The packages of the releases that the cluster remembers. */
   packagesOf(service: string): string[];
-  /** Like `packagesOf`, for all services. */
-  packages(): string[];
+  /** The releases of all services that the cluster remembers. */
+  releases(): ReleaseArtifacts[];
   /**
    * Fetches a service's variables and secrets from the other nodes on which it is deployed. See
    * `TakeoverSettings.fetch`.
@@ -136,7 +137,8 @@ export class FleetArtifacts implements ArtifactsPort {
     change: Omit<SettingsChange, "service" | "readers">,
   ): Promise<PreparedSettings> {
     const { service } = release;
-    const settings = await this.#seal(release, { ...change, service, readers: this.#readersOf(release) });
+    const sealed = await this.#seal(release, { ...change, service, readers: this.#readersOf(release) });
+    const { settings, warnings } = await this.#guardReusedKey({ ...release, settings: sealed });
     const spread = await this.manager.spread({ ...release, settings });
     for (const { node, reason } of spread.refusals) {
       this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);
@@ -147,7 +149,7 @@ export class FleetArtifacts implements ArtifactsPort {
       release.where.includes(condition)
     );
     const able = this.options.nodes().filter(({ labels }) => unmetCondition(ofFormat, labels) === undefined);
-    return { settings, warnings: shortageOf(service, spread, able) };
+    return { settings, warnings: [...warnings, ...shortageOf(service, spread, able)] };
   }
 
   /**
@@ -170,7 +172,7 @@ export class FleetArtifacts implements ArtifactsPort {
     const before = change.before && options.current(service);
     const mayOpen = await opensEarlierSecrets(manager, sealed, before).catch((error: unknown) => {
       // An ordinary service keeps its key: its folder may be on another node, or its credentials may come later.
-      if (!appHadSecrets(release, options.packages())) return false;
+      if (!appHadSecrets(release, options.releases().map((one) => one.package))) return false;
       options.log(
         `${service}: only the agent gets its backup's key, since the backup may have generated secrets: ${
           toCellError(error).message
@@ -181,6 +183,19 @@ export class FleetArtifacts implements ArtifactsPort {
     return mayOpen
       ? await manager.settings.seal({ service, readers, before: sealed, withholdsKey: true })
       : sealed.settings;
+  }
+
+  /** Withholds a key that is withheld from another service or an earlier release, and warns if workers still get it. */
+  async #guardReusedKey(release: ReleaseArtifacts): Promise<PreparedSettings> {
+    const [{ manager, options }, { service }] = [this, release];
+    const others = [...Map.groupBy(options.releases(), (one) => one.service)]
+      .flatMap(([name, all]) => name === service ? all : options.current(name) ?? []);
+    const uses = await otherKeyUses(manager, release, others);
+    const settings = uses.some(({ isWithheld }) => isWithheld)
+      ? await manager.settings.seal({ service, readers: [], before: release, withholdsKey: true })
+      : release.settings;
+    const isWithheld = await manager.settings.withholdsKey({ ...release, settings });
+    return { settings, warnings: isWithheld ? exposureOf(service, uses) : [] };
   }
 
   /**

@@ -41,7 +41,7 @@ test("the key stays withheld when no remembered release has generated secrets", 
     Object({
       self: () => self,
       nodes,
-      packages: () => packages,
+      releases: () => packages.map((sha256) => ({ service: "db", package: sha256 })),
       packagesOf: () => [],
       current: () => before,
       log() {},
@@ -81,6 +81,35 @@ test("the key stays withheld when no remembered release has generated secrets", 
   expect(await keyAgain(plain)).toHaveProperty("CELL_BACKUP_KEY");
   packages.push(generating.package);
   expect(await keyAgain(plain)).toEqual({ OWN: "2" });
+});
+
+test("a withheld key is withheld from other services too, and a warning names the workers that have it", async () => {
+  await using place = new TestHome();
+  const [plain, generating] = [await database(place, [], "other"), await database(place, ["SESSION"])];
+  const self = { id: "ann", name: "ann", labels: machineLabels("linux-x64-glibc", []), isLive: true };
+  const releases: Parameters<FleetArtifacts["change"]>[0][] = [];
+  const current = (service: string) => releases.findLast((one) => one.service === service);
+  const nodes = (): object[] => [{ ...self, ...artifacts.self }];
+  const artifacts = new FleetArtifacts(
+    Object({ self: () => self, nodes, releases: () => releases, packagesOf: () => [], current, log() {} }),
+  );
+  const set = async (service: string, code: ReleaseCode, value: string | undefined, name = "CELL_BACKUP_KEY") => {
+    const next = { service, package: code.package, settings: undefined, where: [] };
+    const { settings, warnings } = await artifacts.change(next, {
+      before: current(service),
+      secrets: [{ name, value }],
+    });
+    releases.push({ ...next, settings });
+    return [await artifacts.manager.settings.withholdsKey(current(service)!), ...warnings];
+  };
+  expect(await set("early", plain, "key")).toEqual([false]);
+  expect(await set("db", generating, "key")).toEqual([true, expect.stringContaining("CELL_BACKUP_KEY of early")]);
+  expect(await set("early", plain, "1", "OWN")).toEqual([true]);
+  await set("db", plain, undefined);
+  expect(await set("db", plain, "key")).toEqual([true]);
+  expect(await set("late", plain, "key\n")).toEqual([true]);
+  expect(await set("apart", plain, "another")).toEqual([false]);
+  expect(await set("db", generating, "key", "ALIAS")).toEqual([true, expect.stringContaining("ALIAS of db")]);
 });
 
 test("a backup names the generated secrets that its node cannot read", async () => {
