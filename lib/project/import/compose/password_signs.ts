@@ -78,6 +78,11 @@ export function isSetting(name: string, value: string): boolean {
     [PLAIN_NAME, IDENTIFIER_NAME, SETTING_NAME].some((names) => names.test(name));
 }
 
+/** Whether nothing tells a variable's value from a password: it has only words, under a name that is no usual one. */
+export function isUnexplained(name: string, value: string): boolean {
+  return /^[^\0/:=,]+$/.test(value) && !AMOUNT.test(value) && !isSetting(name, value);
+}
+
 /** Whether a variable's name says that it has a password, and its value does not contradict that. */
 export function isNamedPassword(name: string, value: string | undefined): boolean {
   if (!SECRET_NAME.test(name) || PLAIN_NAME.test(name)) return false;

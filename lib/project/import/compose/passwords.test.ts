@@ -64,3 +64,8 @@ test("the usual settings of an env file need no secret", () => {
   const env = "TZ=Europe/Berlin\nLOG_LEVEL=warning\nAPP_NAME=My Shop\nAPI=https://example.com\nBACKUPS=0 3 * * *";
   expect(imported({ env_file: "a.env" }, env)).not.toContain("secret set");
 });
+
+test("the import names the variables whose words it cannot tell from a password", () => {
+  const environment = ["DOOR=sesame", "LOCK=48151623", "TZ=UTC", "WORKERS=4", "CACHE=true", "PEER=a", "PW=hidden"];
+  expect(imported({ environment })).toContain('Check that none is secret: DOOR, LOCK"');
+});

@@ -4,6 +4,7 @@ import { CellError, tolerating } from "../../../base/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
 import { hideBuildArguments } from "./docker_build.ts";
+import { isUnexplained } from "./password_signs.ts";
 import { EXAMPLE_VALUE, type Password } from "./passwords.ts";
 import { rewriteTexts, type Service, textsOf } from "./service.ts";
 
@@ -40,7 +41,7 @@ export function hidePasswords(context: Context, services: readonly Service[]): v
   }
 }
 
-/** Hides the passwords wherever else they stand, and names the private values that remain. */
+/** Hides the passwords wherever else they stand, and names the remaining values that may be passwords. */
 export function hideRepeatedPasswords(context: Context, services: readonly Service[]): void {
   const { passwords, notes, otherFiles } = context;
   // `postgres` may be the password, the user, the database and the host at once.
@@ -57,15 +58,15 @@ export function hideRepeatedPasswords(context: Context, services: readonly Servi
   for (const service of services) {
     rewriteTexts(service, ({ text }) => passwords.hideKnown(text, otherWords));
     const shown = [
-      ...service.env.entries().filter(([, { text }]) => passwords.showsPrivate(text)),
+      ...service.env.entries().filter(([name, { text }]) =>
+        passwords.showsPrivate(text) || (isUnexplained(name, text) && !services.some(({ key }) => key === text))
+      ),
       ...service.commands.entries().filter(([, words]) => words.some((word) => passwords.showsPrivate(word))),
     ].map(([key]) => key);
     if (shown.length === 0) continue;
     notes.mention(
       service.entry.at,
-      `${service.name}: cell.toml has values of an env file or the shell in plain text. Check that none is secret: ${
-        shown.join(", ")
-      }`,
+      `${service.name}: cell.toml has these values in plain text. Check that none is secret: ${shown.join(", ")}`,
     );
   }
 }
