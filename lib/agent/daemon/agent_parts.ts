@@ -107,7 +107,7 @@ export class AgentParts {
       waitingEventsOf: (service) => this.events.waitingFor(service),
       onReloaded: (service) => this.kept.sites.reload(service),
       onEvent: (service) => this.kept.fleet.requestReconcile(service),
-      onCrash: (id, release, reason) => this.history.recordFault(crashEntry(id, release, reason)),
+      onCrash: (id, release, reason) => this.history.recordFault(crashEntry(id, release, reason, this.kept.leases)),
       onAborted: (service, release, failure) => this.history.recordFault(undoneEntry(service, release, failure)),
       onApplied: () => this.events.scheduleRefresh(),
       workerCommand,

@@ -7,10 +7,20 @@ import type { StoredRelease } from "../state/mod.ts";
 import { undoneKey } from "./kept.ts";
 
 /** The entry for an instance that has just ended unasked. It quotes the error, because the log does not last 90 days. */
-export function crashEntry(id: InstanceId, release: StoredRelease, reason: string): KnownEntry {
-  const instance = formatInstanceId(id);
-  const text = `${instance} crashed: ${explainExit(instance, reason, endingIn(reason))}`;
-  return { at: new Date(), kind: "crash", service: id.service, release: numberOf(release), text };
+export function crashEntry(
+  id: InstanceId,
+  release: StoredRelease,
+  reason: string,
+  leases: { fenceOf(service: string): number | undefined },
+): KnownEntry {
+  const [instance, ending] = [formatInstanceId(id), endingIn(reason)];
+  const about = { at: new Date(), service: id.service, release: numberOf(release) };
+  // The log cannot tell: a stalled worker is killed by the kernel's timer, and writes no line.
+  if (release.marks.isLeased && ending === undefined && leases.fenceOf(id.service) === undefined) {
+    return { ...about, kind: "lease-lost", text: `${instance} was ended, because its node had lost the lease` };
+  }
+  const text = `${instance} crashed: ${explainExit(instance, reason, ending)}`;
+  return { ...about, kind: "crash", text };
 }
 
 /** The entry for a release that has just failed its trial on this node. */

@@ -4,8 +4,11 @@ import { describeEntry } from "../../service/history/mod.ts";
 import { KeptChanges, type Viewpoint } from "./kept.ts";
 
 /** Plays states that are one second apart. */
-function play(states: Record<string, HolderState>[], given: Partial<Viewpoint> = {}): string[] {
-  const changes = new KeptChanges(0);
+function play(
+  states: Record<string, HolderState>[],
+  given: Partial<Viewpoint> = {},
+  changes = new KeptChanges(0),
+): string[] {
   return states.flatMap((byNode, step) => {
     const holders = Object.entries(byNode).map(([node, state]) => ({
       node,
@@ -51,4 +54,14 @@ test.each([
   see("bob", 0, false);
   expect(see("ann", 5000, true)).toHaveLength(1);
   expect(see("bob", seconds * 1000, false)).toEqual(expected);
+});
+
+test("after a power cut of all nodes, only the new holder records the failover, whose length it cannot know", () => {
+  const before = new KeptChanges(0);
+  play([{ ann: "up" }], {}, before);
+  const absenceOf: Viewpoint["absenceOf"] = () => ({ sinceMs: 0, isOrderly: false, isRecorded: false });
+  const seenBy = (selfId: string, holder: string): string[] =>
+    play([{ ann: "missing" }, { [holder]: "up" }], { selfId, absenceOf }, new KeptChanges(0, before.places));
+  expect(seenBy("bob", "bob")).toEqual(["failed over from ann to bob, because ann did not answer"]);
+  expect([seenBy("vps", "bob"), seenBy("ann", "ann")]).toEqual([[], []]);
 });

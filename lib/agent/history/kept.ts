@@ -6,6 +6,9 @@ import type { Absence } from "./members.ts";
 /** A move to a replaced node belongs to its return for this long after it was last seen absent. */
 const RETURN_MS_MAX = 5 * MINUTE;
 
+/** A node on which a service was up. */
+export type Place = Pick<KeptHolder, "node" | "nodeId">;
+
 type Holder = Pick<KeptHolder, "node" | "nodeId" | "state" | "wanted">;
 type Release = Pick<KeptRelease, "number" | "id" | "package" | "createdAt" | "again">;
 
@@ -38,7 +41,9 @@ export function undoneKey(release: number): string {
 export class KeptChanges {
   #before: KeptState | undefined;
   /** The nodes on which the service was up, and which no other node has replaced yet. */
-  #places: Holder[] = [];
+  #places: readonly Place[];
+  /** Whether the places are still those that the previous agent saw, an unknown time ago. */
+  #isInherited: boolean;
   /** The absences of these nodes. A node may be back before its successor is up. */
   readonly #absences = new Map<string, Absence>();
   /** The absent node that this node has replaced, and when it was last seen absent. */
@@ -47,7 +52,15 @@ export class KeptChanges {
   #wasCutOff = false;
 
   /** Releases from before `startedAtMs` were the previous agent's to record. */
-  constructor(private readonly startedAtMs: number) {}
+  constructor(private readonly startedAtMs: number, places: readonly Place[] = []) {
+    this.#places = places;
+    this.#isInherited = places.length > 0;
+  }
+
+  /** The places with which the next agent begins. */
+  get places(): Place[] {
+    return this.#places.map(({ node, nodeId }) => ({ node, nodeId }));
+  }
 
   /** Returns the changes since the previous call. */
   see(state: KeptState, viewpoint: Viewpoint): KnownEntry[] {
@@ -85,7 +98,7 @@ export class KeptChanges {
     const awaitedId = this.#awaitedId(viewpoint);
     const arrived = without(up, this.#places);
     const replaced = without(this.#places, chosen).slice(0, arrived.length);
-    this.#wasCutOff ||= viewpoint.isInMinority;
+    this.#wasCutOff ||= viewpoint.isInMinority || this.#isInherited;
     const entries = replaced.flatMap((from, index) => {
       const to = arrived[index]!;
       // A node that was cut off or replaced may learn of a move long afterwards.
@@ -104,6 +117,7 @@ export class KeptChanges {
     this.#unsettledAtMs = isSettled ? undefined : this.#unsettledAtMs ?? viewpoint.nowMs;
     if (isSettled) {
       this.#absences.clear();
+      this.#isInherited = false;
       this.#wasCutOff = viewpoint.isInMinority;
     }
     return entries;
@@ -116,7 +130,7 @@ export class KeptChanges {
     return this.#replaced.nodeId;
   }
 
-  #move(from: Holder, to: Holder, { selfId, nowMs }: Viewpoint): KnownEntry {
+  #move(from: Place, to: Place, { selfId, nowMs }: Viewpoint): KnownEntry {
     const absence = this.#absences.get(from.nodeId);
     const isFailover = absence?.isOrderly === false;
     const sinceMs = absence?.sinceMs ?? this.#unsettledAtMs;
@@ -127,13 +141,13 @@ export class KeptChanges {
       key: moveKey(from.node, to.node),
       node: to.node,
       text: `${isFailover ? "failed over" : "moved"} from ${from.node} to ${to.node}${cause}`,
-      ...sinceMs !== undefined && { lengthMs: nowMs - sinceMs },
+      ...sinceMs !== undefined && !this.#isInherited && { lengthMs: nowMs - sinceMs },
       isObserved: to.nodeId !== selfId,
     };
   }
 }
 
-function without(holders: readonly Holder[], others: readonly Holder[]): Holder[] {
+function without(holders: readonly Place[], others: readonly Place[]): Place[] {
   const ids = new Set(others.map(({ nodeId }) => nodeId));
   return holders.filter(({ nodeId }) => !ids.has(nodeId));
 }

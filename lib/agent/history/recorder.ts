@@ -91,7 +91,11 @@ export class HistoryRecorder implements HistoryApi {
       const run = { version, binaryBytes: statSync(process.execPath).size, bootId: bootId() };
       const start = { isResumed, hasWorkers, lastLogAtMs: lastLogAtMs(performance.timeOrigin) };
       this.#journal.add(startEntries(cluster.name, before?.run, run, start, new Date()));
-      this.#store({ run, open: before?.open ?? [] });
+      const places = before?.places ?? [];
+      for (const [service, own] of Map.groupBy(places, (place) => place.service)) {
+        this.#kept.set(service, new KeptChanges(this.#startedAtMs, own));
+      }
+      this.#store({ run, open: before?.open ?? [], places });
     });
     const onService = (service?: string): void =>
       this.#lookSoon(service === undefined ? fleet.view?.names() : [service]);
@@ -179,7 +183,13 @@ export class HistoryRecorder implements HistoryApi {
       services.push(service);
       await yieldIfDue();
     }
+    await this.#attempt(() => this.#storePlaces());
     return services;
+  }
+
+  #storePlaces(): void {
+    const places = [...this.#kept].flatMap(([service, { places }]) => places.map((place) => ({ service, ...place })));
+    if (this.#state && !Bun.deepEquals(places, this.#state.places)) this.#store({ ...this.#state, places });
   }
 
   #checkSoon(): void {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { logsDirectory, readJson, writeJson } from "../../host/home/mod.ts";
 import type { AgentRun } from "./agent_runs.ts";
 import type { OpenFinding } from "./findings.ts";
+import type { Place } from "./kept.ts";
 
 const FORMAT = 1;
 const NAME = "history-state.json";
@@ -12,14 +13,20 @@ const NAME = "history-state.json";
 export interface HistoryState {
   readonly run: AgentRun;
   readonly open: readonly OpenFinding[];
+  /** Where each kept service was last up. After a power cut of all nodes, no running agent has seen that. */
+  readonly places: readonly (Place & { readonly service: string })[];
 }
 
 /** Returns undefined if the file is missing, damaged or of another format. */
 export function readState(): HistoryState | undefined {
-  return readJson(join(logsDirectory(), NAME), ({ format, run, open }: HistoryState & { format: number }) => {
-    const isWhole = typeof run.version === "string" && open.every(({ openedAtMs }) => Number.isFinite(openedAtMs));
-    return format === FORMAT && isWhole ? { run, open } : undefined;
-  });
+  return readJson(
+    join(logsDirectory(), NAME),
+    ({ format, run, open, places = [] }: HistoryState & { format: number }) => {
+      const isWhole = typeof run.version === "string" && open.every(({ openedAtMs }) => Number.isFinite(openedAtMs)) &&
+        places.every(({ nodeId }) => typeof nodeId === "string");
+      return format === FORMAT && isWhole ? { run, open, places } : undefined;
+    },
+  );
 }
 
 /** Throws like `writeJson`. */

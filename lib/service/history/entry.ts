@@ -8,6 +8,7 @@ export const CHANGE_KINDS = ["deploy", "rollback", "undone", "secret", "change",
 export type HistoryKind =
   | typeof CHANGE_KINDS[number]
   | "crash"
+  | "lease-lost"
   | "move"
   | "failover"
   | "node-stopped"

@@ -10,7 +10,7 @@ export const SHARE_BYTES_MAX = 1 * MIB;
 /** The longest pause between two repeats of one entry. It exceeds the pauses of a crash loop. */
 const REPEAT_MS_MAX = 15 * MINUTE;
 
-const REPEATING: readonly string[] = ["crash", "finding-opened"] satisfies HistoryKind[];
+const REPEATING: readonly string[] = ["crash", "lease-lost", "finding-opened"] satisfies HistoryKind[];
 
 /**
  * Turns the lines of a journal into its entries. Repeats of a fault are counted, even if the numbers and ids in their
