@@ -6,6 +6,7 @@ import { bootMs, isReadableWithin, receiveDescriptors, socketPair } from "../../
 import { AnswerPause } from "./answer_pause.ts";
 import type { ListenerJob, ListenerReport } from "./listener_thread.ts";
 import { throughLauncher } from "./launcher.ts";
+import { isRecovering } from "./pid_files.ts";
 
 /** The runtime's own class. A worker later replaces it with one that prepares threads for the service's code. */
 const Thread = Worker;
@@ -28,6 +29,11 @@ export class Interceptor {
   #isStalled = false;
 
   constructor(private readonly ports: InterceptorPorts) {}
+
+  /** Whether the program says that it is still recovering, although its port may be open. */
+  isRecovering(): boolean {
+    return isRecovering(this.ports.folder);
+  }
 
   /** Call it for each output of the programs. See `AnswerPause`. */
   onOutput(): void {

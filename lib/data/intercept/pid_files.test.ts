@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { removePidFiles } from "./pid_files.ts";
+import { isRecovering, removePidFiles } from "./pid_files.ts";
 import { WriteLogWriter } from "./write_log.ts";
 
 test("only a file that has both the name and the contents of a pid file is removed", () => {
@@ -26,4 +26,19 @@ test.skipIf(process.platform !== "linux")("a pid file stays while a task runs th
     expect(removePidFiles(folder)).toEqual(["earlier.pid"]);
   }
   expect(removePidFiles(folder)).toEqual(["task.pid"]);
+});
+
+test("PostgreSQL is recovering until its pid file has another status", () => {
+  using stack = new DisposableStack();
+  const folder = stack.adopt(mkdtempSync(join(tmpdir(), "cell-test-")), (path) => rmSync(path, { recursive: true }));
+  mkdirSync(join(folder, "db"));
+  writeFileSync(join(folder, "redis.pid"), "12\n");
+  expect(isRecovering(folder)).toBe(false);
+  const answers = ["", "5 6\nstarting\n", "5 6\nready   \n", "5 6\nstandby \n", "5 6\n"].map((end) => {
+    writeFileSync(join(folder, "db/postmaster.pid"), `12\n/db\n1700000000\n5432\n\n127.0.0.1\n${end}`);
+    return isRecovering(folder);
+  });
+  expect(answers).toEqual([true, true, false, false, true]);
+  writeFileSync(join(folder, "db/PG_VERSION"), "9.6\n");
+  expect(isRecovering(folder)).toBe(false);
 });

@@ -27,7 +27,7 @@ export interface ChildOptions {
   readonly tree: Pick<ProcessTree, "descendants" | "kill">;
   readonly container?: Container | undefined;
   /** Intercepts the writes of a program with `open_files`. */
-  readonly interceptor?: { wrap(launch: Launch): Launch } | undefined;
+  readonly interceptor?: { wrap(launch: Launch): Launch; isRecovering(): boolean } | undefined;
   /** Variables beside those of this process. */
   readonly env?: Readonly<Record<string, string>>;
 }

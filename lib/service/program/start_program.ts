@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { answerWithin, CellError, MS, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, holdsWithin, MS, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
 import type { TreeWatcher } from "../../host/sys/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
@@ -243,7 +243,7 @@ async function untilReady(
   child: ChildProgram | undefined,
   port: ProgramPort | undefined,
   errors: StartErrors,
-  { readyByMs, startTimeoutMs, givesUpEarly, container, flushOutput }: ProgramOptions,
+  { readyByMs, startTimeoutMs, givesUpEarly, container, interceptor, flushOutput }: ProgramOptions,
 ): Promise<void> {
   const ended = new AbortController();
   void child?.ended.then((how) => ended.abort(how));
@@ -255,6 +255,10 @@ async function untilReady(
   const problem = check && await awaitHealth((signal) => check(signal, onStatus), readyByMs, givenUp);
   if (check === undefined && child !== undefined) {
     await answerWithin(child.ended, Math.min(SETTLE_MS, (readyByMs - performance.now()) / 2));
+  }
+  if (problem === undefined && interceptor !== undefined) {
+    // A recovery that outlasts the start does not fail it, because the next start would have to begin again.
+    await holdsWithin(readyByMs - performance.now(), () => ended.signal.aborted || !interceptor.isRecovering());
   }
   const failure = (message: string): CellError => {
     // The container's advice depends on the output.
