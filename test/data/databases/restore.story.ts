@@ -23,11 +23,11 @@ async function deploy(node: ClusterNode, place: string): Promise<void> {
   await node.ok(["deploy", "./pg"]);
 }
 
-/** Runs one of PostgreSQL's clients, once the server has recovered. The pid file has its port. */
+/** Runs one of PostgreSQL's clients. The pid file has its port. */
 async function client(node: ClusterNode, ...command: string[]): Promise<string> {
   const script =
     `export PATH=${postgresFolder()}:$PATH PGHOST=127.0.0.1 PGUSER=postgres PGPORT=$(sed -n 4p db/postmaster.pid)
-    until pg_isready -q; do sleep 0.1; done; exec "$@"`;
+    exec "$@"`;
   return (await node.ok(["exec", "pg", "--", "sh", "-c", script, "sh", ...command])).stdout;
 }
 
