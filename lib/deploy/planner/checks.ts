@@ -9,10 +9,10 @@ import { checkData } from "./data_consequences.ts";
 import { checkDeployOrder } from "./deploy_order.ts";
 import type { Draft } from "./draft.ts";
 import { checkEvents } from "./event_compatibility.ts";
-import { checkFirstPassword } from "./first_password.ts";
 import { checkHomeMajority } from "./home_majority.ts";
 import { checkPasswords, checkSecrets } from "./missing_secrets.ts";
 import { checkMixedMachines } from "./mixed_machines.ts";
+import { checkPasswordChange } from "./password_change.ts";
 import { checkAppName, checkLeftCallees, checkPrefix } from "./prefix_checks.ts";
 import { checkPruning } from "./prune.ts";
 import { checkPublicPorts } from "./public_ports.ts";
@@ -64,7 +64,7 @@ const CHECKS: readonly Check[] = [
   { run: checkSandboxPaths, alone: ["built"], inApp: [] },
   { run: checkLeftCallees, alone: [], inApp: ["previewed"] },
   { run: checkPruning, alone: [], inApp: ["previewed"] },
-  { run: checkFirstPassword, alone: ["previewed"], inApp: ["previewed"] },
+  { run: checkPasswordChange, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkData, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkStopped, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkAppName, alone: [], inApp: ["previewed"] },

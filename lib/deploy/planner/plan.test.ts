@@ -137,3 +137,14 @@ test("a site's first password does not stay beside a release without one", async
   await using planned = await plan(cluster.context, site, {});
   expect(planned.findings.map(({ code }) => code)).toContain("password-pending");
 });
+
+test("a release that drops the password does not stay beside one that has it", async () => {
+  await using cluster = new FakeCluster();
+  const changes = [{ key: "http.password", before: "WORD", after: null }];
+  cluster.context.agent.previewKeep = async ({ service }) => ({ service, isNew: false, changes });
+  const site = cluster.service("web", "", { kind: "cluster" });
+  await expect(plan(cluster.context, site, { canary: 0.1 })).rejects.toThrow("without --canary");
+  await expect(plan(cluster.context, site, { parallel: true })).rejects.toThrow("without --parallel");
+  await using planned = await plan(cluster.context, site, {});
+  expect(planned.findings.map(({ code }) => code)).not.toContain("password-pending");
+});
