@@ -30,3 +30,23 @@ test.each([200, 204, 302, 404, 500])("an open release that answers %d gets only 
   const visits = [visit("a"), visit("b"), visit("a", "192.0.2.2"), visit("a", undefined, "blog")];
   expect(await Promise.all(visits.map((one) => statusOf(one)))).toEqual([200, 503, 503, 503]);
 });
+
+test.each([401, 403, 429, 503])("a visitor sees no page or cookie of a check that ends with %d", async (status) => {
+  const headers = { "set-cookie": "inside=1" };
+  const passwords = new SitePasswords({ answer: async () => new Response("inside", { status, headers }) });
+  const response = (await passwords.answer(visit("a"), false, async () => new Response()))!;
+  expect(response.status).toBe(status === 429 ? 429 : 503);
+  expect(`${[...response.headers]} ${await response.text()}`).not.toContain("inside");
+});
+
+test("a wrong password is asked for again", async () => {
+  const passwords = new SitePasswords({ answer: async () => new Response(null, { ...CONFIRMED, status: 401 }) });
+  const { status, headers } = (await passwords.answer(visit("a"), false, async () => new Response()))!;
+  expect([status, headers.get("www-authenticate")]).toEqual([401, PASSWORD_CHALLENGE]);
+});
+
+test("a visitor who leaves during the check is no failure of the site", async () => {
+  const passwords = new SitePasswords({ answer: async () => new Response(null, { status: 503 }) });
+  const request = new Request(visit("a").request, { signal: AbortSignal.abort() });
+  expect((await passwords.answer({ ...visit("a"), request }, false, async () => new Response()))?.status).toBe(499);
+});

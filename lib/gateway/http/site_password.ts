@@ -3,6 +3,7 @@ import { MINUTE, setBounded } from "../../base/mod.ts";
 import { PASSWORD_CHALLENGE, type RequestHead, withProof } from "../../service/proxy_protocol/mod.ts";
 import { causedBy, reasonFor, requestIdOf, withRequestId } from "../http_mapping/mod.ts";
 import {
+  CLIENT_CLOSED,
   type HttpProxy,
   IDLE_SECONDS,
   makePrivate,
@@ -15,8 +16,6 @@ const BASIC = /^basic +([a-z0-9+/]+=*)$/i;
 /** How long a visitor needs no further check. A release with a password still compares it at each request. */
 const CONFIRMED_MS = 10 * MINUTE;
 const VISITORS_MAX = 10_000;
-/** The statuses with which a worker or the proxy refuses a check. */
-const REFUSALS = [401, 403, 429, 503];
 
 /**
  * Forwards a visitor only after a worker has confirmed the password. During a roll-out, a request may reach a release
@@ -37,7 +36,7 @@ export class SitePasswords {
     forward: (head: RequestHead) => Promise<Response | undefined>,
   ): Promise<Response | undefined> {
     const [, credentials] = BASIC.exec(asked.request.headers.get("authorization") ?? "") ?? [];
-    if (credentials === undefined) return statusResponse(401, { "WWW-Authenticate": PASSWORD_CHALLENGE });
+    if (credentials === undefined) return challenge();
     const headers = asked.head.headers.filter((_, index, all) => all[index - index % 2] !== "authorization");
     const head = { ...asked.head, headers };
     // With the address, a guess from elsewhere cannot get past the workers' limit on guesses.
@@ -68,9 +67,18 @@ export class SitePasswords {
       head: withProof(head, `check ${credentials}`),
     }))!;
     server.timeout(request, IDLE_SECONDS);
-    if (REFUSALS.includes(checked.status) || reasonFor(checked) !== undefined) return checked;
+    if (reasonFor(checked) !== undefined && !request.signal.aborted) return checked;
+    // Any other answer may be a program's own, so the visitor gets neither its page nor its cookies.
     await checked.body?.cancel();
-    if (checked.status === 204 && checked.headers.get("www-authenticate") === PASSWORD_CHALLENGE) return undefined;
+    if (request.signal.aborted) return new Response(null, { status: CLIENT_CLOSED });
+    if (checked.status === 429) return statusResponse(429, RETRY_AFTER);
+    if (checked.headers.get("www-authenticate") === PASSWORD_CHALLENGE) {
+      return checked.status === 204 ? undefined : challenge();
+    }
     return causedBy(statusResponse(503, RETRY_AFTER), "the release that answered has no password to compare");
   }
+}
+
+function challenge(): Response {
+  return statusResponse(401, { "WWW-Authenticate": PASSWORD_CHALLENGE });
 }

@@ -52,7 +52,7 @@ export const RETRY_AFTER: Record<string, string> = { "Retry-After": "5" };
 const OTHER_RELEASE_MS_MAX = 5 * SECOND;
 const UPGRADED = 101;
 /** The status recorded for a request whose client has disconnected. No client receives it. */
-const CLIENT_CLOSED = 499;
+export const CLIENT_CLOSED = 499;
 
 /** The settings of a proxy. */
 export interface ProxyOptions extends FailureLogOptions {
