@@ -191,11 +191,14 @@ export class FleetArtifacts implements ArtifactsPort {
     const others = [...Map.groupBy(options.releases(), (one) => one.service)]
       .flatMap(([name, all]) => name === service ? all : options.current(name) ?? []);
     const uses = await otherKeyUses(manager, release, others);
-    const settings = uses.some(({ isWithheld }) => isWithheld)
-      ? await manager.settings.seal({ service, readers: [], before: release, withholdsKey: true })
-      : release.settings;
-    const isWithheld = await manager.settings.withholdsKey({ ...release, settings });
-    return { settings, warnings: isWithheld ? exposureOf(service, uses) : [] };
+    const warnings = exposureOf(service, uses);
+    if (await manager.settings.withholdsKey(release)) return { settings: release.settings, warnings };
+    const withheld = uses.find(({ isWithheld }) => isWithheld);
+    if (withheld === undefined) return { settings: release.settings, warnings: [] };
+    const settings = await manager.settings.seal({ service, readers: [], before: release, withholdsKey: true });
+    const notice = `${service}: its program does not get ${withheld.name}, because the same key is withheld from ` +
+      `a release of ${withheld.service} to protect generated secrets. Backups are not affected`;
+    return { settings, warnings: [notice, ...warnings] };
   }
 
   /**

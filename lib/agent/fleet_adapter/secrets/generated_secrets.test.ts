@@ -104,10 +104,12 @@ test("a withheld key is withheld from other services too, and a warning names th
   };
   expect(await set("early", plain, "key")).toEqual([false]);
   expect(await set("db", generating, "key")).toEqual([true, expect.stringContaining("CELL_BACKUP_KEY of early")]);
-  expect(await set("early", plain, "1", "OWN")).toEqual([true]);
+  const lost: string = expect.stringContaining("does not get CELL_BACKUP_KEY");
+  expect(await set("early", plain, "1", "OWN")).toEqual([true, lost]);
+  expect(await set("early", plain, "2", "OWN")).toEqual([true]);
   await set("db", plain, undefined);
-  expect(await set("db", plain, "key")).toEqual([true]);
-  expect(await set("late", plain, "key\n")).toEqual([true]);
+  expect(await set("db", plain, "key")).toEqual([true, lost]);
+  expect(await set("late", plain, "key\n")).toEqual([true, lost]);
   expect(await set("apart", plain, "another")).toEqual([false]);
   expect(await set("db", generating, "key", "ALIAS")).toEqual([true, expect.stringContaining("ALIAS of db")]);
 });
