@@ -24,6 +24,8 @@ export const SPAWN_FAILURES_TOLD = 4;
  * the pending registration.
  */
 export const FINAL_CHECK_MS = 1 * SECOND;
+/** The most that a stalled machine adds to a start, as a multiple of the start timeout. */
+export const START_EXTENSIONS_MAX = 4;
 
 /**
  * The retry interval after a resource conflict, in case the owner has released the resource. The owner's exit causes a
@@ -84,6 +86,7 @@ export class Slot {
   failures = 0;
   #spawnFailures = 0;
   #finalCheckAt: number | undefined;
+  #startExtensionMs = 0;
   #startedAt: number;
   /** When the first of the processes counted in `failures` was started. */
   #failingSince = 0;
@@ -133,6 +136,7 @@ export class Slot {
   spawn(isHeld: boolean, now: number): void {
     this.isHeld = isHeld;
     this.wasHeld = false;
+    this.#startExtensionMs = 0;
     // The time in the queue of starts is not part of the start timeout.
     this.#failingSince += Math.max(0, now - this.startAt);
     this.ownsResource = false;
@@ -192,6 +196,13 @@ export class Slot {
     return false;
   }
 
+  /** Extends the start timeout by a time in which the process could not run. */
+  extendStart(lostMs: number): void {
+    if (this.phase !== "starting") return;
+    const extensionMsMax = START_EXTENSIONS_MAX * this.timeouts.startTimeoutMs;
+    this.#startExtensionMs = Math.min(this.#startExtensionMs + lostMs, extensionMsMax);
+  }
+
   drain(now: number): void {
     this.isLeaving = true;
     this.#enter("draining", now);
@@ -208,7 +219,8 @@ export class Slot {
     this.reason = reason;
     // Do not count the extra start time that the release allows as part of the process's lifetime. A start that times
     // out then counts toward a crash loop, however long its timeout is.
-    const extraStartMs = Math.max(0, this.timeouts.startTimeoutMs - DEFAULT_TIMEOUTS.startTimeoutMs);
+    const extraStartMs = Math.max(0, this.timeouts.startTimeoutMs - DEFAULT_TIMEOUTS.startTimeoutMs) +
+      this.#startExtensionMs;
     const startMs = (this.upSince ?? now) - this.#startedAt;
     this.failures = failuresAfter(this.failures, now - this.#startedAt - Math.min(startMs, extraStartMs));
     if (this.failures <= 1) this.#failingSince = this.#startedAt;
@@ -330,7 +342,7 @@ export class Slot {
       case "crash-looping":
         return this.startAt;
       case "starting":
-        return this.#finalCheckAt ?? this.since + this.timeouts.startTimeoutMs;
+        return this.#finalCheckAt ?? this.since + this.timeouts.startTimeoutMs + this.#startExtensionMs;
       case "up":
         return Math.min(this.hasSettled ? Infinity : this.since + options.settleMs, this.#liveness.nextAt(options));
       case "draining":

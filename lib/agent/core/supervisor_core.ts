@@ -244,6 +244,20 @@ export class SupervisorCore {
     return this.#step(now, () => this.#uncountedStarts = pids);
   }
 
+  /** Gives the starting processes of a service back the time in which the machine did not run them. */
+  extendStarts(name: string, lostMs: number, now: number): Effect[] {
+    return this.#step(now, () => {
+      for (const slot of this.#services.get(name)?.slots.values() ?? []) slot.extendStart(lostMs);
+    });
+  }
+
+  /** The processes of a service that have not come up, or belong to a release on trial. */
+  unprovenPids(name: string): number[] {
+    const service = this.#services.get(name);
+    const slots = service?.slots.all().filter((slot) => slot.upSince === undefined || service.trial.isTrying(slot));
+    return slots?.flatMap(({ pid }) => pid ?? []) ?? [];
+  }
+
   /** When to call `tick`; Infinity when there is nothing to wait for. */
   nextTickAt(): number {
     return this.#nextTickAt;

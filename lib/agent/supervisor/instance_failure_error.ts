@@ -40,6 +40,7 @@ export function failureError(
   service: string,
   { reason, instance: failed }: Failure,
   instances: readonly InstanceView[],
+  hasStalled = false,
 ): CellError {
   const ending = failed?.ending;
   const number = failed?.number ??
@@ -55,8 +56,9 @@ export function failureError(
   );
   const advice = instance === undefined ? "" : adviceFor(lines, causesOf(instance, ending), hasOthers);
   const why = (instance && programReason(reason, headlineOf(instance, ending))) ?? reason;
-  const error = new CellError(code, `${service}: ${why}${log}${advice}`, { data: { service, lines } });
-  return withReason(error, { kind: OF_MACHINE.has(ending) ? "machine" : "unserved", service });
+  const stall = hasStalled ? " (the machine was asleep or overloaded)" : "";
+  const error = new CellError(code, `${service}: ${why}${stall}${log}${advice}`, { data: { service, lines } });
+  return withReason(error, { kind: hasStalled || OF_MACHINE.has(ending) ? "machine" : "unserved", service });
 }
 
 /** The last lines of an instance, or, where those are the end of a long error, that error from its headline on. */

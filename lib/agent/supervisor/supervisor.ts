@@ -6,7 +6,7 @@ import type { StoredSandbox } from "../../host/sandbox/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import { checkDataDisk, formatInstanceId, recordPrefix, recordStage, runDirectory } from "../../host/home/mod.ts";
 import { appendSystemLine, removeLogs } from "../../host/logs/mod.ts";
-import { commandOf } from "../../host/sys/mod.ts";
+import { bootMs, commandOf, isWorking, treeCpuMs } from "../../host/sys/mod.ts";
 import { ActivationWaiters, type Availability, endingError, isStopped, stoppedError } from "./activation_waiters.ts";
 import type { FoundWorker } from "./worker_adoption.ts";
 import { DeployedServices, scalingModeOf } from "../deployed/mod.ts";
@@ -26,6 +26,7 @@ import { ProgressFollowers } from "./progress_followers.ts";
 import { HeartbeatPages } from "./heartbeat_pages.ts";
 import { ListingConflicts } from "./listing_conflicts.ts";
 import { LostPortDetector } from "./lost_port_detector.ts";
+import { MachineStalls } from "./machine_stalls.ts";
 import { OomGuard } from "./oom_guard.ts";
 import { ping, type Pong, ProcessManager, type ReleaseSandboxes, timeoutsOf } from "../process/mod.ts";
 import { RestartCounts } from "./restart_counts.ts";
@@ -110,6 +111,13 @@ export class Supervisor {
   #isEnding = false;
   readonly #timer = new TickTimer(() => this.#attempt("supervising the services", () => this.tick()));
   readonly #memory = new OomGuard();
+  readonly #stalls = new MachineStalls({
+    bootMs,
+    isWorking,
+    treeCpuMs,
+    pidsOf: (service) => this.core.unprovenPids(service),
+    onLost: (service, lostMs) => this.apply(this.core.extendStarts(service, lostMs, this.now())),
+  });
   #onAllEnded: (() => void) | undefined;
 
   constructor(private readonly options: SupervisorOptions) {
@@ -155,6 +163,7 @@ export class Supervisor {
   adopt({ id, release, species, pid }: FoundWorker, stored?: readonly StoredSandbox[]): void {
     this.workers.adopted(id, pid, this.now());
     this.processes.adopt(id, pid, stored);
+    this.#stalls.watch(id.service);
     const known = this.#releaseOf(id.service, release);
     const timeouts = timeoutsOf(known?.package ?? commandOf(pid).at(-1));
     this.apply(this.core.adopt({ id, release, species, pid, timeouts }, this.now()));
@@ -194,6 +203,7 @@ export class Supervisor {
     if (service !== undefined) this.sparedLogs.delete(name);
     if (service !== undefined) return this.apply(this.core.setSpec(this.#specOf(service), this.now()));
     this.#restarts.forget(name);
+    this.#stalls.forget(name);
     this.apply(this.core.removeService(name, this.now()));
     this.#forget(name);
   }
@@ -355,6 +365,7 @@ export class Supervisor {
       return;
     }
     this.#queue.push(...this.core.onSpawned(id, pid, this.now()));
+    this.#stalls.watch(id.service);
     this.#restarts.write(this.core.instances().filter((instance) => instance.id.service === id.service));
   }
 
@@ -402,7 +413,8 @@ export class Supervisor {
       setTimeout(() => this.apply([effect]), STORE_RETRY_MS).unref();
       return;
     }
-    if (effect.kind !== "promote") this.#undone(service, effect, advice);
+    if (effect.kind === "promote") this.#stalls.forget(service);
+    else this.#undone(service, effect, advice);
     if (effect.kind === "abort" && tried) this.options.onAborted?.(service, tried, effect);
   }
 
@@ -418,6 +430,7 @@ export class Supervisor {
 
   /** Records a failed change. It reads the log now, because the failed instance may be restarted soon. */
   #undone(service: string, failure: Failure, advice?: string): void {
+    this.#stalls.onFailure(service);
     const error = this.#failure("ABORTED", service, failure);
     if (advice !== undefined) {
       error.message += `\n${advice}`;
@@ -433,7 +446,7 @@ export class Supervisor {
       const error = new CellError(code, `${service}: ${mark.failure}`);
       return endingIn(failure.reason) === "out-of-memory" ? withReason(error, { kind: "machine", service }) : error;
     }
-    return failureError(code, service, failure, this.core.instances());
+    return failureError(code, service, failure, this.core.instances(), this.#stalls.isExcused(service));
   }
 
   #tell({ service, number, level, message, isRepeated }: EffectOf<"event">): void {
@@ -455,6 +468,7 @@ export class Supervisor {
     this.#attempt("the end of a worker", () => {
       const conflict = portConflictOf(id, status, upMs, this.core.instances()) ?? this.#listingConflictOf(id);
       const isOutOfMemory = this.#memory.hasEnded(status);
+      if (this.#viewOf(id)?.state !== "draining") this.#stalls.onFailure(id.service);
       this.apply(this.core.onExit(id, pid, { ...status, conflict, isOutOfMemory }, this.now()));
       // The core keeps the slot, with the reason, only if the instance is to start again.
       const view = this.#viewOf(id);

@@ -9,7 +9,7 @@ import {
   type RegistrationAnswer,
   type Sampling,
 } from "../../service/agent_api/mod.ts";
-import { assert, CellError, type Code, holdsWithin, SECOND, toCellError } from "../../base/mod.ts";
+import { assert, CellError, type Code, holdsWithin, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS, runDirectory } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
@@ -18,6 +18,9 @@ import type { WorkerArguments } from "./worker_arguments.ts";
 
 /** The timeout for the agent's answers. After it, the agent counts as absent until the next report. */
 const ANSWER_MS_MAX = 5 * SECOND;
+/** The timeout for the answers that a start needs. Asking again would only add to the work of a slow agent. */
+const START_CALL = { timeoutMs: 1 * MINUTE };
+const RETRY_MS = 20 * MS;
 /** The heartbeat interval until the agent sets another. */
 const HEARTBEAT_MS = 5 * SECOND;
 /** The error codes that mean that the agent is absent, as opposed to rejecting the request. */
@@ -116,14 +119,17 @@ export class AgentLink {
     this.#idle.release();
   }
 
-  /** Calls the agent, retrying while it is absent. Throws the agent's error, or UNAVAILABLE after `patienceMs`. */
+  /**
+   * Calls the agent, retrying while it is absent. Throws the agent's error, or UNAVAILABLE after `patienceMs`. Only the
+   * pauses between attempts count, so neither a slow agent nor a sleep of the machine uses the patience up.
+   */
   async #callWithRetries(method: "awaitTurn" | "takeName" | "register", patienceMs: number): Promise<unknown> {
     let answer: unknown;
-    const isAnswered = await holdsWithin(patienceMs, async () => {
+    const isAnswered = async (): Promise<boolean> => {
       const client = await this.#connect();
       if (client === undefined) return false;
       try {
-        answer = await client.call(method, [this.#registration()]);
+        answer = await client.call(method, [this.#registration()], START_CALL);
         return true;
       } catch (thrown) {
         const error = toCellError(thrown);
@@ -131,8 +137,10 @@ export class AgentLink {
         this.close();
         return false;
       }
-    });
-    if (isAnswered) return answer;
+    };
+    let leftMs = patienceMs;
+    await holdsWithin(Infinity, async () => await isAnswered() || (leftMs -= RETRY_MS) < 0, { intervalMs: RETRY_MS });
+    if (leftMs >= 0) return answer;
     throw new CellError("UNAVAILABLE", `starting ${this.worker.instance}: the nucleus does not answer`);
   }
 
@@ -164,7 +172,8 @@ export class AgentLink {
 
   async #register(client: RpcClient): Promise<void> {
     this.#idle.reset();
-    const { heartbeatMs, sampling } = await client.call("register", [this.#registration()]) as RegistrationAnswer;
+    const answer = await client.call("register", [this.#registration()], START_CALL);
+    const { heartbeatMs, sampling } = answer as RegistrationAnswer;
     this.sampling = sampling;
     this.#isRegistered = true;
     this.heartbeatMs = heartbeatMs;

@@ -70,7 +70,7 @@ export {
   socketPair,
   wakeListener,
 } from "./sockets/descriptor_passing.ts";
-export { isWorking, setNice } from "./process/process_threads.ts";
+export { isWorking, setNice, treeCpuMs } from "./process/process_threads.ts";
 export { notifySystemd } from "./sockets/notify_systemd.ts";
 export { QUIET_ALLOCATOR } from "./memory/allocator_settings.ts";
 export { canOpenMemfdOf, createMemfd, receiveMemfd } from "./memory/memfd.ts";

@@ -1,5 +1,6 @@
 /** The life of a kept service on three real agents. Each test goes on where the one before has ended. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { startRealisticCluster } from "../../harness/realistic_cluster.ts";
 import { type ClusterNode, type TestCluster, until } from "../../harness/mod.ts";
 import {
@@ -87,6 +88,28 @@ describe("on the home stage, or else on loopback", () => {
     expect((await cid.ok(["rollback", "hello", "--list"])).stdout).toMatch(/^ +4 .* current, release 1 again$/m);
     const unknown = await cid.cell(["rollback", "hello", "--to", "9"]);
     expect(unknown).toMatchObject({ exit: 3, stderr: expect.stringMatching(/release 9.*\b2\b/) });
+  });
+
+  test("a release whose start fails because its node has slept is tried again", async () => {
+    const impatient = `${helloSource("one")}console.log("connecting");
+const startMs = performance.now();
+await Bun.sleep(3000);
+if (performance.now() - startMs > 7000) throw new Error("the database has timed out");
+`;
+    await ann.deploy("sleeper", helloSource("zero"), ["--keep", "1", "--where", "node=ann"]);
+    await ann.deploy("sleeper", impatient, ["--detach"]);
+    const log = `${ann.home}/logs/sleeper@2.log`;
+    await until(async () => (await Bun.file(log).text().catch(() => "")).includes("connecting"), "the start to begin");
+    ann.freeze();
+    await Bun.sleep(7000);
+    ann.thaw();
+    const kept = () => ann.ask<KeptService>("kept", "sleeper");
+    await until(async () => !(await kept()).isRollingOut, "the roll-out to end");
+    expect(await kept()).toMatchObject({ release: 2, undone: null });
+    await ann.ok(["rm", "sleeper"]);
+    for (const one of cluster.nodes) {
+      for (const other of cluster.nodes) await cluster.untilSeen(one, other.name, "alive");
+    }
   });
 
   test("drain empties a node, and --undo gives it its share again", async () => {

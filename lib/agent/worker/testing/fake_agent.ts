@@ -13,6 +13,7 @@ export interface FakeAgent extends AsyncDisposable {
 /** How a fake agent answers. */
 export interface FakeAgentOptions {
   heartbeatMs?: number;
+  takeName?: () => number;
   /** Called with every heartbeat before it is answered. */
   onHeartbeat?: (heartbeat: Heartbeat) => void | Promise<void>;
 }
@@ -23,6 +24,7 @@ export async function fakeAgent(home: string, options: FakeAgentOptions = {}): P
   const registrations: Registration[] = [];
   const heartbeats: Heartbeat[] = [];
   const api: { [method: string]: (argument: never) => unknown } = {
+    ...options.takeName && { takeName: options.takeName },
     register: (registration: Registration) => {
       registrations.push(registration);
       return { heartbeatMs };

@@ -1,8 +1,9 @@
 import { setPriority } from "node:os";
-import { succeeds } from "../../../base/mod.ts";
+import { succeeds, sum } from "../../../base/mod.ts";
 import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
+import { processEntry } from "./process_table_entry.ts";
 
-/** `isWorking` reads no more threads than this, and takes a larger tree as working. */
+/** The maximum number of threads that are read. `isWorking` takes a larger tree as working. */
 const THREADS_MAX = 256;
 
 /** Sets the nice value of a process. Returns false if it has ended, or if this user may not set that value. */
@@ -18,16 +19,26 @@ export function setNice(pid: number, nice: number): boolean {
  * false outside of Linux.
  */
 export function isWorking(pid: number): boolean {
-  const pids = [pid];
-  let count = 0;
-  for (const one of pids) {
-    for (const thread of threadsOf(one)) {
-      const read = (file: string): string => textIfReadable(`/proc/${one}/task/${thread}/${file}`) ?? "";
-      if (++count > THREADS_MAX || /\) [RD] [^)]*$/.test(read("stat"))) return true;
-      pids.push(...read("children").match(/\d+/g)?.map(Number) ?? []);
+  return treeThreads(pid).some(({ folder }, index) =>
+    index >= THREADS_MAX || /\) [RD] [^)]*$/.test(textIfReadable(`${folder}/stat`) ?? "")
+  );
+}
+
+/** The CPU time of a process and its descendants, including those that have ended. Always 0 outside of Linux. */
+export function treeCpuMs(pid: number): number {
+  const pids = new Set(treeThreads(pid).take(THREADS_MAX).map((thread) => thread.pid));
+  return sum([...pids].flatMap((one) => processEntry(one) ?? []).map((entry) => entry.cpuMs + entry.childrenCpuMs));
+}
+
+function* treeThreads(root: number): Generator<{ readonly pid: number; readonly folder: string }> {
+  const pids = [root];
+  for (const pid of pids) {
+    for (const thread of threadsOf(pid)) {
+      const folder = `/proc/${pid}/task/${thread}`;
+      yield { pid, folder };
+      pids.push(...textIfReadable(`${folder}/children`)?.match(/\d+/g)?.map(Number) ?? []);
     }
   }
-  return false;
 }
 
 function threadsOf(pid: number): number[] {
