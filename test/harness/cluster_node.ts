@@ -1,5 +1,5 @@
 import { chownSync, mkdirSync } from "node:fs";
-import { toCellError } from "../../lib/base/mod.ts";
+import { retryWithin, toCellError } from "../../lib/base/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import {
   AGENT_SCHEMA,
@@ -50,8 +50,8 @@ const NETWORK = {
   multicast: "false",
 };
 
-/** An agent answers what it is asked within a fraction of this. */
-const ASK_MS_MAX = 60_000;
+/** Even an agent that shares a core with fifty others answers within this. */
+const ASK_MS_MAX = 180_000;
 
 /** A machine of its own as far as its home goes: all nodes of a cluster share the loopback interface. */
 export class ClusterNode extends CommandMachine {
@@ -135,6 +135,8 @@ export class ClusterNode extends CommandMachine {
     try {
       const client = createClient(await dialUnix(`${this.home}/run/nucleus.sock`), { schema: AGENT_SCHEMA });
       try {
+        // The greeting has a short timeout of its own, which a starved agent misses.
+        await retryWithin(ASK_MS_MAX, () => client.hello(), (error) => toCellError(error).code === "DEADLINE_EXCEEDED");
         return await client.call(method, args, { timeoutMs: ASK_MS_MAX }) as T;
       } finally {
         await client.close();

@@ -9,7 +9,7 @@ export { killHomeProcesses, processesOf } from "./kill_home_processes.ts";
 export { BINARY, type CommandOptions, Machine } from "./isolated_machine.ts";
 export { type LineQuality } from "./delay_relay.ts";
 export { Lan, type LanHost } from "./emulated_lan.ts";
-export { startLanCluster } from "./lan_cluster.ts";
+export { startLanCluster, untilOnLan } from "./lan_cluster.ts";
 export { Wan, whyNoWan } from "./emulated_wan.ts";
 export {
   ADDRESSES,
