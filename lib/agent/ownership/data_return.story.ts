@@ -2,6 +2,7 @@
 import { expect, test } from "bun:test";
 import { COPIES_CONDITION, MANUAL_FAILOVER_CONDITION, MINUTE, SECOND } from "../../base/mod.ts";
 import { RETURN_AFTER_MS } from "../../cluster/fleet/core/data_return.ts";
+import { LAPTOP_LABEL } from "../../cluster/fleet/core/mod.ts";
 import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
@@ -115,4 +116,38 @@ test("the return waits for a command that uses the data", () => {
   expectNoMove(world, 2 * MARGIN_MS);
   hold.end();
   untilOn(world, former);
+}, LIMIT_MS);
+
+/** An owner whose second copy is on a laptop, and a steady node that has yet to join. */
+function withLaptop(): { world: World; laptop: SimulatedNode; hasCopy: () => boolean } {
+  const nodes = [CURRENT, { ...CURRENT, labels: { [LAPTOP_LABEL]: "1" } }, {}, CURRENT];
+  const world = new World({ seed: 1, nodes, later: 1, settings: { copies: 2 } });
+  const laptop = world.nodes[1]!;
+  const hasCopy = (): boolean => world.store.stored.record!.inSync.some(({ node }) => node === laptop.member.id);
+  world.until(hasCopy, "the laptop gets no copy");
+  return { world, laptop, hasCopy };
+}
+
+test("a laptop's copy moves to a steady node without a gap, and stays there", () => {
+  const { world, hasCopy } = withLaptop();
+  world.join(MINUTE);
+  world.until(() => !hasCopy(), "the copy stays on the laptop", MINUTE, 1);
+  const { revision, record } = world.store.stored;
+  expect(record!.inSync).toHaveLength(2);
+  world.run(2 * MINUTE);
+  expect(world.store.stored.revision).toBe(revision);
+}, LIMIT_MS);
+
+test("a laptop to which the data was moved keeps its copy until the data returns", () => {
+  const { world, laptop, hasCopy } = withLaptop();
+  laptop.member.move(SERVICE, world.serving!.member, laptop.member);
+  untilOn(world, laptop);
+  laptop.cutPower();
+  world.run(MINUTE);
+  laptop.startAgent();
+  world.until(hasCopy, "the laptop does not catch up");
+  world.join(MINUTE);
+  world.run(MINUTE);
+  expect([hasCopy(), world.serving === laptop]).toEqual([true, false]);
+  untilOn(world, laptop, RETURN_AFTER_MS);
 }, LIMIT_MS);

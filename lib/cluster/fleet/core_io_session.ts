@@ -71,6 +71,7 @@ export class FleetSession {
         exchange: (peer, request, done) => void this.#exchange(peer, request, done),
       },
       failSuspect: (suspect) => this.#isStopped || link?.failSuspect(suspect),
+      healthScore: () => link?.healthScore ?? 0,
       hasJoined: options.identity.authority === undefined,
       sha256: sha256OfText,
       machineLabels: ownMachineLabels,

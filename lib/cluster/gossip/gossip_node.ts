@@ -190,6 +190,11 @@ export class GossipNode {
     return encodeKeys(this.#state.keys());
   }
 
+  /** See `Membership.healthScore`. */
+  get healthScore(): number {
+    return this.#state.membership.healthScore;
+  }
+
   stats(): GossipStats {
     return {
       membership: this.#state.membership.stats,

@@ -35,6 +35,11 @@ export class FleetTransport {
     ];
   }
 
+  /** See `Membership.healthScore`. */
+  get healthScore(): number {
+    return this.gossip.healthScore;
+  }
+
   /** See `routerOf`. */
   routerOf(node: string): string | undefined {
     const member = this.gossip.member(node);

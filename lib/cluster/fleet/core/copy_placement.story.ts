@@ -15,6 +15,15 @@ function hint(node: SimulatedAgent, state: CopyHint["state"], epochs = 0): void 
   node.core.requestReconcile("hello");
 }
 
+function sleepTwice(world: SimulatedFleet, laptop: SimulatedAgent): void {
+  for (let night = 0; night < 2; night++) {
+    laptop.crash();
+    world.run(MINUTE);
+    laptop.start();
+    world.run(MINUTE);
+  }
+}
+
 function copied(traits: NodeTraits[] = [{}, {}, {}], sizing: Partial<Sizing> = {}) {
   const nodes = traits.map((one) => ({ ...LINUX, ...one }));
   const { world, holders, others } = withHello({ nodes }, { ...COPIED, ...sizing });
@@ -202,18 +211,61 @@ test("a node in the minority neither says that the service does not run nor advi
   expect(said).not.toMatch(/takeover|does not run|is off/);
 });
 
-test("new copies and new data avoid a node that comes and goes, and a copy that it has stays", () => {
+test("new copies and new data avoid a node that comes and goes", () => {
   const { world, owner, copyNodes } = copied();
   const laptop = world.byId(copyNodes(2)[1]!);
-  for (let night = 0; night < 2; night++) {
-    laptop.crash();
-    world.run(MINUTE);
-    laptop.start();
-    world.run(MINUTE);
-  }
+  sleepTwice(world, laptop);
   expect(copyNodes(2)).not.toContain(laptop.id);
   expect(copyNodes(3)).toContain(laptop.id);
-  expect(copyNodes(2, laptop)).toEqual([owner.id, laptop.id]);
   const pinned = [..."abcdefgh"].map((service) => owner.changes.sizing(service, COPIED).moves[0]!.node);
   expect(pinned).not.toContain(laptop.id);
+});
+
+test("a copy leaves a node that comes and goes only when its replacement is ready", () => {
+  const { world, owner, second: laptop, third, copyNodes } = copied();
+  sleepTwice(world, laptop);
+  expect(copyNodes(2, laptop)).toEqual([owner.id, third.id, laptop.id]);
+  hint(third, "behind");
+  world.run(SECOND);
+  expect(copyNodes(2, laptop, third)).toEqual([owner.id, third.id, laptop.id]);
+  hint(third, "ready");
+  world.run(SECOND);
+  expect(copyNodes(2, laptop, third)).toEqual([owner.id, third.id]);
+});
+
+test.each([0, 1])("a failover passes over follower %d if it comes and goes", (index) => {
+  const { world, owner, others, runsOn } = copied();
+  sleepTwice(world, others[index]!);
+  for (const node of others) hint(node, "ready");
+  world.run(5 * SECOND);
+  owner.crash();
+  runsOn(others[1 - index]!);
+});
+
+test.each([0, 1])("follower %d, which comes and goes, agrees with an older one on the next owner", (index) => {
+  const { world, owner, others } = copied();
+  const older = others[1 - index]!;
+  older.crash();
+  Object.assign(older.traits, { ignoresExtensions: true });
+  older.start();
+  sleepTwice(world, others[index]!);
+  for (const node of others) hint(node, "ready");
+  world.run(5 * SECOND);
+  owner.crash();
+  world.until(() => world.replicaNodes("hello").length === 1, "a follower takes over");
+});
+
+test.each([[3, 20], [5, 45], [12, 90]])("of %d nodes, only the one with gaps of %d s comes and goes", (nodes, gap) => {
+  const world = new SimulatedFleet({ nodes });
+  const [laptop, ...others] = world.nodes;
+  for (let round = 0; round < 6; round++) {
+    world.gossip.network.partition([[laptop!.gossip.address], others.map(({ gossip }) => gossip.address)]);
+    world.run(gap * SECOND);
+    world.gossip.network.heal();
+    world.run(2 * MINUTE);
+  }
+  const blamed = world.nodes.map(({ core: { membership, context } }) =>
+    [...membership.values()].filter((node) => !context.staysUp(node)).map(({ name }) => name).join()
+  );
+  expect(blamed).toEqual(["", ...others.map(() => laptop!.name)]);
 });

@@ -5,6 +5,7 @@
  */
 import { type Conditions, programsIn, type Reach, takeoverAdvice, unmetCondition } from "../../../base/mod.ts";
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
+import { readsIntermittentCopies } from "./intermittent_copies.ts";
 import { scoreOf } from "./placement.ts";
 import type { SizeRecord } from "./record_types.ts";
 import type { ChoiceContext, DesiredState, Plan, PlanContext, Report } from "./service_plan.ts";
@@ -66,7 +67,7 @@ export function moveTargetOf({ moves }: SizeRecord): string | undefined {
  * `isPlacedByCopies`.
  */
 export function copyPlanOf(
-  { service, size, authors }: DesiredState,
+  { service, size, authors, intermittent }: DesiredState,
   reports: Plan["reports"],
   { membership, sha256 }: PlanContext,
 ): CopyPlan | undefined {
@@ -78,6 +79,8 @@ export function copyPlanOf(
   const usable = [...reports.values()].filter((report) =>
     report.node.isLive && hasUsableCopy(report) && (report.status.hasLease || obeysAll(report.node, authors))
   );
+  const owner = reports.values().find(({ status: { copy } }) => copy?.state === "owner" && copy.epoch === ownersEpoch);
+  const avoided = owner && usable.every(readsIntermittentCopies) ? intermittent?.get(owner.node.id) : undefined;
   const candidates = bestFirst(usable, ({ node, status: { copy, hasLease }, isFresh }) => {
     const [isOwner, isCurrent] = [copy!.state === "owner", copy!.epoch >= ownersEpoch];
     // Rank a data copy from an epoch before the owner's last, so that it never displaces the owner. Its node may not
@@ -89,6 +92,7 @@ export function copyPlanOf(
       isCurrent && hasLease && isFresh,
       isCurrent === isOwner,
       copy!.epoch,
+      !avoided?.includes(node.id),
       scoreOf(service, { ...node, capacity: node.capacity || 1 }, sha256),
     ];
   }).map(({ node }) => node);
@@ -101,7 +105,7 @@ export function copyPlanOf(
 
 /** Returns the ids of the nodes that should have a copy of a service's data. `PlacementView.copyNodes` has the rules. */
 export function copyNodesOf(
-  { service, size, authors, copies }: Plan,
+  { service, size, authors, copies, reports }: Plan,
   owner: MemberNode,
   count: number,
   current: readonly string[],
@@ -125,15 +129,20 @@ export function copyNodesOf(
         fits(node),
         size.spread === "region" ? -inRegion.length : 0,
         size.spread === "node" ? 0 : -inRegion.filter(({ zone }) => zone === node.zone).length,
+        staysUp(node),
         current.includes(node.id),
         node.isLive,
-        staysUp(node),
         scoreOf(service, node, sha256),
       ];
     });
     chosen.push(...ranked.slice(0, 1));
   };
   for (let index = 1; index < count; index++) addBest(able);
+  // A replacement may take long or never succeed. Until then, a node that wakes has to catch up again.
+  const isAwaited = (node: MemberNode): boolean =>
+    staysUp(node) && !(node.isLive && current.includes(node.id) && hasUsableCopy(reports.get(node.id)));
+  const replaced = able.filter((node) => current.includes(node.id) && fits(node) && !staysUp(node));
+  for (const node of chosen.slice(1)) if (isAwaited(node)) addBest(replaced);
   addBest(able.filter((node) => node === copies?.target));
   if (!chosen.some(mayRun)) addBest(able.filter(mayRun));
   return chosen.map(({ id }) => id);

@@ -3,6 +3,7 @@ import { RecordEndorser } from "./record_endorser.ts";
 import { DataReturn, type DataReturnOptions } from "./data_return.ts";
 import { PUBLIC_LABEL } from "./first_data_node.ts";
 import { Extensions } from "./extensions.ts";
+import { INTERMITTENT_COPIES, publishIntermittentCopies, readIntermittentCopies } from "./intermittent_copies.ts";
 import { NodeAbsences } from "./node_absences.ts";
 import { DowngradeDetector } from "./node_downgrade_detector.ts";
 import { EMPTY_STATUS, type NodeSpec, type NodeStatus, type RecordBody, type Signed } from "./record_types.ts";
@@ -55,6 +56,8 @@ export interface FleetCoreOptions
   machineLabels(programs: readonly string[]): Labels;
   /** Whether this node has a public gateway. Call `requestReconcile` when this may have changed. */
   isPublic(): boolean;
+  /** See `Membership.healthScore`. */
+  healthScore(): number;
   store(entry: StoredEntry): void;
   /** Called when a record is added or removed. */
   onRecord(record: Signed): void;
@@ -153,7 +156,8 @@ export class FleetCore {
     const desired = desiredStateOf(service, this.records);
     const { context } = this;
     const silent = this.#reconcilers.get(service)?.tracker.silentAt(context.nowMs);
-    return desired && planOf({ ...desired, extras: this.#extras.get(service), silent }, context);
+    const intermittent = desired?.size.hasCopies ? readIntermittentCopies(this.extensions, service) : undefined;
+    return desired && planOf({ ...desired, extras: this.#extras.get(service), silent, intermittent }, context);
   }
 
   /** Returns the user-facing status report for a plan. */
@@ -175,7 +179,7 @@ export class FleetCore {
     const changed = members.filter(isChanged);
     if (changed.length === 0 && members.length === before.size) return;
     this.#members = members;
-    this.#absences.setMembers(members, this.options.steadyMs());
+    this.#absences.setMembers(members, this.options.steadyMs(), this.options.healthScore());
     this.#membership = undefined;
     this.#isAllDue = true;
     const isPeer = ({ id, isLive }: FleetMember): boolean => isLive && id !== this.options.keys.self;
@@ -276,6 +280,7 @@ export class FleetCore {
     }
     const dataReturn = this.#returns.get(service);
     dataReturn?.step(plan, status);
+    if (dataReturn !== undefined) publishIntermittentCopies(this.extensions, plan, this.self.id, this.context);
     this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, dataReturn?.nextAtMs ?? Infinity);
     this.#pauses.onStep(service, plan.live.length, steadyMs() - startMs, steadyMs());
   }
@@ -368,6 +373,7 @@ export class FleetCore {
     if (replaced !== undefined) this.#endorser.onReplaced(replaced, record);
     if (kind === "node") [this.#membership, this.#isAllDue] = [undefined, true];
     else if (kind !== "note" && serviceOf(record) !== "") this.#due.add(serviceOf(record));
+    if (kind === "extension" && record.body.type === INTERMITTENT_COPIES.name) this.#isAllDue = true;
     if (hasAuthor(kind) && this.#programsOf(record.subject).length > 0) this.#programsAtMs = -Infinity;
     this.options.onRecord(record);
     this.options.wake();

@@ -1,7 +1,7 @@
 /**
  * Tells machines that stay up from those that come and go. Each node counts for itself, so the counts differ, and must
- * never enter a plan. They guide only choices that one node makes for all: an owner's choice of copies, a deploy's pin,
- * and the store leader's choice of members. So nodes of all versions still agree on placement.
+ * never enter a plan. They guide only choices that one node makes for all: an owner's choice of copies and of its
+ * successor, a deploy's pin, and the store leader's choice of members. So all nodes still agree on placement.
  */
 import { DAY, setBounded } from "../../../base/mod.ts";
 import { isPublicNode } from "./first_data_node.ts";
@@ -12,6 +12,11 @@ export const LAPTOP_LABEL = "_laptop";
 /** A node comes and goes if it has returned this often within `COUNTED_MS`. A single return is usually a reboot. */
 const RETURNS_MIN = 2;
 const COUNTED_MS = 7 * DAY;
+/**
+ * From this health score on, a node blames no other for an absence: not even the helpers of its probes answer. In a short
+ * gap of its own network it loses only some of the members.
+ */
+const CUT_OFF_SCORE = 3;
 /** The maximum number of nodes that are remembered. */
 const NODES_MAX = 4096;
 
@@ -22,12 +27,16 @@ export class NodeAbsences {
   /** The times of each node's last returns, the latest first. */
   readonly #returnsAtMs = new Map<string, readonly number[]>();
 
-  /** Takes the member list, which includes this node. */
-  setMembers(members: readonly Pick<FleetMember, "id" | "isLive">[], nowMs: number): void {
+  /** Takes the member list, which includes this node, and gossip's `healthScore` of this node. */
+  setMembers(members: readonly Pick<FleetMember, "id" | "isLive">[], nowMs: number, healthScore = 0): void {
     const live = new Set(members.filter(({ isLive }) => isLive).map(({ id }) => id));
     // A node that reaches no other has probably lost its own network.
     if (live.size <= 1) return this.#isAway.clear();
-    for (const id of this.#isAway.keys()) if (!live.has(id)) this.#isAway.set(id, true);
+    for (const [id, isAway] of this.#isAway) {
+      if (isAway || live.has(id)) continue;
+      if (healthScore >= CUT_OFF_SCORE) this.#isAway.delete(id);
+      else this.#isAway.set(id, true);
+    }
     for (const id of live) {
       if (this.#isAway.get(id)) {
         const returnsAtMs = [nowMs, ...this.#returnsAtMs.get(id) ?? []].slice(0, RETURNS_MIN);

@@ -1,7 +1,8 @@
 import { unmetCondition } from "../../../base/mod.ts";
-import { copyNodesOf } from "./copy_placement.ts";
+import { copyNodesOf, moveTargetOf } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
-import { obeysAll, unfitness } from "./fleet_membership.ts";
+import { type MemberNode, obeysAll, unfitness } from "./fleet_membership.ts";
+import { preferredOwnerOf } from "./preferred_owner.ts";
 import { type DesiredState, desiredStateOf, type Plan } from "./service_plan.ts";
 
 /** Tells where kept services and their data belong, by the records that this node accepts. */
@@ -43,15 +44,22 @@ export class PlacementView {
 
   /**
    * Returns the ids of the `count` nodes that should have a copy of a service's data, starting with this node, the
-   * owner. The choice follows `spread`, then prefers the nodes in `current`, and then those that stay up. A missing node
+   * owner. The choice follows `spread`, then prefers the nodes that stay up, and then those in `current`. A missing node
    * stays listed for `replace_after`, and a drained node until another can replace it. The target of a move is added
-   * beyond `count`.
+   * beyond `count`, and so is a node that comes and goes until its replacement is ready.
    *
    * Without a plan, or before the other nodes' records have arrived, the current nodes stay.
    */
   copyNodes(service: string, count: number, current: readonly string[]): readonly string[] {
     const { core } = this;
     const plan = core.spreader.isListening ? undefined : this.plan(service);
-    return plan === undefined ? current : copyNodesOf(plan, core.self, count, current, core.context);
+    if (plan === undefined) return current;
+    const { context } = core;
+    // A node keeps its copy if a user has moved the data there, or if the data is going to return there.
+    const isPinned = (id: string): boolean =>
+      id === moveTargetOf(plan.size) || id === preferredOwnerOf(plan, core.extensions, context)?.node;
+    const staysUp = (node: MemberNode): boolean =>
+      context.staysUp(node) || (current.includes(node.id) && isPinned(node.id));
+    return copyNodesOf(plan, core.self, count, current, { ...context, staysUp });
   }
 }

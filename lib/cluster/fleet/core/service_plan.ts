@@ -26,6 +26,7 @@ import { formerLeaseOwnerOf, isStranded, substitutesOf } from "./substitute_node
 import type { RecordStore } from "./record_store.ts";
 import { passedSize, undoneSize } from "./size_trial.ts";
 import { knowsSpecies, type MemberNode, unfitness } from "./fleet_membership.ts";
+import type { IntermittentCopies } from "./intermittent_copies.ts";
 
 /** The margin for comparing times from the clocks of two nodes. */
 const USUAL_SKEW_MS = 5 * SECOND;
@@ -67,6 +68,8 @@ export interface DesiredState {
   readonly extras?: ReadonlyMap<string, number> | undefined;
   /** The live nodes that were chosen for the service but have not responded. */
   readonly silent?: ReadonlySet<string> | undefined;
+  /** The copies of its data that their owners have found to come and go. */
+  readonly intermittent?: IntermittentCopies | undefined;
 }
 
 /** Where a service shall run, and which release. Nodes with the same records and members make the same plan. */

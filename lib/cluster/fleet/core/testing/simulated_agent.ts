@@ -159,11 +159,15 @@ export class SimulatedAgent {
       spec: { ...spec, sealKey: new Uint8Array() },
       machineLabels: (needed) => {
         const { machine } = traits;
-        return machine ? machineLabels(machine.platform, needed.filter((one) => !machine.programs.includes(one))) : {};
+        if (machine === undefined) return {};
+        const labels = machineLabels(machine.platform, needed.filter((one) => !machine.programs.includes(one)));
+        const { _format8, ...olderLabels } = labels;
+        return traits.ignoresExtensions ? olderLabels : labels;
       },
       members: this.#members(),
       hasJoined: true,
       isPublic: () => this.traits.isPublic === true,
+      healthScore: () => this.gossip.core.healthScore,
       log: () => {},
       heldBack: [...this.host.heldBack],
       store: (entry) => this.#unflushed.push(entry) === 1 && this.#after(WRITE_AFTER_MS, () => this.#flush()),
