@@ -18,7 +18,12 @@ function simulate(
   const pongsAtMs: number[] = [];
   const sent: number[] = Array(streams).fill(0);
   let [nowMs, freeAtMs, queueMsMax] = [0, 0, 0];
-  const window = new SendWindow(() => pongsAtMs.push(Math.max(nowMs, freeAtMs) + rttMs(nowMs)), () => nowMs);
+  const timers: { readonly atMs: number; readonly callback: () => void }[] = [];
+  const window = new SendWindow(
+    () => pongsAtMs.push(Math.max(nowMs, freeAtMs) + rttMs(nowMs)),
+    () => nowMs,
+    (callback, afterMs) => timers.push({ atMs: nowMs + afterMs, callback }),
+  );
   const send = (stream: number, bytes: number): void => {
     freeAtMs = Math.max(nowMs, freeAtMs) + bytes / bytesPerMs;
     if (nowMs < settledMs) return;
@@ -34,8 +39,10 @@ function simulate(
   };
   sent.forEach((_, stream) => pump(stream));
   while (nowMs < endMs) {
-    nowMs = Math.max(nowMs, pongsAtMs.shift()!);
-    window.onPong();
+    const timer = (timers[0]?.atMs ?? Infinity) < (pongsAtMs[0] ?? Infinity) ? timers.shift() : undefined;
+    nowMs = Math.max(nowMs, timer?.atMs ?? pongsAtMs.shift()!);
+    if (timer === undefined) window.onPong();
+    else timer.callback();
   }
   return { share: sent.reduce((sum, bytes) => sum + bytes) / bytesPerMs / (endMs - settledMs), queueMsMax, sent };
 }

@@ -18,10 +18,10 @@ const PIECES_PER_WINDOW = 8;
 const SHORT_PATH_PIECES = 2;
 
 /**
- * The target queueing delay, as a fraction of the base round trip. More would delay other calls, and less would
- * sometimes leave the path idle.
+ * The target queueing delay, as a fraction of the base round trip. More would delay other calls and overflow a
+ * router's small buffer, and less would often leave the path idle.
  */
-const QUEUE_SHARE = 2 / 5;
+const QUEUE_SHARE = 1 / 4;
 /** The minimum target delay. On a short path, busy processes delay a pong by this much without any queue. */
 const QUEUE_MS_MIN = 5 * MS;
 /**
@@ -40,6 +40,10 @@ const PROBE_PAUSE_MS = 1 * SECOND;
  * so that the base round trip can be measured.
  */
 const DRAIN_FACTOR = 0.6;
+/** The largest factor for the send window after a round trip with a stall. */
+const STALL_FACTOR = 0.9;
+/** How long the pieces are paced after a stall. Pacing at all times would delay a response by up to a round trip. */
+const PACED_MS = 2 * PERIOD_MS;
 
 /**
  * Limits the bytes in flight of a connection's bulk streams, so that its other calls see only a short network queue.
@@ -49,6 +53,11 @@ const DRAIN_FACTOR = 0.6;
  * 6817), the window targets a fixed delay above the base round trip. Once per round trip it is multiplied by
  * sqrt(target / shortest round trip). The square root damps the oscillation caused by seeing each change one round trip
  * late.
+ *
+ * A lost packet stalls all pongs behind it for a further round trip, and they then arrive together. A whole window sent
+ * at once would overflow the router's buffer again, while its first piece would find no queue and let the window grow.
+ * TCP does not always prevent that: BBR ignores such losses. So a stall shrinks the window, and the pieces are then paced
+ * at one window per base round trip.
  */
 export class SendWindow {
   #windowBytes = FIRST_WINDOW_BYTES;
@@ -58,15 +67,20 @@ export class SendWindow {
   #flightBytes = 0;
   readonly #pings: { readonly sentAtMs: number; readonly bytes: number }[] = [];
   readonly #waiting: { readonly bytes: number; readonly onAdmitted: () => void }[] = [];
-  #round = { startMs: -Infinity, rttMs: Infinity, peakBytes: 0 };
+  #round = { startMs: -Infinity, rttMs: Infinity, rttMsMax: 0, peakBytes: 0 };
   #period = { startMs: -Infinity, rttMs: Infinity, earlierRttMs: Infinity };
   /**
    * A round-trip time that even the smallest window did not shorten, so other traffic, jitter or a longer route causes
    * it. It temporarily replaces the base round trip, because backing off for it would starve the streams.
    */
   #foreign = { rttMs: 0, untilMs: -Infinity };
+  readonly #pacing = { untilMs: -Infinity, nextAtMs: -Infinity, hasTimer: false };
 
-  constructor(private readonly sendPing: () => void, private readonly nowMs: () => number) {}
+  constructor(
+    private readonly sendPing: () => void,
+    private readonly nowMs: () => number,
+    private readonly setTimer: (callback: () => void, afterMs: number) => void = (...args) => setTimeout(...args),
+  ) {}
 
   /** The size into which a stream cuts its items. */
   get pieceBytes(): number {
@@ -81,7 +95,7 @@ export class SendWindow {
 
   /** True if a piece may be sent now. Otherwise `onAdmitted` is called when it may, in the order of asking. */
   admit(bytes: number, onAdmitted: () => void): boolean {
-    const isOpen = this.#waiting.length === 0 && this.#flightBytes < this.#windowBytes;
+    const isOpen = this.#waiting.length === 0 && this.#maySend();
     if (isOpen) this.#charge(bytes);
     else this.#waiting.push({ bytes, onAdmitted });
     return isOpen;
@@ -96,12 +110,31 @@ export class SendWindow {
     if (nowMs - this.#period.startMs >= PERIOD_MS) this.#beginPeriod(nowMs);
     this.#period.rttMs = Math.min(this.#period.rttMs, nowMs - ping.sentAtMs);
     this.#round.rttMs = Math.min(this.#round.rttMs, nowMs - ping.sentAtMs);
+    this.#round.rttMsMax = Math.max(this.#round.rttMsMax, nowMs - ping.sentAtMs);
     if (ping.sentAtMs >= this.#round.startMs) this.#endRound(nowMs);
-    while (this.#waiting.length > 0 && this.#flightBytes < this.#windowBytes) {
+    this.#admitWaiting();
+  }
+
+  #admitWaiting(): void {
+    while (this.#waiting.length > 0 && this.#maySend()) {
       const { bytes, onAdmitted } = this.#waiting.shift()!;
       this.#charge(bytes);
       onAdmitted();
     }
+  }
+
+  /** Whether the next piece may be sent now. If only pacing holds it back, sets a timer for the waiting pieces. */
+  #maySend(): boolean {
+    if (this.#flightBytes >= this.#windowBytes) return false;
+    const waitMs = this.#pacing.nextAtMs - this.nowMs();
+    if (waitMs > 0 && !this.#pacing.hasTimer) {
+      this.#pacing.hasTimer = true;
+      this.setTimer(() => {
+        this.#pacing.hasTimer = false;
+        this.#admitWaiting();
+      }, Math.ceil(waitMs));
+    }
+    return waitMs <= 0;
   }
 
   get #baseRttMs(): number {
@@ -114,6 +147,11 @@ export class SendWindow {
     this.#pings.push({ sentAtMs: nowMs, bytes });
     this.#flightBytes += bytes;
     this.#round.peakBytes = Math.max(this.#round.peakBytes, this.#flightBytes);
+    if (nowMs < this.#pacing.untilMs) {
+      // A timer that fires a little late costs no throughput.
+      const dueAtMs = Math.max(this.#pacing.nextAtMs, nowMs - QUEUE_MS_MIN);
+      this.#pacing.nextAtMs = dueAtMs + this.#baseRttMs * bytes / this.#windowBytes;
+    }
     this.sendPing();
   }
 
@@ -121,6 +159,7 @@ export class SendWindow {
   #restart(nowMs: number): void {
     this.#windowBytes = FIRST_WINDOW_BYTES;
     this.#isStarting = true;
+    this.#pacing.untilMs = -Infinity;
     this.#period = { startMs: nowMs, rttMs: Infinity, earlierRttMs: Infinity };
   }
 
@@ -130,15 +169,17 @@ export class SendWindow {
   }
 
   #endRound(nowMs: number): void {
-    const { rttMs, peakBytes } = this.#round;
-    this.#round = { startMs: nowMs, rttMs: Infinity, peakBytes: this.#flightBytes };
+    const { rttMs, rttMsMax, peakBytes } = this.#round;
+    this.#round = { startMs: nowMs, rttMs: Infinity, rttMsMax: 0, peakBytes: this.#flightBytes };
     if (rttMs < this.#foreign.rttMs * DRAIN_FACTOR) this.#foreign.untilMs = -Infinity;
     const foreignMs = nowMs < this.#foreign.untilMs ? this.#foreign.rttMs : 0;
     const baseMs = Math.max(foreignMs, this.#baseRttMs);
     const targetMs = baseMs + Math.max(QUEUE_MS_MIN, baseMs * QUEUE_SHARE);
-    const factor = Math.min(2, Math.max(1 / 2, Math.sqrt(targetMs / rttMs)));
+    const hasStalled = baseMs >= QUEUE_MS_MIN && rttMsMax > targetMs + baseMs;
+    if (hasStalled) this.#pacing.untilMs = nowMs + PACED_MS;
+    const factor = Math.min(hasStalled ? STALL_FACTOR : 2, Math.max(1 / 2, Math.sqrt(targetMs / rttMs)));
     const usedBytes = Math.min(this.#windowBytes, peakBytes);
-    this.#stuckRounds = factor < 1 && this.#windowBytes === WINDOW_BYTES_MIN ? this.#stuckRounds + 1 : 0;
+    this.#stuckRounds = rttMs > targetMs && this.#windowBytes === WINDOW_BYTES_MIN ? this.#stuckRounds + 1 : 0;
     if (factor >= 1) {
       return this.#resize(Math.max(this.#windowBytes, usedBytes * (this.#isStarting ? START_FACTOR : factor)));
     }
