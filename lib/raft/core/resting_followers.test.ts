@@ -65,6 +65,18 @@ test("a leader keeps its term when it loses the follower that does not rest", ()
   expect([leader.raft.isLeader, leader.raft.term]).toEqual([true, term]);
 });
 
+test("a stall in one direction between the leader and a follower elects nobody, whenever it begins", () => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const { group, leader, near, far } = restingGroup(seed);
+    const { term } = leader.raft;
+    const [from, to] = [[leader, near], [near, leader], [leader, far], [far, leader]][seed % 4]!;
+    group.run(seed * 110);
+    group.network.cut(from!.id, to!.id);
+    group.run(DEFAULTS.restMs + 2 * TIMEOUT_MS_MAX);
+    expect([leader.raft.isLeader, leader.raft.term]).toEqual([true, term]);
+  }
+});
+
 test("a resting group replaces its leader within the usual timeout", () => {
   for (let seed = 1; seed <= 5; seed++) {
     const { group, leader, near } = restingGroup(seed);
