@@ -71,8 +71,6 @@ export class GossipState implements ExchangeState {
   #mappingsAtMs = 0;
   readonly #catalogChanges: CatalogChangeBatcher;
   readonly #toldGone = new Cooldown(TELL_GONE_MS, TOLD_GONE_KEPT_MAX);
-  /** The other live members that are behind NAT. */
-  readonly #behindRouters = new Set<NodeId>();
   readonly #revocationHandler: RevocationHandler;
 
   constructor(private readonly options: ValidGossipOptions, gossipPort: number, private readonly driver: GossipDriver) {
@@ -386,8 +384,8 @@ export class GossipState implements ExchangeState {
     const member = this.#memberOf(view);
     const record = this.verifier.of(id);
     if (record !== undefined) this.routes.set(id, record.addresses, record.gossipPort);
-    if (record?.isBehindRouter && isLive(view)) this.#behindRouters.add(id);
-    else this.#behindRouters.delete(id);
+    if (record?.isBehindRouter && isLive(view)) this.membership.behindRouters.add(id);
+    else this.membership.behindRouters.delete(id);
     this.#follow(change, id, isLive(view));
     if (member !== undefined) this.options.events.onMember?.(change, member);
     this.driver.onChanged();
@@ -415,7 +413,7 @@ export class GossipState implements ExchangeState {
   #forget(id: NodeId, wallMs: number): void {
     this.catalog.nodeRemoved(id, wallMs);
     this.routes.delete(id);
-    this.#behindRouters.delete(id);
+    this.membership.behindRouters.delete(id);
     this.verifier.forget(id);
   }
 
@@ -439,13 +437,13 @@ export class GossipState implements ExchangeState {
     }
   }
 
-  /** A broadcast that a node may miss for a while takes the ring, unless a router may block its path. */
+  /** A broadcast that a node may miss for a while takes the ring, unless this node is behind a router. */
   #broadcast(key: string, payload: Uint8Array, mayBeMissed = false): void {
     this.membership.broadcast(
       key,
       payload,
       this.options.clocks.steadyMs(),
-      mayBeMissed && this.#behindRouters.size === 0,
+      mayBeMissed && !this.description.facts.isBehindRouter,
     );
   }
 

@@ -21,6 +21,8 @@ import { type MembershipStats, newStats } from "./stats.ts";
  */
 export class Membership {
   readonly stats: MembershipStats = newStats();
+  /** The live members that are behind a router, which the ring leaves out. The driver maintains the set. */
+  readonly behindRouters: Set<NodeId> = new Set();
   readonly #options: MembershipOptions;
   readonly #packets: PacketBuilder;
   readonly #awareness: Awareness;
@@ -129,7 +131,7 @@ export class Membership {
       if (!isLeaving) this.#states.tick(nowMs);
       if (isAlone) return;
       if (this.#rounds.ringAtMs <= nowMs || isLeaving) {
-        this.#rounds.ring(this.self.id, this.#prober.seesDelays(nowMs), nowMs);
+        this.#rounds.ring(this.self.id, this.behindRouters, this.#prober.seesDelays(nowMs), nowMs);
       }
       if (this.#rounds.gossipAtMs <= nowMs) this.#rounds.gossip(nowMs);
     });

@@ -66,13 +66,15 @@ export class PeriodicRounds {
   }
 
   /** Sends the broadcasts that take the ring, if there are any. */
-  ring(self: NodeId, areNodesBusy: boolean, nowMs: number): void {
+  ring(self: NodeId, behindRouters: ReadonlySet<NodeId>, areNodesBusy: boolean, nowMs: number): void {
     const { states: { table, live }, packets, options: { gossipIntervalMs } } = this;
     if (packets.forNeighbours.size === 0) return;
-    const neighbours = ringNeighbours(self, table.values());
+    const isInRing = (member: Member): boolean => isLive(member) && !behindRouters.has(member.id);
+    const neighbours = ringNeighbours(self, table.values().filter(isInRing));
     const count = RING_RANDOM_SENDS[packets.rumours.size === 0 ? "calm" : "changing"];
-    const others = table.draw(count, (member) => isLive(member) && !neighbours.includes(member));
-    packets.tellNeighbours([...neighbours, ...others]);
+    const others = table.draw(count, (member) => isInRing(member) && !neighbours.includes(member));
+    const drawnByGossip = behindRouters.size === 0 ? [] : table.draw(packets.timesMax, isLive);
+    packets.tellNeighbours([...neighbours, ...others, ...drawnByGossip.filter((member) => !isInRing(member))]);
     const hasMore = packets.forNeighbours.size > 0;
     this.ringAtMs = nowMs + (hasMore ? gossipIntervalMs : ringPauseMs(gossipIntervalMs, live, areNodesBusy));
   }

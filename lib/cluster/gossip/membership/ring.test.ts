@@ -24,6 +24,20 @@ test("a crash that nobody has noticed does not cut the ring", () => {
   expect(runBroadcasts(cluster, 15, true).missed).toBe(0);
 });
 
+test("members behind routers, which their neighbours cannot reach, miss nothing and leave the ring cheap", () => {
+  const cluster = clusterAtRest(16);
+  const ring = cluster.nodes.toSorted((one, other) => one.id < other.id ? -1 : 1);
+  const random = runBroadcasts(cluster, 16, false);
+  for (const index of [3, 11]) {
+    const { id, address } = ring[index]!;
+    for (const { core } of ring) core.behindRouters.add(id);
+    for (const side of [-1, 1]) cluster.network.cut(ring[index + side]!.address, address);
+  }
+  const { missed, bytesPerNode } = runBroadcasts(cluster, 16, true);
+  expect(missed).toBe(0);
+  expect(bytesPerNode).toBeLessThan(0.75 * random.bytesPerNode);
+});
+
 test("a busy cluster sends the first broadcast at once, and collects the next ones for a second", () => {
   const harness = new SingleNodeHarness().know(99);
   const ping = harness.passUntil("ping").flatMap(({ messages }) => messages).find((one) => one.kind === "ping")!;

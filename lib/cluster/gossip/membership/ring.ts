@@ -3,6 +3,9 @@
  * writes records, so these repetitions are most of the traffic. Such broadcasts therefore go to a node's two neighbours
  * in the ring of ids, which reaches all nodes, and to two random members, which makes it fast and bridges gaps.
  *
+ * A member behind a router is no part of the ring, because its neighbours may not reach it. It sends and receives each
+ * broadcast as often as with random gossip.
+ *
  * The price is paid when many nodes crash at once. Until the first is suspected, 0.2 % of the deliveries fail if a ninth
  * has crashed, and 6 % if a third has. Anti-entropy repairs them.
  */

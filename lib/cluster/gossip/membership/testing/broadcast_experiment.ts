@@ -34,7 +34,8 @@ export function runBroadcasts(cluster: SimulatedCluster, writers: number, mayUse
     known[node.number]![writer] = 1;
     missed--;
     newsAtMs = timeline.now;
-    node.do((core, nowMs) => (core.broadcast(`${writer}`, record, nowMs, mayUseRing), []));
+    const usesRing = mayUseRing && !node.core.behindRouters.has(node.id);
+    node.do((core, nowMs) => (core.broadcast(`${writer}`, record, nowMs, usesRing), []));
   };
   for (const node of up) {
     node.hostedCore = {
