@@ -9,7 +9,8 @@ export const MARK_MS: number = 50 * MS;
 const MARK_AFTER_BYTES = 256 * KIB;
 /**
  * A bypass has stalled after this many intervals without an item. It holds up the store's heartbeats until then, so
- * this must be well below the election timeout.
+ * this must be well below the election timeout. A sender learns of a stall of only its direction after twice this time.
+ * That alone elects nobody, because the members that still hear the leader refuse their votes.
  */
 const STALL_INTERVALS = 5;
 /** A bypass is used again this many intervals after a stall. Each stall may send a whole window twice. */
