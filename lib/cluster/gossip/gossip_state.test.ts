@@ -258,7 +258,7 @@ test("a member that boots without its network has no copied key, and one that is
 });
 
 inLongRun(
-  "ten members send an entry half as often, unless its service is small or one is behind a router",
+  "ten members send an entry half as often, unless its service is small or the sender is behind a router",
   async () => {
     const options = { membership: { ...LAN, probeIntervalMs: 1e9 } };
     const [ada, bob] = harnesses(options);
@@ -280,6 +280,9 @@ inLongRun(
     expect([1, 2, 3, 4, 5].map(packetsFor)).toEqual([8, 8, 8, 8, 4]);
     bob.state.describe({ isBehindRouter: true });
     meet(ada, bob);
-    expect(packetsFor(6)).toBe(8);
+    // Bob is outside the ring, and gets a fifth packet whenever random gossip would draw him.
+    expect(Math.max(...[6, 7, 8, 9, 10, 11].map(packetsFor))).toBe(5);
+    ada.state.describe({ isBehindRouter: true });
+    expect(packetsFor(12)).toBe(8);
   },
 );
