@@ -12,7 +12,7 @@ import { openStore } from "../store/kv/open_store.ts";
 export function deployContext({ roles }: Program, agent: AgentClient, options: PrintOptions = {}): DeployContext {
   return {
     ...printingContext(agent, options),
-    storeRole: findRole(roles, STORE),
+    storeRole: () => findRole(roles, STORE),
     // Some CI systems give their jobs a terminal.
     canShowKey: () => process.stderr.isTTY && !process.env["CI"],
     openStore: () => openStore({ roles }),

@@ -1,6 +1,7 @@
 const DEPLOY_STORIES = [
   "test/app",
   "test/agent/deploy",
+  "test/agent/roles",
   "test/agent/deploy_changes",
   "test/agent/version_swap",
   "test/stages",

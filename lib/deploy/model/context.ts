@@ -21,7 +21,7 @@ export interface Context extends Reporter {
 /** The context that a program gives to `plan` and `execute`. */
 export interface DeployContext extends Context {
   /** The role that serves the store. */
-  readonly storeRole: RoleEntry;
+  storeRole(): RoleEntry;
   /** Whether a person would see a new backup key, and no log would keep it. */
   canShowKey(): boolean;
   openStore(): Promise<StoreClient>;

@@ -18,7 +18,7 @@ export async function provideStore(context: DeployContext, service: string): Pro
   };
   const remote = context.remote?.client;
   const node = remote === undefined
-    ? await foundStore(context, context.storeRole, announce)
+    ? await foundStore(context, context.storeRole(), announce)
     : await remote.call("foundStore", [], { timeoutMs: FOUNDING_MS_MAX }) as string;
   if (!node) return;
   if (remote !== undefined) announce(node);

@@ -50,7 +50,7 @@ export class FakeCluster implements AsyncDisposable {
     agent: this.#agent(),
     remote: undefined,
     emit: (event) => void this.events.push(event),
-    storeRole: { name: STORE } as RoleEntry,
+    storeRole: () => ({ name: STORE }) as RoleEntry,
     canShowKey: () => true,
     openStore: () => Promise.reject(new CellError("NOT_FOUND", "no store")),
     selfCommand: () => [],
