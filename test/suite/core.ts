@@ -30,4 +30,6 @@ export const CORE: readonly string[] = [
   "test/architecture/cores",
   "test/docs/readme",
   "test/docs/reference",
+  // The client for Node, which bundles code of many folders
+  "test/project/nodejs_client",
 ];

@@ -16,7 +16,7 @@ export class ReleasePicker {
   /** The advice of each listed release that has answered, by its key. */
   readonly #sites = new Map<string, SiteAdvice | undefined>();
   /** The listed releases that were dialed. Callers wait only for the first dial. */
-  #dialed = new Set<string>();
+  readonly #dialed = new Set<string>();
   #survey: Promise<unknown> | undefined;
   #surveyAtMs = -Infinity;
 
@@ -95,7 +95,7 @@ export class ReleasePicker {
     if (this.#survey === undefined) return;
     const keys = new Set(this.endpoints.listed.map(releaseKeyOf));
     for (const key of this.#sites.keys()) if (!keys.has(key)) this.#sites.delete(key);
-    this.#dialed = this.#dialed.intersection(keys);
+    for (const key of this.#dialed) if (!keys.has(key)) this.#dialed.delete(key);
   }
 
   /** Lists the instances, and asks one instance of each unknown release for its advice, unless only one release runs. */
@@ -104,13 +104,15 @@ export class ReleasePicker {
     const keys = new Set(this.endpoints.listed.map(releaseKeyOf));
     this.#learn();
     if (keys.size < 2) return;
-    await Promise.all([...keys.difference(this.#sites)].map(async (key) => {
-      const endpoint = this.missing([key]);
-      if (endpoint === undefined) return;
-      if (this.#dialed.has(key)) return this.connector.spreadTo(endpoint);
-      this.#dialed.add(key);
-      await this.connector.reachIfSoon(endpoint);
-    }));
+    await Promise.all(
+      [...keys].filter((key) => !this.#sites.has(key)).map(async (key) => {
+        const endpoint = this.missing([key]);
+        if (endpoint === undefined) return;
+        if (this.#dialed.has(key)) return this.connector.spreadTo(endpoint);
+        this.#dialed.add(key);
+        await this.connector.reachIfSoon(endpoint);
+      }),
+    );
   }
 
   /** Finds a visitor's instance. A degraded one keeps its visitors, because their sessions are nowhere else. */
