@@ -122,6 +122,13 @@ export class HomeNetwork implements AsyncDisposable {
     return { [Symbol.dispose]: () => nft(namespace, "delete table inet cut") };
   }
 
+  /** Drops all packets between the home and the internet, until the result is disposed of. */
+  cutLine(): Disposable {
+    const provider = this.#name("provider");
+    nft(provider, "table inet cut { chain through { type filter hook forward priority 0; drop; }; }");
+    return { [Symbol.dispose]: () => nft(provider, "delete table inet cut") };
+  }
+
   /** The provider gives the router another public address. The router forgets all connections. */
   changePublicAddress(): void {
     this.#routerNumber = this.#routerNumber % 200 + 21;

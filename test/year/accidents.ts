@@ -1,5 +1,6 @@
 /** The events of the year in which requests may fail. Each checks that service is back in time. */
-import { SECOND } from "../../lib/base/mod.ts";
+import { HOUR, MINUTE, SECOND } from "../../lib/base/mod.ts";
+import { IS_DEEP_SOAK } from "../../lib/base/testing/mod.ts";
 import { until } from "../harness/mod.ts";
 import type { Production } from "./production.ts";
 import type { Server } from "./server.ts";
@@ -7,6 +8,8 @@ import { PATIENCE_MS } from "./year_stage.ts";
 
 /** The manual states 30 s after the last node returns, and 15 to 20 s for a failover. */
 const BACK_MS_MAX = 30 * SECOND;
+/** Two minutes outlast the leases and `replace_after`. An hour also outlasts all back-offs, and the certificates. */
+const OFFLINE_MS = IS_DEEP_SOAK ? HOUR : 2 * MINUTE;
 const REPLACING = "cluster/replacing-a-machine";
 
 /** Reboots a machine as the manual advises for a system update. */
@@ -38,6 +41,32 @@ export async function cutPower(production: Production, servers: readonly Server[
 export async function changeAddress(production: Production): Promise<void> {
   production.stage.network.changePublicAddress();
   await production.expectService(BACK_MS_MAX, "the new address");
+}
+
+/** The home is offline. The boards take the data over, and the VPS goes on serving the shop's page. */
+export async function cutLine(production: Production): Promise<void> {
+  const message = nextMessage(production);
+  {
+    using _cut = production.stage.network.cutLine();
+    await Promise.all([message(), Bun.sleep(OFFLINE_MS)]);
+    await production.shop.loadPage().catch((error) => production.faults.push(`the page without the home: ${error}`));
+  }
+  await production.expectService(BACK_MS_MAX, "the return of the line");
+}
+
+/** An agent is frozen until the operator gets a message, while its workers run on. The sites do without a board's. */
+export async function stallAgent(production: Production, server: Server): Promise<void> {
+  const message = nextMessage(production);
+  const { stage } = production;
+  const ssh = `ssh root@${server.hostname}`;
+  const { pid } = JSON.parse((await stage.laptop.run(`${ssh} cell call nucleus status`)).stdout) as { pid: number };
+  await stage.type([`${ssh} kill -STOP ${pid}`]);
+  if (server !== stage.vps) {
+    await production.expectService(BACK_MS_MAX, `the agent of ${server.hostname} stalled`, Date.now() + SECOND);
+  }
+  await message();
+  await stage.type([`${ssh} kill -CONT ${pid}`]);
+  await production.expectService(BACK_MS_MAX, `the agent of ${server.hostname} went on`);
 }
 
 /** A file fills a machine's disk until the operator gets a message. The other machines take its services over. */

@@ -1,11 +1,13 @@
 /** The events of one year, in an order that a seed chooses. */
 import type { Random } from "../../lib/base/sim/mod.ts";
+import { BINARY } from "../harness/mod.ts";
+import { otherBuild } from "../upgrade/binaries.ts";
 import * as accidents from "./accidents.ts";
 import * as changes from "./changes.ts";
 import { BOARDS, type Production } from "./production.ts";
 import type { Server } from "./server.ts";
 
-const GOOD_DEPLOYS = 25;
+const DEPLOYS_OF_EACH_SITE = 2;
 
 /** Something that happens to the cluster. */
 export interface YearEvent {
@@ -16,39 +18,48 @@ export interface YearEvent {
   play(): Promise<void>;
 }
 
-/** Planned changes, with the accidents spread evenly between them. */
+/** The upgrade that brings images, and the import that needs them. Then planned changes, with the accidents spread evenly between them. */
 export function calendar(production: Production, random: Random): YearEvent[] {
   const planned = shuffled(plannedEvents(production, random), random);
-  return shuffled(accidentsOf(production, random), random).flatMap((accident, index, { length }) => [
+  const mixed = shuffled(accidentsOf(production, random), random).flatMap((accident, index, { length }) => [
     ...planned.splice(0, Math.ceil(planned.length / (length - index + 1))),
     ...accident,
-  ]).concat(planned);
+  ]);
+  return [
+    { kind: "upgrade from the release", play: () => changes.upgrade(production, BINARY) },
+    { kind: "import", play: () => changes.importTickets(production) },
+    ...mixed,
+    ...planned,
+  ];
 }
 
 function plannedEvents(production: Production, random: Random): YearEvent[] {
-  const { applications } = production;
-  const deploys = Array.from({ length: GOOD_DEPLOYS }, (_, index) => applications[index % applications.length]!);
+  const { sites, stage } = production;
+  const deploys = [
+    ...sites.map((site) => ({ kind: "deploy", play: () => changes.deploy(production, site, random) })),
+    { kind: "new front end", play: () => changes.deployFrontEnd(production) },
+  ];
   return [
-    ...deploys.map((application) => ({ kind: "deploy", play: () => changes.deploy(production, application, random) })),
-    ...changes.MISTAKES.map((mistake) => ({
+    ...Array.from({ length: DEPLOYS_OF_EACH_SITE }, () => deploys).flat(),
+    ...changes.MISTAKES.filter(({ folder }) => sites.some((site) => site.folder === folder)).map((mistake) => ({
       kind: "broken deploy",
       play: () => changes.deployMistake(production, mistake),
     })),
-    ...applications.map((application) => ({ kind: "renewal", play: () => changes.renew(production, application) })),
+    ...sites.map((site) => ({ kind: "renewal", play: () => changes.renew(production, site) })),
     { kind: "migration", play: () => changes.migrate(production) },
     { kind: "changed password", play: () => changes.changePassword(production) },
-    { kind: "upgrade", play: () => changes.upgrade(production) },
+    { kind: "upgrade", play: () => changes.upgrade(production, otherBuild(stage.laptop.folder, 1)) },
   ];
 }
 
 /** Each accident, after the move that gives the machine something to lose. */
 function accidentsOf(production: Production, random: Random): YearEvent[][] {
-  const { stage, applications } = production;
+  const { stage } = production;
   const accident = (kind: string, play: () => Promise<void>): YearEvent[] => [{ kind, isAccident: true, play }];
   const ofMachine = (kind: string, name: string, play: (production: Production, server: Server) => Promise<void>) => {
     const server = (): Server => name === "vps" ? stage.vps : stage.server(name);
     return [
-      { kind: "move", play: () => changes.moveTo(production, random.pick(applications), server().hostname) },
+      { kind: "move", play: () => changes.moveTo(production, random.pick(production.applications), server().hostname) },
       ...accident(kind, () => play(production, server())),
     ];
   };
@@ -63,6 +74,8 @@ function accidentsOf(production: Production, random: Random): YearEvent[][] {
       : ofMachine("power cut of the VPS", "vps", (_, vps) => accidents.cutPower(production, [vps])),
     accident("power cut of all", () => accidents.cutPower(production, shuffled(stage.running, random))),
     accident("new router address", () => accidents.changeAddress(production)),
+    accident("home offline", () => accidents.cutLine(production)),
+    ofMachine("stalled agent", random.pick(["vps", ...BOARDS]), accidents.stallAgent),
     ofMachine("full disk", random.pick(["vps", ...BOARDS]), accidents.fillDisk),
     ofMachine("dead card, new board", random.pick(BOARDS), accidents.replaceBoard),
     ofMachine(

@@ -1,11 +1,14 @@
 /** The planned events of the year. No request may fail during any of them. */
-import { appendFileSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Random } from "../../lib/base/sim/mod.ts";
 import { until } from "../harness/mod.ts";
-import { otherBuild } from "../upgrade/binaries.ts";
-import type { Application } from "./applications.ts";
+import { debianImage } from "../images/kit/mod.ts";
+import type { Application, Site } from "./application.ts";
+import { TICKETS_PACKAGES } from "./examples.ts";
 import { FIRST_PASSWORD, type Production } from "./production.ts";
+import { SCANS_PASSWORD } from "./tickets.ts";
+import { PUBLIC_PORT } from "./year_stage.ts";
 
 /** A mistake that a deploy has to refuse or undo: in a file, `right` becomes `wrong`. */
 export interface Mistake {
@@ -15,17 +18,47 @@ export interface Mistake {
   readonly wrong: string;
 }
 
-/** A service that throws while it loads, a failing migration, two programs that exit at once, and one that is never healthy. */
+/** A service that throws while it loads, a failing migration, three programs that exit at once, and one that is never healthy. */
 export const MISTAKES: readonly Mistake[] = [
   { folder: "shop", file: "web/server.ts", right: "export default", wrong: 'JSON.parse("{");\nexport default' },
   { folder: "shop", file: "orders/migrate.ts", right: "\n];", wrong: '\n"ALTER TABLE nothing ADD COLUMN x;"\n];' },
   { folder: "node-red", file: "settings.js", right: "module.exports = {", wrong: "module.exports = {{" },
   { folder: "datasette", file: "cell.toml", right: "--metadata", wrong: "--meta-data" },
+  { folder: "tickets", file: "web/app.py", right: "import json", wrong: "import jsno" },
   { folder: "pocketbase", file: "cell.toml", right: "/api/health", wrong: "/api/healthz" },
 ];
 
+/** Imports the Compose project, makes the edits that the import suggests, and deploys it beside the shop. */
+export async function importTickets(production: Production): Promise<void> {
+  const { stage, tickets, scans } = production;
+  const path = (file: string): string => production.path(join("tickets", file));
+  cpSync(join(import.meta.dir, "tickets"), path("."), { recursive: true });
+  cpSync(TICKETS_PACKAGES, path("web/vendor"), { recursive: true });
+  await stage.type(["cell import tickets"]);
+  appendFileSync(path("cell.toml"), "prefix = true\n");
+  replaceIn(path("cells/web/cell.toml"), "[cell.http]", `[cell.http]\nhosts = ["${tickets.host}"]`);
+  appendFileSync(path("cells/scans/cell.toml"), `[cell.ports]\n${PUBLIC_PORT} = 6379\n`);
+  await production.setSecret(`${scans.service} SCANS_PASSWORD --new`, SCANS_PASSWORD);
+  // The stage has no Docker Hub.
+  replaceIn(path("cells/web/cell.toml"), "python:3.11", `oci:${debianImage("python")}`);
+  replaceIn(path("cells/orders/cell.toml"), "postgres:15", `oci:${debianImage("postgres")}`);
+  replaceIn(path("cells/scans/cell.toml"), "redis:7", `oci:${debianImage("redis")}`);
+  await stage.cell("deploy ./tickets");
+  await stage.untilRedundant([tickets.service, scans.service]);
+  production.startClients([tickets, scans]);
+}
+
+/** Changes the script of the shop's page, so that Vite gives it a new name. */
+export async function deployFrontEnd(production: Production): Promise<void> {
+  const { assets } = production.shop;
+  const { size } = assets;
+  appendFileSync(production.path("shop/web/page/main.ts"), `console.log(${size});\n`);
+  await production.stage.cell("deploy ./shop");
+  await until(() => assets.size > size, "the visitor to get the new script");
+}
+
 /** Changes one source file of an application, and deploys it. */
-export async function deploy(production: Production, { folder, sources }: Application, random: Random): Promise<void> {
+export async function deploy(production: Production, { folder, sources }: Site, random: Random): Promise<void> {
   const [file, comment] = random.pick(Object.entries(sources));
   // A bundle has no comments, so TypeScript needs a statement.
   const mark = `"${random.integer(0, 1e9)}"`;
@@ -66,7 +99,7 @@ export async function changePassword(production: Production): Promise<void> {
 }
 
 /** Renews a certificate before it is due. The others are renewed when they are due, during other events. */
-export async function renew({ stage }: Production, { host }: Application): Promise<void> {
+export async function renew({ stage }: Production, { host }: Site): Promise<void> {
   const { front } = stage.authority;
   const [orders, issued] = [front.orders(host), front.serials.length];
   await stage.cell(`domains renew ${host}`);
@@ -74,10 +107,8 @@ export async function renew({ stage }: Production, { host }: Application): Promi
 }
 
 /** Installs another build on the laptop, and upgrades the cluster to it. */
-export async function upgrade({ stage }: Production): Promise<void> {
-  const link = join(stage.laptop.bin, "cell");
-  rmSync(link);
-  symlinkSync(otherBuild(stage.laptop.folder, 1), link);
+export async function upgrade({ stage }: Production, binary: string): Promise<void> {
+  stage.installOnLaptop(binary);
   await stage.laptop.type(
     `cell upgrade --remote root@${stage.vps.hostname}`,
     stage.running.map(({ hostname }) => `${hostname}...upgraded...`),

@@ -1,7 +1,7 @@
 import { SECOND } from "../../lib/base/mod.ts";
-import type { Application } from "./applications.ts";
+import type { Application } from "./application.ts";
 
-/** A client begins at most so many rounds a second, so that two cores carry three nodes and four applications. */
+/** A client begins at most so many rounds a second, so that two cores carry three nodes and five applications. */
 const ROUNDS_PER_SECOND = 2;
 /** A client begins its next round after this time even if a request hangs, so the history shows when service is back. */
 const ROUND_MS_MAX = SECOND;
@@ -56,8 +56,10 @@ export class Client implements AsyncDisposable {
   }
 
   async #round(): Promise<void> {
-    const { key } = await this.#record(async () => ({ key: await this.application.write() }));
-    if (key !== undefined) await this.#record(async () => await this.application.shows(key) ? {} : { missing: key });
+    const { application } = this;
+    if (application.loadPage) await this.#record(() => application.loadPage!().then(() => ({})));
+    const { key } = await this.#record(async () => ({ key: await application.write() }));
+    if (key !== undefined) await this.#record(async () => await application.shows(key) ? {} : { missing: key });
   }
 
   async #record(request: () => Promise<Pick<Visit, "key" | "missing">>): Promise<Visit> {

@@ -6,6 +6,9 @@ import { skipsWithout } from "../../lib/base/testing/missing_tools.ts";
 /** The folders in `examples`, each with the tool that installs its program. */
 export const EXAMPLES = { "node-red": "npm", "datasette": "pip", "pocketbase": "go" } as const;
 
+/** The Python packages of the project in `tickets`. */
+export const TICKETS_PACKAGES: string = installedExample("tickets");
+
 /** The copy of an example that `install_tools.ts` makes. */
 export function installedExample(name: string): string {
   return join(import.meta.dir, "../../node_modules/.cache/cell-year", name);
@@ -13,5 +16,7 @@ export function installedExample(name: string): string {
 
 /** Whether tests are skipped because one of the programs is not installed. */
 export function lacksExamples(): boolean {
-  return Object.keys(EXAMPLES).some((name) => !existsSync(installedExample(name)) && skipsWithout(name));
+  return [...Object.keys(EXAMPLES), "tickets"].some((name) =>
+    !existsSync(installedExample(name)) && skipsWithout(name)
+  );
 }

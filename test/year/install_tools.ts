@@ -2,10 +2,17 @@
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { installTool, run } from "../harness/install_tool.ts";
-import { EXAMPLES, installedExample } from "./examples.ts";
+import { EXAMPLES, installedExample, TICKETS_PACKAGES } from "./examples.ts";
+
+const POSTGRES_DRIVER = "pg8000==1.31.8";
 
 if (Number(process.env["CELL_SOAK"]) > 0) {
   await import("../shop/install_tools.ts");
+  await import("../images/install_tools.ts");
+  await import("../release/newest/install_tools.ts");
+  await installTool(TICKETS_PACKAGES, "pip", [POSTGRES_DRIVER], async (folder) => {
+    await run(["pip", "install", "--no-compile", "--target", folder, POSTGRES_DRIVER], folder);
+  });
   for (const [name, tool] of Object.entries(EXAMPLES)) {
     const example = join(import.meta.dir, "../../examples", name);
     const [, command = ""] = /^# {5}(.*)/m.exec(readFileSync(join(example, "cell.toml"), "utf8"))!;

@@ -1,11 +1,14 @@
-import { appendFileSync, rmSync } from "node:fs";
+import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { SECOND } from "../../lib/base/mod.ts";
 import { until } from "../harness/mod.ts";
+import { NEWEST_RELEASE, releasedBinary } from "../release/previous/released_binary.ts";
 import { PACKAGES_FOLDER } from "../shop/shop_copy.ts";
-import { type Application, applicationsOn, type NodeRed, type Shop } from "./applications.ts";
+import type { Application, Site } from "./application.ts";
 import { Client, type Visit } from "./client.ts";
+import { Datasette, NodeRed, PocketBase, Shop } from "./example_sites.ts";
 import { installedExample } from "./examples.ts";
+import { Scans, Tickets } from "./tickets.ts";
 import { PATIENCE_MS, WEBHOOK_URL, type YearStage } from "./year_stage.ts";
 
 /** The host names of the boards. */
@@ -13,28 +16,47 @@ export const BOARDS = ["attic", "cellar"] as const;
 /** Node-RED's password at the start. */
 export const FIRST_PASSWORD = "winter";
 
-/** The four applications on a cluster of the stage, and their clients. */
+/** The applications on a cluster of the stage, and their clients. */
 export class Production implements AsyncDisposable {
-  readonly applications: readonly Application[];
   readonly shop: Shop;
   readonly nodeRed: NodeRed;
+  readonly tickets: Tickets;
+  readonly scans: Scans;
+  /** The sites that run from the start. */
+  readonly #examples: readonly Site[];
   /** The promises that Cell has broken so far. The story goes on after each. */
   readonly faults: string[] = [];
   /** The confirmed writes that a check has missed. */
   readonly lost: Set<Visit> = new Set();
-  clients: readonly Client[] = [];
+  /** One for each application that is deployed. */
+  readonly clients: Client[] = [];
 
-  constructor(readonly stage: YearStage) {
-    ({ all: this.applications, shop: this.shop, nodeRed: this.nodeRed } = applicationsOn(stage));
+  /** Datasette and PocketBase take turns from seed to seed, so that two cores carry the story. */
+  constructor(readonly stage: YearStage, seed: number) {
+    this.shop = new Shop(stage);
+    this.nodeRed = new NodeRed(stage);
+    this.tickets = new Tickets(stage);
+    this.scans = new Scans(stage);
+    this.#examples = [this.shop, this.nodeRed, seed % 2 === 0 ? new Datasette(stage) : new PocketBase(stage)];
+  }
+
+  get sites(): Site[] {
+    return [...this.#examples, this.tickets];
+  }
+
+  /** The applications that are deployed. */
+  get applications(): Application[] {
+    return this.clients.map(({ application }) => application);
   }
 
   get hosts(): string[] {
-    return this.applications.map(({ host }) => host);
+    return this.sites.map(({ host }) => host);
   }
 
-  /** Sets up the three machines and deploys the applications, as the manual says. Then it starts the clients. */
+  /** Sets up the three machines with the newest release, deploys the examples, and starts their clients. */
   async open(): Promise<void> {
     const { stage } = this;
+    stage.installOnLaptop(await releasedBinary(NEWEST_RELEASE));
     await stage.pointDomainsAt(await stage.install("vps", "vps"), this.hosts);
     await stage.install("attic", "ann");
     await stage.install("cellar", "bob");
@@ -46,14 +68,18 @@ export class Production implements AsyncDisposable {
     await this.setSecret("web SESSION_SECRET --new", crypto.randomUUID());
     await this.setSecret("orders CELL_BACKUP_KEY --new", crypto.randomUUID());
     await this.setPassword(FIRST_PASSWORD, "--new");
-    for (const { folder } of this.applications) await stage.cell(`deploy ./${folder}`);
+    for (const { folder } of this.#examples) await stage.cell(`deploy ./${folder}`);
     await stage.cell("scale web 3");
-    await this.untilRedundant();
+    await stage.untilRedundant(this.#examples.map(({ service }) => service));
     await stage.type(stage.recipe("cluster/replacing-a-machine", "Before you lose a machine"));
     await stage.cell(`notify add ${WEBHOOK_URL}`);
     await this.shop.register();
     if (!await this.nodeRed.logIn(FIRST_PASSWORD)) throw new Error("Node-RED refuses its first password");
-    this.clients = this.applications.map((application) => new Client(application));
+    this.startClients(this.#examples);
+  }
+
+  startClients(applications: readonly Application[]): void {
+    this.clients.push(...applications.map((application) => new Client(application)));
   }
 
   /** The path of a file on the laptop. */
@@ -67,7 +93,7 @@ export class Production implements AsyncDisposable {
     await this.setSecret(`flows ADMIN_PASSWORD_HASH ${options}`, hash);
   }
 
-  private setSecret(args: string, value: string): Promise<void> {
+  setSecret(args: string, value: string): Promise<void> {
     return this.stage.cell(`secret set ${args} < ${this.stage.laptop.write("secret", value)}`);
   }
 
@@ -95,10 +121,7 @@ export class Production implements AsyncDisposable {
   async findLostWrites(): Promise<void> {
     for (const { application, history } of this.clients) {
       const confirmed = history.filter(({ key }) => key !== undefined);
-      const folder = this.path("pulled");
-      await this.stage.cell(`data pull ${application.service} ${folder}`);
-      const stored = new Set(application.keysIn(folder));
-      rmSync(folder, { recursive: true });
+      const stored = new Set(await application.storedKeys());
       // The shop gives the number of a lost order to the next one, so each key counts once.
       for (const visit of confirmed.toReversed()) if (!stored.delete(visit.key!)) this.lost.add(visit);
     }
@@ -109,7 +132,7 @@ export class Production implements AsyncDisposable {
   }
 
   async #copyExamples(): Promise<void> {
-    for (const { folder } of this.applications) {
+    for (const { folder } of this.#examples) {
       const installed = folder === "shop" ? PACKAGES_FOLDER : installedExample(folder);
       const example = join(import.meta.dir, "../../examples", folder);
       await Bun.$`cp -aT ${installed} ${this.path(folder)} && cp -aT ${example} ${this.path(folder)}`;

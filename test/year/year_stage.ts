@@ -1,5 +1,7 @@
-import { chmodSync, mkdirSync, readFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { connect } from "node:net";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { HomeNetwork } from "../harness/home_network.ts";
 import { ADDRESSES, type HomeMachine, INTERNET_ADDRESS, until } from "../harness/mod.ts";
@@ -14,11 +16,15 @@ import { Server } from "./server.ts";
 const RTT_MS = 30;
 /** Cell renews each certificate several times in the story. */
 const CERTIFICATE_LIFE_MS = 15 * MINUTE;
+const HTTPS_PORT = 443;
 const WEBHOOK_PORT = 8080;
 /** A request waits a minute at the gateway for a service that starts. */
 const REQUEST_MS_MAX = 65 * SECOND;
 /** The story waits so long for what should take seconds, so that it can report the time that it took. */
 export const PATIENCE_MS = 5 * MINUTE;
+
+/** The TCP port at which the VPS is reachable besides HTTPS. */
+export const PUBLIC_PORT = 6379;
 
 /** The URL at which the nodes reach `YearStage.webhook`. */
 export const WEBHOOK_URL = `http://${INTERNET_ADDRESS}:${WEBHOOK_PORT}/`;
@@ -56,7 +62,12 @@ export class YearStage implements AsyncDisposable {
     const stage = new YearStage(network, authority, building);
     const toWebhook = { from: { host: INTERNET_ADDRESS, port: WEBHOOK_PORT }, to: { path: stage.#socket("webhook") } };
     const toSites = (["vps", "vps2"] as const)
-      .map((place) => ({ from: { path: stage.#socket(place) }, to: { host: ADDRESSES[place], port: 443 } }));
+      .flatMap((place) =>
+        [HTTPS_PORT, PUBLIC_PORT].map((port) => ({
+          from: { path: stage.#socket(`${place}-${port}`) },
+          to: { host: ADDRESSES[place], port },
+        }))
+      );
     building.use(await startNamespaceRelay(internet, [toWebhook, ...toSites]));
     stage.cleanup = building.move();
     return stage;
@@ -91,11 +102,26 @@ export class YearStage implements AsyncDisposable {
   request(url: string, init: RequestInit = {}): Promise<Response> {
     return fetch(url, {
       ...init,
-      unix: this.#socket(this.vps.place),
+      unix: this.#socket(`${this.vps.place}-${HTTPS_PORT}`),
       tls: { ca: readFileSync(this.authority.rootFile, "utf8") },
       keepalive: false,
       signal: AbortSignal.timeout(REQUEST_MS_MAX),
     });
+  }
+
+  /** Sends text from the internet to `PUBLIC_PORT`. Returns all that arrives until the connection ends. */
+  sendToPublicPort(request: string): Promise<string> {
+    const socket = connect(this.#socket(`${this.vps.place}-${PUBLIC_PORT}`));
+    socket.setTimeout(REQUEST_MS_MAX, () => socket.destroy(new Error("the public port is silent")));
+    socket.write(request);
+    return text(socket);
+  }
+
+  /** Makes this binary the `cell` of the laptop. */
+  installOnLaptop(binary: string): void {
+    const link = join(this.laptop.bin, "cell");
+    rmSync(link);
+    symlinkSync(binary, link);
   }
 
   /** Runs `cell` on the laptop, through the public node. It has to succeed, and to print the lines `shown`. */
@@ -106,7 +132,7 @@ export class YearStage implements AsyncDisposable {
   /** The commands of a section of the manual, for servers that have no user but root. `names` replaces its examples. */
   recipe(page: string, heading: string, names: Readonly<Record<string, string>> = {}): string[] {
     const replacements = Object.entries({ "pi@": "root@", "sudo -u cell": "runuser -u cell --", ...names });
-    return recipe(page, heading).map((line) => replacements.reduce((text, [a, b]) => text.replaceAll(a, b), line));
+    return recipe(page, heading).map((line) => replacements.reduce((typed, [a, b]) => typed.replaceAll(a, b), line));
   }
 
   /** Types command lines on the laptop. Each has to succeed. */

@@ -1,58 +1,16 @@
-/** The four applications of the story: their folders on the laptop, and how a visitor writes to and reads from each. */
+/** The sites of the story that come from `examples`. Cell 0.2.0 can run them. */
 import { Database } from "bun:sqlite";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import type { YearStage } from "./year_stage.ts";
-
-/** One application, with a session for its visitor. */
-export interface Application {
-  /** Its folder in `examples` and on the laptop. */
-  readonly folder: string;
-  readonly host: string;
-  /** The service that has its data. */
-  readonly service: string;
-  /** The files that a developer edits, with the sign that begins a comment there. */
-  readonly sources: Readonly<Record<string, string>>;
-  /** Stores something new, and returns its key. Throws if the application does not confirm the write. */
-  write(): Promise<string>;
-  /** Whether the application shows the newest write. Throws if it does not answer. */
-  shows(key: string): Promise<boolean>;
-  /** The keys in a folder that `cell data pull` has filled. */
-  keysIn(folder: string): string[];
-}
-
-/** The shop, Node-RED, Datasette and PocketBase. */
-export function applicationsOn(stage: YearStage): { all: Application[]; shop: Shop; nodeRed: NodeRed } {
-  const [shop, nodeRed] = [new Shop(stage), new NodeRed(stage)];
-  return { all: [shop, nodeRed, new Datasette(stage), new PocketBase(stage)], shop, nodeRed };
-}
-
-abstract class Site {
-  abstract readonly host: string;
-  protected readonly headers: Record<string, string> = {};
-
-  constructor(private readonly stage: YearStage) {}
-
-  /** Sends a GET, or a POST if there is a body. Throws for an error status other than `allowed`. */
-  protected async send(path: string, body?: object, allowed?: number): Promise<Response> {
-    const isJson = body !== undefined && !(body instanceof URLSearchParams);
-    const response = await this.stage.request(`https://${this.host}${path}`, {
-      method: body === undefined ? "GET" : "POST",
-      body: isJson ? JSON.stringify(body) : body ?? null,
-      headers: { ...this.headers, accept: "application/json", ...isJson && { "content-type": "application/json" } },
-    });
-    const text = await response.text();
-    if (response.ok || response.status === allowed) return new Response(text || null, response);
-    throw new Error(`${response.status} ${text.trim().slice(0, 300)}`);
-  }
-}
+import { Site } from "./application.ts";
 
 /** A write is an order. */
-export class Shop extends Site implements Application {
+export class Shop extends Site {
   readonly folder = "shop";
   readonly host = "shop.example.com";
   readonly service = "orders";
   readonly sources = { "web/server.ts": "//", "orders/orders.ts": "//", "billing/index.ts": "//", "pdf/app.py": "#" };
+  /** The scripts and styles that its pages have named, oldest first. */
+  readonly assets: Set<string> = new Set();
 
   async register(): Promise<void> {
     this.headers["origin"] = `https://${this.host}`;
@@ -70,13 +28,25 @@ export class Shop extends Site implements Application {
     return orders.some(({ id }) => id >= Number(key));
   }
 
-  keysIn(folder: string): string[] {
-    return column(join(folder, "orders.db"), "SELECT id FROM orders");
+  /** It also loads the script of the page before the last change, as a tab that has stayed open would. */
+  async loadPage(): Promise<void> {
+    const page = await (await this.send("/")).text();
+    const paths = page.match(/\/assets\/[\w.-]+/g);
+    if (paths === null) throw new Error(`the page has no scripts: ${page.slice(0, 300)}`);
+    for (const path of paths) this.assets.add(path);
+    for (const path of new Set([...paths, ...[...this.assets].slice(-2)])) {
+      const type = (await this.send(path)).headers.get("content-type");
+      if (!/javascript|css/.test(type ?? "")) throw new Error(`${path} has the type ${type}`);
+    }
+  }
+
+  storedKeys(): Promise<string[]> {
+    return this.readPulled("orders.db", (path) => column(path, "SELECT id FROM orders"));
   }
 }
 
 /** A write adds one of the administrator's settings, which Node-RED keeps in a JSON file. */
-export class NodeRed extends Site implements Application {
+export class NodeRed extends Site {
   readonly folder = "node-red";
   readonly host = "flows.example.com";
   readonly service = "flows";
@@ -102,12 +72,16 @@ export class NodeRed extends Site implements Application {
     return key in (await (await this.send("/settings/user")).json() as object);
   }
 
-  keysIn(folder: string): string[] {
-    return Object.keys(JSON.parse(readFileSync(join(folder, "user/.config.users.json"), "utf8")).admin);
+  storedKeys(): Promise<string[]> {
+    return this.readPulled(
+      "user/.config.users.json",
+      (path) => Object.keys(JSON.parse(readFileSync(path, "utf8")).admin),
+    );
   }
 }
 
-class Datasette extends Site implements Application {
+/** A write signs a guest book, whose database has a rollback journal. */
+export class Datasette extends Site {
   readonly folder = "datasette";
   readonly host = "guestbook.example.com";
   readonly service = "guestbook";
@@ -125,12 +99,13 @@ class Datasette extends Site implements Application {
     return (await (await this.send(`/guestbook.json?${query}`)).text()).includes(message);
   }
 
-  keysIn(folder: string): string[] {
-    return column(join(folder, "guestbook.db"), "SELECT message FROM entries");
+  storedKeys(): Promise<string[]> {
+    return this.readPulled("guestbook.db", (path) => column(path, "SELECT message FROM entries"));
   }
 }
 
-class PocketBase extends Site implements Application {
+/** A write is a post, in a database with WAL. */
+export class PocketBase extends Site {
   readonly folder = "pocketbase";
   readonly host = "posts.example.com";
   readonly service = "posts";
@@ -144,13 +119,13 @@ class PocketBase extends Site implements Application {
     return (await this.send(`/api/collections/posts/records/${id}`, undefined, 404)).ok;
   }
 
-  keysIn(folder: string): string[] {
-    return column(join(folder, "pb_data/data.db"), "SELECT id FROM posts");
+  storedKeys(): Promise<string[]> {
+    return this.readPulled("pb_data/data.db", (path) => column(path, "SELECT id FROM posts"));
   }
 }
 
 /** The first column of a query's rows. Throws if the database is damaged. */
-export function column(path: string, query: string): string[] {
+function column(path: string, query: string): string[] {
   using database = new Database(path, { readwrite: true });
   const verdict = String(database.query("PRAGMA integrity_check").values());
   if (verdict !== "ok") throw new Error(`${path} is damaged: ${verdict}`);
