@@ -24,6 +24,8 @@ export interface ReleaseAffinity {
   readonly lot?: number | undefined;
   /** The keys of the releases that should get the call. Another release gets it if none of these can. */
   readonly keys?: readonly string[] | undefined;
+  /** Whether the call leaves the balancer's rotation alone, because it only precedes another call. */
+  readonly isOutOfTurn?: boolean;
   /** The client sets this to the release of the latest attempt. */
   picked?: NodeRelease;
   /** The `stickyInstance` of an earlier call. That instance gets the call while it can answer, whatever `keys` says. */

@@ -265,3 +265,11 @@ test("a sticky instance keeps its visitor, also from afar and beside new instanc
   expect(await client.call("safe", [], { affinity })).not.toBe("s@1");
   expect(affinity.stickyInstance).not.toBe(first.stickyInstance!);
 });
+
+test("calls still go round if each follows a call that is out of turn", async () => {
+  await using fleet = new TestFleet();
+  fleet.start(2);
+  const client = await fleet.connect(inTurn);
+  const check = (): Promise<unknown> => client.call("once", [], { affinity: { isOutOfTurn: true } });
+  expect(await tally(10, () => check().then(() => client.call("once", [])))).toEqual({ "s@1": 5, "s@2": 5 });
+});

@@ -126,7 +126,9 @@ export class Pool {
     for (;;) {
       const isPlain = tried.size === 0 && keyHash === undefined && this.endpointSet.trialShare === 0 &&
         this.#mismatches.isEmpty;
-      const usual = isPlain
+      const usual = affinity?.isOutOfTurn
+        ? this.traffic.balancer.pickAmong(this.#fitting(method, tried), nowMs, keyHash)
+        : isPlain
         ? this.traffic.balancer.pick(nowMs)
         : this.#pickWithCare(method, keyHash, tried, nowMs, affinity?.lot);
       const connection = affinity === undefined ? usual : this.releases.pick(affinity, usual, tried, keyHash);
