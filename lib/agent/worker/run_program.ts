@@ -87,5 +87,10 @@ function settingsOf(opened: Package): ProgramSettings {
 /** The tag leaves out the release's variables, because visitors see it and could test guesses of their values. */
 function siteAdvice({ sha256 }: Package, http: HttpSettings): SiteAdvice {
   const tag = Bun.hash(`${sha256} ${process.env[KEPT_RELEASE_VARIABLE]}`).toString(36);
-  return { tag, hasStaticFiles: http.static !== undefined, ...http.sticky && { isSticky: true } };
+  return {
+    tag,
+    hasStaticFiles: http.static !== undefined,
+    ...http.sticky && { isSticky: true },
+    ...http.password !== undefined && { hasPassword: true },
+  };
 }

@@ -15,7 +15,7 @@ export function checkPasswordChange(context: Context, { services, options }: Dra
     const isFirst = change.before === null;
     const fact = isFirst
       ? `${service} gets its first password, and its earlier releases cannot check it`
-      : `${service} drops its password, and visitors may get 503 while an earlier release still has it`;
+      : `${service} drops its password, but visitors need it while an earlier release still has it`;
     if (options.parallel || options.canary !== undefined) {
       const flag = options.parallel ? "--parallel" : "--canary";
       throw new CellError("FAILED_PRECONDITION", `${fact}. Deploy this change without ${flag}`);

@@ -54,7 +54,7 @@ export async function serveHttp(gateway: Gateway): Promise<StartedPart & SiteSer
   // Anonymous visitors of sites get their own memory budget for request bodies, so that they cannot use up the budget
   // of clients with tokens.
   const visitorCalls = new CallHandler(clients, stopping, tracer, recorder);
-  const handlerFor = (gate: Gate): SiteHandler => new SiteHandler(view, gate, visitorCalls, proxy);
+  const handlerFor = (gate: Gate): SiteHandler => new SiteHandler(view, gate, visitorCalls, proxy, sites);
   const dispatcherAt = (address: ListenAddress): Dispatcher => {
     const gate = gateway.gateAt(address);
     serveOpenApi(gateway, (service, grant) => clients.schemaOf(service, grant), gate.needsToken);

@@ -9,6 +9,7 @@ import {
   redirectResponse,
   rememberInstance,
   type Site,
+  type SiteDirectory,
   type SiteRequest,
   visitOf,
 } from "../proxy/mod.ts";
@@ -30,6 +31,7 @@ export class SiteHandler {
     private readonly gate: Gate,
     private readonly calls: CallHandler,
     private readonly proxy: HttpProxy,
+    private readonly sites?: SiteDirectory,
   ) {
     this.#passwords = new SitePasswords(proxy);
   }
@@ -77,7 +79,12 @@ export class SiteHandler {
     // A preflight never has a password. Its answer is the same for any name of a method.
     const origin = isTyped && asked.request.method === "OPTIONS" ? this.gate.listedOrigin(asked.request) : undefined;
     if (origin !== undefined) return Promise.resolve(preflightResponse(asked.request, origin));
-    return this.#passwords.answer(asked, isTyped, (head) => this.#forward({ ...asked, head }, site, target, grant));
+    const isOpen = (): boolean => this.sites?.isOpen(site) ?? false;
+    return this.#passwords.answer(
+      { ...asked, isOpen },
+      isTyped,
+      (head) => this.#forward({ ...asked, head }, site, target, grant),
+    );
   }
 
   #forward(

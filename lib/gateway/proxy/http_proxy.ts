@@ -1,6 +1,6 @@
 import { answerWithin, type CellError, certainlyNotStarted, SECOND, toCellError } from "../../base/mod.ts";
 import { notStarted, type Tracer } from "../../rpc/mod.ts";
-import type { ReleaseAffinity, RemoteCallOptions } from "../../rpc/routing/mod.ts";
+import type { ReleaseAffinity, RemoteCallOptions, RunningRelease } from "../../rpc/routing/mod.ts";
 import { openService } from "../../service/mod.ts";
 import {
   INLINE_BODY_BYTES_MAX,
@@ -78,7 +78,7 @@ export interface SiteRequest {
   readonly compresses?: boolean;
   /** The body of the proxy's own 502 and 503. */
   readonly errorPage?: Uint8Array | undefined;
-  /** The releases that should answer a browser. `HttpProxy.answer` sets it. */
+  /** The releases that should answer. For a browser, `HttpProxy.answer` chooses them. */
   readonly affinity?: ReleaseAffinity;
 }
 
@@ -131,7 +131,7 @@ export class HttpProxy {
       const isSocket = request.method === "GET" && request.headers.get("upgrade")?.toLowerCase() === "websocket";
       const visit = visitOf(asked.service, asked.sitePath, request, asked.head.target);
       if (visit !== undefined) return await this.#answerVisitor(asked, visit, isSocket);
-      const affinity: ReleaseAffinity = {};
+      const affinity: ReleaseAffinity = { ...asked.affinity };
       if (isSocket) return await this.#openSocket({ ...asked, affinity });
       const response = await this.#request({ ...asked, affinity });
       rememberInstance(asked, affinity, response);
@@ -150,11 +150,16 @@ export class HttpProxy {
     visit: Visit,
     call: (affinity: ReleaseAffinity) => Promise<Response | undefined>,
   ): Promise<Response | undefined> {
-    const releases = await this.#lanes.runningReleases(visit.service, "request");
+    const releases = await this.releasesOf(visit.service);
     const affinity = { ...this.#visitors.affinityOf(visit, releases), instance: visit.instance };
     const response = await call(affinity);
     if (response !== undefined) this.#visitors.mark(visit, releases, affinity, response);
     return response;
+  }
+
+  /** The running releases of a site. */
+  releasesOf(service: string): Promise<RunningRelease[]> {
+    return this.#lanes.runningReleases(service, "request");
   }
 
   busyClients(): BusyClient[] {

@@ -1,7 +1,7 @@
 import { MS } from "../../base/mod.ts";
 import type { HttpSite, SiteRules } from "../../service/agent_api/mod.ts";
 import type { AgentFeed } from "../feed/mod.ts";
-import { hostName, type SiteMatch, SiteTable } from "./site_table.ts";
+import { hostName, type Site, type SiteMatch, SiteTable } from "./site_table.ts";
 
 /** A request for an unknown host has an older list confirmed by the agent, because its site may have just been deployed. */
 const REFRESH_MS = 100 * MS;
@@ -32,6 +32,13 @@ export class SiteDirectory {
   /** The site for a request; undefined if its Host belongs to none. */
   find(hostHeader: string | null, path: string): SiteMatch | undefined {
     return this.#current().find(hostName(hostHeader), path);
+  }
+
+  /** Whether a site that was found earlier has no password now, and still has the same hosts and paths. */
+  isOpen({ service, hosts, path, methods }: Site): boolean {
+    const now = this.ofService(service)?.site;
+    return now !== undefined && !now.hasPassword &&
+      Bun.deepEquals([now.hosts, now.path, now.methods], [hosts, path, methods]);
   }
 
   /** Resolves when the list is fresh, or after `REFRESH_WAIT_MS`. */

@@ -22,6 +22,8 @@ export interface SiteAdvice {
   readonly hasStaticFiles: boolean;
   /** Whether a visitor should stay with one instance. */
   readonly isSticky?: true;
+  /** Whether the instance can check a visitor's password. */
+  readonly hasPassword?: true;
 }
 
 /** A release that gets only a share of the calls, while one of the releases that it replaces runs on its node. */
@@ -47,12 +49,16 @@ export function adviceIn(hello: Hello): InstanceAdvice & SelfReport {
   };
   const { share, replaces, species } = (canary ?? {}) as { [name in keyof Canary]?: unknown };
   const isCanary = typeof share === "number" && share > 0 && share <= 1 && Array.isArray(replaces);
-  const { tag, hasStaticFiles, isSticky } = (site ?? {}) as { [name in keyof SiteAdvice]?: unknown };
+  const { tag, hasStaticFiles, isSticky, hasPassword } = (site ?? {}) as { [name in keyof SiteAdvice]?: unknown };
   const isSite = typeof tag === "string" && /^\w{1,32}$/.test(tag);
+  const flags: Partial<SiteAdvice> = {
+    ...isSticky === true && { isSticky },
+    ...hasPassword === true && { hasPassword },
+  };
   return {
     options: usableRouting(options),
     canary: isCanary ? { share, replaces, ...typeof species === "string" && { species } } : undefined,
-    site: isSite ? { tag, hasStaticFiles: hasStaticFiles === true, ...isSticky === true && { isSticky } } : undefined,
+    site: isSite ? { tag, hasStaticFiles: hasStaticFiles === true, ...flags } : undefined,
     weight,
     uptimeMs,
     cpu,

@@ -153,6 +153,26 @@ test("a release without the password says so", async () => {
   expect((await deploy("", "--dry-run")).stderr).toContain("web loses its password");
 });
 
+test("no visitor with the password fails while it is dropped and added again", async () => {
+  for (const [keys, ofStranger] of [["", 200], ['password = "WORD"', 401]] as const) {
+    let isDeployed = false;
+    const deploying = deploy(keys).then(() => untilStatus(ofStranger, {})).finally(() => isDeployed = true);
+    const statuses = new Set<number>();
+    await until(
+      async () => {
+        // The gateway has not confirmed a new user name yet.
+        const authorization = `Basic ${btoa(`${crypto.randomUUID()}:sesame`)}`;
+        for (const path of PATHS) statuses.add((await visit(path, { authorization })).status);
+        return isDeployed;
+      },
+      "the deploy",
+      120_000,
+    );
+    await deploying;
+    expect([keys, ...statuses]).toEqual([keys, 200]);
+  }
+});
+
 test("the error page shows in maintenance, and after a reboot of the public node while the site's node is away", async () => {
   const untilPage = (): Promise<unknown> =>
     until(async () => {
