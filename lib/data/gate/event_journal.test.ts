@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MIB } from "../../base/mod.ts";
 import type { OutgoingEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
-import { DelayedJournal } from "./delayed_journal.ts";
+import { DelayedJournal, type DelayedPorts } from "./delayed_journal.ts";
 import { EventJournal, type JournalPorts } from "./event_journal.ts";
 
 const ACCEPTED: PublishOutcome = { handlers: ["shop.on"], error: null };
@@ -139,7 +139,7 @@ test.each(
     received.push(...events.filter(({ payload }) => payload.length < MIB).map(({ id }) => id));
     return events.map(() => ({ handlers: ["shop.on"], error: null }));
   };
-  const journal = new Journal(join(folder, name), {
+  const ports: JournalPorts & DelayedPorts = {
     durable: () => Promise.resolve(),
     unlessLate: async (request) => {
       if (agent === "well") return await request();
@@ -153,7 +153,8 @@ test.each(
     waitingEvents: () => Promise.resolve(received),
     droppedEvents: () => Promise.resolve([]),
     log: () => {},
-  });
+  };
+  const journal = new Journal(join(folder, name), ports);
   const publish = async (id: string, bytes = 1): Promise<string | undefined> =>
     (await journal.publish([{ event: "placed", id, payload: new Uint8Array(bytes), key: null, dueAtMs: 0 }]))[0]!.error
       ?.code;
@@ -170,4 +171,13 @@ test.each(
   await publish("event-04");
   await journal.flush();
   expect(received.at(-1)).toBe("event-04");
+
+  // If it is killed during that wait, the next worker with this folder sends the rest.
+  const next = new Journal(join(folder, name), { ...ports });
+  ports.publishEvents = ports.delayEvents = () => new Promise(() => {});
+  await publish("event-05");
+  void journal.flush();
+  next.resume();
+  await next.flush();
+  expect(received.at(-1)).toBe("event-05");
 });
