@@ -1,9 +1,11 @@
 import { CellError } from "../../base/mod.ts";
+import { bootMs, isWorking, treeCpuMs } from "../../host/sys/mod.ts";
 import type { Effect, ServiceSpec } from "../core/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
 import type { NodeImages } from "../images/mod.ts";
 import type { StateStore, StoredRelease } from "../state/mod.ts";
 import { BeforeReleaseRuns, type Tasks } from "../tasks/mod.ts";
+import { setRunTimeout } from "./run_timeout.ts";
 
 /** The parts of the supervisor that are needed to hold a release back. */
 export interface Supervision {
@@ -29,6 +31,7 @@ export function beforeReleaseRunsOf(supervisor: Supervision, store: StateStore, 
     tell: (service, level, message) =>
       supervisor.apply([{ kind: "event", service, number: undefined, level, message }]),
     lacksImage: (release) => images.missingFor(release.package) !== undefined,
+    setRunTimeout: (...timeout) => setRunTimeout({ bootMs, isWorking, treeCpuMs }, ...timeout),
     settle(service, { number, role }, failure, restoreAt) {
       const isGivenUp = failure !== undefined && role === "candidate";
       if (isGivenUp) store.abort(service, number, failure.split("\n")[0]!);

@@ -20,6 +20,8 @@ const INTERRUPTED = "was interrupted";
 export interface BeforeReleaseHost {
   tell(service: string, level: "info" | "error", message: string): void;
   lacksImage(release: StoredRelease): boolean;
+  /** Calls `onTimeout` when the machine has given a process `timeoutMs` to run. */
+  setRunTimeout(pid: number, timeoutMs: number, onTimeout: () => void): Disposable;
   /**
    * Stores the result of a `before_release` hook, and lets the release start or aborts it. Throws like `StateStore`.
    */
@@ -92,9 +94,12 @@ export class BeforeReleaseRuns {
         orElse(() => dataSettings(packageManifest(one.package))?.openFiles, false)
       );
       started = this.tasks.start(service, release, { command, isBeforeRelease: true, hasOwnFolder, hasOpenFiles });
-      this.#runs.set(service, { release, task: started.task });
+      const { task } = started;
+      this.#runs.set(service, { release, task });
       host.tell(service, "info", "before_release runs");
-      const exitCode = await follow(started.task, timeoutMs, output);
+      const overdue = `ran for more than ${timeoutMs / SECOND} s (before_release_timeout)`;
+      using _timeout = host.setRunTimeout(task.pid, timeoutMs, () => task.stop(overdue));
+      const exitCode = await follow(task, output);
       if (exitCode === 0) return void await started.copied();
       const { serviceFolders, writeAdvice } = await import("../worker/file_advice.ts");
       const folders = serviceFolders(service, { path: packagePath(release.package), manifest });
@@ -124,13 +129,11 @@ export class BeforeReleaseRuns {
 }
 
 /** Writes the task's output into its log, and keeps the end in `output`. Returns the exit code; throws like `Task.output`. */
-async function follow(started: Task, timeoutMs: number, output: { tail: string }): Promise<number> {
+async function follow(started: Task, output: { tail: string }): Promise<number> {
   await using task = started;
   task.stdin[Symbol.dispose]();
   const log = new LogFile(formatInstanceId(task.id));
   const decoders = { stdout: new TextDecoder(), stderr: new TextDecoder() };
-  const overdue = `ran for more than ${timeoutMs / SECOND} s (before_release_timeout)`;
-  const timer = setTimeout(() => task.stop(overdue), timeoutMs);
   try {
     for await (const { kind, bytes } of task.output()) {
       const text = decoders[kind].decode(bytes, { stream: true });
@@ -139,7 +142,6 @@ async function follow(started: Task, timeoutMs: number, output: { tail: string }
     }
     return await task.ended;
   } finally {
-    clearTimeout(timer);
     log.close();
   }
 }

@@ -43,6 +43,7 @@ export interface TaskLauncher {
  * closes its pipes.
  */
 export class Task implements AsyncDisposable {
+  readonly pid: number;
   readonly stdin: PolledPipe;
   readonly hasTerminal: boolean;
   /** Resolves to the exit code, when the sandbox is gone. */
@@ -100,6 +101,7 @@ export class Task implements AsyncDisposable {
         detached: true,
       });
     const child = plan === undefined ? spawn({}) : sandboxes!.limiter.start(plan, spawn);
+    this.pid = child.pid;
     const identity = identityOf(child.pid);
     this.#kill = () => killGroup(identity);
     undo.defer(() => (this.#kill(), void sandboxes?.limiter.end(instance, false)));
