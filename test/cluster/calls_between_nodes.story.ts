@@ -122,7 +122,7 @@ test("cell run heeds the list of the folder, and refuses one that is none", asyn
   expect(refused.stderr).toContain("cell.toml:2: [cell.access] alow: there is no such key. Did you mean allow?");
 });
 
-/** What one caller on `node` is answered from, while it keeps calling until it is told to stop. */
+/** Starts a script on `node` that keeps calling `hello`. It prints the answering node or the error whenever that changes. */
 async function callingFrom(node: ClusterNode) {
   const source = `
 import { connect } from "cell";
