@@ -37,4 +37,4 @@
  *     planner/       the checks, and the steps
  */
 export { execute, UndoneDeploy } from "./execute.ts";
-export { type AppOverview, type Plan, plan, releasesIn, type Subject, withImportAdvice } from "./planner/mod.ts";
+export { type AppOverview, type Plan, plan, releasesIn, withImportAdvice } from "./planner/mod.ts";

@@ -5,5 +5,5 @@
  * Turned down: downloading finished binaries, which needs a server of ours and has none for a user's own commit; and a bundle as
  * the program, because compiling a bundle loses the file names in stack traces.
  */
-export { compileProgram, type CompileTarget, embeddedProgram, type Program, unpackProgram } from "./program.ts";
+export { compileProgram, embeddedProgram, type Program, unpackProgram } from "./program.ts";
 export { fetchRuntime, type RuntimePin } from "./runtime.ts";

@@ -23,7 +23,7 @@
  *   Only s6-overlay insists on it.
  * - runc, crun or podman: each is one more thing to install, and podman costs 200 ms of CPU a start.
  */
-export { Container, type ContainerSettings } from "./container.ts";
+export { Container } from "./container.ts";
 export { type ContainerOrder, takeContainerOrder, withContainerOrder } from "./container_order.ts";
 export { joinRunningContainer } from "./running_container.ts";
 export { imageProblem } from "./machine_support.ts";

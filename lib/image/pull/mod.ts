@@ -9,4 +9,4 @@
 export { servePull } from "./pull_child.ts";
 export { downloadImage, pullImage, type PullOptions } from "./pull_image.ts";
 export type { PullProgress } from "./progress.ts";
-export { resolveImage, type ResolveOptions } from "./resolve_image.ts";
+export { resolveImage } from "./resolve_image.ts";

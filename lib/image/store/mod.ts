@@ -15,7 +15,7 @@
  * **Pruning takes no image from its user.** A writer holds a shared lock on the store, and a worker one on its root.
  * New blobs stay for a while, because a deploy stores them before a release names them.
  */
-export { type BlobSource, fetchBlob, type FetchOptions, receivedBytes, storeDocument } from "./fetch_blob.ts";
+export { type BlobSource, fetchBlob, receivedBytes, storeDocument } from "./fetch_blob.ts";
 export { hasBlob, readBlob, readRange, renewBlob } from "./blobs.ts";
 export { createRoot } from "./create_root.ts";
 export { holdStore } from "./locks.ts";

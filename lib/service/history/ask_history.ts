@@ -1,6 +1,6 @@
 import { type CellError, NOT_REACHABLE } from "../../base/mod.ts";
 import type { HistoryQuery, Member } from "../agent_api/mod.ts";
-import { type AgentClient, ANSWER_MS_MAX, answeringMembers, askNodes, isTooOld } from "../agent_client/mod.ts";
+import { ANSWER_MS_MAX, answeringMembers, askNodes, isTooOld } from "../agent_client/mod.ts";
 import { selectEntries } from "./entry.ts";
 import { mergeHistories, type TimelineEntry } from "./merge.ts";
 
@@ -12,14 +12,10 @@ export interface Timeline {
   readonly unasked: { readonly node: string; readonly reason: string }[];
 }
 
-/** Asks all `members` for their entries, and merges them. Never throws. `connect` is that of `askNodes`. */
-export async function askHistory(
-  members: readonly Member[],
-  query: HistoryQuery,
-  connect?: (node: string) => Promise<AgentClient>,
-): Promise<Timeline> {
+/** Asks all `members` for their entries, and merges them. Never throws. */
+export async function askHistory(members: readonly Member[], query: HistoryQuery): Promise<Timeline> {
   const answering = new Set([...answeringMembers(members), ...members.filter(({ isSelf }) => isSelf)]);
-  const answers = await askNodes([...answering], (agent) => agent.history(query), ANSWER_MS_MAX, connect);
+  const answers = await askNodes([...answering], (agent) => agent.history(query), ANSWER_MS_MAX);
   const merged = mergeHistories(
     answers.flatMap(({ member, value }) => value ? { node: member.name, entries: value } : []),
   );

@@ -8,6 +8,6 @@
  * The history is an aid, and no audit log: the times are those of each node's clock, and a command states its own user.
  */
 export { askHistory, type Timeline } from "./ask_history.ts";
-export { describeEntry, formatLength, type HistoryKind, type KnownEntry, selectEntries } from "./entry.ts";
+export { describeEntry, formatLength, type KnownEntry, selectEntries } from "./entry.ts";
 export { Journal } from "./journal.ts";
 export { mergeHistories, moveKey, type TimelineEntry } from "./merge.ts";

@@ -30,7 +30,7 @@ export { OLD_SPECIES_MAX, runningSpeciesOf } from "./old_species.ts";
 export { SecretEdits } from "./secret_edits.ts";
 export type { ListedName, SecretChange } from "./secret_changes.ts";
 export { type Absence, absenceOf, isDeployedByHand, whereaboutsOf } from "./service_whereabouts.ts";
-export { type DesiredState, desiredStateOf, type Plan, reportsOf } from "./service_plan.ts";
+export { type DesiredState, type Plan, reportsOf } from "./service_plan.ts";
 export { isPersonal, isRecordSubject, readRecord, serviceOf } from "./signed_record.ts";
 export { PORT_CLAIMS, publishPortClaims, recordedPortClaims } from "./port_claims.ts";
 export { portClaim, portOf, publishClaims, recordedClaims, SiteOwners, siteText } from "./site_claims.ts";
