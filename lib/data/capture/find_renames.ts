@@ -4,7 +4,7 @@
  * A wrong guess costs only time, since the file's blocks are compared afterwards.
  */
 import { nameOf } from "../../host/sys/file_events/mod.ts";
-import { type Change, parentOf } from "../changes/mod.ts";
+import { type Change, isWithin, parentOf } from "../changes/mod.ts";
 
 /** The properties by which a file is recognized under another name. */
 export interface FileTraits {
@@ -67,7 +67,7 @@ function inSafeOrder(renames: readonly Renaming[], draftPrefix: string): Renamin
   const needed = new Set(renames.flatMap(({ path }) => withParents(path)));
   const drafts: Renaming[] = [];
   const last = renames.map((rename): Renaming => {
-    if (!needed.has(rename.from) && !withParents(rename.from).some((path) => targets.has(path))) return rename;
+    if (!needed.has(rename.from) && !isWithin(targets, rename.from)) return rename;
     const draft = draftPrefix + drafts.length;
     drafts.push({ ...rename, path: draft });
     return { kind: "rename", path: rename.path, from: draft };

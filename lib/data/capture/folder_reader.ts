@@ -1,14 +1,14 @@
 import { closeSync } from "node:fs";
 import { CellError, MS, nameList, SECOND, tolerating } from "../../base/mod.ts";
 import { awaitRunningRename } from "../../host/sys/file_events/mod.ts";
-import { type Change, type FileTable, parentOf } from "../changes/mod.ts";
+import { type Change, type FileTable, isWithin, parentOf } from "../changes/mod.ts";
 import { EVENT_JOURNAL } from "../watch/mod.ts";
 import type { ChangeReader, UnprotectedFile } from "./capture_interface.ts";
 import { ChangeQueue } from "./change_queue.ts";
 import { FileReplaced } from "./file_access.ts";
 import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
 import { hasEntry } from "./initial_entry.ts";
-import { isWithin, LateRenames } from "./late_renames.ts";
+import { LateRenames } from "./late_renames.ts";
 import { PathCopier } from "./path_copier.ts";
 import { PAUSE, type Steps, TimeSlice } from "./steps.ts";
 import type { PathListener, TrackedFolder } from "./tracked_folder.ts";

@@ -1,4 +1,4 @@
-import { parentOf } from "../changes/mod.ts";
+import { isWithin } from "../changes/mod.ts";
 
 /**
  * The renames since a reader last read all changed paths. After "rename a to b, rename c to a", reading `a` without
@@ -29,12 +29,6 @@ export class LateRenames {
       }
     }
   }
-}
-
-/** Whether a path is one of `paths`, or below one. */
-export function isWithin(paths: ReadonlySet<string>, path: string): boolean {
-  for (let above = path; above !== ""; above = parentOf(above)) if (paths.has(above)) return true;
-  return false;
 }
 
 function overlaps(paths: ReadonlySet<string>, path: string, isFolder: boolean): boolean {

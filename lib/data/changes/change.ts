@@ -56,6 +56,12 @@ export function parentOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf("/")));
 }
 
+/** Whether a path is one of `paths`, or below one. */
+export function isWithin(paths: ReadonlySet<string>, path: string): boolean {
+  for (let above = path; above !== ""; above = parentOf(above)) if (paths.has(above)) return true;
+  return false;
+}
+
 /** Whether a change's path, and its target if it is a symbolic link, are UTF-8. */
 export function hasUtf8Names(change: Change): boolean {
   return change.path.isWellFormed() && (change.kind !== "link" || change.target.isWellFormed());

@@ -20,6 +20,7 @@ export {
   encodeChanges,
   FIRST_FORMAT,
   isInnerPath,
+  isWithin,
   parentOf,
   WRITE_BYTES_MAX,
 } from "./change.ts";
@@ -27,7 +28,6 @@ export {
   attributesOf,
   identityOf,
   linkTarget,
-  makeWritable,
   moveEntry,
   namesIn,
   removeTree,

@@ -1,4 +1,4 @@
-import { type Change, parentOf } from "../changes/mod.ts";
+import { type Change, isWithin, parentOf } from "../changes/mod.ts";
 
 /**
  * A run of changes that can be replayed, whichever of them had reached the disk before a crash.
@@ -32,11 +32,11 @@ export class ReplayWindow {
   }
 
   #isUntouched(path: string): boolean {
-    return !this.#changed.hasAtOrBelow(path) && !hasAbove(this.#replaced, path) && !this.#isFixed(path);
+    return !this.#changed.hasAtOrBelow(path) && !isWithin(this.#replaced, parentOf(path)) && !this.#isFixed(path);
   }
 
   #isFixed(path: string): boolean {
-    return this.#fixed.hasAtOrBelow(path) || hasAbove(this.#fixed.paths, path);
+    return this.#fixed.hasAtOrBelow(path) || isWithin(this.#fixed.paths, parentOf(path));
   }
 }
 
@@ -53,9 +53,4 @@ class PathSet {
   hasAtOrBelow(path: string): boolean {
     return this.paths.has(path) || this.#folders.has(path);
   }
-}
-
-function hasAbove(paths: ReadonlySet<string>, path: string): boolean {
-  for (let above = parentOf(path); above !== ""; above = parentOf(above)) if (paths.has(above)) return true;
-  return false;
 }
