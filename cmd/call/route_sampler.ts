@@ -1,4 +1,4 @@
-import { answerWithin, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { answerWithin, MS, SECOND, sum, toCellError } from "../../lib/base/mod.ts";
 import type { InstanceRoute, RemoteService, RouteView } from "../../lib/rpc/routing/mod.ts";
 import type { ServerStats } from "../../lib/rpc/mod.ts";
 
@@ -97,7 +97,6 @@ export function sampleBetween(before: CounterSnapshot, after: CounterSnapshot, i
   };
   const perSecond = (count: number | undefined): number | null =>
     count === undefined ? null : Math.round(count / seconds);
-  const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
   const { instances } = after.view;
   const served = instances.map(({ instance }) => grown(instance, "calls") ?? 0);
   const picked = instances.map(({ instance, picks }) =>

@@ -1,4 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
+import { systemProgram } from "../../host/sandbox/mod.ts";
 import type { Interpreter, Machine } from "../../service/agent_api/mod.ts";
 import { ownPlatform } from "../package/mod.ts";
 
@@ -23,16 +24,12 @@ async function interpreterOf(program: string): Promise<Interpreter | undefined> 
   }
   const version = /^Python (\d+\.\d+)/.exec(await outputOf(program, "--version"))?.[1];
   if (version === undefined) return undefined;
-  return { program, version, ...pathOf(`python${version}`) !== null && { versionedName: `python${version}` } };
+  return { program, version, ...systemProgram(`python${version}`) !== null && { versionedName: `python${version}` } };
 }
 
 /** Returns a program's output, which is empty if the machine lacks the program. */
 async function outputOf(program: string, ...words: string[]): Promise<string> {
-  const path = pathOf(program);
+  const path = systemProgram(program);
   if (path === null) return "";
   return await Bun.spawn([path, ...words], { cwd: "/", stderr: "ignore", timeout: ANSWER_MS_MAX }).stdout.text();
-}
-
-function pathOf(program: string): string | null {
-  return Bun.which(program, { PATH: process.env["PATH"] ?? "/usr/bin:/bin" });
 }

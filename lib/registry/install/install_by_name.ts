@@ -1,6 +1,6 @@
 import type { NamedRelease } from "../../service/agent_api/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
-import { tolerating } from "../../base/mod.ts";
+import { onOption, tolerating } from "../../base/mod.ts";
 import { askSources, findService, registrySettings } from "../authors/mod.ts";
 import {
   HistoryError,
@@ -68,8 +68,9 @@ export async function installByName(text: string, options: InstallOptions): Prom
   );
   for (const other of namesBehind(root!, present)) {
     if (other === name || installed.some((one) => one.name === other)) continue;
-    const on = node === undefined ? "" : ` --on ${node}`;
-    warn(`${other} is an earlier release of this service. To update it: cell registry install ${other}${on}`);
+    warn(
+      `${other} is an earlier release of this service. To update it: cell registry install ${other}${onOption(node)}`,
+    );
   }
   return installed;
 }

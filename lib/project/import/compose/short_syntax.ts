@@ -1,8 +1,8 @@
 /** The keys that Compose lets one write either as a text or in a long form. */
 import { posix } from "node:path";
+import { PORT_MAX } from "../../../base/mod.ts";
 import type { Entry } from "./entry.ts";
 
-const PORT_MAX = 65535;
 const QUOTED = /'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)/gs;
 const WORD = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^\s'"\\])+/gs;
 

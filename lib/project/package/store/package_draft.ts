@@ -14,7 +14,7 @@ import {
   writeSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { CellError, orElse, succeeds, tolerating } from "../../../base/mod.ts";
+import { CellError, isDiskFull, orElse, succeeds, tolerating } from "../../../base/mod.ts";
 import { packagesDirectory } from "../../../host/home/mod.ts";
 import { MANIFEST_FILE, SCHEMA_FILE } from "../format/manifest.ts";
 import { type DiskSteps, flush, flushFileSystem, inTurns, removal } from "./disk_steps.ts";
@@ -274,11 +274,6 @@ function* moveAway(path: string, trash: string): DiskSteps<void> {
     return;
   }
   yield removal(trash);
-}
-
-function isDiskFull(error: unknown): boolean {
-  const { code } = error as { code?: unknown };
-  return code === "ENOSPC" || code === "EDQUOT";
 }
 
 function unwritable(packages: string, error: unknown): CellError {
