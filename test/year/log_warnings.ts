@@ -14,7 +14,12 @@ const EXPLAINED: readonly { readonly during: RegExp; readonly warning: RegExp }[
   { during: /new VPS/, warning: /port 80 is closed at an address of/ },
   { during: /from a backup/, warning: /were set aside in \S+\/diverged-/ },
   // The gateway says why it could not answer a visitor.
-  { during: /reboot|power cut|router|offline|stalled|full disk|dead card|new VPS/, warning: /warn: (GET|POST) \// },
+  {
+    during: /reboot|power cut|router|offline|stalled|full disk|dead card|new VPS/,
+    warning: /warn: ((GET|POST) \/|TCP port \d+ of )/,
+  },
+  // The test's machine may keep that device for root. The story's images do not need it.
+  { during: /./, warning: /no outbound network, since this user cannot open \/dev\/net\/tun/ },
   // The test's machine may be overloaded at any time.
   { during: /./, warning: /event loop was blocked|are slow, so no shard moves: scale it/ },
 ];
