@@ -11,6 +11,8 @@ const AFTERMATH_MS = MINUTE;
 const EXPLAINED: readonly { readonly during: RegExp; readonly warning: RegExp }[] = [
   { during: /broken deploy/, warning: /before_release has failed/ },
   { during: /full disk/, warning: /ENOSPC|the disk\b.*is full/ },
+  // Redis and PostgreSQL exit when they cannot write their logs.
+  { during: /full disk/, warning: /tickets-(scans|orders)@\d+: (failed to start: )?exited with code 1/ },
   { during: /new VPS/, warning: /port 80 is closed at an address of/ },
   { during: /from a backup/, warning: /were set aside in \S+\/diverged-/ },
   // The gateway says why it could not answer a visitor.
