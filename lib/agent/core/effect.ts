@@ -67,6 +67,8 @@ export interface ExitStatus {
   readonly signal: string | null;
   /** Whether the kernel's OOM killer ended the process. */
   readonly isOutOfMemory?: boolean;
+  /** Whether the process needed a lease, which this node no longer has. */
+  readonly lacksLease?: boolean;
   /** Describes the resource limit for which the process was killed. */
   readonly overLimit?: string | undefined;
   readonly conflict?: ResourceConflict | undefined;

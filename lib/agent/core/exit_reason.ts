@@ -11,8 +11,20 @@ export function exitReason({ code, signal, conflict, isOutOfMemory, overLimit }:
   return "ended with an unknown exit status";
 }
 
+/**
+ * Whether a worker has killed itself because its lease ran out, which is no failure of the service. The exit status of an
+ * adopted worker may be unknown.
+ */
+export function hasEndedWithLease({ phase }: Slot, status: ExitStatus): boolean {
+  const { code, signal, lacksLease, conflict, isOutOfMemory, overLimit } = status;
+  if (!lacksLease || phase === "killing" || isOutOfMemory || (overLimit ?? conflict) !== undefined) return false;
+  return signal === "SIGKILL" || (signal === null && code === null && phase !== "draining");
+}
+
 /** Describes why a slot's process ended. If the agent killed it, the reason for the kill replaces the exit status. */
-export function endReason({ phase, reason }: Slot, status: ExitStatus): string {
+export function endReason(slot: Slot, status: ExitStatus): string {
+  if (hasEndedWithLease(slot, status)) return "this node has lost the lease";
+  const { phase, reason } = slot;
   const how = exitReason(status);
   if (phase === "killing") return status.overLimit ?? reason ?? how;
   return phase === "starting" ? `failed to start: ${how}` : how;

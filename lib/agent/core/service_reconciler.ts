@@ -2,7 +2,7 @@ import { ResourceConflictLimit } from "./resource_conflict_limit.ts";
 import { dueOf, nextDeadlineAt } from "./slot_deadlines.ts";
 import { type ExitStatus, type Failure } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
-import { endingOf, endReason } from "./exit_reason.ts";
+import { endingOf, endReason, hasEndedWithLease } from "./exit_reason.ts";
 import { RolloutDowntime } from "./rollout_downtime.ts";
 import { idleSurplus } from "./idle_surplus.ts";
 import { retryMessage } from "./retry_message.ts";
@@ -205,9 +205,7 @@ export class ServiceReconciler {
     if (hasConflict && (this.#canWait(slot, status, context) || this.#isTooMany(slot, reason, context))) {
       this.slots.remove(slot);
     } else if (!this.#isGivenUp(slot, reason, context)) {
-      if (hasConflict) slot.giveUp(reason, context.now);
-      else slot.fail(reason, context);
-      this.#onFailed(slot, reason, context);
+      this.#scheduleRestart(slot, status, reason, context);
     }
     // The exit may have freed a resource that other slots failed on.
     if (!hasConflict) { for (const other of this.slots.all()) if (other.hasConflict) other.retry(context.now); }
@@ -422,8 +420,15 @@ export class ServiceReconciler {
     this.reconcile(context);
   }
 
-  #onFailed(slot: Slot, reason: string, context: StepContext): void {
-    context.emit(retryMessage(slot, context.now));
+  #scheduleRestart(slot: Slot, status: ExitStatus, reason: string, context: StepContext): void {
+    if (hasEndedWithLease(slot, status)) {
+      slot.failSpawn(reason, context);
+      context.tell("info", slot.id, `ended: ${reason}`);
+    } else {
+      if (status.conflict !== undefined) slot.giveUp(reason, context.now);
+      else slot.fail(reason, context);
+      context.emit(retryMessage(slot, context.now));
+    }
     this.#failWaiters(slot, reason);
   }
 

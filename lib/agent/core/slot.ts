@@ -233,8 +233,8 @@ export class Slot {
   }
 
   /**
-   * Records a failed spawn and schedules a retry with back-off. The machine is at fault (no memory, pids or disk), so
-   * it never counts as a crash loop.
+   * Records a failed spawn or a lost lease, and schedules a retry with back-off. The machine is at fault (no memory,
+   * pids, disk or lease), so it never counts as a crash loop.
    */
   failSpawn(reason: string, { now, random }: StepContext): void {
     this.reason = reason;

@@ -99,6 +99,33 @@ test("pardoned failures are no crash loop, and a pardon ends one", () => {
   }
 });
 
+test("a worker that ends with its lease has not crashed", () => {
+  const harness = new CoreHarness();
+  harness.spec({});
+  for (let loss = 1; loss <= CRASH_LOOP_FAILURES; loss++) {
+    harness.up(1);
+    const { id, pid } = harness.core.instances()[0]!;
+    expect(harness.core.onExit(id, pid!, { code: null, signal: "SIGKILL", lacksLease: true }, harness.now))
+      .toMatchObject([{ kind: "event", level: "info", message: "ended: this node has lost the lease" }]);
+    expect(harness.instances).toEqual(["1 down: this node has lost the lease"]);
+    expect(harness.wait(100)).toEqual(["spawn 1"]);
+  }
+});
+
+test.each([
+  { code: 1, signal: null },
+  { code: null, signal: "SIGSEGV" },
+  { code: null, signal: "SIGKILL", isOutOfMemory: true },
+])("%j is a crash even without the lease", (status) => {
+  const harness = new CoreHarness();
+  harness.spec({});
+  harness.up(1);
+  const { id, pid } = harness.core.instances()[0]!;
+  expect(harness.core.onExit(id, pid!, { ...status, lacksLease: true }, harness.now)).toMatchObject([{
+    level: "warn",
+  }]);
+});
+
 test("failures far apart are no crash loop", () => {
   const harness = new CoreHarness();
   harness.spec({});

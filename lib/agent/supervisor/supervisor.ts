@@ -360,7 +360,7 @@ export class Supervisor {
       pid = this.processes.spawn(id, { release, package: code.package, env, marks: code.marks, isHeld });
     } catch (error) {
       // A missing lease is expected when the service moves to another node: the lease is released just before the stop.
-      const lacksLease = code?.marks.isLeased === true && this.options.leases?.().fenceOf(id.service) === undefined;
+      const lacksLease = this.#lacksLease(id.service, code);
       this.#queue.push(...this.core.onSpawnFailed(id, (error as Error).message, this.now(), lacksLease));
       return;
     }
@@ -468,8 +468,10 @@ export class Supervisor {
     this.#attempt("the end of a worker", () => {
       const conflict = portConflictOf(id, status, upMs, this.core.instances()) ?? this.#listingConflictOf(id);
       const isOutOfMemory = this.#memory.hasEnded(status);
-      if (this.#viewOf(id)?.state !== "draining") this.#stalls.onFailure(id.service);
-      this.apply(this.core.onExit(id, pid, { ...status, conflict, isOutOfMemory }, this.now()));
+      const ended = this.#viewOf(id);
+      const lacksLease = this.#lacksLease(id.service, ended && this.#releaseOf(id.service, ended.release));
+      if (ended?.state !== "draining") this.#stalls.onFailure(id.service);
+      this.apply(this.core.onExit(id, pid, { ...status, conflict, isOutOfMemory, lacksLease }, this.now()));
       // The core keeps the slot, with the reason, only if the instance is to start again.
       const view = this.#viewOf(id);
       const release = view && this.#releaseOf(id.service, view.release);
@@ -477,6 +479,10 @@ export class Supervisor {
     });
     this.#forget(id.service);
     if (this.processes.size === 0) this.#onAllEnded?.();
+  }
+
+  #lacksLease(service: string, release: ReleaseCode | undefined): boolean {
+    return release?.marks.isLeased === true && this.options.leases?.().fenceOf(service) === undefined;
   }
 
   #listingConflictOf(id: InstanceId): ResourceConflict | undefined {
