@@ -6,8 +6,10 @@ import { inLongRun, lacksTools } from "../../base/testing/mod.ts";
 import { claimName } from "../../host/home/mod.ts";
 import { descriptorOf, enlargeAcceptQueue } from "../../host/sys/mod.ts";
 import { ownRefusal } from "../../rpc/mod.ts";
+import { type Directory, serviceAway, ServiceClient } from "../../rpc/routing/mod.ts";
 import { finishSchema } from "../../schema/mod.ts";
 import { openService } from "../client/mod.ts";
+import { chooseDirectory } from "../discovery/mod.ts";
 import { PROXY_METHODS, withProxyMethods } from "../proxy_protocol/mod.ts";
 import { serve } from "../server/mod.ts";
 import { serveHandlers, TestHome } from "../testing/mod.ts";
@@ -104,6 +106,27 @@ test("a call that an instance refuses is repeated with the same bytes", async ()
   await using home = new TestHome();
   await serveDb(home, (socket) => socket.pipe(socket), 2);
   expect(await textOf((await (await openTunnel(home))()).end("again"))).toBe("again");
+});
+
+test.each([{}, { publicPort: 2222 }])("a new connection waits for a service that is not found: %j", async (target) => {
+  await using home = new TestHome();
+  const server = createServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket));
+  await once(server.listen({ host: "127.0.0.1", port: 0 }), "listening");
+  const { port } = server.address() as AddressInfo;
+  const handlers = { ...tcpHandlers(port), ...portHandlers(() => ({ host: "127.0.0.1", port })) };
+  const typed = finishSchema({ name: "db", methods: {}, types: {} });
+  const schema = withProxyMethods(typed, { isTcp: true, ports: { 2222: 22 } });
+  const service = await serve(schema, handlers, await claimName("db"), () => {});
+  home.defer(() => (server.close(), service.drain(0)));
+  const errors = [serviceAway("its node is silent"), ...Array(4).fill(new CellError("NOT_FOUND", "no agent runs"))];
+  const directory: Directory = {
+    list: () => Promise.resolve([]),
+    find: (name) => errors.length > 0 ? Promise.reject(errors.pop()) : chooseDirectory(name, "uds").find(name),
+  };
+  const open = (): ServiceClient => new ServiceClient("db", directory, {});
+  const tunnel = new Tunnel({ open, admit: () => undefined, warn() {}, ...target });
+  home.defer(() => tunnel.close());
+  expect(await textOf((await connectToPort(await tunnel.listen(0), undefined)).end("patient"))).toBe("patient");
 });
 
 test("a reset of the program's connection is a reset for the client", async () => {

@@ -1,12 +1,13 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { CellError, certainlyNotStarted, KIB, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, certainlyNotStarted, KIB, MS, retryWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { descriptorOf, enlargeAcceptQueue } from "../../host/sys/mod.ts";
 import { DEFAULT_LIMITS, outsideCalls } from "../../rpc/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { PROXY_METHODS } from "../proxy_protocol/mod.ts";
 import type { Admission } from "./admission.ts";
+import { ConnectRetries } from "./connect_retries.ts";
 import { relayToSite } from "./site_relay.ts";
 import { received, reset, send } from "./socket_streams.ts";
 import { EXPOSED_CALL } from "./tcp_handlers.ts";
@@ -18,7 +19,7 @@ import { EXPOSED_CALL } from "./tcp_handlers.ts";
 const CALLS_PER_CLIENT_MAX = DEFAULT_LIMITS.connectionCallsMax - 24;
 /** The maximum number of bytes kept for retrying a call that no instance has started. */
 const REPLAY_BYTES_MAX = 512 * KIB;
-const ATTEMPTS_MAX = 4;
+const RETRY_PAUSE_MS = 200 * MS;
 /** The minimum interval between identical warnings. */
 const QUIET_MS = 10 * SECOND;
 
@@ -127,53 +128,78 @@ export class Tunnel {
   }
 }
 
-async function relay(socket: Socket, input: ReplayableInput, client: RemoteService): Promise<void> {
-  const broken = new AbortController();
-  socket.once("error", () => broken.abort());
-  for (let attempt = 1;; attempt++) {
-    try {
-      for await (const bytes of client.stream(PROXY_METHODS.tcp, [input.read()], { signal: broken.signal })) {
+function relay(socket: Socket, input: ReplayableInput, client: RemoteService): Promise<void> {
+  return callUntilConnected(socket, client, PROXY_METHODS.tcp, {
+    async attempt(call) {
+      for await (const bytes of call([], input.read())) {
         input.forget();
-        await send(socket, bytes as Uint8Array);
+        await send(socket, bytes);
       }
-      return socket.destroySoon();
-    } catch (thrown) {
-      const error = toCellError(thrown);
-      const isUnstarted = error.code === "UNAVAILABLE" && certainlyNotStarted(error);
-      // The RPC client retries a call only until it begins to read the input, so this loop retries the later failures.
-      // `canReplay` is false if no input was read, because the client has then retried already.
-      if (!isUnstarted || !input.canReplay || attempt === ATTEMPTS_MAX) throw thrown;
-    }
-  }
+    },
+    isRepeatable: (mayHaveStarted) => input.canReplay && !mayHaveStarted,
+  });
 }
 
 /**
  * Like `relay`, but sends nothing until an instance has confirmed the connection. Until then every failure may be retried,
  * also that of a call to a node that has just died, and no bytes of strangers are kept for it.
  */
-async function relayToPort(socket: Socket, client: RemoteService, method: string, port: number): Promise<void> {
-  const broken = new AbortController();
-  const options = { signal: broken.signal, ...method === PROXY_METHODS.exposed && EXPOSED_CALL };
-  socket.once("error", () => broken.abort());
-  for (let attempt = 1;; attempt++) {
-    const confirmed = Promise.withResolvers<boolean>();
-    let [wasSent, isConfirmed] = [false, false];
-    const input = async function* (): AsyncGenerator<Uint8Array> {
-      wasSent = true;
-      if (await confirmed.promise) yield* received(socket);
-    };
-    try {
-      for await (const bytes of client.stream(method, [port, input()], options)) {
-        if (isConfirmed) await send(socket, bytes as Uint8Array);
-        else confirmed.resolve(isConfirmed = true);
+function relayToPort(socket: Socket, client: RemoteService, method: string, port: number): Promise<void> {
+  let isConfirmed = false;
+  return callUntilConnected(socket, client, method, {
+    async attempt(call) {
+      const confirmed = Promise.withResolvers<boolean>();
+      const input = async function* (): AsyncGenerator<Uint8Array> {
+        if (await confirmed.promise) yield* received(socket);
+      };
+      try {
+        for await (const bytes of call([port], input())) {
+          if (isConfirmed) await send(socket, bytes);
+          else confirmed.resolve(isConfirmed = true);
+        }
+      } finally {
+        confirmed.resolve(false);
       }
-      return socket.destroySoon();
-    } catch (error) {
-      confirmed.resolve(false);
-      // The RPC client has already retried a call that it could not send.
-      if (isConfirmed || !wasSent || toCellError(error).code !== "UNAVAILABLE" || attempt === ATTEMPTS_MAX) throw error;
-    }
-  }
+    },
+    isRepeatable: () => !isConfirmed,
+  });
+}
+
+/** Calls the method that carries a connection. `input` is its last argument. */
+type ConnectionCall = (args: readonly unknown[], input: AsyncIterator<Uint8Array>) => AsyncIterable<Uint8Array>;
+
+interface Attempts {
+  /** Carries the connection to its end, in one call. */
+  attempt(call: ConnectionCall): Promise<void>;
+  /** Whether another attempt would neither lose nor repeat any bytes. */
+  isRepeatable(mayHaveStarted: boolean): boolean;
+}
+
+/** Makes attempts as `ConnectRetries` allows, and closes the socket after the one that succeeds. */
+async function callUntilConnected(
+  socket: Socket,
+  client: RemoteService,
+  method: string,
+  { attempt, isRepeatable }: Attempts,
+): Promise<void> {
+  const broken = new AbortController();
+  socket.once("error", () => broken.abort());
+  const options = { signal: broken.signal, ...method === PROXY_METHODS.exposed && EXPOSED_CALL };
+  const [retries, startMs] = [new ConnectRetries(), performance.now()];
+  let wasSent = false;
+  const call: ConnectionCall = (args, input) => {
+    wasSent = false;
+    const watched = { [Symbol.asyncIterator]: () => (wasSent = true, input) };
+    return client.stream(method, [...args, watched], options) as AsyncIterable<Uint8Array>;
+  };
+  const isTransient = (thrown: unknown): boolean => {
+    const [error, schema] = [toCellError(thrown), client.connectedSchema()];
+    if (schema !== undefined && !Object.hasOwn(schema.methods, method)) return false;
+    return isRepeatable(wasSent && !certainlyNotStarted(error)) &&
+      retries.allowsAnother(error, wasSent, performance.now() - startMs);
+  };
+  await retryWithin(Infinity, () => attempt(call), isTransient, { intervalMs: RETRY_PAUSE_MS, signal: broken.signal });
+  socket.destroySoon();
 }
 
 /** Buffers the first bytes of a TCP connection, so that a retry on another instance can send them again. */
@@ -184,7 +210,7 @@ class ReplayableInput {
   constructor(private readonly source: AsyncIterator<Uint8Array>) {}
 
   get canReplay(): boolean {
-    return this.#reads !== undefined && this.#reads.length > 0;
+    return this.#reads !== undefined;
   }
 
   /** Drops the kept bytes, once an instance has started the call. */
