@@ -1,6 +1,6 @@
 import { backoffMs, CellError, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Capture, ChangeReader } from "../capture/mod.ts";
-import { encodeChanges, type FileTable } from "../changes/mod.ts";
+import { type Change, encodeChanges, type FileTable } from "../changes/mod.ts";
 import { isReserved, type OwnerRecord } from "./owner_record.ts";
 import { PIECE_BYTES, Pipeline } from "./pipeline.ts";
 import type { CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
@@ -67,6 +67,10 @@ export class CopyLink {
   #owesSinceMs: number | undefined;
   #lastBatchMs = Infinity;
   #progressUntilMs = -Infinity;
+  /** Whether the link waits for the owner's own folder. */
+  #isReading = false;
+  /** Whether an open session has failed since the last successful batch. */
+  #hasFailedBatch = false;
   #toldInSync = false;
   #reader: ChangeReader | undefined;
   #isClosed = false;
@@ -88,11 +92,11 @@ export class CopyLink {
   }
 
   /**
-   * Whether the follower has recently accepted a piece of a large batch. False after an error, since its disk may be
-   * full.
+   * Whether a batch is being read, or the follower has recently accepted a piece of a large one. False after a failed
+   * batch, since the follower's disk may be full.
    */
   get isProgressing(): boolean {
-    return this.error === undefined && this.#nowMs() < this.#progressUntilMs;
+    return !this.#hasFailedBatch && (this.#isReading || this.#nowMs() < this.#progressUntilMs);
   }
 
   /** Whether the follower has caught up far enough that writes can wait for it. */
@@ -153,6 +157,9 @@ export class CopyLink {
     const pipeline = new Pipeline(peer, owner.ports.clock, this.#woken);
     try {
       await this.#sendBatches({ id: session, reader, pipeline, batches: 0 });
+    } catch (error) {
+      this.#hasFailedBatch = true;
+      throw error;
     } finally {
       await pipeline.drain();
       // The follower has answered all. Do not count an error in reading the owner's folder as its lag.
@@ -209,7 +216,7 @@ export class CopyLink {
     this.copied = undefined;
     do {
       removals = 0;
-      for await (const changes of reader.read()) {
+      for await (const changes of this.#read(reader)) {
         pieces.push(encodeChanges(changes));
         hasChanges = true;
         removals += changes.filter(({ kind }) => kind === "remove").length;
@@ -232,7 +239,28 @@ export class CopyLink {
     });
   }
 
+  /** Reads a batch, which counts as progress. A new agent may compare files for long without finding a change. */
+  async *#read(reader: ChangeReader): AsyncGenerator<readonly Change[], void, void> {
+    let sinceMs = this.#nowMs();
+    const endReading = (): void => {
+      // The follower gets back the time that the reading has taken from it.
+      const untilMs = this.#nowMs() + Math.min(SYNC_MS_MAX, this.#nowMs() - sinceMs);
+      [this.#isReading, this.#progressUntilMs] = [false, Math.max(this.#progressUntilMs, untilMs)];
+    };
+    this.#isReading = true;
+    try {
+      for await (const changes of reader.read()) {
+        endReading();
+        yield changes;
+        [this.#isReading, sinceMs] = [true, this.#nowMs()];
+      }
+    } finally {
+      endReading();
+    }
+  }
+
   #onDurable(ticket: number, beganAtMs: number): void {
+    this.#hasFailedBatch = false;
     [this.#synced, this.#lastBatchMs, this.failures, this.error] = [ticket, this.#nowMs() - beganAtMs, 0, undefined];
     this.#progressUntilMs = Math.min(this.#progressUntilMs, this.#nowMs() + SYNC_MS_MAX);
     this.owner.onSynced(this.id!, ticket);

@@ -96,7 +96,7 @@ export class Owner implements LinkOwner {
 
   /**
    * Resolves when every write from before this call is confirmed. Throws FAILED_PRECONDITION after `timeoutMs`, or
-   * later if a copy is still receiving a large batch.
+   * later if a long batch is still being read or sent.
    */
   sync(timeoutMs: number = SYNC_MS_MAX): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -221,8 +221,8 @@ export class Owner implements LinkOwner {
   }
 
   /**
-   * Whether an in-sync copy has not yet confirmed the sync request `ticket` only because it is still receiving a large
-   * batch.
+   * Whether an in-sync copy has not yet confirmed the sync request `ticket` only because a long batch is still being
+   * read or sent.
    */
   #isOnItsWay(ticket: number): boolean {
     return this.#linksBehind(ticket).some(({ id = "", isProgressing }) => isProgressing && this.isInSync(id));

@@ -141,6 +141,28 @@ test("a restart of the owner's agent leaves the worker running", async () => {
   expect(ann.worker).toBe(worker!);
 });
 
+test.each([["stays", "answered"], ["is late", "answered"], ["dies", "it has not reached bob"]])(
+  "a write waits while the owner's new agent reads its folder for a follower that %s",
+  async (fate, expected) => {
+    const { world, ann, bob } = await started(2);
+    const read = Promise.withResolvers<void>();
+    ann.platter.slowRead = read.promise;
+    if (fate === "is late") ann.cutFrom.add("bob");
+    ann.startAgent();
+    let outcome = "waiting";
+    ann.replica!.sync(ann.worker!.fence).then(() => outcome = "answered", (error: Error) => outcome = error.message);
+    await world.run(3 * SECOND);
+    ann.cutFrom.clear();
+    await world.run(30 * SECOND);
+    expect(outcome).toBe("waiting");
+    if (fate === "dies") bob.cutPower();
+    world.delayMs = SECOND;
+    read.resolve();
+    await world.run(11 * SECOND);
+    expect(outcome).toBe(expected);
+  },
+);
+
 test("a damaged copy stays while its owner is dead", async () => {
   const { world, ann, bob } = await started(2);
   world.settings.copies = 2;

@@ -25,6 +25,8 @@ export class Platter {
   sent: readonly Span[] = [];
   isDamaged = false;
   isFull = false;
+  /** Readers of the folder wait for this. */
+  slowRead: Promise<void> | undefined;
 
   sync(): void {
     this.synced = new Set(this.rows);
@@ -164,7 +166,7 @@ export class SimulatedDisk implements CopyDisk {
           path,
         ) => ({ kind: "remove", path } as const)),
       ];
-      await pause();
+      await (platter.slowRead ?? pause());
       for (const change of changes) table.apply(change);
       // A repeated change is harmless.
       const repeated = changes.find(({ path }) => path === LARGE_ROW);
