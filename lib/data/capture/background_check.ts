@@ -1,6 +1,7 @@
 import { backoffMs, DAY, MINUTE, SECOND, setBounded, tolerating } from "../../base/mod.ts";
 import { FileReplaced } from "./file_access.ts";
 import type { Steps } from "./steps.ts";
+import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
 /** The pause between two passes. It doubles from the first bound on, since a new capture has no images yet. */
@@ -39,10 +40,22 @@ export class BackgroundCheck {
     }
   }
 
+  /** Makes a file's image, and then has the readers compare it with their copies. */
+  *#readSkipped(file: TrackedFile): Steps {
+    file.isSkipped = false;
+    try {
+      yield* file.current();
+    } catch {
+      // The readers hit the same error, and report it.
+    }
+    yield void this.tracked.announce(file.path);
+  }
+
   /** Makes one pass, with a step for each block. */
   *#compareAll(): Steps {
     const { files, mapped, log } = this.tracked;
     for (const file of [...files.values()]) {
+      if (file.isSkipped && !file.isReplaced) yield* this.#readSkipped(file);
       for (let index = 0; !file.isReplaced && index < (file.markedImage?.blockCount ?? 0); index++, yield) {
         if (file.isUpdating || mapped.files.has(file)) continue;
         if (!tolerating(FileReplaced, () => file.markedImage!.hasMissedChange(index))) continue;

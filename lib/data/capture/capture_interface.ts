@@ -28,6 +28,8 @@ export interface CaptureOptions {
   readonly maySwitchToWal?: (() => boolean) | undefined;
   /** Returns the program's first processes. The capture looks at their open files, and at those of their descendants. */
   readonly pids?: (() => readonly number[]) | undefined;
+  /** A folder outside the program's reach, in which the capture leaves its `QuietFiles` for the next agent. */
+  readonly metaFolder?: string;
   /** Called within about a second of a change. */
   onChange(): void;
   /** Logs the changes that the capture itself makes to databases. */

@@ -11,6 +11,7 @@ import { hasEntry } from "./initial_entry.ts";
 import { LateRenames } from "./late_renames.ts";
 import { PathCopier } from "./path_copier.ts";
 import { PAUSE, type Steps, TimeSlice } from "./steps.ts";
+import type { TrackedFile } from "./tracked_file.ts";
 import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
 import { TreeCopier } from "./tree_copier.ts";
 
@@ -55,6 +56,8 @@ export class FolderReader implements ChangeReader, PathListener {
   /** Defined from the last full round of a batch on. */
   #late: LateRenames | undefined;
   #overflows = -1;
+  /** The value of `#overflows` at the end of the last batch. */
+  #completedOverflows = -1;
   #state: "idle" | "reading" | "closed" = "idle";
 
   constructor(private readonly tracked: TrackedFolder, readonly table: FileTable) {
@@ -109,6 +112,12 @@ export class FolderReader implements ChangeReader, PathListener {
     if (hasPathsBelow || this.#round.has(from) || isWithin(this.#renamed, from)) this.#renamed.add(to);
   }
 
+  currentTable(path: string): FileTable | undefined {
+    const { overflows, watch } = this.tracked;
+    const isDue = this.#changed.has(path) || this.#round.has(path) || this.#omitted.has(path);
+    return !isDue && this.#completedOverflows === overflows && watch.unwatched.size === 0 ? this.table : undefined;
+  }
+
   [Symbol.dispose](): void {
     this.#state = "closed";
     this.tracked.listeners.delete(this);
@@ -144,6 +153,7 @@ export class FolderReader implements ChangeReader, PathListener {
     this.lacking = Array.from(this.#omitted, ([path, reason]) => ({ path: path.toWellFormed(), reason }));
     if (this.lacking.length > 0) tracked.incompleteBatches++;
     tracked.folder.assertPresent();
+    this.#completedOverflows = this.#overflows;
     this.#queue.endGroup();
     yield;
   }
@@ -288,8 +298,9 @@ export class FolderReader implements ChangeReader, PathListener {
     this.#overflows = this.tracked.overflows;
     const { table, tracked: { files } } = this;
     let count = 0;
-    for (const { path, initial } of files.values()) {
-      if (initial === undefined || !hasEntry(table, initial.entry)) this.#changed.add(path);
+    for (const file of files.values()) {
+      const { path, initial } = file;
+      if (initial === undefined || !hasEntry(table, initial.entry)) this.#suspect(file);
       else if (initial.entry.kind === "file") this.#tree.noteEqual(path, initial.identity);
       if (++count % STEP_PATHS === 0) yield;
     }
@@ -297,6 +308,14 @@ export class FolderReader implements ChangeReader, PathListener {
       if (!files.has(path)) this.#changed.add(path);
       if (++count % STEP_PATHS === 0) yield;
     }
+  }
+
+  #suspect(file: TrackedFile): void {
+    const identity = this.tracked.quietFiles.skip(file, this.table);
+    if (identity === undefined) return void this.#changed.add(file.path);
+    // The listing of the folder may have announced the file.
+    this.#changed.delete(file.path);
+    this.#tree.noteEqual(file.path, identity);
   }
 
   /** Notes if the last full round has read one database while another one has changed. */

@@ -21,6 +21,7 @@
  *
  * `path_copier.ts` copies contents. `tree_copier.ts` adds renames, hard links, times and modes.
  * `vanished_links.ts` finds the changes whose events name a hard link that is gone.
+ * `quiet_files.ts` tells a restarted agent which files it need not read.
  *
  * Turned down: switching databases to WAL unasked, which breaks a program that copies or replaces the file of an open
  * database; and a shared lock while reading, which makes commits fail with SQLITE_BUSY.
@@ -35,4 +36,5 @@ export { foldLogs } from "./fold_logs.ts";
 export { openCapture } from "./open_capture.ts";
 export { NOT_UTF8 } from "./path_copier.ts";
 export { PreparedCapture } from "./prepared_capture.ts";
+export { QUIET_FILE } from "./quiet_files.ts";
 export { readUnwatched, unreadable } from "./read_unwatched.ts";

@@ -26,6 +26,8 @@ const SEARCH = { paths: 5000, everyMs: 100, hurriedPaths: 2000 };
 /** The number of blocks that the background check compares in each review, which is 4 MiB a second. */
 const CHECKED_BLOCKS = 32;
 const REWATCH_MS = 60 * SECOND;
+/** When `QuietFiles` are saved. A large folder's list is saved less often. */
+const SAVE = { firstMs: 10 * SECOND, everyMs: 60 * SECOND, msPerPath: 10 };
 
 /** Begins to follow a folder. Throws if it is missing, or at the system's limit of inotify instances. */
 export function openCapture(folder: string, options: CaptureOptions): Capture {
@@ -40,8 +42,8 @@ export function trackFolder(
 ): TrackedFolder {
   const confined = new ConfinedFolder(folder);
   try {
-    const { log, maySwitchToWal, pids } = options;
-    return new TrackedFolder(confined, () => options.exclude(), divertedTo, log, maySwitchToWal, pids);
+    const { log, maySwitchToWal, pids, metaFolder } = options;
+    return new TrackedFolder(confined, () => options.exclude(), divertedTo, log, maySwitchToWal, pids, metaFolder);
   } catch (error) {
     confined[Symbol.dispose]();
     throw error;
@@ -60,7 +62,14 @@ export class FolderCapture implements Capture, PathListener {
   #overflows = 0;
   #hasChanged = false;
   #isClosed = false;
-  readonly #dueMs = { notify: 0, review: 0, mappings: 0, search: 0, rewatch: performance.now() + REWATCH_MS };
+  readonly #dueMs = {
+    notify: 0,
+    review: 0,
+    mappings: 0,
+    search: 0,
+    rewatch: performance.now() + REWATCH_MS,
+    save: performance.now() + SAVE.firstMs,
+  };
 
   constructor(
     private readonly tracked: TrackedFolder,
@@ -177,6 +186,10 @@ export class FolderCapture implements Capture, PathListener {
     if (!this.#isDue("review", REVIEW_MS)) return;
     for (const file of [...tracked.unsettled]) yield orElse(() => void this.#review(file), undefined);
     tracked.writeLogs.removeEnded();
+    if (this.#isDue("save", Math.max(SAVE.everyMs, SAVE.msPerPath * tracked.files.size))) {
+      // Without the list, the next agent only reads more.
+      runSteps(tracked.quietFiles.save()).catch(() => {});
+    }
     yield* this.#check.advance(CHECKED_BLOCKS);
     // A deleted file takes up space for as long as it is open.
     for (const file of tracked.opened) {
@@ -196,7 +209,7 @@ export class FolderCapture implements Capture, PathListener {
     if (isDatabase(file.fd()) || file.writer.check(file.fd()) === "closed") this.tracked.announce(file.path);
   }
 
-  #isDue(task: "notify" | "review" | "mappings" | "search" | "rewatch", intervalMs: number): boolean {
+  #isDue(task: "notify" | "review" | "mappings" | "search" | "rewatch" | "save", intervalMs: number): boolean {
     if (performance.now() < this.#dueMs[task]) return false;
     this.#dueMs[task] = performance.now() + intervalMs;
     return true;

@@ -52,6 +52,8 @@ export class TrackedFile extends FileAccess {
   events = 0;
   /** Set until the first change of a path that was known at the start. Such a path needs no reading and no sync. */
   initial: InitialEntry | undefined;
+  /** Whether a reader has relied on `QuietFiles`, and the background check has yet to read the file. */
+  isSkipped = false;
   inode: number | undefined;
   /** The file's stamp when it was last read. Undefined after a write event, which has the file read anyway. */
   stamp: FileStamp | undefined;

@@ -1,6 +1,6 @@
 import { CellError, orElse, setBounded, toCellError } from "../../base/mod.ts";
 import { IN, ProcessFiles } from "../../host/sys/file_events/mod.ts";
-import { isInnerPath, parentOf } from "../changes/mod.ts";
+import { type FileTable, isInnerPath, parentOf } from "../changes/mod.ts";
 import {
   CLOCK_TICK_MS,
   databaseOf,
@@ -15,6 +15,7 @@ import type { ConfinedFolder } from "./confined_folder.ts";
 import { type FileAccess, type FileContext, NAME_EVENTS } from "./file_access.ts";
 import { MAPPED, MappedFiles } from "./mapped_files.ts";
 import { MovedContents } from "./moved_contents.ts";
+import { QuietFiles } from "./quiet_files.ts";
 import type { Steps } from "./steps.ts";
 import { type StampedContents, TrackedFile } from "./tracked_file.ts";
 import { VanishedLinks } from "./vanished_links.ts";
@@ -32,6 +33,8 @@ export interface PathListener {
   /** Called when a path was added to its folder or removed from it. */
   onNameChange?(path: string): void;
   onRename?(from: string, to: string, isFolder: boolean): void;
+  /** Returns this listener's table, if that has all announced changes of a path. */
+  currentTable?(path: string): FileTable | undefined;
 }
 
 /** Tracks the files of a folder through its inotify events. */
@@ -45,6 +48,7 @@ export class TrackedFolder implements FileContext, Disposable {
   readonly processes: ProcessFiles;
   readonly mappable: MappableFiles;
   readonly writeLogs: WriteLogs;
+  readonly quietFiles: QuietFiles;
   readonly watch: FolderWatch;
   /** See `Capture.incompleteBatches`. */
   incompleteBatches = 0;
@@ -78,7 +82,9 @@ export class TrackedFolder implements FileContext, Disposable {
     readonly log: (line: string) => void = () => {},
     readonly maySwitchToWal: () => boolean = () => false,
     pids?: () => readonly number[],
+    metaFolder?: string,
   ) {
+    this.quietFiles = new QuietFiles(this, metaFolder);
     this.processes = new ProcessFiles(pids ?? (() => []));
     this.mappable = new MappableFiles(folder.path, this.processes, (path) => this.watch.filter.ignores(path, false));
     this.watch = new FolderWatch(

@@ -1,7 +1,8 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KeyedMutex, MINUTE, orElse } from "../../base/mod.ts";
-import { type Capture, type CaptureOptions, foldLogs, openCapture, PreparedCapture } from "../capture/mod.ts";
+import type { Capture, CaptureOptions } from "../capture/mod.ts";
+import { foldLogs, openCapture, PreparedCapture, QUIET_FILE } from "../capture/mod.ts";
 import { decodeChanges, type FileTable, FolderWriter, namesIn, removeTree, scanFolder } from "../changes/mod.ts";
 import {
   type CheckPace,
@@ -275,7 +276,7 @@ export class FolderCopy implements CopyDisk {
   #forget(): void {
     const { folder, metaFolder } = this.options;
     this.#unload();
-    const paths = ["state.json", "journal", APPLIED_FILE].map((name) => join(metaFolder, name));
+    const paths = ["state.json", "journal", APPLIED_FILE, QUIET_FILE].map((name) => join(metaFolder, name));
     for (const path of [...paths, this.sent.path, join(folder, ID_FILE)]) {
       rmSync(path, { recursive: true, force: true });
     }
