@@ -18,8 +18,8 @@ const FAILURES_UNTIL_OUT = 2;
 /** How long an instance may be out of load balancing because of failed health checks before it exits. */
 export const OUT_MS_MAX: number = 20 * SECOND;
 /**
- * How long an unhealthy instance may run before it exits, if its health checks time out while a request is pending.
- * Longer than `OUT_MS_MAX`, because a single-threaded server may only be busy with that request.
+ * How long an unhealthy instance may run before it exits, if a restart is unlikely to help. A single-threaded server may
+ * only be busy with a request, and a site may only be waiting for its database.
  */
 export const BUSY_MS_MAX: number = 5 * MINUTE;
 /**
@@ -72,18 +72,17 @@ export class HealthState {
   #failures = 0;
   #outSinceMs = 0;
   /**
-   * The start of the `OUT_MS_MAX` countdown: when the instance was taken out of load balancing, or was last found busy
-   * with a request.
+   * The start of the `OUT_MS_MAX` countdown: when the instance was taken out of load balancing, or last had an excuse.
    */
   #unexcusedSinceMs = 0;
 
   /** Records the result of a check, and returns the resulting change of state. */
-  record(problem: string | undefined, nowMs: number, isBusy = false): "nothing" | "out" | "back" | "given up" {
+  record(problem: string | undefined, nowMs: number, isExcused = false): "nothing" | "out" | "back" | "given up" {
     const wasOut = this.problem !== undefined;
     this.#failures = problem === undefined ? 0 : this.#failures + 1;
     this.problem = this.#failures >= FAILURES_UNTIL_OUT ? problem : undefined;
     if (this.problem === undefined) return wasOut ? "back" : "nothing";
-    if (isBusy || !wasOut) this.#unexcusedSinceMs = nowMs;
+    if (isExcused || !wasOut) this.#unexcusedSinceMs = nowMs;
     const isGivenUp = nowMs - this.#unexcusedSinceMs >= OUT_MS_MAX || nowMs - this.#outSinceMs >= BUSY_MS_MAX;
     if (wasOut) return isGivenUp ? "given up" : "nothing";
     this.#outSinceMs = nowMs;
@@ -94,13 +93,14 @@ export class HealthState {
   async next(
     check: HealthCheck,
     isOver: () => boolean,
-    isAwaited?: () => boolean,
+    hasExcuse: (hasTimedOut: boolean) => Promise<boolean>,
   ): Promise<ReturnType<HealthState["record"]>> {
     const pauseMs = this.#failures === 0 ? HEALTHY_PAUSE_MS : FAILING_PAUSE_MS;
     await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
     if (isOver()) return "nothing";
     const timeout = AbortSignal.timeout(CHECK_MS_MAX);
     const problem = await check(timeout);
-    return isOver() ? "nothing" : this.record(problem, performance.now(), timeout.aborted && isAwaited?.() === true);
+    const isExcused = problem !== undefined && this.problem !== undefined && await hasExcuse(timeout.aborted);
+    return isOver() ? "nothing" : this.record(problem, performance.now(), isExcused);
   }
 }

@@ -6,6 +6,7 @@ import type { ProgramReport } from "../proxy_protocol/mod.ts";
 import { type ProgramHooks, type RunningService, serve, type ServeOptions } from "../server/mod.ts";
 import { HealthState, OUT_MS_MAX } from "./health_checks.ts";
 import { type ProgramOptions, type StartedProgram, startProgram } from "./start_program.ts";
+import { lacksUsedService } from "./used_services.ts";
 
 /** After the program has exited, its calls get this long to forward the responses that it has already sent. */
 const ENDED_DRAIN_MS = 1 * SECOND;
@@ -34,7 +35,7 @@ export async function serveProgram(
   options: ProgramOptions,
 ): Promise<ServedProgram> {
   const started = await startProgram(claim.name, options, log);
-  const monitor = new ProgramMonitor(claim.instance, started, options, serving, log);
+  const monitor = new ProgramMonitor(claim, started, options, serving, log);
   const service = await serve(schema, started.handlers, claim, log, { ...serving, program: monitor });
   monitor.watch(service);
   if (started.child !== undefined) options.container?.share();
@@ -49,7 +50,7 @@ class ProgramMonitor implements ProgramHooks {
   #exposure = { addresses: [] as string[], atMs: -Infinity };
 
   constructor(
-    private readonly instance: string,
+    private readonly claim: Claim,
     private readonly started: StartedProgram,
     private readonly options: ProgramOptions,
     private readonly serving: ServeOptions,
@@ -72,7 +73,9 @@ class ProgramMonitor implements ProgramHooks {
 
   refusal(): CellError | undefined {
     if (this.#health.problem === undefined) return undefined;
-    return notStarted(new CellError("UNAVAILABLE", `${this.instance} fails its health check`, { retryable: true }));
+    return notStarted(
+      new CellError("UNAVAILABLE", `${this.claim.instance} fails its health check`, { retryable: true }),
+    );
   }
 
   report(): ProgramReport {
@@ -117,15 +120,17 @@ class ProgramMonitor implements ProgramHooks {
   async #followHealth(fail: (why: string) => void): Promise<void> {
     const { check, isAwaited } = this.started;
     const isOver = (): boolean => this.#server.draining;
+    const hasExcuse = async (hasTimedOut: boolean): Promise<boolean> =>
+      (hasTimedOut && isAwaited?.()) || await lacksUsedService(this.claim.name, this.options.settings.uses);
     while (check !== undefined && !isOver()) {
-      const change = await this.#health.next(check, isOver, isAwaited);
+      const change = await this.#health.next(check, isOver, hasExcuse);
       const { problem } = this.#health;
       if (change === "out") this.log(`warn: it gets no calls, because its health check fails: ${problem}`);
       if (change === "back") this.log("its health check passes again");
       if (change === "given up") {
         return fail(`its health check has failed for at least ${OUT_MS_MAX / SECOND} s: ${problem}`);
       }
-      if (problem !== undefined) this.#server.dismissClients(`${this.instance} fails its health check`);
+      if (problem !== undefined) this.#server.dismissClients(`${this.claim.instance} fails its health check`);
     }
   }
 }

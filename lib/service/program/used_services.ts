@@ -7,6 +7,8 @@ import { HOST, throwWithoutPort } from "./program_port.ts";
 
 /** How long the start of an image waits for the ports of its used services. A later answer still opens the port. */
 const ANSWER_MS_MAX = 3 * SECOND;
+/** How long a used service may take to answer before it counts as absent. */
+const PROBE_MS_MAX = 2 * SECOND;
 
 /** The options of `openTunnels`. */
 export interface TunnelsOptions {
@@ -43,4 +45,15 @@ export async function openTunnels(
     const prefix = addressPrefix(used);
     Object.assign(container?.addresses ?? process.env, { [`${prefix}HOST`]: host, [`${prefix}PORT`]: String(port) });
   }));
+}
+
+/** Whether one of the services in `uses` does not answer now. */
+export async function lacksUsedService(callerService: string, uses: readonly string[]): Promise<boolean> {
+  const answers = await Promise.all(uses.map(async (used) => {
+    const client = openService(used, { callerService });
+    const hasAnswered = await answerWithin(client.hello().then(() => true, () => false), PROBE_MS_MAX);
+    void client.close();
+    return hasAnswered;
+  }));
+  return !answers.every(Boolean);
 }
