@@ -90,6 +90,15 @@ describe.skipIf(process.platform !== "linux")("a restarted capture of an interce
     expect(await restart()).toEqual(["a"]);
   });
 
+  test("reads a skipped file after a write that only the log names", async () => {
+    await save();
+    await restart();
+    const found = statSync(folder.at("a"));
+    log.begin(1, { inode: found.ino, incarnation: incarnationOf(found), size: 3, start: 0, end: 1 });
+    await copy.pull();
+    expect(tracked.files.get("a")!.markedImage).toBeDefined();
+  });
+
   test("reads the files that had only just changed", async () => {
     await save(statSync(folder.at("a")).ctimeMs);
     expect(await restart()).toEqual(["a", "b"]);

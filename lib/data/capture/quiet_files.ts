@@ -14,7 +14,10 @@ export const QUIET_FILE = "quiet.json";
 /** The minimum age of a listed file's last change. It exceeds the tick of any file system's timestamps. */
 export const QUIET_MS: number = 5 * SECOND;
 
+const FORMAT = 1;
+
 interface StoredList {
+  readonly format: number;
   readonly boot: string;
   readonly versions: readonly string[];
 }
@@ -34,7 +37,8 @@ export class QuietFiles {
   constructor(private readonly tracked: TrackedFolder, metaFolder: string | undefined) {
     if (metaFolder === undefined || bootId() === undefined) return;
     this.#path = join(metaFolder, QUIET_FILE);
-    const read = ({ boot, versions }: StoredList): Set<string> => new Set(boot === bootId() ? versions : []);
+    const read = ({ format, boot, versions }: StoredList): Set<string> =>
+      new Set(format === FORMAT && boot === bootId() ? versions : []);
     this.#versions = readJson(this.#path, read) ?? new Set();
   }
 
@@ -63,7 +67,8 @@ export class QuietFiles {
     }
     if (versions.symmetricDifference(this.#versions).size === 0) return;
     tracked.folder.assertPresent();
-    writeJson(this.#path, { boot: bootId()!, versions: [...versions] } satisfies StoredList, { isSynced: false });
+    const list: StoredList = { format: FORMAT, boot: bootId()!, versions: [...versions] };
+    writeJson(this.#path, list, { isSynced: false });
     this.#versions = versions;
   }
 

@@ -147,8 +147,8 @@ export class WriteLogs implements Disposable {
     if (inode === UNKNOWN_WRITE.inode || (kind === "began" && running.has(thread))) this.losses++;
     if (kind === "ended") running.delete(thread);
     else running.set(thread, record);
-    for (const { markedImage, path } of this.tracked.linksOf(inode)) {
-      if (markedImage?.mark(record)) this.tracked.announce(path);
+    for (const { markedImage, isSkipped, path } of this.tracked.linksOf(inode)) {
+      if (markedImage?.mark(record) ?? isSkipped) this.tracked.announce(path);
     }
   }
 }
