@@ -57,7 +57,14 @@ export { ignoreDatagramErrors } from "./sockets/ignore_datagram_errors.ts";
 export { shareDatagramPort } from "./sockets/share_datagram_port.ts";
 export { DatagramRing } from "./sockets/io_uring_datagram_ring.ts";
 export { datagramDescriptors, enlargeReceiveBuffer, setSegmentBytes } from "./sockets/datagram_tuning.ts";
-export { abandonConnect, canAbandonConnect, nextDescriptor, resendSooner, tcpBacklog } from "./sockets/tcp_tuning.ts";
+export {
+  abandonConnect,
+  canAbandonConnect,
+  hasPeerClosed,
+  nextDescriptor,
+  resendSooner,
+  tcpBacklog,
+} from "./sockets/tcp_tuning.ts";
 export { descriptorOf, enlargeAcceptQueue } from "./sockets/accept_queue.ts";
 export { RawDatagramSocket } from "./sockets/raw_datagram_socket.ts";
 export {

@@ -126,8 +126,29 @@ test.each([{}, { publicPort: 2222 }])("a new connection waits for a service that
   const open = (): ServiceClient => new ServiceClient("db", directory, {});
   const tunnel = new Tunnel({ open, admit: () => undefined, warn() {}, ...target });
   home.defer(() => tunnel.close());
-  expect(await textOf((await connectToPort(await tunnel.listen(0), undefined)).end("patient"))).toBe("patient");
+  const socket = await connectToPort(await tunnel.listen(0), undefined);
+  socket.write("patient");
+  await once(socket, "readable");
+  expect(await textOf(socket.end())).toBe("patient");
 });
+
+test.skipIf(process.platform !== "linux")(
+  "a connection whose client has closed it does not wait for its service",
+  async () => {
+    await using home = new TestHome();
+    let searches = 0;
+    const directory: Directory = {
+      list: () => Promise.resolve([]),
+      find: () => (searches++, Promise.reject(new CellError("NOT_FOUND", "no agent runs"))),
+    };
+    const { promise: refusal, resolve: warn } = Promise.withResolvers<string>();
+    const tunnel = new Tunnel({ open: () => new ServiceClient("db", directory, {}), admit: () => undefined, warn });
+    home.defer(() => tunnel.close());
+    (await connectToPort(await tunnel.listen(0), undefined)).end("late");
+    expect(await refusal).toContain("no agent runs");
+    expect(searches).toBeLessThan(10);
+  },
+);
 
 test("a reset of the program's connection is a reset for the client", async () => {
   await using home = new TestHome();

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { CellError, certainlyNotStarted, KIB, MS, retryWithin, SECOND, toCellError } from "../../base/mod.ts";
-import { descriptorOf, enlargeAcceptQueue } from "../../host/sys/mod.ts";
+import { descriptorOf, enlargeAcceptQueue, hasPeerClosed } from "../../host/sys/mod.ts";
 import { DEFAULT_LIMITS, outsideCalls } from "../../rpc/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -195,6 +195,8 @@ async function callUntilConnected(
   const isTransient = (thrown: unknown): boolean => {
     const [error, schema] = [toCellError(thrown), client.connectedSchema()];
     if (schema !== undefined && !Object.hasOwn(schema.methods, method)) return false;
+    // A client that has closed has probably given up, and its bytes could arrive after those of its next connection.
+    if (socket.destroyed || (!wasSent && hasPeerClosed(descriptorOf(socket)))) return false;
     return isRepeatable(wasSent && !certainlyNotStarted(error)) &&
       retries.allowsAnother(error, wasSent, performance.now() - startMs);
   };
@@ -226,8 +228,12 @@ class ReplayableInput {
     }
   }
 
+  /** Throws if the kept bytes were dropped, which a pending read can cause between two attempts. */
   async *read(): AsyncGenerator<Uint8Array> {
-    for (const earlier of [...this.#reads ?? []]) {
+    if (this.#reads === undefined) {
+      throw new CellError("ABORTED", "the connection has sent too much for another attempt");
+    }
+    for (const earlier of [...this.#reads]) {
       const { value, done } = await earlier;
       if (done) return;
       yield value;

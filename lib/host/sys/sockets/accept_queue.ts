@@ -1,4 +1,4 @@
-import type { Server } from "node:net";
+import type { Server, Socket } from "node:net";
 import { libc } from "../ffi/libc.ts";
 
 /** The requested backlog. The kernel caps it at `net.core.somaxconn`, which has the same default. */
@@ -13,7 +13,7 @@ export function enlargeAcceptQueue(fd: number): void {
   libc().listen(fd, ACCEPT_QUEUE_MAX);
 }
 
-/** The descriptor of a server that listens. */
-export function descriptorOf(server: Server): number {
-  return (server as Server & { _handle: { fd: number } })._handle.fd;
+/** The descriptor of a server that listens, or of an open socket. */
+export function descriptorOf(open: Server | Socket): number {
+  return (open as typeof open & { _handle: { fd: number } })._handle.fd;
 }

@@ -18,6 +18,8 @@ export function resendSooner(fd: number, waitMs: number): void {
 
 /** Where `struct tcp_info` has these fields, and its size since Linux 5.4. */
 const INFO = { segmentBytes: 16, acked: 120, notSent: 144, sent: 200, resent: 208, peerWindow: 228, size: 232 };
+/** `TCP_CLOSE_WAIT`, in the first byte of `struct tcp_info`. */
+const CLOSE_WAIT = 8;
 
 /** The bytes in a TCP socket's send buffer that the peer has not acknowledged. */
 export interface TcpBacklog {
@@ -37,6 +39,12 @@ export function tcpBacklog(fd: number): TcpBacklog | undefined {
   const notSent = info.readUInt32LE(INFO.notSent);
   const isPeerFull = notSent > 0 && info.readUInt32LE(INFO.peerWindow) < info.readUInt32LE(INFO.segmentBytes);
   return { bytes: onTheWay + notSent, isPeerFull };
+}
+
+/** Whether the peer of a TCP socket has closed its direction, even behind unread bytes. False where the kernel does not tell. */
+export function hasPeerClosed(fd: number): boolean {
+  const { tcp } = currentPlatform();
+  return tcp !== undefined && readOption(fd, tcp.info, 1)?.[0] === CLOSE_WAIT;
 }
 
 /** Whether `abandonConnect` works on this platform. */
