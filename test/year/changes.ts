@@ -28,7 +28,7 @@ export const MISTAKES: readonly Mistake[] = [
   { folder: "pocketbase", file: "cell.toml", right: "/api/health", wrong: "/api/healthz" },
 ];
 
-/** Imports the Compose project, makes the edits that the import suggests, and deploys it beside the shop. */
+/** Imports the Compose project, publishes it, and deploys it beside the shop. */
 export async function importTickets(production: Production): Promise<void> {
   const { stage, tickets, scans } = production;
   const path = (file: string): string => production.path(join("tickets", file));
@@ -37,6 +37,7 @@ export async function importTickets(production: Production): Promise<void> {
   await stage.type(["cell import tickets"]);
   appendFileSync(path("cell.toml"), "prefix = true\n");
   replaceIn(path("cells/web/cell.toml"), "[cell.http]", `[cell.http]\nhosts = ["${tickets.host}"]`);
+  appendFileSync(path("cells/web/cell.toml"), '[cell.cluster]\nkeep = "every-node"\n');
   appendFileSync(path("cells/scans/cell.toml"), `[cell.ports]\n${PUBLIC_PORT} = 6379\n`);
   await production.setSecret(`${scans.service} SCANS_PASSWORD --new`, SCANS_PASSWORD);
   // The stage has no Docker Hub.

@@ -10,7 +10,6 @@ services:
       DB_HOST: orders
       DB_PASSWORD: old-password
     depends_on: [orders]
-    deploy: { replicas: 3 }
   orders:
     image: postgres:15
     environment:

@@ -10,7 +10,9 @@ idle: list[Connection] = []
 
 
 def connect() -> Connection:
-    return Connection("postgres", host=os.environ["DB_HOST"], password=os.environ["DB_PASSWORD"], timeout=60)
+    connection = Connection("postgres", host=os.environ["DB_HOST"], password=os.environ["DB_PASSWORD"], timeout=60)
+    connection.run("CREATE TABLE IF NOT EXISTS tickets (id text PRIMARY KEY)")
+    return connection
 
 
 def query(sql: str, **values: str) -> list[list[str]]:
@@ -47,5 +49,4 @@ class Tickets(BaseHTTPRequestHandler):
         self.wfile.write(body.encode())
 
 
-query("CREATE TABLE IF NOT EXISTS tickets (id text PRIMARY KEY)")
 ThreadingHTTPServer(("", 8000), Tickets).serve_forever()
