@@ -94,6 +94,16 @@ test("what breaks a tunnel is what calls through it fail with, and what its end 
   expect(await ended).toBe(failure);
 });
 
+test.each(
+  [["CANCELLED", "UNAVAILABLE"], ["PERMISSION_DENIED", "PERMISSION_DENIED"]] as const,
+)("when the call that carries a tunnel ends with %s, calls through it fail with %s", async (carrierCode, code) => {
+  const { link } = tunnelLink(async function* () {
+    yield await Promise.reject(new CellError(carrierCode, "the caller is gone: it was silent"));
+  }, PEER);
+  const error = await createClient(link, { service: "nucleus" }).hello().catch((thrown: unknown) => thrown);
+  expect(error).toMatchObject({ code, message: "the connection to nucleus was lost: it was silent (node pi)" });
+});
+
 test("a tunnel that is closed at its other end is a lost connection", async () => {
   const { link, ended } = tunnelLink(async function* () {}, PEER);
   const closed = Promise.withResolvers<CellError | undefined>();

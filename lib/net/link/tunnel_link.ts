@@ -95,7 +95,10 @@ class TunnelStream {
       return undefined;
     } catch (error) {
       if (this.#isEnded) return undefined;
-      link.destroy(toCellError(error, "UNAVAILABLE"));
+      const failure = toCellError(error, "UNAVAILABLE");
+      // A server cancels the call that carries the tunnel when its caller is gone. For the calls inside, that is a
+      // lost connection.
+      link.destroy(failure.code === "CANCELLED" ? lost(failure.message) : failure);
       return error;
     }
   }
