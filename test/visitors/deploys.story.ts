@@ -112,6 +112,20 @@ test("a visitor of a program stays with its release at every gateway, and gets t
   }
 }, 3 * MINUTE);
 
+test("a node serves the hashed assets of a replaced release that it has never run", async () => {
+  const [early, late] = ["early.3f2a9c1b.js", "late.4e3b8d2c.js"];
+  for (const [script, node] of [[early, "ann"], [late, "bob"]] as const) {
+    for (const name of [script, "index.html"]) ann.write(`${node}/docs/dist/${name}`, name);
+    ann.write(`${node}/docs/cell.toml`, '[cell.http]\nstatic = "dist"\n');
+    await ann.ok(["deploy", `${node}/docs`, "--keep", "1", "--where", `node=${node}`]);
+  }
+  const runsOnAnn = async (): Promise<boolean> =>
+    (await ann.ask<{ service: string }[]>("instances")).some(({ service }) => service === "docs");
+  await until(async () => !await runsOnAnn(), "the first release to end");
+  const response = await gateways[1]!.fetch(`/${early}`, { headers: { host: "docs.localhost" } });
+  expect(await response.text()).toBe(early);
+}, 3 * MINUTE);
+
 test.skipIf(lacksTools("chromium") || (!existsSync(VITE_FOLDER) && skipsWithout("Vite")))(
   `Chromium loads a Vite application through ${DEPLOYS} deploys, two of them rolled back, without an error`,
   async () => {

@@ -119,6 +119,7 @@ export class AgentParts {
       sealed: () => this.kept.sealed,
       clusterSites: () => this.kept.sites,
       sparedPackages: () => this.kept.fleet.releaseArtifacts()?.map((release) => release.package),
+      replacedPackages: (service) => this.kept.packagesOf(service).slice(1),
       pruneImages: (kept, isUrgent) => {
         const ready = [...store.services().flatMap(({ releases }) => releases), ...this.kept.images.wanted()];
         return this.images.prune(kept, ready.map((release) => release.package), isUrgent);

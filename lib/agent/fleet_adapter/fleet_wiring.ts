@@ -182,10 +182,11 @@ export class FleetWiring {
       nodes: () =>
         this.fleet.nodes().flatMap((node) => node.spec === undefined ? [] : [{ ...node, sealKey: node.spec.sealKey }]),
       current: (service) => this.fleet.current(service),
-      packagesOf: (service) => this.#packagesOf(service),
+      packagesOf: (service) => this.packagesOf(service),
       releases: () => this.fleet.releaseArtifacts() ?? [],
       takeOver: (service, hasVariables) => this.takeover.fetch(service, hasVariables),
       makeRoom: (base) => this.options.local.makeRoom(base),
+      onPackageStored: () => local.assets.updateAll(),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
       keeps: (sha256) => this.fleet.releaseArtifacts()?.some((release) => release.package === sha256) === true,
       failedFirstOf: (service) => {
@@ -211,11 +212,12 @@ export class FleetWiring {
     return workerVariables(service, release, {
       open: (name, settings) => this.artifacts.manager.settings.open(name, settings),
       fenceOf: (name) => this.leases.fenceOf(name),
-      packagesOf: (name) => this.#packagesOf(name),
+      packagesOf: (name) => this.packagesOf(name),
     });
   }
 
-  #packagesOf(service: string): string[] {
+  /** The packages of the releases that the cluster remembers, newest first. */
+  packagesOf(service: string): string[] {
     return this.fleet.desiredState(service)?.code.releases.map((one) => one.package) ?? [];
   }
 

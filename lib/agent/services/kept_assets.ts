@@ -34,7 +34,7 @@ export class KeptAssets {
     }
   }
 
-  /** Updates all folders, after packages were removed. */
+  /** Updates all folders, after packages were added or removed. */
   async updateAll(): Promise<void> {
     for (const service of namesIn(assetFolders())) await this.update(service);
   }

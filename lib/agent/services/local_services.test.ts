@@ -22,6 +22,7 @@ class PruningNode implements AsyncDisposable {
     sealed: () => ({ prune: () => {} }) as SealedPort,
     clusterSites: () => ({}) as ClusterSites,
     sparedPackages: () => this.spared,
+    replacedPackages: () => [],
     pruneImages: () => Promise.resolve(false),
     announce: () => Promise.resolve(),
     log: () => {},

@@ -22,6 +22,8 @@ export interface LocalServicesPorts {
   clusterSites(): ClusterSites;
   /** Returns the packages to keep although no local release needs them; undefined while that is not known. */
   sparedPackages(): readonly string[] | undefined;
+  /** Returns the packages of the releases that the cluster has replaced, whether or not this node has run them. */
+  replacedPackages(service: string): readonly string[];
   /** Removes the images that none of these packages needs. Returns whether a later run may remove more. */
   pruneImages(packages: ReadonlySet<string>, isUrgent: boolean): Promise<boolean>;
   announce(): Promise<void>;
@@ -176,7 +178,9 @@ export class LocalServices {
   /** The packages that a service runs or may go back to, except one whose `before_release` has not passed. */
   #servedPackages(name: string): string[] | undefined {
     const service = this.store.service(name);
-    return service && neededReleases(service).filter(({ marks }) => !marks.beforeRelease).map((one) => one.package);
+    if (service === undefined) return undefined;
+    const own = neededReleases(service).filter(({ marks }) => !marks.beforeRelease).map((one) => one.package);
+    return [...own, ...this.ports.replacedPackages(name)];
   }
 
   #neededPackages(): string[] {

@@ -61,6 +61,7 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
   takeOver(service: string, hasVariables: boolean): Promise<TakenSettings>;
   /** See `LocalServices.makeRoom`. */
   makeRoom(base?: string): Promise<void>;
+  onPackageStored(): Promise<void>;
 }
 
 /**
@@ -106,7 +107,7 @@ export class FleetArtifacts implements ArtifactsPort {
     };
     return new ArtifactManager({
       cluster: dependencies,
-      packages: homePackageStore(this.options.makeRoom),
+      packages: homePackageStore(this.options.makeRoom, this.options.onPackageStored),
       folder: sealedFolder(),
       key: this.key,
     });
