@@ -6,7 +6,7 @@ import type { ProgramReport } from "../proxy_protocol/mod.ts";
 import { type ProgramHooks, type RunningService, serve, type ServeOptions } from "../server/mod.ts";
 import { HealthState, OUT_MS_MAX } from "./health_checks.ts";
 import { type ProgramOptions, type StartedProgram, startProgram } from "./start_program.ts";
-import { lacksUsedService } from "./used_services.ts";
+import { absentUsedService } from "./used_services.ts";
 
 /** After the program has exited, its calls get this long to forward the responses that it has already sent. */
 const ENDED_DRAIN_MS = 1 * SECOND;
@@ -47,6 +47,7 @@ class ProgramMonitor implements ProgramHooks {
   readonly #health = new HealthState();
   #server!: RpcServer;
   #failure: string | undefined;
+  #absentService: string | undefined;
   #exposure = { addresses: [] as string[], atMs: -Infinity };
 
   constructor(
@@ -117,16 +118,28 @@ class ProgramMonitor implements ProgramHooks {
     process.exit(code);
   }
 
+  async #lacksUsedService(): Promise<boolean> {
+    const absent = await absentUsedService(this.claim.name, this.options.settings.uses);
+    if (absent !== undefined && absent !== this.#absentService) {
+      this.log(`it is not restarted yet, because it uses ${absent}, which is unavailable`);
+    }
+    this.#absentService = absent;
+    return absent !== undefined;
+  }
+
   async #followHealth(fail: (why: string) => void): Promise<void> {
     const { check, isAwaited } = this.started;
     const isOver = (): boolean => this.#server.draining;
     const hasExcuse = async (hasTimedOut: boolean): Promise<boolean> =>
-      (hasTimedOut && isAwaited?.()) || await lacksUsedService(this.claim.name, this.options.settings.uses);
+      (hasTimedOut && isAwaited?.()) || await this.#lacksUsedService();
     while (check !== undefined && !isOver()) {
       const change = await this.#health.next(check, isOver, hasExcuse);
       const { problem } = this.#health;
       if (change === "out") this.log(`warn: it gets no calls, because its health check fails: ${problem}`);
-      if (change === "back") this.log("its health check passes again");
+      if (change === "back") {
+        this.#absentService = undefined;
+        this.log("its health check passes again");
+      }
       if (change === "given up") {
         return fail(`its health check has failed for at least ${OUT_MS_MAX / SECOND} s: ${problem}`);
       }

@@ -2,6 +2,7 @@ import { addressPrefix, answerWithin, SECOND } from "../../base/mod.ts";
 import type { ProcessTree } from "../../host/sys/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
 import { openService } from "../client/mod.ts";
+import { programReportIn } from "../proxy_protocol/mod.ts";
 import type { TunnelOptions } from "../tcp/mod.ts";
 import { HOST, throwWithoutPort } from "./program_port.ts";
 
@@ -47,13 +48,13 @@ export async function openTunnels(
   }));
 }
 
-/** Whether one of the services in `uses` does not answer now. */
-export async function lacksUsedService(callerService: string, uses: readonly string[]): Promise<boolean> {
+/** Returns a service in `uses` that does not answer now, or fails its own health check. */
+export async function absentUsedService(callerService: string, uses: readonly string[]): Promise<string | undefined> {
   const answers = await Promise.all(uses.map(async (used) => {
     const client = openService(used, { callerService });
-    const hasAnswered = await answerWithin(client.hello().then(() => true, () => false), PROBE_MS_MAX);
+    const hello = await answerWithin(client.hello().catch(() => undefined), PROBE_MS_MAX);
     void client.close();
-    return hasAnswered;
+    return hello !== undefined && programReportIn(hello).problem === undefined;
   }));
-  return !answers.every(Boolean);
+  return uses.find((_, index) => !answers[index]);
 }
