@@ -43,7 +43,7 @@ export async function changeAddress(production: Production): Promise<void> {
   await production.expectService(BACK_MS_MAX, "the new address");
 }
 
-/** The home is offline. The boards take the data over, and the VPS goes on serving the shop's page. */
+/** The home is offline. The VPS loses its data to the boards, but goes on serving the shop's page. */
 export async function cutLine(production: Production): Promise<void> {
   const message = nextMessage(production);
   {
@@ -54,7 +54,10 @@ export async function cutLine(production: Production): Promise<void> {
   await production.expectService(BACK_MS_MAX, "the return of the line");
 }
 
-/** An agent is frozen until the operator gets a message, while its workers run on. The sites do without a board's. */
+/**
+ * An agent is frozen until the operator gets a message, while its workers run on.
+ * If it is a board's agent, the sites must recover meanwhile.
+ */
 export async function stallAgent(production: Production, server: Server): Promise<void> {
   const message = nextMessage(production);
   const { stage } = production;

@@ -74,7 +74,7 @@ function accidentsOf(production: Production, random: Random): YearEvent[][] {
       : ofMachine("power cut of the VPS", "vps", (_, vps) => accidents.cutPower(production, [vps])),
     accident("power cut of all", () => accidents.cutPower(production, shuffled(stage.running, random))),
     accident("new router address", () => accidents.changeAddress(production)),
-    accident("home offline", () => accidents.cutLine(production)),
+    ofMachine("home offline", "vps", accidents.cutLine),
     ofMachine("stalled agent", random.pick(["vps", ...BOARDS]), accidents.stallAgent),
     ofMachine("full disk", random.pick(["vps", ...BOARDS]), accidents.fillDisk),
     ofMachine("dead card, new board", random.pick(BOARDS), accidents.replaceBoard),

@@ -18,12 +18,13 @@ export interface Mistake {
   readonly wrong: string;
 }
 
-/** A service that throws while it loads, a failing migration, three programs that exit at once, and one that is never healthy. */
+/** A service that throws while it loads, a failing migration, three programs that exit at once, and two that are never healthy. */
 export const MISTAKES: readonly Mistake[] = [
   { folder: "shop", file: "web/server.ts", right: "export default", wrong: 'JSON.parse("{");\nexport default' },
   { folder: "shop", file: "orders/migrate.ts", right: "\n];", wrong: '\n"ALTER TABLE nothing ADD COLUMN x;"\n];' },
   { folder: "node-red", file: "settings.js", right: "module.exports = {", wrong: "module.exports = {{" },
   { folder: "datasette", file: "cell.toml", right: "--metadata", wrong: "--meta-data" },
+  { folder: "datasette", file: "cell.toml", right: "[cell.http]", wrong: '[cell.http]\nhealth = "/healthz"' },
   { folder: "tickets", file: "web/app.py", right: "import json", wrong: "import jsno" },
   { folder: "pocketbase", file: "cell.toml", right: "/api/health", wrong: "/api/healthz" },
 ];
@@ -51,11 +52,11 @@ export async function importTickets(production: Production): Promise<void> {
 
 /** Changes the script of the shop's page, so that Vite gives it a new name. */
 export async function deployFrontEnd(production: Production): Promise<void> {
-  const { assets } = production.shop;
-  const { size } = assets;
+  const { scripts } = production.shop;
+  const { size } = scripts;
   appendFileSync(production.path("shop/web/page/main.ts"), `console.log(${size});\n`);
   await production.stage.cell("deploy ./shop");
-  await until(() => assets.size > size, "the visitor to get the new script");
+  await until(() => scripts.size > size, "the visitor to get the new script");
 }
 
 /** Changes one source file of an application, and deploys it. */

@@ -57,9 +57,10 @@ export class Client implements AsyncDisposable {
 
   async #round(): Promise<void> {
     const { application } = this;
-    if (application.loadPage) await this.#record(() => application.loadPage!().then(() => ({})));
+    const page = application.loadPage && this.#record(() => application.loadPage!().then(() => ({})));
     const { key } = await this.#record(async () => ({ key: await application.write() }));
     if (key !== undefined) await this.#record(async () => await application.shows(key) ? {} : { missing: key });
+    await page;
   }
 
   async #record(request: () => Promise<Pick<Visit, "key" | "missing">>): Promise<Visit> {

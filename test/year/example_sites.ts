@@ -9,8 +9,8 @@ export class Shop extends Site {
   readonly host = "shop.example.com";
   readonly service = "orders";
   readonly sources = { "web/server.ts": "//", "orders/orders.ts": "//", "billing/index.ts": "//", "pdf/app.py": "#" };
-  /** The scripts and styles that its pages have named, oldest first. */
-  readonly assets: Set<string> = new Set();
+  /** The scripts that its pages have named, oldest first. */
+  readonly scripts: Set<string> = new Set();
 
   async register(): Promise<void> {
     this.headers["origin"] = `https://${this.host}`;
@@ -33,8 +33,8 @@ export class Shop extends Site {
     const page = await (await this.send("/")).text();
     const paths = page.match(/\/assets\/[\w.-]+/g);
     if (paths === null) throw new Error(`the page has no scripts: ${page.slice(0, 300)}`);
-    for (const path of paths) this.assets.add(path);
-    for (const path of new Set([...paths, ...[...this.assets].slice(-2)])) {
+    for (const path of paths) if (path.endsWith(".js")) this.scripts.add(path);
+    for (const path of new Set([...paths, ...[...this.scripts].slice(-2)])) {
       const type = (await this.send(path)).headers.get("content-type");
       if (!/javascript|css/.test(type ?? "")) throw new Error(`${path} has the type ${type}`);
     }

@@ -14,7 +14,8 @@ const EXPLAINED: readonly { readonly during: RegExp; readonly warning: RegExp }[
   // Redis and PostgreSQL exit when they cannot write their logs.
   { during: /full disk/, warning: /tickets-(scans|orders)@\d+: (failed to start: )?exited with code 1/ },
   { during: /offline/, warning: /notify: the request to .* is retried/ },
-  { during: /new VPS/, warning: /port 80 is closed at an address of/ },
+  // A name leads to the old VPS at first, and nowhere while its record is replaced.
+  { during: /new VPS/, warning: /port 80 is closed at an address of|the name does not lead here/ },
   { during: /from a backup/, warning: /were set aside in \S+\/diverged-/ },
   // The gateway says why it could not answer a visitor.
   {

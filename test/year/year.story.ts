@@ -70,4 +70,4 @@ test.skipIf(!IS_SOAK || lacksYearTools()).each([SEED])("a year with seed %d", as
   expect(levels).not.toBeEmpty();
   // The first order, the operator's renewal, and at least one that Cell has begun by itself.
   for (const host of production.hosts) expect(stage.authority.front.orders(host), host).toBeGreaterThanOrEqual(3);
-}, 2 * HOUR);
+}, 3 * HOUR);
