@@ -1,5 +1,5 @@
 import { close, closeSync, constants, fstatSync, openSync, unlinkSync } from "node:fs";
-import { MIB, tolerating } from "../../base/mod.ts";
+import { MIB, SECOND, tolerating } from "../../base/mod.ts";
 import { IN, type ProcessFiles } from "../../host/sys/file_events/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { usesWal } from "./database_file.ts";
@@ -9,6 +9,10 @@ import type { WriteLogs } from "./write_logs.ts";
 export const NAME_EVENTS: number = IN.CREATE | IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO;
 /** The maximum number of files kept open. Each has up to three descriptors. */
 const OPEN_FILES_MAX = 64;
+/** A folder keeps so many files open however long they are unused. */
+export const IDLE_FILES_MAX = 8;
+/** Further files are closed after they were not read for this long. */
+export const IDLE_MS: number = 10 * SECOND;
 
 type Suffix = "" | "-wal" | "-journal";
 
@@ -75,12 +79,14 @@ export class FileAccess {
   /** Whether the WAL's descriptor is known to have been opened before the program removed that WAL. */
   hasEarlyWal = false;
   #writesBeforeWal = -1;
+  #usedAtMs = 0;
   #fds: { [suffix in Suffix]?: number | undefined } = {};
 
   constructor(readonly context: FileContext, readonly path: string) {}
 
   /** Returns the main file's descriptor, opening it if needed. Throws FileReplaced. */
   fd(): number {
+    this.#usedAtMs = performance.now();
     if (this.#fds[""] !== undefined) return this.#fds[""];
     const fd = this.#open("");
     this.context.drain();
@@ -157,6 +163,11 @@ export class FileAccess {
   close(): void {
     for (const suffix of ["", "-wal", "-journal"] as const) this.#close(suffix);
     this.context.opened.delete(this);
+  }
+
+  /** Gives back the descriptor of a file that was read long ago, as most of a database server's files were. */
+  closeIfIdle(nowMs: number): void {
+    if (this.context.opened.size > IDLE_FILES_MAX && nowMs - this.#usedAtMs >= IDLE_MS) this.close();
   }
 
   #createWal(): void {

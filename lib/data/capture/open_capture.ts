@@ -194,6 +194,7 @@ export class FolderCapture implements Capture, PathListener {
     // A deleted file takes up space for as long as it is open.
     for (const file of tracked.opened) {
       if (file.isReplaced || (file.atWalRemoval !== undefined && !file.createsWal)) file.close();
+      else if (!tracked.files.get(file.path)?.isDatabase) file.closeIfIdle(performance.now());
     }
   }
 
