@@ -13,6 +13,7 @@ const EXPLAINED: readonly { readonly during: RegExp; readonly warning: RegExp }[
   { during: /full disk/, warning: /ENOSPC|the disk\b.*is full/ },
   // Redis and PostgreSQL exit when they cannot write their logs.
   { during: /full disk/, warning: /tickets-(scans|orders)@\d+: (failed to start: )?exited with code 1/ },
+  { during: /stalled agent/, warning: /nucleus\.\w+ did not answer/ },
   { during: /offline/, warning: /notify: the request to .* is retried/ },
   // A name leads to the old VPS at first, and nowhere while its record is replaced.
   { during: /new VPS/, warning: /port 80 is closed at an address of|the name does not lead here/ },
