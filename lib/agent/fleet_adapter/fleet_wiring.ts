@@ -186,7 +186,7 @@ export class FleetWiring {
       releases: () => this.fleet.releaseArtifacts() ?? [],
       takeOver: (service, hasVariables) => this.takeover.fetch(service, hasVariables),
       makeRoom: (base) => this.options.local.makeRoom(base),
-      onPackageStored: () => local.assets.updateAll(),
+      onPackageStored: () => void local.assets.updateAll(),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
       keeps: (sha256) => this.fleet.releaseArtifacts()?.some((release) => release.package === sha256) === true,
       failedFirstOf: (service) => {

@@ -34,9 +34,13 @@ export class KeptAssets {
     }
   }
 
-  /** Updates all folders, after packages were added or removed. */
+  /** Updates all folders, after packages were added or removed. A failure is logged. */
   async updateAll(): Promise<void> {
-    for (const service of namesIn(assetFolders())) await this.update(service);
+    try {
+      for (const service of namesIn(assetFolders())) await this.update(service);
+    } catch (error) {
+      this.log(`warn: keeping the hashed assets: ${toCellError(error).message}`);
+    }
   }
 
   async #remove(service: string): Promise<void> {

@@ -9,7 +9,7 @@ import type { WriteLogs } from "./write_logs.ts";
 export const NAME_EVENTS: number = IN.CREATE | IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO;
 /** The maximum number of files kept open. Each has up to three descriptors. */
 const OPEN_FILES_MAX = 64;
-/** A folder keeps so many files open however long they are unused. */
+/** Up to this many files of a folder stay open even when idle. */
 export const IDLE_FILES_MAX = 8;
 /** Further files are closed after they were not read for this long. */
 export const IDLE_MS: number = 10 * SECOND;
@@ -165,7 +165,7 @@ export class FileAccess {
     this.context.opened.delete(this);
   }
 
-  /** Gives back the descriptor of a file that was read long ago, as most of a database server's files were. */
+  /** Closes the file if it is idle and too many are open. */
   closeIfIdle(nowMs: number): void {
     if (this.context.opened.size > IDLE_FILES_MAX && nowMs - this.#usedAtMs >= IDLE_MS) this.close();
   }

@@ -61,7 +61,7 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
   takeOver(service: string, hasVariables: boolean): Promise<TakenSettings>;
   /** See `LocalServices.makeRoom`. */
   makeRoom(base?: string): Promise<void>;
-  onPackageStored(): Promise<void>;
+  onPackageStored(): void;
 }
 
 /**

@@ -12,7 +12,7 @@ import type { PackageStore } from "./cluster_interface.ts";
 /** The packages in `packages/` of the home. `makeRoom` prepares the disk for a new one, and spares `base`. */
 export function homePackageStore(
   makeRoom: (base?: string) => Promise<void>,
-  onStored: () => Promise<void>,
+  onStored: () => void,
 ): PackageStore {
   return {
     has: (sha256) => existsSync(packagePath(sha256)),
