@@ -1,16 +1,17 @@
-import { holdsWithin, SECOND } from "../../base/mod.ts";
+import { answerWithin, holdsWithin, SECOND } from "../../base/mod.ts";
 import type { GatewaySettings } from "../../host/home/mod.ts";
+import { roleOf } from "../../project/package/mod.ts";
 import type { AgentService } from "../api/mod.ts";
 import type { FleetWiring } from "../fleet_adapter/mod.ts";
-import type { LocalServices } from "../services/mod.ts";
+import { type LocalServices, runsOtherProgram } from "../services/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { autodeployGateway } from "./gateway_autodeploy.ts";
 import type { Part } from "./lifecycle.ts";
 
 /** How long a new agent waits for a service whose lease has lapsed. Callers give up after the same time. */
 const LAPSED_RESTART_MS_MAX = 30 * SECOND;
-/** The species of the gateways of fdf4ef19 and cfcee229, which cut their requests 8 s after they are replaced. */
-const OLDER_GATEWAY_SPECIES = "c4a84bf25b1979af";
+/** How long it then waits for the writes that were held back during the restart to reach their copies. */
+const HELD_WRITES_MS_MAX = 20 * SECOND;
 
 /** Brings the built-in roles up to date with this binary and with `node.toml`. */
 export class RoleRenewal implements Part {
@@ -31,19 +32,26 @@ export class RoleRenewal implements Part {
   }
 
   /**
-   * Before an upgrade replaces an older gateway, waits until the services whose lease has lapsed run again. That gateway
-   * would fail the requests that wait for them.
+   * Before an upgrade replaces a gateway, waits until the services with a lease run again, and their writes are copied.
+   * The replaced gateway would cut the requests that wait for them after 8 s.
    */
   async #untilLeasedServicesRun(): Promise<void> {
     const { supervisor, store } = this.local;
     const { leases, fleet } = this.kept;
     // Read the stored state, because the supervisor omits the services that `heldBackOf` names.
     const leased = store.services().filter(({ releases }) => releases.at(-1)?.marks.isLeased);
-    const hasOlderGateway = supervisor.core.instances().some(({ species }) => species === OLDER_GATEWAY_SPECIES);
+    const hasOlderGateway = store.services().some(({ name, releases }) =>
+      roleOf(releases.at(-1)!.package) === "gateway" && runsOtherProgram(name, supervisor)
+    );
     if (leased.length === 0 || !hasOlderGateway) return;
     const isSettled = ({ name }: { name: string }): boolean =>
       leases.isUnwanted(name) || (leases.holds(name) && supervisor.core.isUp(name));
     await fleet.informed();
     await holdsWithin(LAPSED_RESTART_MS_MAX, () => this.local.isEnding || leased.every(isSettled));
+    // A sync fails at once for a service without copies.
+    const syncs = leased.filter(({ name }) => leases.holds(name)).map(({ name }) =>
+      leases.sync(name, leases.fenceOf(name)!)
+    );
+    await answerWithin(Promise.allSettled(syncs), this.local.isEnding ? 0 : HELD_WRITES_MS_MAX);
   }
 }
