@@ -53,8 +53,9 @@ export class BackgroundCheck {
 
   /** Makes one pass, with a step for each block. */
   *#compareAll(): Steps {
-    const { files, mapped, log } = this.tracked;
+    const { files, mapped, opened, log } = this.tracked;
     for (const file of [...files.values()]) {
+      const wasOpen = opened.has(file);
       if (file.isSkipped && !file.isReplaced) yield* this.#readSkipped(file);
       for (let index = 0; !file.isReplaced && index < (file.markedImage?.blockCount ?? 0); index++, yield) {
         if (file.isUpdating || mapped.files.has(file)) continue;
@@ -62,6 +63,8 @@ export class BackgroundCheck {
         setBounded(this.#found, file.path, performance.now(), REPORTED_MAX);
         log(`warn: ${JSON.stringify(file.path)} differed from its copies, and is copied again`);
       }
+      // The next pass is the only likely reader of such a file.
+      if (!wasOpen && !file.isDatabase) file.closeIfIdle(Infinity);
     }
   }
 }
