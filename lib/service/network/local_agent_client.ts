@@ -11,13 +11,16 @@ import {
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { isListening, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { dialUnix, type Link } from "../../net/mod.ts";
-import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
+import { createClient, DEFAULT_LIMITS, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { ownService } from "../process/mod.ts";
+import { SharedConnection } from "./shared_connection.ts";
 
 /** The timeout for the agent's answers. */
 export const ANSWER_MS_MAX = 2 * SECOND;
 /** The timeout of a lookup. Asking the other nodes takes at most 500 ms, but waking a service takes until it runs. */
 export const LOOKUP_MS_MAX = 60 * SECOND;
+/** The other half is for streams that were closed, and that the agent has yet to end. */
+const STREAMS_PER_CONNECTION_MAX = DEFAULT_LIMITS.connectionCallsMax / 2;
 
 /** The identity and location of this node. */
 export interface OwnNode {
@@ -56,9 +59,16 @@ export interface NodeAgent extends Questions {
   advertise(advertisement: Advertisement): AgentStream<boolean>;
 }
 
+/** A connection for streams, and how many are open on it. */
+interface StreamCarrier {
+  readonly connection: SharedConnection;
+  streams: number;
+}
+
 /** The client of this home's agent. Pending calls keep the process alive; streams never do. */
 export class LocalAgent implements NodeAgent {
-  #client: RpcClient | undefined;
+  readonly #calls = new SharedConnection(connect);
+  readonly #carriers: StreamCarrier[] = [];
   #self: { readonly client: RpcClient; readonly node: Promise<OwnNode> } | undefined;
 
   state(): AgentState {
@@ -69,7 +79,7 @@ export class LocalAgent implements NodeAgent {
   }
 
   async self(): Promise<OwnNode> {
-    const client = await this.#connected();
+    const client = await this.#calls.client();
     if (this.#self?.client !== client) {
       const node = whoIsSelf(client);
       this.#self = { client, node };
@@ -99,27 +109,54 @@ export class LocalAgent implements NodeAgent {
   }
 
   watch(service: string): AgentStream<CatalogInstance[]> {
-    return new ConnectedStream("watch", [service]);
+    return this.stream("watch", [service]);
   }
 
   credentials(request: CredentialsRequest): AgentStream<IssuedCredentials> {
-    return new ConnectedStream("credentialsWithRoots", [request], "credentials");
+    return this.stream("credentialsWithRoots", [request], "credentials");
   }
 
   advertise(advertisement: Advertisement): AgentStream<boolean> {
-    return new ConnectedStream("advertise", [advertisement]);
+    return this.stream("advertise", [advertisement]);
+  }
+
+  /** Any stream of the agent. `older` names the method to call instead if the agent is too old to have `method`. */
+  stream<T>(method: string, args: readonly unknown[], older?: string): AgentStream<T> {
+    const closing = new AbortController();
+    return {
+      [Symbol.asyncIterator]: () => this.#read<T>(method, args, closing.signal, older),
+      close: () => closing.abort(),
+    };
   }
 
   async #ask<T>(method: keyof Questions, args: unknown[], timeoutMs = ANSWER_MS_MAX): Promise<T> {
-    const client = await this.#connected();
+    const client = await this.#calls.client();
     // Several RPC handlers may share this request, so it must not inherit the deadline or cancellation of any of them.
     return await outsideCalls(() => client.call(method, args, { timeoutMs })) as T;
   }
 
-  /** Returns the connection that all calls share. It does not keep the process alive while it is idle. */
-  async #connected(): Promise<RpcClient> {
-    if (this.#client === undefined || this.#client.draining) this.#client = await connect();
-    return this.#client;
+  async *#read<T>(method: string, args: readonly unknown[], signal: AbortSignal, older?: string): AsyncGenerator<T> {
+    const carrier = this.#carrierWithRoom();
+    carrier.streams++;
+    try {
+      const client = await carrier.connection.client();
+      try {
+        yield* client.stream(method, args, { signal }) as AsyncGenerator<T>;
+      } catch (error) {
+        if (older === undefined || toCellError(error).code !== "NOT_FOUND") throw error;
+        yield* client.stream(older, args, { signal }) as AsyncGenerator<T>;
+      }
+    } finally {
+      carrier.streams--;
+    }
+  }
+
+  #carrierWithRoom(): StreamCarrier {
+    const found = this.#carriers.find(({ streams }) => streams < STREAMS_PER_CONNECTION_MAX);
+    if (found !== undefined) return found;
+    const carrier = { connection: new SharedConnection(() => connect(lettingGo)), streams: 0 };
+    this.#carriers.push(carrier);
+    return carrier;
   }
 }
 
@@ -127,36 +164,6 @@ async function whoIsSelf(client: RpcClient): Promise<OwnNode> {
   const answer = await outsideCalls(() => client.call("cluster", [], { timeoutMs: ANSWER_MS_MAX }));
   const { nodeId: id, node: name, region, zone } = answer as ClusterStatus;
   return { id, name, region, zone };
-}
-
-/** A stream on a connection of its own, which ends with it and does not keep the process alive. */
-export class ConnectedStream<T> implements AgentStream<T> {
-  #client: RpcClient | undefined;
-  #isClosed = false;
-
-  /** `older` names the method to call instead if the agent is too old to have `method`. */
-  constructor(
-    private readonly method: string,
-    private readonly args: readonly unknown[],
-    private readonly older?: string,
-  ) {}
-
-  async *[Symbol.asyncIterator](): AsyncGenerator<T, void, void> {
-    const client = this.#client = await connect(lettingGo);
-    try {
-      if (!this.#isClosed) yield* client.stream(this.method, this.args) as AsyncGenerator<T, void, void>;
-    } catch (error) {
-      if (this.older === undefined || toCellError(error).code !== "NOT_FOUND") throw error;
-      yield* client.stream(this.older, this.args) as AsyncGenerator<T, void, void>;
-    } finally {
-      await client.close();
-    }
-  }
-
-  close(): void {
-    this.#isClosed = true;
-    void this.#client?.close();
-  }
 }
 
 async function connect(prepare: (link: Link) => Link = (link) => link): Promise<RpcClient> {

@@ -3,7 +3,7 @@ import { answerWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { ServiceEvents } from "../../schema/mod.ts";
 import { problemLines } from "../../schema/typescript/mod.ts";
-import { ConnectedStream, localAgent, ReconnectingStream } from "../network/mod.ts";
+import { localAgent, ReconnectingStream } from "../network/mod.ts";
 import { openService } from "../client/mod.ts";
 import { type DeclaredEvents, eventIncompatibilities } from "./event_compatibility.ts";
 import { PUBLISHING } from "./event_publisher.ts";
@@ -27,7 +27,7 @@ export async function registerEvents(
   const registration = new ReconnectingStream<boolean>({
     // Treat an agent whose network is off as online, because registering events needs no network.
     agent: { state: () => agent.state() === "offline" ? "online" : agent.state() },
-    open: () => new ConnectedStream("offerEvents", [name, instance, JSON.stringify(events)]),
+    open: () => agent.stream("offerEvents", [name, instance, JSON.stringify(events)]),
     onItem: () => answered.resolve(),
     onError: ({ code, message }) => {
       if (code !== "UNAVAILABLE" && message !== told) log(`warning: ${name} gets no events: ${told = message}`);
