@@ -9,18 +9,24 @@ export type Steps<Result = void> = Generator<typeof PAUSE | undefined, Result, v
  * progress.
  */
 export const PAUSE = "pause";
-const SLICE_MS = 2;
+const SLICE_MS_MIN = 2;
+const SLICE_MS_MAX = 20;
 
-/** Limits how long steps run before they yield to the event loop. */
+/**
+ * Limits how long steps run before they yield to the event loop. A slice lasts half as long as the other work before it,
+ * so that a busy event loop does not starve a task for which answers wait.
+ */
 export class TimeSlice {
-  #endMs = performance.now() + SLICE_MS;
+  #endMs = performance.now() + SLICE_MS_MIN;
 
   /** Returns a promise to await after a step, or undefined if the next step may run at once. */
   after(step: typeof PAUSE | undefined | void): Promise<unknown> | undefined {
-    if (step !== PAUSE && performance.now() < this.#endMs) return undefined;
-    return (step === PAUSE ? Bun.sleep(1) : new Promise(setImmediate)).then(() =>
-      this.#endMs = performance.now() + SLICE_MS
-    );
+    const nowMs = performance.now();
+    if (step !== PAUSE && nowMs < this.#endMs) return undefined;
+    return (step === PAUSE ? Bun.sleep(1) : new Promise(setImmediate)).then(() => {
+      const startMs = performance.now();
+      this.#endMs = startMs + Math.min(Math.max((startMs - nowMs) / 2, SLICE_MS_MIN), SLICE_MS_MAX);
+    });
   }
 }
 
