@@ -1,6 +1,6 @@
 /** Watches the memory and the descriptors of every process on the stage, and the disk of every machine. */
 import { readdirSync, readFileSync, readlinkSync, statfsSync } from "node:fs";
-import { MIB, MINUTE, SECOND } from "../../lib/base/mod.ts";
+import { holdsWithin, MIB, MINUTE, SECOND } from "../../lib/base/mod.ts";
 import type { YearStage } from "./year_stage.ts";
 
 const SAMPLE_EVERY_MS = 5 * SECOND;
@@ -10,7 +10,7 @@ const WARM_UP_MS = MINUTE;
 const LEVEL_SAMPLES = 6;
 
 /** How long a process has to live before its levels can be compared. */
-export const OBSERVATION_MS: number = WARM_UP_MS + 3 * LEVEL_SAMPLES * SAMPLE_EVERY_MS;
+const OBSERVATION_MS = WARM_UP_MS + 3 * LEVEL_SAMPLES * SAMPLE_EVERY_MS;
 
 /**
  * The level at the end may exceed that after the warm-up by this factor, plus this amount. `max` catches what the
@@ -34,8 +34,23 @@ interface Series {
   readonly values: number[];
 }
 
+/** Observes the stage, and again if data has returned to its former owner meanwhile, since an owner needs more of all. */
+export async function levelsAtRest(stage: YearStage): Promise<Level[]> {
+  const returns = (): number =>
+    stage.running.flatMap((server) => server.logLines()).filter((line) => line.includes("its data returns from"))
+      .length;
+  for (;;) {
+    using watch = new ResourceWatch(stage);
+    const before = returns();
+    // No condition shows that nothing grows.
+    if (!await holdsWithin(OBSERVATION_MS, () => returns() > before, { intervalMs: SAMPLE_EVERY_MS })) {
+      return watch.levels();
+    }
+  }
+}
+
 /** Takes samples from its construction until it is disposed of. */
-export class ResourceWatch implements Disposable {
+class ResourceWatch implements Disposable {
   readonly #series = new Map<string, Series>();
   readonly #timer = setInterval(() => this.#sample(), SAMPLE_EVERY_MS);
 

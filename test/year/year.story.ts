@@ -23,7 +23,7 @@ import { lacksExamples } from "./examples.ts";
 import { saveLogs, unexplainedWarnings } from "./log_warnings.ts";
 import { Production } from "./production.ts";
 import { periodAt, report } from "./report.ts";
-import { type Level, OBSERVATION_MS, ResourceWatch } from "./resources.ts";
+import { type Level, levelsAtRest } from "./resources.ts";
 import { Year } from "./year.ts";
 import { YearStage } from "./year_stage.ts";
 
@@ -42,10 +42,13 @@ test.skipIf(!IS_SOAK || lacksYearTools()).each([SEED])("a year with seed %d", as
   const year = new Year(production, seed);
   try {
     for (const event of calendar(production, new Random(seed))) await year.play(event);
-    using resources = new ResourceWatch(stage);
-    // No condition shows that nothing grows.
-    await year.play({ kind: "nothing", play: () => Bun.sleep(OBSERVATION_MS).then(() => year.untilAllClear()) });
-    levels = resources.levels();
+    await year.play({
+      kind: "nothing",
+      play: async () => {
+        levels = await levelsAtRest(stage);
+        await year.untilAllClear();
+      },
+    });
     await production.findLostWrites();
   } catch (error) {
     production.faults.push(`the year ended early: ${(error as Error).message}`);
