@@ -1,5 +1,14 @@
 import { expect, test } from "bun:test";
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { assetFolder } from "../../host/home/mod.ts";
 import { buildPackage, openPackage, packagePath, unshareFiles } from "../../project/package/mod.ts";
@@ -51,4 +60,20 @@ test("a release without a sandbox changes no kept asset", async () => {
   overwrite(late);
   const kept = [...new Bun.Glob("**").scanSync({ cwd: assetFolder("web"), absolute: true })];
   expect(kept.map((path) => [basename(path), readFileSync(path, "utf8")])).toEqual([[late, "built"]]);
+});
+
+test("a damaged package hides no assets of other releases, and adds none to them", async () => {
+  await using home = new TestHome();
+  const build = async (folder: string, scripts: string[]): Promise<string> => {
+    for (const name of [...scripts, "index.html"]) home.write(`${folder}/dist/${name}`, name);
+    return (await buildPackage(dirname(home.write(`${folder}/cell.toml`, '[cell.http]\nstatic = "dist"\n')))).sha256;
+  };
+  const damaged = await build("a/web", ["a.3f2a9c1b.js", "b.4e3b8d2c.js"]);
+  const intact = await build("b/web", ["c.5d4c7e3d.js"]);
+  chmodSync(join(packagePath(damaged), "app/dist"), 0o700);
+  rmSync(join(packagePath(damaged), "app/dist/b.4e3b8d2c.js"));
+  const lines: string[] = [];
+  await new KeptAssets(() => [damaged, intact], (line) => lines.push(line)).update("web");
+  expect([...new Bun.Glob("**").scanSync(assetFolder("web"))]).toEqual([`${intact}/c.5d4c7e3d.js`]);
+  expect(lines).toEqual([expect.stringContaining("b.4e3b8d2c.js")]);
 });

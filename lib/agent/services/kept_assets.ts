@@ -52,6 +52,7 @@ export class KeptAssets {
   }
 }
 
+/** Throws the error of the first damaged package, after it has kept the assets of the others. */
 async function keep(service: string, needed: readonly string[]): Promise<void> {
   const folder = assetFolder(service);
   const isStored = (sha256: string): boolean => existsSync(packagePath(sha256));
@@ -60,10 +61,17 @@ async function keep(service: string, needed: readonly string[]): Promise<void> {
     .sort((one, other) => neededAtMs(other) - neededAtMs(one));
   const kept = [...needed.filter(isStored), ...past.slice(0, PAST_PACKAGES_MAX)];
   for (const name of namesIn(folder)) if (!kept.includes(name)) await rm(join(folder, name), { recursive: true });
+  const errors: unknown[] = [];
   for (const sha256 of needed.filter(isStored)) {
     const path = join(folder, sha256);
-    await (existsSync(path) ? utimes(path, new Date(), new Date()) : linkAssets(sha256, folder));
+    try {
+      await (existsSync(path) ? utimes(path, new Date(), new Date()) : linkAssets(sha256, folder));
+    } catch (error) {
+      errors.push(error);
+      await rm(join(folder, DRAFT), { recursive: true, force: true });
+    }
   }
+  if (errors.length > 0) throw errors[0];
 }
 
 async function linkAssets(sha256: string, folder: string): Promise<void> {
