@@ -151,3 +151,17 @@ test("a laptop to which the data was moved keeps its copy until the data returns
   expect([hasCopy(), world.serving === laptop]).toEqual([true, false]);
   untilOn(world, laptop, RETURN_AFTER_MS);
 }, LIMIT_MS);
+
+test("data does not return to a laptop that nobody chose, but to the steady node that took it over", () => {
+  const nodes = [{ ...CURRENT, labels: { [LAPTOP_LABEL]: "1" } }, {}, {}, CURRENT, CURRENT];
+  const world = new World({ seed: 1, nodes, later: 2, settings: { copies: 3 } });
+  const laptop = world.nodes[0]!;
+  while (world.nodes.length < nodes.length) world.join(MINUTE);
+  world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
+  expect(world.serving?.name).toBe(laptop.name);
+  failOver(world);
+  expectNoMove(world, RETURN_AFTER_MS + MARGIN_MS);
+  const steady = world.serving!;
+  failOver(world);
+  untilOn(world, steady, RETURN_AFTER_MS + MARGIN_MS);
+}, LIMIT_MS);

@@ -7,7 +7,7 @@ import { highestEpoch, moveTargetOf } from "./copy_placement.ts";
 import type { Extensions, ExtensionType } from "./extensions.ts";
 import { type MemberNode, unfitness } from "./fleet_membership.ts";
 import type { VersionId } from "./record_types.ts";
-import type { Plan, PlanContext } from "./service_plan.ts";
+import type { ChoiceContext, Plan, PlanContext } from "./service_plan.ts";
 
 const PREFERRED_OWNER: ExtensionType = { name: "preferred-owner", version: 1, signers: "managers" };
 /** A failover raises the epoch by one. New data and `cell data takeover` raise it by at least this much. */
@@ -48,8 +48,12 @@ export function preferredOwnerOf(plan: Plan, extensions: Extensions, context: Pl
     .filter(holds).sort((one, other) => other.epoch - one.epoch)[0];
 }
 
-/** Whether an owner may become the preferred owner: it fits, and no move to another node is outstanding. */
-export function mayBePreferred(plan: Plan, owner: MemberNode, { membership }: PlanContext): boolean {
+/**
+ * Whether an owner may become the preferred owner: it fits, and no move to another node is outstanding. A laptop may
+ * only if the data was moved there, since its next sleep would cause another failover.
+ */
+export function mayBePreferred(plan: Plan, owner: MemberNode, { membership, staysUp }: ChoiceContext): boolean {
+  if (!staysUp(owner) && moveTargetOf(plan.size) !== owner.id) return false;
   const target = moveTargetOf(plan.size) ?? owner.id;
   const hasArrived = plan.reports.get(target)?.status.arrivedBy === plan.size.movesId;
   return fits(plan, owner) && (target === owner.id || hasArrived || !fits(plan, membership.get(target)));
