@@ -93,7 +93,7 @@ test.each([
 
 test("settings from a .env stay plain, and are named", () => {
   const env = {
-    A: "hello",
+    GREETING: "hello",
     B: "1024MB",
     C: "s3.example.com",
     CHARSET: "utf8mb4",
@@ -105,7 +105,7 @@ test("settings from a .env stay plain, and are named", () => {
     ".env": Object.entries(env).map((pair) => pair.join("=")).join("\n"),
   });
   expect(tables["a"]).toEqual({ image: "a", env });
-  expect(todos).toMatch(/plain text.*: A, B, C, CHARSET/);
+  expect(todos).toMatch(/plain text.*: GREETING, B, C, CHARSET/);
 });
 
 test("a program's own login is generated, and is never a fixed name", () => {

@@ -81,7 +81,7 @@ function portVariable(name: string): string {
 }
 
 /** The services by all the names under which `from` reaches them in Compose. */
-function hostsFor(from: Service, services: readonly Service[]): Map<string, Service> {
+export function hostsFor(from: Service, services: readonly Service[]): Map<string, Service> {
   const links = from.entry.get("links").texts().map((link) => link.split(":"));
   const aliasesOf = ({ key, entry }: Service): string[] => [
     ...entry.get("container_name").texts(),

@@ -69,3 +69,19 @@ test("the import names the variables whose words it cannot tell from a password"
   const environment = ["DOOR=sesame", "LOCK=48151623", "TZ=UTC", "WORKERS=4", "CACHE=true", "PEER=a", "PW=hidden"];
   expect(imported({ environment })).toContain('Check that none is secret: DOOR, LOCK"');
 });
+
+test.each<[object, string]>([
+  [{ env_file: "a.env" }, "DOOR=tiger"],
+  [{ environment: ["DOOR=$WORD"] }, "WORD=tiger"],
+  [{ environment: ["DOOR=tiger", "SMTP_PASSWORD=tiger"] }, ""],
+  [{ image: "postgres", env_file: "a.env" }, "POSTGRES_DOOR=tiger\nPOSTGRES_PASSWORD=tiger"],
+])("a short word that may be a password becomes a secret that keeps its value: %j", (service, env) => {
+  const proposal = imported(service, env);
+  expect(proposal).toMatch(/set the secret \w*DOOR to its old value/);
+  expect(proposal).not.toMatch(/tiger|none is secret/);
+});
+
+test("the short words of an env file that have another meaning need no secret", () => {
+  const env = "WORKERS=4\nTIER=production\nBROKER=mq\nDB_USER=ann\nOWNER=ann";
+  expect(imported({ env_file: "a.env", container_name: "mq" }, env)).not.toContain("secret set");
+});

@@ -16,9 +16,10 @@ const MARK = /\0(\d+)\0/g;
 const FOREIGN_NAME = /SMTP|MAIL|LDAP|OAUTH|OIDC|STRIPE|GITHUB|GOOGLE|LICENSE/i;
 /** Matches the passwords that a file's author wrote as an example. */
 export const EXAMPLE_VALUE: RegExp = /^(?:test|example|change_?me|[a-z_]*password|your[-_].*)$/;
+/** Matches the usual values of settings. */
+const SETTING_WORD = /^(?:default|prod(?:uction)?|dev(?:elopment)?|staging|local|auto|enabled|disabled)$/i;
 /** Matches the passwords that may stand elsewhere with another meaning. */
-const COMMON_WORD =
-  /^(?:.{0,5}|\d+000|password|secret|example|default|production|development|staging|enabled|disabled)$/is;
+const COMMON_WORD = new RegExp(`^(?:.{0,5}|\\d+000|password|secret|example)$|${SETTING_WORD.source}`, "is");
 /** A password of this length is also found within a longer word. */
 const DISTINCT_LENGTH_MIN = 10;
 /** Matches a word of a command that may be a key without a name. */
@@ -177,6 +178,16 @@ export class Passwords {
         : new RegExp(`(?<=^|[^A-Za-z\\d]|(?<!\\S)-\\w)${RegExp.escape(value)}(?![A-Za-z\\d])`, "g");
       return result.replaceAll(place, () => this.#markOf(value));
     }, text);
+  }
+
+  /**
+   * Hides a variable's whole value if that word is a suspect or a password, however short. It may also be a setting, so
+   * it gets a secret of its own, which Cell never generates.
+   */
+  hideSuspectWord(name: string, value: string, at: string): string {
+    const isSuspect = this.#suspects.has(value) || this.all.some((one) => one.value === value);
+    if (!isSuspect || !/^\p{L}/u.test(value) || SETTING_WORD.test(value)) return value;
+    return this.#intern(`word ${name}=${value}`, { name, at, wanted: "its old value" }).mark;
   }
 
   /** The passwords whose marks are in a text. */

@@ -4,6 +4,7 @@ import { CellError, tolerating } from "../../../base/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
 import { hideBuildArguments } from "./docker_build.ts";
+import { hostsFor } from "./host_names.ts";
 import { isUnexplained } from "./password_signs.ts";
 import { EXAMPLE_VALUE, type Password } from "./passwords.ts";
 import { rewriteTexts, type Service, textsOf } from "./service.ts";
@@ -57,6 +58,11 @@ export function hideRepeatedPasswords(context: Context, services: readonly Servi
   }
   for (const service of services) {
     rewriteTexts(service, ({ text }) => passwords.hideKnown(text, otherWords));
+    const plainWords = new Set([...otherWords.split(/[ /:]/), ...hostsFor(service, services).keys()]);
+    for (const [name, { text, at }] of service.env) {
+      if (!isUnexplained(name, text) || plainWords.has(text)) continue;
+      service.env.set(name, { text: passwords.hideSuspectWord(name, text, at), at });
+    }
     const shown = [
       ...service.env.entries().filter(([name, { text }]) =>
         passwords.showsPrivate(text) || (isUnexplained(name, text) && !services.some(({ key }) => key === text))
