@@ -1,0 +1,64 @@
+import { drainMicrotasks } from "bun:jsc";
+import { afterEach, beforeEach, expect, jest, test } from "bun:test";
+import { SECOND } from "../../base/mod.ts";
+import { packRole } from "../../project/package/mod.ts";
+import { TestHome } from "../../service/testing/mod.ts";
+import { RoleRenewal } from "./role_renewal.ts";
+
+let home: TestHome;
+beforeEach(() => {
+  home = new TestHome();
+  jest.useFakeTimers();
+});
+afterEach(async () => {
+  jest.useRealTimers();
+  await home[Symbol.asyncDispose]();
+});
+
+/** Begins the renewal on a node with a gateway and a leased service. Returns the list that collects its actions. */
+function startRenewal(gatewayPid: number, synced: Promise<void>): string[] {
+  const actions: string[] = [];
+  const schema = { name: "gateway", species: "0".repeat(16), methods: {} };
+  const { sha256 } = packRole({ role: "gateway", schema: schema as never });
+  const services = [
+    { name: "gateway", releases: [{ package: sha256, marks: {} }] },
+    { name: "orders", releases: [{ package: "0".repeat(64), marks: { isLeased: true } }] },
+  ];
+  const instances = [{ id: { service: "gateway" }, pid: gatewayPid, state: "up" }];
+  const local = {
+    store: { services: () => services },
+    supervisor: { deployed: new Map(), core: { instances: () => instances, isUp: () => true } },
+    roles: { renew: () => actions.push("renew") },
+  };
+  const leases = {
+    isUnwanted: () => false,
+    holds: () => true,
+    fenceOf: () => 7,
+    sync: (name: string, fence: number) => (actions.push(`sync ${name} ${fence}`), synced),
+  };
+  const kept = { leases, fleet: { informed: () => Promise.resolve() } };
+  void new RoleRenewal(local as never, {} as never, kept as never, undefined, {} as never).settle();
+  drainMicrotasks();
+  return actions;
+}
+
+function advance(durationMs: number): void {
+  jest.advanceTimersByTime(durationMs);
+  drainMicrotasks();
+}
+
+test.each(["succeeds", "fails", "times out"])("an older gateway is replaced when the sync %s", async (end) => {
+  await using otherProgram = Bun.spawn(["cat"], { stdin: "pipe" });
+  const sync = Promise.withResolvers<void>();
+  const actions = startRenewal(otherProgram.pid, sync.promise);
+  advance(19 * SECOND);
+  expect(actions).toEqual(["sync orders 7"]);
+  if (end === "succeeds") sync.resolve();
+  if (end === "fails") sync.reject(new Error("no copies"));
+  advance(end === "times out" ? SECOND : 0);
+  expect(actions).toEqual(["sync orders 7", "renew"]);
+});
+
+test("the roles wait for no writes if the gateway runs this binary", () => {
+  expect(startRenewal(process.pid, new Promise(() => {}))).toEqual(["renew"]);
+});
