@@ -9,9 +9,9 @@ export interface ChangeReader extends Disposable {
   /**
    * Yields one batch in groups of less than 512 KiB, or nothing if nothing has changed. The batch includes every
    * change from before this call, except in the files of `lacking`. A reader cannot be reused after a batch that threw
-   * or was not read to its end.
+   * or was not read to its end. `onProgress` is called every few milliseconds while the reading advances.
    */
-  read(): AsyncIterable<readonly Change[]>;
+  read(onProgress?: () => void): AsyncIterable<readonly Change[]>;
 }
 
 /** A file whose changes cannot be copied while the program runs. */

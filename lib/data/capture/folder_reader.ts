@@ -71,7 +71,7 @@ export class FolderReader implements ChangeReader, PathListener {
     return this.#copier.unsupported;
   }
 
-  async *read(): AsyncGenerator<readonly Change[], void, void> {
+  async *read(onProgress?: () => void): AsyncGenerator<readonly Change[], void, void> {
     this.#expect("idle");
     this.#state = "reading";
     using queue = this.#queue;
@@ -79,7 +79,10 @@ export class FolderReader implements ChangeReader, PathListener {
     for (const step of this.#batch()) {
       for (let group, pause = step;; pause = undefined) {
         const turn = queue.isFull ? queue.spill() : slice.after(pause);
-        if (turn !== undefined) await turn;
+        if (turn !== undefined) {
+          if (pause !== PAUSE) onProgress?.();
+          await turn;
+        }
         this.#expect("reading");
         if ((group = queue.take()) === undefined) break;
         yield group;

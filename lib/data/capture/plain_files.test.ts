@@ -1,9 +1,10 @@
-import { describe, expect, test } from "bun:test";
+import { describe, expect, mock, spyOn, test } from "bun:test";
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import { MIB, seededRandom, succeeds } from "../../base/mod.ts";
 import { propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../base/testing/soak_test_sizes.ts";
 import { scanFolder } from "../changes/mod.ts";
+import { TimeSlice } from "./steps.ts";
 import { CapturedFolder } from "./testing/captured_folder.ts";
 
 describe.skipIf(process.platform !== "linux")("capturing plain files", () => {
@@ -106,5 +107,14 @@ describe.skipIf(process.platform !== "linux")("capturing plain files", () => {
     await expect(copy.pull()).rejects.toThrow("deleted or replaced");
     await expect(copy.pull()).rejects.toThrow("unfinished");
     expect(copy.text("a")).toBe("a");
+  });
+
+  test("a read that finds no change still reports its progress", async () => {
+    using folder = new CapturedFolder();
+    folder.write("a");
+    const [{ reader }, onProgress] = [folder.newCopy(await scanFolder(folder.path)), mock()];
+    using _shortSlices = spyOn(TimeSlice.prototype, "after").mockReturnValue(Promise.resolve());
+    expect(await Array.fromAsync(reader.read(onProgress))).toEqual([]);
+    expect(onProgress).toHaveBeenCalled();
   });
 });

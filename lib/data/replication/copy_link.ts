@@ -1,4 +1,4 @@
-import { backoffMs, CellError, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { backoffMs, CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Capture, ChangeReader } from "../capture/mod.ts";
 import { type Change, encodeChanges, type FileTable } from "../changes/mod.ts";
 import { isReserved, type OwnerRecord } from "./owner_record.ts";
@@ -12,6 +12,8 @@ export const SLOW_MS = 2 * SECOND;
 export const HEARTBEAT_MS = 4 * SECOND;
 /** The maximum time that a write waits for a copy that makes no progress. */
 export const SYNC_MS_MAX = 10 * SECOND;
+/** The maximum time that a write waits for a read of the owner's folder that makes no progress. */
+const STALLED_READ_MS_MAX = 1 * MINUTE;
 /**
  * How long a batch that deletes files is held back, to detect an `rm -r` of the whole data folder before it reaches the
  * copies. The delay repeats, up to a limit, while each one brings many more deletions.
@@ -67,8 +69,8 @@ export class CopyLink {
   #owesSinceMs: number | undefined;
   #lastBatchMs = Infinity;
   #progressUntilMs = -Infinity;
-  /** Whether the link waits for the owner's own folder. */
-  #isReading = false;
+  /** When the read of the owner's own folder last advanced; undefined unless the link waits for one. */
+  #readAtMs: number | undefined;
   /** Whether an open session has failed since the last successful batch. */
   #hasFailedBatch = false;
   #toldInSync = false;
@@ -92,11 +94,17 @@ export class CopyLink {
   }
 
   /**
-   * Whether a batch is being read, or the follower has recently accepted a piece of a large one. False after a failed
-   * batch, since the follower's disk may be full.
+   * Whether the read of a batch advances, or the follower has recently accepted a piece of a large one. False after a
+   * failed batch, since the follower's disk may be full.
    */
   get isProgressing(): boolean {
-    return !this.#hasFailedBatch && (this.#isReading || this.#nowMs() < this.#progressUntilMs);
+    if (this.#hasFailedBatch || this.isReadStalled) return false;
+    return this.#readAtMs !== undefined || this.#nowMs() < this.#progressUntilMs;
+  }
+
+  /** Whether the read of the owner's own folder hangs. */
+  get isReadStalled(): boolean {
+    return this.#readAtMs !== undefined && this.#nowMs() - this.#readAtMs >= STALLED_READ_MS_MAX;
   }
 
   /** Whether the follower has caught up far enough that writes can wait for it. */
@@ -245,14 +253,14 @@ export class CopyLink {
     const endReading = (): void => {
       // The follower gets back the time that the reading has taken from it.
       const untilMs = this.#nowMs() + Math.min(SYNC_MS_MAX, this.#nowMs() - sinceMs);
-      [this.#isReading, this.#progressUntilMs] = [false, Math.max(this.#progressUntilMs, untilMs)];
+      [this.#readAtMs, this.#progressUntilMs] = [undefined, Math.max(this.#progressUntilMs, untilMs)];
     };
-    this.#isReading = true;
+    this.#readAtMs = sinceMs;
     try {
-      for await (const changes of reader.read()) {
+      for await (const changes of reader.read(() => this.#readAtMs = this.#nowMs())) {
         endReading();
         yield changes;
-        [this.#isReading, sinceMs] = [true, this.#nowMs()];
+        this.#readAtMs = sinceMs = this.#nowMs();
       }
     } finally {
       endReading();

@@ -236,13 +236,16 @@ export class Owner implements LinkOwner {
     );
     this.#waiters = waiting;
     for (const { ticket, reject } of overdue) {
-      const behind = this.#linksBehind(ticket);
-      const why = this.#ownError ??
-        (behind.length === 0
-          ? "too few copies are in sync"
-          : `it has not reached ${behind.map(({ node }) => this.ports.nodeName(node)).join(", ")}`);
-      reject(new CellError("FAILED_PRECONDITION", why));
+      reject(new CellError("FAILED_PRECONDITION", this.#ownError ?? this.#whyUnconfirmed(ticket)));
     }
+  }
+
+  #whyUnconfirmed(ticket: number): string {
+    const [{ ports }, behind] = [this, this.#linksBehind(ticket)];
+    if (behind.length === 0) return "too few copies are in sync";
+    return behind.some((link) => link.isReadStalled)
+      ? `reading the data folder on ${ports.nodeName(ports.nodeId())} makes no progress`
+      : `it has not reached ${behind.map(({ node }) => ports.nodeName(node)).join(", ")}`;
   }
 
   async #syncOwn(isMoving = false): Promise<void> {

@@ -1,5 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
-import { SECOND } from "../../base/mod.ts";
+import { MINUTE, SECOND } from "../../base/mod.ts";
 import { LARGE_ROW, SimulatedDisk } from "./testing/simulated_disk.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World } from "./testing/world.ts";
@@ -162,6 +162,22 @@ test.each([["stays", "answered"], ["is late", "answered"], ["dies", "it has not 
     expect(outcome).toBe(expected);
   },
 );
+
+test("a write waits while the owner's read advances, and fails when that has hung for a minute", async () => {
+  const { world, ann } = await started(2);
+  const read = Promise.withResolvers<void>();
+  ann.platter.slowRead = read.promise;
+  let outcome = "waiting";
+  ann.replica!.sync(ann.worker!.fence).then(() => outcome = "answered", (error: Error) => outcome = error.message);
+  await world.run(MINUTE - SECOND);
+  ann.platter.advanceRead?.();
+  await world.run(MINUTE - SECOND);
+  expect(outcome).toBe("waiting");
+  await world.run(2 * SECOND);
+  expect(outcome).toBe("reading the data folder on ann makes no progress");
+  read.resolve();
+  expect(await takesWrites(world)).toBe(true);
+});
 
 test("a damaged copy stays while its owner is dead", async () => {
   const { world, ann, bob } = await started(2);

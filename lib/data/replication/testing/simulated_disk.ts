@@ -27,6 +27,8 @@ export class Platter {
   isFull = false;
   /** Readers of the folder wait for this. */
   slowRead: Promise<void> | undefined;
+  /** Reports progress of the latest read. */
+  advanceRead: (() => void) | undefined;
 
   sync(): void {
     this.synced = new Set(this.rows);
@@ -156,7 +158,7 @@ export class SimulatedDisk implements CopyDisk {
 
   #reader(table: FileTable): ChangeReader {
     const { platter, world, pause } = this;
-    async function* read(): AsyncGenerator<Change[], void, void> {
+    async function* read(onProgress?: () => void): AsyncGenerator<Change[], void, void> {
       const isSeen = (path: string): boolean => world.mistake !== "a checkpoint is missed" || !path.endsWith("7");
       const changes: Change[] = [
         ...platter.rows.values().filter((path) => !table.entries.has(path) && isSeen(path)).map((
@@ -166,6 +168,7 @@ export class SimulatedDisk implements CopyDisk {
           path,
         ) => ({ kind: "remove", path } as const)),
       ];
+      platter.advanceRead = onProgress;
       await (platter.slowRead ?? pause());
       for (const change of changes) table.apply(change);
       // A repeated change is harmless.
