@@ -24,6 +24,13 @@ test("an instance that is busy with a request gets more time", () => {
   expect(state.record("late", BUSY_MS_MAX, true)).toBe("given up");
 });
 
+test("a hung instance has only the usual time left once its used service is back", () => {
+  const [state, backAtMs] = [new HealthState(), 3 * OUT_MS_MAX];
+  for (const nowMs of [0, 0, backAtMs]) state.record("late", nowMs, true);
+  expect(state.record("late", backAtMs + OUT_MS_MAX - 1)).toBe("nothing");
+  expect(state.record("late", backAtMs + OUT_MS_MAX)).toBe("given up");
+});
+
 test.each([
   [[undefined, 500, 500, 500], true],
   [[undefined, undefined, 500, 500], false],
