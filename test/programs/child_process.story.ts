@@ -78,6 +78,16 @@ export const greeting = (): Promise<string> => new Promise((resolve) =>
   expect((await one.cell(["forward", "shop"])).stderr).toContain("has no [cell.tcp]");
 });
 
+test("a crash loop's back-off ends when a used service comes up on another node", async () => {
+  one.write("eager/cell.toml", '[cell]\ncommand = ["false"]\nuses = ["late-db"]');
+  expect((await one.cell(["deploy", "eager"])).stderr).toContain("crash-looping");
+  writeProgram(two, "late-db", WEB, [], "[cell.tcp]");
+  await two.ok(["deploy", "late-db"]);
+  const logs = async (): Promise<string> => (await one.ok(["logs", "eager"])).stdout;
+  await until(async () => /crash-looping.*started again in 0\.1 s/s.test(await logs()), "the shortest delay");
+  await Promise.all([one.ok(["rm", "eager"]), two.ok(["rm", "late-db"])]);
+});
+
 test("a database waits for the one before it, also when a new agent has started meanwhile", async () => {
   const source = DATABASE.replace(
     "setTimeout(() => (",

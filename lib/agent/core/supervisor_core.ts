@@ -196,8 +196,8 @@ export class SupervisorCore {
   }
 
   /**
-   * Resets an instance's failure count. Used when the delivery of one bad event caused its crashes, which must not
-   * count as a crash loop.
+   * Resets an instance's failure count. Used when one bad event or the absence of a used service caused its crashes,
+   * which must not count as a crash loop.
    */
   resetFailures(id: InstanceId, now: number): Effect[] {
     return this.#at(id, undefined, now, (_, slot) => {

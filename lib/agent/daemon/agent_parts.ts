@@ -103,6 +103,9 @@ export class AgentParts {
       isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
       environmentOf: (service, release) => this.kept.environmentOf(service, release),
       leases: () => this.kept.leases,
+      isUpElsewhere: (service) =>
+        (this.cluster.network?.remoteNodes.instances(service) ?? [])
+          .some(({ health, isSilent }) => !isSilent && health !== "down"),
       clusterScope: () => this.kept.scope,
       waitingEventsOf: (service) => this.events.waitingFor(service),
       onReloaded: (service) => this.kept.sites.reload(service),

@@ -43,6 +43,7 @@ import { StartMonitor } from "./start_monitor.ts";
 import { TickTimer } from "./tick_timer.ts";
 import { StartPermissionWaiters } from "./start_permission_waiters.ts";
 import { recordRolloutResult, type ResultEffect } from "./record_rollout_result.ts";
+import { usedServicesOf, UsedServiceWaits } from "./used_service_waits.ts";
 import { WorkerStats } from "./worker_stats.ts";
 import { type BeforeReleaseRuns, type TaskLeases, Tasks } from "../tasks/mod.ts";
 import { beforeReleaseRunsOf, blockOf } from "./before_release.ts";
@@ -66,6 +67,8 @@ export interface SupervisorOptions extends ScalingOptions {
   /** Returns the environment variables for a worker of a release. If it throws, the worker's start fails. */
   environmentOf?(service: string, release: ReleaseCode): Variables;
   leases?(): TaskLeases;
+  /** Whether another node has an instance of a service that answers. */
+  isUpElsewhere?(service: string): boolean;
   /** Called after a service was reloaded from the store. */
   onReloaded(service: string): void;
   /** Called after an event concerning an instance of the service. */
@@ -117,6 +120,15 @@ export class Supervisor {
     treeCpuMs,
     pidsOf: (service) => this.core.unprovenPids(service),
     onLost: (service, lostMs) => this.apply(this.core.extendStarts(service, lostMs, this.now())),
+  });
+  readonly #usedServices = new UsedServiceWaits({
+    isUp: (service) => this.core.isUp(service) || this.options.isUpElsewhere?.(service) === true,
+    isDeployed: (service) => this.deployed.get(service) !== undefined,
+    resetFailures: (service) => {
+      const instances = this.core.instances().filter(({ id }) => id.service === service);
+      this.apply(instances.flatMap(({ id }) => this.core.resetFailures(id, this.now())));
+    },
+    log: (line) => this.options.log(line),
   });
   #onAllEnded: (() => void) | undefined;
 
@@ -475,7 +487,9 @@ export class Supervisor {
       // The core keeps the slot, with the reason, only if the instance is to start again.
       const view = this.#viewOf(id);
       const release = view && this.#releaseOf(id.service, view.release);
-      if (release && view.reason !== undefined) this.options.onCrash?.(id, release, view.reason);
+      if (release === undefined || view?.reason === undefined) return;
+      this.options.onCrash?.(id, release, view.reason);
+      this.#usedServices.onCrash(id.service, usedServicesOf(release.package));
     });
     this.#forget(id.service);
     if (this.processes.size === 0) this.#onAllEnded?.();
