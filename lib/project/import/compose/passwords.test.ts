@@ -85,3 +85,8 @@ test("the short words of an env file that have another meaning need no secret", 
   const env = "WORKERS=4\nTIER=production\nBROKER=mq\nDB_USER=ann\nOWNER=ann";
   expect(imported({ env_file: "a.env", container_name: "mq" }, env)).not.toContain("secret set");
 });
+
+test("a server keeps a short password that another variable may repeat", () => {
+  const proposal = imported({ image: "postgres", environment: ["POSTGRES_PASSWORD=tiger", "DOOR=tiger"] });
+  expect(proposal).toContain("set the secret POSTGRES_PASSWORD to its old value");
+});

@@ -36,7 +36,7 @@ const NAME_LENGTH_MAX = 40;
 /** The demands on a random value. */
 export interface Form {
   /** Describes the value, if only the user can provide it. */
-  readonly wanted?: string;
+  wanted?: string;
   /** Makes the value from the start of a generated secret. */
   readonly cut?: { readonly length: number; readonly suffix: string };
 }
@@ -182,11 +182,13 @@ export class Passwords {
 
   /**
    * Hides a variable's whole value if that word is a suspect or a password, however short. It may also be a setting, so
-   * it gets a secret of its own, which Cell never generates.
+   * it gets a secret of its own, and Cell generates neither that nor an equal password.
    */
   hideSuspectWord(name: string, value: string, at: string): string {
-    const isSuspect = this.#suspects.has(value) || this.all.some((one) => one.value === value);
+    const equal = this.all.filter((one) => one.value === value);
+    const isSuspect = this.#suspects.has(value) || equal.length > 0;
     if (!isSuspect || !/^\p{L}/u.test(value) || SETTING_WORD.test(value)) return value;
+    for (const password of equal) password.wanted ??= "its old value";
     return this.#intern(`word ${name}=${value}`, { name, at, wanted: "its old value" }).mark;
   }
 
