@@ -34,7 +34,7 @@ interface Series {
   readonly values: number[];
 }
 
-/** Observes the stage, and again if data has returned to its former owner meanwhile, since an owner needs more of all. */
+/** Observes the stage. It starts again when data returns to its former owner, which raises the levels of that node. */
 export async function levelsAtRest(stage: YearStage): Promise<Level[]> {
   const returns = (): number =>
     stage.running.flatMap((server) => server.logLines()).filter((line) => line.includes("its data returns from"))

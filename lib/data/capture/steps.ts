@@ -14,7 +14,7 @@ const SLICE_MS_MAX = 20;
 
 /**
  * Limits how long steps run before they yield to the event loop. A slice lasts half as long as the other work before it,
- * so that a busy event loop does not starve a task for which answers wait.
+ * so that a busy event loop does not starve the capture while it holds a service's answers.
  */
 export class TimeSlice {
   #endMs = performance.now() + SLICE_MS_MIN;

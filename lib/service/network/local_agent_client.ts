@@ -19,7 +19,7 @@ import { SharedConnection } from "./shared_connection.ts";
 export const ANSWER_MS_MAX = 2 * SECOND;
 /** The timeout of a lookup. Asking the other nodes takes at most 500 ms, but waking a service takes until it runs. */
 export const LOOKUP_MS_MAX = 60 * SECOND;
-/** The other half is for streams that were closed, and that the agent has yet to end. */
+/** Well below the limit of calls, because a closed stream still counts until the agent has ended it. */
 const STREAMS_PER_CONNECTION_MAX = DEFAULT_LIMITS.connectionCallsMax / 2;
 
 /** The identity and location of this node. */

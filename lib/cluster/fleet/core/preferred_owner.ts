@@ -49,7 +49,7 @@ export function preferredOwnerOf(plan: Plan, extensions: Extensions, context: Pl
 }
 
 /**
- * Whether an owner may become the preferred owner: it fits, and no move to another node is outstanding. A laptop may
+ * Whether an owner may become the preferred owner: it fits, and no move to another node is outstanding. A laptop counts
  * only if the data was moved there, since its next sleep would cause another failover.
  */
 export function mayBePreferred(plan: Plan, owner: MemberNode, { membership, staysUp }: ChoiceContext): boolean {
