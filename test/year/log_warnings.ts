@@ -47,7 +47,8 @@ export function unexplainedWarnings({ servers }: YearStage, periods: readonly Pe
   };
   // A full disk cuts a line short, and the next line says so.
   const isWarning = (line: string, index: number, lines: readonly string[]): boolean =>
-    /\b(warn|warning|error): /.test(line) && !/lines? w\w+ lost: ENOSPC/.test(lines[index + 1] ?? "");
+    /\b(warn|warning|error): /.test(line) &&
+    !/lines? w\w+ lost: (ENOSPC|the disk is full)/.test(lines[index + 1] ?? "");
   return servers.flatMap((server) =>
     server.logLines().filter(isWarning).filter((line) => !isExplained(line))
       .map((line) => `${server.hostname}: ${line}`)
