@@ -1,15 +1,15 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { DEV_VARIABLE, type IdleLoad, type InstanceLoad } from "../../service/agent_api/mod.ts";
-import { answerWithin, CellError, type Code, endingIn, SECOND, toCellError, withReason } from "../../base/mod.ts";
+import { answerWithin, type CellError, SECOND, toCellError } from "../../base/mod.ts";
 import type { StoredSandbox } from "../../host/sandbox/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import { checkDataDisk, formatInstanceId, recordPrefix, recordStage, runDirectory } from "../../host/home/mod.ts";
 import { appendSystemLine, removeLogs } from "../../host/logs/mod.ts";
 import { bootMs, commandOf, isWorking, treeCpuMs } from "../../host/sys/mod.ts";
-import { ActivationWaiters, type Availability, endingError, isStopped, stoppedError } from "./activation_waiters.ts";
+import { ActivationWaiters } from "./activation_waiters.ts";
 import type { FoundWorker } from "./worker_adoption.ts";
-import { DeployedServices, scalingModeOf } from "../deployed/mod.ts";
+import { DeployedServices } from "../deployed/mod.ts";
 import {
   type Effect,
   type ExitStatus,
@@ -21,7 +21,8 @@ import {
   SupervisorCore,
 } from "../core/mod.ts";
 import { portConflictOf } from "./port_conflict.ts";
-import { failureError } from "./instance_failure_error.ts";
+import { ServiceErrors } from "./service_errors.ts";
+import { specOf } from "./stored_service_spec.ts";
 import { ProgressFollowers } from "./progress_followers.ts";
 import { HeartbeatPages } from "./heartbeat_pages.ts";
 import { ListingConflicts } from "./listing_conflicts.ts";
@@ -32,13 +33,7 @@ import { ping, type Pong, ProcessManager, type ReleaseSandboxes, timeoutsOf } fr
 import { RestartCounts } from "./restart_counts.ts";
 import { ScaledServices, type ScalingOptions } from "../autoscaler/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
-import {
-  type ReleaseCode,
-  type StateStore,
-  type StoredRelease,
-  type StoredService,
-  survivingReleases,
-} from "../state/mod.ts";
+import type { ReleaseCode, StateStore, StoredRelease, StoredService } from "../state/mod.ts";
 import { StartMonitor } from "./start_monitor.ts";
 import { TickTimer } from "./tick_timer.ts";
 import { StartPermissionWaiters } from "./start_permission_waiters.ts";
@@ -106,6 +101,7 @@ export class Supervisor {
   readonly sparedLogs = new Set<string>();
   #beforeRelease: BeforeReleaseRuns | undefined;
   readonly #imageWaits: ImageWaits;
+  readonly #errors: ServiceErrors;
   readonly #restarts: RestartCounts;
   readonly #starts: StartMonitor;
   readonly #listings: ListingConflicts;
@@ -146,6 +142,7 @@ export class Supervisor {
     };
     this.core = new SupervisorCore(timing, Math.random, () => this.#memory.startHeadroom());
     for (const { name } of this.deployed.all()) this.core.setRestarts(name, this.#restarts.read(name));
+    this.#errors = new ServiceErrors(this.core, this.deployed, this.#stalls);
     this.pages = new HeartbeatPages(heartbeatMs, (id, pid, load, ageMs) => this.#onIdleHeartbeat(id, pid, load, ageMs));
     this.lostPorts = new LostPortDetector(this.core, this.deployed, (effects) => this.apply(effects));
     this.#starts = new StartMonitor(this.core, (effects) => this.apply(effects));
@@ -271,8 +268,7 @@ export class Supervisor {
   /** Returns the error of a service's last change. A rollback is reported only once the service has settled. */
   failureOf(service: string, isSettled: boolean): CellError | undefined {
     const undone = isSettled ? this.deployed.failureOf(service) ?? this.scaled.failureOf(service) : undefined;
-    const blockage = this.#blockageOf(service);
-    return undone ?? (blockage === undefined ? undefined : this.#failure("ABORTED", service, blockage));
+    return undone ?? this.#errors.ofRunningRelease("ABORTED", service);
   }
 
   /** Performs effects, and the further effects that they cause. */
@@ -285,7 +281,10 @@ export class Supervisor {
       this.#attempt(kind, () => this.#perform(effect));
     }
     this.#isApplying = false;
-    this.#attempt("answering who waits", () => this.activations.settle((service) => this.#availability(service)));
+    this.#attempt(
+      "answering who waits",
+      () => this.activations.settle((service) => this.#errors.availability(service, this.#isEnding)),
+    );
     this.#attempt("looking for lost ports", () => this.lostPorts.check(this.now()));
     this.#attempt("starting before_release", () => this.#beforeRelease?.review());
     this.#starts.review();
@@ -443,22 +442,12 @@ export class Supervisor {
   /** Records a failed change. It reads the log now, because the failed instance may be restarted soon. */
   #undone(service: string, failure: Failure, advice?: string): void {
     this.#stalls.onFailure(service);
-    const error = this.#failure("ABORTED", service, failure);
+    const error = this.#errors.ofFailure("ABORTED", service, failure);
     if (advice !== undefined) {
       error.message += `\n${advice}`;
       this.options.log(`${service}: ${advice}`);
     }
     this.deployed.failed(service, error);
-  }
-
-  #failure(code: Code, service: string, failure: Failure): CellError {
-    const mark = this.deployed.get(service)?.releases.at(-1)?.marks.beforeRelease;
-    // Only the deploying client gets the hook's full output, which may hold secrets. Callers get the first line.
-    if (typeof mark === "object" && code === "ABORTED" && mark.failure.startsWith(failure.reason)) {
-      const error = new CellError(code, `${service}: ${mark.failure}`);
-      return endingIn(failure.reason) === "out-of-memory" ? withReason(error, { kind: "machine", service }) : error;
-    }
-    return failureError(code, service, failure, this.core.instances(), this.#stalls.isExcused(service));
   }
 
   #tell({ service, number, level, message, isRepeated }: EffectOf<"event">): void {
@@ -512,38 +501,12 @@ export class Supervisor {
     return view === undefined ? null : this.workers.uptimeMs(view, this.now());
   }
 
-  /** Converts a stored service into the core's spec. */
   #specOf(service: StoredService): ServiceSpec {
-    const newest = service.releases.findLast(({ role }) => role === "active");
-    const releases = service.releases.map((release) => {
-      const isOld = release.role === "active" && release !== newest && newest?.marks.kept !== undefined;
-      const ofSpecies = { isOld, maySleep: isOld && release.marks.maySleep === true };
-      const beside = release.role === "active"
-        ? []
-        : survivingReleases(service.releases, release).map(({ number }) => number);
-      return {
-        ...release,
-        ...ofSpecies,
-        beside,
-        timeouts: timeoutsOf(release.package),
-        blocked: this.#imageWaits.blockOf(service.name, release) ?? blockOf(release),
-      };
-    });
-    const mode = scalingModeOf(service);
-    const minReplicas = Math.min(mode === "fixed" ? Infinity : service.minReplicas, service.replicas);
-    const isScaled = mode === "auto";
-    const { beforeTrial } = service.earlier;
-    const isOtherNumber = beforeTrial !== undefined && scalingModeOf(beforeTrial) !== "auto" &&
-      (isScaled || beforeTrial.replicas !== service.replicas);
-    return {
-      ...service,
+    return specOf(service, {
       swap: this.#listings.swapOf(service),
-      releases,
-      minReplicas,
-      isScaled,
       isRole: this.deployed.isRole(service.name),
-      replicasBeforeTrial: isOtherNumber ? beforeTrial.replicas : undefined,
-    };
+      blockOf: (release) => this.#imageWaits.blockOf(service.name, release) ?? blockOf(release),
+    });
   }
 
   /** Deletes the logs and stage of a removed service once its last instance has exited. Its data stays. */
@@ -552,31 +515,6 @@ export class Supervisor {
     this.#attempt(`forgetting the stage of ${service}`, () => recordStage(service, undefined));
     this.#attempt(`forgetting the prefix of ${service}`, () => recordPrefix(service, undefined));
     if (!this.sparedLogs.has(service)) this.#attempt(`removing the logs of ${service}`, () => removeLogs(service));
-  }
-
-  #availability(service: string): Availability {
-    const up = this.core.service(service)?.up ?? 0;
-    if (this.core.isUp(service)) {
-      return this.core.isCallable(service) ? { kind: "up", instances: up } : { kind: "wait" };
-    }
-    const error = this.#refusal(service);
-    return error === undefined ? { kind: "wait" } : { kind: "failed", error };
-  }
-
-  /** Returns the error for callers if no instance of a service will come up. */
-  #refusal(service: string): CellError | undefined {
-    const stored = this.deployed.get(service);
-    if (stored === undefined) return new CellError("NOT_FOUND", `${service} was removed`);
-    if (isStopped(stored)) return stoppedError(service);
-    if (this.#isEnding) return endingError(`waking ${service}`);
-    const failure = this.#blockageOf(service);
-    return failure === undefined ? undefined : this.#failure("FAILED_PRECONDITION", service, failure);
-  }
-
-  /** Returns the failure of the running release, unless a candidate is about to replace it. */
-  #blockageOf(service: string): Failure | undefined {
-    const view = this.deployed.hasCandidate(service) ? undefined : this.core.service(service);
-    return view?.failure === undefined ? undefined : { reason: view.failure, instance: view.failedInstance };
   }
 
   /** Runs `work` and logs any error, so that one failure does not stop the agent. */
