@@ -1,8 +1,9 @@
 import { Database } from "bun:sqlite";
-import { afterEach, beforeEach, describe, expect, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { MINUTE } from "../../base/mod.ts";
 import { WriteWatch } from "./mod.ts";
 
 let folder: string;
@@ -55,6 +56,19 @@ describe.skipIf(process.platform !== "linux")("WriteWatch", () => {
         return watch.hasChanged();
       });
     expect(changes).toEqual([true, false, true]);
+  });
+
+  test("with open_files, the close of an old file does not count, unless the clock was set back", () => {
+    for (const path of ["a", "b"]) write(path);
+    const laterMs = Date.now() + MINUTE;
+    using now = spyOn(Date, "now").mockReturnValue(laterMs);
+    using watch = new WriteWatch(folder, [], true);
+    fs.closeSync(fs.openSync(at("a"), "r+"));
+    expect(watch.hasChanged()).toBe(false);
+
+    now.mockRestore();
+    fs.closeSync(fs.openSync(at("b"), "r+"));
+    expect(watch.hasChanged()).toBe(true);
   });
 
   test("a folder that was made during an overflow is watched", () => {

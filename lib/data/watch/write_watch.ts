@@ -8,6 +8,8 @@ import { UnsyncedPaths } from "./unsynced_paths.ts";
 
 const CLOSED_FILES_MAX = 4096;
 const RETRY_MS = 10 * SECOND;
+/** The coarsest resolution of file times. */
+const FILE_TIME_STEP_MS = 2 * SECOND;
 const RENAME = IN.MOVED_FROM | IN.MOVED_TO;
 const NAME_CHANGE = RENAME | IN.CREATE | IN.DELETE | FOUND;
 
@@ -20,12 +22,13 @@ export class WriteWatch implements Disposable {
   readonly #mappedWrites: MappedWriteWatch | undefined;
   /** The change time of files at their last close, if no write has followed. */
   readonly #closed = new Map<string, number>();
+  readonly #began = { wallMs: Date.now(), monotonicMs: performance.now() };
   #hasChanged = false;
   #renames = 0;
   #retryAtMs = 0;
 
   /** `exclude` has patterns as in .gitignore. The interceptor of a program that `hasOpenFiles` reports its mappings. */
-  constructor(private readonly folder: string, exclude: readonly string[], hasOpenFiles = false) {
+  constructor(private readonly folder: string, exclude: readonly string[], private readonly hasOpenFiles = false) {
     const filter = new PathFilter(exclude);
     this.#mappedWrites = hasOpenFiles ? undefined : new MappedWriteWatch(folder, (path) => filter.ignores(path, false));
     const onEvent = (path: string, mask: number): void => {
@@ -102,8 +105,17 @@ export class WriteWatch implements Disposable {
     // event, but changes the ctime.
     const changedMs = this.#stat(path)?.ctimeMs ?? NaN;
     if (this.#closed.get(path) === changedMs) return false;
+    // After a crash, PostgreSQL opens, syncs and closes each of its files. Each sync would wait for the previous close.
+    if (this.hasOpenFiles && this.#isBeforeWatch(changedMs)) return false;
     setBounded(this.#closed, path, changedMs, CLOSED_FILES_MAX);
     return true;
+  }
+
+  /** Whether a file time is older than this watch, even if the clock was set back since. */
+  #isBeforeWatch(timeMs: number): boolean {
+    const { wallMs, monotonicMs } = this.#began;
+    const watchedMs = performance.now() - monotonicMs;
+    return timeMs + FILE_TIME_STEP_MS < Math.min(wallMs, Date.now() - watchedMs);
   }
 
   #stat(path: string): Stats | undefined {
