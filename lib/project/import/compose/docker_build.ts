@@ -65,7 +65,8 @@ export function hideBuildArguments(
     const option = `--build-arg=${key}`;
     const index = options.findIndex((one) => one.startsWith(`${option}=`));
     const value = options[index]?.slice(option.length + 1) ?? "";
-    if (!hasMark(passwords.hideValue(key, passwords.hideKnown(value, otherWords), at))) continue;
+    const hidden = passwords.hideValue(key, passwords.hideKnown(value, otherWords), at);
+    if (!hasMark(passwords.hideSuspectWord(key, hidden, at))) continue;
     options[index] = option;
     notes.demand(at, `${name}: the build argument ${key} is a secret. Export it in the shell that deploys`);
   }

@@ -170,9 +170,10 @@ function notePorts({ notes }: Context, service: Service, listener: Listener | un
   }
 }
 
-function noteHealth({ notes }: Context, { name, entry }: Service, listener: Listener | undefined): void {
+function noteHealth({ notes, passwords }: Context, { name, entry }: Service, listener: Listener | undefined): void {
   const check = entry.get("healthcheck");
   if (check.value === undefined) return;
+  if (passwords.showsPrivate(listener?.health ?? "")) notes.plainValues(check.at, name, ["health"]);
   const timing = [...check.fields().keys()].filter((key) => key !== "test" && key !== "start_period");
   if (listener?.health === undefined) {
     const instead = listener === undefined

@@ -58,6 +58,15 @@ export class Notes {
     this.#add({ text, isEssential: true, at }, lines);
   }
 
+  /** Asks the user to check the keys of a service whose values may be passwords. */
+  plainValues(at: string, service: string, keys: readonly string[]): void {
+    if (keys.length === 0) return;
+    this.mention(
+      at,
+      `${service}: cell.toml has these values in plain text. Check that none is secret: ${keys.join(", ")}`,
+    );
+  }
+
   /** Withdraws the notes that have this among their lines to paste. */
   withdraw(line: string): void {
     for (const [key, { lines }] of this.#todos) if (lines?.includes(line)) this.#todos.delete(key);

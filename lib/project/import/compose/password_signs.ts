@@ -14,7 +14,22 @@ const PATH =
 const AMOUNT = /^\d{1,6}[a-z]{0,3}$/i;
 /** Matches the last word in the name of a usual setting. */
 const SETTING_NAME =
-  /(?:^|[_.])(?:ENV|ENVIRONMENT|MODE|STAGE|LEVEL|LOG|DEBUG|TZ|(?:TIME)?ZONE|LANG|LANGUAGE|LOCALE|LC_ALL|ENCODING|CURRENCY|COUNTRY|DOMAIN|SERVER|ADDR|ADDRESS|IP|PORT|ORIGIN|PROTOCOL|SCHEM[AE]|SSLMODE|CONNECTION|ADAPTER|DIALECT|BACKEND|MAILER|STOR(?:AG)?E|DISK|QUEUE|CHANNEL|TOPIC|NAMESPACE|MODULE|APP|ROLE|PROFILE|ACTIVE|FEATURE|TARGET|PLATFORM|BRANCH|TITLE|DESCRIPTION|MESSAGE|GREETING|THEME|E?MAIL|FROM|SIZE|BYTE|MS|SECOND|TIMEOUT|INTERVAL|TTL|AGE|MAX|COUNT|[UG]ID|OPT|OPTION|ARG|FLAG|LOCATION|ROOT|HOME|FOLDER)S?$/i;
+  /(?:^|[_.])(?:ENV|ENVIRONMENT|MODE|STAGE|LEVEL|LOG|DEBUG|TZ|(?:TIME)?ZONE|LANG|LANGUAGE|LOCALE|LC_ALL|ENCODING|CURRENCY|COUNTRY|DOMAIN|SERVER|ADDR|ADDRESS|IP|PORT|ORIGIN|PROTOCOL|SCHEM[AE]|SSLMODE|CONNECTION|ADAPTER|DIALECT|BACKEND|MAILER|STOR(?:AG)?E|DISK|QUEUE|CHANNEL|TOPIC|NAMESPACE|MODULE|APP|ROLE|PROFILE|ACTIVE|FEATURE|TARGET|PLATFORM|BRANCH|TITLE|DESCRIPTION|MESSAGE|GREETING|THEME|E?MAIL|FROM|SIZE|BYTE|MS|SECOND|TIMEOUT|INTERVAL|TTL|AGE|MAX|COUNT|[UG]ID|OPT|OPTION|ARG|FLAG|LOCATION|ROOT|HOME|FOLDER|GROUP|STRATEGY|VENDOR|VARIANT|ARCH|COMPRESSION|SAME_?SITE|TERM|VERBOSITY)S?$/i;
+/** Matches the usual values of settings: stages, switches, log levels, formats, protocols, logins and stores. */
+export const SETTING_WORD: RegExp = new RegExp(
+  `^(?:${
+    [
+      "prod(?:uction)?|dev(?:elopment)?|staging|local",
+      "default|auto|enabled|disabled|always|never|all|strict|lax|required?|optional|public|private",
+      "trace|debug|verbose|info|notice|warn(?:ing)?|error|fatal|quiet",
+      "json|text|plain|yaml|xml|html|utf-?8|gzip|zstd|brotli",
+      "https?|tcp|udp|grpc|smtps?|ssl|(?:start)?tls",
+      "admin|root|user|guest|password|basic|jwt|ldap|oidc",
+      "mysql|mariadb|postgres(?:ql)?|pgsql|sqlite3?|mongo(?:db)?|redis|s3|file|memory",
+    ].join("|")
+  })$`,
+  "i",
+);
 /** Matches a URL, a host, a mail address, an IP address, a version, an amount with a unit, or a schedule. */
 const SETTING_SHAPE =
   /^[\w+:]+:\/\/|^(?:[\w.+-]+@)?(?:[a-z\d-]+\.)+[a-z]{2,}$|^[a-z\d._-]+:\d{2,5}$|^v?\d+(?:[./]\d+)+$|^\d+(?:[kKmMgG]i?[bB]?|m?s|[hd])$|^[\d*/,-]+(?: [\d*/,-]+){4,5}$|^\/[a-z_-]+$|^localhost$/;

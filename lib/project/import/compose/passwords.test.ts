@@ -9,10 +9,11 @@ import { Passwords } from "./passwords.ts";
 let folder: string;
 eachInFolder((path) => folder = path);
 
-/** The proposal for one service of an included file, as JSON. */
-function imported(service: object, env = ""): string {
+/** The proposal for the service `a` of an included file and for `others`, as JSON. */
+function imported(service: object, env = "", others: object = {}): string {
   writeFileSync(join(folder, "c.yml"), "include: [{ path: a.yml, env_file: a.env }]");
-  writeFileSync(join(folder, "a.yml"), JSON.stringify({ services: { a: { image: "a", ports: [80], ...service } } }));
+  const services = { a: { image: "a", ports: [80], ...service }, ...others };
+  writeFileSync(join(folder, "a.yml"), JSON.stringify({ services }));
   writeFileSync(join(folder, "a.env"), env);
   return JSON.stringify(COMPOSE.propose(new ProjectFolder(folder), "c.yml"));
 }
@@ -72,6 +73,7 @@ test("the import names the variables whose words it cannot tell from a password"
 
 test.each<[object, string]>([
   [{ env_file: "a.env" }, "DOOR=tiger"],
+  [{ env_file: "a.env", build: { args: ["DOOR=$DOOR"] } }, "DOOR=tiger"],
   [{ environment: ["DOOR=$WORD"] }, "WORD=tiger"],
   [{ environment: ["DOOR=tiger", "SMTP_PASSWORD=tiger"] }, ""],
   [{ image: "postgres", env_file: "a.env" }, "POSTGRES_DOOR=tiger\nPOSTGRES_PASSWORD=tiger"],
@@ -89,4 +91,58 @@ test("the short words of an env file that have another meaning need no secret", 
 test("a server keeps a short password that another variable may repeat", () => {
   const proposal = imported({ image: "postgres", environment: ["POSTGRES_PASSWORD=tiger", "DOOR=tiger"] });
   expect(proposal).toContain("set the secret POSTGRES_PASSWORD to its old value");
+});
+
+test.each<[object, string, string | undefined]>([
+  [{ command: "run --door=${DOOR}" }, "DOOR=tiger", "command"],
+  [{ command: "run -d$DOOR" }, "DOOR=tiger", "command"],
+  [{ environment: ["API=http://b/$DOOR"] }, "DOOR=tiger", "API"],
+  [{ build: { args: ["API=http://b/$DOOR"] } }, "DOOR=tiger", "build"],
+  [{ env_file: "a.env", healthcheck: { test: "curl localhost/up/$DOOR" } }, "DOOR=tiger", "health"],
+  [{ environment: ["DB_PASSWORD=1234", "DOOR=1234"] }, "", "DOOR"],
+  [{ environment: ["DB_PASSWORD=tiger", "DOOR=tiger"], command: "login tiger" }, "", "command"],
+  [{ command: "feed tigers" }, "DOOR=tiger", undefined],
+  [{ environment: ["A_PW=x", "B_PW=y", "C_PW=z"] }, "WORKERS=2", undefined],
+  [{ environment: ["DB_PASSWORD=ann", "DB_USER=ann"] }, "", undefined],
+])("a short value that stays plain is listed where it is a word: %j", (service, env, listed) => {
+  expect(/none is secret: ([^"]*)/.exec(imported(service, env))?.[1]).toBe(listed);
+});
+
+test("an inline file that repeats a short password is listed", () => {
+  const service = { environment: ["PASSWORD=tiger"], volumes: [{ target: "/a", content: "login tiger" }] };
+  expect(imported(service)).toContain("this file may have a password");
+});
+
+test.each([
+  ["DEFAULT_GROUP", "admin"],
+  ["DEFAULT_GROUP", "staff"],
+  ["DB_LOGIN", "root"],
+  ["AUTH_STRATEGY", "password"],
+  ["DB_VENDOR", "mysql"],
+  ["DB_VENDOR", "mariadb"],
+])("a weak password is replaced although it equals the setting %s=%s", (name, value) => {
+  const proposal = imported({ environment: { ADMIN_PASSWORD: value, [name]: value } });
+  expect(proposal).toContain("generates ADMIN_PASSWORD");
+  expect(proposal).toContain(`"key":"${name}","value":"${value}"`);
+});
+
+test.each([
+  "COMPRESSION=gzip",
+  "SAMESITE=lax",
+  "MAIL_SECURITY=tls",
+  "MAIL_SECURITY=STARTTLS",
+  "TERM=xterm",
+  "VERBOSITY=info",
+  "OUTPUT=json",
+])("a usual name or word of an env file needs no secret: %s", (env) => {
+  expect(imported({ env_file: "a.env" }, env)).not.toContain("secret set");
+});
+
+test.each<object>([
+  { container_name: "pgmain" },
+  { networks: { default: { aliases: ["pgmain"] } } },
+])("an env file may name another service by its alias: %j", (alias) => {
+  const proposal = imported({ env_file: "a.env" }, "UPSTREAM=pgmain", { b: { image: "b", ports: [81], ...alias } });
+  expect(proposal).toContain('"key":"UPSTREAM","value":"b"');
+  expect(proposal).toContain("uses b");
 });

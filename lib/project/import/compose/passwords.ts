@@ -5,8 +5,10 @@ import {
   isPlain,
   isReference,
   isSetting,
+  isUnexplained,
   NAMED_PLACES,
   PASSWORD_PLACES,
+  SETTING_WORD,
 } from "./password_signs.ts";
 import type { Use } from "./variables.ts";
 
@@ -16,10 +18,8 @@ const MARK = /\0(\d+)\0/g;
 const FOREIGN_NAME = /SMTP|MAIL|LDAP|OAUTH|OIDC|STRIPE|GITHUB|GOOGLE|LICENSE/i;
 /** Matches the passwords that a file's author wrote as an example. */
 export const EXAMPLE_VALUE: RegExp = /^(?:test|example|change_?me|[a-z_]*password|your[-_].*)$/;
-/** Matches the usual values of settings. */
-const SETTING_WORD = /^(?:default|prod(?:uction)?|dev(?:elopment)?|staging|local|auto|enabled|disabled)$/i;
 /** Matches the passwords that may stand elsewhere with another meaning. */
-const COMMON_WORD = new RegExp(`^(?:.{0,5}|\\d+000|password|secret|example)$|${SETTING_WORD.source}`, "is");
+const COMMON_WORD = new RegExp(`^(?:.{0,5}|\\d+000|secret|example)$|${SETTING_WORD.source}`, "is");
 /** A password of this length is also found within a longer word. */
 const DISTINCT_LENGTH_MIN = 10;
 /** Matches a word of a command that may be a key without a name. */
@@ -61,6 +61,7 @@ export class Passwords {
   readonly all: Password[] = [];
   readonly #byIdentity = new Map<string, Password>();
   readonly #userNames = new Set<string>();
+  readonly #plainNames = new Set<string>();
   readonly #private = new Set<string>();
   /** The private values that become passwords if a service has them. */
   readonly #suspects = new Map<string, { readonly name: string; readonly at: string }>();
@@ -90,9 +91,18 @@ export class Passwords {
     this.#private.add(value);
   }
 
-  /** Whether a text shows a value of `addPrivate`. */
+  /** Records the names of hosts, images, users and databases. Such a word does not count as a repeated password. */
+  addPlainNames(names: readonly string[]): void {
+    for (const name of names) this.#plainNames.add(name);
+  }
+
+  /** Whether a text shows a password or a value of `addPrivate`. A common word counts only as a whole word. */
   showsPrivate(text: string): boolean {
-    return this.#private.values().some((value) => COMMON_WORD.test(value) ? text === value : text.includes(value));
+    const shown = text.replace(MARK, " ");
+    const known = this.all.flatMap(({ value }) => value || []).filter((value) => !this.#plainNames.has(value));
+    return [...known, ...this.#private].some((value) =>
+      shown.includes(value) && (!COMMON_WORD.test(value) || wholeWord(value).test(shown))
+    );
   }
 
   /** The mark for a random value. */
@@ -167,24 +177,26 @@ export class Passwords {
     });
   }
 
-  /** Hides the passwords that were found elsewhere, unless they occur in `otherWords`. */
+  /** Hides the passwords that were found elsewhere, unless they are plain names or occur in `otherWords`. */
   hideKnown(text: string, otherWords = ""): string {
     const values = [...this.all.flatMap(({ value }) => value ?? []), ...this.#suspects.keys()]
-      .filter((value) => text.includes(value) && !COMMON_WORD.test(value) && !otherWords.includes(value));
+      .filter((value) => text.includes(value) && !COMMON_WORD.test(value))
+      .filter((value) => !this.#plainNames.has(value) && !otherWords.includes(value));
     // One password may be the start of another.
     return values.sort((a, b) => b.length - a.length).reduce((result, value) => {
-      const place = value.length >= DISTINCT_LENGTH_MIN
-        ? value
-        : new RegExp(`(?<=^|[^A-Za-z\\d]|(?<!\\S)-\\w)${RegExp.escape(value)}(?![A-Za-z\\d])`, "g");
+      const place = value.length >= DISTINCT_LENGTH_MIN ? value : wholeWord(value);
       return result.replaceAll(place, () => this.#markOf(value));
     }, text);
   }
 
   /**
-   * Hides a variable's whole value if that word is a suspect or a password, however short. It may also be a setting, so
-   * it gets a secret of its own, and Cell generates neither that nor an equal password.
+   * Hides a variable whose whole value equals a password or a suspect, even one that is too short for `hideKnown`.
+   *
+   * The variable keeps its old value, because it may be a setting that a generated value would break. The password keeps
+   * its old value too, because a client may log in with the variable.
    */
   hideSuspectWord(name: string, value: string, at: string): string {
+    if (!isUnexplained(name, value) || this.#plainNames.has(value)) return value;
     const equal = this.all.filter((one) => one.value === value);
     const isSuspect = this.#suspects.has(value) || equal.length > 0;
     if (!isSuspect || !/^\p{L}/u.test(value) || SETTING_WORD.test(value)) return value;
@@ -243,6 +255,11 @@ export class Passwords {
 /** Whether a password is hidden in a text. */
 export function hasMark(text: string): boolean {
   return text.includes("\0");
+}
+
+/** Matches a value between other words, or directly after an option such as `-p`. */
+function wholeWord(value: string): RegExp {
+  return new RegExp(`(?<=^|[^A-Za-z\\d]|(?<!\\S)-\\w)${RegExp.escape(value)}(?![A-Za-z\\d])`, "g");
 }
 
 /** Writes an option or a key, such as `--db.passwordFile`, as the name of a variable. */

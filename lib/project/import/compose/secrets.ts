@@ -51,16 +51,19 @@ export function hideRepeatedPasswords(context: Context, services: readonly Servi
     image,
     ...[...env].filter(([name]) => /(?:USER|NAME|DB|DATABASE)$/i.test(name)).map(([, { text }]) => text),
   ]).join(" ");
+  const hosts = services.flatMap((service) => [...hostsFor(service, services).keys()]);
+  passwords.addPlainNames([...otherWords.split(/[ /:]/), ...hosts]);
   for (const { name, entry, build } of services) hideBuildArguments(context, name, entry, build, otherWords);
   const searched = otherFiles.map(({ path, text }) => ({ path, text: passwords.hideInFile("PASSWORD", text, path) }));
   for (const [index, { path, text }] of searched.entries()) {
     otherFiles[index] = { path, text: passwords.hideKnown(text, otherWords) };
+    if (passwords.showsPrivate(otherFiles[index].text)) {
+      notes.mention(path, "this file may have a password in plain text. Check it before you commit it");
+    }
   }
   for (const service of services) {
     rewriteTexts(service, ({ text }) => passwords.hideKnown(text, otherWords));
-    const plainWords = new Set([...otherWords.split(/[ /:]/), ...hostsFor(service, services).keys()]);
     for (const [name, { text, at }] of service.env) {
-      if (!isUnexplained(name, text) || plainWords.has(text)) continue;
       service.env.set(name, { text: passwords.hideSuspectWord(name, text, at), at });
     }
     const shown = [
@@ -69,11 +72,8 @@ export function hideRepeatedPasswords(context: Context, services: readonly Servi
       ),
       ...service.commands.entries().filter(([, words]) => words.some((word) => passwords.showsPrivate(word))),
     ].map(([key]) => key);
-    if (shown.length === 0) continue;
-    notes.mention(
-      service.entry.at,
-      `${service.name}: cell.toml has these values in plain text. Check that none is secret: ${shown.join(", ")}`,
-    );
+    if (service.build?.options.some((option) => passwords.showsPrivate(option))) shown.push("build");
+    notes.plainValues(service.entry.at, service.name, shown);
   }
 }
 
