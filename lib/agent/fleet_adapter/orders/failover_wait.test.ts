@@ -1,4 +1,4 @@
-import { expect, spyOn, test } from "bun:test";
+import { expect, mock, spyOn, test } from "bun:test";
 import { SECOND } from "../../../base/mod.ts";
 import type { Fleet } from "../../../cluster/fleet/mod.ts";
 import { FailoverWait } from "./failover_wait.ts";
@@ -50,4 +50,19 @@ test("without a majority, callers wait only in the agent's first 10 s, unless a 
 test("callers wait for an owner that pauses to restore its data, but not for a node with a problem", async () => {
   expect(await secondsWaited(() => "attic", false, { state: "skipped", reason: null })).toBe(21);
   expect(await secondsWaited(() => "attic", false, { state: "skipped", reason: "the disk is full" })).toBe(0);
+});
+
+test("a wait notices an instance at once, and does not compute a plan for each poll", async () => {
+  using _now = spyOn(performance, "now").mockReturnValue(0);
+  let polls = 0;
+  const fleet = {
+    plan: mock(() => ({ size: { keep: "exactly-one" }, releases: [{}], reports: new Map() })),
+    view: { report: () => ({ service: { holders: [{ state: "starting" }] } }) },
+    stepped: { after: () => Promise.resolve(void polls++) },
+    ended: new AbortController().signal,
+  };
+  await new FailoverWait({ fleet: fleet as unknown as Fleet, isHere: () => false, isElsewhere: () => polls >= 100 })
+    .untilRunning("notes");
+  expect(polls).toBe(100);
+  expect(fleet.plan.mock.calls.length).toBeLessThan(10);
 });

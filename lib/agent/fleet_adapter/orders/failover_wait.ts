@@ -13,6 +13,8 @@ const START_MS_MAX = 55 * SECOND;
 const MAJORITY_MS_MAX = 10 * SECOND;
 /** An instance on another node appears without a step of the fleet. */
 const POLL_MS = 20 * MS;
+/** How often the plan is computed. At each poll, that would take processor time from the failover itself. */
+const REVIEW_MS = 500 * MS;
 
 /** The dependencies of `FailoverWait`. */
 export interface FailoverWaitOptions {
@@ -60,11 +62,15 @@ export class FailoverWait {
   }
 
   async #wait(service: string): Promise<void> {
-    const { fleet } = this.options;
+    const { fleet, isHere, isElsewhere } = this.options;
     const startedAtMs = performance.now();
     const firstOwner = leaseOwnerOf(fleet.plan(service)!);
     let limitMs = FAILOVER_MS_MAX;
+    let reviewAtMs = startedAtMs;
     await holdsWithin(Infinity, () => {
+      if (isHere(service) || isElsewhere(service)) return true;
+      if (performance.now() < reviewAtMs && !fleet.ended.aborted) return false;
+      reviewAtMs = performance.now() + REVIEW_MS;
       if (!this.#isFailingOver(service)) return true;
       const plan = fleet.plan(service)!;
       const { holders, problems, isRollingOut, copies } = fleet.view!.report(plan).service;
