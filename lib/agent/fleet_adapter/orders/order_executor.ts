@@ -212,7 +212,8 @@ export class OrderExecutor implements SupervisorPort {
       throw new CellError("FAILED_PRECONDITION", why);
     }
     const request = { service, package: release.package, mode: "deploy" } as const;
-    const code = await this.#obtainCode(request, order, stored === undefined && order.isFailover === true);
+    const isAwaited = !isFailing && (isThere || order.isFailover === true);
+    const code = await this.#obtainCode(request, order, isAwaited);
     await local.roles.assertFits(request, this.#stored(service));
     const kept = { number: release.number, id: release.id };
     const beforeRelease = beforeReleaseOf(packageManifest(code.sha256)) && beforeReleaseMark(order);
@@ -231,10 +232,11 @@ export class OrderExecutor implements SupervisorPort {
   }
 
   /**
-   * Fetches or repairs a release's package and settings. A failover skips the verification of a stored package, which
-   * takes seconds while callers wait. The worker verifies it too, and `#repairUnverified` follows if the worker fails.
+   * Fetches or repairs a release's package and settings. After a failover or a reboot the release `isAwaited`, and a
+   * stored package is not verified, which would take seconds. The worker verifies it too, and `#repairUnverified`
+   * follows if the worker fails.
    */
-  async #obtainCode(request: Parameters<typeof codeOf>[0], order: Order, isFailover: boolean): Promise<Code> {
+  async #obtainCode(request: Parameters<typeof codeOf>[0], order: Order, isAwaited: boolean): Promise<Code> {
     const { release: { settings }, where, isLeased, hasCopies } = order;
     const artifacts = { service: request.service, package: request.package, settings, where };
     const obtain = async (trustsStored: boolean): Promise<Code> => {
@@ -242,7 +244,7 @@ export class OrderExecutor implements SupervisorPort {
       this.#unverified.set(request.service, artifacts);
       return await codeOf(request, isLeased && hasCopies ? "copied" : "here", { isVerified: true });
     };
-    return await (isFailover ? obtain(true).catch(() => obtain(false)) : obtain(false));
+    return await (isAwaited ? obtain(true).catch(() => obtain(false)) : obtain(false));
   }
 
   /** Verifies and repairs a failing service's package, once for each order. */
