@@ -12,6 +12,7 @@ export class Follower implements CopyPeer {
   #header: SessionHeader | undefined;
   #heardAtMs = -Infinity;
   #isPaused = false;
+  #isNew = true;
   /** The checksum of the history that was set aside last. The owner asks again until a batch has arrived. */
   #keptChecksum: string | undefined;
   /** The number of the session's next message. */
@@ -39,9 +40,12 @@ export class Follower implements CopyPeer {
     return this.#isInSync && this.ports.clock.steadyMs() - this.#heardAtMs < HEARTBEAT_MS + SLOW_MS;
   }
 
-  /** When the owner was last heard, if this copy was in sync then and a heartbeat is overdue. */
+  /**
+   * When the owner was last heard, if this copy was in sync then and a heartbeat is overdue. -Infinity if this agent has
+   * neither heard nor been an owner, as after a power cut of all nodes.
+   */
   get silentSinceMs(): number | undefined {
-    return this.#isInSync && !this.isInSync ? this.#heardAtMs : undefined;
+    return this.#isNew || (this.#isInSync && !this.isInSync) ? this.#heardAtMs : undefined;
   }
 
   open(header: SessionHeader): Promise<{ id: string; table: FileTable }> {
@@ -63,6 +67,7 @@ export class Follower implements CopyPeer {
       const mayDiverge = before?.role !== "follower" || before.history !== history;
       // A copy that may lack confirmed writes gets a new id, so that it no longer counts as in sync.
       const id = before?.role === "follower" || before?.role === "released" ? before.id : randomId();
+      this.#isNew = false;
       [this.#header, this.#isInSync, this.#heardAtMs] = [undefined, false, clock.steadyMs()];
       const table = await disk.follow(
         { id, dataId, history, epoch, fence, role: "follower", isForced: false },
@@ -115,6 +120,7 @@ export class Follower implements CopyPeer {
    */
   pause(): Promise<Disposable> {
     return this.#mutex.run("", () => {
+      this.#isNew = false;
       [this.#header, this.#heardAtMs, this.#isPaused, this.#isInSync] = [undefined, -Infinity, true, false];
       return Promise.resolve({ [Symbol.dispose]: () => void (this.#isPaused = false) });
     });

@@ -37,6 +37,19 @@ test("the followers verify their copies while the owner is silent, and the takeo
   expect(verify).toHaveBeenCalledTimes(2);
 });
 
+test("after a power cut of all, the followers verify their copies before an owner needs them", async () => {
+  const { world, ann } = await started(3);
+  using verify = spyOn(SimulatedDisk.prototype, "verify");
+  world.misplaced = [ann];
+  for (const node of world.nodes) node.cutPower();
+  for (const node of world.nodes) if (node !== ann) node.startAgent();
+  await world.run(15 * SECOND);
+  expect(verify).toHaveBeenCalledTimes(2);
+  world.misplaced = [];
+  expect(await takesWrites(world)).toBe(true);
+  expect(verify).toHaveBeenCalledTimes(2);
+});
+
 test("a takeover by hand needs no store, and the old owner follows when it returns with the store", async () => {
   const { world, ann, bob } = await started(2);
   ann.cutPower();
