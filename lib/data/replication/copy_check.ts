@@ -8,7 +8,8 @@ const EARLY_VALID_MS = 30 * SECOND;
 
 /**
  * Decides when a follower verifies its files: daily, and before a takeover. Placement may choose the next owner only when
- * the lease has expired, so each follower begins an *early* check as soon as its owner falls silent.
+ * the lease has expired, so each follower begins an *early* check as soon as its owner falls silent, or when its
+ * agent starts and hears no owner.
  */
 export class CopyCheck {
   #checkedAtMs: number;
@@ -22,7 +23,7 @@ export class CopyCheck {
   async runIfDue(): Promise<void> {
     if (this.ports.clock.steadyMs() - this.#checkedAtMs > ROUTINE_MS) {
       // A takeover waits for this check too.
-      await this.ports.disk.verify(false, () => this.follower.silentSinceMs === undefined ? "thorough" : "urgent");
+      await this.ports.disk.verify(false, () => Number.isFinite(this.follower.silentSinceMs) ? "urgent" : "thorough");
       this.#checkedAtMs = this.ports.clock.steadyMs();
     }
   }

@@ -1,4 +1,4 @@
-/** A failover and the deploy of a large package leave the verification to the worker, so they have to cope with damage. */
+/** A failover, a reboot and a large deploy leave the verification to the worker, so they have to cope with damage. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { appendFileSync, chmodSync, readFileSync, utimesSync } from "node:fs";
 import { join } from "node:path";
@@ -67,6 +67,17 @@ test.skipIf(process.platform !== "linux")(
     expect(readFileSync(await newestFile(), "utf8")).toBe("intact");
   },
 );
+
+test("a service returns although a power cut has damaged its package", async () => {
+  ann.write("plain.ts", "export const one = (): number => 1;");
+  await ann.ok(["deploy", "plain.ts", "--keep", "1", "--where", "node=bob", "--observe", "0"]);
+  const path = join(bob.home, "packages", (await kept("plain")).releases[0]!.package, "service.js");
+  await bob.kill();
+  chmodSync(path, 0o600);
+  appendFileSync(path, "damage");
+  await bob.up();
+  await until(async () => (await ann.cell(["call", "plain", "one"])).stdout === "1\n", "an answer");
+});
 
 test("a node takes over although its service.js or its schema.json is damaged", async () => {
   await ann.ok(["deploy", "consensus", "--instances", "3"]);

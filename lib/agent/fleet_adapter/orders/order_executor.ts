@@ -24,6 +24,8 @@ import { beginTakeover, hasKeptActive, undoTakeover } from "./takeover.ts";
 
 /** The delay before unused packages are deleted. Pruning reads all services, so one run covers many new releases. */
 const PRUNE_AFTER_MS = 1 * MINUTE;
+/** How long after a reboot the agent verifies a package. A service that sleeps or is stopped has no worker to do that. */
+const VERIFY_AFTER_MS = 2 * MINUTE;
 
 /** The delay before retrying a removal, or a failed download of an old species (an earlier API version). */
 const RETRY_AFTER_MS = 10 * SECOND;
@@ -67,7 +69,7 @@ export class OrderExecutor implements SupervisorPort {
   readonly #logged = new Map<string, string>();
   /** The services that are removed only in memory, because the disk was full. */
   readonly #unremoved = new Set<string>();
-  /** The package to verify if a service fails. A failover and the deploy of a large package leave that to the worker. */
+  /** The package to verify if a service fails. A failover, a reboot and a large deploy leave that to the worker. */
   readonly #unverified = new Map<string, ReleaseArtifacts>();
   #pruning: Timer | undefined;
   readonly #firstFiles = new FirstFileWatcher((service) => this.options.onFiles(service));
@@ -196,7 +198,8 @@ export class OrderExecutor implements SupervisorPort {
     const { release } = order;
     if (this.#unremoved.has(service)) await this.#remove(service, "moved");
     const stored = this.#stored(service);
-    const isThere = stored !== undefined && orderedOf(stored, order) !== undefined;
+    const ordered = stored && orderedOf(stored, order);
+    const isThere = ordered !== undefined;
     // Do not take the shortcut below for a failing release. This node may have lost its package or its encrypted
     // settings, which it can fetch again from other nodes.
     const isFailing = !order.isStopped && this.view(service)?.failure !== undefined;
@@ -212,8 +215,10 @@ export class OrderExecutor implements SupervisorPort {
       throw new CellError("FAILED_PRECONDITION", why);
     }
     const request = { service, package: release.package, mode: "deploy" } as const;
-    const isAwaited = !isFailing && (isThere || order.isFailover === true);
-    const code = await this.#obtainCode(request, order, isAwaited);
+    // Damage must not fail a trial or a hook, because that result is final.
+    const isResumed = !isFailing && ordered?.role === "active" && ordered.marks.beforeRelease === undefined;
+    const code = await this.#obtainCode(request, order, stored === undefined ? order.isFailover === true : isResumed);
+    if (isResumed) setTimeout(() => this.#repairUnverified(service), VERIFY_AFTER_MS).unref();
     await local.roles.assertFits(request, this.#stored(service));
     const kept = { number: release.number, id: release.id };
     const beforeRelease = beforeReleaseOf(packageManifest(code.sha256)) && beforeReleaseMark(order);
@@ -247,7 +252,7 @@ export class OrderExecutor implements SupervisorPort {
     return await (isAwaited ? obtain(true).catch(() => obtain(false)) : obtain(false));
   }
 
-  /** Verifies and repairs a failing service's package, once for each order. */
+  /** Verifies and repairs a service's package, once for each order. */
   #repairUnverified(service: string): void {
     const artifacts = this.#unverified.get(service);
     if (artifacts === undefined) return;
