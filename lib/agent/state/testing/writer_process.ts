@@ -2,6 +2,7 @@
  * A process that changes a state without a pause: `bun writer_process.ts PATH`. Every round moves all services together from one
  * consistent state to the next, and then says on its standard output which round is durable.
  */
+import { writeSync } from "node:fs";
 import { StateStore } from "../mod.ts";
 import { RELEASE, SETTINGS } from "./sample_state.ts";
 
@@ -20,5 +21,6 @@ for (let round = first + 1; round < 1_000_000; round++) {
       store.promote(name, store.addCandidate(name, { ...release, parallel: false, observeMs: round }));
     }
   });
-  process.stdout.write(`${round}\n`);
+  // A stream would keep the line in memory while the reader lags.
+  writeSync(1, `${round}\n`);
 }
