@@ -1,11 +1,11 @@
 import { CellError } from "../../base/mod.ts";
 
 /**
- * The error for a client that has disconnected before it authenticated. Healthy nodes do that: they dial several
- * addresses and transports at once, and keep only the fastest connection.
+ * The error for a client that has disconnected or fallen silent before it authenticated. Healthy nodes do that: they
+ * dial several addresses and transports at once, and keep only the fastest connection.
  */
-export function abandonedHandshake(address: string): CellError {
-  const message = `accepting a connection of ${address}: the client disconnected during the handshake`;
+export function abandonedHandshake(address: string, why = "the client disconnected during the handshake"): CellError {
+  const message = `accepting a connection of ${address}: ${why}`;
   return new CellError("UNAUTHENTICATED", message, { data: { isAbandoned: true } });
 }
 

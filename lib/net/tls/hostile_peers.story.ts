@@ -5,7 +5,7 @@ import { connect as connectSecure, type ConnectionOptions, type TLSSocket } from
 import { KIB, MIB } from "../../base/mod.ts";
 import { soakSize } from "../../base/testing/mod.ts";
 import { formatPem } from "../identity/mod.ts";
-import { CLOSE_LINGER_MS } from "../mod.ts";
+import { CLOSE_LINGER_MS, refusalLogLine } from "../mod.ts";
 import { pollUntil as until } from "../testing/poll_until.ts";
 import { ANONYMOUS_BYTES_MAX, ANONYMOUS_QUEUE_BYTES, HANDSHAKE_BYTES_MAX } from "./inbound_handshake.ts";
 import { DEFAULT_TLS_LIMITS, DIAL_MS, type TlsListener } from "./mod.ts";
@@ -110,6 +110,7 @@ test("a client that leaves its handshake half done is closed", async () => {
   jest.advanceTimersByTime(handshakeMs);
   await until(() => half.isClosed);
   expect(world.refused[0]!.message).toContain("did not finish its handshake");
+  expect(refusalLogLine(world.refused[0]!)).not.toStartWith("warn");
 });
 
 test("garbage instead of a handshake is refused at once, and harms nobody", async () => {

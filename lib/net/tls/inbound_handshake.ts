@@ -66,7 +66,11 @@ export class InboundHandshake {
   begin(socket: InboundSocket): void {
     this.socket = socket;
     const { handshakeMs } = this.owner.limits;
-    this.endAfter(handshakeMs, `it did not finish its handshake within ${handshakeMs} ms`);
+    this.timer = setTimeout(() => {
+      const why = `it did not finish its handshake within ${handshakeMs} ms`;
+      if (!this.isDecided) this.decide(abandonedHandshake(this.address, why));
+      this.socket?.terminate();
+    }, handshakeMs);
   }
 
   /**
@@ -211,13 +215,6 @@ export class InboundHandshake {
   private decide(error: CellError): void {
     this.isDecided = true;
     this.owner.onRefused(error);
-  }
-
-  private endAfter(timeoutMs: number, why: string): void {
-    this.timer = setTimeout(() => {
-      if (!this.isDecided) this.decide(refusal(this.address, why));
-      this.socket?.terminate();
-    }, timeoutMs);
   }
 }
 
