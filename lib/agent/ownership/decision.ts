@@ -67,7 +67,7 @@ export function decide(facts: Facts): Decision {
 }
 
 function withCopies({ isChosen, isHeld, isStopped, replica }: Facts): Decision {
-  // Placement may choose a node that cannot get reserved data. Giving way to it would only stop the service.
+  // Placement may choose a node that cannot get the data now. Giving way to it would only stop the service.
   const isWanted = isHeld || (isChosen === false && !isStopped && replica?.mustStay) || isChosen;
   const placement = isWanted === undefined ? undefined : isWanted ? "chosen" : "elsewhere";
   if (replica !== undefined) return { placement, ...leaseOf(replica), mayRun: replica.mayRun };

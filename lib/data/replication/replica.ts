@@ -93,9 +93,12 @@ export class Replica {
     return this.owner?.isSuperseded || this.#laterOwner.isKnown ? undefined : exemptionOf(this.ports);
   }
 
-  /** Whether the data is reserved for this node, which cannot hand it over now. No other node can then run the service. */
+  /**
+   * Whether this node cannot hand the data over now: it is reserved for this node, or a worker that has survived its
+   * agent still needs an owner for its last writes.
+   */
   get mustStay(): boolean {
-    if (this.owner === undefined) return reservationOf(this.ports.disk) !== undefined;
+    if (this.owner === undefined) return this.#isResuming || reservationOf(this.ports.disk) !== undefined;
     return isReserved(this.owner.record) && !this.owner.mayHandOver;
   }
 
