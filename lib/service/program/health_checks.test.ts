@@ -1,5 +1,5 @@
-import { expect, test } from "bun:test";
-import { BROKEN_AFTER_MS, BUSY_MS_MAX, HealthState, OUT_MS_MAX, StartErrors } from "./health_checks.ts";
+import { expect, jest, spyOn, test } from "bun:test";
+import { BLOCKED_MS_MAX, BROKEN_AFTER_MS, BUSY_MS_MAX, HealthState, OUT_MS_MAX, StartErrors } from "./health_checks.ts";
 
 test("two failures in a row take an instance out, and one passed check brings it back", () => {
   const state = new HealthState();
@@ -22,6 +22,27 @@ test("an instance that is busy with a request gets more time", () => {
   expect(state.record("late", BUSY_MS_MAX - 1, true)).toBe("nothing");
   expect(state.record("late", BUSY_MS_MAX - 1, false)).toBe("nothing");
   expect(state.record("late", BUSY_MS_MAX, true)).toBe("given up");
+});
+
+test("checks that time out while a used service is away take an instance out only after the time of a failover", async () => {
+  using cleanup = new DisposableStack();
+  jest.useFakeTimers();
+  cleanup.defer(() => jest.useRealTimers());
+  using _timeout = spyOn(AbortSignal, "timeout").mockReturnValue(AbortSignal.abort());
+  const state = new HealthState();
+  async function timeoutsUntilOut(isAway: boolean): Promise<number> {
+    state.record(undefined, performance.now());
+    for (let count = 1;; count++) {
+      const change = state.next(async () => "late", () => false, async () => false, async () => isAway);
+      jest.advanceTimersByTime(BLOCKED_MS_MAX / 3);
+      if (await change === "out") return count;
+    }
+  }
+  expect([await timeoutsUntilOut(true), await timeoutsUntilOut(false), await timeoutsUntilOut(true)]).toEqual([
+    5,
+    2,
+    5,
+  ]);
 });
 
 test("a hung instance has only the usual time left once its used service is back", () => {

@@ -15,6 +15,11 @@ const HEALTHY_PAUSE_MS = 5 * SECOND;
 const FAILING_PAUSE_MS = 1 * SECOND;
 /** The number of consecutive failed checks that takes an instance out of load balancing. */
 const FAILURES_UNTIL_OUT = 2;
+/**
+ * For how long checks may time out while a used service is away. It covers the failover of a database, during which all
+ * instances wait alike. Their requests succeed in the end, but would fail if the instances were taken out.
+ */
+export const BLOCKED_MS_MAX: number = 30 * SECOND;
 /** How long an instance may be out of load balancing because of failed health checks before it exits. */
 export const OUT_MS_MAX: number = 20 * SECOND;
 /**
@@ -75,10 +80,17 @@ export class HealthState {
    * The start of the `OUT_MS_MAX` countdown: when the instance was taken out of load balancing, or last had an excuse.
    */
   #unexcusedSinceMs = 0;
+  #blockedSinceMs: number | undefined;
+
+  /** Records a check that has timed out while a used service was away. Returns whether it counts as a failure. */
+  recordBlocked(nowMs: number): boolean {
+    return nowMs - (this.#blockedSinceMs ??= nowMs) >= BLOCKED_MS_MAX;
+  }
 
   /** Records the result of a check, and returns the resulting change of state. */
   record(problem: string | undefined, nowMs: number, isExcused = false): "nothing" | "out" | "back" | "given up" {
     const wasOut = this.problem !== undefined;
+    if (problem === undefined) this.#blockedSinceMs = undefined;
     this.#failures = problem === undefined ? 0 : this.#failures + 1;
     this.problem = this.#failures >= FAILURES_UNTIL_OUT ? problem : undefined;
     if (this.problem === undefined) return wasOut ? "back" : "nothing";
@@ -94,12 +106,16 @@ export class HealthState {
     check: HealthCheck,
     isOver: () => boolean,
     hasExcuse: (hasTimedOut: boolean) => Promise<boolean>,
+    isUsedServiceAway: () => Promise<boolean>,
   ): Promise<ReturnType<HealthState["record"]>> {
     const pauseMs = this.#failures === 0 ? HEALTHY_PAUSE_MS : FAILING_PAUSE_MS;
     await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
     if (isOver()) return "nothing";
     const timeout = AbortSignal.timeout(CHECK_MS_MAX);
     const problem = await check(timeout);
+    const isBlocked = problem !== undefined && timeout.aborted && this.problem === undefined &&
+      await isUsedServiceAway();
+    if (isBlocked && !this.recordBlocked(performance.now())) return "nothing";
     const isExcused = problem !== undefined && this.problem !== undefined && await hasExcuse(timeout.aborted);
     return isOver() ? "nothing" : this.record(problem, performance.now(), isExcused);
   }

@@ -132,8 +132,10 @@ class ProgramMonitor implements ProgramHooks {
     const isOver = (): boolean => this.#server.draining;
     const hasExcuse = async (hasTimedOut: boolean): Promise<boolean> =>
       (hasTimedOut && isAwaited?.()) || await this.#lacksUsedService();
+    const isUsedServiceAway = async (): Promise<boolean> =>
+      await absentUsedService(this.claim.name, this.options.settings.uses) !== undefined;
     while (check !== undefined && !isOver()) {
-      const change = await this.#health.next(check, isOver, hasExcuse);
+      const change = await this.#health.next(check, isOver, hasExcuse, isUsedServiceAway);
       const { problem } = this.#health;
       if (change === "out") this.log(`warn: it gets no calls, because its health check fails: ${problem}`);
       if (change === "back") {
