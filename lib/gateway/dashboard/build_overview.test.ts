@@ -186,6 +186,7 @@ test("a long migration or move is no trouble while all replicas answer", () => {
   expect(scene.troubles()).toEqual([]);
   scene.kept = [starting];
   expect(scene.troubles()).toEqual(["bad: hello misses 1 of 2 replicas [] vps is starting: before_release runs"]);
+  expect(scene.overview().troubles).toMatchObject([{ isStarting: true }]);
 });
 
 test("a kept service misses the replicas of a failed node until they are replaced", () => {

@@ -116,6 +116,7 @@ export function keptTroubles(kept: KeptService): Trouble[] {
     detail: problems.join("; "),
     causedBy: findings.flatMap(({ causedBy = [] }) => causedBy),
     missing: Math.max(missing, 0),
+    ...up > 0 && isOnlyStarting(kept) && { isStarting: true },
   }];
 }
 

@@ -36,6 +36,8 @@ export interface Trouble {
   causedBy?: string[] | undefined;
   /** How many replicas are missing. */
   missing?: number;
+  /** Set if the service has replicas, and all the missing ones are starting. */
+  isStarting?: true;
 }
 
 /** The dashboard's row for an instance, or for an instance that should run but is missing. */

@@ -38,6 +38,12 @@ function reported(...findings: KnownFinding[]): Trouble[] {
   return troublesAfter("alive", { ...WELL, findings });
 }
 
+test("a starting replica does not delay another trouble of its service", () => {
+  const starting = trouble("web", "service-short", { isStarting: true });
+  expect(problemsOf([starting])[0]!.isStarting).toBe(true);
+  expect(problemsOf([starting, trouble("web", "calls-failing")])[0]!.isStarting).toBeUndefined();
+});
+
 test("what follows from an outage is a detail of it, and a crash elsewhere is not", () => {
   const [outage, ...others] = problemsOf([
     ...troublesAfter("failed", WELL),

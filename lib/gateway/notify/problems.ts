@@ -74,6 +74,7 @@ function problemsByCause(byCause: ReadonlyMap<string | undefined, readonly Troub
       key: keyOf(trouble),
       ...isReported && { older: { key: olderKeyOf(trouble), subject, node: ownNodeOf(trouble) } },
       level: isOutage(trouble) ? "outage" : ruleOf(trouble).severity === "past" ? "past" : trouble.level,
+      isStarting: trouble.isStarting,
       nodes,
       title,
       details: [...detail === null || title.includes(detail) ? [] : [detail], ...effects.map(titleOf)],
@@ -83,6 +84,7 @@ function problemsByCause(byCause: ReadonlyMap<string | undefined, readonly Troub
   }).sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
   return [...Map.groupBy(problems, ({ key }) => key).values()].slice(0, PROBLEMS_MAX).map(([worst, ...others]) => ({
     ...worst!,
+    isStarting: others.every(({ level }) => level === "past") ? worst!.isStarting : undefined,
     details: [...worst!.details, ...others.flatMap(({ title, details }) => [title, ...details])],
   }));
 }

@@ -39,6 +39,12 @@ simulate("a short fault and its trace give no message, unless the trace stays", 
   expect(show(4 * MINUTE, trace)).toEqual(["+shop"]);
 });
 
+simulate("a further replica has three minutes to start", (_, show) => {
+  const starting: Problem = { ...SHOP, isStarting: true };
+  expect([...show(2 * MINUTE, starting), ...show(MINUTE)]).toEqual([]);
+  expect(show(4 * MINUTE, starting)).toEqual(["+shop"]);
+});
+
 simulate("problems that begin or end near each other share a message", (_, show) => {
   expect([...show(20 * SECOND, SHOP), ...show(2 * MINUTE, SHOP, problem("web"))]).toEqual(["+shop +web"]);
   expect([...show(15 * SECOND, SHOP), ...show(2 * MINUTE)]).toEqual(["-shop -web"]);

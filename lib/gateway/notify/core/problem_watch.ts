@@ -31,6 +31,8 @@ export interface Problem {
   readonly older?: { readonly key: string; readonly subject: string | undefined; readonly node?: string | undefined };
   /** The severity. "past" is a fault that has already ended, and "outage" is a node that does not answer. */
   readonly level: "past" | "warn" | "bad" | "outage";
+  /** Set if a running service only waits for further replicas, as on a new node. That is reported after `RECURRING_MS`. */
+  readonly isStarting?: true | undefined;
   readonly nodes: readonly string[];
   readonly title: string;
   readonly details: readonly string[];
@@ -89,7 +91,7 @@ export class ProblemWatch {
     );
     for (const problem of problems) {
       const before = recent.get(problem.key);
-      const stepMs = before === undefined || problem.level === "past" ? 0 : nowMs - this.#nowMs;
+      const stepMs = before === undefined || problem.level === "past" || problem.isStarting ? 0 : nowMs - this.#nowMs;
       this.#sightings.set(problem.key, {
         problem,
         patienceMs: before?.patienceMs ?? (isRecovering && problem.level !== "outage" ? RECOVERY_MS : PATIENCE_MS),
