@@ -103,10 +103,15 @@ export class Ownership implements FleetLeases {
     return this.ports.copies().get(service)?.isReplacing() ?? false;
   }
 
-  /** Only a release with `[cell.data]` can recover the data of an owner that was interrupted or has lost its copy. */
+  /**
+   * Only a release with `[cell.data]` can take the data off a drained node, or recover the data of an owner that was
+   * interrupted or has lost its copy.
+   */
   trialFailure(service: string): string | undefined {
-    if (this.#mode(service) !== "uncopied on trial" || !this.#needsRecovery(service)) return undefined;
-    return "its data's owner was interrupted. Let it run with [cell.data] before you remove that table";
+    if (this.#mode(service) !== "uncopied on trial") return undefined;
+    const advice = "Let it run with [cell.data] before you remove that table";
+    if (this.#isDrainedWithData(service)) return `its data's owner is drained. ${advice}`;
+    return this.#needsRecovery(service) ? `its data's owner was interrupted. ${advice}` : undefined;
   }
 
   /** Throws NOT_FOUND unless the records let this node have a copy of a service's data. */
@@ -117,7 +122,7 @@ export class Ownership implements FleetLeases {
 
   /**
    * Call it before a worker of a release without `[cell.data]` starts, whose writes are not replicated. Detaches this
-   * node's copy. Throws FAILED_PRECONDITION if the copy is in use, or may be outdated.
+   * node's copy. Throws FAILED_PRECONDITION if the copy is in use, may be outdated, or would be left behind by a drain.
    */
   beforeUncopiedStart(service: string): void {
     const copy = this.ports.copies().get(service);
@@ -127,10 +132,16 @@ export class Ownership implements FleetLeases {
       const why = "its data is still being copied, and this release has no [cell.data]";
       throw new CellError("FAILED_PRECONDITION", `${why}. If an older cell has deployed it: cell rollback ${service}`);
     }
-    if (isInterrupted(copy) || (role === "follower" && copy.disk.isIntact() && copy.hasFiles())) {
+    const isBehind = role === "follower" ||
+      otherCopies(service, this.ports.placement()).some(({ epoch }) => epoch > copy.replica.hint!.epoch);
+    if (isInterrupted(copy) || (isBehind && copy.disk.isIntact() && copy.hasFiles())) {
       const advice = "Deploy it with [cell.data], or on the node that owned the data. " +
         `To start without files here, move ${copy.folder} away`;
       throw new CellError("FAILED_PRECONDITION", `this node has a copy of its data, which may be outdated. ${advice}`);
+    }
+    if (this.#isDrainedWithData(service)) {
+      const advice = "Deploy it with [cell.data], end the drain with cell drain --undo, or use cell move --leave-data";
+      throw new CellError("FAILED_PRECONDITION", `this node is drained, and has its only current files. ${advice}`);
     }
     copy.disk.detach();
     copy.replica.wake();
@@ -201,6 +212,13 @@ export class Ownership implements FleetLeases {
     const latest = Math.max(copy?.replica.hint?.epoch ?? 0, ...others.map(({ epoch }) => epoch));
     const hasOwner = others.some(({ state, epoch }) => epoch === latest && (state === "owner" || state === "detached"));
     return !hasOwner && latest > 0;
+  }
+
+  /** Whether only its copy keeps a service on this node. Once that is detached, the drain would give the files up. */
+  #isDrainedWithData(service: string): boolean {
+    const placement = this.ports.placement();
+    const node = placement?.plan(service)?.dataNode;
+    return node?.spec?.isDrained === true && node.id === placement?.selfId;
   }
 
   #isPlacedHere(service: string): boolean {

@@ -36,14 +36,19 @@ export function isBackSinceMove(size: SizeRecord, status: NodeStatus): boolean {
   return status.isBack && (size.movesId === NO_VERSION || status.movesId === size.movesId || status.size === size.id);
 }
 
+/** Whether a node's folder is a copy of replicated data, on which no release without `[cell.data]` has run since. */
+export function hasAttachedCopy({ copy }: NodeStatus): boolean {
+  return copy !== undefined && copy.state !== "detached";
+}
+
 /**
  * Reports whether a user has taken the service off a node, abandoning its files there: by a move, a drain or `--where`.
  * A record with `movesId` lists the nodes that `--where` excluded as moves, so a later label change alone does not
- * count.
+ * count. A drain does not abandon replicated data, which the user expected to move with the service.
  */
 export function isTakenOff(size: SizeRecord, node: MemberNode, status: NodeStatus): boolean {
   if (isMoveSource(size, node.id) && !isBackSinceMove(size, status)) return true;
-  if (node.spec === undefined) return false;
+  if (node.spec === undefined || hasAttachedCopy(status)) return false;
   return node.spec.isDrained || (size.movesId === NO_VERSION && unmetCondition(size.where, node.labels) !== undefined);
 }
 
@@ -76,12 +81,24 @@ export function dataReportsOf(size: SizeRecord, reports: Iterable<Report>): Repo
 }
 
 /**
+ * Returns the nodes that have the service and a copy, latest first, if it has lost `[cell.data]` and no last owner
+ * reports files. That owner may have lost them in a power cut, or have failed before it could report its takeover.
+ */
+function leftCopiesOf(size: SizeRecord, reports: readonly Report[]): Report[] {
+  const copies = reports.filter(({ status }) => status.copy !== undefined);
+  if (size.hasCopies || copies.some(({ status }) => status.hasData || !hasAttachedCopy(status))) return [];
+  return copies.filter(({ node, status }) => status.isHeld && !isTakenOff(size, node, status))
+    .sort((one, other) => other.status.copy!.epoch - one.status.copy!.epoch || (one.node.id < other.node.id ? -1 : 1));
+}
+
+/**
  * Returns the node whose files a single-replica service must use; the service waits if that node is down. Undefined if
  * it may run anywhere.
  */
-export function dataNodeOf(size: SizeRecord, reports: Iterable<Report>, nowMs: number): MemberNode | undefined {
+export function dataNodeOf(size: SizeRecord, reports: readonly Report[], nowMs: number): MemberNode | undefined {
   if (!isSingle(size)) return undefined;
-  const all = dataReportsOf(size, reports);
+  const withData = dataReportsOf(size, reports);
+  const all = withData.length > 0 ? withData : leftCopiesOf(size, reports);
   const waitMs = filesWaitMs(size);
   // Prefer a live node that has already replaced the absent one and has files. Otherwise a restarted agent, which
   // counts the absence from zero, would wait for the absent node again.

@@ -15,6 +15,7 @@ import { firstDataPins } from "./first_data_node.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import {
   dataReportsOf,
+  hasAttachedCopy,
   hasWantedData,
   isBackSinceMove,
   isMoveSource,
@@ -22,6 +23,7 @@ import {
   isSingle,
   isTakenOff,
   isWaitingForFiles,
+  nodesWithWantedData,
 } from "./data_placement.ts";
 import type { CodeRecord, Move, NodeSpec, Release, SizeRecord, Sizing, VersionId } from "./record_types.ts";
 import { hasEarlierRelease } from "./secret_changes.ts";
@@ -42,7 +44,7 @@ import {
   removedCode,
   withoutRepeats,
 } from "./service_record_edits.ts";
-import { desiredStateOf, type Plan, planOf, type Report, reportsOf } from "./service_plan.ts";
+import { desiredStateOf, type Plan, planOf, type Report, type Report, reportsOf } from "./service_plan.ts";
 import { fitsIntoRecord, isSameBody } from "./signed_record.ts";
 import { askedOf, onTrial, trialAfterMove } from "./size_trial.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
@@ -131,9 +133,11 @@ export class ServiceChanges {
     const reports = [...reportsOf(service, context).values()].filter(({ status }) => hasWantedData(status));
     const last = records.table.get("size", service)?.body;
     const leaving = this.#nodesLeft(service, after);
-    const sources = reports.filter(({ node, status }) =>
-      leaving.includes(node) || (last !== undefined && isMoveSource(last, node.id) && !isBackSinceMove(last, status))
-    ).map(({ node }): Move => ({ node: node.id, replicas: 0 }));
+    const wasLeft = ({ node, status }: Report): boolean =>
+      last !== undefined && isMoveSource(last, node.id) && !isBackSinceMove(last, status) &&
+      !(last.hasCopies && hasAttachedCopy(status));
+    const sources = reports.filter((report) => leaving.includes(report.node) || wasLeft(report))
+      .map(({ node }): Move => ({ node: node.id, replicas: 0 }));
     const size = nextSize(undefined, { ...after, moves: sources, movesId: this.newId() }, this.newId());
     // Pin a new service to the nodes with its files. Earlier versions of Cell follow pins, but ignore files on a node
     // that does not run the service yet.
@@ -399,7 +403,7 @@ export class ServiceChanges {
         refuse("its data is copied only between nodes that are managers of each other");
       }
       if (plan.size.isStopped && !hasUsableCopy(plan.reports.get(to))) refuse(stoppedText(service));
-    } else if (!leavesData && plan.reports.get(from)?.status.hasData) {
+    } else if (!leavesData && (plan.dataNode === source || plan.reports.get(from)?.status.hasData)) {
       refuse(`${DATA_STAYS}. --leave-data starts it ${filesAtTargetText(plan, to)}`);
     }
     const movesId = this.newId();
@@ -413,7 +417,9 @@ export class ServiceChanges {
       ? [{ node: to, replicas: 1 }, { node: from, replicas: 0 }]
       : movesAfter(plan, from, to, leavesData ? left : [], sharesWith) ??
         refuse(`its record has room for the places of ${MOVES_MAX} nodes. Choose nodes with --where instead`);
-    const made = moves.filter((move) => !plan.size.moves.includes(move));
+    // In settings without `[cell.data]`, a move source means that its files are given up. A move of copies gives none up.
+    const keepsSource = plan.copies !== undefined && plan.before?.size.hasCopies === false;
+    const made = moves.filter((move) => !plan.size.moves.includes(move) && !(keepsSource && move.node === from));
     const trial = plan.size.trial && trialAfterMove(plan.size.trial, from, to, made, movesId);
     return this.resize(service, { ...plan.size, moves, movesId, trial });
   }
@@ -602,7 +608,11 @@ function tiedTo({ id, phase, releases: [release, fallback] }: CodeRecord, sizing
   if (fallback === undefined) return asked;
   const { size, dataNode, ownShares } = fallback.id === plan.trial?.id ? plan : plan.before ?? plan;
   const home = isSingle(size) ? dataNode?.id ?? ownShares.keys().next().value : undefined;
-  return onTrial(asked, id, askedOf(size), home);
+  // Once it is copied, the data may fail over to the source of an earlier move, which must not count as left then.
+  const addsCopies = asked.hasCopies && !size.hasCopies && isSingle(size);
+  const withData = nodesWithWantedData(plan.reports).map((node) => node.id);
+  const moves = size.moves.filter(({ node, replicas }) => !addsCopies || replicas > 0 || withData.includes(node));
+  return onTrial(asked, id, { ...askedOf(size), moves }, home);
 }
 
 function refusal(message: string): CellError {

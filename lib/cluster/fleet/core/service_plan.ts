@@ -1,19 +1,10 @@
 import { programsIn, SECOND } from "../../../base/mod.ts";
-import type {
-  Author,
-  CodeRecord,
-  Move,
-  NodeStatus,
-  Release,
-  Signed,
-  SizeRecord,
-  SizeTrial,
-  VersionId,
-} from "./record_types.ts";
+import type { Author, CodeRecord, Move, NodeStatus, Release, Signed, SizeRecord, VersionId } from "./record_types.ts";
 import {
   dataNodeOf,
   dataReportsOf,
   filesWaitMs,
+  hasAttachedCopy,
   hasWantedData,
   isBackSinceMove,
   isMoveSource,
@@ -140,7 +131,7 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   const trial = failure === undefined ? newest : undefined;
   const releases = failure === undefined ? code.releases : code.releases.slice(1);
   const undone = recorded.size.trial !== undefined
-    ? undoneSize(recorded.size, newcomersOf(service, recorded.size.trial, code.releases.slice(1), context.records))
+    ? undoneSize(recorded.size, newcomersOf(service, recorded.size, code.releases.slice(1), context.records))
     : recorded.size.id === newest?.id
     ? { ...recorded.size, isStopped: true }
     : recorded.size;
@@ -152,7 +143,7 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   const copies = releases.length === 0 ? undefined : copyPlanOf(desired, reports, context);
   const dataNode = releases.length === 0 || copies !== undefined
     ? undefined
-    : dataNodeOf(size, reports.values(), context.nowMs);
+    : dataNodeOf(size, [...reports.values()], context.nowMs);
   const pins = copies?.candidates.map(({ id }) => ({ node: id, replicas: 1 })) ??
     [...dataNode === undefined ? [] : [{ node: dataNode.id, replicas: 1 }], ...pinsOf(size, reports)];
   const among = (nodes: readonly MemberNode[]) => sharesOf(desired, pins, nodes, context.sha256);
@@ -177,12 +168,15 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
     copies.candidates.filter(({ id }) => reports.get(id)!.status.isHeld).length > 1;
   const unable = [...reports.values()]
     .filter((report) =>
+      report.node !== dataNode &&
       isStranded(canGoBack ? { ...report.status, hasData: false } : report.status, attemptOf(report, releases[0]))
     )
     .map(({ node }) => node.id);
   for (const id of desired.silent ?? []) {
     const report = reports.get(id);
-    if (!isHeard(report) && !(report !== undefined && hasWantedData(report.status))) unable.push(id);
+    if (id !== dataNode?.id && !isHeard(report) && !(report !== undefined && hasWantedData(report.status))) {
+      unable.push(id);
+    }
   }
   const withCopy = reports.values().filter(({ status }) => !isUndoneRelease({ code, releases }, status.release));
   const substitutes = substitutesOf(ownShares, unable, candidates, (nodes) => usable(nodes)[1]) ??
@@ -270,7 +264,7 @@ function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord,
   const { releases, phase } = code;
   if (size.trial !== undefined) {
     const index = releases.findIndex(({ id }) => id === size.trial!.release);
-    if (index < 0) return undoneSize(size, newcomersOf(subject, size.trial, releases, records));
+    if (index < 0) return undoneSize(size, newcomersOf(subject, size, releases, records));
     if (index > 0 || phase !== "rolling") return passedSize(size);
   }
   return size.isStopped && releases.some(({ id }) => id === size.id) ? { ...size, isStopped: false } : size;
@@ -281,21 +275,26 @@ function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord,
  * A node with files that has had the service longer than `home` was only away when the release began, so it is not new.
  * If `home` has dropped the service, the time of the deploy counts instead. If the service is pinned to `home`,
  * files make no difference.
+ *
+ * A release that added `[cell.data]` has no newcomers, unless a user has left the files on `home` behind: any node may
+ * have taken those files over, and then has the only current ones.
  */
 function newcomersOf(
   service: string,
-  { home, before }: SizeTrial,
+  size: SizeRecord,
   older: readonly Release[],
   records: RecordStore,
 ): string[] {
+  const { home, before } = size.trial!;
   const held = records.table.group("holding", service).filter(({ body }) => body.isHeld);
+  const atHome = held.find(({ writer }) => writer === home)?.body;
+  const isHomeLeft = home !== undefined && isMoveSource(size, home) && !(atHome && hasAttachedCopy(atHome));
+  if (size.hasCopies && !before.hasCopies && !isHomeLeft) return [];
   const isMovedHome = before.moves.some(({ node, replicas }) => node === home && replicas > 0);
   // A scale or move during the trial rewrites the size record, so use the earlier clock.
   const clocks = (["code", "size"] as const).map((kind) => records.table.get(kind, service)!.clock);
   const deployedAtMs = Math.min(...clocks) - USUAL_SKEW_MS;
-  const homeSinceMs = isMovedHome
-    ? -Infinity
-    : held.find(({ writer }) => writer === home)?.body.sinceMs ?? deployedAtMs;
+  const homeSinceMs = isMovedHome ? -Infinity : atHome?.sinceMs ?? deployedAtMs;
   return held.filter(({ body }) => !older.some(({ id }) => id === body.release))
     .filter(({ body }) => !(body.hasData && body.sinceMs < homeSinceMs)).map(({ writer }) => writer);
 }

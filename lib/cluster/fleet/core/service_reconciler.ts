@@ -478,6 +478,7 @@ function isDataStillWanted({ plan, self, local, before }: StepInput): boolean {
     const wasInUse = before.isHeld && before.share > 0 && !isTakenOff(plan.size, self, before);
     return isUnknown || wasInUse || (before.isDataWanted && !(before.isHeld && isTakenOff(plan.size, self, before)));
   }
+  if (plan.copies !== undefined && before.copy?.state === "owner") return true;
   if (!isSingle(plan.size) || isTakenOff(plan.size, self, before)) return false;
   return before.isDataWanted || isByHand || (isUnknown && isFirstTrial(plan));
 }
