@@ -61,8 +61,9 @@ test("a service stays with data that has failed over, when the release that adde
 test("a move that has not arrived gives no files up, when the release that added [cell.data] is undone", () => {
   const { world, home, follower } = onBrokenTrial();
   const target = world.nodes.find((node) => node !== home && node !== follower)!;
-  home.member.move(SERVICE, home.member, target.member);
   failTrial(world, home);
+  // The follower has not heard of the failure yet.
+  follower.member.move(SERVICE, home.member, target.member);
   expectRunsOn(world, home);
 });
 
