@@ -1,7 +1,7 @@
 import { MS, SECOND, tolerating } from "../../../base/mod.ts";
 import { Random } from "../../../base/sim/mod.ts";
 import { CURRENT } from "../../../cluster/fleet/core/testing/hello_service_fixture.ts";
-import { isReserved } from "../../../data/replication/mod.ts";
+import { isReserved, minCopiesOf } from "../../../data/replication/mod.ts";
 import { isOfKind, SERVICE } from "./releases.ts";
 import type { SimulatedNode } from "./simulated_node.ts";
 import { World, type WorldOptions } from "./world.ts";
@@ -114,6 +114,20 @@ function repair(world: World): void {
   world.repair();
 }
 
+function fittingNodes({ nodes }: World): SimulatedNode[] {
+  return nodes.filter(({ member }) => nodes[0]!.member.core.placement.mayRunOn(SERVICE, member.id));
+}
+
+/** Data that has had two copies rightly takes no write under a release that fits only one node. */
+function lowerUnreachableMinimum(world: World): void {
+  const [node, record] = [world.nodes[0]!, world.store.stored.record!];
+  const release = node.member.core.plan(SERVICE)!.releases[0]!;
+  if (isOfKind(release, "uncopied") || record.phase === "detached") return;
+  const settings = world.settingsOf(release);
+  const possible = Math.max(fittingNodes(world).length, record.inSync.length);
+  if (possible < minCopiesOf(record, settings)) world.deploy(node, "good", { ...settings, minCopies: 1 });
+}
+
 /** Undoes only the commands that rightly keep a service down. All else has to come back by itself. */
 function awaitService(world: World): void {
   const { nodes, invariants, store } = world;
@@ -127,11 +141,13 @@ function awaitService(world: World): void {
   if (isOfKind(release!, "broken")) world.deploy(nodes[0]!, "good");
   else if (size.isStopped) member.resize(SERVICE, { isStopped: false });
   settle();
+  lowerUnreachableMinimum(world);
+  settle();
   const { answers } = invariants;
   world.until(() => invariants.answers > answers, "the service does not return: it answers no call");
   if (isOfKind(member.core.plan(SERVICE)!.releases[0]!, "uncopied")) return;
   const settings = world.settingsOf(member.core.plan(SERVICE)!.releases[0]!);
-  const fit = nodes.filter((node) => member.core.placement.mayRunOn(SERVICE, node.member.id));
+  const fit = fittingNodes(world);
   const copies = Math.min(settings.copies, fit.length);
   world.until(
     () =>
