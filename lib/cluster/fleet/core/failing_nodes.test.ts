@@ -58,3 +58,17 @@ test("a restart that fails spares the later nodes, and is tried until it works",
   world.settle();
   expect(world.nodes.flatMap(({ host }) => host.instances).map((one) => old.includes(one))).toEqual([false, false]);
 });
+
+test("substitutes that fail keep their retry delay while a drained node goes on with exactly-one", () => {
+  const { world, holders: [drained], others } = withHello({ nodes: 3 }, { keep: "exactly-one" });
+  for (const { host } of others) host.isDiskFull = true;
+  let orders = 0;
+  world.onOrder = () => void orders++;
+  drained!.drain();
+  world.run(10 * SECOND);
+  expect(orders).toBeLessThan(20);
+  expect(world.running("hello")).toEqual([`${drained!.name} v1`]);
+  for (const { host } of others) host.isDiskFull = false;
+  world.settle();
+  expect(drained!.host.deployed.has("hello")).toBe(false);
+});

@@ -15,7 +15,7 @@ import { hasOldSpecies } from "./old_species.ts";
 import { place, rankNodes, type Sha256 } from "./placement.ts";
 import { formerLeaseOwnerOf, isStranded, substitutesOf } from "./substitute_nodes.ts";
 import type { RecordStore } from "./record_store.ts";
-import { passedSize, undoneSize } from "./size_trial.ts";
+import { isUntouchedByTrial, passedSize, undoneSize } from "./size_trial.ts";
 import { knowsSpecies, type MemberNode, unfitness } from "./fleet_membership.ts";
 import type { IntermittentCopies } from "./intermittent_copies.ts";
 
@@ -181,7 +181,7 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   const withCopy = reports.values().filter(({ status }) => !isUndoneRelease({ code, releases }, status.release));
   const substitutes = substitutesOf(ownShares, unable, candidates, (nodes) => usable(nodes)[1]) ??
     (size.keep === "exactly-one" && copies === undefined
-      ? formerLeaseOwnerOf(withCopy, unable, desired.authors)
+      ? formerLeaseOwnerOf(withCopy, unable, candidates, desired.authors)
       : undefined);
   for (const [node, count] of substitutes ?? []) shares.set(node, Math.max(shares.get(node) ?? 0, count));
   const stranded = substitutes === undefined ? [] : unable.filter((id) => shares.has(id));
@@ -295,7 +295,7 @@ function newcomersOf(
   const clocks = (["code", "size"] as const).map((kind) => records.table.get(kind, service)!.clock);
   const deployedAtMs = Math.min(...clocks) - USUAL_SKEW_MS;
   const homeSinceMs = isMovedHome ? -Infinity : atHome?.sinceMs ?? deployedAtMs;
-  return held.filter(({ body }) => !older.some(({ id }) => id === body.release))
+  return held.filter(({ body }) => !older.some(({ id }) => id === body.release) && !isUntouchedByTrial(size, body))
     .filter(({ body }) => !(body.hasData && body.sinceMs < homeSinceMs)).map(({ writer }) => writer);
 }
 

@@ -63,6 +63,27 @@ test("the settings go back when the writer is gone", () => {
   expect(world.running("hello")).toHaveLength(1);
 });
 
+test("a full disk on a spare node causes no loop while no node may sign the undone settings", () => {
+  const nodes = ["a", "a", "a", "b"].map((side, at) => ({
+    labels: { side },
+    managers: ["ann"],
+    capacity: at === 0 ? 100 : 1,
+  }));
+  const { world } = withHello({ nodes }, { keep: 1, where: ["side=a"] });
+  const [ann, spare] = [world.nodes[0]!, world.nodes[1]!];
+  spare.host.isDiskFull = true;
+  ann.keep("hello", "bad", { where: ["side=b"] });
+  world.until(() => world.nodes.every(({ core }) => core.plan("hello")!.before !== undefined), "all have the trial");
+  ann.crash();
+  world.until(() => oldNodes(world).length > 0, "the other spare node starts v1");
+  let orders = 0;
+  world.onOrder = () => void orders++;
+  world.run(10 * SECOND);
+  expect(recordedOn(spare).trial).toBeDefined();
+  expect(orders).toBeWithin(1, 10);
+  expect(world.running("hello")).toEqual(["cid v1"]);
+});
+
 test("exactly-one holds until the release that gives it up has passed, and a command waits for the new size", () => {
   const { world } = withHello({ nodes: 3 }, { keep: "exactly-one" });
   const ann = world.nodes[0]!;

@@ -10,6 +10,7 @@ import {
   type Lineage,
   type Move,
   NO_VERSION,
+  type NodeStatus,
   type SizeRecord,
   type SizeTrial,
   type Sizing,
@@ -75,6 +76,16 @@ export function undoneSize(size: SizeRecord, newcomers: readonly string[]): Size
   const moves = [...kept, ...left.map((node) => ({ node, replicas: 0 }))].slice(0, MOVES_MAX);
   const isStopped = size.isStopped || size.id === release;
   return { ...before, kind: "size", ...outcomeOf(size, 1n), moves, isStopped, restarts: size.restarts };
+}
+
+/**
+ * Whether a chosen node has installed no release yet, and has had no part in the trial: it follows the settings from
+ * `undoneSize`, or still waits for its turn without files. Such a node is no newcomer. As a move source it would give
+ * the service up, cease to be a newcomer, and be chosen again without end.
+ */
+export function isUntouchedByTrial(size: SizeRecord, status: NodeStatus): boolean {
+  if (status.release !== NO_VERSION || status.isLeaving) return false;
+  return status.size === outcomeOf(size, 1n).id || (status.size === NO_VERSION && !status.hasData);
 }
 
 /** Returns the version ids for a `SizeRecord` that a node writes by itself. A command replaces it without a conflict. */

@@ -34,15 +34,18 @@ export function substitutesOf(
 
 /**
  * Returns the last-resort placement for a leased service: a node that is drained or no longer qualifies, but still has
- * the stopped service.
+ * the stopped service. The candidates that have failed stay chosen, for the same reason as in `substitutesOf`.
  */
 export function formerLeaseOwnerOf(
   reports: Iterable<{ readonly node: MemberNode; readonly status: NodeStatus; readonly isFresh: boolean }>,
   unable: readonly string[],
+  candidates: readonly MemberNode[],
   authors: readonly Author[],
 ): Shares | undefined {
   const [first] = [...reports]
     .filter(({ node, status, isFresh }) => isFresh && status.number > 0 && obeysAll(node, authors))
     .map(({ node }) => node.id).filter((id) => !unable.includes(id)).sort();
-  return first === undefined ? undefined : new Map([[first, 1]]);
+  if (first === undefined) return undefined;
+  const failed = candidates.map(({ id }) => id).filter((id) => unable.includes(id)).sort();
+  return new Map([first, ...failed].map((id) => [id, 1]));
 }
