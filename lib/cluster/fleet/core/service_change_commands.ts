@@ -44,7 +44,7 @@ import {
   removedCode,
   withoutRepeats,
 } from "./service_record_edits.ts";
-import { desiredStateOf, type Plan, planOf, type Report, type Report, reportsOf } from "./service_plan.ts";
+import { desiredStateOf, type Plan, planOf, type Report, reportsOf } from "./service_plan.ts";
 import { fitsIntoRecord, isSameBody } from "./signed_record.ts";
 import { askedOf, onTrial, trialAfterMove } from "./size_trial.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
