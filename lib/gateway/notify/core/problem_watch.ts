@@ -91,7 +91,8 @@ export class ProblemWatch {
     );
     for (const problem of problems) {
       const before = recent.get(problem.key);
-      const stepMs = before === undefined || problem.level === "past" || problem.isStarting ? 0 : nowMs - this.#nowMs;
+      const isExcused = problem.isStarting && nowMs - (before?.firstMs ?? nowMs) < RECURRING_MS;
+      const stepMs = before === undefined || problem.level === "past" || isExcused ? 0 : nowMs - this.#nowMs;
       this.#sightings.set(problem.key, {
         problem,
         patienceMs: before?.patienceMs ?? (isRecovering && problem.level !== "outage" ? RECOVERY_MS : PATIENCE_MS),
