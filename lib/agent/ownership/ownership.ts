@@ -141,7 +141,10 @@ export class Ownership implements FleetLeases {
     }
     if (this.#isDrainedWithData(service)) {
       const advice = "Deploy it with [cell.data], end the drain with cell drain --undo, or use cell move --leave-data";
-      throw new CellError("FAILED_PRECONDITION", `this node is drained, and has its only current files. ${advice}`);
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `this node is drained, and has the service's only current files. ${advice}`,
+      );
     }
     copy.disk.detach();
     copy.replica.wake();

@@ -84,7 +84,7 @@ export function dataReportsOf(size: SizeRecord, reports: Iterable<Report>): Repo
  * Returns the nodes that have the service and a copy, latest first, if it has lost `[cell.data]` and no last owner
  * reports files. That owner may have lost them in a power cut, or have failed before it could report its takeover.
  */
-function leftCopiesOf(size: SizeRecord, reports: readonly Report[]): Report[] {
+export function leftCopiesOf(size: SizeRecord, reports: readonly Report[]): Report[] {
   const copies = reports.filter(({ status }) => status.copy !== undefined);
   if (size.hasCopies || copies.some(({ status }) => status.hasData || !hasAttachedCopy(status))) return [];
   return copies.filter(({ node, status }) => status.isHeld && !isTakenOff(size, node, status))

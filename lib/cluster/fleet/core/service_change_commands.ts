@@ -23,6 +23,7 @@ import {
   isSingle,
   isTakenOff,
   isWaitingForFiles,
+  leftCopiesOf,
   nodesWithWantedData,
 } from "./data_placement.ts";
 import type { CodeRecord, Move, NodeSpec, Release, SizeRecord, Sizing, VersionId } from "./record_types.ts";
@@ -411,7 +412,8 @@ export class ServiceChanges {
       planOf({ ...plan, size: { ...plan.size, id: movesId, moves, movesId } }, context).ownShares;
     // For a service with a single replica, also exclude the other nodes that have its files. The placement would
     // otherwise prefer them to the move's target.
-    const others = isSingle(plan.size) ? dataReportsOf(plan.size, plan.reports.values()) : [];
+    const reports = isSingle(plan.size) ? [...plan.reports.values()] : [];
+    const others = [...dataReportsOf(plan.size, reports), ...leftCopiesOf(plan.size, reports)];
     const left = others.map(({ node }) => node.id).filter((id) => id !== from && id !== to);
     const moves = plan.copies !== undefined
       ? [{ node: to, replicas: 1 }, { node: from, replicas: 0 }]
@@ -432,6 +434,14 @@ export class ServiceChanges {
     const { self } = this.core;
     const held = this.held();
     this.#assertDrainable(held);
+    const staying = held.find((service) => {
+      const plan = this.core.plan(service);
+      return plan?.dataNode?.id === self.id && hasAttachedCopy(plan.reports.get(self.id)!.status);
+    });
+    if (staying !== undefined) {
+      const advice = "Deploy it with [cell.data], or use cell move --leave-data";
+      throw refusal(`draining ${self.name}: ${staying} has lost [cell.data], and waits for its files here. ${advice}`);
+    }
     const withData = leavesData
       ? []
       : held.filter((service) => this.core.plan(service)?.copies === undefined && hasData(service));
