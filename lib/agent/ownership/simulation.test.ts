@@ -18,7 +18,7 @@ function withTwoCopies(): { world: World; owner: SimulatedNode; follower: Simula
 
 test("in a storm of faults no answered write is lost, two owners never answer, and the service returns", () => {
   const count = seedCount(1, 100, 1000);
-  forEachSeed({ file: import.meta.path, test: "in a storm", count, regressions: [143, 166, 300, 639] }, storm);
+  forEachSeed({ file: import.meta.path, test: "in a storm", count, regressions: [143, 166, 300, 639, 653] }, storm);
 }, SOAK_LIMIT_MS);
 
 test("a worker outlives a restart of its agent, and a move does not wait for the lease to expire", () => {

@@ -1,4 +1,4 @@
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, hasReason, MINUTE, orElse, SECOND, setBounded, toCellError } from "../../../base/mod.ts";
 import {
@@ -11,7 +11,14 @@ import {
   type SupervisorPort,
 } from "../../../cluster/fleet/mod.ts";
 import { home } from "../../../host/home/mod.ts";
-import { beforeReleaseOf, isStoredWhole, packageManifest, roleOf } from "../../../project/package/mod.ts";
+import {
+  beforeReleaseOf,
+  conditionsOfPackage,
+  isStoredWhole,
+  packageManifest,
+  packagePath,
+  roleOf,
+} from "../../../project/package/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import { areOldSpeciesInPlace, missingOldSpecies, obtainOldSpecies, storeOldSpecies } from "./old_species_installer.ts";
 import { FirstFileWatcher } from "./first_file_watcher.ts";
@@ -30,6 +37,7 @@ const VERIFY_AFTER_MS = 2 * MINUTE;
 /** The delay before retrying a removal, or a failed download of an old species (an earlier API version). */
 const RETRY_AFTER_MS = 10 * SECOND;
 const LOGGED_FAILURES_MAX = 1024;
+const CACHED_PACKAGES_MAX = 1024;
 
 /** The dependencies of `OrderExecutor`. */
 export interface OrderExecutorOptions {
@@ -71,6 +79,8 @@ export class OrderExecutor implements SupervisorPort {
   readonly #unremoved = new Set<string>();
   /** The package to verify if a service fails. A failover, a reboot and a large deploy leave that to the worker. */
   readonly #unverified = new Map<string, ReleaseArtifacts>();
+  /** The placement conditions of stored packages, by hash. */
+  readonly #conditions = new Map<string, readonly string[]>();
   #pruning: Timer | undefined;
   readonly #firstFiles = new FirstFileWatcher((service) => this.options.onFiles(service));
 
@@ -117,6 +127,14 @@ export class OrderExecutor implements SupervisorPort {
 
   hasData(service: string): boolean {
     return hasData(service);
+  }
+
+  conditionsOf({ package: sha256 }: Release): readonly string[] | undefined {
+    if (this.#conditions.has(sha256) || !existsSync(packagePath(sha256))) return this.#conditions.get(sha256);
+    // The release's variables are sealed, so assume that they set PATH.
+    const conditions = orElse(() => conditionsOfPackage(packageManifest(sha256), { PATH: "" }), undefined);
+    if (conditions !== undefined) setBounded(this.#conditions, sha256, conditions, CACHED_PACKAGES_MAX);
+    return conditions;
   }
 
   carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void {

@@ -68,6 +68,13 @@ export class SimulatedSupervisor implements SupervisorPort {
     return state?.role !== "follower" && rows.size > 0;
   }
 
+  /** Every node has every package, but an older Cell does not compare it with the settings. */
+  conditionsOf(release: Release): readonly string[] | undefined {
+    const { world, isOlder, member } = this.agent.node;
+    if (isOlder || member.traits.machine === undefined) return undefined;
+    return isOfKind(release, "uncopied") ? [] : world.conditionsOf(world.settingsOf(release));
+  }
+
   carryOut(_service: string, { release, isStopped, observeMs }: Order, done: (trouble: undefined) => void): void {
     this.#change(done, (before) => {
       const isTried = before?.isStopped === false && !isStopped && !this.isHeldBack && before.active.id !== release.id;

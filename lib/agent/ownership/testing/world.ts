@@ -96,15 +96,19 @@ export class World {
     kind: ReleaseKind,
     settings: CopySettings = this.options.settings,
   ): void {
-    const manual = [MANUAL_FAILOVER_CONDITION, ...this.older.map(({ name }) => `node!=${name}`)];
-    const where = [COPIES_CONDITION, ...settings.failover === "manual" ? manual : []];
-    const asked = { keep: "exactly-one", where: kind.includes("uncopied") ? [] : where } as const;
+    const asked = { keep: "exactly-one", where: kind.includes("uncopied") ? [] : this.conditionsOf(settings) } as const;
     changes.assertOneSetOfFiles(SERVICE, changes.sizing(SERVICE, asked));
     changes.assertDataStays(SERVICE, changes.sizing(SERVICE, asked));
     const word = `${kind} ${this.newId()}`;
     this.#settings.set(word, settings);
     this.note(`${word}: ${JSON.stringify(settings)}`);
     member.keep(SERVICE, word, asked);
+  }
+
+  /** Returns the placement conditions of a package with this `[cell.data]`. */
+  conditionsOf({ failover }: CopySettings): string[] {
+    const manual = [MANUAL_FAILOVER_CONDITION, ...this.older.map(({ name }) => `node!=${name}`)];
+    return [COPIES_CONDITION, ...failover === "manual" ? manual : []];
   }
 
   /** Returns a release's `[cell.data]`. */

@@ -16,7 +16,7 @@ import {
 } from "./preferred_owner.ts";
 import type { ExtensionType } from "./extensions.ts";
 import type { FleetCore } from "./fleet_core.ts";
-import { type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
+import { mayWriteFor, type MemberNode } from "./fleet_membership.ts";
 import type { Move, NodeStatus, VersionId } from "./record_types.ts";
 import type { Plan } from "./service_plan.ts";
 import { fitsIntoRecord } from "./signed_record.ts";
@@ -107,7 +107,7 @@ export class DataReturn {
   #mayMove({ service, code, authors }: Plan): boolean {
     const { self, membership, records } = this.core;
     return code.phase !== "rolling" && records.table.get("size", service)!.body.trial === undefined &&
-      obeysAll(self, authors) && membership.values().every((node) => !obeysAll(node, authors) || obeys(node, self));
+      mayWriteFor(self, authors, membership);
   }
 
   /** Returns the new `movesId`; undefined if the service's record has no room for the moves. */

@@ -18,6 +18,7 @@ import { type FleetMember, type MemberNode, membershipOf, obeys } from "./fleet_
 import { type ChoiceContext, desiredStateOf, type Plan, planOf } from "./service_plan.ts";
 import { fitsIntoRecord, hasAuthor, isRecordSubject, isSameBody, serviceOf } from "./signed_record.ts";
 import { type ReconcilerOptions, ServiceReconciler, unheldStatus } from "./service_reconciler.ts";
+import { SettingsRepair } from "./settings_repair.ts";
 import type { LocalState } from "./supervisor_interface.ts";
 import { SuspectOwnerWatch, type SuspectOwnerWatchOptions } from "./suspect_owner_watch.ts";
 import type { FleetKeys } from "./writer_certificates.ts";
@@ -78,6 +79,7 @@ export class FleetCore {
   readonly #reconcilers = new Map<string, ServiceReconciler>();
   readonly #returns = new Map<string, DataReturn>();
   readonly #endorser: RecordEndorser;
+  readonly #repair: SettingsRepair;
   readonly #suspectOwners: SuspectOwnerWatch;
   readonly #downgrades = new DowngradeDetector();
   readonly #absences = new NodeAbsences();
@@ -100,6 +102,7 @@ export class FleetCore {
     const onChange = (record: Signed, replaced?: Signed) => this.#onChange(record, replaced);
     const onWritten = (record: Signed) => this.spreader.tell(record);
     this.#endorser = new RecordEndorser(keys.self);
+    this.#repair = new SettingsRepair(this, options);
     this.records = new RecordStore({ keys, sha256, wallMs, store, onChange, onWritten }, options.stored);
     const isManager = (id: string) => obeys(this.self, { id, name: this.records.nameOf(id) });
     this.extensions = new Extensions(this.records, { self: keys.self, sha256, wallMs, isManager });
@@ -261,6 +264,7 @@ export class FleetCore {
     if (plan === undefined) {
       this.#reconcilers.delete(service);
       this.#returns.delete(service);
+      this.#repair.pending.delete(service);
       if (local?.isHeldBack) host.resume(service);
       return this.#tellOfUnkept(service, local);
     }
@@ -281,7 +285,9 @@ export class FleetCore {
     const dataReturn = this.#returns.get(service);
     dataReturn?.step(plan, status);
     if (dataReturn !== undefined) publishIntermittentCopies(this.extensions, plan, this.self.id, this.context);
-    this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, dataReturn?.nextAtMs ?? Infinity);
+    this.#repair.step(plan);
+    const repairAtMs = this.#repair.pending.get(service)?.nextAtMs ?? Infinity;
+    this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, dataReturn?.nextAtMs ?? Infinity, repairAtMs);
     this.#pauses.onStep(service, plan.live.length, steadyMs() - startMs, steadyMs());
   }
 
@@ -388,7 +394,7 @@ export class FleetCore {
 
   #wakeReconcilers(nowMs: number): void {
     this.#reconcilersAtMs = Infinity;
-    for (const [service, { nextAtMs }] of [...this.#reconcilers, ...this.#returns]) {
+    for (const [service, { nextAtMs }] of [...this.#reconcilers, ...this.#returns, ...this.#repair.pending]) {
       if (nextAtMs <= nowMs) this.#due.add(service);
       else this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, nextAtMs);
     }

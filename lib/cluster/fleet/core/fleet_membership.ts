@@ -83,3 +83,13 @@ export function unfitness(node: MemberNode, where: readonly string[], authors: r
   if (node.capacity === 0) return "has capacity 0";
   return unmetText(where, node.labels);
 }
+
+/** Whether a node obeys the records of these authors, and all nodes that do would also obey a record from it. */
+export function mayWriteFor(
+  writer: MemberNode,
+  authors: readonly Author[],
+  membership: ReadonlyMap<string, MemberNode>,
+): boolean {
+  return obeysAll(writer, authors) &&
+    membership.values().every((node) => !obeysAll(node, authors) || obeys(node, writer));
+}

@@ -2,6 +2,7 @@ import type { CodeRecord, SizeRecord } from "./record_types.ts";
 import { isCanaryStopped } from "./canary.ts";
 import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { attemptOf, hasPassed, isHeard, type Plan, type Report } from "./service_plan.ts";
+import { undoneCode } from "./service_record_edits.ts";
 import { RolloutWaves, SILENCE_MS_MAX, type WaveProgress } from "./rollout_waves.ts";
 
 /**
@@ -63,8 +64,7 @@ export class RolloutTracker {
    */
   rolloutResult({ code, trial, failure, reports, shares }: Plan): CodeRecord | undefined {
     if (failure !== undefined) {
-      const why = { node: failure.node.name, reason: failure.status.attempt!.reason };
-      return { ...code, phase: "undone", releases: code.releases.slice(1), failure: why };
+      return undoneCode(code, { node: failure.node.name, reason: failure.status.attempt!.reason });
     }
     // The release must have passed on at least one node; it is not enough that all nodes skipped it.
     const isProved = this.release.isOver && [...shares.keys()].some((node) => hasPassed(reports.get(node), trial));

@@ -23,6 +23,7 @@ import {
   partOf,
   type Plan,
 } from "./service_plan.ts";
+import { MISMATCH_TEXT, mismatchOf } from "./settings_repair.ts";
 import { isStranded } from "./substitute_nodes.ts";
 
 /**
@@ -246,7 +247,8 @@ export class ServiceReconciler {
     const part = (count: number): number => partOf(own, count, self.id, this.options.sha256);
     const isRunning = local !== undefined && !local.isStopped && !local.isHeldBack && local.active === release.id;
     const owesRestart = this.#restarts.isDue(size.restarts, isRunning && before.isHeld ? before.restarts : undefined);
-    const isStopped = size.isStopped || (isLeased && !this.options.leases.holds(this.service));
+    const isStopped = size.isStopped || this.#isMismatched(plan, release) ||
+      (isLeased && !this.options.leases.holds(this.service));
     return {
       release,
       beside: oldSpeciesOf(release, plan.releases),
@@ -303,7 +305,7 @@ export class ServiceReconciler {
       : isStandby && this.options.leases.isReplacing?.(this.service)
       ? { state: "starting", reason: "a restore or a push is replacing its data" }
       : isStandby
-      ? { state: "standby", reason: this.options.leases.problem(this.service) ?? "" }
+      ? { state: "standby", reason: this.#standbyReason(plan, release) }
       : isRunning
       ? undefined
       : { state: "starting", reason: "", hook: order.beforeRelease };
@@ -315,6 +317,16 @@ export class ServiceReconciler {
     const owed = isPending ? HOOK_OWED : undefined;
     const told = { attempt: state ? { ...state, release: release.id } : owed, restarts: this.#restarts.done };
     return this.#status(input, { ...before, ...told, size: hasApplied ? size.id : before.size });
+  }
+
+  /** See settings_repair.ts. */
+  #isMismatched(plan: Plan, release: Release): boolean {
+    return release === plan.releases[0] && mismatchOf(plan, this.options.host) !== undefined;
+  }
+
+  #standbyReason(plan: Plan, release: Release): string {
+    if (this.#isMismatched(plan, release)) return `${MISMATCH_TEXT}. If that lasts, deploy it again`;
+    return this.options.leases.problem(this.service) ?? "";
   }
 
   /** See `FleetLeases.trialFailure`. Only the chosen node's data matters. */

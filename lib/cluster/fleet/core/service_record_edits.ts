@@ -90,6 +90,11 @@ export function historyOf(releases: readonly Release[], pinned: readonly number[
   return history;
 }
 
+/** The code record after its release on trial has failed. */
+export function undoneCode(code: CodeRecord, failure: CodeRecord["failure"]): CodeRecord {
+  return { ...code, phase: "undone", releases: code.releases.slice(1), failure };
+}
+
 /** The code record that deletes a service. */
 export function removedCode(before: CodeRecord, id: VersionId): CodeRecord {
   return {

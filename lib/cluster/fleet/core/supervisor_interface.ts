@@ -86,6 +86,8 @@ export interface SupervisorPort {
   names(): string[];
   /** Whether a service has files in `data/`, deployed or not. */
   hasData(service: string): boolean;
+  /** Returns the placement conditions of a release's package; undefined if this node does not have the package. */
+  conditionsOf?(release: Release): readonly string[] | undefined;
   /** Persists the order and starts applying it. Idempotent, except for restarts. */
   carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void;
   /** Ends and forgets a service; its data stays. */
