@@ -100,3 +100,21 @@ test("a release on trial without [cell.data] is undone if the settings have that
   expectAnswers(scene, true);
   expect(planOn(home).code.failure?.reason).toContain("differ in [cell.data]");
 });
+
+test("a rollback without [cell.data] runs on the node to which the other side has moved the data", () => {
+  const { world, home, spare } = running("uncopied");
+  const { member, member: { changes } } = spare;
+  const target = world.nodes.find((node) => node !== home && node !== spare)!;
+  world.deploy(home, "good");
+  world.until(() => world.isSettled, "the roll-out hangs");
+  world.isolate(spare);
+  const code = changes.rollback(SERVICE, changes.earlier(SERVICE, undefined), undefined);
+  member.commit(SERVICE, changes.publish(SERVICE, changes.sizing(SERVICE, { where: [] }), code));
+  world.run(2 * SECOND);
+  home.member.move(SERVICE, home.member, target.member);
+  world.until(() => world.serving === target, "the data does not move");
+  world.untilWritten();
+  world.repair();
+  world.until(() => world.isSettled, "the records do not merge");
+  expectAnswers({ world, home: target, spare }, false);
+});
