@@ -91,6 +91,16 @@ test("no follower displaces files that are no copy, since they may be newer", ()
   expect(owner.agent!.ownership.problem(SERVICE)).toStartWith("its copy is not in sync");
 });
 
+test("an owner that is cut off names the absent nodes as the cause of its stop", () => {
+  const world = new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings: { copies: 3 } });
+  world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
+  const owner = world.serving!;
+  world.isolate(owner);
+  world.run(4 * LEASE_MS);
+  const causedBy = world.nodes.filter((node) => node !== owner).map(({ name }) => name);
+  expect(owner.member.status(SERVICE).findings).toMatchObject([{ subject: owner.name, causedBy }]);
+});
+
 test("a node that has given up a surplus copy reports none", () => {
   const world = new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings: { copies: 2 } });
   world.until(() => world.store.stored.record!.isComplete, "the copies are not made");

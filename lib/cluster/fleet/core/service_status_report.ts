@@ -285,8 +285,14 @@ function findingsOf(
       : [{ code: "no-release", text: `no release runs: release ${undone.release} failed on ${undone.node}` }];
   }
   if (plan.shares.size === 0) return [unplacedFinding(unfit, plan, context)];
+  const { reached, all } = reachOf(context);
+  // No node of a minority gets a lease.
+  const cause = keep === "exactly-one" && 2 * reached < all ? { causedBy: absentNodesOf(context) } : {};
   const ofNodes = holders.flatMap(({ node, state, reason, replacedInMs, up, release: runs }): KnownFinding[] => {
-    const about = (code: KnownFinding["code"], text: string): KnownFinding[] => [{ code, subject: node, text }];
+    const about = (
+      code: KnownFinding["code"],
+      text: string,
+    ): KnownFinding[] => [{ code, subject: node, text, ...cause }];
     const because = reason === null ? "" : `: ${reason.split("\n")[0]}`;
     const old = runs === null || runs === release || up === 0 ? "" : ` and runs release ${runs}`;
     const then = keep === "every-node" ? "no longer waited for" : "replaced";
@@ -305,7 +311,7 @@ function findingsOf(
 
 /** Says why no node has a replica. */
 function unplacedFinding(unfit: readonly UnfitNode[], plan: Plan, context: PlanContext): KnownFinding {
-  const causedBy = [...context.membership.values()].filter(({ isLive }) => !isLive).map(({ name }) => name).sort();
+  const causedBy = absentNodesOf(context);
   const wait = copyWaitText(plan, reachOf(context));
   if (wait !== undefined) {
     const withCopy = copiesOf(plan).map(({ node }) => node);
@@ -313,6 +319,10 @@ function unplacedFinding(unfit: readonly UnfitNode[], plan: Plan, context: PlanC
   }
   const reasons = unfit.map(({ node, reason }) => `${node} ${reason}`).join(", ");
   return { code: "no-node-fits", causedBy, text: `no node fits: ${reasons}` };
+}
+
+function absentNodesOf({ membership }: PlanContext): string[] {
+  return [...membership.values()].filter(({ isLive }) => !isLive).map(({ name }) => name).sort();
 }
 
 function rolloutFinding(release: number, canary: number | undefined): KnownFinding {
