@@ -21,7 +21,7 @@ function withImage(settings: CopySettings = MANUAL): Scene {
   const world = new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings });
   world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
   const owner = world.serving!;
-  const image = structuredClone(owner.platter);
+  const image = owner.platter.image();
   const bootImage = (): ReadonlySet<string> => {
     world.untilWritten();
     world.run(5 * SECOND);

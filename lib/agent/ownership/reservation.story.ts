@@ -237,7 +237,7 @@ test("data that a node has reserved in another cluster does not replace this clu
 
 test("an owner whose disk was reset to an earlier epoch does not overwrite its followers", () => {
   const { world, owner, other } = started(2, MANUAL);
-  const snapshot = structuredClone(owner.platter);
+  const snapshot = owner.platter.image();
   owner.startAgent();
   world.run(LEASE_MS);
   owner.cutPower();

@@ -33,6 +33,11 @@ export class Platter {
   sync(): void {
     this.synced = new Set(this.rows);
   }
+
+  /** A disk image, which `Object.assign` restores. */
+  image(): Partial<Platter> {
+    return structuredClone({ ...this, slowRead: undefined, advanceRead: undefined });
+  }
 }
 
 /** One run of an agent on a platter. Every operation takes time before and after its effect, so a crash can come between. */
