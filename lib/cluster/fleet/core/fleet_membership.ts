@@ -84,7 +84,7 @@ export function unfitness(node: MemberNode, where: readonly string[], authors: r
   return unmetText(where, node.labels);
 }
 
-/** Whether a node obeys the records of these authors, and all nodes that do would also obey a record from it. */
+/** Whether `writer` obeys these authors, and every node that obeys them also obeys `writer`. */
 export function mayWriteFor(
   writer: MemberNode,
   authors: readonly Author[],

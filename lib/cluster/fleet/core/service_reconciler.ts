@@ -325,7 +325,7 @@ export class ServiceReconciler {
   }
 
   #standbyReason(plan: Plan, release: Release): string {
-    if (this.#isMismatched(plan, release)) return `${MISMATCH_TEXT}. If that lasts, deploy it again`;
+    if (this.#isMismatched(plan, release)) return `${MISMATCH_TEXT}. If that lasts, deploy it with [cell.data]`;
     return this.options.leases.problem(this.service) ?? "";
   }
 

@@ -292,7 +292,7 @@ function findingsOf(
     const about = (
       code: KnownFinding["code"],
       text: string,
-    ): KnownFinding[] => [{ code, subject: node, text, ...cause }];
+    ): KnownFinding[] => [{ code, subject: node, text, ...state !== "failed" && cause }];
     const because = reason === null ? "" : `: ${reason.split("\n")[0]}`;
     const old = runs === null || runs === release || up === 0 ? "" : ` and runs release ${runs}`;
     const then = keep === "every-node" ? "no longer waited for" : "replaced";

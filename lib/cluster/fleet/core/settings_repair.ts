@@ -16,7 +16,7 @@ import {
   SPECIES_CONDITION,
   tolerating,
 } from "../../../base/mod.ts";
-import { highestEpoch } from "./copy_placement.ts";
+import { highestEpoch, reachOf } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { mayWriteFor, unfitness } from "./fleet_membership.ts";
 import type { Sizing } from "./record_types.ts";
@@ -72,6 +72,9 @@ export class SettingsRepair {
 
   #repair(plan: Plan, needed: readonly string[]): void {
     const [{ service, code, size, trial }, { records, self }] = [plan, this.core];
+    // A node that is cut off may have only one of a command's two records.
+    const { reached, all } = reachOf(this.core.context);
+    if (2 * reached <= all) return;
     if (size.hasCopies && trial !== undefined) {
       const undone = undoneCode(code, { node: self.name, reason: MISMATCH_TEXT });
       return records.endorse(records.table.get("code", service)!, undone);
