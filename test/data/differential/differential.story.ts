@@ -2,6 +2,7 @@
  * Random programs run in a plain folder, and as a service that moves and fails over between their rounds.
  *
  * @soak 6 minutes
+ * @exclusive in a soak, because a round has to end before the data returns to its former owner
  */
 import { expect, test } from "bun:test";
 import { cpSync, mkdtempSync } from "node:fs";
