@@ -72,6 +72,16 @@ test.each([[3, true], [20, false]])(
   },
 );
 
+test("an answer through another member is not timed, but a late direct answer after it is", () => {
+  const harness = new SingleNodeHarness().know(20);
+  const { sequence, target } = nextPing(harness);
+  const [request] = messagesIn(harness.pass(LAN.probeTimeoutMs + 100), "probe_request");
+  expect(harness.hear({ kind: "ack", sequence: request!.sequence })).toEqual([]);
+  harness.pass(500);
+  expect(harness.state(target)).toBe("alive");
+  expect(harness.hear({ kind: "ack", sequence })).toMatchObject([{ kind: "round_trip", id: idOf(target) }]);
+});
+
 test("members that are always far away do not stop the probes over streams", () => {
   const harness = new SingleNodeHarness().know(10);
   for (let second = 0; second < 90; second++) {

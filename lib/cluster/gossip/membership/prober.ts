@@ -22,7 +22,11 @@ const BUSY_MS = 1 * MINUTE;
 /** A running probe. Its deadlines are scaled by the health score at its start. */
 interface Probe {
   readonly member: Member;
-  readonly sequence: number;
+  /**
+   * The sequence of the ping, and later also that of the probe requests. They differ so that an intermediary's ack is
+   * not taken for a late answer to the ping.
+   */
+  readonly sequences: number[];
   /** When to request indirect probes; Infinity once they have been requested. */
   askAtMs: number;
   endMs: number;
@@ -125,12 +129,12 @@ export class Prober {
     }
     const indirect = this.#indirectProbes.take(sequence);
     if (indirect !== undefined) this.context.packets.send(indirect.to, { kind: "ack", sequence: indirect.sequence });
-    else if (sequence === this.#probe?.sequence) this.#succeed();
+    else if (this.#probe?.sequences.includes(sequence)) this.#succeed();
   }
 
   onNack(from: string, sequence: number): void {
     const probe = this.#probe;
-    if (sequence === probe?.sequence && probe.nackedBy.size < probe.nacksExpected) probe.nackedBy.add(from);
+    if (probe?.sequences.includes(sequence) && probe.nackedBy.size < probe.nacksExpected) probe.nackedBy.add(from);
   }
 
   /**
@@ -183,16 +187,17 @@ export class Prober {
     const member = order.next();
     if (member === undefined) return;
     stats.probes++;
+    const sequence = this.#timedSequence(member, nowMs);
     this.#probe = {
       member,
-      sequence: this.#timedSequence(member, nowMs),
+      sequences: [sequence],
       askAtMs: nowMs + awareness.scale(options.probeTimeoutMs),
       endMs: nowMs + intervalMs,
       nacksExpected: 0,
       nackedBy: new Set(),
       isReachedByStream: false,
     };
-    const ping: Message = { kind: "ping", sequence: this.#probe.sequence, target: member.id };
+    const ping: Message = { kind: "ping", sequence, target: member.id };
     packets.send(member, ...this.#accusation(member), ping);
   }
 
@@ -205,7 +210,9 @@ export class Prober {
 
   #askOthers(probe: Probe, nowMs: number): void {
     const { states, packets, options } = this.context;
-    const { member, sequence } = probe;
+    const { member } = probe;
+    const sequence = this.#nextSequence();
+    probe.sequences.push(sequence);
     probe.askAtMs = Infinity;
     const others = states.table.draw(options.indirectProbes, (other) => other !== member && other.state === "alive");
     const wantsNack = !options.isPlainSwim;

@@ -33,7 +33,8 @@ for (const loss of LOSSES) {
   }, SOAK_LIMIT_MS);
 
   test(`${name}, what a node says anew of itself is known to 100 in seconds`, () => {
-    seeds(name, 1, (seed) => {
+    const regressions = loss === 0.2 ? [1393883717] : [];
+    forEachSeed({ file: import.meta.path, test: name, count: seedCount(1, 1, 10), regressions }, (seed) => {
       const cluster = new SimulatedCluster({ seed, nodes: 100, link: { loss } }).startTogether();
       cluster.run(3 * SECOND);
       const sinceMs = cluster.timeline.now;
@@ -46,6 +47,14 @@ for (const loss of LOSSES) {
     });
   }, SOAK_LIMIT_MS);
 }
+
+test("lost datagrams alone make nobody suspect", () => {
+  seeds("lost datagrams alone", 1, (seed) => {
+    const cluster = new SimulatedCluster({ seed, nodes: 12, link: { loss: 0.2 } }).startTogether();
+    cluster.run(30 * SECOND);
+    expect(cluster.notices.length).toBe(0);
+  });
+}, SOAK_LIMIT_MS);
 
 test("nodes that know one contact know all of 50 soon", () => {
   seeds("nodes that know one contact", 1, (seed) => {
