@@ -18,6 +18,8 @@ const TIMED_MAX = 16;
  */
 const MANY_MEMBERS = 10;
 const BUSY_MS = 1 * MINUTE;
+/** For this long after a lost ping, streams are used despite delays. Without them, losses would cause suspicions. */
+const LOSSY_MS = 1 * MINUTE;
 
 /** A running probe. Its deadlines are scaled by the health score at its start. */
 interface Probe {
@@ -63,6 +65,7 @@ export class Prober {
   readonly #needStreams = new WeakSet<Member>();
   readonly #fastestRttMs = new WeakMap<Member, number>();
   #busyUntilMs = -Infinity;
+  #lossyUntilMs = -Infinity;
   #probe: Probe | undefined;
   #startAtMs: number;
   #sequence: number;
@@ -129,7 +132,7 @@ export class Prober {
     }
     const indirect = this.#indirectProbes.take(sequence);
     if (indirect !== undefined) this.context.packets.send(indirect.to, { kind: "ack", sequence: indirect.sequence });
-    else if (this.#probe?.sequences.includes(sequence)) this.#succeed();
+    else if (this.#probe?.sequences.includes(sequence)) this.#succeed(this.#probe, sequence, nowMs);
   }
 
   onNack(from: string, sequence: number): void {
@@ -180,6 +183,14 @@ export class Prober {
     return rttMs - (fastestMs ?? 0) > this.context.options.probeTimeoutMs / 2;
   }
 
+  /**
+   * Records that a member has answered only by another way. A busy member would have answered the ping first. One that
+   * has never answered a ping may be behind a router, which says nothing about losses.
+   */
+  #noteLostPing(member: Member, nowMs: number): void {
+    if (this.#fastestRttMs.has(member)) this.#lossyUntilMs = nowMs + LOSSY_MS;
+  }
+
   #start(nowMs: number): void {
     const { order, options, awareness, stats, packets } = this.context;
     const intervalMs = awareness.scale(options.probeIntervalMs);
@@ -220,11 +231,13 @@ export class Prober {
     for (const other of others) {
       packets.send(other, { kind: "probe_request", sequence, target: member.id, wantsNack });
     }
-    if (states.live >= MANY_MEMBERS && this.seesDelays(nowMs) && !this.#needStreams.has(member)) return;
+    const isOnlyBusy = this.seesDelays(nowMs) && nowMs >= this.#lossyUntilMs;
+    if (states.live >= MANY_MEMBERS && isOnlyBusy && !this.#needStreams.has(member)) return;
     packets.push({ kind: "probe_stream", id: member.id, address: member.address, timeoutMs: probe.endMs - nowMs });
   }
 
-  #succeed(): void {
+  #succeed({ member, sequences: [pingSequence] }: Probe, sequence: number, nowMs: number): void {
+    if (sequence !== pingSequence) this.#noteLostPing(member, nowMs);
     this.#probe = undefined;
     this.context.awareness.apply(-1);
   }
@@ -240,6 +253,7 @@ export class Prober {
     stats.probesFailed++;
     if (isReachedByStream) {
       this.#needStreams.add(member);
+      this.#noteLostPing(member, nowMs);
       return;
     }
     awareness.apply(nacksExpected === 0 ? 1 : nacksExpected - nackedBy.size);

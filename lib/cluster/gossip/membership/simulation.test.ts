@@ -229,14 +229,15 @@ test.if(IS_SOAK)("what a crash takes and rest costs among 10, 100 and 1000 nodes
 
 inLongRun("in a storm of everything that can go wrong the rules hold, and all agree when it is over", () => {
   const presets = [LAN, LOCAL, { ...LAN, isPlainSwim: true }];
-  seeds("in a storm", 12, (seed) => {
+  const count = seedCount(1, 12, 1_000);
+  forEachSeed({ file: import.meta.path, test: "in a storm", count, regressions: [73, 160] }, (seed) => {
     const storm = new FaultStorm(seed, presets[seed % presets.length]);
     try {
       storm.run();
     } catch (error) {
       throw new Error(`${storm.trace}\n${(error as Error).message}`, { cause: error });
     }
-  }, 1_000);
+  });
 }, SOAK_LIMIT_MS);
 
 test("two processes with one key are noticed, and do not fill the network with their quarrel", () => {
