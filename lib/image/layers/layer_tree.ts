@@ -22,7 +22,7 @@ export class LayerTree {
   readonly #written = new Set<number>();
   /** The devices and pipes that this layer has left out. */
   readonly #dropped = new Set<number>();
-  /** The folder of the last entry, as most entries share it. A removal invalidates it. */
+  /** The folder of the last entry, as most entries share it. A removal or a new link invalidates it. */
   #lastFolder: { readonly path: string; readonly place: string } | undefined;
 
   /** `onImpliedFolder` is called for each folder that is created without an entry. */
@@ -42,6 +42,7 @@ export class LayerTree {
 
   addSymbolicLink(path: string, target: string): void {
     symlinkSync(target, this.#vacate(this.#placeFor(path)));
+    this.#lastFolder = undefined;
   }
 
   addHardLink(path: string, target: string): void {
@@ -54,6 +55,7 @@ export class LayerTree {
       throw invalidImage(`it is a hard link to ${quoted(target)}, which is not a file of the image`);
     }
     if (place !== original) linkSync(original, place);
+    this.#lastFolder = undefined;
   }
 
   /** Leaves out a device or a pipe. It still replaces an earlier file. */

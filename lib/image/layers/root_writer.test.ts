@@ -51,6 +51,11 @@ describe.skipIf(process.platform !== "linux")("RootWriter", () => {
     ]);
   });
 
+  test.each([symbolic("a/b", "c/d"), hard("a/b", "link")])("a new $type redirects the next entry", async (link) => {
+    const tree = await apply([symbolic("link", "c/d"), symbolic("a", "b/.."), link, { path: "a/file" }]);
+    expect(tree).toContain("c/file 755 x1");
+  });
+
   test("setuid bits and devices are dropped, the owner gets access, and times stay", async () => {
     const device: TarEntry = { path: "c", type: "CharacterDevice" };
     expect(await apply([{ path: "a/", mode: 0o1055 }, { path: "b", mode: 0o6111 }, device, hard("d", "c")]))
