@@ -33,7 +33,7 @@ test("checks that time out while a used service is away take an instance out onl
   async function timeoutsUntilOut(isAway: boolean): Promise<number> {
     state.record(undefined, performance.now());
     for (let count = 1;; count++) {
-      const change = state.next(async () => "late", () => false, async () => false, async () => isAway);
+      const change = state.next(async () => "late", { isOver: () => false, lacksUsedService: async () => isAway });
       jest.advanceTimersByTime(BLOCKED_MS_MAX / 3);
       if (await change === "out") return count;
     }

@@ -70,6 +70,14 @@ export async function awaitHealth(
   }
 }
 
+/** The circumstances that decide whether a failed check counts. */
+interface CheckedProgram {
+  readonly isOver: () => boolean;
+  /** Whether a caller waits for the program, which may then only be busy. */
+  readonly isAwaited?: (() => boolean) | undefined;
+  readonly lacksUsedService: () => Promise<boolean>;
+}
+
 /** Tracks the health checks of a running program. */
 export class HealthState {
   /** Why the instance is out of the balancing; undefined while it is in. */
@@ -102,21 +110,18 @@ export class HealthState {
   }
 
   /** Waits for the next check and makes it, unless `isOver` by then. The wait does not keep the process alive. */
-  async next(
-    check: HealthCheck,
-    isOver: () => boolean,
-    hasExcuse: (hasTimedOut: boolean) => Promise<boolean>,
-    isUsedServiceAway: () => Promise<boolean>,
-  ): Promise<ReturnType<HealthState["record"]>> {
+  async next(check: HealthCheck, program: CheckedProgram): Promise<ReturnType<HealthState["record"]>> {
+    const { isOver, isAwaited, lacksUsedService } = program;
     const pauseMs = this.#failures === 0 ? HEALTHY_PAUSE_MS : FAILING_PAUSE_MS;
     await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
     if (isOver()) return "nothing";
     const timeout = AbortSignal.timeout(CHECK_MS_MAX);
     const problem = await check(timeout);
     const isBlocked = problem !== undefined && timeout.aborted && this.problem === undefined &&
-      await isUsedServiceAway();
+      await lacksUsedService();
     if (isBlocked && !this.recordBlocked(performance.now())) return "nothing";
-    const isExcused = problem !== undefined && this.problem !== undefined && await hasExcuse(timeout.aborted);
+    const isExcused = problem !== undefined && this.problem !== undefined &&
+      ((timeout.aborted && isAwaited?.()) || await lacksUsedService());
     return isOver() ? "nothing" : this.record(problem, performance.now(), isExcused);
   }
 }

@@ -130,22 +130,17 @@ class ProgramMonitor implements ProgramHooks {
   async #followHealth(fail: (why: string) => void): Promise<void> {
     const { check, isAwaited } = this.started;
     const isOver = (): boolean => this.#server.draining;
-    const hasExcuse = async (hasTimedOut: boolean): Promise<boolean> =>
-      (hasTimedOut && isAwaited?.()) || await this.#lacksUsedService();
-    const isUsedServiceAway = async (): Promise<boolean> =>
-      await absentUsedService(this.claim.name, this.options.settings.uses) !== undefined;
+    const lacksUsedService = (): Promise<boolean> => this.#lacksUsedService();
     while (check !== undefined && !isOver()) {
-      const change = await this.#health.next(check, isOver, hasExcuse, isUsedServiceAway);
+      const change = await this.#health.next(check, { isOver, isAwaited, lacksUsedService });
       const { problem } = this.#health;
       if (change === "out") this.log(`warn: it gets no calls, because its health check fails: ${problem}`);
-      if (change === "back") {
-        this.#absentService = undefined;
-        this.log("its health check passes again");
-      }
+      if (change === "back") this.log("its health check passes again");
       if (change === "given up") {
         return fail(`its health check has failed for at least ${OUT_MS_MAX / SECOND} s: ${problem}`);
       }
-      if (problem !== undefined) this.#server.dismissClients(`${this.claim.instance} fails its health check`);
+      if (problem === undefined) this.#absentService = undefined;
+      else this.#server.dismissClients(`${this.claim.instance} fails its health check`);
     }
   }
 }
