@@ -1,14 +1,17 @@
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { CellError, holdsWithin, pollWithin, SECOND } from "../../base/mod.ts";
 import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
 import type { CopyHint, Fleet } from "../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { copiesFolder } from "../../host/home/mod.ts";
+import { copiesFolder, formatInstanceId, runDirectory } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { type Copy, Ownership } from "../ownership/mod.ts";
+import { statsOf } from "../process/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import type { DataNode } from "./data_node.ts";
 import { LoneFenceFile } from "./lone_fence_file.ts";
+import { LongCalls } from "./long_calls.ts";
 import type { SecretsSource } from "./backups.ts";
 
 const NO_COPIES: ReadonlyMap<string, Copy> = new Map();
@@ -34,6 +37,13 @@ export class DataLeases extends Ownership {
   readonly manager: LeaseManager;
   /** The node's data replication; undefined until a service needs it. */
   node: DataNode | undefined;
+  readonly #longCalls = new LongCalls(async (service) => {
+    const up = this.options.local.supervisor.core.instances().filter(({ id, upSince }) =>
+      id.service === service && upSince !== undefined
+    );
+    const stats = await Promise.all(up.map(({ id }) => statsOf(join(runDirectory(), `${formatInstanceId(id)}.sock`))));
+    return Math.max(0, ...stats.map(({ longestCallMs = 0 }) => longestCallMs));
+  });
 
   constructor(private readonly options: DataOptions) {
     const { cluster, fleet, log } = options;
@@ -74,6 +84,10 @@ export class DataLeases extends Ownership {
       sendPiece: async (_caller, service, message, number) =>
         await (await load()).peers.receive(service, message, number),
     });
+  }
+
+  override isInUse(service: string): boolean {
+    return this.#longCalls.isBusy(service, performance.now()) || super.isInUse(service);
   }
 
   /** Loads the replication code if this node stores copies of service data. Await it before `begin`. */

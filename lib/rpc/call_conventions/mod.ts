@@ -43,5 +43,12 @@ export {
   type Tracer,
   writeTraceparent,
 } from "./trace_context.ts";
-export { bodyBytesOf, PROXY_LIMITS, type ProxyKind, proxyKindOf, splitProxyItem } from "./proxy_calls.ts";
+export {
+  bodyBytesOf,
+  isHttpRequest,
+  PROXY_LIMITS,
+  type ProxyKind,
+  proxyKindOf,
+  splitProxyItem,
+} from "./proxy_calls.ts";
 export { isTransient, markTransient, markUnserved } from "./transient_error.ts";

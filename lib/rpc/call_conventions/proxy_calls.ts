@@ -23,6 +23,11 @@ export function proxyKindOf(method: string): ProxyKind | undefined {
   return method === "$cell_tcp" || method === "$cell_port" || method === "$cell_exposed" ? "tcp" : "http";
 }
 
+/** Whether a method carries one HTTP request, as opposed to a WebSocket or a TCP connection. */
+export function isHttpRequest(method: string): boolean {
+  return proxyKindOf(method) === "http" && method !== "$cell_websocket";
+}
+
 /**
  * Returns the number of HTTP body or TCP bytes in a proxy method's item. 0 for a WebSocket message, which must not be
  * split.

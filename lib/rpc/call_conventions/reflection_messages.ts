@@ -91,6 +91,11 @@ export interface ServerStats {
   unanswered?: number;
   /** The services that have a call in flight; "" for commands and scripts. Only with `totals`, and left out while empty. */
   waitingCallers?: string[];
+  /**
+   * For how long the oldest call in flight has run at least. Typed streams, WebSockets and TCP connections do not count,
+   * since they may never end. Only with `totals`, and left out while 0.
+   */
+  longestCallMs?: number;
   draining: boolean;
   methods: { [name: string]: MethodStats };
   /** The detailed totals, if the request has asked for them. Older servers omit them. */

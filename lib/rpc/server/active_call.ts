@@ -75,6 +75,8 @@ export class ActiveCall
   declare ranAt: number | undefined;
   /** The time at which a proxy method sent its first item. */
   declare answeredAt: number | undefined;
+  /** The time at which the statistics first listed this call. It stands in for the arrival of an untimed call. */
+  declare listedAt: number | undefined;
   /** The error code, if the call has failed. */
   declare errorCode: Code | undefined;
   /** The call's trace span, if the server's tracer has sampled it. */

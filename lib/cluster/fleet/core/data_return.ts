@@ -3,7 +3,7 @@
  * because only it knows for how long it has been well. It writes the record that `cell move` writes, so older nodes
  * take part, and the rules of ownership do not change. That record loses to any concurrent command.
  *
- * A move would kill a `cell exec`, so the present owner says while a command uses the data, and the return waits.
+ * A move would end a `cell exec` or a long call, so the present owner says while the data is in use, and the return waits.
  */
 import { DAY, MINUTE, SECOND, tolerating } from "../../../base/mod.ts";
 import { areMutualManagers, moveTargetOf } from "./copy_placement.ts";
@@ -30,7 +30,7 @@ const DOUBLINGS_MAX = 7;
 /** After this time without a return, the wait is `RETURN_AFTER_MS` again. */
 const RETURNS_COUNTED_MS = 1 * DAY;
 const IN_USE: ExtensionType = { name: "data-in-use", version: 1, signers: "managers" };
-/** How often both nodes check whether a command uses the data, while a return is ahead. */
+/** How often both nodes check whether the data is in use, while a return is ahead. */
 const USE_POLL_MS = 1 * SECOND;
 
 /** The dependencies of a `DataReturn`. */

@@ -125,7 +125,7 @@ export interface FleetLeases {
   isPreparing?(service: string): boolean;
   /** Whether a restore or a push is replacing the service's data on this node. */
   isReplacing?(service: string): boolean;
-  /** Whether a command uses the service's data on this node, so that a move would interrupt it. */
+  /** Whether a command or a long call uses the service's data on this node, so that a move would interrupt it. */
   isInUse?(service: string): boolean;
   /** Returns why the release on trial can never start on this node's data, so that it has to be undone. */
   trialFailure?(service: string): string | undefined;
