@@ -82,23 +82,30 @@ test("an answer through another member is not timed, but a late direct answer af
   expect(harness.hear({ kind: "ack", sequence })).toMatchObject([{ kind: "round_trip", id: idOf(target) }]);
 });
 
-test.each([[true], [false]])("a lost ping brings streams back if its member has answered before: %p", (hasAnswered) => {
-  for (const way of ["indirect", "stream"]) {
-    const harness = new SingleNodeHarness().know(10);
-    for (let left = hasAnswered ? 10 : 0; left > 0; left--) {
-      harness.hear({ kind: "ack", sequence: nextPing(harness).sequence });
+test.each([["two members", true], ["one member", false], ["new members", false], ["slow members", false]])(
+  "lost pings to %s bring streams back: %p",
+  (whom, isLossy) => {
+    for (const way of ["indirect", "stream"]) {
+      const harness = new SingleNodeHarness().know(10);
+      for (let left = whom === "new members" ? 0 : 10; left > 0; left--) {
+        harness.hear({ kind: "ack", sequence: nextPing(harness).sequence });
+      }
+      const pings = Array.from({ length: whom === "one member" ? 1 : 2 }, () => {
+        const { target, sequence } = nextPing(harness);
+        const [request] = messagesIn(harness.pass(600), "probe_request");
+        if (way === "stream") harness.core.onProbeStream(idOf(target), true, harness.nowMs);
+        else harness.hear({ kind: "ack", sequence: request!.sequence });
+        return sequence;
+      });
+      const late = nextPing(harness);
+      if (whom === "slow members") harness.hear({ kind: "ack", sequence: pings[0]! });
+      harness.pass(400);
+      harness.hear({ kind: "ack", sequence: late.sequence });
+      nextPing(harness);
+      expect(harness.pass(600).some(({ kind }) => kind === "probe_stream")).toBe(isLossy);
     }
-    const { target } = nextPing(harness);
-    const [request] = messagesIn(harness.pass(600), "probe_request");
-    if (way === "stream") harness.core.onProbeStream(idOf(target), true, harness.nowMs);
-    else harness.hear({ kind: "ack", sequence: request!.sequence });
-    const late = nextPing(harness);
-    harness.pass(400);
-    harness.hear({ kind: "ack", sequence: late.sequence });
-    nextPing(harness);
-    expect(harness.pass(600).some(({ kind }) => kind === "probe_stream")).toBe(hasAnswered);
-  }
-});
+  },
+);
 
 test("members that are always far away do not stop the probes over streams", () => {
   const harness = new SingleNodeHarness().know(10);

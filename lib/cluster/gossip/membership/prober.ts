@@ -18,7 +18,7 @@ const TIMED_MAX = 16;
  */
 const MANY_MEMBERS = 10;
 const BUSY_MS = 1 * MINUTE;
-/** For this long after a lost ping, streams are used despite delays. Without them, losses would cause suspicions. */
+/** For this long after pings to two members were lost, streams are used despite delays, or losses would cause suspicions. */
 const LOSSY_MS = 1 * MINUTE;
 
 /** A running probe. Its deadlines are scaled by the health score at its start. */
@@ -64,8 +64,9 @@ export class Prober {
   /** The members that have answered only over a stream. They are probed over one even when nodes are busy. */
   readonly #needStreams = new WeakSet<Member>();
   readonly #fastestRttMs = new WeakMap<Member, number>();
+  /** The latest pings that seem lost, by sequence. */
+  readonly #lost = new Map<number, { readonly id: NodeId; readonly atMs: number }>();
   #busyUntilMs = -Infinity;
-  #lossyUntilMs = -Infinity;
   #probe: Probe | undefined;
   #startAtMs: number;
   #sequence: number;
@@ -125,6 +126,7 @@ export class Prober {
   onAck(sequence: number, nowMs: number): void {
     const timed = this.#timed.get(sequence);
     this.#timed.delete(sequence);
+    this.#lost.delete(sequence);
     if (timed !== undefined) {
       const rttMs = nowMs - timed.sentAtMs;
       this.context.packets.push({ kind: "round_trip", id: timed.id, rttMs });
@@ -187,8 +189,14 @@ export class Prober {
    * Records that a member has answered only by another way. A busy member would have answered the ping first. One that
    * has never answered a ping may be behind a router, which says nothing about losses.
    */
-  #noteLostPing(member: Member, nowMs: number): void {
-    if (this.#fastestRttMs.has(member)) this.#lossyUntilMs = nowMs + LOSSY_MS;
+  #noteLostPing({ member, sequences: [ping] }: Probe, atMs: number): void {
+    if (this.#fastestRttMs.has(member)) setBounded(this.#lost, ping!, { id: member.id, atMs }, TIMED_MAX);
+  }
+
+  /** Whether the network loses datagrams. Losses to a single member only show that its path is broken. */
+  #seesLosses(nowMs: number): boolean {
+    const recent = [...this.#lost.values()].filter(({ atMs }) => nowMs - atMs < LOSSY_MS);
+    return recent.some(({ id }) => id !== recent[0]!.id);
   }
 
   #start(nowMs: number): void {
@@ -231,13 +239,13 @@ export class Prober {
     for (const other of others) {
       packets.send(other, { kind: "probe_request", sequence, target: member.id, wantsNack });
     }
-    const isOnlyBusy = this.seesDelays(nowMs) && nowMs >= this.#lossyUntilMs;
+    const isOnlyBusy = this.seesDelays(nowMs) && !this.#seesLosses(nowMs);
     if (states.live >= MANY_MEMBERS && isOnlyBusy && !this.#needStreams.has(member)) return;
     packets.push({ kind: "probe_stream", id: member.id, address: member.address, timeoutMs: probe.endMs - nowMs });
   }
 
-  #succeed({ member, sequences: [pingSequence] }: Probe, sequence: number, nowMs: number): void {
-    if (sequence !== pingSequence) this.#noteLostPing(member, nowMs);
+  #succeed(probe: Probe, sequence: number, nowMs: number): void {
+    if (sequence !== probe.sequences[0]) this.#noteLostPing(probe, nowMs);
     this.#probe = undefined;
     this.context.awareness.apply(-1);
   }
@@ -253,7 +261,7 @@ export class Prober {
     stats.probesFailed++;
     if (isReachedByStream) {
       this.#needStreams.add(member);
-      this.#noteLostPing(member, nowMs);
+      this.#noteLostPing(probe, nowMs);
       return;
     }
     awareness.apply(nacksExpected === 0 ? 1 : nacksExpected - nackedBy.size);
