@@ -217,6 +217,7 @@ test.each<[Files, string]>([
   [{ "package.json": "{" }, "reading package.json"],
   [{ ...DJANGO, "pyproject.toml": "[" }, "reading pyproject.toml"],
   [{ Procfile: "web: a\nworker" }, "Procfile:2: expected NAME: COMMAND"],
+  [{ Procfile: "web: '' a" }, "Procfile:1: expected NAME: COMMAND"],
   [{ Procfile: "web: # a" }, "Procfile:1: expected NAME: COMMAND"],
   [{ Procfile: "web: a\0" }, "Procfile:1: expected NAME: COMMAND"],
   [{ Procfile: "a_b: a\na-b: b" }, "Procfile:2: a second process is named a-b"],

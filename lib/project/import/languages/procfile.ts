@@ -81,7 +81,9 @@ function parseProcfile(text: string): Map<string, string> {
     const refused = (why: string): CellError => new CellError("INVALID_ARGUMENT", `Procfile:${index + 1}: ${why}`);
     const [, name, rest = ""] = /^([\w-]+)\s*:([^\0]+)$/.exec(line.trim()) ?? [];
     const command = withoutComment(rest);
-    if (name === undefined || command === "") throw refused("expected NAME: COMMAND, such as web: node index.js");
+    if (name === undefined || !commandOf(command)[0]) {
+      throw refused("expected NAME: COMMAND, such as web: node index.js");
+    }
     if (lines.has(validName(name))) throw refused(`a second process is named ${validName(name)}`);
     lines.set(validName(name), command);
   }
