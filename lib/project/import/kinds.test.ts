@@ -286,3 +286,39 @@ test("a program is recognized behind exec and quoted variables", () => {
   expect(imported({ Procfile: "web: A='b c' exec gunicorn -w $(nproc) app", "requirements.txt": "gunicorn" }))
     .toContain("A='b c' exec python3 -m gunicorn -w $(nproc) app --bind");
 });
+
+test("a Procfile in an unknown language runs in the image of its Dockerfile, behind the entrypoint", () => {
+  const text = imported({
+    Dockerfile: 'FROM ruby\nEXPOSE 3000\nVOLUME /store\nENTRYPOINT ["/entry"]',
+    Procfile: "web: serve -p $PORT\nworker: work\nrelease: migrate",
+  });
+  expect(text.match(/image = "docker-archive:cell-image.tar"/g)).toHaveLength(2);
+  expect(text.match(/port = 3000/g)).toHaveLength(1);
+  expect(text).toContain('command = ["serve -p {port}"]\n');
+  expect(text).toContain('before_release = ["{entrypoint} migrate"]');
+  expect(text).toContain("must  Each service has its own /store");
+  expect(text).not.toMatch(/no build|no image|writable/);
+});
+
+test("a Procfile with only a release keeps the command of its Dockerfile", () => {
+  const text = imported({ Dockerfile: "FROM ruby", Procfile: "release: migrate" });
+  expect(text).toContain('before_release = ["{entrypoint} migrate"]');
+  expect(text).toContain("it has no VOLUME");
+  expect(text).not.toContain("command =");
+});
+
+test("a Procfile in a known language needs no image", () => {
+  expect(imported({ Dockerfile: "FROM python", Procfile: "web: gunicorn app", "requirements.txt": "gunicorn" }))
+    .not.toContain("image =");
+});
+
+test.each<[Files, string[]]>([
+  [{ "fly.toml": '[deploy]\n  release_command = "migrate"\n[[mounts]]' }, ["fly.toml:2", "fly.toml:3"]],
+  [{ "fly.toml": '# release_command = "migrate"' }, []],
+  [{ "app.json": { scripts: { dokku: { predeploy: "migrate" } } } }, ["app.json:1"]],
+  [{ "app.json": { expo: {} } }, []],
+])("the migrations and volumes of another platform are named: %j", (files, places) => {
+  expect<string[]>(imported({ Dockerfile: "FROM ruby", ...files }).match(/(?:fly\.toml|app\.json):\d+/g) ?? []).toEqual(
+    places,
+  );
+});

@@ -2,6 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import { COMPOSE, DOCKERFILE } from "./compose/mod.ts";
 import { LANGUAGE_KINDS } from "./languages/languages.ts";
 import { PROCFILE } from "./languages/procfile.ts";
+import { otherPlatformTodos } from "./other_platforms.ts";
 import type { ProjectFolder } from "./project_folder.ts";
 import type { ProjectKind, Proposal } from "./proposal.ts";
 
@@ -26,7 +27,8 @@ export function proposeImport(project: ProjectFolder): Import {
     if (!proposal) continue;
     const unused = processListsIn(project).filter((file) => file !== from)
       .map((at) => ({ at, text: `Cell imported ${from}, and runs nothing of this file.`, isEssential: false }));
-    const todos = [...proposal.todos, ...unused].toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential));
+    const todos = [...proposal.todos, ...unused, ...otherPlatformTodos(project)]
+      .toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential));
     const found = { ...proposal, kind: kind.name, from, todos };
     if (!proposal.isFallback) return found;
     fallback = found;

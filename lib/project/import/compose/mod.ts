@@ -16,4 +16,6 @@
  */
 export { withPasswordVariables } from "./command_secrets.ts";
 export { COMPOSE } from "./compose_kind.ts";
+export { buildSettings, readDockerfile } from "./dockerfile.ts";
 export { DOCKERFILE } from "./dockerfile_kind.ts";
+export { isHttpPort } from "./servers.ts";

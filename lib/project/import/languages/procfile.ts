@@ -3,6 +3,7 @@ import { type ProjectFolder, validName } from "../project_folder.ts";
 import { type ProjectKind, type Proposal, SERVICES_FOLDER, setting, type Todo } from "../proposal.ts";
 import { withCommandData } from "./command_data.ts";
 import { commandOf, withoutComment } from "./command_line.ts";
+import { imageRecipes } from "./image_recipes.ts";
 import { withAssignedAddress } from "./listen_address.ts";
 import { recipeForLine } from "./languages.ts";
 import { type Recipe, when } from "./recipe.ts";
@@ -15,10 +16,8 @@ function propose(project: ProjectFolder, marker: string): Proposal | undefined {
   const lines = parseProcfile(project.text(marker)!);
   // Heroku runs the start script as `web` unless the Procfile has another.
   if (lines.size === 1 && lines.has("release") && project.hasFile("package.json")) lines.set("web", "npm start");
-  const recipes = new Map([...lines].map(([name, line]) => {
-    const command = name === "web" ? withAssignedAddress(line) : line;
-    return [name, recipeForLine(project, command) ?? withCommandData(project, withoutBuild(command))];
-  }));
+  if (lines.has("web")) lines.set("web", withAssignedAddress(lines.get("web")!));
+  const recipes = recipesOf(project, lines);
   const release = recipes.get("release");
   // These two are commands for a terminal, and Heroku starts neither.
   const manual = ["console", "rake"].filter((name) => recipes.has(name));
@@ -71,6 +70,14 @@ function propose(project: ProjectFolder, marker: string): Proposal | undefined {
     choices: services.flatMap(({ choices }) => choices),
     todos: [...new Map(todos.map((todo) => [JSON.stringify(todo), todo])).values()],
   };
+}
+
+/** Returns the recipe of each process. If Cell knows no build for one of them, a Dockerfile builds all. */
+function recipesOf(project: ProjectFolder, lines: ReadonlyMap<string, string>): Map<string, Recipe> {
+  const processes = [...lines].map(([name, line]) => ({ name, line, recipe: recipeForLine(project, line) }));
+  const inImage = processes.some(({ recipe }) => recipe === undefined) ? imageRecipes(project, lines) : undefined;
+  return inImage ??
+    new Map(processes.map(({ name, line, recipe }) => [name, recipe ?? withCommandData(project, withoutBuild(line))]));
 }
 
 /** Returns the command line of each process, by the name of its service. */

@@ -1,5 +1,5 @@
 import type { ProjectFolder } from "../project_folder.ts";
-import type { OtherFile, Todo } from "../proposal.ts";
+import type { OtherFile, Setting, Todo } from "../proposal.ts";
 
 /** The folder into which builds put Python's packages and Go's binaries. */
 export const BUILD_FOLDER = ".cell-build";
@@ -12,9 +12,11 @@ export interface Recipe {
   /** Names the framework and its tools, such as "Next.js, built with pnpm". */
   readonly title: string;
   readonly build?: readonly Command[];
+  /** The settings that build an image, in which the commands then run. */
+  readonly image?: readonly Setting[];
   /** The scripts that `build` or `command` runs. */
   readonly otherFiles?: readonly OtherFile[];
-  /** Undefined for a static site. */
+  /** Undefined for a static site, and for an image's own command. */
   readonly command?: Command | undefined;
   /** The file of a `command` for Bun, which Cell runs itself instead. */
   readonly entry?: string | undefined;
@@ -24,13 +26,15 @@ export interface Recipe {
   readonly startTimeout?: string;
   readonly files?: readonly string[];
   readonly exclude?: readonly string[];
-  /** The writable paths whose loss matters. */
+  /** The writable paths whose loss matters, or the volumes that an image declares. */
   readonly data?: readonly string[];
   /** The other writable paths. */
   readonly caches?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   /** Undefined for a program that does not listen. */
-  readonly http?: { readonly static?: string; readonly spa?: true | undefined } | undefined;
+  readonly http?:
+    | { readonly static?: string; readonly spa?: true | undefined; readonly port?: number | undefined }
+    | undefined;
   readonly todos?: readonly Todo[];
 }
 

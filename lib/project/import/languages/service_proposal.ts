@@ -17,7 +17,7 @@ export interface Placement {
 /** Turns a recipe into the `cell.toml` of one service. Throws INVALID_ARGUMENT for a malformed `.env`. */
 export function serviceProposal(project: ProjectFolder, recipe: Recipe, placement: Placement): Proposal {
   const { name, folder } = placement;
-  const { title, build = [], data = [], caches = [], env = {}, http } = recipe;
+  const { title, image, build = [], data = [], caches = [], env = {}, http } = recipe;
   const { commands: [command, beforeRelease], secrets } = withPasswordVariables([recipe.command, recipe.beforeRelease]);
   const file = join(folder, "cell.toml");
   const envFile = [".env.production", ".env", ".env.local"].find((file) =>
@@ -28,14 +28,25 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
     ...setting("cell", "name", name),
     ...placement.settings ?? [],
     ...setting("cell", "build", build, "Runs on this machine at each deploy."),
+    ...image ?? [],
     ...recipe.entry === undefined
       ? setting("cell", "command", command, recipe.commandComment)
       : setting("cell", "entry", recipe.entry, "Cell has its own Bun."),
-    ...setting("cell", "before_release", beforeRelease, "Runs on a node before each release starts."),
+    ...setting(
+      "cell",
+      "before_release",
+      image && beforeRelease ? ["{entrypoint}", ...beforeRelease] : beforeRelease,
+      "Runs on a node before each release starts.",
+    ),
     ...setting("cell", "start_timeout", recipe.startTimeout),
     ...setting("cell", "files", recipe.files, "Packed even if git ignores them."),
     ...setting("cell", "exclude", recipe.exclude),
-    ...setting("cell", "writable", [...data, ...caches], "Kept on the node. No later deploy changes these paths."),
+    ...setting(
+      "cell",
+      "writable",
+      image ? [] : [...data, ...caches],
+      "Kept on the node. No later deploy changes these paths.",
+    ),
     ...setting(
       "cell",
       "secrets",
@@ -44,17 +55,19 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
     ),
     ...Object.entries(env).flatMap(([key, value]) => setting("cell.env", key, value)),
     ...when(http !== undefined, { table: "cell.http", comment: 'Not public until you add hosts = ["example.com"].' }),
+    ...setting("cell.http", "port", http?.port),
     ...setting("cell.http", "static", http?.static),
     ...setting("cell.http", "spa", http?.spa, "A path without a file gets index.html."),
   ];
   const choices = [
     `${name}: ${title}`,
-    command === undefined ? `${name} serves ${http?.static}` : `${name} runs ${recipe.entry ?? shown(command)}`,
+    ...when(isStatic(recipe), `${name} serves ${http?.static}`),
+    ...command === undefined ? [] : [`${name} runs ${recipe.entry ?? shown(command)}`],
     ...when(http === undefined, `${name} has no [cell.http], so it gets no requests`),
     ...beforeRelease === undefined ? [] : [`${name} runs ${shown(beforeRelease)} before each release`],
     ...when(data.length > 0, `${name} keeps ${data.join(", ")} across deploys`),
   ];
-  const hasOnlyExample = command !== undefined && envFile === undefined && project.hasFile(".env.example");
+  const hasOnlyExample = !isStatic(recipe) && envFile === undefined && project.hasFile(".env.example");
   const isUnignored = build.join().includes(BUILD_FOLDER) && !project.text(".gitignore")?.includes(BUILD_FOLDER);
   const todos = [
     ...recipe.todos ?? [],
@@ -81,7 +94,7 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
       data.length > 0,
       optional(`The data lies on one node. For copies on others, add to ${file}:`, "[cell.data]"),
     ),
-    ...when(project.hasFile("Dockerfile"), {
+    ...when(image === undefined && project.hasFile("Dockerfile"), {
       text: "These settings use no image. If this file installs system packages, each node needs them.",
       at: "Dockerfile",
       isEssential: false,
@@ -89,6 +102,10 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
     ...when(isUnignored, optional("Add the build's folder to .gitignore:", `${BUILD_FOLDER}/`)),
   ];
   return { files: [{ folder, settings }], otherFiles: recipe.otherFiles ?? [], choices, todos };
+}
+
+function isStatic({ command, image }: Recipe): boolean {
+  return command === undefined && image === undefined;
 }
 
 function shown(command: Command): string {
@@ -110,9 +127,9 @@ function secretCommands(project: ProjectFolder, { env = {} }: Recipe, service: s
 }
 
 /** The variables of a file that have a value, and that neither Cell, the recipe nor the build provides. */
-function secretNames(project: ProjectFolder, { command, env }: Recipe, file: string): string[] {
-  if (command === undefined) return [];
+function secretNames(project: ProjectFolder, recipe: Recipe, file: string): string[] {
+  if (isStatic(recipe)) return [];
   const variables = parseEnvironment([], project.text(file), file);
-  const provided = ["HOST", "PORT", ...Object.keys({ ...env, ...buildVariables(variables) })];
+  const provided = ["HOST", "PORT", ...Object.keys({ ...recipe.env, ...buildVariables(variables) })];
   return Object.keys(variables).filter((name) => variables[name] !== "" && !provided.includes(name));
 }

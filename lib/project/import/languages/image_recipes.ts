@@ -1,0 +1,34 @@
+import { buildSettings, DOCKERFILE, isHttpPort, readDockerfile } from "../compose/mod.ts";
+import type { ProjectFolder } from "../project_folder.ts";
+import { commandOf } from "./command_line.ts";
+import { type Recipe, when } from "./recipe.ts";
+
+/**
+ * Runs the lines of a Procfile in the image of the project's Dockerfile, as Dokku does: each line replaces the image's
+ * Cmd. Returns undefined without a Dockerfile.
+ */
+export function imageRecipes(
+  project: ProjectFolder,
+  lines: ReadonlyMap<string, string>,
+): Map<string, Recipe> | undefined {
+  const file = DOCKERFILE.markers.find((name) => project.hasFile(name));
+  if (file === undefined) return undefined;
+  const { ports, volumes } = readDockerfile(project.text(file)!);
+  const recipe: Recipe = {
+    title: `The image of ${file}`,
+    image: buildSettings(project.name, "cell-image.tar", ["-f", file, "."]),
+    http: { port: ports.find(isHttpPort) },
+    data: volumes,
+    todos: when(volumes.length === 0, {
+      text: "it has no VOLUME. Files that a process writes are lost at each start, unless you add below its [cell]",
+      lines: ['volumes = ["/data"]'],
+      at: file,
+      isEssential: false,
+    }),
+  };
+  const recipes = new Map<string, Recipe>(
+    [...lines].map(([name, line]) => [name, { ...recipe, command: commandOf(line) }]),
+  );
+  if (lines.size === 1 && lines.has("release")) recipes.set("web", recipe);
+  return recipes;
+}
