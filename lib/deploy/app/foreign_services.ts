@@ -13,6 +13,8 @@ export function assertOwn(app: AppNames, owners: readonly ServiceOwner[], action
   throw new CellError(
     "ALREADY_EXISTS",
     `${action}: ${taken.map(ownerText).join("; ")}. ${advice}\n` +
-      `Only if this folder is another checkout of that application, write: [app] name = "${withoutStage(first.app)}"`,
+      `Only if this folder is that application, renamed or in another checkout, write: [app] name = "${
+        withoutStage(first.app)
+      }"`,
   );
 }
