@@ -5,7 +5,7 @@ import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.
 import { LEASE_MS } from "../../cluster/fleet/exactly_one/lease_renewer.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
-import { World } from "./testing/world.ts";
+import { World, type WorldOptions } from "./testing/world.ts";
 
 interface Scene {
   readonly world: World;
@@ -13,8 +13,8 @@ interface Scene {
   readonly follower: SimulatedNode;
 }
 
-function newWorld(): World {
-  return new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings: { copies: 2 } });
+function newWorld(options: Partial<WorldOptions> = {}): World {
+  return new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings: { copies: 2 }, ...options });
 }
 
 function untilCopied(world: World): Scene {
@@ -25,8 +25,7 @@ function untilCopied(world: World): Scene {
 }
 
 /** A broken release adds `[cell.data]` to a service with files. It hangs in its start on the node with the files. */
-function onBrokenTrial(): Scene {
-  const world = newWorld();
+function onBrokenTrial(world: World = newWorld()): Scene {
   const home = world.serving!;
   world.deploy(home, "uncopied");
   world.until(() => world.nodes.every((node) => node === home || !node.platter.state), "the copies stay");
@@ -56,6 +55,18 @@ test("a service stays with data that has failed over, when the release that adde
   home.cutPower();
   home.startAgent();
   expectRunsOn(world, follower);
+});
+
+test("a release that adds [cell.data] names no node to which Cell 0.2.0 would return after a failover", () => {
+  const { size } = onBrokenTrial().home.member.core.plan(SERVICE)!;
+  expect(size.trial!.home).toBeUndefined();
+});
+
+test("no drain begins while a release adds [cell.data] and a node with Cell 0.2.0 may run the service", () => {
+  const { world, home } = onBrokenTrial(
+    newWorld({ nodes: [CURRENT, CURRENT, { ...CURRENT, ignoresExtensions: true }] }),
+  );
+  expect(() => home.member.drain()).toThrow(`upgrade ${world.nodes[2]!.name}`);
 });
 
 test("a move that has not arrived gives no files up, when the release that added [cell.data] is undone", () => {

@@ -41,6 +41,11 @@ export function hasAttachedCopy({ copy }: NodeStatus): boolean {
   return copy !== undefined && copy.state !== "detached";
 }
 
+/** Whether a move has left a node's files behind before they were copied. */
+export function areFilesLeft(size: Pick<SizeRecord, "moves">, id: string, status: NodeStatus | undefined): boolean {
+  return isMoveSource(size, id) && !(status !== undefined && hasAttachedCopy(status));
+}
+
 /**
  * Reports whether a user has taken the service off a node, abandoning its files there: by a move, a drain or `--where`.
  * A record with `movesId` lists the nodes that `--where` excluded as moves, so a later label change alone does not

@@ -131,6 +131,7 @@ export interface SizeTrial {
   readonly before: Sizing;
   /**
    * The node that ran the service's single replica before this release. The replica returns there if the release fails.
+   * Undefined if the release begins to copy that node's files, since the replica then stays with their last owner.
    */
   readonly home: string | undefined;
 }

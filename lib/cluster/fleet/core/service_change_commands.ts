@@ -3,6 +3,7 @@ import {
   CellError,
   counted,
   didYouMean,
+  FORMAT_8_CONDITION,
   isMachineTerm,
   NOT_REACHABLE,
   ONE_PER_NODE_TEXT,
@@ -14,6 +15,7 @@ import { areMutualManagers, copyWaitText, hasUsableCopy, isPlacedByCopies, reach
 import { firstDataPins } from "./first_data_node.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import {
+  areFilesLeft,
   dataReportsOf,
   hasAttachedCopy,
   hasWantedData,
@@ -434,6 +436,7 @@ export class ServiceChanges {
     const { self } = this.core;
     const held = this.held();
     this.#assertDrainable(held);
+    for (const service of held) this.#assertOlderNodesWait(service);
     const staying = held.find((service) => {
       const plan = this.core.plan(service);
       return plan?.dataNode?.id === self.id && hasAttachedCopy(plan.reports.get(self.id)!.status);
@@ -469,6 +472,27 @@ export class ServiceChanges {
       const advice = "It goes on here until the others are up. cell drain --undo ends the drain";
       throw refusal(`draining ${this.core.self.name}: ${service}: ${problems.join("; ")}. ${advice}`);
     }
+  }
+
+  /**
+   * Throws FAILED_PRECONDITION if a release on trial adds or removes `[cell.data]`, and Cell 0.2.0 may run the service
+   * without that table. Such a node would take a drain for the order to give the copied files up.
+   */
+  #assertOlderNodesWait(service: string): void {
+    const { membership, self } = this.core;
+    const plan = this.core.plan(service);
+    if (plan?.before === undefined || plan.before.size.hasCopies === plan.size.hasCopies) return;
+    if (!hasAttachedCopy(plan.reports.get(self.id)!.status)) return;
+    const { where } = plan.size.hasCopies ? plan.before.size : plan.size;
+    const names = [...membership.values()].filter((node) =>
+      unfitness(node, where, plan.authors) === undefined &&
+      unmetCondition([FORMAT_8_CONDITION], node.labels) !== undefined
+    ).map(({ name }) => name);
+    if (names.length === 0) return;
+    throw refusal(
+      `draining ${self.name}: a release of ${service} adds or removes [cell.data], and an older cell could start it ` +
+        `without its files. Wait for the end of the roll-out, or upgrade ${names.sort().join(", ")}`,
+    );
   }
 
   /** Throws FAILED_PRECONDITION for the first of these services that no other node can take. */
@@ -618,11 +642,13 @@ function tiedTo({ id, phase, releases: [release, fallback] }: CodeRecord, sizing
   if (fallback === undefined) return asked;
   const { size, dataNode, ownShares } = fallback.id === plan.trial?.id ? plan : plan.before ?? plan;
   const home = isSingle(size) ? dataNode?.id ?? ownShares.keys().next().value : undefined;
+  if (!asked.hasCopies || size.hasCopies || !isSingle(size)) return onTrial(asked, id, askedOf(size), home);
   // Once it is copied, the data may fail over to the source of an earlier move, which must not count as left then.
-  const addsCopies = asked.hasCopies && !size.hasCopies && isSingle(size);
   const withData = nodesWithWantedData(plan.reports).map((node) => node.id);
-  const moves = size.moves.filter(({ node, replicas }) => !addsCopies || replicas > 0 || withData.includes(node));
-  return onTrial(asked, id, { ...askedOf(size), moves }, home);
+  const moves = size.moves.filter(({ node, replicas }) => replicas > 0 || (node !== home && withData.includes(node)));
+  // Cell 0.2.0 gives up the files of every node but `home`, even after a failover. Without a `home` it gives none up.
+  const isLeft = home !== undefined && areFilesLeft(asked, home, plan.reports.get(home)?.status);
+  return onTrial(asked, id, { ...askedOf(size), moves }, isLeft ? home : undefined);
 }
 
 function refusal(message: string): CellError {

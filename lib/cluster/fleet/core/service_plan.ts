@@ -1,10 +1,10 @@
 import { programsIn, SECOND } from "../../../base/mod.ts";
 import type { Author, CodeRecord, Move, NodeStatus, Release, Signed, SizeRecord, VersionId } from "./record_types.ts";
 import {
+  areFilesLeft,
   dataNodeOf,
   dataReportsOf,
   filesWaitMs,
-  hasAttachedCopy,
   hasWantedData,
   isBackSinceMove,
   isMoveSource,
@@ -288,7 +288,7 @@ function newcomersOf(
   const { home, before } = size.trial!;
   const held = records.table.group("holding", service).filter(({ body }) => body.isHeld);
   const atHome = held.find(({ writer }) => writer === home)?.body;
-  const isHomeLeft = home !== undefined && isMoveSource(size, home) && !(atHome && hasAttachedCopy(atHome));
+  const isHomeLeft = home !== undefined && areFilesLeft(size, home, atHome);
   if (size.hasCopies && !before.hasCopies && !isHomeLeft) return [];
   const isMovedHome = before.moves.some(({ node, replicas }) => node === home && replicas > 0);
   // A scale or move during the trial rewrites the size record, so use the earlier clock.
