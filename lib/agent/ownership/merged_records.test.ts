@@ -118,3 +118,15 @@ test("a rollback without [cell.data] runs on the node to which the other side ha
   world.until(() => world.isSettled, "the records do not merge");
   expectAnswers({ world, home: target, spare }, false);
 });
+
+test("repaired settings are undone with their release", () => {
+  const { world, home, spare } = running("uncopied");
+  world.isolate(spare);
+  world.deploy(spare, "broken");
+  world.run(2 * SECOND);
+  home.member.resize(SERVICE, { keep: 1 });
+  world.repair();
+  world.until(() => planOn(home).size.hasCopies, "the settings are not repaired");
+  world.until(() => planOn(home).code.phase === "undone", "the release stays");
+  expect(planOn(home).size).toMatchObject({ keep: 1, hasCopies: false });
+});

@@ -633,7 +633,7 @@ function assertOwnerStays({ service, copies, reports }: Plan): void {
  * Returns the settings to publish with `code`. While its release rolls out, they include the previous settings from
  * `plan` as a fallback.
  */
-function tiedTo({ id, phase, releases: [release, fallback] }: CodeRecord, sizing: Sizing, plan: Plan): Sizing {
+export function tiedTo({ id, phase, releases: [release, fallback] }: CodeRecord, sizing: Sizing, plan: Plan): Sizing {
   const asked = askedOf(sizing);
   if (phase !== "rolling") {
     // A rollback discards the release on trial, together with its settings.

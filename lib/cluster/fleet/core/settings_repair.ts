@@ -20,7 +20,7 @@ import { highestEpoch, reachOf } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { mayWriteFor, unfitness } from "./fleet_membership.ts";
 import type { Sizing } from "./record_types.ts";
-import { ServiceChanges } from "./service_change_commands.ts";
+import { ServiceChanges, tiedTo } from "./service_change_commands.ts";
 import type { Plan } from "./service_plan.ts";
 import { undoneCode } from "./service_record_edits.ts";
 import { fitsIntoRecord } from "./signed_record.ts";
@@ -43,7 +43,10 @@ export interface SettingsRepairOptions {
 }
 
 /** Returns the conditions of the current release's package, if they differ from the settings in `[cell.data]`. */
-export function mismatchOf({ releases: [release], size }: Plan, host: SupervisorPort): readonly string[] | undefined {
+export function mismatchOf(
+  { releases: [release], size }: Pick<Plan, "releases" | "size">,
+  host: SupervisorPort,
+): readonly string[] | undefined {
   const needed = release && host.conditionsOf?.(release);
   return needed && decodeConditions(needed).hasCopies !== size.hasCopies ? needed : undefined;
 }
@@ -84,7 +87,10 @@ export class SettingsRepair {
     const changes = new ServiceChanges(this.core, () => lineage.id, this.options.wallMs);
     const sizing = changes.sizing(service, { where, keep: "exactly-one" });
     const safe = sizing.hasCopies ? ifFilesStay(service, sizing, changes) : pinnedToLastOwner(plan, sizing);
-    const next = safe && { ...size, ...safe, ...lineage };
+    // If the release fails, the present settings return, unless they do not fit the previous release either.
+    const mayReturn = trial !== undefined &&
+      mismatchOf({ size, releases: plan.releases.slice(1) }, this.options.host) === undefined;
+    const next = safe && { ...size, ...mayReturn ? tiedTo(code, safe, plan) : safe, ...lineage };
     if (next === undefined || !fitsIntoRecord(next)) return;
     records.publish(records.draft(service, next, 0, true));
     this.options.log(`${service}: ${MISMATCH_TEXT}, so the settings now follow the release`);
