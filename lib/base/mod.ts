@@ -152,7 +152,15 @@ export {
   stageSuffix,
 } from "./stage_names.ts";
 export { type AppNames, fullName, type NameScope, prefixedName, shortName } from "./app_names.ts";
-export { minorityWarning, NOT_REACHABLE, ONLY_IF_GONE, type Reach, takeoverAdvice } from "./unreachable_nodes.ts";
+export {
+  isMajority,
+  isMinority,
+  minorityWarning,
+  NOT_REACHABLE,
+  ONLY_IF_GONE,
+  type Reach,
+  takeoverAdvice,
+} from "./unreachable_nodes.ts";
 export {
   addressPrefix,
   filledTemplates,

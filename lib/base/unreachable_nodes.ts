@@ -16,9 +16,19 @@ export interface Reach {
   readonly all: number;
 }
 
+/** Whether this node reaches more than half of the nodes. */
+export function isMajority({ reached, all }: Reach): boolean {
+  return 2 * reached > all;
+}
+
+/** Whether this node reaches fewer than half of the nodes. Exactly half is neither a minority nor a majority. */
+export function isMinority({ reached, all }: Reach): boolean {
+  return 2 * reached < all;
+}
+
 /** The warning for a node that misses a majority of the nodes; undefined for any other. */
 export function minorityWarning({ reached, all }: Reach): string | undefined {
-  if (2 * reached >= all) return undefined;
+  if (!isMinority({ reached, all })) return undefined;
   return `${all - reached} of ${all} nodes are ${NOT_REACHABLE}, and may be serving without this one`;
 }
 

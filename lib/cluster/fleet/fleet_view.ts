@@ -1,3 +1,4 @@
+import { isMinority } from "../../base/mod.ts";
 import {
   type Absence,
   absenceOf,
@@ -79,8 +80,7 @@ export class FleetView {
 
   /** Whether this node reaches fewer than half of the nodes. */
   get isInMinority(): boolean {
-    const { reached, all } = reachOf(this.core.context);
-    return 2 * reached < all;
+    return isMinority(reachOf(this.core.context));
   }
 
   /** Says why a service that other nodes have has no instance; undefined if no other node has it. */

@@ -9,6 +9,7 @@ import type {
 import {
   formatPercentage,
   isMachineTerm,
+  isMinority,
   minorityWarning,
   NOT_REACHABLE,
   SECOND,
@@ -285,9 +286,8 @@ function findingsOf(
       : [{ code: "no-release", text: `no release runs: release ${undone.release} failed on ${undone.node}` }];
   }
   if (plan.shares.size === 0) return [unplacedFinding(unfit, plan, context)];
-  const { reached, all } = reachOf(context);
   // No node of a minority gets a lease.
-  const cause = keep === "exactly-one" && 2 * reached < all ? { causedBy: absentNodesOf(context) } : {};
+  const cause = keep === "exactly-one" && isMinority(reachOf(context)) ? { causedBy: absentNodesOf(context) } : {};
   const ofNodes = holders.flatMap(({ node, state, reason, replacedInMs, up, release: runs }): KnownFinding[] => {
     const about = (
       code: KnownFinding["code"],

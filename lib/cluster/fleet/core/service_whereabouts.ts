@@ -2,7 +2,7 @@
  * Looks up any service, kept or not, in the records: where it is deployed, where its files are, and why no instance
  * answers.
  */
-import { abbreviatedList, minorityWarning, NOT_REACHABLE, stageSuffix } from "../../../base/mod.ts";
+import { abbreviatedList, isMinority, NOT_REACHABLE, stageSuffix } from "../../../base/mod.ts";
 import type { Whereabouts } from "../../../service/agent_api/mod.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { type Report, reportsOf } from "./service_plan.ts";
@@ -60,7 +60,7 @@ export function absenceOf(service: string, core: FleetCore): Absence | undefined
     return { message: `${service} is deployed on ${awayText(namesOf(deployed))}`, isAway: true };
   }
   if (plan.size.isStopped) return undefined;
-  const absent = minorityWarning(reachOf(context)) === undefined ? "does not run" : `is ${NOT_REACHABLE}`;
+  const absent = isMinority(reachOf(context)) ? `is ${NOT_REACHABLE}` : "does not run";
   const wait = waitText(plan, context);
   if (wait !== undefined) return { message: `${service} ${absent}: ${wait}`, isAway: true };
   const namesOfIds = (ids: Iterable<string>) => [...ids].map((id) => context.membership.get(id)!.name).sort();

@@ -12,6 +12,7 @@ import {
   decodeConditions,
   FORMAT_8_CONDITION,
   isMachineTerm,
+  isMajority,
   SECOND,
   SPECIES_CONDITION,
   tolerating,
@@ -76,8 +77,7 @@ export class SettingsRepair {
   #repair(plan: Plan, needed: readonly string[]): void {
     const [{ service, code, size, trial }, { records, self }] = [plan, this.core];
     // A node that is cut off may have only one of a command's two records.
-    const { reached, all } = reachOf(this.core.context);
-    if (2 * reached <= all) return;
+    if (!isMajority(reachOf(this.core.context))) return;
     if (size.hasCopies && trial !== undefined) {
       const undone = undoneCode(code, { node: self.name, reason: MISMATCH_TEXT });
       return records.endorse(records.table.get("code", service)!, undone);
