@@ -154,7 +154,7 @@ export class EventHubAdapter {
     for (const { stepped } = this.fleet;; await stepped.after(stepped.count, undefined, SECOND)) {
       const view = (await this.fleet.informed())?.view;
       if (this.local.isEnding || !view?.self.spec?.isDrained) return false;
-      if (performance.now() >= earliestMs && view.services.held().length === 0) return true;
+      if (performance.now() >= earliestMs && view.services.drain.held().length === 0) return true;
     }
   }
 

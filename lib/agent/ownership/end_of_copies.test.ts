@@ -107,7 +107,7 @@ test("no node stands in for a last owner whose files a power cut has taken", () 
   world.repair();
   expectRunsOn(world, undefined);
   expect(() => home.member.move(SERVICE, home.member, follower.member)).toThrow("--leave-data");
-  expect(() => home.member.changes.drain(() => false, true)).toThrow("cell move --leave-data");
+  expect(() => home.member.changes.drain.begin(() => false, true)).toThrow("cell move --leave-data");
   world.deploy(home, "good");
   world.untilWritten();
 });

@@ -163,11 +163,11 @@ export class FleetService implements Omit<FleetApi, "releases"> {
       const count = nodes.filter((node) => !node.spec?.isDrained).length;
       return nodes.includes(session.core.self) ? [{ service, count }] : [];
     });
-    await session.commit("", [session.changes.drain((service) => deploys.hasData(service), leaveData)]);
+    await session.commit("", [session.changes.drain.begin((service) => deploys.hasData(service), leaveData)]);
     yield* this.#steps("draining this node", signal, ({ core, changes }) => {
       if (!core.self.spec!.isDrained) throw new CellError("ABORTED", `draining ${core.self.name}: it was undone`);
-      const remaining = changes.held();
-      changes.assertMoving(remaining);
+      const remaining = changes.drain.held();
+      changes.drain.assertMoving(remaining);
       for (const { service, count } of copied) {
         const plan = remaining.includes(service) ? undefined : fleet.plan(service);
         if (plan !== undefined && isCopyBeingReplaced(plan, core.self, count, core.context)) remaining.push(service);

@@ -35,7 +35,7 @@ export class FleetView {
   constructor(
     private readonly core: FleetCore,
     /** The queries about kept services. `DesiredStateEditor` makes the changes. */
-    readonly services: Pick<ServiceChanges, "current" | "require" | "earlier" | "held">,
+    readonly services: Pick<ServiceChanges, "current" | "require" | "earlier" | "drain">,
     private readonly commit: (drafts: readonly Signed[]) => Promise<void>,
   ) {}
 

@@ -184,7 +184,7 @@ test("the advice for --leave-data names the files that the target has already", 
   expect(() => first!.move("hello", second!, first!, false))
     .toThrow(`--leave-data starts it with the other files that ${first!.name} has`);
   const ifThere = `--leave-data starts it without them. If it goes to ${first!.name}, it uses the other files there`;
-  expect(() => second!.changes.drain(() => true, false)).toThrow(ifThere);
+  expect(() => second!.changes.drain.begin(() => true, false)).toThrow(ifThere);
   const elsewhere = first!.changes.sizing("hello", { where: [`node=${first!.name}`] });
   expect(() => first!.changes.assertDataStays("hello", elsewhere)).toThrow(ifThere);
   second!.crash();

@@ -34,13 +34,13 @@ test.each(["drain", "move"])("a %s towards a node that cannot start gives the le
   else from!.move("hello", from!, to!);
   world.follow(from!, "hello");
   expect(world.replicaNodes("hello")).toEqual([from!]);
-  expect(() => from!.changes.assertMoving(from!.changes.held())).toThrow(`${to!.name} fails on release 1`);
+  expect(() => from!.changes.drain.assertMoving(from!.changes.drain.held())).toThrow(`${to!.name} fails on release 1`);
   world.run(1 * MINUTE);
   expect(world.starts.map(({ node }) => node)).toEqual([to!.name, from!.name]);
   world.isBroken = () => false;
   from!.resize("hello", { restarts: 1 });
   world.settle();
-  expect([world.replicaNodes("hello"), from!.changes.held()]).toEqual([[to!], []]);
+  expect([world.replicaNodes("hello"), from!.changes.drain.held()]).toEqual([[to!], []]);
 });
 
 test("a restart that fails spares the later nodes, and is tried until it works", () => {

@@ -154,6 +154,11 @@ export class FleetCore {
     return [...this.records.table.subjects];
   }
 
+  /** Like `names`, without the removed services. */
+  keptNames(): string[] {
+    return this.names().filter((name) => this.records.table.get("code", name)!.body.phase !== "removed");
+  }
+
   /** Returns the placement plan of a service, or undefined if it has no records. */
   plan(service: string): Plan | undefined {
     const desired = desiredStateOf(service, this.records);

@@ -176,7 +176,7 @@ test("a drain says so when it would wait for a missing node without end", () => 
   world.run(20 * SECOND);
   drained!.drain();
   world.run(10 * SECOND);
-  expect(() => drained!.changes.assertMoving(["hello"])).toThrow(`${lost!.name} is missing, and is waited for`);
+  expect(() => drained!.changes.drain.assertMoving(["hello"])).toThrow(`${lost!.name} is missing, and is waited for`);
 });
 
 test("a node that was downgraded loses its replicas and is named, until it is upgraded again", () => {

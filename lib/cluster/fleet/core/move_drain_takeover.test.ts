@@ -46,7 +46,7 @@ test("two drains at once of the only two nodes end no instance, and each says wh
   for (const node of holders) node.drain();
   world.run(1 * MINUTE);
   expect(world.replicaNodes("hello")).toEqual(holders);
-  expect(() => holders[0]!.changes.assertMoving(["hello"])).toThrow(
+  expect(() => holders[0]!.changes.drain.assertMoving(["hello"])).toThrow(
     "no other node has room for hello:\n  bob is drained",
   );
   expect(holders[1]!.status("hello").problems).toEqual(["no node fits: ann is drained, bob is drained"]);

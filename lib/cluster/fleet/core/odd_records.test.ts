@@ -84,7 +84,7 @@ function readEverything({ core, secrets, changes }: SimulatedAgent): void {
     core.report(plan);
     copyNodesOf(plan, core.self, 3, [], core.context);
   }
-  tolerating(CellError, () => changes.drain(() => false, false));
+  tolerating(CellError, () => changes.drain.begin(() => false, false));
   new SiteOwners(recordedClaims(core.context, core.self.id)).sites();
   new AppJournal(core, sha256OfText).members();
   // The agent builds paths from the names of services.

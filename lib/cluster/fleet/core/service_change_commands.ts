@@ -1,21 +1,18 @@
-import type { KeepRequest, UnfitNode } from "../../../service/agent_api/mod.ts";
+import type { KeepRequest } from "../../../service/agent_api/mod.ts";
 import {
   CellError,
   counted,
   didYouMean,
-  FORMAT_8_CONDITION,
   isMachineTerm,
-  NOT_REACHABLE,
   ONE_PER_NODE_TEXT,
   SPECIES_CONDITION,
   unmetCondition,
 } from "../../../base/mod.ts";
 import { AppJournal } from "./app_journal.ts";
-import { areMutualManagers, copyWaitText, hasUsableCopy, isPlacedByCopies, reachOf } from "./copy_placement.ts";
+import { isPlacedByCopies } from "./copy_placement.ts";
 import { firstDataPins } from "./first_data_node.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import {
-  areFilesLeft,
   dataReportsOf,
   hasAttachedCopy,
   hasWantedData,
@@ -25,15 +22,13 @@ import {
   isSingle,
   isTakenOff,
   isWaitingForFiles,
-  leftCopiesOf,
-  nodesWithWantedData,
 } from "./data_placement.ts";
-import type { CodeRecord, Move, NodeSpec, Release, SizeRecord, Sizing, VersionId } from "./record_types.ts";
+import type { CodeRecord, Move, Release, SizeRecord, Sizing, VersionId } from "./record_types.ts";
 import { hasEarlierRelease } from "./secret_changes.ts";
 import { canaryOf } from "./canary.ts";
 import { runningSpeciesOf, type Succession, survivorsOf } from "./old_species.ts";
 import { replicaNodesOf } from "./record_endorser.ts";
-import { filesAtTargetText, unfitOf, waitText } from "./service_status_report.ts";
+import { unfitOf, waitText } from "./service_status_report.ts";
 import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { MOVES_MAX } from "./size_codec.ts";
 import { knowsSpecies, type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
@@ -41,16 +36,18 @@ import {
   changedSizing,
   DEFAULT_SIZING,
   historyOf,
-  movesAfter,
   nextCode,
   nextSize,
   removedCode,
   withoutRepeats,
 } from "./service_record_edits.ts";
-import { desiredStateOf, type Plan, planOf, type Report, reportsOf } from "./service_plan.ts";
+import { desiredStateOf, type Plan, type Report, reportsOf } from "./service_plan.ts";
 import { fitsIntoRecord, isSameBody } from "./signed_record.ts";
-import { askedOf, onTrial, trialAfterMove } from "./size_trial.ts";
-import { SILENCE_MS_MAX } from "./rollout_waves.ts";
+import { askedOf } from "./size_trial.ts";
+import { dataStaysText, refusal, unfitError } from "./change_refusals.ts";
+import { NodeDrain } from "./node_drain.ts";
+import { movedSizing } from "./service_move.ts";
+import { tiedTo } from "./release_settings.ts";
 
 /** The maximum number of kept services in a cluster. */
 export const KEPT_SERVICES_MAX = 1000;
@@ -78,11 +75,15 @@ interface Arrival {
  * cannot comply. The caller publishes the records.
  */
 export class ServiceChanges {
+  readonly drain: NodeDrain;
+
   constructor(
     private readonly core: FleetCore,
     private readonly newId: () => VersionId,
     private readonly wallMs: () => number,
-  ) {}
+  ) {
+    this.drain = new NodeDrain(core);
+  }
 
   /**
    * Returns the plan of a kept service that this node may change, or undefined. Records whose writers are not managers
@@ -110,7 +111,7 @@ export class ServiceChanges {
   require(service: string): Plan {
     const plan = this.current(service);
     if (plan !== undefined) return plan;
-    const others = this.#keptNames();
+    const others = this.core.keptNames();
     const why = others.includes(service)
       ? `${service} was last changed on a node that is not among this node's managers. Change it there, or take it back with cell deploy FILE --keep COUNT.`
       : `the cluster keeps no service named ${service}.${didYouMean(service, others)}`;
@@ -157,7 +158,7 @@ export class ServiceChanges {
    */
   assertPlaceable(service: string, sizing: Sizing): void {
     const { context, self } = this.core;
-    if (this.current(service) === undefined && this.#keptNames().length >= KEPT_SERVICES_MAX) {
+    if (this.current(service) === undefined && this.core.keptNames().length >= KEPT_SERVICES_MAX) {
       throw new CellError("RESOURCE_EXHAUSTED", `keeping ${service}: the cluster keeps ${KEPT_SERVICES_MAX} already`);
     }
     this.#assertObeyed(service);
@@ -187,7 +188,7 @@ export class ServiceChanges {
     const why = names.length > 0
       ? `--where takes it off ${names.sort().join(", ")}`
       : left.map((node) => `${node.name} ${unfitness(node, sizing.where, [this.core.self])}`).sort().join(", ");
-    throw refusal(`keeping ${service}: ${why}: ${this.#dataStaysText([service], left)}`);
+    throw refusal(`keeping ${service}: ${why}: ${dataStaysText(this.core, [service], left)}`);
   }
 
   /**
@@ -385,144 +386,7 @@ export class ServiceChanges {
    * service, or data would stay behind without `leavesData`.
    */
   move(service: string, from: string, to: string, leavesData: boolean): Change {
-    const plan = this.require(service);
-    const { context, self } = this.core;
-    const [source, target] = [context.membership.get(from), context.membership.get(to)];
-    const refuse = (why: string): never => {
-      throw refusal(`moving ${service} from ${source?.name ?? from} to ${target?.name ?? to}: ${why}`);
-    };
-    if (plan.size.keep === "every-node") refuse("it runs on every node. cell drain takes it off one");
-    if (from === to) refuse("these are the same node");
-    if (plan.copies?.candidates.length === 0) refuse(copyWaitText(plan, reachOf(context))!);
-    if (!plan.ownShares.has(from)) {
-      const names = [...plan.ownShares.keys()].map((id) => context.membership.get(id)!.name).sort();
-      refuse(`it has no replica there. ${names.length === 0 ? "It runs nowhere" : `It runs on ${names.join(", ")}`}`);
-    }
-    const where = [...plan.size.where, ...plan.before?.size.where ?? []];
-    const reason = target?.isLive ? unfitness(target, where, [...plan.authors, self]) : `is ${NOT_REACHABLE}`;
-    if (reason !== undefined) refuse(`${target?.name ?? to} ${reason}`);
-    if (plan.copies !== undefined) {
-      if (!areMutualManagers(source!, target!)) {
-        refuse("its data is copied only between nodes that are managers of each other");
-      }
-      if (plan.size.isStopped && !hasUsableCopy(plan.reports.get(to))) refuse(stoppedText(service));
-    } else if (!leavesData && (plan.dataNode === source || plan.reports.get(from)?.status.hasData)) {
-      refuse(`${DATA_STAYS}. --leave-data starts it ${filesAtTargetText(plan, to)}`);
-    }
-    const movesId = this.newId();
-    const sharesWith = (moves: SizeRecord["moves"]) =>
-      planOf({ ...plan, size: { ...plan.size, id: movesId, moves, movesId } }, context).ownShares;
-    // For a service with a single replica, also exclude the other nodes that have its files. The placement would
-    // otherwise prefer them to the move's target.
-    const reports = isSingle(plan.size) ? [...plan.reports.values()] : [];
-    const others = [...dataReportsOf(plan.size, reports), ...leftCopiesOf(plan.size, reports)];
-    const left = others.map(({ node }) => node.id).filter((id) => id !== from && id !== to);
-    const moves = plan.copies !== undefined
-      ? [{ node: to, replicas: 1 }, { node: from, replicas: 0 }]
-      : movesAfter(plan, from, to, leavesData ? left : [], sharesWith) ??
-        refuse(`its record has room for the places of ${MOVES_MAX} nodes. Choose nodes with --where instead`);
-    // In settings without `[cell.data]`, a move source means that its files are given up. A move of copies gives none up.
-    const keepsSource = plan.copies !== undefined && plan.before?.size.hasCopies === false;
-    const made = moves.filter((move) => !plan.size.moves.includes(move) && !(keepsSource && move.node === from));
-    const trial = plan.size.trial && trialAfterMove(plan.size.trial, from, to, made, movesId);
-    return this.resize(service, { ...plan.size, moves, movesId, trial });
-  }
-
-  /**
-   * Returns this node's spec, marked as drained. Throws FAILED_PRECONDITION if one of its services can run on no other
-   * node, or would leave its data behind without `leavesData`.
-   */
-  drain(hasData: (service: string) => boolean, leavesData: boolean): NodeSpec {
-    const { self } = this.core;
-    const held = this.held();
-    this.#assertDrainable(held);
-    for (const service of held) this.#assertOlderNodesWait(service);
-    const staying = held.find((service) => {
-      const plan = this.core.plan(service);
-      return plan?.dataNode?.id === self.id && hasAttachedCopy(plan.reports.get(self.id)!.status);
-    });
-    if (staying !== undefined) {
-      const advice = "Deploy it with [cell.data], or use cell move --leave-data";
-      throw refusal(`draining ${self.name}: ${staying} has lost [cell.data], and waits for its files here. ${advice}`);
-    }
-    const withData = leavesData
-      ? []
-      : held.filter((service) => this.core.plan(service)?.copies === undefined && hasData(service));
-    if (withData.length > 0) {
-      throw refusal(`draining ${self.name}: ${withData.join(", ")}: ${this.#dataStaysText(withData, [self])}`);
-    }
-    return { ...self.spec!, isDrained: true };
-  }
-
-  /** The kept services that this node has, sorted. */
-  held(): string[] {
-    const { records, self } = this.core;
-    return this.#keptNames().filter((service) => records.table.get("holding", service, self.id)?.body.isHeld).sort();
-  }
-
-  /** Throws FAILED_PRECONDITION if one of these services cannot leave this node, which is drained already. */
-  assertMoving(services: readonly string[]): void {
-    this.#assertDrainable(services);
-    for (const service of services) {
-      const { service: { holders, problems }, isSettled } = this.core.report(this.core.plan(service)!);
-      const isStuck = holders.some(({ state, replacedInMs }) =>
-        state === "missing" ? (replacedInMs ?? Infinity) > SILENCE_MS_MAX : state === "skipped" || state === "failed"
-      );
-      if (!isSettled || !isStuck) continue;
-      const advice = "It goes on here until the others are up. cell drain --undo ends the drain";
-      throw refusal(`draining ${this.core.self.name}: ${service}: ${problems.join("; ")}. ${advice}`);
-    }
-  }
-
-  /**
-   * Throws FAILED_PRECONDITION if a release on trial adds or removes `[cell.data]`, and Cell 0.2.0 may run the service
-   * without that table. Such a node would take a drain for the order to give the copied files up.
-   */
-  #assertOlderNodesWait(service: string): void {
-    const { membership, self } = this.core;
-    const plan = this.core.plan(service);
-    if (plan?.before === undefined || plan.before.size.hasCopies === plan.size.hasCopies) return;
-    if (!hasAttachedCopy(plan.reports.get(self.id)!.status)) return;
-    const { where } = plan.size.hasCopies ? plan.before.size : plan.size;
-    const names = [...membership.values()].filter((node) =>
-      unfitness(node, where, plan.authors) === undefined &&
-      unmetCondition([FORMAT_8_CONDITION], node.labels) !== undefined
-    ).map(({ name }) => name);
-    if (names.length === 0) return;
-    throw refusal(
-      `draining ${self.name}: a release of ${service} adds or removes [cell.data], and an older cell could start it ` +
-        `without its files. Wait for the end of the roll-out, or upgrade ${names.sort().join(", ")}`,
-    );
-  }
-
-  /** Throws FAILED_PRECONDITION for the first of these services that no other node can take. */
-  #assertDrainable(services: readonly string[]): void {
-    const { context, self, records } = this.core;
-    for (const service of services) {
-      const desired = desiredStateOf(service, records);
-      if (desired === undefined || desired.code.releases.length === 0) continue;
-      const nonManager = desired.authors.find((author) => !obeys(self, author));
-      if (nonManager !== undefined) {
-        throw refusal(
-          `draining ${self.name}: ${service} was last changed on ${nonManager.name}, which is no manager of it`,
-        );
-      }
-      const others = new Map([...context.membership].filter(([id]) => id !== self.id));
-      const unfit = unfitOf(desired, { ...context, membership: others });
-      if (unfit.length === others.size) {
-        throw unfitError(`draining ${self.name}: no other node has room for ${service}`, unfit);
-      }
-      const { copies, size, authors } = this.core.plan(service)!;
-      const mayTakeOver = (node: MemberNode): boolean =>
-        node !== self && node.isLive && areMutualManagers(node, self) &&
-        unfitness(node, size.where, authors) === undefined;
-      if (copies !== undefined && !(size.isStopped ? copies.candidates : [...others.values()]).some(mayTakeOver)) {
-        const why = size.isStopped
-          ? stoppedText(service)
-          : "no node that fits both manages this node and is managed by it";
-        throw refusal(`draining ${self.name}: ${service}: ${why}`);
-      }
-    }
+    return this.resize(service, movedSizing(this.core, this.require(service), { from, to, leavesData }, this.newId));
   }
 
   /** Returns the nodes whose files the service would leave behind under these settings. */
@@ -543,15 +407,6 @@ export class ServiceChanges {
       hasWantedData(status) && unfitness(node, where, [self]) !== undefined &&
       !(status.isHeld && last !== undefined && isTakenOff(last, node, status))
     ).map(({ node }) => node).toArray();
-  }
-
-  /** Returns the message that explains why services may not leave the nodes `left`, and what `--leave-data` does. */
-  #dataStaysText(services: readonly string[], left: readonly MemberNode[]): string {
-    const names = services.flatMap((service) => [...reportsOf(service, this.core.context).values()])
-      .filter(({ node, status }) => status.hasData && !left.includes(node)).map(({ node }) => node.name);
-    const nodes = [...new Set(names)].sort().join(" or ");
-    const exception = nodes === "" ? "" : `. If it goes to ${nodes}, it uses the other files there`;
-    return `${DATA_STAYS}. --leave-data starts it without them${exception}`;
   }
 
   /**
@@ -603,16 +458,6 @@ export class ServiceChanges {
       { data: { started: false } },
     );
   }
-
-  #keptNames(): string[] {
-    return this.core.names().filter((name) => this.core.records.table.get("code", name)!.body.phase !== "removed");
-  }
-}
-
-const DATA_STAYS = "it has files in data/, and data stays on its node";
-
-function stoppedText(service: string): string {
-  return `it is stopped, and its data is copied only while it runs. cell scale ${service} 1 starts it`;
 }
 
 /**
@@ -627,37 +472,4 @@ function assertOwnerStays({ service, copies, reports }: Plan): void {
       `so it could start without ` +
       `its files. Try again when it runs where it is to stay. See cell data ${service}`,
   );
-}
-
-/**
- * Returns the settings to publish with `code`. While its release rolls out, they include the previous settings from
- * `plan` as a fallback.
- */
-export function tiedTo({ id, phase, releases: [release, fallback] }: CodeRecord, sizing: Sizing, plan: Plan): Sizing {
-  const asked = askedOf(sizing);
-  if (phase !== "rolling") {
-    // A rollback discards the release on trial, together with its settings.
-    return plan.before === undefined || release!.again === plan.trial!.number ? asked : plan.before.size;
-  }
-  if (fallback === undefined) return asked;
-  const { size, dataNode, ownShares } = fallback.id === plan.trial?.id ? plan : plan.before ?? plan;
-  const home = isSingle(size) ? dataNode?.id ?? ownShares.keys().next().value : undefined;
-  if (!asked.hasCopies || size.hasCopies || !isSingle(size)) return onTrial(asked, id, askedOf(size), home);
-  // Once it is copied, the data may fail over to the source of an earlier move, which must not count as left then.
-  const withData = nodesWithWantedData(plan.reports).map((node) => node.id);
-  const moves = size.moves.filter(({ node, replicas }) => replicas > 0 || (node !== home && withData.includes(node)));
-  // Cell 0.2.0 gives up the files of every node but `home`, even after a failover. Without a `home` it gives none up.
-  const isLeft = home !== undefined && areFilesLeft(asked, home, plan.reports.get(home)?.status);
-  return onTrial(asked, id, { ...askedOf(size), moves }, isLeft ? home : undefined);
-}
-
-function refusal(message: string): CellError {
-  return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
-}
-
-function unfitError(headline: string, unfit: readonly UnfitNode[]): CellError {
-  const lines = unfit.map(({ node, reason }) => `\n  ${node} ${reason}`).join("");
-  return new CellError("FAILED_PRECONDITION", `${headline}${lines === "" ? ". It is the only node" : `:${lines}`}`, {
-    data: { started: false, unfit },
-  });
 }

@@ -283,7 +283,7 @@ export class SimulatedAgent {
   }
 
   drain(leavesData = false): void {
-    this.commit("", [this.changes.drain((service) => this.host.data.has(service), leavesData)]);
+    this.commit("", [this.changes.drain.begin((service) => this.host.data.has(service), leavesData)]);
   }
 
   undrain(): void {

@@ -1,0 +1,26 @@
+import { areFilesLeft, isSingle, nodesWithWantedData } from "./data_placement.ts";
+import type { CodeRecord, Sizing } from "./record_types.ts";
+import type { Plan } from "./service_plan.ts";
+import { askedOf, onTrial } from "./size_trial.ts";
+
+/**
+ * Returns the settings to publish with `code`. While its release rolls out, they include the previous settings from
+ * `plan` as a fallback.
+ */
+export function tiedTo({ id, phase, releases: [release, fallback] }: CodeRecord, sizing: Sizing, plan: Plan): Sizing {
+  const asked = askedOf(sizing);
+  if (phase !== "rolling") {
+    // A rollback discards the release on trial, together with its settings.
+    return plan.before === undefined || release!.again === plan.trial!.number ? asked : plan.before.size;
+  }
+  if (fallback === undefined) return asked;
+  const { size, dataNode, ownShares } = fallback.id === plan.trial?.id ? plan : plan.before ?? plan;
+  const home = isSingle(size) ? dataNode?.id ?? ownShares.keys().next().value : undefined;
+  if (!asked.hasCopies || size.hasCopies || !isSingle(size)) return onTrial(asked, id, askedOf(size), home);
+  // Once it is copied, the data may fail over to the source of an earlier move, which must not count as left then.
+  const withData = nodesWithWantedData(plan.reports).map((node) => node.id);
+  const moves = size.moves.filter(({ node, replicas }) => replicas > 0 || (node !== home && withData.includes(node)));
+  // Cell 0.2.0 gives up the files of every node but `home`, even after a failover. Without a `home` it gives none up.
+  const isLeft = home !== undefined && areFilesLeft(asked, home, plan.reports.get(home)?.status);
+  return onTrial(asked, id, { ...askedOf(size), moves }, isLeft ? home : undefined);
+}
