@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { MS, SECOND } from "../../base/mod.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
 import { seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
+import { LAPTOP_LABEL } from "../../cluster/fleet/core/mod.ts";
 import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
 import { LEASE_MS } from "../../cluster/fleet/exactly_one/lease_renewer.ts";
 import { Platter } from "../../data/replication/testing/simulated_disk.ts";
@@ -99,6 +100,20 @@ test("an owner that is cut off names the absent nodes as the cause of its stop",
   world.run(4 * LEASE_MS);
   const causedBy = world.nodes.filter((node) => node !== owner).map(({ name }) => name);
   expect(owner.member.status(SERVICE).findings).toMatchObject([{ subject: owner.name, causedBy }]);
+});
+
+test("absent laptops are not taken for the cause of a stop", () => {
+  const laptop = { ...CURRENT, labels: { [LAPTOP_LABEL]: "1" } };
+  const world = new World({
+    seed: 1,
+    nodes: [{ ...CURRENT, isPublic: true }, laptop, laptop],
+    settings: { copies: 3 },
+  });
+  world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
+  const owner = world.nodes[0]!;
+  world.isolate(owner);
+  world.run(4 * LEASE_MS);
+  expect(owner.member.status(SERVICE).findings!.map(({ causedBy = [] }) => causedBy)).toEqual([[]]);
 });
 
 test("a node that has given up a surplus copy reports none", () => {

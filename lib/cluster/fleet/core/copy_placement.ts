@@ -6,6 +6,7 @@
 import { type Conditions, programsIn, type Reach, takeoverAdvice, unmetCondition } from "../../../base/mod.ts";
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import { readsIntermittentCopies } from "./intermittent_copies.ts";
+import { LAPTOP_LABEL } from "./node_absences.ts";
 import { scoreOf } from "./placement.ts";
 import type { SizeRecord } from "./record_types.ts";
 import type { ChoiceContext, DesiredState, Plan, PlanContext, Report } from "./service_plan.ts";
@@ -173,6 +174,12 @@ export function isCopyBeingReplaced(
 export function reachOf({ membership }: Pick<PlanContext, "membership">): Reach {
   const nodes = [...membership.values()];
   return { reached: nodes.filter(({ isLive }) => isLive).length, all: nodes.length };
+}
+
+/** Like `reachOf`, without the absent laptops. Those are usually away, and the store prefers other machines. */
+export function usualReachOf({ membership }: Pick<PlanContext, "membership">): Reach {
+  const usual = [...membership].filter(([, { isLive, labels }]) => isLive || labels[LAPTOP_LABEL] === undefined);
+  return reachOf({ membership: new Map(usual) });
 }
 
 /** Returns a message that explains why no node's data copy can run a service, and what to do. Undefined if one can. */

@@ -23,7 +23,7 @@ import type { KnownFinding } from "../../../service/findings/mod.ts";
 import { attemptText } from "./attempt_codec.ts";
 import { canaryOf, isCanaryStopped } from "./canary.ts";
 import { oldSpeciesOf } from "./old_species.ts";
-import { copyWaitText, hasUsableCopy, reachOf } from "./copy_placement.ts";
+import { copyWaitText, hasUsableCopy, reachOf, usualReachOf } from "./copy_placement.ts";
 import { filesWaitMs, forkedNodesOf } from "./data_placement.ts";
 import { place } from "./placement.ts";
 import { failsToRestart, type RolloutTracker } from "./rollout_tracker.ts";
@@ -286,8 +286,8 @@ function findingsOf(
       : [{ code: "no-release", text: `no release runs: release ${undone.release} failed on ${undone.node}` }];
   }
   if (plan.shares.size === 0) return [unplacedFinding(unfit, plan, context)];
-  // No node of a minority gets a lease.
-  const cause = keep === "exactly-one" && isMinority(reachOf(context)) ? { causedBy: absentNodesOf(context) } : {};
+  // A minority seldom reaches the store, which grants the lease.
+  const cause = keep === "exactly-one" && isMinority(usualReachOf(context)) ? { causedBy: absentNodesOf(context) } : {};
   const ofNodes = holders.flatMap(({ node, state, reason, replacedInMs, up, release: runs }): KnownFinding[] => {
     const about = (
       code: KnownFinding["code"],

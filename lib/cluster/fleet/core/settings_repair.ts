@@ -17,7 +17,7 @@ import {
   SPECIES_CONDITION,
   tolerating,
 } from "../../../base/mod.ts";
-import { highestEpoch, reachOf } from "./copy_placement.ts";
+import { highestEpoch, usualReachOf } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { mayWriteFor, unfitness } from "./fleet_membership.ts";
 import type { Sizing } from "./record_types.ts";
@@ -78,7 +78,7 @@ export class SettingsRepair {
   #repair(plan: Plan, needed: readonly string[]): void {
     const [{ service, code, size, trial }, { records, self }] = [plan, this.core];
     // A node that is cut off may have only one of a command's two records.
-    if (!isMajority(reachOf(this.core.context))) return;
+    if (!isMajority(usualReachOf(this.core.context))) return;
     if (size.hasCopies && trial !== undefined) {
       const undone = undoneCode(code, { node: self.name, reason: MISMATCH_TEXT });
       return records.endorse(records.table.get("code", service)!, undone);
