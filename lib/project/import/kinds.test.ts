@@ -300,10 +300,15 @@ test("a Procfile in an unknown language runs in the image of its Dockerfile, beh
   expect(text).not.toMatch(/no build|no image|writable/);
 });
 
-test("a Procfile with only a release keeps the command of its Dockerfile", () => {
-  const text = imported({ Dockerfile: "FROM ruby", Procfile: "release: migrate" });
+test("a Procfile with only a release keeps the command and the data of its Dockerfile", () => {
+  const text = imported({
+    Dockerfile: "FROM ruby\nVOLUME /store",
+    Procfile: "release: migrate",
+    Gemfile: "",
+    "package.json": {},
+  });
   expect(text).toContain('before_release = ["{entrypoint} migrate"]');
-  expect(text).toContain("it has no VOLUME");
+  expect(text).toMatch(/^\[cell.data\]/m);
   expect(text).not.toContain("command =");
 });
 

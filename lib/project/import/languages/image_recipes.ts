@@ -1,5 +1,6 @@
-import { buildSettings, DOCKERFILE, isHttpPort, readDockerfile } from "../compose/mod.ts";
+import { buildSettings, DOCKERFILE, isHttpPort, readDockerfile, withPasswordVariables } from "../compose/mod.ts";
 import type { ProjectFolder } from "../project_folder.ts";
+import { type Proposal, setting } from "../proposal.ts";
 import { commandOf } from "./command_line.ts";
 import { type Recipe, when } from "./recipe.ts";
 
@@ -26,9 +27,20 @@ export function imageRecipes(
       isEssential: false,
     }),
   };
-  const recipes = new Map<string, Recipe>(
+  return new Map(
     [...lines].map(([name, line]) => [name, { ...recipe, command: commandOf(line) }]),
   );
-  if (lines.size === 1 && lines.has("release")) recipes.set("web", recipe);
-  return recipes;
+}
+
+/** Imports the Dockerfile as if it stood alone, and adds a release command. Returns undefined without a Dockerfile. */
+export function imageWithRelease(project: ProjectFolder, line: string): Proposal | undefined {
+  const file = DOCKERFILE.markers.find((name) => project.hasFile(name));
+  if (file === undefined) return undefined;
+  const proposal = DOCKERFILE.propose(project, file)!;
+  const { commands: [command], secrets } = withPasswordVariables([commandOf(line)]);
+  const added = [
+    ...setting("cell", "before_release", ["{entrypoint}", ...command!]),
+    ...setting("cell", "secrets", secrets),
+  ];
+  return { ...proposal, files: proposal.files.map((one) => ({ ...one, settings: [...one.settings, ...added] })) };
 }

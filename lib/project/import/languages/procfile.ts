@@ -3,7 +3,7 @@ import { type ProjectFolder, validName } from "../project_folder.ts";
 import { type ProjectKind, type Proposal, SERVICES_FOLDER, setting, type Todo } from "../proposal.ts";
 import { withCommandData } from "./command_data.ts";
 import { commandOf, withoutComment } from "./command_line.ts";
-import { imageRecipes } from "./image_recipes.ts";
+import { imageRecipes, imageWithRelease } from "./image_recipes.ts";
 import { withAssignedAddress } from "./listen_address.ts";
 import { recipeForLine } from "./languages.ts";
 import { type Recipe, when } from "./recipe.ts";
@@ -14,8 +14,13 @@ export const PROCFILE: ProjectKind = { name: "procfile", markers: ["Procfile", "
 
 function propose(project: ProjectFolder, marker: string): Proposal | undefined {
   const lines = parseProcfile(project.text(marker)!);
-  // Heroku runs the start script as `web` unless the Procfile has another.
-  if (lines.size === 1 && lines.has("release") && project.hasFile("package.json")) lines.set("web", "npm start");
+  if (lines.size === 1 && lines.has("release")) {
+    const line = lines.get("release")!;
+    const image = recipeForLine(project, line) === undefined ? imageWithRelease(project, line) : undefined;
+    if (image !== undefined) return image;
+    // Heroku runs the start script as `web` unless the Procfile has another.
+    if (project.hasFile("package.json")) lines.set("web", "npm start");
+  }
   if (lines.has("web")) lines.set("web", withAssignedAddress(lines.get("web")!));
   const recipes = recipesOf(project, lines);
   const release = recipes.get("release");

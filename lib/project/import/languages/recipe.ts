@@ -16,7 +16,7 @@ export interface Recipe {
   readonly image?: readonly Setting[];
   /** The scripts that `build` or `command` runs. */
   readonly otherFiles?: readonly OtherFile[];
-  /** Undefined for a static site, and for an image's own command. */
+  /** Undefined for a static site. */
   readonly command?: Command | undefined;
   /** The file of a `command` for Bun, which Cell runs itself instead. */
   readonly entry?: string | undefined;

@@ -61,13 +61,12 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
   ];
   const choices = [
     `${name}: ${title}`,
-    ...when(isStatic(recipe), `${name} serves ${http?.static}`),
-    ...command === undefined ? [] : [`${name} runs ${recipe.entry ?? shown(command)}`],
+    command === undefined ? `${name} serves ${http?.static}` : `${name} runs ${recipe.entry ?? shown(command)}`,
     ...when(http === undefined, `${name} has no [cell.http], so it gets no requests`),
     ...beforeRelease === undefined ? [] : [`${name} runs ${shown(beforeRelease)} before each release`],
     ...when(data.length > 0, `${name} keeps ${data.join(", ")} across deploys`),
   ];
-  const hasOnlyExample = !isStatic(recipe) && envFile === undefined && project.hasFile(".env.example");
+  const hasOnlyExample = command !== undefined && envFile === undefined && project.hasFile(".env.example");
   const isUnignored = build.join().includes(BUILD_FOLDER) && !project.text(".gitignore")?.includes(BUILD_FOLDER);
   const todos = [
     ...recipe.todos ?? [],
@@ -104,10 +103,6 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
   return { files: [{ folder, settings }], otherFiles: recipe.otherFiles ?? [], choices, todos };
 }
 
-function isStatic({ command, image }: Recipe): boolean {
-  return command === undefined && image === undefined;
-}
-
 function shown(command: Command): string {
   return command.map((word) => word.includes(" ") ? JSON.stringify(word) : word).join(" ");
 }
@@ -127,9 +122,9 @@ function secretCommands(project: ProjectFolder, { env = {} }: Recipe, service: s
 }
 
 /** The variables of a file that have a value, and that neither Cell, the recipe nor the build provides. */
-function secretNames(project: ProjectFolder, recipe: Recipe, file: string): string[] {
-  if (isStatic(recipe)) return [];
+function secretNames(project: ProjectFolder, { command, env }: Recipe, file: string): string[] {
+  if (command === undefined) return [];
   const variables = parseEnvironment([], project.text(file), file);
-  const provided = ["HOST", "PORT", ...Object.keys({ ...recipe.env, ...buildVariables(variables) })];
+  const provided = ["HOST", "PORT", ...Object.keys({ ...env, ...buildVariables(variables) })];
   return Object.keys(variables).filter((name) => variables[name] !== "" && !provided.includes(name));
 }
