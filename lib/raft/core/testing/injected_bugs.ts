@@ -33,7 +33,7 @@ function replaceGetter<T extends object, Name extends keyof T & string>(
 export const BUGS: readonly Bug[] = [
   {
     name: "an entry of an old term is committed by counting",
-    seeds: 2_000,
+    seeds: 100,
     inject: () => replaceMethod(Leader.prototype, "isDecidable", () => () => true),
   },
   {

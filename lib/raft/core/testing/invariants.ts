@@ -72,6 +72,11 @@ export class Invariants {
       if (term === undefined) throw new Error(`${id} says that entry ${index} is committed and does not have it`);
       this.#decide(id, index, term, raft.term);
     }
+    // The loss that follows from this mistake needs two further crashes, which few storms have at the right moments.
+    const hasDecided = raft.isLeader && this.#leaders.get(raft.term) === id && commitIndex > shadow.commitIndex;
+    if (hasDecided && shadow.terms[commitIndex - shadow.baseIndex] !== raft.term) {
+      throw new Error(`commit rule: ${id} commits entry ${commitIndex} without one of its term ${raft.term}`);
+    }
     shadow.commitIndex = Math.max(shadow.commitIndex, commitIndex);
     if (raft.isLeader) this.#checkLeader(id, raft.term, shadow);
   }
