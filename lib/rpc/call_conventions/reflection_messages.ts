@@ -92,8 +92,8 @@ export interface ServerStats {
   /** The services that have a call in flight; "" for commands and scripts. Only with `totals`, and left out while empty. */
   waitingCallers?: string[];
   /**
-   * For how long the oldest call in flight has run at least. Typed streams, WebSockets and TCP connections do not count,
-   * since they may never end. Only with `totals`, and left out while 0.
+   * A lower bound for the age of the oldest call in flight. Typed streams and WebSockets do not count, since they may never
+   * end. A TCP connection counts while its client's bytes are unanswered. Only with `totals`, and left out while 0.
    */
   longestCallMs?: number;
   draining: boolean;

@@ -4,6 +4,7 @@ import { type HttpRequestContext, parseHttpRequest } from "./http_request.ts";
 import type { EventStamp, Priority } from "../../net/wire/mod.ts";
 import {
   continueTrace,
+  isHttpRequest,
   isOwnRefusal,
   isTransient,
   LATE,
@@ -75,8 +76,10 @@ export class ActiveCall
   declare ranAt: number | undefined;
   /** The time at which a proxy method sent its first item. */
   declare answeredAt: number | undefined;
-  /** The time at which the statistics first listed this call. It stands in for the arrival of an untimed call. */
-  declare listedAt: number | undefined;
+  /** When `waitedMs` first saw the caller wait. It spares the calls a reading of the clock. */
+  declare private seenWaitingAt: number | undefined;
+  /** Whether the last bytes of a TCP connection came from its client, as during a query of a database. */
+  declare awaitsBytes: boolean | undefined;
   /** The error code, if the call has failed. */
   declare errorCode: Code | undefined;
   /** The call's trace span, if the server's tracer has sampled it. */
@@ -366,7 +369,18 @@ export class ActiveCall
 
   sendItem(value: unknown): number {
     if (this.served.proxyKind !== undefined) this.answeredAt ??= performance.now();
+    if (this.awaitsBytes) {
+      this.awaitsBytes = false;
+      this.seenWaitingAt = undefined;
+    }
     return this.connection.sendItem(this, value);
+  }
+
+  /** See `ServerStats.longestCallMs`. */
+  waitedMs(now: number): number {
+    const hasEnd = !this.served.hasStreams || isHttpRequest(this.method);
+    if (hasEnd && this.arrivedAt !== UNTIMED) return now - this.arrivedAt;
+    return hasEnd || this.awaitsBytes ? now - (this.seenWaitingAt ??= now) : 0;
   }
 
   /** Ends the call, after its last frame was sent or the caller has gone. */

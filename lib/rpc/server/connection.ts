@@ -461,6 +461,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
       return this.refuseCall(call, thrown as CellError);
     }
     if (served.proxyKind !== undefined) countStreamGarbage(end - start);
+    if (served.proxyKind === "tcp") call.awaitsBytes = true;
     incoming.push(value, end - start);
     if ((flags & Flag.last) !== 0) incoming.end();
   }

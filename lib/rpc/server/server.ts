@@ -11,7 +11,6 @@ import { CALLERS_MAX, CallerStatsTable } from "../stats/mod.ts";
 import { DeadlineQueue, DeadlineSweep, outputHold, UNFIXED } from "../connection/mod.ts";
 import { TimeSlicer } from "../admission/mod.ts";
 import {
-  isHttpRequest,
   type LoadReport,
   PROXY_LIMITS,
   proxyKindOf,
@@ -284,23 +283,16 @@ export class Server implements RpcServer, LoadReport {
   statsWithTotals(): ServerStats {
     const callers = new Set(this.callsInFlight().map(({ namedCaller }) => namedCaller ?? ""));
     const waitingCallers = [...callers].slice(0, CALLERS_MAX);
-    const longestCallMs = this.longestCallMs();
+    const now = performance.now();
+    const longestCallMs = Math.floor(
+      this.callsInFlight().reduce((most, call) => Math.max(most, call.waitedMs(now)), 0),
+    );
     return {
       ...this.stats(),
       ...callers.size > 0 && { waitingCallers },
       ...longestCallMs > 0 && { longestCallMs },
       totals: this.totals(),
     };
-  }
-
-  private longestCallMs(): number {
-    const now = performance.now();
-    let oldestAt = now;
-    for (const call of this.callsInFlight()) {
-      if (call.served.hasStreams && !isHttpRequest(call.method)) continue;
-      oldestAt = Math.min(oldestAt, call.arrivedAt === UNTIMED ? call.listedAt ??= now : call.arrivedAt);
-    }
-    return Math.floor(now - oldestAt);
   }
 
   takeCallsByNode(): Map<string, number> {
