@@ -95,9 +95,15 @@ async function lastReceived(service: string, { nodes }: DataSurvey): Promise<Dat
   return await unlessTooOld(agent.copyReceivedAt(service)) ?? undefined;
 }
 
-function consequencesOf(service: string, { nodes, silent, reach }: DataSurvey, receivedAt: Date | undefined): string {
+/** Says what a takeover by the survey's first node may lose. */
+export function consequencesOf(
+  service: string,
+  { nodes, silent, shutDown, reach }: DataSurvey,
+  receivedAt: Date | undefined,
+): string {
   const { node, role } = nodes[0]!;
-  const away = nameList(silent.map((one) => one.node));
+  const mayRun = silent.map((one) => one.node);
+  const away = nameList([...mayRun, ...shutDown]);
   const source = role === "none"
     ? `${node} has no copy, so ${service} will start there WITHOUT ITS DATA. cell data restore can then bring a backup back.`
     : role === "files"
@@ -113,14 +119,16 @@ function consequencesOf(service: string, { nodes, silent, reach }: DataSurvey, r
     ...silent.filter(({ isFailed }) => !isFailed).map(({ node, reason }) =>
       `${node} seems to run, and does not answer: ${reason}`
     ),
-    ...silent.length === 0 || role === "owner" ? [] : [
+    ...silent.length + shutDown.length === 0 || role === "owner" ? [] : [
       receivedAt === undefined
         ? `${node} cannot tell which writes it lacks.`
         : `${node} last received changes at ${
           localTime(receivedAt)
         }. Writes from about then on may exist only on ${away}.`,
       `Writes that are only on ${away} will be lost. A node that returns sets them aside.`,
-      `Make sure that ${service} does not run on ${away}: two owners would both answer.`,
+    ],
+    ...silent.length === 0 || role === "owner" ? [] : [
+      `Make sure that ${service} does not run on ${nameList(mayRun)}: two owners would both answer.`,
       "An owner that cannot be reached may go on until its first contact with these nodes. If it has further writes, " +
       "both histories are kept, and cell health --all fails until you have chosen one.",
     ],
