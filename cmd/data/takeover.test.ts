@@ -8,7 +8,7 @@ test.each([[[], "bob"], [["vps"], "vps and bob"]])(
     const survey = {
       nodes: [{ node: "ann", role: "follower" }],
       silent: failed.map((node) => ({ node, reason: "", isFailed: true })),
-      shutDown: ["bob"],
+      kept: { copies: ["ann", "bob", ...failed].map((node) => ({ node, isLive: node === "ann" })) },
       reach: { reached: 1, all: 1 + failed.length },
     } as unknown as DataSurvey;
     const text = consequencesOf("shop", survey, new Date());

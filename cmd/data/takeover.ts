@@ -98,11 +98,15 @@ async function lastReceived(service: string, { nodes }: DataSurvey): Promise<Dat
 /** Says what a takeover by the survey's first node may lose. */
 export function consequencesOf(
   service: string,
-  { nodes, silent, shutDown, reach }: DataSurvey,
+  { kept, nodes, silent, reach }: DataSurvey,
   receivedAt: Date | undefined,
 ): string {
   const { node, role } = nodes[0]!;
   const mayRun = silent.map((one) => one.node);
+  // A survey does not ask the nodes that were shut down.
+  const shutDown = (kept.copies ?? []).filter((copy) => !copy.isLive && !mayRun.includes(copy.node)).map((copy) =>
+    copy.node
+  );
   const away = nameList([...mayRun, ...shutDown]);
   const source = role === "none"
     ? `${node} has no copy, so ${service} will start there WITHOUT ITS DATA. cell data restore can then bring a backup back.`

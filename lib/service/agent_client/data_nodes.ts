@@ -14,8 +14,6 @@ export interface DataSurvey {
   readonly nodes: readonly (NodeDataStatus & { readonly nodeId: string })[];
   /** The nodes that have not answered. `isFailed` says that gossip does not hear the node either. */
   readonly silent: readonly { readonly node: string; readonly reason: string; readonly isFailed: boolean }[];
-  /** The nodes that were shut down in order. They run nothing, but may have the latest copy. */
-  readonly shutDown: readonly string[];
   readonly reach: Reach;
 }
 
@@ -23,8 +21,7 @@ export interface DataSurvey {
 export async function surveyData(service: string): Promise<DataSurvey> {
   await using own = await connectToAgent();
   const kept = await requireKept(own, service);
-  const all = await own.members();
-  const members = all.filter(({ state }) => state !== "left");
+  const members = (await own.members()).filter(({ state }) => state !== "left");
   const nodes: DataSurvey["nodes"][number][] = [];
   const silent: DataSurvey["silent"][number][] = [];
   await mapConcurrent(members, NODES_AT_ONCE, async ({ id, name, state, isSelf }) => {
@@ -41,7 +38,6 @@ export async function surveyData(service: string): Promise<DataSurvey> {
   });
   return {
     kept,
-    shutDown: all.filter(({ state }) => state === "left").map(({ name }) => name).sort(),
     reach: { reached: members.length - silent.length, all: members.length },
     nodes: nodes.sort(furthestFirst),
     silent: silent.sort((one, other) => one.node.localeCompare(other.node)),
