@@ -17,7 +17,7 @@ import {
   SPECIES_CONDITION,
   tolerating,
 } from "../../../base/mod.ts";
-import { highestEpoch, usualReachOf } from "./copy_placement.ts";
+import { highestEpoch, reachOf, usualReachOf } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { mayWriteFor, unfitness } from "./fleet_membership.ts";
 import type { Sizing } from "./record_types.ts";
@@ -78,7 +78,9 @@ export class SettingsRepair {
   #repair(plan: Plan, needed: readonly string[]): void {
     const [{ service, code, size, trial }, { records, self }] = [plan, this.core];
     // A node that is cut off may have only one of a command's two records.
-    if (!isMajority(usualReachOf(this.core.context))) return;
+    const { context } = this.core;
+    const hasAskedAuthors = plan.authors.every(({ id }) => context.membership.get(id)?.isLive);
+    if (!isMajority(hasAskedAuthors ? usualReachOf(context) : reachOf(context))) return;
     if (size.hasCopies && trial !== undefined) {
       const undone = undoneCode(code, { node: self.name, reason: MISMATCH_TEXT });
       return records.endorse(records.table.get("code", service)!, undone);
