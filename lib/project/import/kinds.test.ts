@@ -312,6 +312,12 @@ test("a Procfile with only a release keeps the command and the data of its Docke
   expect(text).not.toContain("command =");
 });
 
+test("the password of a lone release command becomes a secret", () => {
+  const text = imported({ Dockerfile: "FROM ruby", Procfile: "release: migrate --password s3cret-w0rd" });
+  expect(text).toContain("must  cell.toml has a variable in place of each password");
+  expect(text).not.toContain("s3cret-w0rd");
+});
+
 test("a Procfile in a known language needs no image", () => {
   expect(imported({ Dockerfile: "FROM python", Procfile: "web: gunicorn app", "requirements.txt": "gunicorn" }))
     .not.toContain("image =");

@@ -3,6 +3,7 @@ import type { ProjectFolder } from "../project_folder.ts";
 import { type Proposal, setting } from "../proposal.ts";
 import { commandOf } from "./command_line.ts";
 import { type Recipe, when } from "./recipe.ts";
+import { commandSecretTodos } from "./service_proposal.ts";
 
 /**
  * Runs the lines of a Procfile in the image of the project's Dockerfile, as Dokku does: each line replaces the image's
@@ -42,5 +43,10 @@ export function imageWithRelease(project: ProjectFolder, line: string): Proposal
     ...setting("cell", "before_release", ["{entrypoint}", ...command!]),
     ...setting("cell", "secrets", secrets),
   ];
-  return { ...proposal, files: proposal.files.map((one) => ({ ...one, settings: [...one.settings, ...added] })) };
+  return {
+    ...proposal,
+    files: proposal.files.map((one) => ({ ...one, settings: [...one.settings, ...added] })),
+    choices: [...proposal.choices, "the Procfile's release command runs before each release"],
+    todos: [...proposal.todos, ...commandSecretTodos("cell.toml", project.name, secrets)],
+  };
 }

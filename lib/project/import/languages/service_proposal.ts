@@ -70,11 +70,7 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
   const isUnignored = build.join().includes(BUILD_FOLDER) && !project.text(".gitignore")?.includes(BUILD_FOLDER);
   const todos = [
     ...recipe.todos ?? [],
-    ...when(secrets.length > 0, {
-      text: `${file} has a variable in place of each password of a command. Set them:`,
-      lines: secrets.map((secret) => `cell secret set ${name} ${secret} --new`),
-      isEssential: true,
-    }),
+    ...commandSecretTodos(file, name, secrets),
     ...when(envFile !== undefined, {
       text:
         `A deploy does not read ${envFile}. Check that its values suit the server, and set them with the deploy's --remote:`,
@@ -101,6 +97,15 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
     ...when(isUnignored, optional("Add the build's folder to .gitignore:", `${BUILD_FOLDER}/`)),
   ];
   return { files: [{ folder, settings }], otherFiles: recipe.otherFiles ?? [], choices, todos };
+}
+
+/** Asks for the secrets that `withPasswordVariables` has put into the commands of a service. */
+export function commandSecretTodos(file: string, service: string, secrets: readonly string[]): Todo[] {
+  return when(secrets.length > 0, {
+    text: `${file} has a variable in place of each password of a command. Set them:`,
+    lines: secrets.map((secret) => `cell secret set ${service} ${secret} --new`),
+    isEssential: true,
+  });
 }
 
 function shown(command: Command): string {
