@@ -76,7 +76,7 @@ export class ActiveCall
   declare ranAt: number | undefined;
   /** The time at which a proxy method sent its first item. */
   declare answeredAt: number | undefined;
-  /** When `waitedMs` first saw the caller wait. It spares the calls a reading of the clock. */
+  /** When `waitedMs` first saw the caller wait. Calls therefore need not read the clock. */
   declare private seenWaitingAt: number | undefined;
   /** Whether the last bytes of a TCP connection came from its client, as during a query of a database. */
   declare awaitsBytes: boolean | undefined;
