@@ -72,6 +72,18 @@ describe.skipIf(process.platform !== "linux")("a service with manual failover", 
     expect(await owner.call<number>("notes", "fence")).toBeGreaterThan(fence);
   }, LIMIT_MS);
 
+  test("a takeover warns of the writes of an owner that was shut down", async () => {
+    await untilInSync();
+    await owner.ok(["down"]);
+    const hasLeft = async (): Promise<boolean> => (await others[0]!.ok(["members"])).stdout.includes("left");
+    await until(hasLeft, "the owner to leave");
+    const { stderr } = await others[0]!.cell(["data", "takeover", "notes"]);
+    expect(stderr).toContain(`Writes that are only on ${owner.name} will be lost`);
+    await owner.up();
+    await cluster.untilAgreed();
+    await untilInSync();
+  }, LIMIT_MS);
+
   test("fails over again after a release without the key", async () => {
     await deploy(owner, "");
     await untilInSync();
