@@ -395,3 +395,12 @@ test("an unchosen host name is listed in a command too", () => {
   const text = `# slogan: a\nservices: { a: { image: a, command: serve $SERVICE_URL_A } }`;
   expect(imported({ "c.yml": text }).todos).toContain("instead of *.host.invalid in command");
 });
+
+test("a file that lost its password cannot be deployed with a placeholder instead", () => {
+  const { proposal, tables, todos } = imported({
+    "c.yml": "services: { a: { image: a, ports: [80], volumes: [{ target: /a.conf, content: auth_pass hidden }] } }",
+  });
+  expect(tables["a"]).toMatchObject({ mounts: { "/a.conf": "cells/a/a.conf" } });
+  expect(proposal.otherFiles).toEqual([{ path: "cells/a/a.conf.unfilled", text: "auth_pass ${PASSWORD}" }]);
+  expect(todos).toMatch(/^!cells\/a\/a\.conf\.unfilled .* rename the file to a\.conf/m);
+});

@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { nameList } from "../../../base/mod.ts";
 import { type ProjectFolder, validName } from "../project_folder.ts";
 import { type ProjectKind, type Proposal, setting, type SettingsFile } from "../proposal.ts";
@@ -13,6 +14,9 @@ import { folderOf, readServices, type Service } from "./service.ts";
 import { serviceSettings } from "./service_settings.ts";
 import { withoutSidecars } from "./sidecars.ts";
 import { noteSharedVolumes, readStorage } from "./storage.ts";
+
+/** The ending of a file that lacks its password. Under its own name, it would deploy with `${NAME}` as the password. */
+const UNFILLED = ".unfilled";
 
 /** A Compose file becomes an application of images. */
 export const COMPOSE: ProjectKind = { name: "compose", markers: COMPOSE_FILES, propose };
@@ -75,13 +79,17 @@ function withoutMarks({ notes, passwords, otherFiles }: Context, files: readonly
   const shown = (text: string): string => passwords.replace(text, ({ name }) => `\${${name}}`);
   for (const { path } of otherFiles.filter(({ text }) => hasMark(text))) {
     notes.demand(
-      path,
-      "this file needs a password, and Cell fills in no files. Have the program read it from a secret",
+      path + UNFILLED,
+      "this file needs a password, and Cell fills in no files. " +
+        `Have the program read the password from a secret, then rename the file to ${basename(path)}`,
     );
   }
   return {
     files,
-    otherFiles: otherFiles.map(({ path, text }) => ({ path, text: shown(text) })),
+    otherFiles: otherFiles.map(({ path, text }) => ({
+      path: hasMark(text) ? path + UNFILLED : path,
+      text: shown(text),
+    })),
     choices: notes.choices,
     todos: notes.todos.map((todo) => ({
       ...todo,
