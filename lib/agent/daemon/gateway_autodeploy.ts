@@ -1,8 +1,7 @@
 import { statSync } from "node:fs";
-import { join } from "node:path";
 import type { AgentApi } from "../../service/agent_api/mod.ts";
 import { orElse, toCellError } from "../../base/mod.ts";
-import { formatInstanceId, type GatewaySettings, nodeFile, runDirectory } from "../../host/home/mod.ts";
+import { formatInstanceId, type GatewaySettings, nodeFile, socketFile } from "../../host/home/mod.ts";
 import { packRole } from "../../project/package/mod.ts";
 import { roleSchema } from "../../service/role/mod.ts";
 import { restartWhenUp } from "../services/mod.ts";
@@ -43,7 +42,7 @@ export async function autodeployGateway(
 /** Whether the gateway began before the last change of `node.toml`. One that is just starting has no socket yet. */
 function isOlderThanFile({ core }: Supervisor): boolean {
   const sockets = core.instances().filter(({ id }) => id.service === GATEWAY)
-    .map(({ id }) => join(runDirectory(), `${formatInstanceId(id)}.sock`));
+    .map(({ id }) => socketFile(formatInstanceId(id)));
   return sockets.length > 0 &&
     orElse(() => sockets.every((path) => statSync(path).mtimeMs < statSync(nodeFile()).mtimeMs), false);
 }

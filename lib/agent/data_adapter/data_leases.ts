@@ -1,10 +1,9 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { CellError, holdsWithin, pollWithin, SECOND } from "../../base/mod.ts";
 import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
 import type { CopyHint, Fleet } from "../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { copiesFolder, formatInstanceId, runDirectory } from "../../host/home/mod.ts";
+import { copiesFolder, formatInstanceId, socketFile } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { type Copy, Ownership } from "../ownership/mod.ts";
 import { statsOf } from "../process/mod.ts";
@@ -41,7 +40,7 @@ export class DataLeases extends Ownership {
     const up = this.options.local.supervisor.core.instances().filter(({ id, upSince }) =>
       id.service === service && upSince !== undefined
     );
-    const stats = await Promise.all(up.map(({ id }) => statsOf(join(runDirectory(), `${formatInstanceId(id)}.sock`))));
+    const stats = await Promise.all(up.map(({ id }) => statsOf(socketFile(formatInstanceId(id)))));
     return Math.max(0, ...stats.map(({ longestCallMs = 0 }) => longestCallMs));
   });
 

@@ -1,6 +1,5 @@
-import { join } from "node:path";
 import { answerWithin, SECOND } from "../../base/mod.ts";
-import { runDirectory } from "../../host/home/mod.ts";
+import { socketFile } from "../../host/home/mod.ts";
 import { treeRootOf } from "../../host/sys/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { type ProgramReport, programReportIn } from "../../service/proxy_protocol/mod.ts";
@@ -46,6 +45,6 @@ export async function programFindings(instances: readonly InstanceStatus[]): Pro
 }
 
 async function reportOf(instance: string): Promise<ProgramReport> {
-  const asked = outsideCalls(() => ping(join(runDirectory(), `${instance}.sock`)));
+  const asked = outsideCalls(() => ping(socketFile(instance)));
   return programReportIn((await answerWithin(asked, ANSWER_MS_MAX).catch(() => undefined))?.hello);
 }

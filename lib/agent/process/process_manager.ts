@@ -10,7 +10,7 @@ import {
   type StoredSandbox,
   storedSandboxes,
 } from "../../host/sandbox/mod.ts";
-import { dataDirectory, formatInstanceId, logsDirectory, runDirectory } from "../../host/home/mod.ts";
+import { dataDirectory, formatInstanceId, logsDirectory, socketFile } from "../../host/home/mod.ts";
 import { QUIET_ALLOCATOR, withLowPorts } from "../../host/sys/mod.ts";
 import { roleOf } from "../../project/package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
@@ -116,9 +116,7 @@ export class ProcessManager {
     const found = WorkerProcesses.found(id, pid, stored);
     this.#workers.set(instance, found);
     if (found.plan !== undefined) this.options.sandboxes?.limiter.adopt(found.plan, found.launcher.pid);
-    void waitForAdoptedExit(found.launcher, pid, join(runDirectory(), `${instance}.sock`)).then((status) =>
-      this.#onExit(found, status)
-    );
+    void waitForAdoptedExit(found.launcher, pid, socketFile(instance)).then((status) => this.#onExit(found, status));
   }
 
   /** Returns the instance's processes if `pid` is its sandboxed worker. From then on, `pidOf` returns that pid. */

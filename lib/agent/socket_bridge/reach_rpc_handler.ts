@@ -1,8 +1,7 @@
-import { join } from "node:path";
 import type { AgentMethods } from "../../service/agent_api/mod.ts";
 import { CellError, SPECIES_PATTERN } from "../../base/mod.ts";
 import { storedSandboxes } from "../../host/sandbox/mod.ts";
-import { assertServiceName, home, parseInstanceId, runDirectory } from "../../host/home/mod.ts";
+import { assertServiceName, home, parseInstanceId, socketFile } from "../../host/home/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import type { Endpoint } from "../../rpc/routing/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
@@ -28,7 +27,7 @@ export class ReachRpcHandler implements Pick<AgentMethods, "reach"> {
     const here = ranked.find(({ distance }) => distance === 0);
     const bridge = (): Promise<string> => this.#bridgeFor(peer, service, species, found);
     if (here === undefined) return await bridge();
-    const direct = join(runDirectory(), `${here.id}.sock`);
+    const direct = socketFile(here.id);
     // During a canary, use a bridge to split the calls. Fall back to the direct socket for a caller that cannot have a
     // bridge, such as a sandbox without a network.
     if (canaryFor(readKeptSpecies(home(), service), species) !== undefined) return await bridge().catch(() => direct);

@@ -1,10 +1,9 @@
 import { availableParallelism } from "node:os";
-import { join } from "node:path";
 import { DEV_VARIABLE, type IdleLoad, type InstanceLoad } from "../../service/agent_api/mod.ts";
 import { answerWithin, type CellError, SECOND, toCellError } from "../../base/mod.ts";
 import type { StoredSandbox } from "../../host/sandbox/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
-import { checkDataDisk, formatInstanceId, recordPrefix, recordStage, runDirectory } from "../../host/home/mod.ts";
+import { checkDataDisk, formatInstanceId, recordPrefix, recordStage, socketFile } from "../../host/home/mod.ts";
 import { appendSystemLine, removeLogs } from "../../host/logs/mod.ts";
 import { bootMs, commandOf, isWorking, treeCpuMs } from "../../host/sys/mod.ts";
 import { ActivationWaiters } from "./activation_waiters.ts";
@@ -529,5 +528,5 @@ export class Supervisor {
 
 /** Pings the process that listens at an instance's socket. */
 async function pingInstance(id: InstanceId): Promise<Pong> {
-  return await ping(join(runDirectory(), `${formatInstanceId(id)}.sock`));
+  return await ping(socketFile(formatInstanceId(id)));
 }

@@ -1,6 +1,5 @@
-import { join } from "node:path";
 import { SECOND, toCellError } from "../../base/mod.ts";
-import { runDirectory } from "../../host/home/mod.ts";
+import { socketFile } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, outsideCalls } from "../../rpc/mod.ts";
 import type { InstanceStatus } from "../../service/agent_api/mod.ts";
@@ -46,7 +45,7 @@ export class StoreMemberCheck {
  * because a call by service name could reach another node.
  */
 async function askMember(instance: string): Promise<[string | undefined, MemberStatus[]]> {
-  const client = createClient(await dialUnix(join(runDirectory(), `${instance}.sock`)), { service: STORE });
+  const client = createClient(await dialUnix(socketFile(instance)), { service: STORE });
   try {
     const { member } = await client.call("status", [], { timeoutMs: ANSWER_MS_MAX }) as { member?: string };
     return [member, await client.call("members", [], { timeoutMs: ANSWER_MS_MAX }) as MemberStatus[]];

@@ -1,5 +1,4 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
 import {
   type CallsByNode,
   type InstanceLoad,
@@ -10,7 +9,7 @@ import {
   type Sampling,
 } from "../../service/agent_api/mod.ts";
 import { assert, CellError, type Code, holdsWithin, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
-import { NUCLEUS, runDirectory } from "../../host/home/mod.ts";
+import { NUCLEUS, socketFile } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import { SharedMemoryHeartbeats } from "./shared_memory_heartbeats.ts";
@@ -36,7 +35,7 @@ export class AgentLink {
   /** Whether the agent wants reports for the autoscaler, and with which metric. */
   sampling: Sampling | undefined;
   #isSending = false;
-  readonly #socket = join(runDirectory(), `${NUCLEUS}.sock`);
+  readonly #socket = socketFile(NUCLEUS);
   readonly #startedAt = new Date();
   readonly #idle = new SharedMemoryHeartbeats();
   #client: RpcClient | undefined;

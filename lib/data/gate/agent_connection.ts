@@ -1,6 +1,5 @@
-import { join } from "node:path";
 import { CellError, type Code, retryWithin, toCellError } from "../../base/mod.ts";
-import { localSecret, NUCLEUS, runDirectory } from "../../host/home/mod.ts";
+import { localSecret, NUCLEUS, socketFile } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { PROCESS_SCHEMA } from "../../service/agent_api/mod.ts";
@@ -53,7 +52,7 @@ export class AgentConnection {
   }
 
   async #dial(): Promise<RpcClient> {
-    const socket = join(runDirectory(), `${NUCLEUS}.sock`);
+    const socket = socketFile(NUCLEUS);
     const link = await dialLocal(socket, { transport: "shm", secret: localSecret }).catch(() => dialUnix(socket));
     const client = createClient(link, { schema: PROCESS_SCHEMA, service: NUCLEUS, callerService: this.service });
     // Load the agent's schema now, because `callSync` needs the method's index in it.

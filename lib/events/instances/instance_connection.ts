@@ -1,6 +1,5 @@
-import { join } from "node:path";
 import { type CellError, certainlyNotStarted, toCellError } from "../../base/mod.ts";
-import { NUCLEUS, runDirectory } from "../../host/home/mod.ts";
+import { NUCLEUS, socketFile } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import { type Codec, compileCodec, type EventHandler, type ServiceEvents } from "../../schema/mod.ts";
@@ -38,7 +37,7 @@ export class InstanceConnection {
     events: ServiceEvents,
     onDraining: () => void,
   ): Promise<InstanceConnection> {
-    const link = await dialUnix(join(runDirectory(), `${name}.sock`));
+    const link = await dialUnix(socketFile(name));
     const client = createClient(link, { service, callerService: NUCLEUS, onDraining });
     try {
       await client.schema();

@@ -33,6 +33,11 @@ export function runDirectory(): string {
   return innerDirectory("run");
 }
 
+/** The socket at which a name or an instance, such as `shop@3`, listens. Throws like `runDirectory`. */
+export function socketFile(name: string): string {
+  return join(runDirectory(), `${name}.sock`);
+}
+
 /** Returns `cache/` in the home, for data that can be recomputed. Created and checked like `runDirectory`. */
 export function cacheDirectory(): string {
   return innerDirectory("cache");

@@ -81,6 +81,7 @@ export {
   registryDirectory,
   runDirectory,
   sealedFolder,
+  socketFile,
   stateFile,
   volumeFolder,
 } from "./home_paths.ts";

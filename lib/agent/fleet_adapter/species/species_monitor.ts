@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { MS, orElse, toCellError } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { canaryOf, type CodeRecord, type Fleet, type Plan, runningSpeciesOf } from "../../../cluster/fleet/mod.ts";
-import { formatInstanceId, home, NUCLEUS, runDirectory } from "../../../host/home/mod.ts";
+import { formatInstanceId, home, NUCLEUS, runDirectory, socketFile } from "../../../host/home/mod.ts";
 import { replaceFile } from "../../../host/sys/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import type { KeptCanary, KeptSpecies } from "../../../rpc/routing/mod.ts";
@@ -140,7 +140,7 @@ export class SpeciesMonitor {
     const due = serving.filter(({ pid, load }) => which === "all" || (load?.calls ?? 0) > (table.callsOf(pid!) ?? -1));
     await Promise.all(due.map(async ({ id, pid, species }) => {
       // An instance may have ended meanwhile. Its counters are cumulative, so a later sample makes up for a lost one.
-      const stats = await statsOf(join(runDirectory(), `${formatInstanceId(id)}.sock`)).catch(() => undefined);
+      const stats = await statsOf(socketFile(formatInstanceId(id))).catch(() => undefined);
       if (stats === undefined) return;
       table.add({ ...stats, pid: pid!, species, callers: stats.totals?.callers ?? [] }, performance.now());
     }));
