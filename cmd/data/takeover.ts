@@ -95,10 +95,16 @@ async function lastReceived(service: string, { nodes }: DataSurvey): Promise<Dat
   return await unlessTooOld(agent.copyReceivedAt(service)) ?? undefined;
 }
 
+/** The parts of a survey that say where the copies are. */
+interface SurveyedCopies extends Pick<DataSurvey, "silent" | "reach"> {
+  readonly nodes: readonly Pick<DataSurvey["nodes"][number], "node" | "role">[];
+  readonly kept: { readonly copies?: readonly { readonly node: string; readonly isLive: boolean }[] | undefined };
+}
+
 /** Says what a takeover by the survey's first node may lose. */
 export function consequencesOf(
   service: string,
-  { kept, nodes, silent, reach }: DataSurvey,
+  { kept, nodes, silent, reach }: SurveyedCopies,
   receivedAt: Date | undefined,
 ): string {
   const { node, role } = nodes[0]!;

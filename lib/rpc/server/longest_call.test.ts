@@ -1,5 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
-import { HOUR } from "../../base/mod.ts";
+import { HOUR, toCellError } from "../../base/mod.ts";
 import { memoryLinks } from "../../net/testing/memory_links.ts";
 import { createClient, type RpcClient } from "../client/mod.ts";
 import {
@@ -44,10 +44,11 @@ test.each([["report", true], ["$cell_upload", true], ["watch", false], ["$cell_w
   async (name, counts) => {
     const isUnary = name === "report";
     const { server, client } = serve(name, isUnary ? unary([], VOID, never) : STREAM);
-    const call = (isUnary ? client.call(name, []) : Array.fromAsync(client.stream(name, []))).catch(() => {});
+    const call = isUnary ? client.call(name, []) : Array.fromAsync(client.stream(name, []));
     await until(() => server.inFlight === 1);
     expect(hasLongCallLater(server)).toBe(counts);
-    await Promise.all([server.drain(0), call]);
+    const [ending] = await Promise.all([call.catch(toCellError), server.drain(0)]);
+    expect(ending).toHaveProperty("code", "UNAVAILABLE");
   },
 );
 
