@@ -1,18 +1,8 @@
-import { CellError, type Code, CODES, outageOf, toCellError, withReason } from "../../base/mod.ts";
+import { CellError, type Code, withReason } from "../../base/mod.ts";
 import type { Link, Peer } from "../../net/mod.ts";
 import { type HttpRequestContext, parseHttpRequest } from "./http_request.ts";
 import type { EventStamp, Priority } from "../../net/wire/mod.ts";
-import {
-  continueTrace,
-  isHttpRequest,
-  isOwnRefusal,
-  isTransient,
-  LATE,
-  markTransient,
-  maybeStarted,
-  passedOn,
-  type Span,
-} from "../call_conventions/mod.ts";
+import { continueTrace, isHttpRequest, LATE, type Span } from "../call_conventions/mod.ts";
 import { hasRoomFor, type OpenSpan, type Step } from "../recording/mod.ts";
 import { callerOf } from "./caller_identity.ts";
 import {
@@ -484,34 +474,4 @@ const { then } = Promise.prototype;
 /** Whether a thenable is a native promise with the standard `then`. A subclass could start its work in `then`. */
 function isPlainPromise(value: PromiseLike<unknown>): value is Promise<unknown> {
   return value.then === then && value instanceof Promise;
-}
-
-/**
- * Converts a value that a handler has thrown to the error for the caller, without the stack. Only an `ownRefusal` keeps
- * the mark "not started".
- */
-export function handlerError(thrown: unknown): CellError {
-  try {
-    const error = toCellError(thrown);
-    if (isOwnRefusal(error)) return error;
-    const { code, message, retryable, data } = error;
-    const isWellFormed = CODES.includes(code) && typeof message === "string" && typeof retryable === "boolean";
-    // Remove any "not started" mark: it came from a nested call, and this call did start.
-    const told = maybeStarted(
-      isWellFormed ? passedOn(error) : new CellError("UNKNOWN", String(message), { data, cause: error }),
-    );
-    return markTransient(withReason(told, outageOf(thrown)), isTransient(thrown));
-  } catch {
-    return new CellError("UNKNOWN", "an error was thrown whose properties cannot be read");
-  }
-}
-
-/**
- * Like `handlerError`, for an event handler. The result's `retryable` decides whether the event is delivered again or
- * becomes a dead letter.
- */
-export function deliveryError(thrown: unknown): CellError {
-  const { code, message, data, cause } = handlerError(thrown);
-  const retryable = isTransient(thrown);
-  return new CellError(code, message, { retryable, data, cause });
 }

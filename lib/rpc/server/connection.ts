@@ -11,7 +11,8 @@ import {
   Kind,
   readUint,
 } from "../../net/wire/mod.ts";
-import { ActiveCall, deliveryError, handlerError } from "./active_call.ts";
+import { ActiveCall } from "./active_call.ts";
+import { deliveryError, handlerError } from "./handler_error.ts";
 import { runAs } from "./call_context.ts";
 import {
   type CallTiming,
