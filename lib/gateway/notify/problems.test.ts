@@ -111,6 +111,16 @@ test("during an outage, only many failed calls of a user's service are a problem
   ]);
 });
 
+test("a health check that fails with an outage is a detail of it, and a problem if it lasts longer", () => {
+  const [failing] = reported({ code: "health-check-failing", service: "web", text: "web@1 fails its check: 500" });
+  const onVps = { ...failing!, nodes: ["vps"] };
+  const finder = new ProblemFinder();
+  expect(finder.problemsOf([...troublesAfter("failed", WELL), onVps], 0)).toMatchObject([
+    { key: "node pi", details: expect.arrayContaining(["web@1 fails its check (vps)"]) },
+  ]);
+  expect(finder.problemsOf([onVps], SECOND)).toMatchObject([{ title: "web@1 fails its check (vps)" }]);
+});
+
 test("a restart is only a trace", () => {
   const restarted = { ...WELL, instances: WELL.instances.map((one) => ({ ...one, restarts: 1 })) };
   expect(problemsOf(troublesAfter("alive", WELL, restarted))).toMatchObject([{ key: "shop", level: "past" }]);

@@ -104,6 +104,8 @@ function mayFollowOutage({ code, level, service, nodes }: Trouble): boolean {
   // An outage can make calls fail: the remaining nodes carry more load, and the Raft store now waits for its slowest
   // member.
   if (FAILED_CALLS.has(code) && (level === "warn" || service === "consensus")) return true;
+  // Many health checks ask a database, which may have been on that node.
+  if (code === "health-check-failing") return true;
   // An outage can also leave a service short of a replica that the cluster cannot place on any other node.
   return code === "service-short" && nodes.length === 0;
 }
