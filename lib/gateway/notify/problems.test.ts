@@ -111,14 +111,14 @@ test("during an outage, only many failed calls of a user's service are a problem
   ]);
 });
 
-test("a health check that fails with an outage is a detail of it, and a problem if it lasts longer", () => {
-  const [failing] = reported({ code: "health-check-failing", service: "web", text: "web@1 fails its check: 500" });
-  const onVps = { ...failing!, nodes: ["vps"] };
+test("a failing health check is a detail of an outage until a database can have failed over", () => {
+  const failing = trouble("web", "health-check-failing", { level: "warn", nodes: ["vps"] });
   const finder = new ProblemFinder();
-  expect(finder.problemsOf([...troublesAfter("failed", WELL), onVps], 0)).toMatchObject([
-    { key: "node pi", details: expect.arrayContaining(["web@1 fails its check (vps)"]) },
-  ]);
-  expect(finder.problemsOf([onVps], SECOND)).toMatchObject([{ title: "web@1 fails its check (vps)" }]);
+  const isOwnProblem = (minute: number, ...others: Trouble[]): boolean =>
+    finder.problemsOf([...troublesAfter("failed", WELL), failing, ...others], minute * MINUTE)
+      .some(({ key }) => key === "web");
+  expect([0, 1, 2, 3, 4].filter((minute) => isOwnProblem(minute))).toEqual([4]);
+  expect(isOwnProblem(5, trouble("consensus", "store-no-majority"))).toBe(false);
 });
 
 test("a restart is only a trace", () => {

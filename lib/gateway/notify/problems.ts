@@ -42,8 +42,17 @@ export class ProblemFinder {
       this.#outages.set(node, { firstMs: this.#outages.get(node)?.firstMs ?? nowMs, lastMs: nowMs });
     }
     const posted = troubles.filter((trouble) => !ruleOf(trouble).isQuiet);
-    const byCause = Map.groupBy(posted, (one) => isOutage(one) ? undefined : this.#causeOf(one, away, nowMs));
-    return problemsByCause(byCause);
+    const canFailOver = !troubles.some(({ code }) => code === "store-no-majority");
+    return problemsByCause(Map.groupBy(posted, (one) => {
+      if (isOutage(one)) return undefined;
+      if (one.code !== "health-check-failing") return this.#causeOf(one, away, nowMs);
+      // Many health checks ask a database. An outage explains their failure only until that can have failed over.
+      return evidentCause(one, away) ?? (canFailOver ? this.#recentOutage(away, nowMs) : away[0]);
+    }));
+  }
+
+  #recentOutage(away: readonly string[], nowMs: number): string | undefined {
+    return away.find((node) => nowMs - this.#outages.get(node)!.firstMs <= ONSET_MS_MAX);
   }
 
   /** Returns the unreachable node, from `away`, whose outage explains a trouble; undefined if none does. */
@@ -54,7 +63,7 @@ export class ProblemFinder {
       const known = this.#effects.get(key);
       node = known !== undefined && away.includes(known.node) && missing <= known.missing
         ? known.node
-        : away.find((one) => nowMs - this.#outages.get(one)!.firstMs <= ONSET_MS_MAX);
+        : this.#recentOutage(away, nowMs);
     }
     if (node !== undefined) this.#effects.set(key, { node, missing, lastMs: nowMs });
     return node;
@@ -104,8 +113,6 @@ function mayFollowOutage({ code, level, service, nodes }: Trouble): boolean {
   // An outage can make calls fail: the remaining nodes carry more load, and the Raft store now waits for its slowest
   // member.
   if (FAILED_CALLS.has(code) && (level === "warn" || service === "consensus")) return true;
-  // Many health checks ask a database, which may have been on that node.
-  if (code === "health-check-failing") return true;
   // An outage can also leave a service short of a replica that the cluster cannot place on any other node.
   return code === "service-short" && nodes.length === 0;
 }
