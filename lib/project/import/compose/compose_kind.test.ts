@@ -397,10 +397,12 @@ test("an unchosen host name is listed in a command too", () => {
 });
 
 test("a file that lost its password cannot be deployed with a placeholder instead", () => {
-  const { proposal, tables, todos } = imported({
+  const files = {
     "c.yml": "services: { a: { image: a, ports: [80], volumes: [{ target: /a.conf, content: auth_pass hidden }] } }",
-  });
+  };
+  const { proposal, tables, todos } = imported(files);
   expect(tables["a"]).toMatchObject({ mounts: { "/a.conf": "cells/a/a.conf" } });
-  expect(proposal.otherFiles).toEqual([{ path: "cells/a/a.conf.unfilled", text: "auth_pass ${PASSWORD}" }]);
-  expect(todos).toMatch(/^!cells\/a\/a\.conf\.unfilled .* rename the file to a\.conf/m);
+  expect(proposal.otherFiles).toEqual([{ path: "cells/a/a.conf.needs-password", text: "auth_pass ${PASSWORD}" }]);
+  expect(todos).toMatch(/^!cells\/a\/a\.conf\.needs-password .* rename the file to a\.conf/m);
+  expect(imported({ ...files, "cells/a/a.conf": "edited" }).todos).toContain("merge the file into a.conf");
 });

@@ -16,7 +16,7 @@ import { withoutSidecars } from "./sidecars.ts";
 import { noteSharedVolumes, readStorage } from "./storage.ts";
 
 /** The ending of a file that lacks its password. Under its own name, it would deploy with `${NAME}` as the password. */
-const UNFILLED = ".unfilled";
+const UNFILLED = ".needs-password";
 
 /** A Compose file becomes an application of images. */
 export const COMPOSE: ProjectKind = { name: "compose", markers: COMPOSE_FILES, propose };
@@ -75,24 +75,28 @@ function builderOf({ build }: Service, services: readonly Service[]): Service | 
 }
 
 /** Completes the proposal. Outside of the settings, the name of a password stands for it. */
-function withoutMarks({ notes, passwords, otherFiles }: Context, files: readonly SettingsFile[]): Proposal {
+function withoutMarks({ project, notes, passwords, otherFiles }: Context, files: readonly SettingsFile[]): Proposal {
   const shown = (text: string): string => passwords.replace(text, ({ name }) => `\${${name}}`);
-  for (const { path } of otherFiles.filter(({ text }) => hasMark(text))) {
+  const unfilled = new Set(otherFiles.filter(({ text }) => hasMark(text)).map(({ path }) => path));
+  const savedAs = (path: string): string => unfilled.has(path) ? path + UNFILLED : path;
+  for (const path of unfilled) {
+    const name = basename(path);
     notes.demand(
-      path + UNFILLED,
-      "this file needs a password, and Cell fills in no files. " +
-        `Have the program read the password from a secret, then rename the file to ${basename(path)}`,
+      path,
+      "this file has a placeholder for a password, and Cell fills in no files. " +
+        "Make sure that the password is read from a secret or a build argument, then " +
+        (project.hasFile(path)
+          ? `merge the file into ${name}, which is the one that deploys`
+          : `rename the file to ${name}`),
     );
   }
   return {
     files,
-    otherFiles: otherFiles.map(({ path, text }) => ({
-      path: hasMark(text) ? path + UNFILLED : path,
-      text: shown(text),
-    })),
+    otherFiles: otherFiles.map(({ path, text }) => ({ path: savedAs(path), text: shown(text) })),
     choices: notes.choices,
     todos: notes.todos.map((todo) => ({
       ...todo,
+      ...todo.at && { at: todo.at.replace(/^[^:]+/, savedAs) },
       text: shown(todo.text),
       ...todo.lines && { lines: todo.lines.map(shown) },
     })),
