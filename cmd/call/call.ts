@@ -33,8 +33,8 @@ A stream is printed as JSON lines while it runs. A method without a result
 prints nothing. With --raw a pipe or a file gets text and bytes as they are; a
 terminal is shown their control characters.
 
-Without --timeout, the method's timeout applies, or else 30s; a stream has none
-by default.
+Without --timeout, a call has its method's timeout. The default is 30s, and no
+limit for a stream.
 
 CELL_TRANSPORT chooses what the call goes over: uds (Unix socket), shm, quic,
 tls or auto. With auto, a single call on one machine takes the Unix socket.`;
