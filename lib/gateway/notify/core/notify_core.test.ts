@@ -67,6 +67,12 @@ simulate("fast flapping is one problem, and slow flapping becomes one", (_, show
   expect(show(11 * MINUTE)).toEqual(["-shop"]);
 });
 
+simulate("a flapping problem neither delays an all-clear nor is missing from it", (_, show) => {
+  for (const problems of [[SHOP], [], [SHOP], [], [SHOP, problem("mail")]]) show(MINUTE, ...problems);
+  expect(show(MINUTE).map((message) => message.split(" ").sort())).toEqual([["-mail", "-shop"]]);
+  expect([...show(MINUTE, SHOP), ...show(5 * MINUTE)]).toEqual(["+shop"]);
+});
+
 simulate("a failed request is retried with back-off, and not before its Retry-After", (cluster, show) => {
   cluster.answer = () => ({ error: "HTTP 500", isAnswered: true });
   show(18 * MINUTE, SHOP);

@@ -18,7 +18,7 @@ const GROUP_MS_MAX = 30 * SECOND;
 const RESOLVED_GROUP_MS_MAX = 3 * MINUTE;
 /**
  * A problem flaps if it returned this many times, each within `FLAPPING_MS`. It then ends only after being absent for
- * that long.
+ * that long, or together with another problem.
  */
 const FLAPPING_REPEATS = 2;
 const FLAPPING_MS = 10 * MINUTE;
@@ -125,12 +125,14 @@ export class ProblemWatch {
       one.lastMs === this.#nowMs && isUntold(one, open.get(one.problem.key))
     );
     const began = present.filter(hasLasted).map(({ problem }) => problem);
-    const ended = [...open.values()].filter((one) => this.#isOver(one));
+    const absent = [...open.values()].filter((one) => this.#absentMs(one) >= PATIENCE_MS);
+    // An all-clear without the flapping problems would say that they go on.
+    const ended = absent.some((one) => this.#isOver(one)) ? absent : [];
     if (began.length + ended.length === 0) return void this.#waitingSinceMs.delete(id);
 
     const isComing = present.some((one) => !hasLasted(one) && one.problem.level !== "past");
     const isGoing = [...open.values()].some((one) =>
-      !this.#isOver(one) &&
+      !absent.includes(one) &&
       (this.#absentMs(one) > 0 || ended.some(({ nodes }) => nodes.some((node) => one.causes.includes(node))))
     );
     if (!this.#waitingSinceMs.has(id)) this.#waitingSinceMs.set(id, this.#nowMs);
