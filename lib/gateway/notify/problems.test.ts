@@ -111,15 +111,23 @@ test("during an outage, only many failed calls of a user's service are a problem
   ]);
 });
 
-test("a failing health check is a detail of an outage until a database can have failed over", () => {
-  const failing = trouble("web", "health-check-failing", { level: "warn", nodes: ["vps"] });
-  const finder = new ProblemFinder();
-  const isOwnProblem = (minute: number, ...others: Trouble[]): boolean =>
-    finder.problemsOf([...troublesAfter("failed", WELL), failing, ...others], minute * MINUTE)
-      .some(({ key }) => key === "web");
-  expect([0, 1, 2, 3, 4].filter((minute) => isOwnProblem(minute))).toEqual([4]);
-  expect(isOwnProblem(5, trouble("consensus", "store-no-majority"))).toBe(false);
-});
+test.each([
+  { failsAt: 0, majorityAt: 0, reportedAt: 4 },
+  { failsAt: 0, majorityAt: 10, reportedAt: 13 },
+  { failsAt: 5, majorityAt: 10, reportedAt: 5 },
+])(
+  "an outage explains a failing health check until the failover, in minutes: %j",
+  ({ failsAt, majorityAt, reportedAt }) => {
+    const finder = new ProblemFinder();
+    const polls = Array.from({ length: 15 }, (_, minute) =>
+      finder.problemsOf([
+        ...troublesAfter("failed", WELL),
+        ...minute < majorityAt ? [trouble("consensus", "store-no-majority")] : [],
+        ...minute >= failsAt ? [trouble("web", "health-check-failing", { level: "warn", nodes: ["vps"] })] : [],
+      ], minute * MINUTE));
+    expect(polls.findIndex((problems) => problems.some(({ key }) => key === "web"))).toBe(reportedAt);
+  },
+);
 
 test("a restart is only a trace", () => {
   const restarted = { ...WELL, instances: WELL.instances.map((one) => ({ ...one, restarts: 1 })) };

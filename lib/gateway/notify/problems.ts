@@ -28,6 +28,8 @@ export class ProblemFinder {
   readonly #outages = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
   /** The troubles that are attributed to an outage, by `effectKeyOf`. */
   readonly #effects = new Map<string, { readonly node: string; readonly missing: number; readonly lastMs: number }>();
+  /** When the store last had no majority, without which nothing fails over. */
+  #noMajorityAtMs = -Infinity;
 
   /**
    * The problems of one poll, the worst first: one for each outage, each service and each finding of a node.
@@ -41,18 +43,10 @@ export class ProblemFinder {
     for (const node of away) {
       this.#outages.set(node, { firstMs: this.#outages.get(node)?.firstMs ?? nowMs, lastMs: nowMs });
     }
+    if (troubles.some(({ code }) => code === "store-no-majority")) this.#noMajorityAtMs = nowMs;
     const posted = troubles.filter((trouble) => !ruleOf(trouble).isQuiet);
-    const canFailOver = !troubles.some(({ code }) => code === "store-no-majority");
-    return problemsByCause(Map.groupBy(posted, (one) => {
-      if (isOutage(one)) return undefined;
-      if (one.code !== "health-check-failing") return this.#causeOf(one, away, nowMs);
-      // Many health checks ask a database. An outage explains their failure only until that can have failed over.
-      return evidentCause(one, away) ?? (canFailOver ? this.#recentOutage(away, nowMs) : away[0]);
-    }));
-  }
-
-  #recentOutage(away: readonly string[], nowMs: number): string | undefined {
-    return away.find((node) => nowMs - this.#outages.get(node)!.firstMs <= ONSET_MS_MAX);
+    const byCause = Map.groupBy(posted, (one) => isOutage(one) ? undefined : this.#causeOf(one, away, nowMs));
+    return problemsByCause(byCause);
   }
 
   /** Returns the unreachable node, from `away`, whose outage explains a trouble; undefined if none does. */
@@ -60,10 +54,12 @@ export class ProblemFinder {
     const [key, missing] = [effectKeyOf(trouble), trouble.missing ?? 0];
     let node = evidentCause(trouble, away);
     if (node === undefined && mayFollowOutage(trouble)) {
-      const known = this.#effects.get(key);
+      // A health check has to pass again once its database has had time to fail over.
+      const mayLast = trouble.code !== "health-check-failing" || nowMs - this.#noMajorityAtMs <= ONSET_MS_MAX;
+      const known = mayLast ? this.#effects.get(key) : undefined;
       node = known !== undefined && away.includes(known.node) && missing <= known.missing
         ? known.node
-        : this.#recentOutage(away, nowMs);
+        : away.find((one) => nowMs - this.#outages.get(one)!.firstMs <= ONSET_MS_MAX);
     }
     if (node !== undefined) this.#effects.set(key, { node, missing, lastMs: nowMs });
     return node;
@@ -113,6 +109,8 @@ function mayFollowOutage({ code, level, service, nodes }: Trouble): boolean {
   // An outage can make calls fail: the remaining nodes carry more load, and the Raft store now waits for its slowest
   // member.
   if (FAILED_CALLS.has(code) && (level === "warn" || service === "consensus")) return true;
+  // Many health checks ask a database, which may have been on that node.
+  if (code === "health-check-failing") return true;
   // An outage can also leave a service short of a replica that the cluster cannot place on any other node.
   return code === "service-short" && nodes.length === 0;
 }
