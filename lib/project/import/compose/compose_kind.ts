@@ -84,7 +84,7 @@ function withoutMarks({ project, notes, passwords, otherFiles }: Context, files:
     notes.demand(
       path,
       "this file has a placeholder for a password, and Cell fills in no files. " +
-        "Make sure that the password is read from a secret or a build argument, then " +
+        "Make sure that the password is read from a secret, then " +
         (project.hasFile(path)
           ? `merge the file into ${name}, which is the one that deploys`
           : `rename the file to ${name}`),

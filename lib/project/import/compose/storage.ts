@@ -17,7 +17,7 @@ const SETTINGS_PATH = /^\/docker-entrypoint|\/etc\/(?!letsencrypt)/;
 const DATA_FILE = /\.(?:db|sqlite3?)$|acme\.json$/;
 const SYSTEM_PATH = /^\/(?:$|(?:etc|proc|sys|dev|run|lib|usr|var\/(?:run|log|lib\/docker))(?:\/|$))/;
 /** Such a name and a counter fit into the 255 bytes that file systems allow. */
-const FILE_NAME_LENGTH_MAX = 80;
+const FILE_NAME_LENGTH_MAX = 75;
 
 /** The files of a service, by their paths in the image. */
 export interface Storage {
