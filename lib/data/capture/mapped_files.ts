@@ -32,6 +32,11 @@ export class MappedFiles {
     // Unless records were lost, the write logs name each mapping, so a commit need not look at all processes.
     const isKnown = writeLogs.losses === this.#found.losses && performance.now() - this.#found.atMs < LOGGED_REVIEW_MS;
     if (!writeLogs.isOn || !isKnown) this.#readMappings();
+    if (this.#find().some((file) => !this.files.has(file))) {
+      // The mapping may have ended, and a new file may have its inode.
+      this.tracked.processes.expire();
+      this.#readMappings();
+    }
     for (const file of [...this.#find(), ...writeLogs.mappedFiles()]) {
       if (this.files.has(file)) continue;
       this.files.add(file);

@@ -49,6 +49,23 @@ describe.skipIf(process.platform !== "linux" || lacksTools("python3"))("mappings
     expect([copy.lacking, copy.text("file")]).toEqual([[], "mile"]);
   }, MINUTE);
 
+  test("a new file that gets the inode of a formerly mapped one is protected", async () => {
+    using folder = new CapturedFolder();
+    folder.exclude = ["index"];
+    folder.write("index");
+    const copy = folder.newCopy();
+    await using program = python(folder);
+    await program.run("f = open('index', 'r+b'); m = mmap.mmap(f.fileno(), 0)");
+    await copy.pull();
+    // A mapping of the same size hides the change. The link keeps the inode, as a file system may that reuses it.
+    await program.run("m.close(); f.close(); m = mmap.mmap(-1, 1)");
+    fs.linkSync(folder.at("index"), folder.at("upload"));
+    fs.rmSync(folder.at("index"));
+    await copy.pull();
+    expect([copy.lacking, folder.capture.unprotected]).toEqual([[], []]);
+    expect(copy.text("upload")).toBe("index");
+  }, MINUTE);
+
   test.each([
     ["just opened", "pass", "f = open('old/file', 'r+b')", "old/file"],
     ["opened earlier", "f = open('old/file', 'r+b')", "pass", "old/file"],
