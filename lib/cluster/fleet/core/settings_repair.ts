@@ -79,8 +79,8 @@ export class SettingsRepair {
     const [{ service, code, size, trial }, { records, self }] = [plan, this.core];
     // A node that is cut off may have only one of a command's two records.
     const { context } = this.core;
-    const hasAskedAuthors = plan.authors.every(({ id }) => context.membership.get(id)?.isLive);
-    if (!isMajority(hasAskedAuthors ? usualReachOf(context) : reachOf(context))) return;
+    const areAuthorsLive = plan.authors.every(({ id }) => context.membership.get(id)?.isLive);
+    if (!isMajority(areAuthorsLive ? usualReachOf(context) : reachOf(context))) return;
     if (size.hasCopies && trial !== undefined) {
       const undone = undoneCode(code, { node: self.name, reason: MISMATCH_TEXT });
       return records.endorse(records.table.get("code", service)!, undone);
