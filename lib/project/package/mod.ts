@@ -141,6 +141,7 @@ export {
   CONFIG_FILE,
   configFile,
   type DependencyConfig,
+  NEEDS_PASSWORD,
   readConfigText,
   readServiceConfig,
   type ServiceConfig,

@@ -406,3 +406,19 @@ test("a file that lost its password cannot be deployed with a placeholder instea
   expect(todos).toMatch(/^!cells\/a\/a\.conf\.needs-password .* rename the file to a\.conf/m);
   expect(imported({ ...files, "cells/a/a.conf": "edited" }).todos).toContain("merge the file into a.conf");
 });
+
+test("a sidecar gets no second copy of an inline file", () => {
+  const common = "image: a, volumes: ['data:/data'], configs: [conf]";
+  const { proposal, todos } = imported({
+    "c.yml": `services: { a: { ${common}, ports: [80] }, b: { ${common}, command: work } }\n` +
+      "configs: { conf: { content: auth_pass hidden } }",
+  });
+  expect(todos).toContain("b runs as a sidecar of a");
+  expect(proposal.otherFiles).toMatchObject([{ path: "cells/a/conf.needs-password" }]);
+});
+
+test("a worker with an inline file of its own stays a service", () => {
+  const mounting = (text: string): string => `image: a, volumes: ['data:/data', { target: /conf, content: ${text} }]`;
+  const text = `services: { a: { ${mounting("one")}, ports: [80] }, b: { ${mounting("two")}, command: work } }`;
+  expect(imported({ "c.yml": text }).proposal.otherFiles).toMatchObject([{ text: "one" }, { text: "two" }]);
+});

@@ -1,5 +1,6 @@
 import { basename } from "node:path";
 import { nameList } from "../../../base/mod.ts";
+import { NEEDS_PASSWORD } from "../../package/mod.ts";
 import { type ProjectFolder, validName } from "../project_folder.ts";
 import { type ProjectKind, type Proposal, setting, type SettingsFile } from "../proposal.ts";
 import { COMPOSE_FILES } from "./compose_files.ts";
@@ -14,9 +15,6 @@ import { folderOf, readServices, type Service } from "./service.ts";
 import { serviceSettings } from "./service_settings.ts";
 import { withoutSidecars } from "./sidecars.ts";
 import { noteSharedVolumes, readStorage } from "./storage.ts";
-
-/** The ending of a file that lacks its password. Under its own name, it would deploy with `${NAME}` as the password. */
-const UNFILLED = ".needs-password";
 
 /** A Compose file becomes an application of images. */
 export const COMPOSE: ProjectKind = { name: "compose", markers: COMPOSE_FILES, propose };
@@ -78,7 +76,7 @@ function builderOf({ build }: Service, services: readonly Service[]): Service | 
 function withoutMarks({ project, notes, passwords, otherFiles }: Context, files: readonly SettingsFile[]): Proposal {
   const shown = (text: string): string => passwords.replace(text, ({ name }) => `\${${name}}`);
   const unfilled = new Set(otherFiles.filter(({ text }) => hasMark(text)).map(({ path }) => path));
-  const savedAs = (path: string): string => unfilled.has(path) ? path + UNFILLED : path;
+  const savedAs = (path: string): string => unfilled.has(path) ? path + NEEDS_PASSWORD : path;
   for (const path of unfilled) {
     const name = basename(path);
     notes.demand(

@@ -113,6 +113,10 @@ export function canHost(host: Service, guest: Service): boolean {
   const filesOf = ({ entry }: Service): Set<string> =>
     new Set([
       ...volumesOf(entry).map(({ source, target }) => `${source}:${target}`),
+      ...volumesOf(entry).flatMap(({ target, entry }) => {
+        const { value: content } = entry.get("content");
+        return typeof content === "string" ? `${target}=${content}` : [];
+      }),
       ...["configs", "secrets"].flatMap((key) => entry.get(key).items()).map((item) =>
         `${item.shortOr("source").text()}`
       ),

@@ -34,6 +34,7 @@ export function withoutSidecars(
     if (host === undefined) continue;
     hosts.set(worker, host);
     moveInto(context, host, worker);
+    dropInlineFiles(context, storage.get(worker)!);
   }
   // A variable that differs from the service's has become a word of a command.
   const moved = (mention: Mention, from = hosts.get(mention.from)): Mention =>
@@ -43,6 +44,14 @@ export function withoutSidecars(
       label: from.env.get(mention.label)?.text === mention.from.env.get(mention.label)?.text ? mention.label : "",
     };
   return { services: all.filter((one) => !hosts.has(one)), mentions: mentions.map((one) => moved(one)) };
+}
+
+/** A sidecar sees the files of its service instead. */
+function dropInlineFiles({ otherFiles }: Context, { mounts }: Storage): void {
+  for (const source of mounts.values()) {
+    const index = otherFiles.findIndex(({ path }) => path === source);
+    if (index >= 0) otherFiles.splice(index, 1);
+  }
 }
 
 function fits(host: Service, worker: Service): boolean {

@@ -34,6 +34,12 @@ test.each([["absent", "there is no file"], ["out", "leads out of"], ["empty", "h
   },
 );
 
+test("a mount whose file still needs its password is refused", async () => {
+  await using place = new TestHome();
+  place.write("web/b.conf.needs-password", "auth_pass ${PASSWORD}");
+  await expect(pack(place, "b.conf")).rejects.toThrow(/b\.conf\.needs-password has a placeholder.* to b\.conf$/);
+});
+
 test("a package pins its image, and fits only the nodes that can run that", async () => {
   await using place = new TestHome();
   const { manifest, path } = await pack(place, "conf");

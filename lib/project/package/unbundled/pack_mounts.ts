@@ -1,8 +1,8 @@
 import { realpathSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { CellError, counted, formatSize, isSecretPlaceholder } from "../../../base/mod.ts";
 import { programSettings } from "../config/program_settings.ts";
-import { CONFIG_FILE, type ServiceConfig } from "../config/service_config.ts";
+import { CONFIG_FILE, NEEDS_PASSWORD, type ServiceConfig } from "../config/service_config.ts";
 import type { PackedCode } from "../pack_bundle_or_tree.ts";
 import { sourceFile } from "../store/file_content.ts";
 import { exclusionsOf, isInside, kindOf, matcherOf } from "./file_patterns.ts";
@@ -65,9 +65,15 @@ export function packMounts(folder: string, config: ServiceConfig, imagePath: str
 /** Returns the real path of a mount's source, and adds the links on the way to it. */
 function sourceOf(content: TreeContent, folder: string, name: string): string {
   const path = join(folder, name);
-  if (kindOf(path) === undefined) throw refused(`there is no file or folder ${path}`);
+  if (kindOf(path) === undefined) throw refused(whyMissing(path));
   if (!isInside(realpathSync(path), folder)) throw refused(`the link ${path} leads out of ${folder}`);
   return content.follow(path);
+}
+
+function whyMissing(path: string): string {
+  if (kindOf(path + NEEDS_PASSWORD) === undefined) return `there is no file or folder ${path}`;
+  return `${path}${NEEDS_PASSWORD} has a placeholder for a password, and Cell fills in no files. ` +
+    `Make sure that the password is read from a secret, then rename the file to ${basename(path)}`;
 }
 
 function refused(why: string): CellError {
