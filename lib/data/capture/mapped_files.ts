@@ -32,11 +32,7 @@ export class MappedFiles {
     // Unless records were lost, the write logs name each mapping, so a commit need not look at all processes.
     const isKnown = writeLogs.losses === this.#found.losses && performance.now() - this.#found.atMs < LOGGED_REVIEW_MS;
     if (!writeLogs.isOn || !isKnown) this.#readMappings();
-    if (this.#find().some((file) => !this.files.has(file))) {
-      // The mapping may have ended, and a new file may have its inode.
-      this.tracked.processes.expire();
-      this.#readMappings();
-    }
+    this.#confirmNewMappings();
     for (const file of [...this.#find(), ...writeLogs.mappedFiles()]) {
       if (this.files.has(file)) continue;
       this.files.add(file);
@@ -100,6 +96,15 @@ export class MappedFiles {
       this.addNew();
       for (const link of tracked.linksOf(Number(found.ino))) this.#onUnseenWrite(link);
     }
+  }
+
+  /** A cached mapping may have ended, and a new file may have its inode. Such a file is only read again. */
+  #confirmNewMappings(): void {
+    const unconfirmed = new Set(this.#find()).difference(this.files);
+    if (unconfirmed.size === 0) return;
+    this.tracked.processes.expire();
+    this.#readMappings();
+    for (const file of unconfirmed.difference(new Set(this.#find()))) this.#onUnseenWrite(file);
   }
 
   #readMappings(): void {
