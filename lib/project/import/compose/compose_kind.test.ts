@@ -417,8 +417,11 @@ test("a sidecar gets no second copy of an inline file", () => {
   expect(proposal.otherFiles).toMatchObject([{ path: "cells/a/conf.needs-password" }]);
 });
 
-test("a worker with an inline file of its own stays a service", () => {
-  const mounting = (text: string): string => `image: a, volumes: ['data:/data', { target: /conf, content: ${text} }]`;
+test.each([
+  ["content", "volumes: ['data:/data', { target: /conf, content: WORD }]"],
+  ["target", "volumes: ['data:/data'], configs: [{ source: conf, target: /WORD }]"],
+])("a worker whose file has another %s stays a service", (_, keys) => {
+  const mounting = (word: string): string => `image: a, ${keys.replace("WORD", word)}`;
   const text = `services: { a: { ${mounting("one")}, ports: [80] }, b: { ${mounting("two")}, command: work } }`;
-  expect(imported({ "c.yml": text }).proposal.otherFiles).toMatchObject([{ text: "one" }, { text: "two" }]);
+  expect(imported({ "c.yml": `${text}\nconfigs: { conf: { content: x } }` }).tables).toHaveProperty("b.mounts");
 });

@@ -81,7 +81,7 @@ function withoutMarks({ project, notes, passwords, otherFiles }: Context, files:
     const name = basename(path);
     notes.demand(
       path,
-      "this file has a placeholder for a password, and Cell fills in no files. " +
+      "this file has a placeholder for a password, and Cell does not replace it. " +
         "Make sure that the password is read from a secret, then " +
         (project.hasFile(path)
           ? `merge the file into ${name}, which is the one that deploys`

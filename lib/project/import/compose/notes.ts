@@ -72,6 +72,11 @@ export class Notes {
     for (const [key, { lines }] of this.#todos) if (lines?.includes(line)) this.#todos.delete(key);
   }
 
+  /** Withdraws the notes about a place. */
+  withdrawAt(place: string): void {
+    for (const [key, { at }] of this.#todos) if (at === place) this.#todos.delete(key);
+  }
+
   /** Names each key of a mapping that is not among `carried`, with the consequence. */
   otherKeys(owner: string, entry: Entry, carried: readonly string[]): void {
     for (const [key, { at, value }] of entry.isMapping ? entry.fields() : []) {

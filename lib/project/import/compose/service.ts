@@ -118,7 +118,7 @@ export function canHost(host: Service, guest: Service): boolean {
         return typeof content === "string" ? `${target}=${content}` : [];
       }),
       ...["configs", "secrets"].flatMap((key) => entry.get(key).items()).map((item) =>
-        `${item.shortOr("source").text()}`
+        `${item.shortOr("source").text()}:${item.get("target").text()}`
       ),
     ]);
   return imageOf(host) === imageOf(guest) && filesOf(guest).isSubsetOf(filesOf(host)) && host.server === undefined;

@@ -47,10 +47,12 @@ export function withoutSidecars(
 }
 
 /** A sidecar sees the files of its service instead. */
-function dropInlineFiles({ otherFiles }: Context, { mounts }: Storage): void {
+function dropInlineFiles({ otherFiles, notes }: Context, { mounts }: Storage): void {
   for (const source of mounts.values()) {
     const index = otherFiles.findIndex(({ path }) => path === source);
-    if (index >= 0) otherFiles.splice(index, 1);
+    if (index < 0) continue;
+    otherFiles.splice(index, 1);
+    notes.withdrawAt(source);
   }
 }
 

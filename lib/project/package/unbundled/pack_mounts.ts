@@ -72,7 +72,7 @@ function sourceOf(content: TreeContent, folder: string, name: string): string {
 
 function whyMissing(path: string): string {
   if (kindOf(path + NEEDS_PASSWORD) === undefined) return `there is no file or folder ${path}`;
-  return `${path}${NEEDS_PASSWORD} has a placeholder for a password, and Cell fills in no files. ` +
+  return `${path}${NEEDS_PASSWORD} has a placeholder for a password, and Cell does not replace it. ` +
     `Make sure that the password is read from a secret, then rename the file to ${basename(path)}`;
 }
 
