@@ -3,7 +3,7 @@ import { existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { inSoak } from "../../lib/base/testing/mod.ts";
-import type { InstanceStatus } from "../../lib/service/agent_api/mod.ts";
+import type { InstanceStatus, OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { BINARY, ClusterNode, until } from "../harness/mod.ts";
 import { install } from "../release/previous/upgrade_methods.ts";
 import { failingUnder, otherBuild, runs } from "./binaries.ts";
@@ -54,8 +54,11 @@ interface PreparedUpgrade {
   untilNewGateway(): Promise<unknown>;
 }
 
-/** Starts a node with a gateway and the service `slow`, which needs a lease. Then installs another binary. */
-async function prepareUpgrade(node: ClusterNode): Promise<PreparedUpgrade> {
+/**
+ * Starts a node with a gateway and the service `slow`. Then installs another binary. `slow` needs a lease only because
+ * the cluster has a `peer`.
+ */
+async function prepareUpgrade(node: ClusterNode, peer: ClusterNode, hasData = false): Promise<PreparedUpgrade> {
   install(node, BINARY);
   await node.up();
   await node.ok(["deploy", "consensus"]);
@@ -64,7 +67,11 @@ async function prepareUpgrade(node: ClusterNode): Promise<PreparedUpgrade> {
 if (existsSync("started")) await Bun.sleep(12_000);
 writeFileSync("started", "");
 export const ping = (): string => "pong";`;
-  await node.deploy("slow", source, ["--keep", "exactly-one"]);
+  if (hasData) node.write("cell.toml", "[cell.data]\ncopies = 2\n");
+  const flags = hasData ? [] : ["--where", "node=vps"];
+  await node.deploy("slow", source, ["--keep", "exactly-one", ...flags]);
+  await peer.up();
+  await peer.join(await node.token());
   await node.ok(["deploy", "gateway", "--http", "0", "--consul", "false", "--dns", "false"]);
   const { http } = await node.call<{ http: string }>("gateway", "status");
   const [slowPid, gatewayPid] = [await pidOf(node, "slow"), await pidOf(node, "gateway")];
@@ -80,7 +87,8 @@ export const ping = (): string => "pong";`;
 
 inSoak.each([false, true])("a request outlasts a lapsed lease in an upgrade; its key is gone: %p", async (isGone) => {
   await using node = new ClusterNode("vps");
-  const { storePid, ping, untilLapsed, untilNewGateway } = await prepareUpgrade(node);
+  await using peer = new ClusterNode("ann");
+  const { storePid, ping, untilLapsed, untilNewGateway } = await prepareUpgrade(node, peer);
   process.kill(storePid, "SIGSTOP");
   await node.ok(["restart", "nucleus"]);
   await untilLapsed();
@@ -97,12 +105,17 @@ inSoak.each([false, true])("a request outlasts a lapsed lease in an upgrade; its
 
 inSoak.each([false, true])("after a 503, a request outlasts a late upgrade; data: %p", async (hasData) => {
   await using node = new ClusterNode("vps");
-  if (hasData) node.write("cell.toml", "[cell.data]\ncopies = 1\n");
-  const { ping, untilLapsed, untilNewGateway } = await prepareUpgrade(node);
+  await using peer = new ClusterNode("ann");
+  const { ping, untilLapsed, untilNewGateway } = await prepareUpgrade(node, peer, hasData);
+  const isCopied = async (): Promise<boolean> =>
+    (await node.json<OwnedDataStatus>(["data", "slow", "--json"])).copies.some(({ state }) => state === "in sync");
+  if (hasData) await until(isCopied, "a second copy");
   process.kill(await node.agentPid(), "SIGKILL");
+  // The peer must not take over.
+  await peer.ok(["down"]);
   await untilLapsed();
   expect(await ping()).toMatchObject({ code: "UNAVAILABLE" });
-  await node.up();
+  await Promise.all([node.up(), peer.up()]);
   expect(await ping()).toBe("pong");
   await untilNewGateway();
 }, 3 * MINUTE);
