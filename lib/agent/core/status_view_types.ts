@@ -23,7 +23,7 @@ export interface InstanceView {
   /** The number of restarts. */
   readonly restarts: number;
   readonly upSince: number | undefined;
-  /** The load from the last heartbeat. */
+  /** The load from the last heartbeat, with the counts of any later ping. */
   readonly load: LoadReport | undefined;
 }
 

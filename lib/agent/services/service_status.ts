@@ -14,6 +14,8 @@ export interface InstanceFacts {
 /** One instance, as callers of the agent see it. */
 export function instanceStatus(view: InstanceView, facts: InstanceFacts): InstanceStatus {
   const { id, release, species, pid, state, reason, restarts } = view;
+  // The core also has the counts from the pings of a trial, which may end before the next heartbeat.
+  const counts = view.load && { calls: view.load.calls, errors: view.load.errors };
   return {
     service: id.service,
     instance: formatInstanceId(id),
@@ -25,6 +27,7 @@ export function instanceStatus(view: InstanceView, facts: InstanceFacts): Instan
     reason: reason ?? null,
     restarts,
     ...facts,
+    load: facts.load && { ...facts.load, ...counts },
   };
 }
 
