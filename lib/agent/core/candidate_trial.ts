@@ -89,12 +89,17 @@ export class CandidateTrial {
     const before = replaced.flatMap(({ number }) => slots.of(number));
     const fresh = slots.of(rollout.release.number);
     const count = this.wantedOf(rollout.release);
-    if (fresh.length < count) return;
     const isAfter = desired.spec?.swap === "after" && replaced.length > 0;
+    if (fresh.length < count) {
+      // The old instances will be gone during the observation, and their last heartbeat may be seconds old.
+      const isAboutToStart = rollout.phase === "starting" && fresh.length === 0;
+      if (isAfter && isAboutToStart && rollout.release.observeMs > 0) this.#poll(before, context);
+      return;
+    }
     const step = rollout.step({ fresh, before, wanted: count, isAfter }, context.now);
     if (step === undefined) return;
     if (step.kind !== "ask") return this.#tell(rollout, step, context);
-    for (const { id, isUp } of [...fresh, ...before]) if (isUp) context.emit({ kind: "ping", id });
+    this.#poll([...fresh, ...before], context);
   }
 
   /** Aborts the trial if the failed slot belongs to the candidate. Returns whether it did. */
@@ -109,6 +114,10 @@ export class CandidateTrial {
   #replaces(release: number): boolean {
     const candidate = this.rollout?.release;
     return candidate !== undefined && release !== candidate.number && !candidate.beside.includes(release);
+  }
+
+  #poll(slots: readonly Slot[], context: StepContext): void {
+    for (const { id, isUp } of slots) if (isUp) context.emit({ kind: "ping", id });
   }
 
   #tell({ release }: Rollout, result: RolloutResult, context: StepContext): void {

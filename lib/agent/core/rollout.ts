@@ -44,7 +44,7 @@ export type RolloutResult = { readonly kind: "promote" } | { readonly kind: "abo
  *                      aborted
  *
  * If old and new cannot run together, the candidate is "alone" once its processes are ready: the old instances are
- * stopped, and are restarted if it fails.
+ * stopped, and are restarted if it fails. It is compared with the counts that they had when they were stopped.
  *
  * "promoted" and "aborted" are final: the driver stores the result and passes a new spec. The observation ends only
  * when every instance of the candidate has reported its final call counts, so that no release is promoted unmeasured.
@@ -58,6 +58,8 @@ export class Rollout {
    * compare with.
    */
   elsewhere: CallCounts | undefined;
+  /** The call counts of the old instances, if they were stopped to make way for the candidate. */
+  #stopped: CallCounts | undefined;
   #observeUntil = Infinity;
   /** When the instances are next polled for their call counts. */
   #sampleAt = Infinity;
@@ -91,6 +93,7 @@ export class Rollout {
     if (!this.isAlone && isAfter && areReady) {
       this.phase = "alone";
       this.isAlone = true;
+      this.#stopped = baseline(before);
     }
     if ((this.phase === "starting" || this.phase === "alone") && areUp) {
       const isWatched = this.isAlone || before.some(({ isUp }) => isUp);
@@ -101,11 +104,13 @@ export class Rollout {
       for (const slot of [...fresh, ...before]) slot.observe();
     }
     if (this.phase !== "observing") return undefined;
-    const reason = worsening(before, fresh, this.elsewhere) ?? hanging(before, fresh);
+    const reason = worsening(before, fresh, this.#stopped ?? this.elsewhere) ?? hanging(before, fresh);
     if (reason !== undefined) return this.abort(reason);
     if (now >= this.#sampleAt) return this.#sample(fresh, now);
     if (!this.#isLastSample || !areUp || !fresh.every(({ hasReported }) => hasReported)) return undefined;
-    const unserved = unservedCalls(before, fresh, this.elsewhere);
+    const unserved = this.#stopped === undefined
+      ? unservedCalls(before, fresh, this.elsewhere)
+      : unservedCallsAlone(this.#stopped, fresh);
     if (unserved > 0 && now < this.#observeUntil + DOUBT_MS_MAX) {
       this.#isLastSample = false;
       this.#sampleAt = now + SAMPLE_MS;
@@ -135,17 +140,27 @@ export class Rollout {
 }
 
 /**
+ * Returns the counts of the slots' recent calls or of all their calls, whichever have the higher error rate. A candidate
+ * is then blamed neither for an outage that began before it, nor for errors that the last few calls happened to lack.
+ */
+function baseline(slots: readonly Slot[]): CallCounts {
+  const recent = sum(slots.map((slot) => slot.recent()));
+  const all = sum(slots.map(({ load }) => load));
+  return recent.errors * all.calls >= all.errors * recent.calls ? recent : all;
+}
+
+/**
  * Returns a reason if the new release has a higher error rate than the old one has now or, without current calls, had
- * earlier.
+ * earlier. `absent` has the counts of old instances that are stopped or on other nodes.
  */
 function worsening(
   before: readonly Slot[],
   fresh: readonly Slot[],
-  elsewhere: CallCounts | undefined,
+  absent: CallCounts | undefined,
 ): string | undefined {
   const after = sum(fresh.map(({ load }) => load));
   if (after.errors < ERRORS_MIN) return undefined;
-  const meanwhile = sum([...before.map((slot) => slot.observed()), elsewhere]);
+  const meanwhile = sum([...before.map((slot) => slot.observed()), absent]);
   const usual = meanwhile.calls > 0 ? meanwhile : sum(before.map(({ load }) => load));
   if (!errorRateJumped(usual, after)) return undefined;
   return `${after.errors} of its ${after.calls} calls failed; of the release before, ${usual.errors} of ${usual.calls}`;
@@ -167,12 +182,24 @@ function hanging(before: readonly Slot[], fresh: readonly Slot[]): string | unde
  * most of its calls. Otherwise returns 0.
  */
 function unservedCalls(before: readonly Slot[], fresh: readonly Slot[], elsewhere: CallCounts | undefined): number {
-  const waiting = (slots: readonly Slot[]): number =>
-    slots.reduce((total, { load }) => total + (load?.inFlight ?? 0), 0);
   const after = sum(fresh.map(({ load }) => load));
   const meanwhile = sum([...before.map((slot) => slot.observed()), elsewhere]);
   const hasServed = after.calls > after.errors + waiting(fresh);
   return hasServed || meanwhile.calls <= 2 * (meanwhile.errors + waiting(before)) ? 0 : after.calls;
+}
+
+/**
+ * Like `unservedCalls`, but counts only failed calls, and none if most calls are pending. The clients of a stopped
+ * instance reopen their streams and connections, which a good release keeps pending.
+ */
+function unservedCallsAlone(stopped: CallCounts, fresh: readonly Slot[]): number {
+  const { calls, errors } = sum(fresh.map(({ load }) => load));
+  const mayServe = calls > errors + waiting(fresh) || waiting(fresh) > errors;
+  return mayServe || stopped.calls <= 2 * stopped.errors ? 0 : errors;
+}
+
+function waiting(slots: readonly Slot[]): number {
+  return slots.reduce((total, { load }) => total + (load?.inFlight ?? 0), 0);
 }
 
 function sum(counts: readonly (CallCounts | undefined)[]): CallCounts {

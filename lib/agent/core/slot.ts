@@ -33,6 +33,9 @@ export const START_EXTENSIONS_MAX = 4;
  */
 const CONFLICT_RETRY_MS = 5 * MINUTE;
 
+/** The number of calls that `Slot.recent` covers at least, if the process has had that many. */
+const RECENT_CALLS_MIN = 10;
+
 const NONE: CallCounts = { calls: 0, errors: 0 };
 
 /**
@@ -93,6 +96,8 @@ export class Slot {
   #hasStarted = false;
   #liveness: Liveness;
   #observedFrom: CallCounts = NONE;
+  /** The counts from which `recent` starts, and those from which it will start next. */
+  #recentFrom: readonly [CallCounts, CallCounts] = [NONE, NONE];
   /** The count of unanswered requests at the first and the last ping since `observe`. */
   #unanswered: { readonly first: number; readonly last: number } | undefined;
 
@@ -331,8 +336,12 @@ export class Slot {
 
   /** Returns the numbers of calls and errors since `observe` was last called. */
   observed(): CallCounts {
-    const { calls, errors } = this.load ?? NONE;
-    return { calls: calls - this.#observedFrom.calls, errors: errors - this.#observedFrom.errors };
+    return this.#countsSince(this.#observedFrom);
+  }
+
+  /** Returns the counts of the process's latest calls, however long ago they were. */
+  recent(): CallCounts {
+    return this.#countsSince(this.#recentFrom[0]);
   }
 
   /** Returns the deadline of the current phase; Infinity if it has none. */
@@ -363,9 +372,16 @@ export class Slot {
     this.#liveness.postpone(lostMs);
   }
 
+  #countsSince(earlier: CallCounts): CallCounts {
+    const { calls, errors } = this.load ?? NONE;
+    return { calls: calls - earlier.calls, errors: errors - earlier.errors };
+  }
+
   #onLoad(load: LoadReport, now: number): void {
     const hasWorked = load.inFlight > 0 || load.calls !== (this.load?.calls ?? 0);
     if (hasWorked) this.idleSince = now;
+    const [, next] = this.#recentFrom;
+    if (load.calls >= next.calls + RECENT_CALLS_MIN) this.#recentFrom = [next, load];
     this.load = load;
     this.hasReported = true;
   }
@@ -385,6 +401,7 @@ export class Slot {
       this.hasSettled = false;
       this.load = undefined;
       this.#observedFrom = NONE;
+      this.#recentFrom = [NONE, NONE];
     }
     if (!this.hasProcess) this.pid = undefined;
   }
