@@ -14,6 +14,7 @@ import { addReleaseOptions, assertKeepable, type DeployFlags } from "./deploy_op
 import { deploySource } from "./deploy_source.ts";
 
 const APP_OPTIONS = ["prune", "breaking", "force", "observe", "leave-data", "dry-run", "json"];
+const APP_ADVICE = "Write settings into a service's cell.toml, or deploy its folder alone";
 const PLACEMENT_OPTIONS = ["instances", "min", "max", "idle", "on", "keep", "spread", "where", "replace-after"];
 
 /** The headings of the options in the help. */
@@ -57,7 +58,8 @@ export function command(program: Program): AnyCommand {
   return deploy
     .action(async (path: string, { name, ...given }: DeployFlags & { name?: string }) => {
       if (isAppFolder(path)) {
-        assertAppOptions(deploy, APP_OPTIONS, "Write settings into a service's cell.toml, or deploy its folder alone");
+        const advice = given.instances === 0 && (await import("./app/advised_commands.ts")).restoreAdvice(path);
+        assertAppOptions(deploy, APP_OPTIONS, advice || APP_ADVICE);
         return await (await import("./app/deploy_app.ts")).deployApp(program, path, given);
       }
       const stray = (["prune", "breaking"] as const).find((option) => given[option]);

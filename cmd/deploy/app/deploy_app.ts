@@ -15,7 +15,7 @@ import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
 import { deployContext } from "../deploy_context.ts";
 import type { DeployFlags } from "../deploy_options.ts";
-import { rollbackCommand } from "./rollback_command.ts";
+import { rollbackCommand } from "./advised_commands.ts";
 
 /** `cell deploy` of an application's folder. */
 export async function deployApp(program: Program, path: string, flags: DeployFlags): Promise<void> {

@@ -31,9 +31,6 @@ import { assertKeyCanBeShown } from "./backup_key.ts";
 import { provideStore } from "./data_store.ts";
 import { ableMembers } from "./unfit_nodes.ts";
 
-const FIRST_DATA_ADVICE =
-  "\nIf it needs other data to start: deploy with --instances 0, then cell data push or cell data restore";
-
 const ADVICE = "--parallel keeps the old species beside it, --force replaces it anyway";
 
 /** Previews a release of a kept service, and adds its replica count and placement to the request. */
@@ -150,7 +147,7 @@ export async function releaseInCluster(
     report(context, "too-few-nodes", service, fewNodesWarnings(recorded, (await agent.fleet()).nodes, data));
   }
   const kept = await settleRelease(context, answer, options, before).catch((error: unknown) => {
-    if (data && answer.action === "created" && error instanceof RolloutError) error.message += FIRST_DATA_ADVICE;
+    if (data && answer.action === "created" && error instanceof RolloutError) error.message += firstDataAdvice(release);
     if (answer.action !== "unchanged" && error instanceof RolloutError) reportLastingMigration(context, release);
     throw error;
   });
@@ -176,6 +173,11 @@ async function reportOnRunning(
   // A service that was `exactly-one` gets more replicas only after its new release has succeeded.
   if (before?.keep === "exactly-one") warnOfSeparateFiles(context, before, kept);
   await reportIfUnvisited(context, release);
+}
+
+function firstDataAdvice({ source, isInApp }: PreviewedRelease): string {
+  const deploy = isInApp ? `deploy the folder ${source} alone` : "deploy";
+  return `\nIf it needs other data to start: ${deploy} with --instances 0, then cell data push or cell data restore`;
 }
 
 function noConfigError(service: string): CellError {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { rollbackCommand } from "./rollback_command.ts";
+import { rollbackCommand } from "./advised_commands.ts";
 
 test("the advice to roll back names the folder and the stage", () => {
   expect(rollbackCommand(".", undefined)).toBe("cell rollback .");
