@@ -158,7 +158,14 @@ test.each<[string, Files, string[]]>([
   ["a program of npm that gets a folder and a port", {
     "package.json": { scripts: { start: "notebook wiki --listen port=8081" } },
     "wiki/pages/Home.md": "",
-  }, ["port={port}", "\n[cell.http]", "must  The files in wiki/ are read-only"]],
+  }, ["port={port}", "\n[cell.http]", "must  The files in wiki/ are read-only", "For copies on others"]],
+  ["PHP with closed folders of settings, caches and code", {
+    "index.php": "",
+    "conf/local.php": "",
+    ...Object.fromEntries(
+      ["app/cache", "conf", "data", "inc", "vendor/a/config"].map((name) => [`${name}/.htaccess`, "Deny from all"]),
+    ),
+  }, ['writable = ["data/"]', "'/conf/'", "must  The files in app/cache/, conf/ are read-only"]],
   ["a program that gets a folder of databases", {
     "Procfile": "web: java -jar h2.jar -baseDir ./db -scripts sql",
     ...Object.fromEntries(["db/shop.mv.db", "db/.gitkeep", "sql/sample.db", "sql/1.sql"].map((name) => [name, ""])),

@@ -19,11 +19,11 @@ const DATABASE_NAME = /\.(?:db|sqlite3?|fossil)(?:-wal|-shm|-journal)?$/;
  * read-only. The user decides about any other folder without code, because no later deploy changes a writable path.
  */
 export function withCommandData(project: ProjectFolder, recipe: Recipe): Recipe {
-  const { command = [], data = [], caches = [], files = [], todos = [] } = recipe;
+  const { command = [], data = [], caches = [], files = [], possibleData = [], todos = [] } = recipe;
   const known = [...data, ...caches, ...files].map((path) => join(path, "/"));
   const words = command.flatMap((word) => word.match(/[^\s="']+/g) ?? []);
   const isKnown = (path: string): boolean => known.some((folder) => `${path}/`.startsWith(folder));
-  const [stored, unclear] = [new Set<string>(), new Set<string>()];
+  const [stored, unclear] = [new Set<string>(), new Set(possibleData.filter((path) => !isKnown(path)))];
   const tiddlers = tiddlersFolder(project, words);
   if (tiddlers !== undefined && !isKnown(tiddlers)) stored.add(`${tiddlers}/`);
   for (const [index, word] of words.entries()) {
@@ -41,7 +41,7 @@ export function withCommandData(project: ProjectFolder, recipe: Recipe): Recipe 
     lines: [`writable = ${JSON.stringify([...data, ...stored, ...caches, ...unclear])}`],
     isEssential: true,
   });
-  return { ...recipe, data: [...data, ...stored], todos: [...todos, ...questions] };
+  return { ...recipe, data: [...data, ...stored], possibleData: [...unclear], todos: [...todos, ...questions] };
 }
 
 /** The folder of pages, if the command runs TiddlyWiki. That program confirms an edit even if it cannot save it. */

@@ -11,6 +11,9 @@ import { writtenPaths } from "./written_paths.ts";
 const INDEX_FILES = ["public/index.php", "web/index.php", "public_html/index.php", "index.php"];
 /** Without a `php.ini`, PHP shows errors to visitors with the status 200, so a broken release would pass its check. */
 const SERVER = "php -d display_errors=0 -d log_errors=1 -S {host}:{port}";
+/** Matches the usual names of the folders in which a site saves its settings, users and files. */
+const STATE_FOLDER =
+  /^_?(?:cfg|conf|configs?|configuration|settings|users|accounts|data|db|storage|content|files|uploads?|sessions|cache|logs?|te?mp|var)$/i;
 
 /** Sites with an `index.php`. */
 export const PHP: Language = { name: "php", markers: INDEX_FILES, programs: /\bphp\b/, recipe };
@@ -36,6 +39,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
     beforeRelease: isLaravel ? ["php", "artisan", "migrate", "--force"] : undefined,
     files: when(hasComposer, "vendor"),
     data,
+    possibleData: rules.closed.filter((folder) => mayHoldState(project, folder)).map((folder) => `${folder}/`),
     caches: [...when(isLaravel, "bootstrap/cache/"), ...when(project.hasFile("symfony.lock"), "var/")],
     env: { PHP_CLI_SERVER_WORKERS: "4" },
     http: {},
@@ -67,6 +71,12 @@ function dataPaths(project: ProjectFolder, closed: readonly string[]): string[] 
 /** No later deploy changes a writable folder, so it must hold neither code nor a library's files. */
 function isDataFolder(project: ProjectFolder, folder: string): boolean {
   const path = join(project.path, folder);
-  return basename(folder) === "data" && !folder.split("/").includes("vendor") && !hasLinkOnTheWay(path, project.path) &&
+  return basename(folder) === "data" && mayHoldState(project, folder) &&
     orElse(() => new Bun.Glob("**/*.php").scanSync(path).next().done === true, true);
+}
+
+/** Settings are often PHP files, so only a folder's name tells them from code. */
+function mayHoldState(project: ProjectFolder, folder: string): boolean {
+  return STATE_FOLDER.test(basename(folder)) && !folder.split("/").includes("vendor") &&
+    !hasLinkOnTheWay(join(project.path, folder), project.path);
 }

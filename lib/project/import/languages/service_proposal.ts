@@ -17,7 +17,7 @@ export interface Placement {
 /** Turns a recipe into the `cell.toml` of one service. Throws INVALID_ARGUMENT for a malformed `.env`. */
 export function serviceProposal(project: ProjectFolder, recipe: Recipe, placement: Placement): Proposal {
   const { name, folder } = placement;
-  const { title, image, build = [], data = [], caches = [], env = {}, http } = recipe;
+  const { title, image, build = [], data = [], caches = [], possibleData = [], env = {}, http } = recipe;
   const { commands: [command, beforeRelease], secrets } = withPasswordVariables([recipe.command, recipe.beforeRelease]);
   const file = join(folder, "cell.toml");
   const envFile = [".env.production", ".env", ".env.local"].find((file) =>
@@ -86,7 +86,7 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
       optional(`To publish ${name}, add below [cell.http] in ${file}:`, 'hosts = ["example.com"]'),
     ),
     ...when(
-      data.length > 0,
+      data.length > 0 || possibleData.length > 0,
       optional(`The data lies on one node. For copies on others, add to ${file}:`, "[cell.data]"),
     ),
     ...when(image === undefined && project.hasFile("Dockerfile"), {
