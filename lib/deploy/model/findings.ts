@@ -61,6 +61,7 @@ export const FINDING_LEVELS = {
   "scaling-rule-idle": "warning",
   "settings-lost": "warning",
   "starts-empty": "note",
+  "starts-filled": "note",
   "starts-stopped": "warning",
   "starts-without-variables": "warning",
   "trial-unvisited": "note",

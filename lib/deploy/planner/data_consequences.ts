@@ -1,6 +1,6 @@
 import { type AppNames, nameList, plainName } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
-import { dataSettings } from "../../project/package/mod.ts";
+import { type BuiltPackage, dataSettings, packageManifest } from "../../project/package/mod.ts";
 import { unlessTooOld, withoutStage } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
@@ -19,10 +19,7 @@ export async function checkData(context: Context, draft: Draft): Promise<void> {
   const left = app?.order.left ?? [];
   const files = await findFiles(agent, [...created, ...left]);
   const empty = created.filter((service) => !files.has(service));
-  if (owner !== undefined && empty.length > 0) {
-    const text = `${nameList(empty)} ${empty.length === 1 ? "starts" : "start"} empty, without data`;
-    report(context, "starts-empty", undefined, text);
-  }
+  if (owner !== undefined) reportFirstData(context, draft.packages.filter(({ service }) => empty.includes(service)));
   for (const [service, nodes] of files) {
     const folder = folderText(service, nodes);
     if (created.includes(service)) reportFound(context, service, folder, formerOwners.get(service), owner);
@@ -31,6 +28,22 @@ export async function checkData(context: Context, draft: Draft): Promise<void> {
       report(context, "files-left-behind", service, lines.join("\n  "));
     }
   }
+}
+
+/** Reports how the services start that find no files on any node. */
+function reportFirstData(context: Context, packages: readonly BuiltPackage[]): void {
+  const empty = packages.filter((built) => !hasPackedData(built)).map(({ service }) => service);
+  if (empty.length > 0) {
+    const text = `${nameList(empty)} ${empty.length === 1 ? "starts" : "start"} empty, without data`;
+    report(context, "starts-empty", undefined, text);
+  }
+  for (const { service } of packages.filter(hasPackedData)) {
+    report(context, "starts-filled", service, `${service} starts with only the data in its package`);
+  }
+}
+
+function hasPackedData({ sha256 }: BuiltPackage): boolean {
+  return Object.values(packageManifest(sha256).tree?.writable ?? {}).some(Boolean);
 }
 
 function reportFound(

@@ -103,6 +103,16 @@ test("a plan states its consequences for data and for stopped services", async (
   expect(await said(cluster, cluster.app({ web: "" }))).toContain("blog-web starts empty");
 });
 
+test("a service whose package fills a writable path does not start empty", async () => {
+  await using cluster = new FakeCluster();
+  const text = await said(
+    cluster,
+    cluster.app({ web: 'writable = ["version.txt"]', job: 'writable = ["new/", "a.db"]' }),
+  );
+  expect(text).toMatch(/^job starts empty/m);
+  expect(text).toMatch(/^web starts with only the data in its package/m);
+});
+
 test("secrets that wait for a first deploy go only to their own application, and are not stranded", async () => {
   await using cluster = new FakeCluster();
   cluster.secrets.add("web KEY");
