@@ -15,6 +15,11 @@ export async function parse(command: AnyCommand, args: readonly string[]): Promi
     const found = first.includes("://") ? "a URL" : `"${first}"`;
     throw new UsageError(`expected ${names.join(", ")}; found ${found}.${didYouMeanWord(first, names)}`);
   }
+  // The parser looks for a subcommand even after `--`, so it must see none in `cell data -- push`.
+  const operand = command.registeredArguments.find(({ required }) => required);
+  if (operand !== undefined && args.at(-2) === "--" && !args.slice(0, -1).some((word) => names.includes(word))) {
+    Object.assign(command, { commands: [] });
+  }
   const help: string[] = [];
   for (const one of withActions(command)) {
     one.options.forEach(nameInErrors);
@@ -28,7 +33,11 @@ export async function parse(command: AnyCommand, args: readonly string[]): Promi
     if (error.exitCode === EXIT.ok) return await printLines(help);
     if (error.code === "commander.help") throw new UsageError(`missing subcommand. ${names.join(", ")}`);
     const about = command.commands.find((one) => one.name() === action) ?? command;
-    throw new UsageError(rephrase(error, about), action);
+    const isAlone = action !== undefined && error.code === "commander.missingArgument" && about.args.length === 0;
+    const hint = operand && isAlone
+      ? `. For the ${operand.name()} ${action}: \`${command.name()} [options] -- ${action}\``
+      : "";
+    throw new UsageError(rephrase(error, about) + hint, action);
   }
 }
 
