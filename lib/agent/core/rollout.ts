@@ -23,6 +23,12 @@ export interface Evidence {
 export const SAMPLE_MS = 250 * MS;
 
 /**
+ * The error rate below which a release is not compared with stopped instances. It starts cold and gets all calls that
+ * have waited, and a rollback would be a second outage.
+ */
+const COLD_ERROR_RATE_MAX = 0.25;
+
+/**
  * The extra observation time for a candidate that has received calls and served none. With few callers, evidence comes
  * slowly.
  */
@@ -104,13 +110,14 @@ export class Rollout {
       for (const slot of [...fresh, ...before]) slot.observe();
     }
     if (this.phase !== "observing") return undefined;
-    const reason = worsening(before, fresh, this.#stopped ?? this.elsewhere) ?? hanging(before, fresh);
+    const stopped = this.#stoppedToCompare(fresh);
+    const reason = worsening(before, fresh, stopped ?? this.elsewhere) ?? hanging(before, fresh);
     if (reason !== undefined) return this.abort(reason);
     if (now >= this.#sampleAt) return this.#sample(fresh, now);
     if (!this.#isLastSample || !areUp || !fresh.every(({ hasReported }) => hasReported)) return undefined;
-    const unserved = this.#stopped === undefined
+    const unserved = stopped === undefined
       ? unservedCalls(before, fresh, this.elsewhere)
-      : unservedCallsAlone(this.#stopped, fresh);
+      : unservedCallsAlone(stopped, fresh);
     if (unserved > 0 && now < this.#observeUntil + DOUBT_MS_MAX) {
       this.#isLastSample = false;
       this.#sampleAt = now + SAMPLE_MS;
@@ -129,6 +136,12 @@ export class Rollout {
   postpone(lostMs: number): void {
     this.#observeUntil += lostMs;
     this.#sampleAt += lostMs;
+  }
+
+  /** Returns `#stopped`, unless other nodes have current counts or the candidate has few errors. */
+  #stoppedToCompare(fresh: readonly Slot[]): CallCounts | undefined {
+    const { calls, errors } = sum(fresh.map(({ load }) => load));
+    return this.elsewhere?.calls || errors < COLD_ERROR_RATE_MAX * calls ? undefined : this.#stopped;
   }
 
   #sample(fresh: readonly Slot[], now: number): { readonly kind: "ask" } {

@@ -53,6 +53,7 @@ test.each<[string, CallCounts[], CallCounts]>([
   ["gets no call", [failed(0, 100)], failed(0, 0)],
   ["serves its calls", [failed(0, 100)], failed(0, 7)],
   ["fails four calls and serves one", [failed(0, 100)], failed(4, 5)],
+  ["fails a small part of the calls that waited for it", [failed(0, 10_000)], failed(20, 200)],
   ["has only open connections", [failed(0, 100, 10)], failed(0, 10, 10)],
   ["has lost a few of its open connections", [failed(0, 100, 10)], failed(3, 13, 10)],
   ["fails as the old one did lately", [failed(0, 9_000), failed(20, 9_020), failed(22, 9_022)], failed(7, 7)],
