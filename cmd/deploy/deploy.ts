@@ -59,7 +59,7 @@ export function command(program: Program): AnyCommand {
     .action(async (path: string, { name, ...given }: DeployFlags & { name?: string }) => {
       if (isAppFolder(path)) {
         const advice = given.instances === 0 && (await import("./app/advised_commands.ts")).restoreAdvice(path);
-        assertAppOptions(deploy, APP_OPTIONS, advice || APP_ADVICE);
+        assertAppOptions(deploy, APP_OPTIONS, advice ? `${APP_ADVICE}.\n${advice}` : APP_ADVICE);
         return await (await import("./app/deploy_app.ts")).deployApp(program, path, given);
       }
       const stray = (["prune", "breaking"] as const).find((option) => given[option]);

@@ -22,7 +22,7 @@ export function restoreAdvice(path: string): string | undefined {
   ]);
   if (steps.length === 0) return undefined;
   const lines = [...steps, ["deploy", path]].map((words) => commandLine(words, stage?.name));
-  return ["To replace its data with the backup before it starts:", ...lines].join("\n  ");
+  return ["If the application's data is lost, restore the backup:", ...lines].join("\n  ");
 }
 
 function commandLine(words: readonly string[], stage: string | undefined): string {

@@ -30,7 +30,7 @@ export async function checkData(context: Context, draft: Draft): Promise<void> {
   }
 }
 
-/** Reports how the services start that find no files on any node. */
+/** Reports the initial data of services that have no files on any node. */
 function reportFirstData(context: Context, packages: readonly BuiltPackage[]): void {
   const empty = packages.filter((built) => !hasPackedData(built)).map(({ service }) => service);
   if (empty.length > 0) {
