@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import { CLUSTER_SERVICES } from "../../../base/mod.ts";
 import { SERVICE_NAME } from "../../package/mod.ts";
 import { validName } from "../project_folder.ts";
@@ -117,8 +118,11 @@ export function canHost(host: Service, guest: Service): boolean {
         const { value: content } = entry.get("content");
         return typeof content === "string" ? `${target}=${content}` : [];
       }),
-      ...["configs", "secrets"].flatMap((key) => entry.get(key).items()).map((item) =>
-        `${item.shortOr("source").text()}:${item.get("target").text()}`
+      ...Object.entries({ configs: "/", secrets: "/run/secrets" }).flatMap(([key, folder]) =>
+        entry.get(key).items().map((item) => {
+          const source = item.shortOr("source").text() ?? "";
+          return `${source}:${posix.resolve(folder, item.get("target").text() ?? source)}`;
+        })
       ),
     ]);
   return imageOf(host) === imageOf(guest) && filesOf(guest).isSubsetOf(filesOf(host)) && host.server === undefined;
