@@ -57,6 +57,8 @@ export class DataStage implements AsyncDisposable {
     const response = await fetch(`http://${service === "python" ? "python." : ""}localhost/${service}/${method}`, {
       unix: this.#socket(machine),
       method: "POST",
+      // The gateway may close an idle connection just as a call reuses it.
+      keepalive: false,
       headers: { "content-type": "application/json" },
       body: JSON.stringify(args),
       signal: AbortSignal.timeout(timeoutMs),
