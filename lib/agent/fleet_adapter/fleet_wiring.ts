@@ -158,11 +158,23 @@ export class FleetWiring {
       isHere: (name) => deployed.get(name)?.stopped === false,
       isElsewhere: (name) => cluster.network?.remoteNodes.hasInstance(name) === true,
     });
+    const lacksLease = (name: string): boolean =>
+      deployed.get(name)?.releases.at(-1)?.marks.isLeased === true && !this.leases.holds(name);
     const isHeldBack = (name: string): boolean => heldBack.has(name);
     const isHere = (name: string): boolean => deployed.get(name) !== undefined;
     return [
       new ScalingService(local, { ownName: () => cluster.name, fleet, editor, deploys }),
-      new LocalCommandRedirect({ node, others: cluster, fleet, editor, service, failover, isHeldBack, isHere }),
+      new LocalCommandRedirect({
+        node,
+        others: cluster,
+        fleet,
+        editor,
+        service,
+        failover,
+        isHeldBack,
+        isHere,
+        lacksLease,
+      }),
       service,
       this.sites,
       new RollbackService(local, fleet, service),

@@ -37,3 +37,18 @@ test("an instance is found although the records of this node show its service as
   const instances = [{ service: "hello" } as CatalogInstance];
   expect(await lookupStopped(true, () => Promise.resolve(instances))).toEqual(instances);
 });
+
+test.each([
+  [{ lacksLease: true, isStopped: false }, true],
+  [{ lacksLease: true, isStopped: true }, false],
+  [{ lacksLease: false, isStopped: false }, false],
+])("a failed activation with %j is retried: %p", async ({ lacksLease, isStopped }, retryable) => {
+  const options = {
+    node: { activate: () => Promise.reject(new CellError("FAILED_PRECONDITION", "hello: could not be started")) },
+    failover: { untilRunning: () => Promise.resolve(), isAway: () => false },
+    fleet: { until: () => Promise.resolve(), plan: () => ({ size: { isStopped } }) },
+    lacksLease: () => lacksLease,
+  };
+  const redirect = new LocalCommandRedirect(options as unknown as LocalCommandRedirectOptions);
+  expect(await rejection(redirect.activate("hello"))).toMatchObject({ retryable });
+});

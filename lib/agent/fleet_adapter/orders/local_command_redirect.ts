@@ -30,6 +30,8 @@ export interface LocalCommandRedirectOptions {
   isHeldBack(service: string): boolean;
   /** Whether a service is deployed on this node. */
   isHere(service: string): boolean;
+  /** Whether a service of this node needs a lease that the node does not have. */
+  lacksLease(service: string): boolean;
 }
 
 /**
@@ -94,12 +96,16 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
 
   /** Wakes a service. On a starting node it first waits until the current release is known. */
   async activate(service: string): Promise<{ instances: number }> {
-    const { node, fleet, failover, isHeldBack } = this.options;
+    const { node, fleet, failover, isHeldBack, lacksLease } = this.options;
     await fleet.until(() => !isHeldBack(service));
     await failover.untilRunning(service);
     if (!failover.isAway(service)) {
       return await node.activate(service).catch(async (thrown: unknown) => {
-        throw toCellError(thrown).code === "NOT_FOUND" ? await this.#absenceError(service) ?? thrown : thrown;
+        const { code, message } = toCellError(thrown);
+        if (code === "NOT_FOUND") throw await this.#absenceError(service) ?? thrown;
+        // The lease has ended during the call. The next attempt waits for the failover.
+        const isFailingOver = lacksLease(service) && fleet.plan(service)?.size.isStopped === false;
+        throw code === "FAILED_PRECONDITION" && isFailingOver ? retryableError(message) : thrown;
       });
     }
     const absence = fleet.view?.absenceOf(service);
