@@ -141,7 +141,9 @@ export class Rollout {
   /** Returns `#stopped`, unless other nodes have current counts or the candidate has few errors. */
   #stoppedToCompare(fresh: readonly Slot[]): CallCounts | undefined {
     const { calls, errors } = sum(fresh.map(({ load }) => load));
-    return this.elsewhere?.calls || errors < COLD_ERROR_RATE_MAX * calls ? undefined : this.#stopped;
+    // Until the last sample, pending calls may still succeed.
+    const counted = this.#isLastSample ? calls - waiting(fresh) : calls;
+    return this.elsewhere?.calls || errors < COLD_ERROR_RATE_MAX * counted ? undefined : this.#stopped;
   }
 
   #sample(fresh: readonly Slot[], now: number): { readonly kind: "ask" } {

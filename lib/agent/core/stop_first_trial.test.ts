@@ -49,6 +49,10 @@ test("a release that runs alone and fails every other call is rolled back", () =
   expect(trial([failed(0, 100)], () => failed(6, 12))[0]).toEndWith("of the release before, 0 of 100");
 });
 
+test("open connections do not hide the errors of a release that runs alone", () => {
+  expect(trial([failed(0, 1_000)], () => failed(20, 120, 100))[0]).toStartWith("20 of its 120 calls failed");
+});
+
 test.each<[string, CallCounts[], CallCounts]>([
   ["gets no call", [failed(0, 100)], failed(0, 0)],
   ["serves its calls", [failed(0, 100)], failed(0, 7)],

@@ -103,7 +103,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
       return await node.activate(service).catch(async (thrown: unknown) => {
         const { code, message } = toCellError(thrown);
         if (code === "NOT_FOUND") throw await this.#absenceError(service) ?? thrown;
-        // The lease has ended during the call. The next attempt waits for the failover.
+        // The lease has ended during the call. Once the service has stopped here, a retry waits for the failover.
         const isFailingOver = lacksLease(service) && fleet.plan(service)?.size.isStopped === false;
         throw code === "FAILED_PRECONDITION" && isFailingOver ? retryableError(message) : thrown;
       });
