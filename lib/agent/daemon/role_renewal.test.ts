@@ -16,7 +16,7 @@ afterEach(async () => {
 });
 
 /** Begins the renewal on a node with a gateway and a leased service. Returns the list that collects its actions. */
-function startRenewal(gatewayPid: number, synced: Promise<void>): string[] {
+function startRenewal(gatewayPid: number, synced: Promise<void>, failedOver = Promise.resolve()): string[] {
   const actions: string[] = [];
   const schema = { name: "gateway", species: "0".repeat(16), methods: {} };
   const { sha256 } = packRole({ role: "gateway", schema: schema as never });
@@ -36,7 +36,7 @@ function startRenewal(gatewayPid: number, synced: Promise<void>): string[] {
     fenceOf: () => 7,
     sync: (name: string, fence: number) => (actions.push(`sync ${name} ${fence}`), synced),
   };
-  const kept = { leases, fleet: { informed: () => Promise.resolve() } };
+  const kept = { leases, failover: { untilRunning: () => failedOver }, fleet: { informed: () => Promise.resolve() } };
   void new RoleRenewal(local as never, {} as never, kept as never, undefined, {} as never).settle();
   drainMicrotasks();
   return actions;
@@ -57,6 +57,17 @@ test.each(["succeeds", "fails", "times out"])("an older gateway is replaced when
   if (end === "fails") sync.reject(new Error("no copies"));
   advance(end === "times out" ? SECOND : 0);
   expect(actions).toEqual(["sync orders 7", "renew"]);
+});
+
+test.each(["ends", "times out"])("the roles are replaced when a failover %s", async (end) => {
+  await using otherProgram = Bun.spawn(["cat"], { stdin: "pipe" });
+  const failover = Promise.withResolvers<void>();
+  const actions = startRenewal(otherProgram.pid, Promise.resolve(), failover.promise);
+  advance(29 * SECOND);
+  expect(actions).toEqual([]);
+  if (end === "ends") failover.resolve();
+  advance(end === "ends" ? 0 : SECOND);
+  expect(actions).toContain("renew");
 });
 
 test("the roles wait for no writes if the gateway runs this binary", () => {

@@ -37,7 +37,7 @@ export class RoleRenewal implements Part {
    */
   async #untilLeasedServicesRun(): Promise<void> {
     const { supervisor, store } = this.local;
-    const { leases, fleet } = this.kept;
+    const { leases, fleet, failover } = this.kept;
     // Read the stored state, because the supervisor omits the services that `heldBackOf` names.
     const leased = store.services().filter(({ releases }) => releases.at(-1)?.marks.isLeased);
     const hasOlderGateway = store.services().some(({ name, releases }) =>
@@ -47,7 +47,11 @@ export class RoleRenewal implements Part {
     const isSettled = ({ name }: { name: string }): boolean =>
       leases.isUnwanted(name) || (leases.holds(name) && supervisor.core.isUp(name));
     await fleet.informed();
+    const endMs = performance.now() + LAPSED_RESTART_MS_MAX;
     await holdsWithin(LAPSED_RESTART_MS_MAX, () => this.local.isEnding || leased.every(isSettled));
+    // A node that takes a service over needs the Raft store, whose member here is replaced too.
+    const failovers = leased.map(({ name }) => failover.untilRunning(name));
+    await answerWithin(Promise.allSettled(failovers), this.local.isEnding ? 0 : Math.max(0, endMs - performance.now()));
     // A sync fails at once for a service without copies.
     const syncs = leased.filter(({ name }) => leases.holds(name)).map(({ name }) =>
       leases.sync(name, leases.fenceOf(name)!)

@@ -61,6 +61,7 @@ export class FleetWiring {
   readonly fleet: Fleet;
   readonly editor: DesiredStateEditor;
   readonly leases: DataLeases;
+  readonly failover: FailoverWait;
   readonly takeover: TakeoverSettings;
   readonly artifacts: FleetArtifacts;
   readonly sealed: LocalSealedSettings;
@@ -104,6 +105,11 @@ export class FleetWiring {
     this.sealed = new LocalSealedSettings({ fleet, artifacts });
     this.takeover = new TakeoverSettings(local, cluster, { fleet, artifacts });
     this.scope = new ClusterScope(fleet, deployed, () => cluster.network?.coordinates?.report().nodes ?? [], log);
+    this.failover = new FailoverWait({
+      fleet,
+      isHere: (name) => deployed.get(name)?.stopped === false,
+      isElsewhere: (name) => cluster.network?.remoteNodes.hasInstance(name) === true,
+    });
     const deploys = new DeployChecks(local, cluster, fleet, artifacts);
     this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
     const merger = new SecretMerger(fleet, this.editor, log);
@@ -142,7 +148,7 @@ export class FleetWiring {
   }
 
   #createHandlers(deploys: DeployChecks, merger: SecretMerger): object[] {
-    const { fleet, editor, options: { local, node, cluster, heldBack } } = this;
+    const { fleet, editor, failover, options: { local, node, cluster, heldBack } } = this;
     const { deployed } = local.supervisor;
     const service = new FleetService({
       merger,
@@ -152,11 +158,6 @@ export class FleetWiring {
       members: () => cluster.overview.members(),
       nearReasons: (name) => this.scope.nearReasons(name),
       failureText: (name, reason) => this.#executor.failures.find(name, reason),
-    });
-    const failover = new FailoverWait({
-      fleet,
-      isHere: (name) => deployed.get(name)?.stopped === false,
-      isElsewhere: (name) => cluster.network?.remoteNodes.hasInstance(name) === true,
     });
     const lacksLease = (name: string): boolean =>
       deployed.get(name)?.releases.at(-1)?.marks.isLeased === true && !this.leases.holds(name);
