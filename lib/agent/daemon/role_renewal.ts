@@ -48,10 +48,15 @@ export class RoleRenewal implements Part {
       leases.isUnwanted(name) || (leases.holds(name) && supervisor.core.isUp(name));
     await fleet.informed();
     const endMs = performance.now() + LAPSED_RESTART_MS_MAX;
-    await holdsWithin(LAPSED_RESTART_MS_MAX, () => this.local.isEnding || leased.every(isSettled));
-    // A node that takes a service over needs the Raft store, whose member here is replaced too.
+    const leftMs = (): number => this.local.isEnding ? 0 : Math.max(0, endMs - performance.now());
+    const untilSettled = (): Promise<boolean> =>
+      holdsWithin(leftMs(), () => this.local.isEnding || leased.every(isSettled));
+    await untilSettled();
+    // A takeover needs the Raft store, and the renewal restarts this node's store member.
     const failovers = leased.map(({ name }) => failover.untilRunning(name));
-    await answerWithin(Promise.allSettled(failovers), this.local.isEnding ? 0 : Math.max(0, endMs - performance.now()));
+    await answerWithin(Promise.allSettled(failovers), leftMs());
+    // The lease may have returned to this node.
+    await untilSettled();
     // A sync fails at once for a service without copies.
     const syncs = leased.filter(({ name }) => leases.holds(name)).map(({ name }) =>
       leases.sync(name, leases.fenceOf(name)!)
