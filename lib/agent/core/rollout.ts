@@ -142,7 +142,8 @@ export class Rollout {
   #stoppedToCompare(fresh: readonly Slot[]): CallCounts | undefined {
     const { calls, errors } = sum(fresh.map(({ load }) => load));
     // Until the last sample, pending calls may still succeed.
-    const counted = this.#isLastSample ? calls - waiting(fresh) : calls;
+    const isFinal = this.#isLastSample && fresh.every(({ hasReported }) => hasReported);
+    const counted = isFinal ? calls - waiting(fresh) : calls;
     return this.elsewhere?.calls || errors < COLD_ERROR_RATE_MAX * counted ? undefined : this.#stopped;
   }
 
