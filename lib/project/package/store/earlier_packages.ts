@@ -34,7 +34,7 @@ export class BasePackage {
     const { files, tree } = packageManifest(sha256);
     [this.#folder, this.#files] = [packagePath(sha256), files];
     this.#ofOtherMode = new Set(tree?.executables).symmetricDifference(new Set(next.tree?.executables));
-    // The manifest is written last, so a younger file was changed.
+    // The manifest is written last, so a younger file may have been changed.
     this.#trustedBeforeMs = trustsBase && mayLeaveToWorkers(sha256) ? manifestHead(sha256).storedAtMs : -Infinity;
   }
 

@@ -139,7 +139,7 @@ export function mayLeaveToWorkers(sha256: string): boolean {
 }
 
 /** Whether work for each file of a package takes noticeable time and memory. */
-function hasManyFiles({ files }: PackageManifest): boolean {
+export function hasManyFiles({ files }: PackageManifest): boolean {
   return Object.keys(files).length >= MANY_FILES;
 }
 

@@ -15,6 +15,7 @@ import { home } from "../../../host/home/mod.ts";
 import { type FolderMount, namesIfReadable } from "../../../host/sys/mod.ts";
 import type { PackageManifest } from "../format/manifest.ts";
 import { packageManifest } from "../store/open_package.ts";
+import { advanceFileTimes } from "./file_times.ts";
 
 const VIEWS_FOLDER = ".shown";
 const FILES = "files";
@@ -61,6 +62,8 @@ export function prepareView(service: string, sha256: string): FolderMount {
 /** Switches all links of a service to a package in one step. Also removes the views of packages that are gone. */
 export function shareView(service: string, sha256: string): void {
   const { source, target } = prepareView(service, sha256);
+  const replaced = viewedPackage(service);
+  if (replaced !== undefined) advanceFileTimes(sha256, replaced, viewSharedAtMs(service));
   const draft = join(target, DRAFT);
   rmSync(draft, { force: true });
   symlinkSync(relative(target, join(source, FILES)), draft);
