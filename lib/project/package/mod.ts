@@ -141,11 +141,11 @@ export {
   CONFIG_FILE,
   configFile,
   type DependencyConfig,
-  NEEDS_PASSWORD,
   readConfigText,
   readServiceConfig,
   type ServiceConfig,
 } from "./config/service_config.ts";
+export { missingPassword, missingPasswordAdvice } from "./missing_password.ts";
 export { packRole, roleOf } from "./built_in_role_package.ts";
 export {
   configIn,

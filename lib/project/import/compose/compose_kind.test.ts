@@ -4,9 +4,12 @@ import { dirname, join } from "node:path";
 import { withSecrets } from "../../../base/mod.ts";
 import { eachInFolder } from "../../../base/testing/mod.ts";
 import { parseToml } from "../../../host/toml/mod.ts";
+import { TestHome } from "../../../service/testing/mod.ts";
+import { buildPackage } from "../../package/mod.ts";
 import { ProjectFolder } from "../project_folder.ts";
 import type { Proposal } from "../proposal.ts";
 import { tomlText } from "../toml_text.ts";
+import { planFiles, writeFiles } from "../write_files.ts";
 import { COMPOSE, DOCKERFILE } from "./mod.ts";
 
 let folder: string;
@@ -396,15 +399,32 @@ test("an unchosen host name is listed in a command too", () => {
   expect(imported({ "c.yml": text }).todos).toContain("instead of *.host.invalid in command");
 });
 
-test("a file that lost its password cannot be deployed with a placeholder instead", () => {
-  const files = {
-    "c.yml": "services: { a: { image: a, ports: [80], volumes: [{ target: /a.conf, content: auth_pass hidden }] } }",
-  };
-  const { proposal, tables, todos } = imported(files);
-  expect(tables["a"]).toMatchObject({ mounts: { "/a.conf": "cells/a/a.conf" } });
-  expect(proposal.otherFiles).toEqual([{ path: "cells/a/a.conf.needs-password", text: "auth_pass ${PASSWORD}" }]);
-  expect(todos).toMatch(/^!cells\/a\/a\.conf\.needs-password .* rename the file to a\.conf/m);
-  expect(imported({ ...files, "cells/a/a.conf": "edited" }).todos).toContain("merge the file into a.conf");
+test.each([
+  ["cells/a/a.conf", "image: a, volumes: [{ target: /a.conf, content: auth_pass hidden }]"],
+  ["cells/a/Dockerfile", 'build: { dockerfile_inline: "FROM a\\nENV PASSWORD=hidden" }'],
+])("%s is packed only after its password is written back", async (path, keys) => {
+  await using _home = new TestHome();
+  const { proposal, todos } = imported({ "c.yml": `services: { a: { ${keys}, ports: [80] } }`, ".gitignore": path });
+  const project = new ProjectFolder(folder);
+  writeFiles(project, planFiles(project, proposal));
+  const pinned = { digest: `sha256:${"a".repeat(64)}`, platforms: ["linux-x64"] };
+  const findImage = () => Promise.resolve({ pinned, defaults: { volumes: [], ports: [] } });
+  const pack = () => buildPackage(join(folder, "cells/a"), { findImage });
+  const placeholder = "<cell-needs-password:PASSWORD>";
+  expect(todos).toContain(`!${path} replace ${placeholder} with`);
+  await expect(pack()).rejects.toThrow(`${path}: replace ${placeholder} with`);
+  writeFileSync(join(folder, path), project.text(path)!.replace(placeholder, "hidden"));
+  await pack();
+});
+
+test("a password that the user writes into a file is not generated", () => {
+  const { tables, todos } = imported({
+    "c.yml": `services:
+  db: { image: postgres, environment: [POSTGRES_PASSWORD=hidden] }
+  a: { image: a, volumes: [{ target: /a.conf, content: auth_pass hidden }] }`,
+  });
+  expect(tables["."]).not.toHaveProperty("generated_secrets");
+  expect(todos).toContain("that you write into cells/a/a.conf cell secret set db POSTGRES_PASSWORD --new");
 });
 
 test("a sidecar gets no second copy of an inline file", () => {
@@ -414,7 +434,7 @@ test("a sidecar gets no second copy of an inline file", () => {
       "configs: { conf: { content: auth_pass hidden } }",
   });
   expect(todos).toContain("b runs as a sidecar of a");
-  expect(proposal.otherFiles).toMatchObject([{ path: "cells/a/conf.needs-password" }]);
+  expect(proposal.otherFiles).toMatchObject([{ path: "cells/a/conf" }]);
 });
 
 test.each([

@@ -1,6 +1,5 @@
-import { basename } from "node:path";
 import { nameList } from "../../../base/mod.ts";
-import { NEEDS_PASSWORD } from "../../package/mod.ts";
+import { missingPassword, missingPasswordAdvice } from "../../package/mod.ts";
 import { type ProjectFolder, validName } from "../project_folder.ts";
 import { type ProjectKind, type Proposal, setting, type SettingsFile } from "../proposal.ts";
 import { COMPOSE_FILES } from "./compose_files.ts";
@@ -9,7 +8,6 @@ import { type Context, openContext } from "./context.ts";
 import { writeDefaultLogins } from "./default_logins.ts";
 import { findHosts } from "./host_names.ts";
 import { orderJobs, withoutJobs } from "./jobs.ts";
-import { hasMark } from "./passwords.ts";
 import { chooseSecrets, hidePasswords, hideRepeatedPasswords } from "./secrets.ts";
 import { folderOf, readServices, type Service } from "./service.ts";
 import { serviceSettings } from "./service_settings.ts";
@@ -73,28 +71,22 @@ function builderOf({ build }: Service, services: readonly Service[]): Service | 
 }
 
 /** Completes the proposal. Outside of the settings, the name of a password stands for it. */
-function withoutMarks({ project, notes, passwords, otherFiles }: Context, files: readonly SettingsFile[]): Proposal {
+function withoutMarks({ notes, passwords, otherFiles }: Context, files: readonly SettingsFile[]): Proposal {
   const shown = (text: string): string => passwords.replace(text, ({ name }) => `\${${name}}`);
-  const unfilled = new Set(otherFiles.filter(({ text }) => hasMark(text)).map(({ path }) => path));
-  const savedAs = (path: string): string => unfilled.has(path) ? path + NEEDS_PASSWORD : path;
-  for (const path of unfilled) {
-    const name = basename(path);
-    notes.demand(
-      path,
-      "this file has a placeholder for a password, and Cell does not replace it. " +
-        "Make sure that the password is read from a secret, then " +
-        (project.hasFile(path)
-          ? `merge the file into ${name}, which is the one that deploys`
-          : `rename the file to ${name}`),
-    );
+  const saved = otherFiles.map(({ path, text }) => ({
+    path,
+    text: passwords.replace(text, ({ name }) => missingPassword(name)),
+  }));
+  for (const { path, text } of saved) {
+    const advice = missingPasswordAdvice(text);
+    if (advice !== undefined) notes.demand(path, advice);
   }
   return {
     files,
-    otherFiles: otherFiles.map(({ path, text }) => ({ path: savedAs(path), text: shown(text) })),
+    otherFiles: saved,
     choices: notes.choices,
     todos: notes.todos.map((todo) => ({
       ...todo,
-      ...todo.at && { at: todo.at.replace(/^[^:]+/, savedAs) },
       text: shown(todo.text),
       ...todo.lines && { lines: todo.lines.map(shown) },
     })),

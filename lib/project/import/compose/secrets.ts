@@ -78,21 +78,25 @@ export function hideRepeatedPasswords(context: Context, services: readonly Servi
 }
 
 /** Names the passwords, and decides which of them Cell generates and which the user has to set. */
-export function chooseSecrets({ passwords, notes }: Context, services: readonly Service[]): Secrets {
+export function chooseSecrets({ passwords, notes, otherFiles }: Context, services: readonly Service[]): Secrets {
   const [names, references] = [new Map<Password, string>(), new Map<Password, string>()];
   const generated: string[] = [];
   const held = new Map(services.map((service) => [service, new Set(passwords.within(textsOf(service).join()))]));
   for (const password of passwords.all) {
     const holders = services.filter((service) => held.get(service)!.has(password));
     if (holders.length === 0) continue;
-    const { at, value, isRequired, wanted, cut } = password;
+    const { at, value, isRequired, cut } = password;
+    // A generated value would differ from the one in the file.
+    const file = otherFiles.find(({ text }) => text.includes(password.mark));
+    const form = needsCut(password, holders) ? `key of ${cut!.length + cut!.suffix.length} characters` : "value";
+    const wanted = password.wanted ?? (file && `the ${form} that you write into ${file.path}`);
     const isGenerated = wanted === undefined &&
       (password.isRandom || holders.some((one) => isOwnedBy(one, password)) || isForMailCatcher(password, services));
     if (!isGenerated && (value ?? wanted) === undefined && !isRequired) {
       notes.mention(at, `${password.name} is not set, so it is left out. If it is needed, set it with cell secret set`);
       continue;
     }
-    const isCut = needsCut(password, holders);
+    const isCut = file === undefined && needsCut(password, holders);
     // A variable with the secret's own name would get its whole value.
     const taken = new Set([...names.values(), ...isCut ? holders.flatMap(({ env }) => [...env.keys()]) : []]);
     const name = freeName(password, holders, taken);

@@ -16,8 +16,6 @@ import { templateSecrets } from "./template_secrets.ts";
 
 /** The file beside a service's source that says how it is deployed. */
 export const CONFIG_FILE = "cell.toml";
-/** The ending of an imported file that lacks its password. Under its own name, `${NAME}` would deploy as the password. */
-export const NEEDS_PASSWORD = ".needs-password";
 /** The maximum number of dependencies of one service. */
 const DEPENDENCIES_MAX = 256;
 

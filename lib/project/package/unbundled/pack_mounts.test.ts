@@ -34,10 +34,10 @@ test.each([["absent", "there is no file"], ["out", "leads out of"], ["empty", "h
   },
 );
 
-test("a mount whose file still needs its password is refused", async () => {
+test.each(["conf/b.conf", "conf"])("the mount of %s is refused while a password is missing", async (source) => {
   await using place = new TestHome();
-  place.write("web/b.conf.needs-password", "auth_pass ${PASSWORD}");
-  await expect(pack(place, "b.conf")).rejects.toThrow(/b\.conf\.needs-password has a placeholder.* to b\.conf$/);
+  place.write("web/conf/b.conf", "auth_pass <cell-needs-password:DB>");
+  await expect(pack(place, source)).rejects.toThrow("b.conf: replace <cell-needs-password:DB> with");
 });
 
 test("a package pins its image, and fits only the nodes that can run that", async () => {

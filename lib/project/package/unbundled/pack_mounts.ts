@@ -1,8 +1,9 @@
-import { realpathSync, statSync } from "node:fs";
-import { basename, join } from "node:path";
-import { CellError, counted, formatSize, isSecretPlaceholder } from "../../../base/mod.ts";
+import { readFileSync, realpathSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, counted, formatSize, isSecretPlaceholder, MIB, orElse } from "../../../base/mod.ts";
 import { programSettings } from "../config/program_settings.ts";
-import { CONFIG_FILE, NEEDS_PASSWORD, type ServiceConfig } from "../config/service_config.ts";
+import { CONFIG_FILE, type ServiceConfig } from "../config/service_config.ts";
+import { missingPasswordAdvice } from "../missing_password.ts";
 import type { PackedCode } from "../pack_bundle_or_tree.ts";
 import { sourceFile } from "../store/file_content.ts";
 import { exclusionsOf, isInside, kindOf, matcherOf } from "./file_patterns.ts";
@@ -10,6 +11,9 @@ import { listStaticFolder } from "./folder_files.ts";
 import { addLinks, addNpmPackages, configuredFiles, listOwnFiles } from "./pack_folder.ts";
 import { TreeContent, TreeLayout } from "./tree_layout.ts";
 import { assertSize } from "./tree_size.ts";
+
+/** An import reads no larger Compose file, so larger files are not searched for its placeholders. */
+const IMPORTED_BYTES_MAX = 4 * MIB;
 
 /**
  * Packs the `mounts` and the static files of a service with an image. `folder` must be a real path. The local image at
@@ -33,6 +37,7 @@ export function packMounts(folder: string, config: ServiceConfig, imagePath: str
   for (const file of [...files, ...listings.flatMap(({ files }) => files), ...configuredFiles(folder, patterns)]) {
     if (!isExcluded(file)) content.add(file);
   }
+  const ownFiles = [...content.files];
   const warnings = [
     ...folders.flatMap((path) => addNpmPackages(content, path, matcherOf(folder, exclude))),
     ...addLinks(content, folder, listings.flatMap(({ links }) => links).filter((link) => !isExcluded(link))),
@@ -40,6 +45,9 @@ export function packMounts(folder: string, config: ServiceConfig, imagePath: str
   const empty = sources.find((path) => !content.holds(path));
   if (empty !== undefined) throw refused(`${empty} has no files to pack. A folder for data belongs in volumes`);
   assertSize(content, folder);
+  // An imported Dockerfile is not packed, but the build has put its text into the image.
+  const ofBuild = [config.build ?? []].flat(2).map((word) => join(folder, word));
+  for (const path of [...ownFiles, ...ofBuild]) assertNoMissingPassword(path);
 
   const layout = new TreeLayout(content, join(folder, CONFIG_FILE));
   const nameOf = (path: string): string => layout.nameOf(path)!;
@@ -65,15 +73,15 @@ export function packMounts(folder: string, config: ServiceConfig, imagePath: str
 /** Returns the real path of a mount's source, and adds the links on the way to it. */
 function sourceOf(content: TreeContent, folder: string, name: string): string {
   const path = join(folder, name);
-  if (kindOf(path) === undefined) throw refused(whyMissing(path));
+  if (kindOf(path) === undefined) throw refused(`there is no file or folder ${path}`);
   if (!isInside(realpathSync(path), folder)) throw refused(`the link ${path} leads out of ${folder}`);
   return content.follow(path);
 }
 
-function whyMissing(path: string): string {
-  if (kindOf(path + NEEDS_PASSWORD) === undefined) return `there is no file or folder ${path}`;
-  return `${path}${NEEDS_PASSWORD} has a placeholder for a password, and Cell does not replace it. ` +
-    `Make sure that the password is read from a secret, then rename the file to ${basename(path)}`;
+function assertNoMissingPassword(path: string): void {
+  if (kindOf(path) !== "file" || statSync(path).size > IMPORTED_BYTES_MAX) return;
+  const advice = missingPasswordAdvice(orElse(() => readFileSync(path, "latin1"), ""));
+  if (advice !== undefined) throw new CellError("INVALID_ARGUMENT", `${path}: ${advice}`);
 }
 
 function refused(why: string): CellError {

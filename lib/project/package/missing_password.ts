@@ -1,0 +1,17 @@
+/** The placeholder that an import leaves in a file instead of a password. Packing refuses it, since anyone can guess it. */
+import { nameList } from "../../base/mod.ts";
+
+const PLACEHOLDER = /<cell-needs-password:\w*>/g;
+
+/** Returns the placeholder for the password of this name. */
+export function missingPassword(name: string): string {
+  return `<cell-needs-password:${name.replace(/\W/g, "_")}>`;
+}
+
+/** Says what to do about the placeholders in a file's text; undefined if it has none. */
+export function missingPasswordAdvice(text: string): string | undefined {
+  const found = text.match(PLACEHOLDER);
+  if (found === null) return undefined;
+  return `replace ${nameList([...new Set(found)])} with the real value, and keep the file out of git. ` +
+    "It deploys without encryption. To use a secret instead: cell help guide compose";
+}
