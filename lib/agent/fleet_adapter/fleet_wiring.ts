@@ -160,7 +160,7 @@ export class FleetWiring {
       failureText: (name, reason) => this.#executor.failures.find(name, reason),
     });
     const lacksLease = (name: string): boolean =>
-      deployed.get(name)?.releases.at(-1)?.marks.isLeased === true && !this.leases.holds(name);
+      local.supervisor.lacksLease(name, deployed.get(name)?.releases.at(-1));
     const isHeldBack = (name: string): boolean => heldBack.has(name);
     const isHere = (name: string): boolean => deployed.get(name) !== undefined;
     return [

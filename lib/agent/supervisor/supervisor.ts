@@ -370,7 +370,7 @@ export class Supervisor {
       pid = this.processes.spawn(id, { release, package: code.package, env, marks: code.marks, isHeld });
     } catch (error) {
       // A missing lease is expected when the service moves to another node: the lease is released just before the stop.
-      const lacksLease = this.#lacksLease(id.service, code);
+      const lacksLease = this.lacksLease(id.service, code);
       this.#queue.push(...this.core.onSpawnFailed(id, (error as Error).message, this.now(), lacksLease));
       return;
     }
@@ -469,7 +469,7 @@ export class Supervisor {
       const conflict = portConflictOf(id, status, upMs, this.core.instances()) ?? this.#listingConflictOf(id);
       const isOutOfMemory = this.#memory.hasEnded(status);
       const ended = this.#viewOf(id);
-      const lacksLease = this.#lacksLease(id.service, ended && this.#releaseOf(id.service, ended.release));
+      const lacksLease = this.lacksLease(id.service, ended && this.#releaseOf(id.service, ended.release));
       if (ended?.state !== "draining") this.#stalls.onFailure(id.service);
       this.apply(this.core.onExit(id, pid, { ...status, conflict, isOutOfMemory, lacksLease }, this.now()));
       // The core keeps the slot, with the reason, only if the instance is to start again.
@@ -483,7 +483,8 @@ export class Supervisor {
     if (this.processes.size === 0) this.#onAllEnded?.();
   }
 
-  #lacksLease(service: string, release: ReleaseCode | undefined): boolean {
+  /** Whether a release needs the service's lease, and this node does not have it. */
+  lacksLease(service: string, release: ReleaseCode | undefined): boolean {
     return release?.marks.isLeased === true && this.options.leases?.().fenceOf(service) === undefined;
   }
 
