@@ -73,3 +73,60 @@ test.each(["ends", "times out"])("the roles are replaced when a failover %s", as
 test("the roles wait for no writes if the gateway runs this binary", () => {
   expect(startRenewal(process.pid, new Promise(() => {}))).toEqual(["renew"]);
 });
+
+/** The state of an `exactly-one` service on the other node that is chosen for it. */
+interface Elsewhere {
+  state: string;
+  hasLease?: boolean;
+  up?: number;
+  isInMinority?: boolean;
+}
+
+/** Begins the renewal on a node that has only a store member. Returns the list that collects its actions. */
+function startMemberRenewal(memberPid: number, orders: Elsewhere): string[] {
+  const actions: string[] = [];
+  const instances = [{ id: { service: "consensus" }, pid: memberPid, state: "up" }];
+  const local = {
+    store: { services: () => [] },
+    supervisor: { deployed: new Map(), core: { instances: () => instances } },
+    roles: { renew: () => actions.push("renew") },
+  };
+  const reports = new Map([["attic", { isFresh: true, status: orders }]]);
+  const view = {
+    isInMinority: orders.isInMinority,
+    names: () => ["orders"],
+    plan: () => ({ size: { keep: "exactly-one" }, releases: [{}], reports }),
+    report: () => ({ service: { holders: [orders] } }),
+  };
+  const kept = { fleet: { view, informed: () => Promise.resolve() } };
+  void new RoleRenewal(local as never, {} as never, kept as never, undefined, {} as never).settle();
+  drainMicrotasks();
+  return actions;
+}
+
+test.each(["ends", "times out"])("a store member restarts when another node's takeover %s", async (end) => {
+  await using otherProgram = Bun.spawn(["cat"], { stdin: "pipe" });
+  const orders: Elsewhere = { state: "waiting" };
+  const actions = startMemberRenewal(otherProgram.pid, orders);
+  advance(28 * SECOND);
+  expect(actions).toEqual([]);
+  orders.hasLease = end === "ends";
+  advance(end === "ends" ? SECOND : 2 * SECOND);
+  expect(actions).toEqual(["renew"]);
+});
+
+test.each<Elsewhere>([
+  { state: "up", hasLease: true, up: 1 },
+  { state: "starting", hasLease: true },
+  { state: "failed" },
+  { state: "skipped" },
+  { state: "missing" },
+  { state: "waiting", isInMinority: true },
+])("a store member does not wait for a service with %j", async (orders) => {
+  await using otherProgram = Bun.spawn(["cat"], { stdin: "pipe" });
+  expect(startMemberRenewal(otherProgram.pid, orders)).toEqual(["renew"]);
+});
+
+test("the roles wait for no takeover if the store member runs this binary", () => {
+  expect(startMemberRenewal(process.pid, { state: "waiting" })).toEqual(["renew"]);
+});

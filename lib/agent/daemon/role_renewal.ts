@@ -1,4 +1,4 @@
-import { answerWithin, holdsWithin, SECOND } from "../../base/mod.ts";
+import { answerWithin, holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import type { GatewaySettings } from "../../host/home/mod.ts";
 import { roleOf } from "../../project/package/mod.ts";
 import type { AgentService } from "../api/mod.ts";
@@ -7,11 +7,15 @@ import { type LocalServices, runsOtherProgram } from "../services/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { autodeployGateway } from "./gateway_autodeploy.ts";
 import type { Part } from "./lifecycle.ts";
+import { hasPendingTakeover, leasedPlans } from "./pending_takeover.ts";
 
 /** How long a new agent waits for a service whose lease has lapsed. Callers give up after the same time. */
 const LAPSED_RESTART_MS_MAX = 30 * SECOND;
 /** How long it then waits for the writes that were held back during the restart to reach their copies. */
 const HELD_WRITES_MS_MAX = 20 * SECOND;
+/** How often the agent checks whether a takeover has ended. Each check computes the plans of all services. */
+const TAKEOVER_POLL_MS = 500 * MS;
+const STORE = "consensus";
 
 /** Brings the built-in roles up to date with this binary and with `node.toml`. */
 export class RoleRenewal implements Part {
@@ -25,10 +29,21 @@ export class RoleRenewal implements Part {
 
   async settle(): Promise<void> {
     const { local, node, options } = this;
+    const endMs = performance.now() + LAPSED_RESTART_MS_MAX;
     await this.#untilLeasedServicesRun();
+    await this.#untilTakeoversEnd(endMs);
     if (local.isEnding) return;
     await local.roles.renew(local.supervisor, (request) => node.deploy(request), options.log);
     await autodeployGateway(this.gateway, local.supervisor, node, options);
+  }
+
+  /** Before an upgrade restarts this node's store member, waits for the takeovers on all nodes, which need the store. */
+  async #untilTakeoversEnd(endMs: number): Promise<void> {
+    const { local, kept: { fleet } } = this;
+    if (!runsOtherProgram(STORE, local.supervisor) || leasedPlans(fleet).length === 0) return;
+    await fleet.informed();
+    const leftMs = Math.max(0, endMs - performance.now());
+    await holdsWithin(leftMs, () => local.isEnding || !hasPendingTakeover(fleet), { intervalMs: TAKEOVER_POLL_MS });
   }
 
   /**
