@@ -93,7 +93,8 @@ export interface ServerStats {
   waitingCallers?: string[];
   /**
    * A lower bound for the age of the oldest call in flight. Typed streams and WebSockets do not count, since they may never
-   * end. A TCP connection counts while its client's bytes are unanswered. Only with `totals`, and left out while 0.
+   * end. A TCP connection counts while its client's bytes are unanswered, and during a PostgreSQL transaction.
+   * Only with `totals`, and left out while 0.
    */
   longestCallMs?: number;
   draining: boolean;

@@ -68,8 +68,10 @@ export class ActiveCall
   declare answeredAt: number | undefined;
   /** When `waitedMs` first saw the caller wait. Calls therefore need not read the clock. */
   declare private seenWaitingAt: number | undefined;
-  /** Whether the last bytes of a TCP connection came from its client, as during a query of a database. */
+  /** Whether the client of a TCP connection has sent bytes that have no final answer yet, such as a database query. */
   declare awaitsBytes: boolean | undefined;
+  /** Set by the handler of a TCP connection. No answer is final during a database transaction. */
+  declare isInTransaction: boolean | undefined;
   /** The error code, if the call has failed. */
   declare errorCode: Code | undefined;
   /** The call's trace span, if the server's tracer has sampled it. */
@@ -359,7 +361,7 @@ export class ActiveCall
 
   sendItem(value: unknown): number {
     if (this.served.proxyKind !== undefined) this.answeredAt ??= performance.now();
-    if (this.awaitsBytes) {
+    if (this.awaitsBytes && !this.isInTransaction) {
       this.awaitsBytes = false;
       this.seenWaitingAt = undefined;
     }

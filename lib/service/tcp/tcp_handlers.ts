@@ -2,8 +2,9 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { CellError, errorCode } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
-import { currentActiveCall, currentCall, type Handler, ownRefusal } from "../../rpc/mod.ts";
+import { currentActiveCall, type Handler, ownRefusal } from "../../rpc/mod.ts";
 import { PROXY_METHODS } from "../proxy_protocol/mod.ts";
+import { PostgresSession } from "./postgres_session.ts";
 import { received, reset, send } from "./socket_streams.ts";
 
 const LOOPBACK = "127.0.0.1";
@@ -18,7 +19,7 @@ export const EXPOSED_CALL: { readonly http: Uint8Array } = { http: new Uint8Arra
 
 /** The handler of `$cell_tcp` for a program that listens at a port of `host`. */
 export function tcpHandlers(port: number, host = LOOPBACK): Record<string, Handler> {
-  const fn = (bytes: AsyncIterable<Uint8Array>) => relay(port, host, bytes, currentCall()?.signal);
+  const fn = (bytes: AsyncIterable<Uint8Array>) => relay(port, host, bytes, currentActiveCall());
   return { [PROXY_METHODS.tcp]: { fn } };
 }
 
@@ -27,7 +28,7 @@ export function portHandlers(targetOf: (publicPort: number) => ListenAddress | s
   const fn = (publicPort: number, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> => {
     const target = targetOf(publicPort);
     if (typeof target === "string") throw ownRefusal(new CellError("UNAVAILABLE", target, { retryable: true }));
-    return relay(target.port, target.host, bytes, currentCall()?.signal, CONFIRMATION);
+    return relay(target.port, target.host, bytes, currentActiveCall(), CONFIRMATION);
   };
   return { [PROXY_METHODS.port]: { fn } };
 }
@@ -62,9 +63,10 @@ async function* relay(
   port: number,
   host: string,
   bytes: AsyncIterable<Uint8Array>,
-  signal: AbortSignal | undefined,
+  call: ReturnType<typeof currentActiveCall>,
   firstItem?: Uint8Array,
 ): AsyncGenerator<Uint8Array> {
+  const signal = call?.signal;
   const socket = await connectToPort(port, signal, host);
   const closed = new Promise((resolve) => socket.once("close", resolve));
   const abort = (): void => reset(socket);
@@ -76,7 +78,12 @@ async function* relay(
   forward().catch(abort);
   try {
     if (firstItem !== undefined) yield firstItem;
-    yield* received(socket);
+    const session = new PostgresSession();
+    for await (const chunk of received(socket)) {
+      session.onReceived(chunk);
+      if (call !== undefined) call.isInTransaction = session.isInTransaction;
+      yield chunk;
+    }
     yield END;
     await closed;
   } catch (error) {
