@@ -1,11 +1,11 @@
 /** The placeholder that an import leaves in a file instead of a password. Packing refuses it, since anyone can guess it. */
 import { nameList } from "../../base/mod.ts";
 
-const PLACEHOLDER = /<cell-needs-password:\w*>/g;
+const PLACEHOLDER = /CELL_NEEDS_\w+/g;
 
-/** Returns the placeholder for the password of this name. */
+/** Returns the placeholder for the password of this name. It is one word, so that it breaks no build script. */
 export function missingPassword(name: string): string {
-  return `<cell-needs-password:${name.replace(/\W/g, "_")}>`;
+  return `CELL_NEEDS_${name}`;
 }
 
 /** Says what to do about the placeholders in a file's text; undefined if it has none. */

@@ -8,7 +8,7 @@ import { type Context, openContext } from "./context.ts";
 import { writeDefaultLogins } from "./default_logins.ts";
 import { findHosts } from "./host_names.ts";
 import { orderJobs, withoutJobs } from "./jobs.ts";
-import { chooseSecrets, hidePasswords, hideRepeatedPasswords } from "./secrets.ts";
+import { chooseSecrets, hidePasswords, hideRepeatedPasswords, nameAll, type Secrets } from "./secrets.ts";
 import { folderOf, readServices, type Service } from "./service.ts";
 import { serviceSettings } from "./service_settings.ts";
 import { withoutSidecars } from "./sidecars.ts";
@@ -63,7 +63,7 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   ];
   // A file with only databases usually serves the development of the program beside it.
   const isFallback = services.every(({ server, image = "" }) => server || /adminer|pgadmin|phpmyadmin/.test(image));
-  return { ...withoutMarks(context, [{ folder: ".", settings }, ...files]), isFallback };
+  return { ...withoutMarks(context, secrets, [{ folder: ".", settings }, ...files]), isFallback };
 }
 
 function builderOf({ build }: Service, services: readonly Service[]): Service | undefined {
@@ -71,11 +71,13 @@ function builderOf({ build }: Service, services: readonly Service[]): Service | 
 }
 
 /** Completes the proposal. Outside of the settings, the name of a password stands for it. */
-function withoutMarks({ notes, passwords, otherFiles }: Context, files: readonly SettingsFile[]): Proposal {
+function withoutMarks(context: Context, secrets: Secrets, files: readonly SettingsFile[]): Proposal {
+  const { notes, passwords, otherFiles } = context;
+  const names = nameAll(context, secrets);
   const shown = (text: string): string => passwords.replace(text, ({ name }) => `\${${name}}`);
   const saved = otherFiles.map(({ path, text }) => ({
     path,
-    text: passwords.replace(text, ({ name }) => missingPassword(name)),
+    text: passwords.replace(text, (password) => missingPassword(names.get(password)!)),
   }));
   for (const { path, text } of saved) {
     const advice = missingPasswordAdvice(text);

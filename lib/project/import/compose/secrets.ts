@@ -118,6 +118,15 @@ export function chooseSecrets({ passwords, notes, otherFiles }: Context, service
   return { names, references, generated };
 }
 
+/** Names all passwords, each differently. Those that are secrets keep the names of their secrets. */
+export function nameAll({ passwords }: Context, secrets: Secrets): Map<Password, string> {
+  const names = new Map(secrets.names);
+  for (const password of passwords.all) {
+    if (!names.has(password)) names.set(password, freeName(password, [], new Set(names.values())));
+  }
+  return names;
+}
+
 /** Whether a service decides a password itself, so that any value will do. */
 function isOwnedBy(
   { image, server, env, commands, secretFiles }: Service,
