@@ -84,6 +84,8 @@ async function* relay(
       if (call !== undefined) call.isInTransaction = session.isInTransaction;
       yield chunk;
     }
+    // A server that ends the session sends no further status.
+    if (call !== undefined) call.isInTransaction = false;
     yield END;
     await closed;
   } catch (error) {
