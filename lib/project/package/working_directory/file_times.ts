@@ -7,8 +7,8 @@ import { hasManyFiles, packageManifest, packagePath } from "../store/open_packag
  * Makes the changed files of a package newer than those of the package that it replaces, in the whole seconds of HTTP.
  * A file that `replaced` lacks becomes newer than `replacedSinceMs`, the time at which that package took over.
  *
- * Other packages may have hard links to these files. That is safe, because times only advance: `PackageDraft.take`
- * hashes a file that is newer than its package.
+ * Other packages, also those of other stages, may have hard links to these files, and their programs see the new times.
+ * The integrity check still holds, because `PackageDraft.take` hashes a file that is newer than its package.
  */
 export function advanceFileTimes(sha256: string, replaced: string, replacedSinceMs: number): void {
   const manifest = packageManifest(sha256);
