@@ -1,9 +1,10 @@
 import { expect, spyOn, test } from "bun:test";
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { PassThrough } from "node:stream";
 import type * as Api from "./role_api.ts";
 import { until } from "../../test/harness/mod.ts";
-import { MIB, MINUTE } from "../base/mod.ts";
+import { MIB, MINUTE, SECOND } from "../base/mod.ts";
 import { rejection } from "../base/testing/mod.ts";
 import { CheckpointLoader } from "./kv/mod.ts";
 import { FullDisk } from "../project/package/testing/full_disk.ts";
@@ -291,6 +292,18 @@ test("a member that was removed and hears of no leader asks the others who the m
     const seen = await itself.call("members", []).catch(() => []) as Api.MemberStatus[];
     return member === removed.member && leader === undefined && seen.some(({ role }) => role === "leader");
   }, "an answer of the leader");
+});
+
+test("a removed member does not join again while a lost peer delays its end", async () => {
+  await using members = await TestMembers.start(3);
+  const client = await members.connect();
+  const removed = (await members.untilVoters(3)).find(({ role }) => role !== "leader")!;
+  const lostPeer = await members.connectTo(removed.instance!, "consensus");
+  const endless = rejection(lostPeer.call("deliver", [new PassThrough()]));
+  await client.call("remove_member", [{ member: removed.member }]);
+  await members.stop(Number(removed.instance!.split("@")[1]), 10 * SECOND);
+  await endless;
+  expect(await client.call("members", [])).toHaveLength(2);
 });
 
 test("a write that a member refuses because it ends is made on another one", async () => {

@@ -69,7 +69,7 @@ export class ConsensusRole implements Role {
     const { host: { claim }, member, membership } = this.#begun!;
     clearInterval(this.#timer);
     this.#automatic?.stop();
-    member.endStreams();
+    member.beginStop();
     const wanted = claim.number === undefined ? undefined : await wantedInstances(claim.name);
     // Let the commands in flight finish first. Once this member has left or its service drains, it no longer learns
     // their results from the leader.

@@ -91,6 +91,8 @@ export class MemberLifecycle {
    * that it has not heard from yet.
    */
   isMuted = true;
+  /** Whether the process is stopping. It then does not join the group, where it would stay as a silent member. */
+  isEnding = false;
   readonly #discovery: StoreDiscovery;
   /** The member's folder; undefined until it could claim one. */
   #claimed: MemberFolder | undefined;
@@ -336,8 +338,10 @@ export class MemberLifecycle {
       if (voters.length > 0 && !isLetIn) forgetRestored(this.options.folder);
       isLetIn = voters.length > 0;
       if (isLetIn) this.#noteRevision();
-      if (!isLetIn) await this.#askToJoin(id, others);
-      else if (now - leaderSeenAtMs > LEADERLESS_MS) await assertStillMember(id, others);
+      if (!this.isEnding) {
+        if (!isLetIn) await this.#askToJoin(id, others);
+        else if (now - leaderSeenAtMs > LEADERLESS_MS) await assertStillMember(id, others);
+      }
       await this.#changes.after(seen, undefined, leaderId === undefined ? POLL_MS : alignedDelayMs(CHECK_MS));
     }
   }

@@ -33,7 +33,6 @@ export class StoreMember {
   #caughtUp: Replica | undefined;
   #backupRead: Promise<WholeStore | undefined> | undefined;
   #toldRevision = 0;
-  #isEnding = false;
 
   constructor(private readonly options: MemberOptions) {
     const { schema, instance, folder } = options;
@@ -183,7 +182,10 @@ export class StoreMember {
     store.beginAnew(successorRevision(service, copied), isStranded && this.hasReplica ? LASTING_MS : Infinity);
     const group = successorGroupName(cluster, store.revision, succession);
     await this.#lifecycle.restore({ service, parent, group, store });
-    await holdsWithin(Infinity, () => this.hasReplica || this.#isEnding || this.#lifecycle.failure !== undefined);
+    await holdsWithin(
+      Infinity,
+      () => this.hasReplica || this.#lifecycle.isEnding || this.#lifecycle.failure !== undefined,
+    );
   }
 
   /** Reads the restored backup. Concurrent calls share one read, because reading locks the folders. */
@@ -211,9 +213,9 @@ export class StoreMember {
     this.#lifecycle.found();
   }
 
-  /** Ends this member's watch streams, so that clients resume them on other members. */
-  endStreams(): void {
-    this.#isEnding = true;
+  /** Marks this member as stopping. That ends its watch streams, so that clients resume them on other members. */
+  beginStop(): void {
+    this.#lifecycle.isEnding = true;
     this.changes.notify();
   }
 
@@ -225,7 +227,7 @@ export class StoreMember {
 
   /** Throws UNAVAILABLE if streams that began on `replica` must be resumed on another member. */
   assertStreaming(replica: Replica): void {
-    const diagnosis = this.#isEnding
+    const diagnosis = this.#lifecycle.isEnding
       ? "this member ends"
       : this.#lifecycle.replica !== replica
       ? "this member has restarted"

@@ -159,7 +159,8 @@ export class AutomaticMembers {
     this.log(`member ${id} is removed: ${members.length - 1} remain`);
     if (node === undefined) return;
     await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
-    await agent.remove(this.member.service);
+    const { service } = this.member;
+    if (await deploymentOn(agent, service)) await agent.remove(service);
   }
 }
 

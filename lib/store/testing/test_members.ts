@@ -39,8 +39,8 @@ export class TestMembers implements AsyncDisposable {
     this.#running.set(number, await hostRole(role, { schema, claim, log, env: this.env }));
   }
 
-  async stop(number: number): Promise<void> {
-    await this.#running.get(number)!.drain();
+  async stop(number: number, graceMs?: number): Promise<void> {
+    await this.#running.get(number)!.drain(graceMs);
     this.#running.delete(number);
   }
 
@@ -63,13 +63,13 @@ export class TestMembers implements AsyncDisposable {
     return client;
   }
 
-  /** A client at a shell that calls one instance, such as "consensus@2". */
-  async connectTo(instance: string): Promise<RpcClient> {
+  /** A client that calls one instance, such as "consensus@2". By default it is at a shell. */
+  async connectTo(instance: string, callerService = "cell"): Promise<RpcClient> {
     const directory = chooseDirectory(SERVICE, "auto");
     const endpoint = (await directory.list(SERVICE)).find(({ id }) => id === instance)!;
     directory.close?.();
     const schema = { ...document as unknown as Schema, name: SERVICE };
-    const client = createClient(await endpoint.dial("auto"), { schema, service: SERVICE, callerService: "cell" });
+    const client = createClient(await endpoint.dial("auto"), { schema, service: SERVICE, callerService });
     this.#clients.push(client);
     return client;
   }
