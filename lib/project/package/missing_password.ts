@@ -1,11 +1,11 @@
 /** The placeholder that an import leaves in a file instead of a password. Packing refuses it, since anyone can guess it. */
 import { nameList } from "../../base/mod.ts";
 
-const PLACEHOLDER = /CELL_NEEDS_\w+/g;
+const PLACEHOLDER = /CELL_NEEDS_\w+_HERE/g;
 
 /** Returns the placeholder for the password of this name. It is one word, so that it breaks no build script. */
 export function missingPassword(name: string): string {
-  return `CELL_NEEDS_${name}`;
+  return `CELL_NEEDS_${name}_HERE`;
 }
 
 /** Says what to do about the placeholders in a file's text; undefined if it has none. */

@@ -410,7 +410,7 @@ test.each([
   const pinned = { digest: `sha256:${"a".repeat(64)}`, platforms: ["linux-x64"] };
   const findImage = () => Promise.resolve({ pinned, defaults: { volumes: [], ports: [] } });
   const pack = () => buildPackage(join(folder, "cells/a"), { findImage });
-  const placeholder = "CELL_NEEDS_PASSWORD";
+  const placeholder = "CELL_NEEDS_PASSWORD_HERE";
   expect(todos).toContain(`!${path} replace ${placeholder} with`);
   await expect(pack()).rejects.toThrow(`${path}: replace ${placeholder} with`);
   writeFileSync(join(folder, path), project.text(path)!.replace(placeholder, "hidden"));
@@ -421,7 +421,7 @@ test("different passwords in a file get different placeholders", () => {
   const content = "auth_pass hidden\\nauth_pass concealed\\nauth_pass hidden";
   const text = `services: { a: { image: a, volumes: [{ target: /a.conf, content: "${content}" }] } }`;
   expect(imported({ "c.yml": text }).proposal.otherFiles![0]!.text.match(/CELL_\w+/g))
-    .toEqual(["CELL_NEEDS_PASSWORD", "CELL_NEEDS_PASSWORD_2", "CELL_NEEDS_PASSWORD"]);
+    .toEqual(["CELL_NEEDS_PASSWORD_HERE", "CELL_NEEDS_PASSWORD_2_HERE", "CELL_NEEDS_PASSWORD_HERE"]);
 });
 
 test("a password that the user writes into a file is not generated", () => {

@@ -36,8 +36,8 @@ test.each([["absent", "there is no file"], ["out", "leads out of"], ["empty", "h
 
 test.each(["conf/b.conf", "conf"])("the mount of %s is refused while a password is missing", async (source) => {
   await using place = new TestHome();
-  place.write("web/conf/b.conf", "auth_pass CELL_NEEDS_DB");
-  await expect(pack(place, source)).rejects.toThrow("b.conf: replace CELL_NEEDS_DB with");
+  place.write("web/conf/b.conf", "auth_pass CELL_NEEDS_DB_HERE");
+  await expect(pack(place, source)).rejects.toThrow("b.conf: replace CELL_NEEDS_DB_HERE with");
 });
 
 test("a package pins its image, and fits only the nodes that can run that", async () => {
