@@ -160,7 +160,11 @@ export class AutomaticMembers {
     if (node === undefined) return;
     await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
     const { service } = this.member;
-    if (await deploymentOn(agent, service)) await agent.remove(service);
+    if (await deploymentOn(agent, service) === undefined) return;
+    // The next member may fail on that node too, so other nodes get their turn.
+    const hasFailed = members.some(({ member, role }) => member === id && role === "learner");
+    if (hasFailed) this.#refusedUntilMs.set(node, performance.now() + PAUSE_MS);
+    await agent.remove(service);
   }
 }
 
