@@ -103,9 +103,10 @@ export async function changePassword(production: Production): Promise<void> {
 /** Renews a certificate before it is due. The others are renewed when they are due, during other events. */
 export async function renew({ stage }: Production, { host }: Site): Promise<void> {
   const { front } = stage.authority;
-  const [orders, issued] = [front.orders(host), front.serials.length];
+  // The command places no order if one is already under way.
+  const issued = front.certificates(host);
   await stage.cell(`domains renew ${host}`);
-  await until(() => front.orders(host) > orders && front.serials.length > issued, `a new certificate for ${host}`);
+  await until(() => front.certificates(host) > issued, `a new certificate for ${host}`);
 }
 
 /** Installs another build on the laptop, and upgrades the cluster to it. */
