@@ -43,7 +43,7 @@ export async function localProgram(name: string, config: ServiceConfig, folder: 
       dataFolder: () => dataFolderOf(service),
       exclusiveFolder: ownsDataFolder(config) ? runFolderOf(service) : undefined,
       startTimeoutMs,
-      readyByMs: performance.now() + startTimeoutMs,
+      startDeadline: AbortSignal.timeout(startTimeoutMs),
       watcher: () => new TreeWatcher(),
       flushOutput() {},
       serveSite: async (...args) => (await import("./lazy_local_site.ts")).serveUsedSite(...args),

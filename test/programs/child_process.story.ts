@@ -197,3 +197,30 @@ test.if(existsSync("/proc/self"))("daemons end with a worker that is killed whil
   await until(() => running("86402").length === 0, "the end of the children");
   expect(readFileSync(join(two.home, "logs/plain@1.log"), "utf8")).toMatch(/Z e early\n/);
 });
+
+test("a program's start gets back the time in which the machine stalled", async () => {
+  const late = `
+const fs = require("node:fs");
+fs.appendFileSync("events", "start ");
+setTimeout(() => fs.appendFileSync("events", "overdue "), 6000);
+const timer = setInterval(() => {
+  if (!fs.existsSync("go")) return;
+  clearInterval(timer);
+  require("node:http").createServer((_, response) => response.end()).listen(process.env.PORT, process.env.HOST);
+}, 20);`;
+  await using alone = TestCluster.ofHomes({ slow: {} });
+  const slow = alone.node("slow");
+  await slow.up();
+  const pid = await slow.agentPid();
+  const events = join(slow.home, "data/late/events");
+  writeProgram(slow, "late", late, [], 'start_timeout = "6s"\n[cell.http]');
+  const deploy = slow.cell(["deploy", "late"]);
+  await until(() => existsSync(events), "the start");
+  process.kill(pid, "SIGSTOP");
+  await until(() => readFileSync(events, "utf8").includes("overdue"), "the end of start_timeout")
+    .finally(() => process.kill(pid, "SIGCONT"));
+  await slow.ok(["status"]);
+  writeFileSync(join(slow.home, "data/late/go"), "");
+  expect((await deploy).exit).toBe(0);
+  expect(readFileSync(events, "utf8")).toBe("start overdue ");
+});

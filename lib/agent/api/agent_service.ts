@@ -276,6 +276,15 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, F
     return Promise.resolve({ heartbeatMs: this.agent.heartbeatMs, ...sampling && { sampling } });
   }
 
+  startLeftMs(instance: string, pid: number): Promise<number> {
+    const { service, number } = parseInstanceId(instance) ?? {};
+    assertOwnSandbox("reading the start timeout of another service", service);
+    if (service === undefined || number === undefined) return Promise.resolve(0);
+    // After a stall, this call may come before the timer that postpones the deadlines.
+    this.#supervisor.tick();
+    return Promise.resolve(this.#supervisor.core.startLeftMs({ service, number }, pid, this.#supervisor.now()));
+  }
+
   heartbeat({ instance, pid, load }: Heartbeat): Promise<void> {
     const { service, number } = parseInstanceId(instance) ?? {};
     assertOwnSandbox("a heartbeat for another service", service);

@@ -38,6 +38,19 @@ test.each([[1, 1], [60, 2 * START_EXTENSIONS_MAX]])("a start that loses %d minut
   harness.spec({ releases });
   harness.spawned(1);
   harness.core.extendStarts("hello", lost * MINUTE, harness.now);
+  const [pid] = harness.core.startingPids() as [number];
+  expect(harness.core.startLeftMs(harness.id(1), pid, harness.now)).toBe((2 + given) * MINUTE);
+  expect(harness.core.startLeftMs(harness.id(1), pid + 1, harness.now)).toBe(0);
   expect(harness.wait((2 + given) * MINUTE)).toEqual([]);
+  expect(harness.wait(FINAL_CHECK_MS)).toEqual(["kill 1"]);
+});
+
+test("lost time also counts if it is reported during the final check", () => {
+  const harness = new CoreHarness();
+  harness.spec({ releases });
+  harness.spawned(1);
+  harness.wait(2 * MINUTE);
+  harness.core.extendStarts("hello", MINUTE, harness.now);
+  expect(harness.wait(MINUTE)).toEqual([]);
   expect(harness.wait(FINAL_CHECK_MS)).toEqual(["kill 1"]);
 });

@@ -201,11 +201,17 @@ export class Slot {
     return false;
   }
 
+  /** When the start times out, while the slot is starting. */
+  get startDeadlineAt(): number {
+    return this.since + this.timeouts.startTimeoutMs + this.#startExtensionMs;
+  }
+
   /** Extends the start timeout by a time in which the process could not run. */
   extendStart(lostMs: number): void {
     if (this.phase !== "starting") return;
     const extensionMsMax = START_EXTENSIONS_MAX * this.timeouts.startTimeoutMs;
     this.#startExtensionMs = Math.min(this.#startExtensionMs + lostMs, extensionMsMax);
+    if (this.startDeadlineAt > (this.#finalCheckAt ?? Infinity)) this.#finalCheckAt = undefined;
   }
 
   drain(now: number): void {
@@ -351,7 +357,7 @@ export class Slot {
       case "crash-looping":
         return this.startAt;
       case "starting":
-        return this.#finalCheckAt ?? this.since + this.timeouts.startTimeoutMs + this.#startExtensionMs;
+        return this.#finalCheckAt ?? this.startDeadlineAt;
       case "up":
         return Math.min(this.hasSettled ? Infinity : this.since + options.settleMs, this.#liveness.nextAt(options));
       case "draining":

@@ -251,6 +251,12 @@ export class SupervisorCore {
     });
   }
 
+  /** The time until the start of a process times out; 0 if it is not starting. */
+  startLeftMs(id: InstanceId, pid: number, now: number): number {
+    const slot = this.#services.get(id.service)?.slots.get(id.number);
+    return slot?.pid === pid && slot.phase === "starting" ? Math.max(0, slot.startDeadlineAt - now) : 0;
+  }
+
   /** The processes of a service that have not come up, or belong to a release on trial. */
   unprovenPids(name: string): number[] {
     const service = this.#services.get(name);

@@ -56,5 +56,5 @@ test.each([SECOND, 0])("a release that always stalls is blamed for good, with %d
 });
 
 test("a slow start gets back only the time that it lacks", () => {
-  expect(run(["l".repeat(11)]).lostMs).toBe(5 * SECOND);
+  expect(run(["l".repeat(11)]).lostMs).toBe(8 * SECOND);
 });

@@ -7,8 +7,11 @@ import { SECOND } from "../../base/mod.ts";
 
 /** Most starts are over before the first sample. */
 const SAMPLE_MS = 1 * SECOND;
-/** A start that wants to run and gets less than this share of a core is extended in proportion. */
-const SLOW_SHARE = 0.1;
+/**
+ * A start that wants to run and gets less than this share of a core is extended in proportion. During a failover, a
+ * start from a cold disk may get only a tenth.
+ */
+const SLOW_SHARE = 0.25;
 /** Below this share of a core, an instance counts as stalled. A machine that is only busy gives it more. */
 const STALLED_SHARE = 0.02;
 /** A failure is the machine's if this much time was lost shortly before. */

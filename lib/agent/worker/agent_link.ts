@@ -19,6 +19,8 @@ import type { WorkerArguments } from "./worker_arguments.ts";
 const ANSWER_MS_MAX = 5 * SECOND;
 /** The timeout for the answers that a start needs. Asking again would only add to the work of a slow agent. */
 const START_CALL = { timeoutMs: 1 * MINUTE };
+/** How long an overdue start waits for an absent agent, whose successor would adopt it. */
+const RESTART_MS_MAX = 30 * SECOND;
 const RETRY_MS = 20 * MS;
 /** The heartbeat interval until the agent sets another. */
 const HEARTBEAT_MS = 5 * SECOND;
@@ -100,6 +102,12 @@ export class AgentLink {
     await this.#callWithRetries("register", 0);
   }
 
+  /** Asks for the time until this instance's start times out. 0 if the agent stays absent or is too old. */
+  async startLeftMs(): Promise<number> {
+    const args = [this.worker.instance, process.pid];
+    return await this.#callWithRetries("startLeftMs", RESTART_MS_MAX, args).catch(() => 0) as number;
+  }
+
   /** Asks whether this draining instance may keep serving its calls. False if the agent is absent or too old. */
   async mayFinish(): Promise<boolean> {
     const client = await this.#connect();
@@ -122,13 +130,17 @@ export class AgentLink {
    * Calls the agent, retrying while it is absent. Throws the agent's error, or UNAVAILABLE after `patienceMs`. Only the
    * pauses between attempts count, so neither a slow agent nor a sleep of the machine uses the patience up.
    */
-  async #callWithRetries(method: "awaitTurn" | "takeName" | "register", patienceMs: number): Promise<unknown> {
+  async #callWithRetries(
+    method: "awaitTurn" | "takeName" | "register" | "startLeftMs",
+    patienceMs: number,
+    args: unknown[] = [this.#registration()],
+  ): Promise<unknown> {
     let answer: unknown;
     const isAnswered = async (): Promise<boolean> => {
       const client = await this.#connect();
       if (client === undefined) return false;
       try {
-        answer = await client.call(method, [this.#registration()], START_CALL);
+        answer = await client.call(method, args, START_CALL);
         return true;
       } catch (thrown) {
         const error = toCellError(thrown);
@@ -189,6 +201,14 @@ export async function awaitStartPermission(worker: WorkerArguments, species: str
   const agent = new AgentLink(worker, species);
   await agent.awaitTurn();
   agent.close();
+}
+
+/** Asks the agent for the time until the start of this instance times out. */
+export async function startLeftMs(worker: WorkerArguments): Promise<number> {
+  const agent = new AgentLink(worker, "");
+  const answer = await agent.startLeftMs();
+  agent.close();
+  return answer;
 }
 
 /** Asks the agent whether this draining instance may go on with its calls. */

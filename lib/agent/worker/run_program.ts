@@ -1,5 +1,4 @@
 import { join, normalize } from "node:path";
-import { SECOND } from "../../base/mod.ts";
 import type { Interceptor } from "../../data/intercept/mod.ts";
 import { assetFolder, type Claim, dataDirectory } from "../../host/home/mod.ts";
 import {
@@ -17,12 +16,7 @@ import { type HttpSettings, isProxyMethod, type ProgramSettings } from "../../se
 import type { WorkerChildren } from "./capture_children.ts";
 import { serveSite } from "./lazy_used_site.ts";
 import { openContainer } from "./open_container.ts";
-
-/**
- * The worker gives up a start at most this long before the agent's timeout, because only the worker can report the
- * reason.
- */
-const MARGIN_MS_MAX = 1 * SECOND;
+import { StartDeadline } from "./start_deadline.ts";
 
 /** The resources that a worker has set up before it starts its program. */
 export interface PreparedWorker {
@@ -31,6 +25,8 @@ export interface PreparedWorker {
   readonly children: WorkerChildren;
   /** The time of `performance.now` from which the agent counts `start_timeout`. */
   readonly startedAtMs: number;
+  /** Asks the agent how much of that timeout is left. */
+  readonly startLeftMs: () => Promise<number>;
   /** See `givesUpEarly`. */
   readonly givesUpEarly: boolean;
   /** Aborts when the lease of an exactly-one service is nearly over. */
@@ -50,6 +46,7 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
   const site = settings.http && siteAdvice(opened, settings.http);
   const container = await openContainer(opened, "instance", note);
   if (container !== undefined) children.watchLines((text) => container.observe(text));
+  using deadline = new StartDeadline(startTimeoutMs, performance.now() - startedAtMs, worker.startLeftMs);
   return await serveProgram(schema, claim, note, { ...serving, site }, {
     settings,
     container,
@@ -66,7 +63,7 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
     exclusiveFolder: manifest.isSingle && manifest.swap === "after" ? dataDirectory(claim.name) : undefined,
     lastChance: worker.leaseEnding,
     startTimeoutMs,
-    readyByMs: startedAtMs + startTimeoutMs - Math.min(MARGIN_MS_MAX, startTimeoutMs / 10),
+    startDeadline: deadline.signal,
     givesUpEarly: worker.givesUpEarly,
     watcher: () => children.watcher(),
     flushOutput: () => children.flush(),

@@ -51,7 +51,7 @@ import {
   watchSignalHandlers,
 } from "../../service/mod.ts";
 import { scopeOwnSignals } from "../../host/sys/mod.ts";
-import { awaitStartPermission, mayFinish } from "./agent_link.ts";
+import { awaitStartPermission, mayFinish, startLeftMs } from "./agent_link.ts";
 import { WorkerChildren } from "./capture_children.ts";
 import { captureOutput } from "./capture_output.ts";
 import { startHeartbeat } from "./heartbeat.ts";
@@ -229,6 +229,7 @@ async function start(
       serving,
       children,
       startedAtMs,
+      startLeftMs: () => startLeftMs(worker),
       givesUpEarly,
       leaseEnding,
       interceptor: gate?.interceptor,

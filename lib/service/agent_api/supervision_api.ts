@@ -239,6 +239,8 @@ export interface AgentApi {
   register(registration: Registration): Promise<RegistrationAnswer>; // @process @idempotent
   /** Resolves when a worker that was started early, with `DELAYED_START_VARIABLE`, may run its service's code. */
   awaitTurn(registration: Registration): Promise<void>; // @process @idempotent
+  /** Returns the time until a worker's start times out, which a slow machine extends. 0 if it is not starting. */
+  startLeftMs(instance: string, pid: number): Promise<number>; // @process @idempotent
   /** Receives a worker's heartbeat. Throws NOT_FOUND for an unknown instance, which must then register again. */
   heartbeat(heartbeat: Heartbeat): Promise<void>; // @process @idempotent
   /** Asks the agent to read an idle worker's heartbeats from the shared memory behind the worker's descriptor `fd`. */

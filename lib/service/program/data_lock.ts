@@ -11,14 +11,18 @@ const POLL_MS = 50 * MS;
 /**
  * Waits for an exclusive lock on a database's data folder, and holds it until this process exits. The service's name
  * lock is not enough, because the previous worker releases that while its database still runs. Throws
- * FAILED_PRECONDITION at `untilMs` of `performance.now`.
+ * FAILED_PRECONDITION when `deadline` aborts.
  */
-export async function lockDataFolder(folder: string, untilMs: number, log: (line: string) => void): Promise<void> {
+export async function lockDataFolder(
+  folder: string,
+  deadline: AbortSignal,
+  log: (line: string) => void,
+): Promise<void> {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const fd = openSync(join(folder, LOCK_FILE), constants.O_RDONLY | constants.O_CREAT, 0o600);
   if (tryLockExclusive(fd)) return;
   log("waiting for the process before it, which still uses the data folder");
-  if (!await holdsWithin(untilMs - performance.now(), () => tryLockExclusive(fd), { intervalMs: POLL_MS })) {
+  if (!await holdsWithin(Infinity, () => tryLockExclusive(fd), { intervalMs: POLL_MS, signal: deadline })) {
     throw new CellError("FAILED_PRECONDITION", `another process still uses ${folder}`);
   }
 }

@@ -1,4 +1,4 @@
-import { MINUTE, MS, SECOND, TIMER_MS_MAX } from "../../base/mod.ts";
+import { MINUTE, MS, SECOND } from "../../base/mod.ts";
 
 /**
  * Resolves to the reason why the program is not healthy, or to undefined. It gives up when `signal` aborts. A check over
@@ -49,24 +49,20 @@ export class StartErrors {
   }
 }
 
-/** Checks until a check passes, `untilMs` of `performance.now` has come, or `signal` aborts. Resolves to the last reason. */
-export async function awaitHealth(
-  check: HealthCheck,
-  untilMs: number,
-  signal: AbortSignal,
-): Promise<string | undefined> {
+/** Checks until a check passes or `signal` aborts. Resolves to the last reason. */
+export async function awaitHealth(check: HealthCheck, signal: AbortSignal): Promise<string | undefined> {
   const startedAtMs = performance.now();
+  let lastProblem: string | undefined;
   for (;;) {
-    // Let each check use all the remaining start time, since a first response may be slow, as when a framework
-    // compiles.
-    const timeout = AbortSignal.timeout(Math.min(Math.max(1, Math.ceil(untilMs - performance.now())), TIMER_MS_MAX));
-    const problem = await check(AbortSignal.any([signal, timeout]));
+    const checkedAtMs = performance.now();
+    // A check has no timeout of its own, since a first response may be slow, as when a framework compiles.
+    const problem = await check(signal);
     if (problem === undefined) return undefined;
     const nowMs = performance.now();
-    const pauseMs = Math.min(Math.max((nowMs - startedAtMs) / 10, START_PAUSE_MS.min), START_PAUSE_MS.max);
-    // Skip a check just before the deadline, whose timeout would hide the real reason.
-    if (signal.aborted || nowMs + 2 * pauseMs >= untilMs) return problem;
-    await Bun.sleep(pauseMs);
+    // The timeout of a check that has hardly begun would hide the real reason.
+    if (signal.aborted) return nowMs - checkedAtMs < START_PAUSE_MS.max ? lastProblem ?? problem : problem;
+    lastProblem = problem;
+    await Bun.sleep(Math.min(Math.max((nowMs - startedAtMs) / 10, START_PAUSE_MS.min), START_PAUSE_MS.max));
   }
 }
 

@@ -43,9 +43,9 @@ export interface ProgramOptions extends TunnelsOptions, Pick<ChildOptions, "inte
   /** Aborts shortly before this process is killed. The program then gets its `stop_signal`, whatever calls are open. */
   readonly lastChance?: AbortSignal;
   readonly startTimeoutMs: number;
-  /** The time of `performance.now` at which the start is given up. */
-  readonly readyByMs: number;
-  /** Whether a broken start (see `StartErrors`) is given up before that time. @default false */
+  /** Aborts when the start is out of time. */
+  readonly startDeadline: AbortSignal;
+  /** Whether a broken start (see `StartErrors`) is given up before `startDeadline`. @default false */
   readonly givesUpEarly?: boolean;
   /** Returns the watcher that kills this process's descendants when this process ends. */
   watcher(): TreeWatcher;
@@ -90,7 +90,7 @@ export async function startProgram(
     const { handlers } = await httpFront(undefined, http!, options, log);
     return { handlers: protect(handlers), child: undefined, port: undefined };
   }
-  if (options.exclusiveFolder !== undefined) await lockDataFolder(options.exclusiveFolder, options.readyByMs, log);
+  if (options.exclusiveFolder !== undefined) await lockDataFolder(options.exclusiveFolder, options.startDeadline, log);
   const watcher = options.watcher();
   const tree = watcher.addTree();
   if (uses.length > 0) await openTunnels(service, uses, tree, options, log);
@@ -243,7 +243,7 @@ async function untilReady(
   child: ChildProgram | undefined,
   port: ProgramPort | undefined,
   errors: StartErrors,
-  { readyByMs, startTimeoutMs, givesUpEarly, container, interceptor, flushOutput }: ProgramOptions,
+  { startDeadline, startTimeoutMs, givesUpEarly, container, interceptor, flushOutput }: ProgramOptions,
 ): Promise<void> {
   const ended = new AbortController();
   void child?.ended.then((how) => ended.abort(how));
@@ -251,14 +251,12 @@ async function untilReady(
   const onStatus = (status: number | undefined): void => {
     if (errors.record(status, performance.now()) && givesUpEarly) broken.abort();
   };
-  const givenUp = AbortSignal.any([ended.signal, broken.signal]);
-  const problem = check && await awaitHealth((signal) => check(signal, onStatus), readyByMs, givenUp);
-  if (check === undefined && child !== undefined) {
-    await answerWithin(child.ended, Math.min(SETTLE_MS, (readyByMs - performance.now()) / 2));
-  }
+  const givenUp = AbortSignal.any([ended.signal, broken.signal, startDeadline]);
+  const problem = check && await awaitHealth((signal) => check(signal, onStatus), givenUp);
+  if (check === undefined && child !== undefined) await holdsWithin(SETTLE_MS, () => givenUp.aborted);
   if (problem === undefined && interceptor !== undefined) {
     // A recovery that outlasts the start does not fail it, because the next start would have to begin again.
-    await holdsWithin(readyByMs - performance.now(), () => ended.signal.aborted || !interceptor.isRecovering());
+    await holdsWithin(Infinity, () => givenUp.aborted || !interceptor.isRecovering());
   }
   const failure = (message: string): CellError => {
     // The container's advice depends on the output.

@@ -139,6 +139,7 @@ for (const level of ["bubblewrap", "landlock"] as const) {
           expect(await asks("reportCallers", "neighbour", [])).toMatch(REFUSED);
           expect(await asks("offerHeartbeatPage", instance, 0)).toMatch(/not its worker/);
           expect(await asks("syncData", "neighbour", 1)).toMatch(/not its worker/);
+          expect(await asks("startLeftMs", instance, neighbourPid)).toMatch(REFUSED);
           expect(await asks("mayFinish", instance, neighbourPid)).toMatch(REFUSED);
           expect(await asks("takeName", { ...registration, startedAt: new Date() })).toMatch(/not its worker/);
           expect(await tries("stream", "offerEvents", ["neighbour", instance, "{}"])).toMatch(REFUSED);
