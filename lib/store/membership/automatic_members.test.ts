@@ -135,3 +135,12 @@ test.each(["joins again", "is removed"])("three nodes get their members when a l
   store.run(2 * MINUTE);
   expect(store.voters).toEqual(["a.1", "b.1", "c.1"]);
 });
+
+test("a learner that answers but does not catch up stays, and another node gets a member", () => {
+  using store = new ManagedStore("abcde", { role: "learner", is_reachable: true });
+  store.run(10 * MINUTE);
+  expect(store.voters).toEqual(["a.1", "b.1"]);
+  store.run(10 * MINUTE);
+  expect(store.voters).toEqual(["a.1", "b.1", "d.1"]);
+  expect(store.learners).toEqual(["c.1"]);
+});

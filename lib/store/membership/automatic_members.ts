@@ -42,6 +42,7 @@ export async function isAutomaticOn(node: string, service: string): Promise<bool
 export class AutomaticMembers {
   readonly #refusedUntilMs = new Map<string, number>();
   #silentSinceMs = new Map<string, number>();
+  #learningSinceMs = new Map<string, number>();
   #pausedUntilMs = 0;
   #reviews = 0;
   #reviewAtMs = 0;
@@ -88,6 +89,8 @@ export class AutomaticMembers {
     const members = await this.membership.members();
     const silent = members.filter(({ is_reachable }) => !is_reachable);
     this.#silentSinceMs = new Map(silent.map(({ member }) => [member, this.#silentSinceMs.get(member) ?? nowMs]));
+    const learners = members.filter(({ role }) => role === "learner");
+    this.#learningSinceMs = new Map(learners.map(({ member }) => [member, this.#learningSinceMs.get(member) ?? nowMs]));
     await using agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
     const known = await agent.members();
     if (known.length === 1) return;
@@ -99,7 +102,9 @@ export class AutomaticMembers {
       isAble: node.isAble && nowMs >= (this.#refusedUntilMs.get(node.id) ?? 0),
       witnesses: intermittent.filter((ids) => ids.includes(node.id)).length,
     }));
-    const change = nextChange(members, nodes, (member) => nowMs - (this.#silentSinceMs.get(member) ?? nowMs));
+    const silentMsOf = (member: string) => nowMs - (this.#silentSinceMs.get(member) ?? nowMs);
+    const learningMsOf = (member: string) => nowMs - (this.#learningSinceMs.get(member) ?? nowMs);
+    const change = nextChange(members, nodes, silentMsOf, learningMsOf);
     if (change === undefined) return;
     const { service } = this.member;
     const live = nodes.filter(({ isLive }) => isLive);

@@ -4,7 +4,8 @@ import { GONE_MS, hasUsersMember, type MemberChange, nextChange } from "./automa
 
 /**
  * Members: the first leads, "?" is silent, "!" long silent, "+" learns. Nodes: "*" owns, "!" is away, "'" is in another
- * zone, "''" in a third. Two members see "~" come and go, but only one sees "-" do so.
+ * zone, "''" in a third. Two members see "~" come and go, but only one sees "-" do so. A member with "++" has been
+ * learning for long.
  */
 const CASES: [what: string, members: string, nodes: string, change: MemberChange | undefined][] = [
   ["one member rests with the owner of two nodes", "a", "a* b", undefined],
@@ -24,6 +25,15 @@ const CASES: [what: string, members: string, nodes: string, change: MemberChange
   ["a removed node is replaced at once", "a b c?", "a* b d", { add: ["d"] }],
   ["the lost member goes after its replacement has come", "a b c! d", "a* b c! d", { remove: "c.1" }],
   ["a learner gets time to connect", "a b c! d+?", "a* b c! d", undefined],
+  ["a slow learner does not keep a store at two voters", "a b c++", "a* b c d", { add: ["d"] }],
+  ["a slow learner does not hold up the replacement of a voter", "a b c! d++", "a* b c! d e", { add: ["e"] }],
+  ["nor the removal of the replaced voter", "a b c! d++ e", "a* b c! d e", { remove: "c.1" }],
+  ["nor the removal of a failed learner", "a b c++ d+!", "a* b c d", { remove: "d.1" }],
+  ["a slow learner may finish beside three voters", "a b c d++", "a* b c d e", undefined],
+  ["a store does not shrink while its only third node learns slowly", "a b c++", "a* b c", undefined],
+  ["a new owner may learn slowly", "a b++", "a b*", undefined],
+  ["two slow learners get no third", "a b c++ d++", "a* b c d e", undefined],
+  ["a slow learner does not end with a voter on its node", "a b c d d++", "a* b c d", undefined],
   ["a lost member stays while nothing can replace it", "a b c!", "a* b c!", undefined],
   ["the store shrinks when no node follows a removed one", "a b c!", "a* b", { remove: "c.1" }],
   ["a replaced member that returns is one too many", "a b d c", "a* b c d", { remove: "c.1" }],
@@ -67,7 +77,8 @@ test.each(CASES)("%s", (_, members, nodes, change) => {
     };
   });
   const silentMsOf = (member: string) => new RegExp(`${member[0]}\\+?!`).test(members) ? GONE_MS : 0;
-  expect(nextChange(statusesOf(members), known, silentMsOf)).toEqual(change);
+  const learningMsOf = (member: string) => members.includes(`${member[0]}++`) ? Infinity : 0;
+  expect(nextChange(statusesOf(members), known, silentMsOf, learningMsOf)).toEqual(change);
 });
 
 test.each([

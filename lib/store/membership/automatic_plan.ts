@@ -2,7 +2,7 @@
  * Plans the members of an automatically founded store: three on three nodes, or else one on the node that owns the
  * data.
  */
-import { SECOND } from "../../base/mod.ts";
+import { MINUTE, SECOND } from "../../base/mod.ts";
 import type { FleetNode, FleetStatus, Member as Node } from "../../service/agent_api/mod.ts";
 import { nodeOfMember } from "../identity/mod.ts";
 import type { MemberStatus } from "../role_api.ts";
@@ -11,6 +11,8 @@ import type { MemberStatus } from "../role_api.ts";
 export const MEMBERS_WANTED = 3;
 /** A member is replaced when it has not answered for this long, and its node is away. Until then a second loss stops the store. */
 export const GONE_MS: number = 30 * SECOND;
+/** How long other changes wait for a learner that answers. It may never catch up, for example if its disk hangs. */
+const LEARNER_WAIT_MS = 10 * MINUTE;
 /** A working member moves only if its node has this many `witnesses`. A single one may have lost its own line. */
 const WITNESSES_MIN = 2;
 
@@ -68,9 +70,14 @@ export function nextChange(
   members: readonly MemberStatus[],
   nodes: readonly StoreNode[],
   silentMsOf: (member: string) => number,
+  learningMsOf: (member: string) => number = () => 0,
 ): MemberChange | undefined {
-  if (nodes.length === 0 || members.some(({ role, member }) => role === "learner" && silentMsOf(member) < GONE_MS)) {
-    return undefined;
+  const [learner, second] = members.filter(({ role, member }) => role === "learner" && silentMsOf(member) < GONE_MS);
+  // If two learners are slow, the leader's line may be the cause, and a third would only slow them further.
+  if (nodes.length === 0 || second !== undefined) return undefined;
+  if (learner !== undefined) {
+    if (learningMsOf(learner.member) < LEARNER_WAIT_MS) return undefined;
+    return changeBeside(learner, members, nodes, silentMsOf);
   }
   const all = members.map((one) => ({
     ...one,
@@ -110,6 +117,25 @@ export function nextChange(
   if (staying === undefined) return owner && { add: [owner.id] };
   const other = kept.find((one) => one !== staying);
   return other && { remove: other.member };
+}
+
+/**
+ * Plans without a slow learner and its node. The learner may be installing a large snapshot, so it stays, and the store
+ * does not shrink for lack of it.
+ */
+function changeBeside(
+  learner: MemberStatus,
+  members: readonly MemberStatus[],
+  nodes: readonly StoreNode[],
+  silentMsOf: (member: string) => number,
+): MemberChange | undefined {
+  const others = members.filter((one) => one !== learner);
+  if (others.some(({ member }) => nodeOfMember(member) === nodeOfMember(learner.member))) return undefined;
+  const host = nodeOf(learner.member, nodes);
+  const change = nextChange(others, nodes.filter((node) => node !== host), silentMsOf);
+  if (change === undefined || "add" in change) return change;
+  const voters = others.filter(({ role }) => role !== "learner").map(({ member }) => member);
+  return voters.length <= MEMBERS_WANTED && voters.includes(change.remove) ? undefined : change;
 }
 
 function witnessesOf(node: StoreNode | undefined): number {
