@@ -129,7 +129,7 @@ test.each(["joins again", "is removed"])("three nodes get their members when a l
   store.members.delete("c.1");
   store.run(10 * MINUTE);
   expect(store.voters).toEqual(["a.1"]);
-  expect([...store.errors].join()).toContain("it has one that has not joined");
+  expect([...store.errors].join()).toContain("cell rm consensus --on c");
   if (end === "is removed") store.deployed.delete("c");
   else store.members.set("c.1", { role: "voter", is_reachable: true });
   store.run(2 * MINUTE);

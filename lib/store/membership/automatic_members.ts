@@ -130,9 +130,10 @@ export class AutomaticMembers {
    * Deploys a member on each node, after checking that all of them accept it. Two members are less available than one.
    */
   async #add(nodes: readonly string[], request: DeployRequest): Promise<void> {
-    await this.#onEach(nodes, async (agent) => {
+    await this.#onEach(nodes, async (agent, node) => {
       if (await deploymentOn(agent, request.service)) {
-        throw new CellError("ALREADY_EXISTS", "it has one that has not joined");
+        const advice = `If it does not join, remove it: cell rm ${request.service} --on ${node}`;
+        throw new CellError("ALREADY_EXISTS", `it has one that has not joined. ${advice}`);
       }
       await this.sendPackage(agent, request.package);
       await agent.previewDeploy(request);
