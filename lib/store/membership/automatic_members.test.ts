@@ -144,3 +144,11 @@ test("a learner that answers but does not catch up stays, and another node gets 
   expect(store.voters).toEqual(["a.1", "b.1", "d.1"]);
   expect(store.learners).toEqual(["c.1"]);
 });
+
+test("the removal of a silent learner does not end the voter on its node", () => {
+  using store = new ManagedStore("abc", { role: "voter", is_reachable: true });
+  store.members.set("b.2", { role: "learner", is_reachable: false });
+  store.run(REPLACE_MS);
+  expect(store.learners).toEqual([]);
+  expect(store.deployed).toEqual(new Set("abc"));
+});

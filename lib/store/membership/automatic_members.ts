@@ -163,7 +163,10 @@ export class AutomaticMembers {
   async #remove(id: string, node: string | undefined, members: readonly MemberStatus[]): Promise<void> {
     await this.membership.remove(id);
     this.log(`member ${id} is removed: ${members.length - 1} remain`);
-    if (node === undefined) return;
+    const onNode = members.filter(({ member }) => nodeOfMember(member) === nodeOfMember(id));
+    // The deployment runs all members of its node. A silent member does not rejoin, so the others may keep it.
+    const isShared = onNode.length > 1 && onNode.some(({ member, is_reachable }) => member === id && !is_reachable);
+    if (node === undefined || isShared) return;
     await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
     const { service } = this.member;
     if (await deploymentOn(agent, service) === undefined) return;

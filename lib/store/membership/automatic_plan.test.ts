@@ -18,7 +18,7 @@ const CASES: [what: string, members: string, nodes: string, change: MemberChange
   ["a learner that has ended on a live node frees its place", "a b c+!", "a* b c", { remove: "c.1" }],
   ["it does so before the store grows", "a c+!", "a* b c", { remove: "c.1" }],
   ["it does not count as the replacement of a lost voter", "a b c! d+!", "a* b c! d", { remove: "d.1" }],
-  ["it stays if a voter shares its node", "a b b+!", "a* b c", undefined],
+  ["it is also removed if a voter shares its node", "a b b+!", "a* b c", { remove: "b.1" }],
   ["a node that restarts keeps its member", "a b c?", "a* b c! d", undefined],
   ["a member that was stopped on a live node stays", "a b c!", "a* b c d", undefined],
   ["a node that is long gone is replaced", "a b c!", "a* b c! d", { add: ["d"] }],

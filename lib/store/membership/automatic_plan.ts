@@ -84,11 +84,8 @@ export function nextChange(
     node: nodeOf(one.member, nodes),
     isGone: silentMsOf(one.member) >= GONE_MS,
   }));
-  // A silent learner has no vote to lose, and would keep its node from getting a member that works. The removal
-  // ends all members of the node, so it must be the only one.
-  const stuck = all.find(({ role, node, isGone }) =>
-    role === "learner" && isGone && node?.isLive && all.filter((one) => one.node === node).length === 1
-  );
+  // A silent learner has no vote to lose, and would keep its node from getting a member that works.
+  const stuck = all.find(({ role, node, isGone }) => role === "learner" && isGone && node?.isLive);
   if (stuck !== undefined) return { remove: stuck.member };
   const lost = all.filter(({ is_reachable, node, isGone }) =>
     !is_reachable && (node === undefined || (!node.isLive && isGone))
