@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { secretsIn, withoutErasures } from "./read_secret_value.ts";
+import { assertNoMissingPassword, secretsIn, withoutErasures } from "./read_secret_value.ts";
 
 test("a file gives several secrets, also empty ones", () => {
   expect(secretsIn('# login\r\nUSER=ann\r\nKEY="a\nb"\r\n', "db.env")).toEqual([
@@ -16,4 +16,10 @@ test("an empty value erases no secret", () => {
     warnings: ["set to an empty value: C", expect.stringContaining("replaces no secret: B")],
   });
   expect(() => withoutErasures([{ name: "B", value: "" }], ["B"])).toThrow("replaces no secret: B");
+});
+
+test("an imported file is refused while it has a placeholder for its password", () => {
+  const setting = (password: string) => () => assertNoMissingPassword([{ name: "CONF", value: `pass ${password}\n` }]);
+  expect(setting("CELL_NEEDS_DB_HERE")).toThrow("CONF: replace CELL_NEEDS_DB_HERE with the real value");
+  expect(setting("hunter2")).not.toThrow();
 });

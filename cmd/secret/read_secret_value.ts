@@ -1,5 +1,5 @@
 import { CellError, decodeText, nameList, UsageError } from "../../lib/base/mod.ts";
-import { parseEnvironment } from "../../lib/project/package/mod.ts";
+import { missingPasswordsIn, parseEnvironment } from "../../lib/project/package/mod.ts";
 import type { SecretSetting } from "../../lib/service/agent_api/mod.ts";
 import { ENV_FILE_BYTES_MAX } from "../options/env_file.ts";
 import { readBoundedFile, readStdin } from "../terminal/read_bounded.ts";
@@ -39,6 +39,14 @@ export function secretsIn(text: string, source: string): { name: string; value: 
   const secrets = Object.entries(variables).map(([name, value]) => ({ name, value }));
   if (secrets.length === 0) throw new CellError("INVALID_ARGUMENT", `${source} has no line NAME=VALUE`);
   return secrets;
+}
+
+/** Throws UsageError if a value still has the placeholder that an import leaves for a password. */
+export function assertNoMissingPassword(secrets: readonly { name: string; value: string }[]): void {
+  for (const { name, value } of secrets) {
+    const missing = missingPasswordsIn(value);
+    if (missing.length > 0) throw new UsageError(`${name}: replace ${nameList(missing)} with the real value`);
+  }
 }
 
 /**

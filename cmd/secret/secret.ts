@@ -15,7 +15,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { assertOwnName, claimWaitingSecrets } from "./own_name.ts";
-import { readSecret, readSecretsFiles, withoutErasures } from "./read_secret_value.ts";
+import { assertNoMissingPassword, readSecret, readSecretsFiles, withoutErasures } from "./read_secret_value.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 import type { SettleOptions } from "../../lib/deploy/model/mod.ts";
 import { attribute, meansCluster, requireReleases, tooOldFor } from "../../lib/deploy/rollout/mod.ts";
@@ -94,6 +94,7 @@ function setCommand(): AnyCommand {
       const given = name === undefined
         ? await readSecretsFiles(options.envFile!)
         : [{ name, value: await readSecret(name) }];
+      assertNoMissingPassword(given);
       const existing = given.some(({ value }) => value === "") ? await agent.secrets(service) : [];
       const { secrets, warnings } = withoutErasures(given, existing.map((secret) => secret.name));
       warn([...warnings, ...replacedSecretWarnings(secrets.map((secret) => secret.name))]);

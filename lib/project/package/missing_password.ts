@@ -8,10 +8,15 @@ export function missingPassword(name: string): string {
   return `CELL_NEEDS_${name}_HERE`;
 }
 
+/** Returns the different placeholders in a text. */
+export function missingPasswordsIn(text: string): string[] {
+  return [...new Set(text.match(PLACEHOLDER))];
+}
+
 /** Says what to do about the placeholders in a file's text; undefined if it has none. */
 export function missingPasswordAdvice(text: string): string | undefined {
-  const found = text.match(PLACEHOLDER);
-  if (found === null) return undefined;
-  return `replace ${nameList([...new Set(found)])} with the real value, and keep the file out of git. ` +
+  const found = missingPasswordsIn(text);
+  if (found.length === 0) return undefined;
+  return `replace ${nameList(found)} with the real value, and keep the file out of git. ` +
     "It deploys without encryption. To use a secret instead: cell help guide compose";
 }

@@ -145,7 +145,7 @@ export {
   readServiceConfig,
   type ServiceConfig,
 } from "./config/service_config.ts";
-export { missingPassword, missingPasswordAdvice } from "./missing_password.ts";
+export { missingPassword, missingPasswordAdvice, missingPasswordsIn } from "./missing_password.ts";
 export { packRole, roleOf } from "./built_in_role_package.ts";
 export {
   configIn,
