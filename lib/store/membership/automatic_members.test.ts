@@ -28,7 +28,9 @@ class ManagedStore implements Disposable {
   constructor(private readonly nodes: string, third: Pick<MemberStatus, "role" | "is_reachable">) {
     jest.useFakeTimers();
     this.members.set("c.1", third);
-    this.#connect.mockImplementation((options) => Promise.resolve(this.#agentOf(options?.node ?? "a") as never));
+    this.#connect.mockImplementation((options) =>
+      Promise.resolve(this.#agentOf(String(options?.node ?? "a")) as never)
+    );
     const status = () => ({ configuration: { ...configurationOf(this.voters), learners: this.learners } });
     const links = { isAnswering: (id: string) => this.members.get(id)?.is_reachable };
     const replica = { isLeader: true, status };

@@ -81,6 +81,7 @@ export class AutomaticMembers {
 
   async #check(): Promise<void> {
     const nowMs = performance.now();
+    if (!this.#isLeading) this.#learningSinceMs.clear();
     if (!this.#isLeading || nowMs < this.#pausedUntilMs) return this.#silentSinceMs.clear();
     if (this.#isComplete) {
       if (nowMs < this.#reviewAtMs) return this.#silentSinceMs.clear();
@@ -164,7 +165,7 @@ export class AutomaticMembers {
     await this.membership.remove(id);
     this.log(`member ${id} is removed: ${members.length - 1} remain`);
     const onNode = members.filter(({ member }) => nodeOfMember(member) === nodeOfMember(id));
-    // The deployment runs all members of its node. A silent member does not rejoin, so the others may keep it.
+    // Keep a deployment that runs other members too. A silent member does not rejoin through it.
     const isShared = onNode.length > 1 && onNode.some(({ member, is_reachable }) => member === id && !is_reachable);
     if (node === undefined || isShared) return;
     await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
