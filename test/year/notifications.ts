@@ -15,3 +15,9 @@ export function isOneAlarmAtMost(messages: readonly string[]): boolean {
   return messages.length === 0 || (messages.length === 2 && unresolved(messages).length === 0 &&
     !/^(Problem|Warning): /m.test(messages[1]!));
 }
+
+/** Whether these messages have resolved one problem twice. Cell takes a third time soon after for flapping. */
+export function hasRepeatedProblem(messages: readonly string[]): boolean {
+  const resolved = messages.join("\n").match(/^Resolved: .*/gm) ?? [];
+  return new Set(resolved).size < resolved.length;
+}

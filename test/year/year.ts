@@ -1,6 +1,6 @@
 import { until } from "../harness/mod.ts";
 import type { YearEvent } from "./calendar.ts";
-import { isOneAlarmAtMost, unresolved } from "./notifications.ts";
+import { hasRepeatedProblem, isOneAlarmAtMost, unresolved } from "./notifications.ts";
 import type { Production } from "./production.ts";
 import type { Period } from "./report.ts";
 import { PATIENCE_MS } from "./year_stage.ts";
@@ -9,12 +9,13 @@ import { PATIENCE_MS } from "./year_stage.ts";
 export class Year {
   readonly periods: Period[] = [];
   #messagesChecked = 0;
+  #messagesForgotten = 0;
 
   constructor(private readonly production: Production, private readonly seed: number) {}
 
   async play({ kind, isAccident = false, play }: YearEvent): Promise<void> {
     const { production } = this;
-    if (isAccident) await this.play({ kind: "nothing", play: () => this.untilAllClear() });
+    if (isAccident) await this.play({ kind: "nothing", play: () => this.#beforeAccident() });
     console.log(`${new Date().toISOString()} seed ${this.seed}: ${kind}`);
     this.periods.push({ kind, isAccident, startedAtMs: Date.now() });
     await play();
@@ -31,5 +32,14 @@ export class Year {
     const isRight = accident === undefined ? since().length === 0 : isOneAlarmAtMost(since());
     if (!isRight) faults.push(`the messages after ${accident ?? "the start"}:\n${since().join("\n--\n")}`);
     this.#messagesChecked = messages.length;
+  }
+
+  /** Accidents that a real year has weeks apart come within minutes here. They must not count as one flapping problem. */
+  async #beforeAccident(): Promise<void> {
+    const { stage } = this.production;
+    await this.untilAllClear();
+    if (!hasRepeatedProblem(stage.webhook.messages.slice(this.#messagesForgotten))) return;
+    await stage.replaceWebhook();
+    this.#messagesForgotten = this.#messagesChecked;
   }
 }

@@ -3,6 +3,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
+import type { NotifyStatus } from "../../lib/service/agent_api/mod.ts";
 import { HomeNetwork } from "../harness/home_network.ts";
 import { ADDRESSES, type HomeMachine, INTERNET_ADDRESS, until } from "../harness/mod.ts";
 import { startNamespaceRelay } from "../harness/namespace_relay.ts";
@@ -127,6 +128,13 @@ export class YearStage implements AsyncDisposable {
   /** Runs `cell` on the laptop, through the public node. It has to succeed, and to print the lines `shown`. */
   cell(args: string, shown: readonly string[] = []): Promise<void> {
     return this.laptop.type(`cell ${args} --remote root@${this.vps.hostname}`, shown);
+  }
+
+  /** Removes the webhook and adds it again, so that Cell forgets what it has reported there. */
+  async replaceWebhook(): Promise<void> {
+    const { stdout } = await this.laptop.run(`cell notify ls --json --remote root@${this.vps.hostname}`);
+    await this.cell(`notify rm ${(JSON.parse(stdout) as NotifyStatus).targets[0]!.id}`);
+    await this.cell(`notify add ${WEBHOOK_URL}`);
   }
 
   /** The commands of a section of the manual, for servers that have no user but root. `names` replaces its examples. */
