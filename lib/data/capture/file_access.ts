@@ -12,7 +12,7 @@ const OPEN_FILES_MAX = 64;
 /** Up to this many files of a folder stay open even when idle. */
 export const IDLE_FILES_MAX = 8;
 /** Further files are closed after they were not read for this long. */
-export const IDLE_MS: number = 10 * SECOND;
+export const IDLE_MS: number = 2 * SECOND;
 
 type Suffix = "" | "-wal" | "-journal";
 
