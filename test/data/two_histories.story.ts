@@ -19,6 +19,8 @@ let vps: ClusterNode;
 let ann: ClusterNode;
 /** The folder with the VPS's history. */
 let fork: string;
+/** Bob has that history too, if it has reached the VPS before either heard of the takeover. */
+let forkOfBob: string | undefined;
 
 /** Repeats a command until its output matches, and returns the match. */
 async function untilSaid(node: ClusterNode, command: string, pattern: RegExp): Promise<RegExpExecArray> {
@@ -82,8 +84,10 @@ describe.skipIf(whyNoHomeStage() !== undefined)("data on a VPS, with copies at h
     await until(() => posted().includes("two histories"), () => `a notification: ${posted()}`, WAIT_MS);
     const { exit, stdout, stderr } = await ann.cell(["health", "--all"]);
     const folders = [...(stdout + stderr).matchAll(/`cell data push orders (\S+)`/g)].map(([, folder]) => folder!);
-    expect([exit, folders]).toEqual([1, [expect.stringContaining(vps.home)]]);
-    fork = folders[0]!;
+    forkOfBob = folders.find((folder) => folder.startsWith(stage.node("bob").home));
+    const others = folders.filter((folder) => folder !== forkOfBob);
+    expect([exit, others]).toEqual([1, [expect.stringContaining(vps.home)]]);
+    fork = others[0]!;
   }, LIMIT_MS);
 
   test("either history can become the data, and health passes once the folder is moved away", async () => {
@@ -92,6 +96,7 @@ describe.skipIf(whyNoHomeStage() !== undefined)("data on a VPS, with copies at h
     await ann.ok(["data", "push", "orders", replaced, "--yes"]);
     await untilSaid(ann, "call orders list", /shared\S*\s?inside/);
     renameSync(fork, join(vps.folder, "history"));
+    if (forkOfBob !== undefined) renameSync(forkOfBob, join(stage.node("bob").folder, "history"));
     await untilSaid(ann, "health --all", /^healthy/m);
   }, LIMIT_MS);
 
