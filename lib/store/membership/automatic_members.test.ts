@@ -20,6 +20,10 @@ class ManagedStore implements Disposable {
   /** The nodes that have a deployment of the store. */
   readonly deployed = new Set("abc");
   readonly errors = new Set<string>();
+  readonly replica = {
+    isLeader: true,
+    status: () => ({ configuration: { ...configurationOf(this.voters), learners: this.learners } }),
+  };
   agentsFailToRemove = false;
   readonly #automatic: AutomaticMembers;
   readonly #connect = spyOn(agentClient, "connectToAgent");
@@ -31,9 +35,8 @@ class ManagedStore implements Disposable {
     this.#connect.mockImplementation((options) =>
       Promise.resolve(this.#agentOf(String(options?.node ?? "a")) as never)
     );
-    const status = () => ({ configuration: { ...configurationOf(this.voters), learners: this.learners } });
     const links = { isAnswering: (id: string) => this.members.get(id)?.is_reachable };
-    const replica = { isLeader: true, status };
+    const { replica } = this;
     const leader = { id: "a.1", service: "consensus", hasReplica: true, conflicts: {}, replica, links };
     const membership = {
       members: () => [...this.members].map(([member, state]) => ({ member, ...state })),
@@ -145,6 +148,16 @@ test("a learner that answers but does not catch up stays, and another node gets 
   store.run(10 * MINUTE);
   expect(store.voters).toEqual(["a.1", "b.1", "d.1"]);
   expect(store.learners).toEqual(["c.1"]);
+});
+
+test("a leader that is elected again gives a learner its whole time", () => {
+  using store = new ManagedStore("abcde", { role: "learner", is_reachable: true });
+  store.run(MINUTE);
+  store.replica.isLeader = false;
+  store.run(20 * MINUTE);
+  store.replica.isLeader = true;
+  store.run(5 * MINUTE);
+  expect(store.voters).toEqual(["a.1", "b.1"]);
 });
 
 test("the removal of a silent learner does not end the voter on its node", () => {
