@@ -111,3 +111,66 @@ test("a power cut at any moment of a write is not taken for an image", () => {
   }
   expect(follower.platter.forks).toBe(0);
 });
+
+function shutDown(world: World, node: SimulatedNode): void {
+  let hasEnded = false;
+  void node.agent!.end().then(() => hasEnded = true);
+  world.until(() => hasEnded, "the agent does not end");
+  node.cutPower();
+}
+
+/** Takes an image of a stopped owner, lets it write `rows` until `end`, and restores the image. */
+function withImageOfStop(
+  end: "shutdown" | "power cut",
+  hasStore: boolean,
+  settings: CopySettings,
+): Omit<Scene, "bootImage"> & { rows: Set<string> } {
+  const world = new World({ seed: 1, nodes: [CURRENT, CURRENT], settings });
+  world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
+  const owner = world.serving!;
+  const follower = world.nodes.find((node) => node !== owner)!;
+  shutDown(world, owner);
+  const [image, stored] = [owner.platter.image(), world.store.stored];
+  owner.startAgent();
+  world.untilWritten();
+  expect(world.serving!.name).toBe(owner.name);
+  const rows = new Set(follower.platter.rows);
+
+  if (end === "shutdown") shutDown(world, owner);
+  else owner.cutPower();
+  Object.assign(owner.platter, image);
+  if (hasStore) world.store.stored = stored;
+  return { world, owner, follower, rows };
+}
+
+test.each(
+  [
+    { end: "shutdown", hasStore: false, startsLate: false },
+    { end: "shutdown", hasStore: false, startsLate: true },
+    { end: "power cut", hasStore: false, startsLate: false },
+    { end: "shutdown", hasStore: true, startsLate: false },
+  ] as const,
+)("with automatic failover, an image of a stopped owner replaces no later write: %j", (story) => {
+  const { world, owner, follower, rows } = withImageOfStop(story.end, story.hasStore, { copies: 2 });
+  if (story.startsLate) follower.cutPower();
+  owner.startAgent();
+  world.run(3 * LEASE_MS);
+  if (story.startsLate) follower.startAgent();
+  if (story.hasStore) follower.takeOver();
+  world.untilWritten();
+  world.until(() => world.nodes.every(({ platter }) => rows.isSubsetOf(platter.rows)), "a copy lacks writes");
+});
+
+test.each([false, true])(
+  "a follower that returns after such a start keeps its history (store on the image: %j)",
+  (hasStore) => {
+    const { world, owner, follower, rows } = withImageOfStop("power cut", hasStore, { copies: 2, minCopies: 1 });
+    follower.cutPower();
+    world.invariants.onUnnoticedImage(owner.platter.state!.history);
+    owner.startAgent();
+    world.untilWritten();
+    follower.startAgent();
+    world.until(() => !rows.isSubsetOf(follower.platter.rows), "the follower does not follow");
+    expect([follower.platter.forks, rows.isSubsetOf(follower.platter.setAside)]).toEqual([1, true]);
+  },
+);

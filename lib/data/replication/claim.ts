@@ -6,6 +6,7 @@ import { CellError } from "../../base/mod.ts";
 import {
   type CopyState,
   firstRecord,
+  firstUnusedEpoch,
   isIrreplaceable,
   isReserved,
   NO_STORE,
@@ -27,6 +28,8 @@ const SKIPPED_EPOCHS = 1000;
 export interface Claim {
   readonly record: OwnerRecord;
   readonly revision: number | undefined;
+  /** The `firstUnusedEpoch` before the claim. */
+  readonly unusedEpoch?: number | undefined;
 }
 
 /**
@@ -39,7 +42,8 @@ export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<
     // The store may have missed the last epochs of reserved data.
     const isBehind = isReserved(stored.record) && stored.record.epoch < epoch;
     const record = isBehind ? { ...stored.record, epoch, reservedEpoch: epoch } : stored.record;
-    return await swap(ports, stored, onThisNode(ports, takenOver(record, id)));
+    const unusedEpoch = firstUnusedEpoch(record, disk.state);
+    return { ...await swap(ports, stored, onThisNode(ports, takenOver(record, id))), unusedEpoch };
   }
   const dataId = stored.record?.dataId ?? disk.state?.dataId ?? ports.randomId();
   // Reuse the id of this node's data copy, because an earlier write of the ownership record with that id may still

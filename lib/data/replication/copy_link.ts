@@ -31,6 +31,8 @@ export interface LinkOwner {
   readonly header: Omit<SessionHeader, "session">;
   readonly record: OwnerRecord;
   readonly counters: BatchCounters;
+  /** The claim's `unusedEpoch` for each node that was in sync then, until the first session with that node. */
+  readonly unusedEpochs: Map<string, number>;
   /** The most recently issued ticket, which numbers a request to sync. */
   readonly ticket: number;
   isInSync(id: string): boolean;
@@ -149,8 +151,9 @@ export class CopyLink {
     const owedSinceMs = this.#owesSinceMs;
     this.#owesSinceMs ??= this.#nowMs();
     const peer = owner.ports.peer(this.node);
-    if (isReserved(owner.record)) await this.#keepUnsentWrites(peer);
+    if (isReserved(owner.record) || owner.unusedEpochs.has(this.node)) await this.#keepUnsentWrites(peer);
     if (this.#isClosed) return;
+    owner.unusedEpochs.delete(this.node);
     const similar = this.#reader?.table ?? owner.capture.known;
     const { id, table } = await peer.open({ ...owner.header, session }, similar).catch((error: unknown) => {
       if (toCellError(error).code === "ABORTED") owner.onLaterEpoch();
@@ -192,9 +195,12 @@ export class CopyLink {
 
   /** Keeps this owner from overwriting writes that its disk has lost. Throws if they come from a later owner. */
   async #keepUnsentWrites(peer: CopyPeer): Promise<void> {
-    const { header, ports: { disk } } = this.owner;
+    const { header, record, unusedEpochs, ports: { disk } } = this.owner;
     const point = await peer.point();
-    if (this.#isClosed || point?.history !== header.history || !isUnsent(disk.sent, point)) return;
+    if (this.#isClosed || point?.history !== header.history) return;
+    const isLost = point.epoch >= (unusedEpochs.get(this.node) ?? Infinity) ||
+      (isReserved(record) && isUnsent(disk.sent, point));
+    if (!isLost) return;
     if (point.epoch <= header.epoch && point.checksum !== "") return await peer.keepHistory(point.checksum);
     this.owner.onLaterEpoch();
     throw new CellError("ABORTED", "its copy has a later owner");

@@ -1,6 +1,6 @@
-/** Finds out whether the owner of reserved data has booted from an older image of its disk. */
+/** Finds out whether the data's last owner has booted from an older image of its disk. */
 import { Notifier, SECOND } from "../../base/mod.ts";
-import { isReserved, type OwnerRecord, type StoredRecord } from "./owner_record.ts";
+import { firstUnusedEpoch, isReserved, type OwnerRecord, type Position, type StoredRecord } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
 import { isUnsent } from "./sent_log.ts";
 
@@ -15,8 +15,10 @@ export async function retireIfReset(ports: ReplicaPorts, stored: StoredRecord | 
   const { disk } = ports;
   const own = disk.state?.reservation?.record;
   const records = [stored?.record, own].flatMap((record) => record && isReserved(record) ? [record] : []);
-  if (records.length === 0) return false;
-  const isReset = (own && stored && isStoreAhead(stored, own)) || await isFollowerAhead(ports, records);
+  const isReset = records.length === 0
+    ? stored && await lacksOwnEpoch(ports, stored)
+    : (own && stored && isStoreAhead(stored, own)) ||
+      await isFollowerAhead(ports, records, (point) => isUnsent(disk.sent, point));
   if (!isReset || !disk.isIntact()) return false;
   const { dataId, fence } = disk.state!;
   const id = ports.randomId();
@@ -43,8 +45,23 @@ function isStoreAhead({ store, record }: StoredRecord, own: OwnerRecord): boolea
   return record.owner !== own.owner || (isReserved(record) && record.epoch > own.epoch && record.waiver === null);
 }
 
+/** Whether the last owner has lost an epoch in which it ran. A claim alone proves nothing, since a crash may follow it. */
+async function lacksOwnEpoch(ports: ReplicaPorts, { record, revision }: StoredRecord): Promise<boolean> {
+  if (record === undefined || record.inSync.length < 2 || ports.isRunning()) return false;
+  const unused = firstUnusedEpoch(record, ports.disk.state);
+  if (unused === undefined) return false;
+  if (record.phase === "released" && record.epoch >= unused) return true;
+  // A follower is also ahead if another node has just taken over, which changes the revision.
+  return await isFollowerAhead(ports, [record], ({ epoch }) => epoch >= unused) &&
+    (await ports.store.read()).revision === revision;
+}
+
 /** Asks the followers in `records`. One that is in sync by the first record answers for all. */
-async function isFollowerAhead(ports: ReplicaPorts, records: readonly OwnerRecord[]): Promise<boolean> {
+async function isFollowerAhead(
+  ports: ReplicaPorts,
+  records: readonly OwnerRecord[],
+  isLost: (position: Position) => boolean,
+): Promise<boolean> {
   const { clock, disk } = ports;
   const followers = records.map(({ inSync, owner }) => inSync.flatMap(({ id, node }) => id === owner ? [] : [node]));
   const nodes = new Set(followers.flat().filter((node) => node !== ports.nodeId()));
@@ -53,7 +70,7 @@ async function isFollowerAhead(ports: ReplicaPorts, records: readonly OwnerRecor
   void Promise.allSettled([...nodes].map(async (node) => {
     const point = await ports.peer(node).point();
     if (point === undefined || point.history !== disk.state?.history) return;
-    isAhead ||= isUnsent(disk.sent, point);
+    isAhead ||= isLost(point);
     if (isAhead || followers[0]!.includes(node)) decided.notify();
   })).then(() => decided.notify());
   await clock.wait(ASK_MS_MAX, decided, 0);

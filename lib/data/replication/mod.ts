@@ -34,7 +34,8 @@
  *
  * **A disk image looks like a crash to its owner**, so the owner logs the positions that it sends (`sent_log.ts`). If a
  * follower is beyond that log, the owner does not start (`disk_reset.ts`). If it has already started, the follower sets
- * its history aside before it follows.
+ * its history aside before it follows. Without a reservation, a crashed owner recovers from a follower anyway, and
+ * `firstUnusedEpoch` reveals an image of a stopped one.
  *
  * **Invariants.**
  * - Each copy in the record's set has every confirmed write on its disk. The exception is an owner with two other
