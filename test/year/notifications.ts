@@ -16,7 +16,7 @@ export function isOneAlarmAtMost(messages: readonly string[]): boolean {
     !/^(Problem|Warning): /m.test(messages[1]!));
 }
 
-/** Whether these messages have resolved one problem twice. Cell takes a third time soon after for flapping. */
+/** Whether these messages have resolved one problem twice. If it soon occurs a third time, Cell treats it as flapping. */
 export function hasRepeatedProblem(messages: readonly string[]): boolean {
   const resolved = messages.join("\n").match(/^Resolved: .*/gm) ?? [];
   return new Set(resolved).size < resolved.length;

@@ -34,7 +34,7 @@ export class Year {
     this.#messagesChecked = messages.length;
   }
 
-  /** Accidents that a real year has weeks apart come within minutes here. They must not count as one flapping problem. */
+  /** The accidents are minutes apart instead of weeks. A new webhook keeps Cell from treating them as flapping. */
   async #beforeAccident(): Promise<void> {
     const { stage } = this.production;
     await this.untilAllClear();
