@@ -40,7 +40,8 @@ function serverScript(binary: string): string {
  */
 export async function openSession(host: string, onLost: (error: CellError) => void): Promise<RpcClient> {
   const ssh = new Ssh(host, COMMAND);
-  const incoming = await ssh.untilGreeting(GREETING).catch((error: unknown) => {
+  // The login scripts of the agent's user can read the prompt, and imitate sudo.
+  const incoming = await ssh.untilGreeting(GREETING, { userWithoutSudo: AGENT_USER }).catch((error: unknown) => {
     throw startFailure(ssh, toCellError(error));
   });
   const link = clientLink(host, SERVER_COMMAND, async function* (outgoing) {

@@ -1,5 +1,8 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
+import { TestHome } from "../../lib/service/testing/mod.ts";
 import { destinationOf, Ssh, THIS_MACHINE } from "./ssh.ts";
 import { SET_SUDO_PROMPT } from "./sudo_password.ts";
 
@@ -40,4 +43,15 @@ test("each command has a prompt of its own", async () => {
   const prompt = (): Promise<string> =>
     new Ssh(THIS_MACHINE, `${SET_SUDO_PROMPT}; echo $cell_prompt`).process.stdout.text();
   expect(await prompt()).not.toBe(await prompt());
+});
+
+test("a login as a user who needs no sudo cannot ask for its password", async () => {
+  await using place = new TestHome();
+  const path = join(place.folder, "ssh");
+  const script = `case "$*" in -G*) echo user cell;; *) echo "$*" | grep -o 'cell-sudo-.*:' >&2; exec cat;; esac`;
+  writeFileSync(path, `#!/bin/sh\n${script}`, { mode: 0o755 });
+  using _which = spyOn(Bun, "which").mockReturnValue(path);
+  const ssh = new Ssh("alias", SET_SUDO_PROMPT);
+  await using _process = ssh.process;
+  await expect(ssh.untilGreeting("hello", { userWithoutSudo: "cell" })).rejects.toThrow("the user cell needs none");
 });

@@ -82,13 +82,22 @@ export class Ssh {
 
   /**
    * Waits until the command prints `greeting`, and returns the rest of its stdout. Meanwhile it shows the login's output
-   * and gives sudo its password. Throws a one-line error.
+   * and gives sudo its password, unless ssh logs in as `userWithoutSudo`. Throws a one-line error.
    */
-  async untilGreeting(greeting: string): Promise<AsyncIterable<Uint8Array>> {
+  async untilGreeting(
+    greeting: string,
+    { userWithoutSudo }: { userWithoutSudo?: string } = {},
+  ): Promise<AsyncIterable<Uint8Array>> {
     const unanswered = Promise.withResolvers<never>();
     let prompts = 0;
-    this.#onSudoPrompt = () =>
-      void sudoPassword(this.host, prompts++ > 0).then((password) => this.send(`${password}\n`), unanswered.reject);
+    const answer = async (): Promise<void> => {
+      if (userWithoutSudo !== undefined && loginUserOf(this.host) === userWithoutSudo) {
+        const reason = `the login asks for a sudo password, but the user ${userWithoutSudo} needs none`;
+        throw new CellError("PERMISSION_DENIED", `reaching ${this.host}: ${reason}. Check that user's login scripts`);
+      }
+      this.send(`${await sudoPassword(this.host, prompts++ > 0)}\n`);
+    };
+    this.#onSudoPrompt = () => void answer().catch(unanswered.reject);
     try {
       return await Promise.race([this.#skipTo(greeting), unanswered.promise]);
     } finally {
@@ -178,6 +187,12 @@ export function destinationOf(host: string): string[] {
   const [, user = "", address, port] = /^(?:ssh:\/\/)?([^:/]+@)?\[([^\]]+)\](?::(\d+))?$/.exec(host) ??
     /^([^:/]+@)?([^:/@]+):(\d+)$/.exec(host) ?? [];
   return [...port === undefined ? [] : ["-p", port], "--", address === undefined ? host : user + address];
+}
+
+/** The user as whom ssh logs in at `host`, by its configuration. Connects to nothing. */
+function loginUserOf(host: string): string | undefined {
+  if (host === THIS_MACHINE) return undefined;
+  return /^user (.*)/m.exec(Bun.spawnSync(shellOf(host, ["-G"]), { env: process.env }).stdout.toString())?.[1];
 }
 
 function shellOf(host: string, options: readonly string[]): string[] {
