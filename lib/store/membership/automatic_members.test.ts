@@ -150,6 +150,16 @@ test("a learner that answers but does not catch up stays, and another node gets 
   expect(store.learners).toEqual(["c.1"]);
 });
 
+test("two slow learners get twice the time before another node gets a member", () => {
+  using store = new ManagedStore("abcde", { role: "learner", is_reachable: true });
+  store.members.set("d.1", { role: "learner", is_reachable: true });
+  store.run(20 * MINUTE);
+  expect(store.voters).toEqual(["a.1", "b.1"]);
+  store.run(MINUTE);
+  expect(store.voters).toEqual(["a.1", "b.1", "e.1"]);
+  expect(store.learners).toEqual(["c.1", "d.1"]);
+});
+
 test("a leader that is elected again gives a learner its whole time", () => {
   using store = new ManagedStore("abcde", { role: "learner", is_reachable: true });
   store.run(MINUTE);

@@ -72,12 +72,13 @@ export function nextChange(
   silentMsOf: (member: string) => number,
   learningMsOf: (member: string) => number = () => 0,
 ): MemberChange | undefined {
-  const [learner, second] = members.filter(({ role, member }) => role === "learner" && silentMsOf(member) < GONE_MS);
-  // If two learners are slow, the leader's line may be the cause, and a third would only slow them further.
-  if (nodes.length === 0 || second !== undefined) return undefined;
-  if (learner !== undefined) {
-    if (learningMsOf(learner.member) < LEARNER_WAIT_MS) return undefined;
-    return changeBeside(learner, members, nodes, silentMsOf);
+  if (nodes.length === 0) return undefined;
+  const learners = members.filter(({ role, member }) => role === "learner" && silentMsOf(member) < GONE_MS);
+  if (learners.length > 0) {
+    // The leader's line may be the cause. Each further learner then slows the others, so it doubles the wait.
+    const waitMs = LEARNER_WAIT_MS * 2 ** (learners.length - 1);
+    if (learners.some(({ member }) => learningMsOf(member) < waitMs)) return undefined;
+    return changeBeside(learners, members, nodes, silentMsOf);
   }
   const all = members.map((one) => ({
     ...one,
@@ -117,19 +118,20 @@ export function nextChange(
 }
 
 /**
- * Plans without a slow learner and its node. The learner may be installing a large snapshot, so it stays, and the store
+ * Plans without slow learners and their nodes. A learner may be installing a large snapshot, so it stays, and the store
  * does not shrink for lack of it.
  */
 function changeBeside(
-  learner: MemberStatus,
+  learners: readonly MemberStatus[],
   members: readonly MemberStatus[],
   nodes: readonly StoreNode[],
   silentMsOf: (member: string) => number,
 ): MemberChange | undefined {
-  const others = members.filter((one) => one !== learner);
-  if (others.some(({ member }) => nodeOfMember(member) === nodeOfMember(learner.member))) return undefined;
-  const host = nodeOf(learner.member, nodes);
-  const change = nextChange(others, nodes.filter((node) => node !== host), silentMsOf);
+  const others = members.filter((one) => !learners.includes(one));
+  const prefixes = learners.map(({ member }) => nodeOfMember(member));
+  if (others.some(({ member }) => prefixes.includes(nodeOfMember(member)))) return undefined;
+  const hosts = learners.map(({ member }) => nodeOf(member, nodes));
+  const change = nextChange(others, nodes.filter((node) => !hosts.includes(node)), silentMsOf);
   if (change === undefined || "add" in change) return change;
   const voters = others.filter(({ role }) => role !== "learner").map(({ member }) => member);
   return voters.length <= MEMBERS_WANTED && voters.includes(change.remove) ? undefined : change;
