@@ -155,6 +155,7 @@ test.each(
   if (story.startsLate) follower.cutPower();
   owner.startAgent();
   world.run(3 * LEASE_MS);
+  expect(owner.platter.state!.history).toBe(follower.platter.state!.history);
   if (story.startsLate) follower.startAgent();
   if (story.hasStore) follower.takeOver();
   world.untilWritten();

@@ -8,7 +8,7 @@ import { isUnsent } from "./sent_log.ts";
 const ASK_MS_MAX = 1 * SECOND;
 
 /**
- * Takes this copy out of the data's history if the store or a follower proves a reset, and returns whether it did. A
+ * Takes this copy out of the in-sync set if the store or a follower proves a reset, and returns whether it did. A
  * takeover then prefers any other copy, and keeps the files that it leaves out. The follower must be paused.
  */
 export async function retireIfReset(ports: ReplicaPorts, stored: StoredRecord | undefined): Promise<boolean> {
@@ -21,8 +21,10 @@ export async function retireIfReset(ports: ReplicaPorts, stored: StoredRecord | 
       await isFollowerAhead(ports, records, (point) => isUnsent(disk.sent, point));
   if (!isReset || !disk.isIntact()) return false;
   const { dataId, fence } = disk.state!;
+  // After an automatic failover, another history would be reported as a fork.
+  const history = records.length === 0 ? disk.state!.history : 0;
   const id = ports.randomId();
-  await disk.save({ id, dataId, history: 0, epoch: 0, fence, role: "owner", isForced: false, isReset });
+  await disk.save({ id, dataId, history, epoch: 0, fence, role: "owner", isForced: false, isReset });
   ports.log("warn: this node's disk has gone back to an earlier state, so it no longer owns the data");
   return true;
 }
