@@ -7,12 +7,14 @@
  * slirp4netns ends when that pipe closes. Through the second it reports that it is ready.
  */
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
-import { errorCode } from "../../base/mod.ts";
-import { isHungUp, makePipe } from "../sys/mod.ts";
+import { errorCode, MINUTE } from "../../base/mod.ts";
+import { isHungUp, isReadableWithin, makePipe } from "../sys/mod.ts";
 import { installCommand, systemProgram } from "./system_programs.ts";
 
 /** The worker's ends of the pipes. They follow its one other file, and the helper's ends follow them. */
 const [ORDERS_FD, READY_FD] = [4, 5];
+/** Long, since a slow machine must not start a program before its network. `cell exec` has no other limit. */
+const READY_MS_MAX = 5 * MINUTE;
 const TUN_DEVICE = "/dev/net/tun";
 
 const SCRIPT = `slirp=$1; shift
@@ -55,13 +57,10 @@ export function outboundHelper(): OutboundHelper {
   };
 }
 
-/**
- * In a sandbox that was started with `outboundHelper`: starts slirp4netns, and returns whether it works. Blocks until it
- * is ready or has ended. The agent limits that time, as a part of the start.
- */
+/** In a sandbox that was started with `outboundHelper`: starts slirp4netns, and returns whether it works. Blocks. */
 export function connectOutbound(): boolean {
   writeSync(ORDERS_FD, "\nstart\n");
-  return readSync(READY_FD, Buffer.alloc(1)) === 1;
+  return isReadableWithin(READY_FD, READY_MS_MAX) && readSync(READY_FD, Buffer.alloc(1)) === 1;
 }
 
 /** Whether slirp4netns has ended since `connectOutbound`. */
