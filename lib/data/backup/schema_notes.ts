@@ -1,6 +1,6 @@
 /** Records SQLite's schema cookies at each change of release, so that a rollback can warn of later migrations. */
 import { join } from "node:path";
-import { MS, orElse } from "../../base/mod.ts";
+import { MS, orElse, SECOND } from "../../base/mod.ts";
 import { jsonIfReadable, replaceFile } from "../../host/sys/mod.ts";
 import { blockBytesOf } from "../changes/mod.ts";
 import { bytesAt, findDatabases, openToRead } from "./find_databases.ts";
@@ -13,6 +13,8 @@ const NOTES_MAX = 16;
  * checked.
  */
 const SEARCH_MS_MAX = 100 * MS;
+/** The time limit for one write-ahead log, which may have gigabytes. Its database is left out afterwards. */
+const LOG_MS_MAX = 1 * SECOND;
 /**
  * The offset of the schema cookie in a database, and the header sizes of a write-ahead log and of its frames. See
  * https://sqlite.org/fileformat.html
@@ -55,21 +57,23 @@ export function schemaChangesSince(
 
 function readCookies(folder: string): Map<string, number> {
   return new Map(
-    findDatabases(folder, performance.now() + SEARCH_MS_MAX).map(({ path, header }) => {
+    findDatabases(folder, performance.now() + SEARCH_MS_MAX).flatMap(({ path, header }): [string, number][] => {
       const logged = orElse(() => loggedCookie(`${folder}/${path}-wal`, blockBytesOf(header)), undefined);
-      return [path, logged ?? header.readUInt32BE(COOKIE_AT)];
+      return logged === "too long" ? [] : [[path, logged ?? header.readUInt32BE(COOKIE_AT)]];
     }),
   );
 }
 
 /** Returns the schema cookie from the last committed version of page 1 in a write-ahead log. */
-function loggedCookie(path: string, pageBytes: number): number | undefined {
+function loggedCookie(path: string, pageBytes: number): number | "too long" | undefined {
+  const untilMs = performance.now() + LOG_MS_MAX;
   using log = openToRead(path);
   const salts = bytesAt(log.fd, 16, 8);
   for (let offset = LOG_HEADER_BYTES, latest, committed;; offset += FRAME_HEADER_BYTES + pageBytes) {
     const frame = bytesAt(log.fd, offset, FRAME_HEADER_BYTES + COOKIE_AT + 4);
     const [page, isCommit] = [frame.readUInt32BE(0), frame.readUInt32BE(4) !== 0];
     if (page === 0 || !salts.equals(frame.subarray(8, 16))) return committed;
+    if (performance.now() > untilMs) return "too long";
     if (page === 1) latest = frame.readUInt32BE(FRAME_HEADER_BYTES + COOKIE_AT);
     if (isCommit) committed = latest;
   }
