@@ -23,6 +23,9 @@
  * `vanished_links.ts` finds the changes whose events name a hard link that is gone.
  * `quiet_files.ts` tells a restarted agent which files it need not read.
  *
+ * Reads are synchronous, because all readers share the images, descriptors and scratch buffers, and none may change them
+ * within another's step. Each read is short and no open waits (`confined_folder.ts`), but a hung disk stalls the agent.
+ *
  * Turned down: switching databases to WAL unasked, which breaks a program that copies or replaces the file of an open
  * database; and a shared lock while reading, which makes commits fail with SQLITE_BUSY.
  *
