@@ -24,7 +24,7 @@ test.each(["wal", "delete"])(
     const contents = (): Buffer[] => readdirSync(source).map((name) => readFileSync(join(source, name)));
     const before = contents();
     using writer = new FolderWriter(target);
-    for await (const change of readUnwatched(source, CHANGE_FORMAT)) writer.apply(change);
+    for await (const change of readUnwatched(source, CHANGE_FORMAT)) await writer.apply(change);
     writer.endBatch();
     expect(contents()).toEqual(before);
     expect(readdirSync(target)).toEqual(["a.db"]);
@@ -55,3 +55,11 @@ test.skipIf(process.platform !== "linux").each([FIRST_FORMAT, CHANGE_FORMAT])(
     expect(table.hardLinks.namesOf("hard")).toEqual(reader.table.hardLinks.namesOf("hard"));
   },
 );
+
+test("a pipe in the place of a database's log is left out", async () => {
+  using database = new Database(join(source, "a.db"));
+  database.run("PRAGMA synchronous=off; CREATE TABLE t (n)");
+  expect(Bun.spawnSync(["mkfifo", join(source, "a.db-wal")]).success).toBe(true);
+  const changes = await Array.fromAsync(readUnwatched(source, CHANGE_FORMAT));
+  expect(new Set(changes.map(({ path }) => path))).toEqual(new Set(["a.db"]));
+});

@@ -96,7 +96,7 @@ async function* readFile(source: string, path: string, found: BigIntStats): Asyn
   }
 }
 
-/** Opens nameless copies of files as they were at one moment. An absent file has no descriptor. */
+/** Opens nameless copies of files as they were at one moment. A path that is no regular file has no descriptor. */
 async function openClones(paths: readonly string[], descriptors: DisposableStack): Promise<(number | undefined)[]> {
   const draft = mkdtempSync(join(tmpdir(), "cell-push-"));
   const clones = paths.map((_, index) => join(draft, String(index)));
@@ -104,6 +104,7 @@ async function openClones(paths: readonly string[], descriptors: DisposableStack
     const before = paths.map(versionOf).join();
     for (const [index, clone] of clones.entries()) {
       rmSync(clone, { force: true });
+      if (!statusOf(paths[index]!)?.isFile()) continue;
       tolerating(["ENOENT"], () => {
         copyFileSync(paths[index]!, clone, constants.COPYFILE_FICLONE);
         chmodSync(clone, 0o600);
@@ -133,7 +134,8 @@ function isDatabaseAt(path: string | undefined): boolean {
 
 /** Returns the first bytes of a regular file, and none for any other path. */
 function headerOf(path: string): Buffer {
-  const fd = statusOf(path)?.isFile() ? tolerating(["ENOENT"], () => openSync(path, "r")) : undefined;
+  const flags = constants.O_RDONLY | constants.O_NONBLOCK;
+  const fd = statusOf(path)?.isFile() ? tolerating(["ENOENT"], () => openSync(path, flags)) : undefined;
   try {
     return readAt(fd, 0, HEADER.length);
   } finally {

@@ -127,10 +127,12 @@ test("no rename, hard link or mode reaches a file outside of the folder", async 
   writeFileSync(outside, "x", { mode: 0o600 });
   using writer = new FolderWriter(folder);
   const attributes = { mode: 0o777, modifiedNs: 0n };
-  for (const [path, target] of [["up", root], ["out", outside]] as const) writer.apply({ kind: "link", path, target });
+  for (const [path, target] of [["up", root], ["out", outside]] as const) {
+    await writer.apply({ kind: "link", path, target });
+  }
   for (const from of ["up/outside", "out"]) {
-    writer.apply({ kind: "attributes", path: from, attributes });
-    for (const kind of ["hardlink", "rename"] as const) writer.apply({ kind, path: "a", from });
+    await writer.apply({ kind: "attributes", path: from, attributes });
+    for (const kind of ["hardlink", "rename"] as const) await writer.apply({ kind, path: "a", from });
   }
   await expect(copy.receive(encodeChanges([{ kind: "rename", path: "a", from: "../outside" }]), undefined)).rejects
     .toThrow("cannot come from");
@@ -320,4 +322,14 @@ test("the longest log of sent positions survives a restart, and a damaged one is
   expect(opened().sent.spans).toEqual(spans);
   writeFileSync(sent.path, readFileSync(sent.path).fill(1, 100, 101));
   expect(opened().sent.spans).toEqual([]);
+});
+
+test("setting files aside does not wait for one that has become a pipe", async () => {
+  const copy = await following();
+  await commit(copy, [...file("a", "1"), ...file("b", "2")]);
+  rmSync(join(folder, "a"));
+  expect(Bun.spawnSync(["mkfifo", join(folder, "a")]).success).toBe(true);
+  await expect(copy.discard(true)).rejects.toThrow("no longer a file");
+  await copy.discard(true);
+  expect(read(copy.setAside.at(-1)!, "b")).toBe("2");
 });

@@ -124,10 +124,15 @@ export async function setAside(folder: string, table: FileTable, path: string, t
   for (
     const one of paths.filter((one) => table.entries.get(one)?.kind === "file" && !statusOf(joinPath(target, one)))
   ) {
-    const draft = joinPath(folderOf(target), "draft");
+    const [source, draft] = [joinPath(folder, one), joinPath(folderOf(target), "draft")];
+    const found = statusOf(source);
+    // The copy of a pipe would never end.
+    if (!found?.isFile()) {
+      throw new CellError("UNAVAILABLE", `setting ${source.toWellFormed()} aside: it is no longer a file`);
+    }
     try {
-      await copyFile(systemPath(joinPath(folder, one)), draft, constants.COPYFILE_FICLONE);
-      setAttributes(draft, statusOf(draft)!, attributesOf(statusOf(joinPath(folder, one))!));
+      await copyFile(systemPath(source), draft, constants.COPYFILE_FICLONE);
+      setAttributes(draft, statusOf(draft)!, attributesOf(found));
       await using file = await open(draft);
       await file.sync();
       mkdirSync(systemPath(folderOf(joinPath(target, one))), { recursive: true, mode: 0o700 });

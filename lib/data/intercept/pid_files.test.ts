@@ -42,3 +42,11 @@ test("PostgreSQL is recovering until its pid file has another status", () => {
   writeFileSync(join(folder, "db/PG_VERSION"), "9.6\n");
   expect(isRecovering(folder)).toBe(false);
 });
+
+test("a pipe in the place of PostgreSQL's version is not waited for", () => {
+  using stack = new DisposableStack();
+  const folder = stack.adopt(mkdtempSync(join(tmpdir(), "cell-test-")), (path) => rmSync(path, { recursive: true }));
+  writeFileSync(join(folder, "postmaster.pid"), "12\n");
+  expect(Bun.spawnSync(["mkfifo", join(folder, "PG_VERSION")]).success).toBe(true);
+  expect(isRecovering(folder)).toBe(true);
+});

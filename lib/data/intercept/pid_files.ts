@@ -1,4 +1,4 @@
-import { lstatSync, readdirSync, readFileSync, unlinkSync } from "node:fs";
+import { lstatSync, readdirSync, readFileSync, statSync, unlinkSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { KIB, tolerating } from "../../base/mod.ts";
 import { interceptedSinceMs } from "./write_log.ts";
@@ -30,8 +30,10 @@ export function removePidFiles(folder: string): string[] {
  * status in its pid file, as `pg_ctl` does.
  */
 export function isRecovering(folder: string): boolean {
-  const read = (path: string): string | undefined =>
-    tolerating(UNUSABLE, () => readFileSync(`${folder}/${path}`, "latin1"));
+  const read = (path: string): string | undefined => {
+    const file = `${folder}/${path}`;
+    return tolerating(UNUSABLE, () => statSync(file).isFile() ? readFileSync(file, "latin1") : undefined);
+  };
   const path = pidFilesIn(folder).find((one) => basename(one) === "postmaster.pid");
   if (path === undefined || Number(read(`${dirname(path)}/PG_VERSION`)) < STATUS_VERSION_MIN) return false;
   const lines = read(path)?.split("\n");
