@@ -68,7 +68,7 @@ export async function replayFrames(
     signal?.throwIfAborted();
     for (const change of decodeChanges(changes)) {
       table.apply(change);
-      writer?.apply(change);
+      await writer?.apply(change);
     }
     countGarbage(changes);
     last = mark;

@@ -1,8 +1,8 @@
 import { closeSync, fdatasync, fsync } from "node:fs";
 import { promisify } from "node:util";
-import { errorCode, retryWithin, SECOND, tolerating } from "../../base/mod.ts";
+import { tolerating } from "../../base/mod.ts";
 import { folderOf } from "../../host/sys/file_events/mod.ts";
-import { syncPaths } from "../changes/mod.ts";
+import { afterLease, syncPaths } from "../changes/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { runSteps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
@@ -10,13 +10,6 @@ import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
 
 /** The maximum number of sync rounds. A file that is renamed before its turn is synced in the next round. */
 const ROUNDS_MAX = 4;
-/** Longer than any lease of `GapControl`. */
-const LEASE_WAIT_MS = 5 * SECOND;
-
-/** Repeats `open` while a lease on the file makes it fail. */
-export function afterLease<T>(open: () => T): Promise<T> {
-  return retryWithin(LEASE_WAIT_MS, () => Promise.resolve(open()), (error) => errorCode(error) === "EAGAIN");
-}
 
 /** Syncs a file or folder off the event loop. One that is gone or unreadable is skipped. */
 export function syncWithin(folder: ConfinedFolder, path: string): Promise<void> {

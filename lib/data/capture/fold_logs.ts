@@ -2,11 +2,11 @@ import { closeSync, constants, fsync, ftruncateSync, unlinkSync, writeSync } fro
 import { promisify } from "node:util";
 import { CellError, tolerating } from "../../base/mod.ts";
 import { folderEntries, folderOf, lockOn } from "../../host/sys/file_events/mod.ts";
-import { blockBytesOf } from "../changes/mod.ts";
+import { afterLease, blockBytesOf } from "../changes/mod.ts";
 import { databaseOf, SIDE_SUFFIXES } from "../watch/mod.ts";
 import { ConfinedFolder, readAt } from "./confined_folder.ts";
 import { DATABASE_LOCK, HEADER, isDatabase } from "./database_file.ts";
-import { afterLease, syncWithin } from "./disk_sync.ts";
+import { syncWithin } from "./disk_sync.ts";
 import { JournalReader } from "./journal_reader.ts";
 import { runSteps, type Steps } from "./steps.ts";
 import { WalReader } from "./wal_reader.ts";

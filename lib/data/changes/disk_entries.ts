@@ -3,7 +3,6 @@ import {
   type BigIntStats,
   chmodSync,
   constants,
-  copyFileSync,
   linkSync,
   lstatSync,
   readdirSync,
@@ -12,6 +11,7 @@ import {
   rmdirSync,
   rmSync,
 } from "node:fs";
+import { copyFile } from "node:fs/promises";
 import { periodicYield, succeeds, tolerating } from "../../base/mod.ts";
 import { decodeName, setFileTime, systemPath } from "../../host/sys/file_events/mod.ts";
 import type { Attributes } from "./change.ts";
@@ -65,13 +65,13 @@ export function makeWritable(path: string, found: BigIntStats): void {
 }
 
 /** Makes a hard link of a file, or a copy with its attributes where the disk refuses the link. */
-export function linkOrCopy(from: string, to: string): void {
-  if (!succeeds(() => linkSync(systemPath(from), systemPath(to)))) copyWithAttributes(from, to);
+export async function linkOrCopy(from: string, to: string): Promise<void> {
+  if (!succeeds(() => linkSync(systemPath(from), systemPath(to)))) await copyWithAttributes(from, to);
 }
 
-/** Copies a file to a new path. */
-export function copyWithAttributes(from: string, to: string): void {
-  copyFileSync(systemPath(from), systemPath(to), constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
+/** Copies a file to a new path, off the event loop. */
+export async function copyWithAttributes(from: string, to: string): Promise<void> {
+  await copyFile(systemPath(from), systemPath(to), constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
   setAttributes(to, statusOf(to)!, attributesOf(statusOf(from)!));
 }
 

@@ -22,11 +22,11 @@ export async function duplicateTree(
   for (const path of paths) {
     const [from, to, found] = [joinPath(source, path), joinPath(target, path), statusOf(joinPath(source, path))];
     if (found?.isDirectory()) {
-      writer.apply({ kind: "folder", path });
+      await writer.apply({ kind: "folder", path });
       folders.set(path, attributesOf(found));
     } else if (found?.isSymbolicLink()) {
-      writer.apply({ kind: "link", path, target: linkTarget(from) });
-      writer.apply({ kind: "attributes", path, attributes: attributesOf(found) });
+      await writer.apply({ kind: "link", path, target: linkTarget(from) });
+      await writer.apply({ kind: "attributes", path, attributes: attributesOf(found) });
     } else if (found?.isFile()) {
       writer.markUnsynced([{ kind: "file", path }]);
       const linked = copies.get(identityOf(found)) ?? (how === "link" ? from : undefined);
@@ -34,10 +34,10 @@ export async function duplicateTree(
         continue;
       }
       await copyFile(systemPath(from), systemPath(to), constants.COPYFILE_FICLONE);
-      writer.apply({ kind: "attributes", path, attributes: attributesOf(found) });
+      await writer.apply({ kind: "attributes", path, attributes: attributesOf(found) });
       if (found.nlink > 1) copies.set(identityOf(found), to);
     }
   }
-  for (const [path, attributes] of folders) writer.apply({ kind: "attributes", path, attributes });
+  for (const [path, attributes] of folders) await writer.apply({ kind: "attributes", path, attributes });
   await writer.sync();
 }

@@ -14,7 +14,7 @@ import { open } from "node:fs/promises";
 import { errorCode, MalformedError, MIB, SECOND } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
-import { syncPath } from "../../host/sys/mod.ts";
+import { afterLease } from "./after_lease.ts";
 import type { Change } from "./change.ts";
 import {
   copyWithAttributes,
@@ -43,24 +43,27 @@ export class FolderWriter implements Disposable {
 
   constructor(private readonly folder: string) {}
 
-  /** Applies a change. Throws file system errors, and MalformedError for a "write" that no "file" change preceded. */
-  apply(change: Change): void {
+  /**
+   * Applies a change, which must end before the next begins. Throws file system errors, and MalformedError for a "write"
+   * that no "file" change preceded.
+   */
+  async apply(change: Change): Promise<void> {
     const { path } = change;
     if ("bytes" in change) {
       if (!this.#files.has(path)) {
         throw new MalformedError(`a write to ${JSON.stringify(path)} comes before its file`);
       }
-      const [fd, { bytes, offset }] = [this.#file(path), change];
+      const [fd, { bytes, offset }] = [await this.#file(path), change];
       for (let at = 0; at < bytes.length;) at += writeSync(fd, bytes, at, bytes.length - at, offset + at);
       if ((this.#unflushedBytes += bytes.length) >= FLUSH_BYTES) {
         this.#flush ??= Promise.allSettled([this.#flushFile(path)]);
       }
     } else if (change.kind === "file") {
       this.#files.set(path, change);
-      ftruncateSync(this.#file(path), change.size);
+      ftruncateSync(await this.#file(path), change.size);
     } else {
       this.#close();
-      if ("from" in change) return this.#addName(change);
+      if ("from" in change) return await this.#addName(change);
       if (change.kind === "attributes") return this.#setAttributes(change);
       if (change.kind === "folder") return this.#makeFolder(path);
       if (change.kind === "link") this.#makeFolder(folderOf(path));
@@ -115,26 +118,28 @@ export class FolderWriter implements Disposable {
     await file?.sync();
   }
 
-  #file(path: string): number {
+  async #file(path: string): Promise<number> {
     if (this.#open?.path === path) return this.#open.fd;
     this.#close();
     this.#makeFolder(folderOf(path));
     const found = statusOf(this.#at(path));
     if (found?.isFile()) {
-      if (found.nlink > 1) this.#separate(path);
+      if (found.nlink > 1) await this.#separate(path);
       makeWritable(this.#at(path), found);
     } else this.#remove(path);
-    this.#open = { path, fd: openSync(systemPath(this.#at(path)), O_WRONLY | O_CREAT | O_NOFOLLOW, 0o600) };
+    // A file server that shares the folder may have a lease on the file, for which a blocking open waits up to 45 s.
+    const flags = O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK;
+    this.#open = { path, fd: await afterLease(() => openSync(systemPath(this.#at(path)), flags, 0o600)) };
     this.#unsynced.add(path);
     return this.#open.fd;
   }
 
   /** Replaces a hard link with a copy, because a change of contents affects only one name. */
-  #separate(path: string): void {
+  async #separate(path: string): Promise<void> {
     const draft = joinPath(folderOf(path), `.draft${HERE_SUFFIX}`);
     this.#remove(draft);
-    copyWithAttributes(this.#at(path), this.#at(draft));
-    syncPath(systemPath(this.#at(draft)));
+    await copyWithAttributes(this.#at(path), this.#at(draft));
+    await this.#sync(draft);
     renameSync(systemPath(this.#at(draft)), systemPath(this.#at(path)));
   }
 
@@ -151,27 +156,27 @@ export class FolderWriter implements Disposable {
     }
   }
 
-  #addName({ kind, path, from }: Extract<Change, { from: string }>): void {
+  async #addName({ kind, path, from }: Extract<Change, { from: string }>): Promise<void> {
     this.#unsynced.add(folderOf(from)).add(folderOf(path));
     // The source is missing in the replay of a rename that was done before the crash.
     if (!this.#isFolder(folderOf(from)) || !statusOf(this.#at(from))?.isFile()) return;
     this.#makeFolder(folderOf(path));
     this.#remove(path);
     if (kind === "hardlink" || this.#unsynced.has(from)) this.#unsynced.add(path);
-    if (kind === "hardlink") linkOrCopy(this.#at(from), this.#at(path));
-    else this.#rename(from, path);
+    if (kind === "hardlink") await linkOrCopy(this.#at(from), this.#at(path));
+    else await this.#rename(from, path);
   }
 
-  #rename(from: string, to: string): void {
+  async #rename(from: string, to: string): Promise<void> {
     this.#prepareParent(from);
     try {
       renameSync(systemPath(this.#at(from)), systemPath(this.#at(to)));
     } catch (error) {
       // This node may have a further disk mounted within the folder.
       if (errorCode(error) !== "EXDEV") throw error;
-      copyWithAttributes(this.#at(from), this.#at(to));
-      for (let path = to; path !== "."; path = folderOf(path)) syncPath(systemPath(this.#at(path)));
-      syncPath(this.folder);
+      await copyWithAttributes(this.#at(from), this.#at(to));
+      for (let path = to; path !== "."; path = folderOf(path)) await this.#sync(path);
+      await this.#sync(".");
       this.#remove(from);
     }
   }

@@ -13,6 +13,7 @@
  *
  * A database appears as one file with its committed pages, without `-wal`, `-shm` and `-journal`.
  */
+export { afterLease } from "./after_lease.ts";
 export {
   type Change,
   CHANGE_FORMAT,

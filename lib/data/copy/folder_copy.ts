@@ -162,7 +162,7 @@ export class FolderCopy implements CopyDisk {
           loaded.check.beforeChange(change);
           loaded.table.apply(change);
         }
-        if (isFirst) { for (const change of decoded) loaded.writer.apply(change); }
+        if (isFirst) { for (const change of decoded) await loaded.writer.apply(change); }
         else await loaded.applier.apply(decoded);
         if (frame.position === undefined) await new Promise(setImmediate);
       }

@@ -44,7 +44,7 @@ async function replay(
   const applier = new JournalApplier(join(copy, ".."), {
     apply(change) {
       if (isDue) throw new Crash();
-      writer.apply(change);
+      return writer.apply(change);
     },
     sync: () => isDue && isInSync ? Promise.reject(new Crash()) : Promise.resolve(),
   }, salt);

@@ -44,7 +44,7 @@ export class JournalApplier {
         this.#window = new ReplayWindow();
       }
       this.#window.add(change);
-      this.writer.apply(change);
+      await this.writer.apply(change);
       await step();
     }
   }

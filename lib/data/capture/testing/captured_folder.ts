@@ -34,7 +34,7 @@ export class TestCopy {
     for await (const group of this.reader.read()) {
       expect(encodeChanges(group).length).toBeLessThan(512 * KIB);
       for (const change of group) {
-        writer.apply(change);
+        await writer.apply(change);
         if ("bytes" in change) bytes += change.bytes.length;
       }
       await afterGroup?.();
