@@ -1,5 +1,14 @@
 import { expect, jest, spyOn, test } from "bun:test";
-import { BLOCKED_MS_MAX, BROKEN_AFTER_MS, BUSY_MS_MAX, HealthState, OUT_MS_MAX, StartErrors } from "./health_checks.ts";
+import { MINUTE } from "../../base/mod.ts";
+import {
+  BLOCKED_MS_MAX,
+  BROKEN_AFTER_MS,
+  BUSY_MS_MAX,
+  type HealthCheck,
+  HealthState,
+  OUT_MS_MAX,
+  StartErrors,
+} from "./health_checks.ts";
 
 test("two failures in a row take an instance out, and one passed check brings it back", () => {
   const state = new HealthState();
@@ -33,7 +42,8 @@ test("checks that time out while a used service is away take an instance out onl
   async function timeoutsUntilOut(isAway: boolean): Promise<number> {
     state.record(undefined, performance.now());
     for (let count = 1;; count++) {
-      const change = state.next(async () => "late", { isOver: () => false, lacksUsedService: async () => isAway });
+      const usedServiceFault = async () => isAway ? "unreachable" as const : undefined;
+      const change = state.next(async () => "late", { isOver: () => false, usedServiceFault });
       jest.advanceTimersByTime(BLOCKED_MS_MAX / 3);
       if (await change === "out") return count;
     }
@@ -43,6 +53,31 @@ test("checks that time out while a used service is away take an instance out onl
     2,
     5,
   ]);
+});
+
+test.each(
+  [
+    [500, "unreachable", false],
+    [500, "unhealthy", true],
+    [undefined, "unreachable", true],
+  ] as const,
+)("an hour of checks with status %p while a used service is %s: restarted %p", async (status, fault, isRestarted) => {
+  using cleanup = new DisposableStack();
+  jest.useFakeTimers();
+  cleanup.defer(() => jest.useRealTimers());
+  const check: HealthCheck = async (_signal, onStatus) => {
+    onStatus?.(status);
+    return "failed";
+  };
+  const state = new HealthState();
+  const changes: string[] = [];
+  for (let minute = 0; minute < 60; minute++) {
+    const change = state.next(check, { isOver: () => false, usedServiceFault: async () => fault });
+    jest.advanceTimersByTime(MINUTE);
+    changes.push(await change);
+  }
+  expect(changes.includes("given up")).toBe(isRestarted);
+  expect(state.record("failed", performance.now() + OUT_MS_MAX)).toBe("given up");
 });
 
 test("a hung instance has only the usual time left once its used service is back", () => {

@@ -66,12 +66,15 @@ export async function awaitHealth(check: HealthCheck, signal: AbortSignal): Prom
   }
 }
 
+/** Why a service in `uses` is unavailable: no instance answers, or it fails its own health check. */
+export type UsedServiceFault = "unreachable" | "unhealthy";
+
 /** The circumstances that decide whether a failed check counts. */
 interface CheckedProgram {
   readonly isOver: () => boolean;
   /** Whether a caller waits for the program, which may then only be busy. */
   readonly isAwaited?: (() => boolean) | undefined;
-  readonly lacksUsedService: () => Promise<boolean>;
+  readonly usedServiceFault: () => Promise<UsedServiceFault | undefined>;
 }
 
 /** Tracks the health checks of a running program. */
@@ -79,7 +82,8 @@ export class HealthState {
   /** Why the instance is out of the balancing; undefined while it is in. */
   problem: string | undefined;
   #failures = 0;
-  #outSinceMs = 0;
+  /** The start of the `BUSY_MS_MAX` countdown. */
+  #suspectSinceMs = 0;
   /**
    * The start of the `OUT_MS_MAX` countdown: when the instance was taken out of load balancing, or last had an excuse.
    */
@@ -99,25 +103,31 @@ export class HealthState {
     this.problem = this.#failures >= FAILURES_UNTIL_OUT ? problem : undefined;
     if (this.problem === undefined) return wasOut ? "back" : "nothing";
     if (isExcused || !wasOut) this.#unexcusedSinceMs = nowMs;
-    const isGivenUp = nowMs - this.#unexcusedSinceMs >= OUT_MS_MAX || nowMs - this.#outSinceMs >= BUSY_MS_MAX;
+    const isGivenUp = nowMs - this.#unexcusedSinceMs >= OUT_MS_MAX || nowMs - this.#suspectSinceMs >= BUSY_MS_MAX;
     if (wasOut) return isGivenUp ? "given up" : "nothing";
-    this.#outSinceMs = nowMs;
+    this.#suspectSinceMs = nowMs;
     return "out";
   }
 
   /** Waits for the next check and makes it, unless `isOver` by then. The wait does not keep the process alive. */
   async next(check: HealthCheck, program: CheckedProgram): Promise<ReturnType<HealthState["record"]>> {
-    const { isOver, isAwaited, lacksUsedService } = program;
+    const { isOver, isAwaited, usedServiceFault } = program;
     const pauseMs = this.#failures === 0 ? HEALTHY_PAUSE_MS : FAILING_PAUSE_MS;
     await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
     if (isOver()) return "nothing";
     const timeout = AbortSignal.timeout(CHECK_MS_MAX);
-    const problem = await check(timeout);
-    const isBlocked = problem !== undefined && timeout.aborted && this.problem === undefined &&
-      await lacksUsedService();
+    let hasAnswered = false;
+    const problem = await check(timeout, (status) => hasAnswered = status !== undefined);
+    const isOut = this.problem !== undefined;
+    const isLate = timeout.aborted;
+    const isBusy = isLate && isAwaited?.() === true;
+    const fault = problem !== undefined && (isOut || isLate) ? await usedServiceFault() : undefined;
+    const isBlocked = !isOut && fault !== undefined;
     if (isBlocked && !this.recordBlocked(performance.now())) return "nothing";
-    const isExcused = problem !== undefined && this.problem !== undefined &&
-      ((timeout.aborted && isAwaited?.()) || await lacksUsedService());
+    // The program does not hang, and could not start without that service. An unhealthy service is no such reason, since
+    // two programs that use each other would then never be restarted.
+    if (hasAnswered && fault === "unreachable") this.#suspectSinceMs = performance.now();
+    const isExcused = isBusy || fault !== undefined;
     return isOver() ? "nothing" : this.record(problem, performance.now(), isExcused);
   }
 }

@@ -4,7 +4,7 @@ import { type Handler, notStarted, type RpcServer } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { ProgramReport } from "../proxy_protocol/mod.ts";
 import { type ProgramHooks, type RunningService, serve, type ServeOptions } from "../server/mod.ts";
-import { HealthState, OUT_MS_MAX } from "./health_checks.ts";
+import { HealthState, OUT_MS_MAX, type UsedServiceFault } from "./health_checks.ts";
 import { type ProgramOptions, type StartedProgram, startProgram } from "./start_program.ts";
 import { absentUsedService } from "./used_services.ts";
 
@@ -118,21 +118,21 @@ class ProgramMonitor implements ProgramHooks {
     process.exit(code);
   }
 
-  async #lacksUsedService(): Promise<boolean> {
+  async #usedServiceFault(): Promise<UsedServiceFault | undefined> {
     const absent = await absentUsedService(this.claim.name, this.options.settings.uses);
-    if (absent !== undefined && absent !== this.#absentService) {
-      this.log(`it is not restarted yet, because it uses ${absent}, which is unavailable`);
+    if (absent !== undefined && absent.name !== this.#absentService) {
+      this.log(`it is not restarted yet, because it uses ${absent.name}, which is unavailable`);
     }
-    this.#absentService = absent;
-    return absent !== undefined;
+    this.#absentService = absent?.name;
+    return absent?.fault;
   }
 
   async #followHealth(fail: (why: string) => void): Promise<void> {
     const { check, isAwaited } = this.started;
     const isOver = (): boolean => this.#server.draining;
-    const lacksUsedService = (): Promise<boolean> => this.#lacksUsedService();
+    const usedServiceFault = (): Promise<UsedServiceFault | undefined> => this.#usedServiceFault();
     while (check !== undefined && !isOver()) {
-      const change = await this.#health.next(check, { isOver, isAwaited, lacksUsedService });
+      const change = await this.#health.next(check, { isOver, isAwaited, usedServiceFault });
       const { problem } = this.#health;
       if (change === "out") this.log(`warn: it gets no calls, because its health check fails: ${problem}`);
       if (change === "back") this.log("its health check passes again");

@@ -8,5 +8,5 @@ test("a used service is absent unless it answers", async () => {
   await serveHandlers(home, "db", {});
   expect(await absentUsedService("web", [])).toBeUndefined();
   expect(await holdsWithin(MINUTE, async () => !await absentUsedService("web", ["db"]))).toBe(true);
-  expect(await absentUsedService("web", ["db", "cache"])).toBe("cache");
+  expect(await absentUsedService("web", ["db", "cache"])).toEqual({ name: "cache", fault: "unreachable" });
 });

@@ -5,6 +5,7 @@ import { openService } from "../client/mod.ts";
 import { programReportIn } from "../proxy_protocol/mod.ts";
 import type { TunnelOptions } from "../tcp/mod.ts";
 import { HOST, throwWithoutPort } from "./program_port.ts";
+import type { UsedServiceFault } from "./health_checks.ts";
 
 /** How long the start of an image waits for the ports of its used services. A later answer still opens the port. */
 const ANSWER_MS_MAX = 3 * SECOND;
@@ -48,13 +49,22 @@ export async function openTunnels(
   }));
 }
 
-/** Returns a service in `uses` that does not answer now, or fails its own health check. */
-export async function absentUsedService(callerService: string, uses: readonly string[]): Promise<string | undefined> {
-  const answers = await Promise.all(uses.map(async (used) => {
+interface AbsentService {
+  readonly name: string;
+  readonly fault: UsedServiceFault;
+}
+
+/** Returns a service in `uses` that does not answer now, or else one that fails its own health check. */
+export async function absentUsedService(
+  callerService: string,
+  uses: readonly string[],
+): Promise<AbsentService | undefined> {
+  const answers = await Promise.all(uses.map(async (used): Promise<AbsentService | undefined> => {
     const client = openService(used, { callerService });
     const hello = await answerWithin(client.hello().catch(() => undefined), PROBE_MS_MAX);
     void client.close();
-    return hello !== undefined && programReportIn(hello).problem === undefined;
+    if (hello === undefined) return { name: used, fault: "unreachable" };
+    return programReportIn(hello).problem === undefined ? undefined : { name: used, fault: "unhealthy" };
   }));
-  return uses.find((_, index) => !answers[index]);
+  return answers.find((absent) => absent?.fault === "unreachable") ?? answers.find((absent) => absent !== undefined);
 }
