@@ -57,28 +57,30 @@ test("checks that time out while a used service is away take an instance out onl
 
 test.each(
   [
-    [500, "unreachable", false],
-    [500, "unhealthy", true],
-    [undefined, "unreachable", true],
+    [500, "unreachable", 360],
+    [500, "unhealthy", 5],
+    [undefined, "unreachable", 5],
   ] as const,
-)("an hour of checks with status %p while a used service is %s: restarted %p", async (status, fault, isRestarted) => {
-  using cleanup = new DisposableStack();
-  jest.useFakeTimers();
-  cleanup.defer(() => jest.useRealTimers());
-  const check: HealthCheck = async (_signal, onStatus) => {
-    onStatus?.(status);
-    return "failed";
-  };
-  const state = new HealthState();
-  const changes: string[] = [];
-  for (let minute = 0; minute < 60; minute++) {
-    const change = state.next(check, { isOver: () => false, usedServiceFault: async () => fault });
-    jest.advanceTimersByTime(MINUTE);
-    changes.push(await change);
-  }
-  expect(changes.includes("given up")).toBe(isRestarted);
-  expect(state.record("failed", performance.now() + OUT_MS_MAX)).toBe("given up");
-});
+)(
+  "checks with status %p while a used service is %s lead to a restart after %d minutes",
+  async (status, fault, minutes) => {
+    using cleanup = new DisposableStack();
+    jest.useFakeTimers();
+    cleanup.defer(() => jest.useRealTimers());
+    const check: HealthCheck = async (_signal, onStatus) => {
+      onStatus?.(status);
+      return "failed";
+    };
+    const state = new HealthState();
+    const changes: string[] = [];
+    for (let minute = 0; minute < 400; minute++) {
+      const change = state.next(check, { isOver: () => false, usedServiceFault: async () => fault });
+      jest.advanceTimersByTime(MINUTE);
+      changes.push(await change);
+    }
+    expect(changes.indexOf("given up") - changes.indexOf("out")).toBe(minutes);
+  },
+);
 
 test("a hung instance has only the usual time left once its used service is back", () => {
   const [state, backAtMs] = [new HealthState(), 3 * OUT_MS_MAX];

@@ -1,4 +1,4 @@
-import { MINUTE, MS, SECOND } from "../../base/mod.ts";
+import { HOUR, MINUTE, MS, SECOND } from "../../base/mod.ts";
 
 /**
  * Resolves to the reason why the program is not healthy, or to undefined. It gives up when `signal` aborts. A check over
@@ -27,6 +27,11 @@ export const OUT_MS_MAX: number = 20 * SECOND;
  * only be busy with a request, and a site may only be waiting for its database.
  */
 export const BUSY_MS_MAX: number = 5 * MINUTE;
+/**
+ * For how long an instance that answers its checks may wait for a used service that cannot be reached. It does not hang,
+ * and would probably not start again. There is a limit because that service may in turn be waiting for this one.
+ */
+const WAITING_MS_MAX = 6 * HOUR;
 /**
  * The bounds of the pause between health checks while a program starts. The pause is a tenth of the time waited so far.
  */
@@ -82,6 +87,7 @@ export class HealthState {
   /** Why the instance is out of the balancing; undefined while it is in. */
   problem: string | undefined;
   #failures = 0;
+  #outSinceMs = 0;
   /** The start of the `BUSY_MS_MAX` countdown. */
   #suspectSinceMs = 0;
   /**
@@ -103,9 +109,10 @@ export class HealthState {
     this.problem = this.#failures >= FAILURES_UNTIL_OUT ? problem : undefined;
     if (this.problem === undefined) return wasOut ? "back" : "nothing";
     if (isExcused || !wasOut) this.#unexcusedSinceMs = nowMs;
-    const isGivenUp = nowMs - this.#unexcusedSinceMs >= OUT_MS_MAX || nowMs - this.#suspectSinceMs >= BUSY_MS_MAX;
+    const isGivenUp = nowMs - this.#unexcusedSinceMs >= OUT_MS_MAX || nowMs - this.#suspectSinceMs >= BUSY_MS_MAX ||
+      nowMs - this.#outSinceMs >= WAITING_MS_MAX;
     if (wasOut) return isGivenUp ? "given up" : "nothing";
-    this.#suspectSinceMs = nowMs;
+    this.#outSinceMs = this.#suspectSinceMs = nowMs;
     return "out";
   }
 
@@ -124,8 +131,6 @@ export class HealthState {
     const fault = problem !== undefined && (isOut || isLate) ? await usedServiceFault() : undefined;
     const isBlocked = !isOut && fault !== undefined;
     if (isBlocked && !this.recordBlocked(performance.now())) return "nothing";
-    // The program does not hang, and could not start without that service. An unhealthy service is no such reason, since
-    // two programs that use each other would then never be restarted.
     if (hasAnswered && fault === "unreachable") this.#suspectSinceMs = performance.now();
     const isExcused = isBusy || fault !== undefined;
     return isOver() ? "nothing" : this.record(problem, performance.now(), isExcused);
