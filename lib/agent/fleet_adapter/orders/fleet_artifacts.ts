@@ -30,7 +30,7 @@ import type {
 import { keysDirectory, sealedFolder } from "../../../host/home/mod.ts";
 import type { TakenSettings } from "../secrets/takeover_settings.ts";
 import { appHadSecrets, opensEarlierSecrets } from "./earlier_secrets.ts";
-import { exposureOf, otherKeyUses } from "./reused_key.ts";
+import { exposureOf, exposureOfOthers, otherKeyUses } from "./reused_key.ts";
 import { backsUpSecrets } from "./worker_variables.ts";
 
 /** The maximum number of nodes whose reasons a warning lists. */
@@ -191,11 +191,14 @@ export class FleetArtifacts implements ArtifactsPort {
     const [{ manager, options }, { service }] = [this, release];
     const others = [...Map.groupBy(options.releases(), (one) => one.service)]
       .flatMap(([name, all]) => name === service ? all : options.current(name) ?? []);
-    const uses = await otherKeyUses(manager, release, others);
-    const warnings = exposureOf(service, uses);
+    const [uses, ofOthers] = await Promise.all([
+      otherKeyUses(manager, release, others),
+      exposureOfOthers(manager, release, others),
+    ]);
+    const warnings = [...exposureOf(service, uses), ...ofOthers];
     if (await manager.settings.withholdsKey(release)) return { settings: release.settings, warnings };
     const withheld = uses.find(({ isWithheld }) => isWithheld);
-    if (withheld === undefined) return { settings: release.settings, warnings: [] };
+    if (withheld === undefined) return { settings: release.settings, warnings: ofOthers };
     const settings = await manager.settings.seal({ service, readers: [], before: release, withholdsKey: true });
     const notice = `${service}: its program does not get ${withheld.name}, because the same key is withheld from ` +
       `a release of ${withheld.service} to protect generated secrets. Backups are not affected`;

@@ -13,8 +13,8 @@ export interface KeyUse {
 }
 
 /**
- * Finds the backup key of `release` among its other secrets, and among the backup keys of `others`. Values that this node
- * cannot read in time do not count.
+ * Finds the backup key of `release` among its other secrets, and among the backup keys of `others`. A withheld key is also
+ * found among all secrets of other services. Values that this node cannot read in time do not count.
  */
 export async function otherKeyUses(
   { settings }: ArtifactManager,
@@ -34,14 +34,44 @@ export async function otherKeyUses(
         uses.push({ service: other.service, name: BACKUP_KEY_SECRET, isWithheld });
       }
     }));
-    for (const [name, value] of await settings.valuesOf(release)) {
-      if (name !== BACKUP_KEY_SECRET && value?.trim() === key) {
-        uses.push({ service: release.service, name, isWithheld: false });
-      }
-    }
+    const foreign = await settings.withholdsKey(release) ? others.filter((one) => one.service !== release.service) : [];
+    await Promise.allSettled([release, ...foreign].map(async (one) => {
+      uses.push(...aliasesOf(key, one.service, await settings.valuesOf(one)));
+    }));
   };
   await answerWithin(Promise.allSettled([search()]), ANSWER_MS_MAX);
   return [...uses];
+}
+
+/**
+ * Warns if `release` has the withheld key of another service under another name. Values that this node cannot read in
+ * time do not count.
+ */
+export async function exposureOfOthers(
+  { settings }: ArtifactManager,
+  release: ArtifactSet,
+  others: readonly ArtifactSet[],
+): Promise<string[]> {
+  const warnings: string[] = [];
+  const search = async (): Promise<void> => {
+    if ((await settings.listedSecrets(release)).length === 0) return;
+    // `otherKeyUses` covers the release's own key.
+    const ownKey = (await settings.secretOf(release, BACKUP_KEY_SECRET))?.trim();
+    await Promise.allSettled(others.map(async (other) => {
+      if (other.service === release.service || !await settings.withholdsKey(other)) return;
+      const key = (await settings.secretOf(other, BACKUP_KEY_SECRET))?.trim();
+      if (!key || key === ownKey) return;
+      warnings.push(...exposureOf(other.service, aliasesOf(key, release.service, await settings.valuesOf(release))));
+    }));
+  };
+  await answerWithin(Promise.allSettled([search()]), ANSWER_MS_MAX);
+  return warnings.toSorted();
+}
+
+/** Returns the secrets of a service that have the value of `key` under another name. */
+function aliasesOf(key: string, service: string, secrets: ReadonlyMap<string, string | undefined>): KeyUse[] {
+  return [...secrets].filter(([name, value]) => name !== BACKUP_KEY_SECRET && value?.trim() === key)
+    .map(([name]) => ({ service, name, isWithheld: false }));
 }
 
 /** Warns if workers get a withheld key through other `uses`. */

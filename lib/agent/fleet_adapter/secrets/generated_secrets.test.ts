@@ -112,6 +112,14 @@ test("a withheld key is withheld from other services too, and a warning names th
   expect(await set("late", plain, "key\n")).toEqual([true, lost]);
   expect(await set("apart", plain, "another")).toEqual([false]);
   expect(await set("db", generating, "key", "ALIAS")).toEqual([true, expect.stringContaining("ALIAS of db")]);
+
+  // Another service has the key under another name, after or before it is withheld.
+  await set("db", generating, undefined, "ALIAS");
+  await set("db", generating, "own");
+  expect(await set("web", plain, "own\n", "TOKEN")).toEqual([false, expect.stringMatching(/^db: .*TOKEN of web/)]);
+  expect(await set("web", plain, "another", "TOKEN")).toEqual([false]);
+  expect(await set("web", plain, "next", "TOKEN")).toEqual([false]);
+  expect(await set("db", generating, "next")).toEqual([true, expect.stringContaining("TOKEN of web")]);
 });
 
 test("a backup names the generated secrets that its node cannot read", async () => {
