@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
@@ -136,6 +136,28 @@ describe.skipIf(process.platform !== "linux")("a service with copies on two node
     expect((await untilInSync())[0].name).toBe(owner.name);
     await placeAndCheck(follower, "with the table again");
   }, 2 * LIMIT_MS);
+
+  test("an instance that has to stop is not killed while its last answer waits for a copy", async () => {
+    await deploy(ann, '[cell]\ndrain_timeout = "1s"\n[cell.data]\ncopies = 2');
+    const [owner, follower] = await untilInSync();
+    await placeAndCheck(owner, "with a short drain");
+    const [pid, folder] = [await follower.agentPid(), join(owner.home, "data/orders")];
+    const isWritten = (): boolean =>
+      readdirSync(folder).some((name) =>
+        name.startsWith("orders.db") && readFileSync(join(folder, name)).includes("held back")
+      );
+    process.kill(pid, "SIGSTOP");
+    try {
+      const call = owner.cell(["call", "orders", "place", "held back"]);
+      await until(isWritten, "the write", MINUTE);
+      await owner.cell(["stop", "orders"]);
+      expect((await call).stderr).toContain(`it has not reached ${follower.name}`);
+    } finally {
+      process.kill(pid, "SIGCONT");
+    }
+    await owner.ok(["restart", "orders"]);
+    await placeAndCheck(owner, "after the stop");
+  }, LIMIT_MS);
 
   test("after both nodes were killed, it goes on by itself", async () => {
     await Promise.all([ann.kill(), bob.kill()]);

@@ -72,7 +72,7 @@
  */
 export type { Effect, Ending, ExitStatus, Failure, InstanceId, ResourceConflict } from "./effect.ts";
 export { DEFAULT_TIMEOUTS, type ReleaseTimeouts } from "./core_options.ts";
-export { START_EXTENSIONS_MAX } from "./slot.ts";
+export { START_EXTENSIONS_MAX, SYNC_GRACE_MS } from "./slot.ts";
 export type { FoundInstance } from "./slot_table.ts";
 export type { ScalingAdvice, ServiceSpec, SwapMode } from "./service_spec.ts";
 export { SupervisorCore } from "./supervisor_core.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND, stopBudget } from "../../base/mod.ts";
 import { CRASH_LOOP_FAILURES } from "./crash_loop.ts";
-import { FINAL_CHECK_MS, START_EXTENSIONS_MAX } from "./slot.ts";
+import { FINAL_CHECK_MS, START_EXTENSIONS_MAX, SYNC_EXTENSION_MS_MAX, SYNC_GRACE_MS } from "./slot.ts";
 import { active, CoreHarness } from "./testing/core_harness.ts";
 
 const timeouts = { startTimeoutMs: 2 * MINUTE, drainTimeoutMs: 5 * MINUTE };
@@ -31,6 +31,21 @@ test.each(["started", "adopted"])("a process that was %s drains by its own relea
   expect(harness.did(harness.core.removeService("hello", harness.now))).toEqual(["drain 1"]);
   expect(harness.wait(stopBudget(5 * MINUTE).workerMs - 1)).toEqual([]);
   expect(harness.wait(1)).toEqual(["kill 1"]);
+});
+
+test.each([
+  ["until shortly after its sync", "stop", SYNC_GRACE_MS, []],
+  ["for a limited time", "stop", SYNC_EXTENSION_MS_MAX, ["hello"]],
+  ["unless the agent shuts down", "shutdown", 0, ["hello"]],
+])("a draining process that waits for its copies is spared %s", (_, cause, extraMs, syncingLast) => {
+  const harness = new CoreHarness();
+  harness.spec({ releases });
+  harness.spawned(1);
+  harness.registered(1);
+  if (cause === "stop") harness.spec({ releases, stopped: true });
+  else harness.core.drainAll(harness.now);
+  expect(harness.wait(stopBudget(5 * MINUTE).workerMs + extraMs - 1, ["hello"])).toEqual([]);
+  expect(harness.wait(1, syncingLast)).toEqual(["kill 1"]);
 });
 
 test.each([[1, 1], [60, 2 * START_EXTENSIONS_MAX]])("a start that loses %d minutes gets %d back", (lost, given) => {

@@ -26,6 +26,10 @@ export const SPAWN_FAILURES_TOLD = 4;
 export const FINAL_CHECK_MS = 1 * SECOND;
 /** The most that a stalled machine adds to a start, as a multiple of the start timeout. */
 export const START_EXTENSIONS_MAX = 4;
+/** The time that a draining worker gets after a sync of its data, to send the answers that it has held back. */
+export const SYNC_GRACE_MS: number = 1 * SECOND;
+/** The most that syncs add to a drain. A sync that makes no progress fails within this time. */
+export const SYNC_EXTENSION_MS_MAX: number = 10 * SECOND;
 
 /**
  * The retry interval after a resource conflict, in case the owner has released the resource. The owner's exit causes a
@@ -63,6 +67,8 @@ export class Slot {
   isLeaving = false;
   /** When the drain timeout of this slot's process was last extended. */
   prolongedAt = -Infinity;
+  /** When this slot's process was last known to wait for a sync of its data. */
+  syncingAt = -Infinity;
   /** Whether the draining process has freed its exclusive resources. */
   hasHandedOver = false;
   /** Whether a rolling restart will replace this slot. */
@@ -360,8 +366,10 @@ export class Slot {
         return this.#finalCheckAt ?? this.startDeadlineAt;
       case "up":
         return Math.min(this.hasSettled ? Infinity : this.since + options.settleMs, this.#liveness.nextAt(options));
-      case "draining":
-        return Math.max(this.since, this.prolongedAt) + stopBudget(this.timeouts.drainTimeoutMs).workerMs;
+      case "draining": {
+        const dueAt = Math.max(this.since, this.prolongedAt) + stopBudget(this.timeouts.drainTimeoutMs).workerMs;
+        return Math.min(Math.max(dueAt, this.syncingAt + SYNC_GRACE_MS), dueAt + SYNC_EXTENSION_MS_MAX);
+      }
       case "killing":
         return this.since + KILL_RETRY_MS;
       case "spawning":

@@ -222,9 +222,17 @@ export class SupervisorCore {
     });
   }
 
-  /** Handles the expired deadlines of all services. */
-  tick(now: number): Effect[] {
+  /**
+   * Handles the expired deadlines of all services. The workers of the `syncing` services wait for the agent to replicate
+   * their writes, so their drains get more time, except at a removal or a shutdown. A worker's lease still limits it.
+   */
+  tick(now: number, syncing: readonly string[] = []): Effect[] {
     return this.#step(now, (step) => {
+      for (const name of syncing) {
+        const service = this.#services.get(name);
+        if (service === undefined || service.desired.isOver) continue;
+        for (const slot of service.slots.values()) slot.syncingAt = step.now;
+      }
       for (const service of this.#services.values()) service.tick(step);
     });
   }

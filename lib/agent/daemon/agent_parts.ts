@@ -164,7 +164,7 @@ export class AgentParts {
       events.storedMethods,
       new ClusterService(cluster, local),
       new ServiceTrustService(supervisor, cluster, settings.id),
-      new SyncService(supervisor, (service, fence) => leases.sync(service, fence)),
+      new SyncService(supervisor, (service, fence) => supervisor.syncs.track(service, leases.sync(service, fence))),
       new ExecService(supervisor.tasks, supervisor.deployed, log),
       new AuthorityService(cluster),
       this.history,

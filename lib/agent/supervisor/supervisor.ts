@@ -43,6 +43,7 @@ import { type BeforeReleaseRuns, type TaskLeases, Tasks } from "../tasks/mod.ts"
 import { beforeReleaseRunsOf, blockOf } from "./before_release.ts";
 import type { ImageWaits, NodeImages } from "../images/mod.ts";
 import { imageWaitsOf } from "./missing_images.ts";
+import { PendingSyncs } from "./pending_syncs.ts";
 import { updateSharedView } from "./shared_view.ts";
 
 /** The retry delay after a rollout result could not be stored, as on a full disk. */
@@ -91,6 +92,7 @@ export class Supervisor {
   readonly followers = new ProgressFollowers();
   readonly workers = new WorkerStats();
   readonly heldWorkers = new StartPermissionWaiters();
+  readonly syncs: PendingSyncs = new PendingSyncs(() => this.now());
   readonly pages: HeartbeatPages;
   readonly sandboxes: ReleaseSandboxes | undefined;
   readonly lostPorts: LostPortDetector;
@@ -295,7 +297,7 @@ export class Supervisor {
   /** Reads the idle heartbeats, and lets the core handle its deadlines. */
   tick(): void {
     this.pages.read();
-    this.apply(this.core.tick(this.now()));
+    this.apply(this.core.tick(this.now(), this.syncs.recent()));
   }
 
   /** Drains one service ahead of the others during a shutdown. It stays deployed. */

@@ -109,14 +109,14 @@ export class CoreHarness {
   }
 
   /** Lets time pass, ticking whenever that is asked for. */
-  wait(ms: number): string[] {
+  wait(ms: number, syncing: readonly string[] = []): string[] {
     const until = this.now + ms;
     const descriptions: string[] = [];
     let ticks = 0;
     while (this.core.nextTickAt() <= until) {
       if (++ticks > TICKS_MAX) throw new Error("the core never comes to rest");
       this.now = Math.max(this.now, this.core.nextTickAt());
-      descriptions.push(...this.did(this.core.tick(this.now)));
+      descriptions.push(...this.did(this.core.tick(this.now, syncing)));
     }
     this.now = until;
     return descriptions;

@@ -1,0 +1,29 @@
+import { SYNC_GRACE_MS } from "../core/mod.ts";
+
+/** Knows which services wait for this agent to replicate their writes. Their workers hold answers back until then. */
+export class PendingSyncs {
+  readonly #services = new Map<string, { count: number; endedAt: number }>();
+
+  constructor(private readonly now: () => number) {}
+
+  /** Counts `sync` as pending until it settles, and passes its outcome on. */
+  async track(service: string, sync: Promise<void>): Promise<void> {
+    const syncs = this.#services.get(service) ?? { count: 0, endedAt: -Infinity };
+    this.#services.set(service, syncs);
+    syncs.count++;
+    try {
+      await sync;
+    } finally {
+      syncs.count--;
+      syncs.endedAt = this.now();
+    }
+  }
+
+  /** Returns the services that wait, or did so within `SYNC_GRACE_MS`, and forgets the others. */
+  recent(): string[] {
+    for (const [service, { count, endedAt }] of this.#services) {
+      if (count === 0 && this.now() >= endedAt + SYNC_GRACE_MS) this.#services.delete(service);
+    }
+    return [...this.#services.keys()];
+  }
+}
