@@ -162,16 +162,28 @@ test.each(
   world.until(() => world.nodes.every(({ platter }) => rows.isSubsetOf(platter.rows)), "a copy lacks writes");
 });
 
-test.each([false, true])(
-  "a follower that returns after such a start keeps its history (store on the image: %j)",
-  (hasStore) => {
+test.each([[false, 0], [true, 0], [false, 2], [true, 2]])(
+  "a follower that returns after such a start keeps its history (store on the image: %j, %d reboots)",
+  (hasStore, reboots) => {
     const { world, owner, follower, rows } = withImageOfStop("power cut", hasStore, { copies: 2, minCopies: 1 });
     follower.cutPower();
     world.invariants.onUnnoticedImage(owner.platter.state!.history);
     owner.startAgent();
     world.untilWritten();
+    for (let count = 0; count < reboots; count++) (reboot(owner), world.untilWritten());
     follower.startAgent();
     world.until(() => !rows.isSubsetOf(follower.platter.rows), "the follower does not follow");
     expect([follower.platter.forks, rows.isSubsetOf(follower.platter.setAside)]).toEqual([1, true]);
   },
 );
+
+test("a follower keeps a batch that its running owner has not read yet, as after an image with the memory", () => {
+  const { world, owner, follower, follower: { platter } } = withImage({ copies: 2 });
+  follower.cutPower();
+  platter.position = { ...platter.position!, counter: platter.position!.counter + 1000 };
+  platter.rows.add("after the image");
+  platter.sync();
+  follower.startAgent();
+  world.until(() => !platter.rows.has("after the image"), "the follower does not follow");
+  expect([world.serving?.name, platter.setAside.has("after the image")]).toEqual([owner.name, true]);
+});

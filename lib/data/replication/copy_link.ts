@@ -1,7 +1,7 @@
 import { backoffMs, CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Capture, ChangeReader } from "../capture/mod.ts";
 import { type Change, encodeChanges, type FileTable } from "../changes/mod.ts";
-import { isReserved, type OwnerRecord } from "./owner_record.ts";
+import type { OwnerRecord } from "./owner_record.ts";
 import { PIECE_BYTES, Pipeline } from "./pipeline.ts";
 import type { CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
 import { type BatchCounters, isUnsent } from "./sent_log.ts";
@@ -31,8 +31,6 @@ export interface LinkOwner {
   readonly header: Omit<SessionHeader, "session">;
   readonly record: OwnerRecord;
   readonly counters: BatchCounters;
-  /** The claim's `unusedEpoch` for each node that was in sync then, until the first session with that node. */
-  readonly unusedEpochs: Map<string, number>;
   /** The most recently issued ticket, which numbers a request to sync. */
   readonly ticket: number;
   isInSync(id: string): boolean;
@@ -151,9 +149,8 @@ export class CopyLink {
     const owedSinceMs = this.#owesSinceMs;
     this.#owesSinceMs ??= this.#nowMs();
     const peer = owner.ports.peer(this.node);
-    if (isReserved(owner.record) || owner.unusedEpochs.has(this.node)) await this.#keepUnsentWrites(peer);
+    await this.#keepUnsentWrites(peer);
     if (this.#isClosed) return;
-    owner.unusedEpochs.delete(this.node);
     const similar = this.#reader?.table ?? owner.capture.known;
     const { id, table } = await peer.open({ ...owner.header, session }, similar).catch((error: unknown) => {
       if (toCellError(error).code === "ABORTED") owner.onLaterEpoch();
@@ -195,12 +192,12 @@ export class CopyLink {
 
   /** Keeps this owner from overwriting writes that its disk has lost. Throws if they come from a later owner. */
   async #keepUnsentWrites(peer: CopyPeer): Promise<void> {
-    const { header, record, unusedEpochs, ports: { disk } } = this.owner;
+    const { header, counters, ports: { disk } } = this.owner;
     const point = await peer.point();
     if (this.#isClosed || point?.history !== header.history) return;
-    const isLost = point.epoch >= (unusedEpochs.get(this.node) ?? Infinity) ||
-      (isReserved(record) && isUnsent(disk.sent, point));
-    if (!isLost) return;
+    // After an image with the memory, the owner goes on within a span that it has logged in advance.
+    const isAhead = point.epoch === header.epoch && point.counter > counters.highest(this.owner.ticket);
+    if (!isAhead && !isUnsent(disk.sent, point)) return;
     if (point.epoch <= header.epoch && point.checksum !== "") return await peer.keepHistory(point.checksum);
     this.owner.onLaterEpoch();
     throw new CellError("ABORTED", "its copy has a later owner");

@@ -35,7 +35,6 @@ export class Owner implements LinkOwner {
   readonly header: LinkOwner["header"];
   readonly silentCopies: SilentCopies;
   readonly counters: BatchCounters;
-  readonly unusedEpochs = new Map<string, number>();
   record: OwnerRecord;
   #revision: number;
   /** Undefined after a `cell data takeover` during which the Raft store was unavailable. */
@@ -64,7 +63,7 @@ export class Owner implements LinkOwner {
   constructor(
     readonly ports: ReplicaPorts,
     readonly capture: Capture,
-    { record, revision, unusedEpoch }: Claim,
+    { record, revision }: Claim,
     startChecksum: string,
     private readonly onSuperseded: () => void,
   ) {
@@ -75,7 +74,6 @@ export class Owner implements LinkOwner {
     this.#reservation = new ReservationWriter(ports, record.store, () => this.onLaterEpoch());
     this.silentCopies = new SilentCopies(this, this.#reservation);
     this.counters = new BatchCounters(ports, capture, record);
-    if (unusedEpoch !== undefined) { for (const { node } of record.inSync) this.unusedEpochs.set(node, unusedEpoch); }
     this.#possible = [record];
     this.#mark = new UnprotectedMark(capture, record.hasUnprotected, () => this.nextTicket());
     void this.#run();

@@ -121,7 +121,7 @@ export function isReserved({ reservedEpoch, epoch, phase }: OwnerRecord): boolea
 
 /**
  * Returns the first epoch that no follower can have reached, unless the disk of the last owner has gone back: an owner
- * stores its epoch before it contacts a follower. Undefined for another copy. Reserved data uses `sent_log.ts` instead.
+ * stores its epoch before it contacts a follower. Undefined for another copy, and for reserved data.
  */
 export function firstUnusedEpoch(record: OwnerRecord, state: CopyState | undefined): number | undefined {
   return record.owner === state?.id && !isReserved(record) ? Math.max(state.epoch + 1, record.epoch) : undefined;

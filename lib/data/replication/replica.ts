@@ -321,7 +321,7 @@ export class Replica {
   async #own(claimed: Claim, fence: number): Promise<void> {
     const { ports, ports: { disk, clock } } = this;
     const [{ epoch }, isForced] = [claimed.record, claimed.revision === undefined];
-    await beginLog(disk.sent, claimed.record);
+    await beginLog(ports, claimed);
     const opened = await disk.own(ownerState(ports, claimed, fence), () => this.owner?.nextTicket());
     using capture = opened.capture;
     const owner = this.owner = new Owner(ports, capture, claimed, opened.checksum, () => this.wake());

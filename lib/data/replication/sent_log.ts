@@ -3,10 +3,11 @@
  * then the log before it completes a batch. After any crash the log therefore covers each follower's position, and the
  * files have that follower's writes. A position outside the log proves that the owner's disk has gone back.
  *
- * An owner that boots from an image uses epochs for a second time. The counters of a reserved epoch begin at a random
- * number, so that the positions still differ.
+ * An owner that boots from an image uses epochs for a second time. The counters of an epoch begin at a random number,
+ * so that the positions still differ.
  */
 import type { Capture } from "../capture/mod.ts";
+import type { Claim } from "./claim.ts";
 import { isReserved, type OwnerRecord, type Position } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
 
@@ -37,9 +38,21 @@ export function isUnsent({ spans }: Pick<SentLog, "spans">, { epoch, counter }: 
     !covers(spans, epoch, counter);
 }
 
-/** Begins a new log for a claim, unless the data is reserved and so has had no other owner. */
-export async function beginLog(log: SentLog, record: OwnerRecord): Promise<void> {
-  if (!isReserved(record)) await log.update(() => [{ epoch: record.epoch, first: 0, last: SPAN_COUNTERS - 1 }]);
+/**
+ * Logs the epoch of a claim. The log goes on while the data has had no other owner, so that the epochs which a disk has
+ * lost are still missing after a restart. Reserved data logs its epoch with the first batch.
+ */
+export async function beginLog(ports: ReplicaPorts, { record, unusedEpoch }: Claim): Promise<void> {
+  if (isReserved(record)) return;
+  const first = randomCounter(ports);
+  const span = { epoch: record.epoch, first, last: first + SPAN_COUNTERS - 1 };
+  await ports.disk.sent.update((spans) => {
+    if (unusedEpoch === undefined) return [span];
+    const epoch = unusedEpoch - 1;
+    if (spans.some((earlier) => earlier.epoch === epoch)) return withSpan(spans, span);
+    // Another node or Cell 0.2.0 may have sent any position of an epoch that is not in the log.
+    return [{ epoch, first: 0, last: Number.MAX_SAFE_INTEGER }, span];
+  });
 }
 
 /** Gives the batches of one epoch their counters. Data that is not reserved logs a whole span in advance. */
@@ -47,9 +60,15 @@ export class BatchCounters {
   #first: number;
   #isReserved: boolean;
 
+  /** Call `beginLog` first. */
   constructor(private readonly ports: ReplicaPorts, private readonly capture: Capture, claimed: OwnerRecord) {
     this.#isReserved = isReserved(claimed);
-    this.#first = this.#isReserved ? SPAN_COUNTERS + parseInt(ports.randomId().slice(0, 8), 16) * 2 ** 16 : 0;
+    this.#first = this.#isReserved ? randomCounter(ports) : ports.disk.sent.spans.at(-1)!.first;
+  }
+
+  /** Returns the highest counter that a batch can have until the ticket after `ticket` is issued. */
+  highest(ticket: number): number {
+    return this.#first + ticket;
   }
 
   /** Returns a batch's counter. Await `log` after reading the batch, and before sending its last piece. */
@@ -67,6 +86,10 @@ export class BatchCounters {
     await this.capture.syncToDisk();
     await sent.update((spans) => withSpan(spans, span));
   }
+}
+
+function randomCounter({ randomId }: ReplicaPorts): number {
+  return SPAN_COUNTERS + parseInt(randomId().slice(0, 8), 16) * 2 ** 16;
 }
 
 function covers(spans: readonly Span[], epoch: number, counter: number): boolean {
