@@ -187,3 +187,53 @@ test("a follower keeps a batch that its running owner has not read yet, as after
   world.until(() => !platter.rows.has("after the image"), "the follower does not follow");
   expect([world.serving?.name, platter.setAside.has("after the image")]).toEqual([owner.name, true]);
 });
+
+/** Restores a node's disk from an image that is `ageMs` old when `end` has stopped the owner. */
+function restoreAfter(world: World, node: SimulatedNode, ageMs: number, end: () => void): void {
+  const image = node.platter.image();
+  world.untilWritten();
+  world.run(ageMs);
+  end();
+  node.cutPower();
+  Object.assign(node.platter, image);
+  world.invariants.restored.add(node.name);
+  node.startAgent();
+}
+
+test.each([0, 1])("an image of follower %d leaves the failover to the other follower", (index) => {
+  const { world, owner } = withImage({ copies: 3 });
+  const followers = world.nodes.filter((node) => node !== owner);
+  restoreAfter(world, followers[index]!, 15 * SECOND, () => owner.cutPower());
+  world.untilWritten();
+  expect(world.serving!.name).toBe(followers[1 - index]!.name);
+});
+
+test("an image of the only follower waits for a takeover by the crashed owner", () => {
+  const { world, owner, follower } = withImage({ copies: 2 });
+  restoreAfter(world, follower, 15 * SECOND, () => owner.cutPower());
+  world.run(2 * LEASE_MS);
+  const rows = new Set(owner.platter.rows);
+  owner.startAgent();
+  world.run(2 * LEASE_MS);
+  expect(world.serving?.name).toBeUndefined();
+  expect(follower.agent!.replica().problem).toContain("its disk has gone back");
+  owner.takeOver();
+  world.until(() => rows.isSubsetOf(follower.platter.rows), "the follower does not follow");
+});
+
+test("even a recent image of a follower does not replace an owner that has shut down", () => {
+  const { world, owner, follower } = withImage({ copies: 2 });
+  restoreAfter(world, follower, 1 * SECOND, () => shutDown(world, owner));
+  world.run(2 * LEASE_MS);
+  owner.startAgent();
+  world.untilWritten();
+  expect(world.serving!.name).toBe(owner.name);
+});
+
+test("an owner with unprotected files does not start on an image, and needs no follower to notice it", () => {
+  const scene = withImage({ copies: 2 });
+  const { world, owner, follower } = scene;
+  Object.assign(owner.agent!.replica().owner!.capture, { unprotected: [{ path: "pg", reason: "open" }] });
+  restoreAfter(world, owner, 15 * SECOND, () => follower.cutPower());
+  expectWait(scene);
+});

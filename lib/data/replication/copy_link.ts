@@ -1,7 +1,7 @@
 import { backoffMs, CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Capture, ChangeReader } from "../capture/mod.ts";
 import { type Change, encodeChanges, type FileTable } from "../changes/mod.ts";
-import type { OwnerRecord } from "./owner_record.ts";
+import type { OwnerRecord, Progress } from "./owner_record.ts";
 import { PIECE_BYTES, Pipeline } from "./pipeline.ts";
 import type { CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
 import { type BatchCounters, isUnsent } from "./sent_log.ts";
@@ -60,6 +60,8 @@ export class CopyLink {
   answeredAtMs = -Infinity;
   /** The follower's files after its last batch; undefined if a later batch may have changed them. */
   copied: FileTable | undefined;
+  /** The last batch that the follower has stored in this session. */
+  stored: Progress | undefined;
   /**
    * The number of the last sync request (ticket) that the follower has confirmed in this session, or 0 before its first
    * batch.
@@ -158,7 +160,7 @@ export class CopyLink {
     });
     if (this.#isClosed) return;
     // Do not reset the lag when a session opens. A follower with a full disk opens every session but finishes no batch.
-    [this.id, this.#owesSinceMs, this.copied] = [id, owedSinceMs, undefined];
+    [this.id, this.#owesSinceMs, this.copied, this.stored] = [id, owedSinceMs, undefined, undefined];
     const before = this.#reader;
     const reader = this.#reader = owner.capture.reader(table);
     before?.[Symbol.dispose]();
@@ -244,6 +246,7 @@ export class CopyLink {
     }
     const { sent } = pipeline;
     pipeline.endBatch(() => {
+      if (hasChanges) this.stored = { epoch: owner.header.epoch, counter };
       if (batch === session.batches) this.copied = reader.table;
       this.#owesSinceMs = pipeline.sent > sent ? this.#nowMs() : undefined;
       this.#onDurable(ticket, beganAtMs);

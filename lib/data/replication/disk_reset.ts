@@ -1,7 +1,8 @@
-/** Finds out whether the data's last owner has booted from an older image of its disk. */
+/** Finds out whether a node that is about to own the data has booted from an older image of its disk. */
 import { Notifier, SECOND } from "../../base/mod.ts";
 import { firstUnusedEpoch, isReserved, type OwnerRecord, type Position, type StoredRecord } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
+import { isBehindRecord } from "./progress.ts";
 import { isUnsent } from "./sent_log.ts";
 
 /** How long an owner waits for evidence. A follower that answers later keeps its history, so the wait can be short. */
@@ -16,7 +17,7 @@ export async function retireIfReset(ports: ReplicaPorts, stored: StoredRecord | 
   const own = disk.state?.reservation?.record;
   const records = [stored?.record, own].flatMap((record) => record && isReserved(record) ? [record] : []);
   const isReset = records.length === 0
-    ? stored && await lacksOwnEpoch(ports, stored)
+    ? stored && !ports.isRunning() && (await isBehindRecord(disk, stored.record) || await lacksOwnEpoch(ports, stored))
     : (own && stored && isStoreAhead(stored, own)) ||
       await isFollowerAhead(ports, records, (point) => isUnsent(disk.sent, point));
   if (!isReset || !disk.isIntact()) return false;
@@ -25,7 +26,7 @@ export async function retireIfReset(ports: ReplicaPorts, stored: StoredRecord | 
   const history = records.length === 0 ? disk.state!.history : 0;
   const id = ports.randomId();
   await disk.save({ id, dataId, history, epoch: 0, fence, role: "owner", isForced: false, isReset });
-  ports.log("warn: this node's disk has gone back to an earlier state, so it no longer owns the data");
+  ports.log("warn: this node's disk has gone back to an earlier state, so it may not own the data");
   return true;
 }
 
@@ -49,7 +50,7 @@ function isStoreAhead({ store, record }: StoredRecord, own: OwnerRecord): boolea
 
 /** Whether the last owner has lost an epoch in which it ran. A claim alone proves nothing, since a crash may follow it. */
 async function lacksOwnEpoch(ports: ReplicaPorts, { record, revision }: StoredRecord): Promise<boolean> {
-  if (record === undefined || record.inSync.length < 2 || ports.isRunning()) return false;
+  if (record === undefined || record.inSync.length < 2) return false;
   const unused = firstUnusedEpoch(record, ports.disk.state);
   if (unused === undefined) return false;
   if (record.phase === "released" && record.epoch >= unused) return true;

@@ -1,5 +1,5 @@
 /**
- * Primary-backup replication with a set of in-sync copies, as in PacificA and Kafka. The Raft store holds only that
+ * Primary-backup replication with a set of in-sync copies, as in PacificA and Kafka. The Raft store holds that
  * set; no write passes through it. The store, the disk, the network and the clock are injected through `ports.ts`, so
  * the simulator can run this code.
  *
@@ -35,7 +35,8 @@
  * **A disk image looks like a crash to its owner**, so the owner logs the positions that it sends (`sent_log.ts`). If a
  * follower is beyond that log, the owner does not start (`disk_reset.ts`). If it has already started, the follower sets
  * its history aside before it follows. Without a reservation, a crashed owner recovers from a follower anyway, and
- * `firstUnusedEpoch` reveals an image of a stopped one.
+ * `firstUnusedEpoch` reveals an image of a stopped one. An image of a follower looks like a copy that has missed only
+ * unconfirmed batches, so the record says how far each copy has come (`progress.ts`). A copy behind that does not own.
  *
  * **Invariants.**
  * - Each copy in the record's set has every confirmed write on its disk. The exception is an owner with two other

@@ -6,6 +6,7 @@ import { CopyLink, type LinkOwner, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import { nextInSync } from "./in_sync_set.ts";
 import { isIrreplaceable, isReserved, isSame, minCopiesOf, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
 import type { RecordStore, ReplicaPorts } from "./ports.ts";
+import { followersProgress, PROGRESS_MS } from "./progress.ts";
 import { ReservationWriter } from "./reservation_writer.ts";
 import { BatchCounters } from "./sent_log.ts";
 import { SilentCopies } from "./silent_copies.ts";
@@ -55,6 +56,7 @@ export class Owner implements LinkOwner {
   readonly #reservation: ReservationWriter;
   /** When the disk lost its reservation, until the worker has a deadline. */
   #droppedAtMs = Infinity;
+  #progressDueAtMs: number;
   readonly #progressed = new Notifier();
   readonly #woken = new Notifier();
   readonly #mark: UnprotectedMark;
@@ -75,6 +77,7 @@ export class Owner implements LinkOwner {
     this.silentCopies = new SilentCopies(this, this.#reservation);
     this.counters = new BatchCounters(ports, capture, record);
     this.#possible = [record];
+    this.#progressDueAtMs = ports.clock.steadyMs() + PROGRESS_MS;
     this.#mark = new UnprotectedMark(capture, record.hasUnprotected, () => this.nextTicket());
     void this.#run();
   }
@@ -168,7 +171,18 @@ export class Owner implements LinkOwner {
       ...unreserved,
       store: this.#reservation.storeId,
       phase: "released",
+      progress: followersProgress(this.record, [...this.links.values()]),
     });
+  }
+
+  /** Returns the `progress` for the next record. It changes only after a batch, and at most once in `PROGRESS_MS`. */
+  #nextProgress(): OwnerRecord["progress"] {
+    const [{ record }, nowMs] = [this, this.ports.clock.steadyMs()];
+    if (nowMs < this.#progressDueAtMs || record.inSync.length < 2 || this.#possible.length > 1) return record.progress;
+    const progress = followersProgress(record, [...this.links.values()]);
+    if (record.inSync.every(({ id }) => isSame(progress?.[id], record.progress?.[id]))) return record.progress;
+    this.#progressDueAtMs = nowMs + PROGRESS_MS;
+    return { ...progress, [record.owner]: { epoch: record.epoch, counter: this.ticket } };
   }
 
   /** Whether a record with these copies has to forbid a failover, because its followers may lack unprotected files. */
@@ -304,6 +318,7 @@ export class Owner implements LinkOwner {
       isComplete: inSync.length >= settings.copies,
       hasUnprotected: this.#needsMark({ inSync }) || reserves,
       reservedEpoch: reserves ? record.epoch : undefined,
+      progress: reserves ? undefined : this.#nextProgress(),
     };
     if (!this.isSuperseded && (this.#possible.length > 1 || !isSame(next, record))) await this.#change(next);
     const isRecorded = this.#possible.length === 1 && isReserved(this.record);
@@ -363,7 +378,7 @@ export class Owner implements LinkOwner {
       await this.#reservation.save(next, current.isAlone);
       return this.#revision;
     }
-    await disk.save({ ...disk.state!, isIrreplaceable: isIrreplaceable(next) });
+    await disk.save({ ...disk.state!, isIrreplaceable: isIrreplaceable(next), ticket: this.ticket });
     return this.#store === undefined ? 0 : await this.#store.swap(this.#revision, next);
   }
 

@@ -47,6 +47,8 @@ export interface OwnerRecord {
   readonly hasUnprotected: boolean;
   /** Equals `epoch` while the data is reserved. It is no flag, because Cell 0.2.0 would copy one into later epochs. */
   readonly reservedEpoch?: number | undefined;
+  /** How far the copies have come at least, by their ids (`progress.ts`). An owner's counter is its `CopyState.ticket`. */
+  readonly progress?: Readonly<Record<string, Progress>> | undefined;
   /**
    * The state of the ownership. "released": the program has exited, and all copies are complete. "detached": the
    * service has since run without replication.
@@ -74,6 +76,9 @@ export interface Position {
   readonly checksum: string;
 }
 
+/** The part of a `Position` that orders it. */
+export type Progress = Pick<Position, "epoch" | "counter">;
+
 /** How far a copy has come in a history of the data. */
 export interface HistoryPoint extends Position {
   readonly history: number;
@@ -96,6 +101,8 @@ export interface CopyState extends Pick<OwnerRecord, "dataId" | "history" | "epo
    * a crash.
    */
   readonly isIrreplaceable?: boolean;
+  /** For an owner, its latest ticket when it last began to change the store's record in this epoch. */
+  readonly ticket?: number;
   /** Whether the copy was found to come from an older image of the disk. */
   readonly isReset?: boolean;
   /** Read it with `reservationOf`. Cell 0.2.0 drops it when it owns or follows. */

@@ -4,7 +4,7 @@
  * files have that follower's writes. A position outside the log proves that the owner's disk has gone back.
  *
  * An owner that boots from an image uses epochs for a second time. The counters of an epoch begin at a random number,
- * so that the positions still differ.
+ * so that the positions still differ. A span that is logged in advance covers a lost position once in 4,096 times.
  */
 import type { Capture } from "../capture/mod.ts";
 import type { Claim } from "./claim.ts";

@@ -19,6 +19,8 @@ export class Invariants {
   answers = 0;
   writes = 0;
   hasTakeover = false;
+  /** The nodes that were restored from a disk image, and so lack writes although the record lists them. */
+  readonly restored = new Set<string>();
   readonly #first: History = { written: new Set() };
   readonly #histories = new Map<number | undefined, History>();
 
@@ -69,7 +71,7 @@ export class Invariants {
     const isEndless = last?.process.isAlive && last.untilMs === ENDLESS_MS;
     for (const { name, platter: { state, synced } } of nodes) {
       if (state?.history !== record.history || state.id === record.owner) continue;
-      if (!record.inSync.some(({ id }) => id === state.id)) continue;
+      if (this.restored.has(name) || !record.inSync.some(({ id }) => id === state.id)) continue;
       this.check(written.isSubsetOf(synced), `an answered write can be lost: ${name} may take over without it`);
       this.check(!isEndless, `two owners can answer: ${name} may take over from a worker without a deadline`);
     }

@@ -1,6 +1,6 @@
 import type { Capture, ChangeReader } from "../../capture/mod.ts";
 import { type Change, decodeChanges, FileTable } from "../../changes/mod.ts";
-import type { CopyState, Position } from "../owner_record.ts";
+import { type CopyState, counterOfOwner, type Position } from "../owner_record.ts";
 import type { CopyDisk } from "../ports.ts";
 import { reservationOf } from "../reservation.ts";
 import type { SentLog, Span } from "../sent_log.ts";
@@ -93,6 +93,14 @@ export class SimulatedDisk implements CopyDisk {
   follow(state: CopyState, setAsideUnless: string | undefined): Promise<FileTable> {
     return this.#write(() => {
       if (setAsideUnless !== undefined) this.platter.setAside = this.platter.setAside.union(this.platter.rows);
+      const { state: before, rows } = this.platter;
+      if (before !== undefined && before.role !== "follower") {
+        this.platter.position = {
+          epoch: before.epoch,
+          counter: counterOfOwner(before),
+          checksum: tableOf(rows).checksum,
+        };
+      }
       this.platter.state = this.state?.role === "follower" ? { ...state, id: this.state.id } : state;
       this.platter.sync();
       this.#findDamage();
