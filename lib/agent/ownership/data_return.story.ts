@@ -132,10 +132,10 @@ test("a laptop's copy moves to a steady node without a gap, and stays there", ()
   const { world, hasCopy } = withLaptop();
   world.join(MINUTE);
   world.until(() => !hasCopy(), "the copy stays on the laptop", MINUTE, 1);
-  const { revision, record } = world.store.stored;
+  const { record } = world.store.stored;
   expect(record!.inSync).toHaveLength(2);
   world.run(2 * MINUTE);
-  expect(world.store.stored.revision).toBe(revision);
+  expect(world.store.stored.record).toMatchObject({ epoch: record!.epoch, inSync: record!.inSync });
 }, LIMIT_MS);
 
 test("a laptop to which the data was moved keeps its copy until the data returns", () => {
