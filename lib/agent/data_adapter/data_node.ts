@@ -7,7 +7,7 @@ import { FolderCopy, ID_FILE } from "../../data/copy/mod.ts";
 import { type OwnerRecord, Replica, type ReplicaPorts } from "../../data/replication/mod.ts";
 import { checkDataDisk, copiesFolder, dataDirectory, home, isServiceName, PermitFile } from "../../host/home/mod.ts";
 import { namesIfReadable } from "../../host/sys/mod.ts";
-import { type DataSettings, dataSettings, packageManifest } from "../../project/package/mod.ts";
+import { type DataSettings, dataSettings, defaultDataSettings, packageManifest } from "../../project/package/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import type { DataApi, DataSummary, NodeDataStatus } from "../../service/agent_api/mod.ts";
 import { hasFullDisk } from "../health/mod.ts";
@@ -231,7 +231,7 @@ export class DataNode implements DataApi {
 
   /**
    * Returns a getter for the settings of the newest release that had `[cell.data]`. Every write reads them, so they are
-   * cached.
+   * cached. A recovery without such a release gets the defaults.
    */
   #settingsOf(service: string): () => DataSettings | undefined {
     let read: { sha256?: string; settings?: DataSettings | undefined } = {};
@@ -240,6 +240,8 @@ export class DataNode implements DataApi {
       if (sha256 !== undefined && sha256 !== read.sha256) {
         read = orElse(() => ({ sha256, settings: dataSettings(packageManifest(sha256)) ?? read.settings }), read);
       }
+      const hasNone = sha256 !== undefined && sha256 === read.sha256 && read.settings === undefined;
+      if (hasNone && this.ownership.mayRecover(service)) read.settings = defaultDataSettings();
       return read.settings;
     };
   }

@@ -105,11 +105,12 @@ test("no node stands in for a last owner whose files a power cut has taken", () 
   home.platter.synced = new Set();
   home.cutPower();
   world.repair();
+  world.store.isDown = true;
   expectRunsOn(world, undefined);
   expect(() => home.member.move(SERVICE, home.member, follower.member)).toThrow("--leave-data");
   expect(() => home.member.changes.drain.begin(() => false, true)).toThrow("cell move --leave-data");
-  world.deploy(home, "good");
-  world.untilWritten();
+  world.repair();
+  world.until(() => world.serving === follower, "the follower's copy is not used");
 });
 
 test("a release without [cell.data] is undone if the owner is drained at the same time", () => {

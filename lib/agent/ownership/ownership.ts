@@ -99,6 +99,32 @@ export class Ownership implements FleetLeases {
     return this.#mode(service) === "copied" && (this.#replica(service)?.isPreparing ?? true);
   }
 
+  isInterrupted(service: string): boolean {
+    const copy = this.ports.copies().get(service);
+    return copy !== undefined && isInterrupted(copy);
+  }
+
+  isLastOwner(service: string): boolean {
+    return this.#replica(service)?.isLastOwner ?? false;
+  }
+
+  /**
+   * Whether this node's copy may take over with the default settings, if its installed release has no `[cell.data]`. See
+   * `owner_recovery.ts` in the fleet's core.
+   */
+  mayRecover(service: string): boolean {
+    const copy = this.ports.copies().get(service);
+    if (copy === undefined || !(copy.disk.state?.role === "follower" || isInterrupted(copy))) return false;
+    const placement = this.ports.placement();
+    const plan = placement?.plan(service);
+    if (plan?.copies === undefined || plan.trial !== undefined) return false;
+    if (plan.reports.get(placement!.selfId)?.status.release !== plan.releases[0]!.id) return false;
+    // An absent owner may have run that release, whose writes no copy has.
+    return plan.reports.values().every(({ isFresh, status }) =>
+      isFresh || status.copy?.state !== "owner" || status.copy.epoch < copy.replica.hint!.epoch
+    );
+  }
+
   isReplacing(service: string): boolean {
     return this.ports.copies().get(service)?.isReplacing() ?? false;
   }

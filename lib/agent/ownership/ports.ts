@@ -26,6 +26,7 @@ export interface Copy {
     readonly mustStay: boolean;
     readonly exemption: Exemption | undefined;
     readonly isPreparing: boolean;
+    readonly isLastOwner: boolean;
     readonly problem: string | undefined;
     readonly hint: CopyHint | undefined;
     place(placement: Placement): void;

@@ -58,8 +58,9 @@ export function surroundingsOf(service: string, ports: OwnershipPorts, onChange:
       const replica = copies().get(service)?.replica;
       // A dropped replica may still call this while it finishes its last operation.
       if (replica === undefined) return;
-      const { hint, mayRun, mustStay, wantsLease, exemption, problem, isPreparing, owner } = replica;
-      const state = JSON.stringify([hint, mayRun, mustStay, wantsLease, exemption, problem, isPreparing, !owner]);
+      const { hint, mayRun, mustStay, wantsLease, exemption, problem, isPreparing, isLastOwner, owner } = replica;
+      const flags = [mayRun, mustStay, wantsLease, isPreparing, isLastOwner, !owner];
+      const state = JSON.stringify([hint, exemption, problem, flags]);
       if (state === published) return;
       published = state;
       onChange();

@@ -51,6 +51,8 @@ export class Replica {
   problem: string | undefined;
   /** The id of the copy that `problem` applies to. A new or damaged copy has a different id. */
   #judgedId: string | undefined;
+  /** The store's last answer; undefined after a failed step. */
+  #stored: StoredRecord | undefined;
   #placement: Placement;
   /** Whether this node was interrupted as the owner, so that its folder may have lost writes that were not synced. */
   #hasCrashed: boolean;
@@ -102,6 +104,13 @@ export class Replica {
     return isReserved(this.owner.record) && !this.owner.mayHandOver;
   }
 
+  /** Whether the store's last answer names this copy as the owner, so that no other copy had taken over by then. */
+  get isLastOwner(): boolean {
+    const [record, { state }] = [this.#stored?.record, this.ports.disk];
+    if (record === undefined || state === undefined || record.store !== this.#stored?.store) return false;
+    return record.owner === state.id && record.epoch >= state.epoch;
+  }
+
   get hint(): Hint | undefined {
     const { follower, problem, ports: { disk: { state } } } = this;
     return state && hintOf(state, { follower, problem, isFull: this.#fullDisk.isFull, judgedId: this.#judgedId });
@@ -116,6 +125,7 @@ export class Replica {
         failure = "";
       } catch (error) {
         const { code, message } = toCellError(error);
+        this.#stored = undefined;
         // An unreachable store is not a fault of this copy, and the lease's renewal reports it.
         if (code === "UNAVAILABLE" || code === "ABORTED") this.wantsLease = this.#placement === "chosen";
         else {
@@ -290,6 +300,7 @@ export class Replica {
   #mayOwn(stored: StoredRecord): boolean {
     const { state } = this.ports.disk;
     this.#judgedId = state?.id;
+    this.#stored = stored;
     if (state !== undefined && state.role !== "detached" && !this.ports.disk.isIntact()) {
       this.problem = "its folder or the file .copy.here in it was deleted or replaced, or its disk is away";
     } else if (this.#laterOwner.isKnown) this.problem = "another node has taken the data over";

@@ -180,7 +180,7 @@ export { runTrial, TRIAL_LAUNCHER } from "./npm_trial_start_child.ts";
 export { PLATFORMS_FOLDER, PROJECT_FOLDER, type TreeManifest, withPaths } from "./format/tree_manifest.ts";
 export { settingTexts, type SettingValues } from "./config/setting_texts.ts";
 export { PROGRAM_FORMAT } from "./format/manifest.ts";
-export { type DataSettings, dataSettings } from "./config/data_settings.ts";
+export { type DataSettings, dataSettings, defaultDataSettings } from "./config/data_settings.ts";
 export { type BuildStage, mergeOverrides } from "./config/stage_config.ts";
 export { BUNDLER_VARIABLE } from "./bundler/import_graph.ts";
 export { hasSqliteHeader } from "./sqlite_header.ts";

@@ -144,6 +144,7 @@ export class AgentRun {
       settings: () => {
         const release = this.supervisor.isHeldBack ? undefined : node.deployed?.candidate ?? node.deployed?.active;
         if (release !== undefined && !isOfKind(release, "uncopied")) this.#settings = world.settingsOf(release);
+        else if (release !== undefined && this.ownership.mayRecover(SERVICE)) this.#settings ??= { copies: 3 };
         return this.#settings;
       },
       isDiskFull: () => false,

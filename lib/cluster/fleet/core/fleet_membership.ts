@@ -1,4 +1,11 @@
-import { type Labels, SPECIES_CONDITION, unmetCondition, unmetText, withBuiltInLabels } from "../../../base/mod.ts";
+import {
+  FORMAT_8_CONDITION,
+  type Labels,
+  SPECIES_CONDITION,
+  unmetCondition,
+  unmetText,
+  withBuiltInLabels,
+} from "../../../base/mod.ts";
 import type { Author, NodeSpec } from "./record_types.ts";
 import type { Candidate } from "./placement.ts";
 import type { RecordStore } from "./record_store.ts";
@@ -70,6 +77,11 @@ export function obeysAll(node: MemberNode, authors: readonly Author[]): boolean 
 /** Reports whether the node's version of Cell supports old species and canaries of kept services. */
 export function knowsSpecies({ labels }: MemberNode): boolean {
   return unmetCondition([SPECIES_CONDITION], labels) === undefined;
+}
+
+/** Reports whether the node's version of Cell is newer than 0.2.0. */
+export function knowsFormat8({ labels }: MemberNode): boolean {
+  return unmetCondition([FORMAT_8_CONDITION], labels) === undefined;
 }
 
 /**

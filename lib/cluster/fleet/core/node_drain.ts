@@ -1,10 +1,9 @@
-import { FORMAT_8_CONDITION, unmetCondition } from "../../../base/mod.ts";
 import { areMutualManagers } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { hasAttachedCopy } from "./data_placement.ts";
 import type { NodeSpec } from "./record_types.ts";
 import { unfitOf } from "./service_status_report.ts";
-import { type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
+import { knowsFormat8, type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
 import { desiredStateOf } from "./service_plan.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 import { dataStaysText, refusal, stoppedText, unfitError } from "./change_refusals.ts";
@@ -71,8 +70,7 @@ export class NodeDrain {
     if (!hasAttachedCopy(plan.reports.get(self.id)!.status)) return;
     const { where } = plan.size.hasCopies ? plan.before.size : plan.size;
     const names = [...membership.values()].filter((node) =>
-      unfitness(node, where, plan.authors) === undefined &&
-      unmetCondition([FORMAT_8_CONDITION], node.labels) !== undefined
+      unfitness(node, where, plan.authors) === undefined && !knowsFormat8(node)
     ).map(({ name }) => name);
     if (names.length === 0) return;
     throw refusal(

@@ -121,7 +121,9 @@ export class ServiceReconciler {
   #withCopy({ plan: { size }, self, before }: StepInput, status: NodeStatus): NodeStatus {
     const copy = this.options.leases.copyOf?.(this.service);
     const hasArrived = status.hasLease && status.up > 0 && moveTargetOf(size) === self.id;
-    return { ...status, copy, arrivedBy: hasArrived ? size.movesId : before.arrivedBy };
+    // A power cut may have taken all files. Cell 0.2.0 would then start the service on another node, without the data.
+    const hasData = status.hasData || (status.isHeld && this.options.leases.isInterrupted?.(this.service) === true);
+    return { ...status, copy, hasData, arrivedBy: hasArrived ? size.movesId : before.arrivedBy };
   }
 
   #act(input: StepInput, nowMs: number): NodeStatus {
@@ -299,7 +301,7 @@ export class ServiceReconciler {
     const isRunning = local?.active === release.id && !local.isHeldBack && (!isPending || size.isStopped) &&
       (hadPassed || (isDone && local.isUp));
     const isStandby = order.isStopped && !size.isStopped && isDone;
-    const isPreparing = order.isStopped && !size.isStopped && this.options.leases.isPreparing?.(this.service);
+    const isPreparing = order.isStopped && !size.isStopped && this.#isPreparing(plan, release);
     const progress: Omit<Attempt, "release"> | undefined = isPreparing
       ? { state: "starting", reason: "it verifies its copy of the data" }
       : isStandby && this.options.leases.isReplacing?.(this.service)
@@ -322,6 +324,13 @@ export class ServiceReconciler {
   /** See settings_repair.ts. */
   #isMismatched(plan: Plan, release: Release): boolean {
     return release === plan.releases[0] && mismatchOf(plan, this.options.host) !== undefined;
+  }
+
+  /** Whether this node verifies its copy, or has yet to recover it; see owner_recovery.ts. */
+  #isPreparing(plan: Plan, release: Release): boolean {
+    const { leases } = this.options;
+    return leases.isPreparing?.(this.service) === true ||
+      (this.#isMismatched(plan, release) && leases.isInterrupted?.(this.service) === true);
   }
 
   #standbyReason(plan: Plan, release: Release): string {

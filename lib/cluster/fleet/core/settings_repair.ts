@@ -7,8 +7,11 @@
  *
  * A release on trial never ends the copies this way, and is undone instead: it may be from a Cell that ignores
  * `[cell.data]`.
+ *
+ * An interrupted owner makes such a pair on purpose; see owner_recovery.ts.
  */
 import {
+  COPIES_CONDITION,
   decodeConditions,
   FORMAT_8_CONDITION,
   isMachineTerm,
@@ -19,15 +22,16 @@ import {
 } from "../../../base/mod.ts";
 import { highestEpoch, reachOf, usualReachOf } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
-import { mayWriteFor, unfitness } from "./fleet_membership.ts";
+import { knowsFormat8, mayWriteFor, type MemberNode, unfitness } from "./fleet_membership.ts";
+import { recoveryNodeOf } from "./owner_recovery.ts";
 import type { Sizing } from "./record_types.ts";
 import { tiedTo } from "./release_settings.ts";
 import { ServiceChanges } from "./service_change_commands.ts";
 import type { Plan } from "./service_plan.ts";
-import { undoneCode } from "./service_record_edits.ts";
+import { changedSizing, undoneCode } from "./service_record_edits.ts";
 import { fitsIntoRecord } from "./signed_record.ts";
 import { derivedLineage } from "./size_trial.ts";
-import type { SupervisorPort } from "./supervisor_interface.ts";
+import type { FleetLeases, SupervisorPort } from "./supervisor_interface.ts";
 
 /** How long a mismatch has to last. The two records of one command may also arrive apart. */
 const REPAIR_AFTER_MS = 10 * SECOND;
@@ -40,6 +44,7 @@ export const MISMATCH_TEXT = "its release and its settings differ in [cell.data]
 /** The dependencies of a `SettingsRepair`. */
 export interface SettingsRepairOptions {
   readonly host: SupervisorPort;
+  readonly leases: FleetLeases;
   wallMs(): number;
   log(line: string): void;
 }
@@ -64,15 +69,29 @@ export class SettingsRepair {
     const { service, code, size, authors } = plan;
     const { self, membership, spreader, context: { nowMs } } = this.core;
     const needed = mismatchOf(plan, this.options.host);
-    if (needed === undefined || !mayWriteFor(self, authors, membership)) return void this.pending.delete(service);
+    const successor = recoveryNodeOf(plan, self, this.options.leases);
+    const isDue = needed !== undefined || successor !== undefined;
+    if (!isDue || !mayWriteFor(self, authors, membership)) return void this.pending.delete(service);
     const [ids, known] = [`${code.id} ${code.phase} ${size.id}`, this.pending.get(service)];
     if (known?.ids === ids && nowMs < known.nextAtMs) return;
     this.pending.set(service, { ids, nextAtMs: nowMs + REPAIR_AFTER_MS });
-    if (known?.ids === ids) return this.#repair(plan, needed);
+    if (known?.ids === ids) return needed ? this.#repair(plan, needed) : this.#beginRecovery(plan, successor!);
     // If only one record of a command has arrived, its writer has the other.
     for (const id of new Set(authors.map(({ id }) => id))) {
       if (id !== self.id && membership.get(id)?.isLive) spreader.exchangeWith(id, service, () => {});
     }
+  }
+
+  #beginRecovery({ service, size }: Plan, successor: MemberNode): void {
+    const [{ records }, lineage] = [this.core, derivedLineage(size)];
+    const sizing = changedSizing(size, { where: [...size.where, COPIES_CONDITION], keep: "exactly-one" });
+    const next = { ...size, ...sizing, ...lineage, moves: [{ node: successor.id, replicas: 1 }], movesId: lineage.id };
+    if (!fitsIntoRecord(next)) return;
+    records.publish(records.draft(service, next, 0, true));
+    this.options.log(
+      `${service}: this node was interrupted as its data's owner, so ${successor.name} recovers the data. ` +
+        "The service is now kept as exactly-one",
+    );
   }
 
   #repair(plan: Plan, needed: readonly string[]): void {
@@ -120,5 +139,8 @@ function pinnedToLastOwner({ reports, authors }: Plan, sizing: Sizing): Sizing |
     copy?.epoch === epoch && (copy.state === "owner" || copy.state === "detached")
   );
   if (!owner?.isFresh || unfitness(owner.node, sizing.where, authors) !== undefined) return undefined;
+  // An interrupted owner is "starting" until it owns the data again. Only then can it release the data.
+  const { copy, attempt } = owner.status;
+  if (knowsFormat8(owner.node) && copy!.state === "owner" && attempt?.state === "starting") return undefined;
   return { ...sizing, moves: [{ node: owner.node.id, replicas: 1 }] };
 }

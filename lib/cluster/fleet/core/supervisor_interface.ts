@@ -127,6 +127,10 @@ export interface FleetLeases {
   isReplacing?(service: string): boolean;
   /** Whether a command or a long call uses the service's data on this node, so that a move would interrupt it. */
   isInUse?(service: string): boolean;
+  /** Whether this node's ownership of the data has ended without a release, so that its files may lack writes. */
+  isInterrupted?(service: string): boolean;
+  /** Whether the Raft store has confirmed that no other node has owned the data after this one. */
+  isLastOwner?(service: string): boolean;
   /** Returns why the release on trial can never start on this node's data, so that it has to be undone. */
   trialFailure?(service: string): string | undefined;
   /**

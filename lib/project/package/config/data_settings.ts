@@ -11,6 +11,11 @@ export function dataSettings({ settings }: { readonly settings?: WrittenSettings
   return settings?.[DATA_TABLE] === undefined ? undefined : valuesOrDefaults(CELL_KEYS.data, settings);
 }
 
+/** Returns the settings of an empty `[cell.data]`. */
+export function defaultDataSettings(): DataSettings {
+  return valuesOrDefaults(CELL_KEYS.data);
+}
+
 /** Returns the data settings as written in a `cell.toml`. Throws for keys that contradict each other. */
 export function writtenDataSettings(reader: KeyReader): WrittenSettings {
   if (reader.table("cell", "data") === undefined) return {};
