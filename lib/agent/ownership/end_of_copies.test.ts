@@ -62,6 +62,16 @@ test("a release that adds [cell.data] names no node to which Cell 0.2.0 would re
   expect(size.trial!.home).toBeUndefined();
 });
 
+test("an upgraded node removes that name from a deploy through Cell 0.2.0", () => {
+  const world = newWorld({ nodes: [CURRENT, CURRENT, { ...CURRENT, ignoresExtensions: true }] });
+  const { home } = onBrokenTrial(world);
+  const { member } = world.nodes[2]!;
+  const { size } = member.core.plan(SERVICE)!;
+  member.commit(SERVICE, [{ ...size, trial: { ...size.trial!, home: home.member.id } }]);
+  world.run(2 * SECOND);
+  expect(member.core.plan(SERVICE)!.size).toEqual(size);
+});
+
 test("no drain begins while a release adds [cell.data] and a node with Cell 0.2.0 may run the service", () => {
   const { world, home } = onBrokenTrial(
     newWorld({ nodes: [CURRENT, CURRENT, { ...CURRENT, ignoresExtensions: true }] }),

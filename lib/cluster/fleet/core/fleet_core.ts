@@ -280,6 +280,7 @@ export class FleetCore {
     this.#endorser.endorse(plan, reconciler.tracker.rolloutResult(plan), this.context);
     this.#endorser.restoreOldSpecies(plan, this.context);
     this.#endorser.endorseSize(plan, this.context);
+    this.#endorser.correctFallback(plan, this.context);
     markOutcome(plan, this.self, this.context);
     if (plan.dataNode !== undefined && !isReplaceAfterChosen(plan.size) && hasEarlierRelease(this.membership)) {
       this.#endorser.endorseWait(plan, this.context);

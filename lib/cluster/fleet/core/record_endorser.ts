@@ -5,10 +5,11 @@
  */
 import { hasOldSpecies, withOldSpeciesOf } from "./old_species.ts";
 import type { Author, CodeRecord, NodeStatus, RecordBody, Signed } from "./record_types.ts";
-import { knowsSpecies, type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
+import { knowsFormat8, knowsSpecies, mayWriteFor, type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
 import { RELEASES_KEPT } from "./record_body_codec.ts";
+import { followingData } from "./release_settings.ts";
 import { authorsOf, type Plan, type PlanContext } from "./service_plan.ts";
-import { hasAuthor, isSameBody, keyOf } from "./signed_record.ts";
+import { fitsIntoRecord, hasAuthor, isSameBody, keyOf } from "./signed_record.ts";
 import { passedSize, undoneSize } from "./size_trial.ts";
 
 const KINDS = ["size", "code"] as const;
@@ -104,6 +105,22 @@ export class RecordEndorser {
     if (release === undefined || size.trial !== undefined || failure !== undefined) return;
     if (record.author!.id !== this.self && ![code, ...code.releases].some(({ id }) => id === release)) return;
     if (deputyOf(authorsOf(record, records), plan, membership, isCurrent) === this.self) records.endorse(record, size);
+  }
+
+  /**
+   * Applies `followingData` to a deploy through Cell 0.2.0. An endorsement without `home` would sort before the record,
+   * so this writes the same version anew. It loses to any concurrent command.
+   */
+  correctFallback(plan: Plan, { records, membership }: PlanContext): void {
+    const { service, size, size: { trial }, authors } = plan;
+    if (trial?.home === undefined) return;
+    const next = { ...size, trial: { ...trial, ...followingData(size, trial, plan) } };
+    if (next.trial.home !== undefined || !fitsIntoRecord(next)) return;
+    const isAble = (node: MemberNode): boolean => knowsFormat8(node) && mayWriteFor(node, authors, membership);
+    if (deputyOf(authors, plan, membership, isAble) !== this.self) return;
+    // The plan hides `isStopped` while it applies only to the release's failure.
+    const { body } = records.table.get("size", service)!;
+    records.publish(records.draft(service, { ...body, trial: next.trial }, 0, true));
   }
 
   /**

@@ -1,7 +1,10 @@
 import { areFilesLeft, isSingle, nodesWithWantedData } from "./data_placement.ts";
-import type { CodeRecord, Sizing } from "./record_types.ts";
+import type { CodeRecord, SizeTrial, Sizing } from "./record_types.ts";
 import type { Plan } from "./service_plan.ts";
 import { askedOf, onTrial } from "./size_trial.ts";
+
+/** The settings and the node to which a failed release returns. */
+export type Fallback = Pick<SizeTrial, "before" | "home">;
 
 /**
  * Returns the settings to publish with `code`. While its release rolls out, they include the previous settings from
@@ -16,11 +19,17 @@ export function tiedTo({ id, phase, releases: [release, fallback] }: CodeRecord,
   if (fallback === undefined) return asked;
   const { size, dataNode, ownShares } = fallback.id === plan.trial?.id ? plan : plan.before ?? plan;
   const home = isSingle(size) ? dataNode?.id ?? ownShares.keys().next().value : undefined;
-  if (!asked.hasCopies || size.hasCopies || !isSingle(size)) return onTrial(asked, id, askedOf(size), home);
+  const way = followingData(asked, { before: askedOf(size), home }, plan);
+  return onTrial(asked, id, way.before, way.home);
+}
+
+/** Adjusts the fallback of settings that add `[cell.data]`, so that it keeps the service with the data's last owner. */
+export function followingData(asked: Sizing, { before, home }: Fallback, { reports }: Plan): Fallback {
+  if (!asked.hasCopies || before.hasCopies || !isSingle(before)) return { before, home };
   // Once it is copied, the data may fail over to the source of an earlier move, which must not count as left then.
-  const withData = nodesWithWantedData(plan.reports).map((node) => node.id);
-  const moves = size.moves.filter(({ node, replicas }) => replicas > 0 || (node !== home && withData.includes(node)));
+  const withData = nodesWithWantedData(reports).map((node) => node.id);
+  const moves = before.moves.filter(({ node, replicas }) => replicas > 0 || (node !== home && withData.includes(node)));
   // Cell 0.2.0 gives up the files of every node but `home`, even after a failover. Without a `home` it gives none up.
-  const isLeft = home !== undefined && areFilesLeft(asked, home, plan.reports.get(home)?.status);
-  return onTrial(asked, id, { ...askedOf(size), moves }, isLeft ? home : undefined);
+  const isLeft = home !== undefined && areFilesLeft(asked, home, reports.get(home)?.status);
+  return { before: { ...before, moves }, home: isLeft ? home : undefined };
 }
