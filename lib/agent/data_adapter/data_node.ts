@@ -80,13 +80,14 @@ export class DataNode implements DataApi {
     if (known !== undefined) return known;
     const folder = join(home(), "data", service);
     const log = (line: string): void => this.options.log(line.replace(/^(?:warn: |error: )?/, `$&${service}: `));
-    const settings = this.#settingsOf(service);
+    const storedExclude = (): readonly string[] => disk.storedExclude;
+    const settings = this.#settingsOf(service, storedExclude);
     const metaFolder = join(copiesFolder(), service);
-    const disk = new FolderCopy({
+    const disk: FolderCopy = new FolderCopy({
       folder,
       metaFolder,
       prepareFolder: () => (checkDataDisk(service), dataDirectory(service), finishReplacement({ folder, metaFolder })),
-      exclude: () => settings()?.exclude ?? [],
+      exclude: () => settings()?.exclude ?? storedExclude(),
       maySwitchToWal: () => settings()?.wal ?? false,
       pids: () => this.#pidsOf(service),
       takeovers: () => outsideCalls(() => fetchTakeovers(this.options.fleet(), service)),
@@ -208,6 +209,8 @@ export class DataNode implements DataApi {
 
   #onOwner(service: string, capture: Capture, { dataId, epoch }: OwnerRecord): () => Promise<void> {
     const { folder, replica, settings } = this.#copies.get(service)!;
+    // The settings of a recovery end with the ownership, which `replaceFiles` outlasts.
+    const firstSettings = settings()!;
     const ending = new AbortController();
     const replaceFiles = (work: () => Promise<void>): Promise<void> => replica.replaceFiles(work);
     const endBackup = this.transfers.onOwner({
@@ -223,7 +226,7 @@ export class DataNode implements DataApi {
       dataId,
       epoch,
       ended: ending.signal,
-      settings: () => settings()!,
+      settings: () => settings() ?? firstSettings,
       replaceFiles,
     });
     return () => endBackup().finally(() => ending.abort());
@@ -231,18 +234,20 @@ export class DataNode implements DataApi {
 
   /**
    * Returns a getter for the settings of the newest release that had `[cell.data]`. Every write reads them, so they are
-   * cached. A recovery without such a release gets the defaults.
+   * cached. A recovery without such a release keeps the copies and the excluded files as they are.
    */
-  #settingsOf(service: string): () => DataSettings | undefined {
+  #settingsOf(service: string, storedExclude: () => readonly string[]): () => DataSettings | undefined {
     let read: { sha256?: string; settings?: DataSettings | undefined } = {};
     return () => {
       const sha256 = this.options.local.supervisor.deployed.get(service)?.releases.at(-1)?.package;
       if (sha256 !== undefined && sha256 !== read.sha256) {
         read = orElse(() => ({ sha256, settings: dataSettings(packageManifest(sha256)) ?? read.settings }), read);
       }
-      const hasNone = sha256 !== undefined && sha256 === read.sha256 && read.settings === undefined;
-      if (hasNone && this.ownership.mayRecover(service)) read.settings = defaultDataSettings();
-      return read.settings;
+      if (read.settings !== undefined || read.sha256 === undefined) return read.settings;
+      // A release that cannot be read may have the table. An owner needs settings all the same.
+      if (sha256 !== read.sha256 && this.#copies.get(service)?.replica.owner === undefined) return undefined;
+      const copies = this.ownership.recoveryCopies(service);
+      return copies === undefined ? undefined : { ...defaultDataSettings(), copies, exclude: [...storedExclude()] };
     };
   }
 }

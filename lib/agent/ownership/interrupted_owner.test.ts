@@ -1,6 +1,8 @@
 /** An owner loses power while a rollback, which has no trial to undo, takes `[cell.data]` from its service. */
 import { expect, test } from "bun:test";
-import { MINUTE, SECOND } from "../../base/mod.ts";
+import { COPIES_CONDITION, MINUTE, SECOND } from "../../base/mod.ts";
+import { changedSizing } from "../../cluster/fleet/core/service_record_edits.ts";
+import { derivedLineage } from "../../cluster/fleet/core/size_trial.ts";
 import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
@@ -13,9 +15,9 @@ interface Scene {
 }
 
 /** The owner is off, and its disk has none of the answered writes. */
-function afterPowerCut(): Scene {
-  const nodes = [CURRENT, CURRENT, CURRENT];
-  const world = new World({ seed: 1, nodes, firstRelease: "uncopied", settings: { copies: 3 } });
+function afterPowerCut(copies = 3): Scene {
+  const nodes = Array.from({ length: Math.max(3, copies) }, () => CURRENT);
+  const world = new World({ seed: 1, nodes, firstRelease: "uncopied", settings: { copies } });
   world.deploy(world.serving!, "good");
   world.until(() => world.isSettled && world.store.stored.record!.isComplete, "the copies are not made");
   world.untilWritten();
@@ -100,4 +102,37 @@ test("an interrupted owner reports files even if none is left, so that Cell 0.2.
   world.run(5 * SECOND);
   const report = followers[0]!.member.core.plan(SERVICE)!.reports.get(owner.member.id)!;
   expect([report.isFresh, report.status.hasData]).toEqual([true, true]);
+});
+
+/** All agents have restarted under the release without `[cell.data]`, so none knows the table. */
+function withoutTable(copies: number): Scene {
+  const scene = afterPowerCut(copies);
+  rollBack(scene.followers[0]!);
+  scene.world.run(5 * SECOND);
+  for (const node of scene.followers) node.cutPower();
+  scene.world.repair();
+  return scene;
+}
+
+test.each([2, 5])("a recovery without the table keeps %d copies, and its settings end with it", (copies) => {
+  const { world } = withoutTable(copies);
+  expectReturn(world);
+  expect(world.nodes.filter(({ platter }) => platter.state !== undefined)).toHaveLength(copies);
+  for (const { agent } of world.nodes) expect(agent!.ownership.recoveryCopies(SERVICE)).toBeUndefined();
+});
+
+test("no copy recovers the data while an owner that has run without copies is away", () => {
+  const { world } = withoutTable(3);
+  expectReturn(world);
+  world.run(5 * SECOND);
+  const detached = world.serving!;
+  detached.cutPower();
+  const { member } = world.nodes.find((node) => node !== detached)!;
+  const { size } = member.core.plan(SERVICE)!;
+  const sizing = changedSizing(size, { where: [...size.where, COPIES_CONDITION], keep: "exactly-one" });
+  member.commit(SERVICE, [{ ...size, ...sizing, ...derivedLineage(size) }]);
+  for (let second = 0; second < 30; second++) {
+    world.run(SECOND);
+    for (const { agent } of world.nodes) expect(agent?.ownership.recoveryCopies(SERVICE)).toBeUndefined();
+  }
 });

@@ -20,6 +20,7 @@ export class Ownership implements FleetLeases {
   /** Whether the placement has chosen this node, by service. */
   readonly #chosen = new Map<string, boolean>();
   readonly #holds = new Set<{ readonly service: string; isPinned: boolean }>();
+  readonly #recoveryCopies = new Map<string, number>();
   readonly #lone: LoneNode;
   #isEnding = false;
 
@@ -109,20 +110,16 @@ export class Ownership implements FleetLeases {
   }
 
   /**
-   * Whether this node's copy may take over with the default settings, if its installed release has no `[cell.data]`. See
-   * `owner_recovery.ts` in the fleet's core.
+   * Returns how many copies to keep if this node knows no `[cell.data]` of a service: as many as there were when it took
+   * over. Undefined unless it recovers the data, or may do so now. See `owner_recovery.ts` in the fleet's core.
    */
-  mayRecover(service: string): boolean {
-    const copy = this.ports.copies().get(service);
-    if (copy === undefined || !(copy.disk.state?.role === "follower" || isInterrupted(copy))) return false;
-    const placement = this.ports.placement();
-    const plan = placement?.plan(service);
-    if (plan?.copies === undefined || plan.trial !== undefined) return false;
-    if (plan.reports.get(placement!.selfId)?.status.release !== plan.releases[0]!.id) return false;
-    // An absent owner may have run that release, whose writes no copy has.
-    return plan.reports.values().every(({ isFresh, status }) =>
-      isFresh || status.copy?.state !== "owner" || status.copy.epoch < copy.replica.hint!.epoch
-    );
+  recoveryCopies(service: string): number | undefined {
+    if (this.#replica(service)?.owner === undefined) {
+      if (!this.#mayRecover(service)) return undefined;
+      // Reports may be missing, and a single copy would make all others surplus.
+      this.#recoveryCopies.set(service, Math.max(2, 1 + otherCopies(service, this.ports.placement()).length));
+    }
+    return this.#recoveryCopies.get(service);
   }
 
   isReplacing(service: string): boolean {
@@ -229,6 +226,20 @@ export class Ownership implements FleetLeases {
 
   #replica(service: string): Copy["replica"] | undefined {
     return this.ports.copies().get(service)?.replica;
+  }
+
+  #mayRecover(service: string): boolean {
+    const copy = this.ports.copies().get(service);
+    if (copy === undefined || !(copy.disk.state?.role === "follower" || isInterrupted(copy))) return false;
+    const placement = this.ports.placement();
+    const plan = placement?.plan(service);
+    // The plan has no `copies` if the last owner is detached, even while that node is away.
+    if (plan?.copies === undefined || plan.trial !== undefined) return false;
+    if (plan.reports.get(placement!.selfId)?.status.release !== plan.releases[0]!.id) return false;
+    // An absent owner may have run that release, whose writes no copy has.
+    return plan.reports.values().every(({ isFresh, status }) =>
+      isFresh || status.copy?.state !== "owner" || status.copy.epoch < copy.replica.hint!.epoch
+    );
   }
 
   /** Whether this node was interrupted as the owner, or only followers are left of the previous release's copies. */

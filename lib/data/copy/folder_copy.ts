@@ -74,12 +74,17 @@ export class FolderCopy implements CopyDisk {
     return setAsideFolders(this.options.metaFolder);
   }
 
+  /** See `StoredCopy.exclude`. A follower has no patterns. */
+  get storedExclude(): readonly string[] {
+    return this.#stored?.exclude ?? [];
+  }
+
   isIntact(): boolean {
     return this.#stored !== undefined && idIn(this.options.folder) === this.#stored.id;
   }
 
   replicatedChecksum(table: FileTable): string {
-    return replicatedPart(this.options.folder, table, this.#stored?.exclude ?? []).checksum;
+    return replicatedPart(this.options.folder, table, this.storedExclude).checksum;
   }
 
   position(): Promise<Position | undefined> {

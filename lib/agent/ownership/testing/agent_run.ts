@@ -144,8 +144,9 @@ export class AgentRun {
       settings: () => {
         const release = this.supervisor.isHeldBack ? undefined : node.deployed?.candidate ?? node.deployed?.active;
         if (release !== undefined && !isOfKind(release, "uncopied")) this.#settings = world.settingsOf(release);
-        else if (release !== undefined && this.ownership.mayRecover(SERVICE)) this.#settings ??= { copies: 3 };
-        return this.#settings;
+        if (release === undefined || this.#settings !== undefined) return this.#settings;
+        const copies = this.ownership.recoveryCopies(SERVICE);
+        return copies === undefined ? undefined : { copies };
       },
       isDiskFull: () => false,
       isRunning: () => node.worker !== undefined,
