@@ -333,3 +333,16 @@ test("setting files aside does not wait for one that has become a pipe", async (
   await copy.discard(true);
   expect(read(copy.setAside.at(-1)!, "b")).toBe("2");
 });
+
+test("a follower is not detached in the middle of a batch", async () => {
+  const copy = await following();
+  const [begun, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  using _slowDisk = spyOn(FolderWriter.prototype, "apply").mockImplementation(() => (begun.resolve(), resumed.promise));
+  const batch = commit(copy, file("a", "late"));
+  await begun.promise;
+  expect(() => copy.detach()).toThrow("still in use");
+  resumed.resolve();
+  await batch;
+  copy.detach();
+  expect(opened().state).toBeUndefined();
+});

@@ -58,6 +58,7 @@ export class FolderCopy implements CopyDisk {
   #preparedTimer: Timer | undefined;
   readonly #formerOwner: FormerOwner;
   readonly #mutex = new KeyedMutex();
+  #isBusy = false;
 
   constructor(private readonly options: FolderCopyOptions) {
     this.#stored = readCopyState(options.metaFolder);
@@ -100,12 +101,15 @@ export class FolderCopy implements CopyDisk {
 
   /**
    * Prepares for the service to run on this node without replication. If this node was the data's owner and released it
-   * cleanly, or has a reservation, its files still count as the data. Otherwise the folder stops being a copy.
+   * cleanly, or has a reservation, its files still count as the data. Otherwise the folder stops being a copy, which
+   * throws FAILED_PRECONDITION during another operation: that would go on writing beside the service.
    */
   detach(): void {
     this.#formerOwner.remember(undefined);
     if ((this.isIntact() && this.#stored!.role === "released") || reservationOf(this) !== undefined) {
       this.#write({ ...this.#stored!, role: "detached", isForced: false });
+    } else if (this.#isBusy) {
+      throw new CellError("FAILED_PRECONDITION", "this node's copy of its data is still in use. Try again");
     } else this.#forget();
   }
 
@@ -293,12 +297,15 @@ export class FolderCopy implements CopyDisk {
    */
   #exclusively<T>(work: () => T | Promise<T>): Promise<T> {
     return this.#mutex.run("", async () => {
+      this.#isBusy = true;
       try {
         return await work();
       } catch (error) {
         this.#unload();
         this.#stored = readCopyState(this.options.metaFolder);
         throw error;
+      } finally {
+        this.#isBusy = false;
       }
     });
   }
