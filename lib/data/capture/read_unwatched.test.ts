@@ -63,3 +63,17 @@ test("a pipe in the place of a database's log is left out", async () => {
   const changes = await Array.fromAsync(readUnwatched(source, CHANGE_FORMAT));
   expect(new Set(changes.map(({ path }) => path))).toEqual(new Set(["a.db"]));
 });
+
+test.skipIf(process.platform !== "linux")("a file is read once another program has given up its lease", async () => {
+  writeFileSync(join(source, "a"), "text");
+  const program = `
+    import { tryLeaseExclusive } from "../../host/sys/file_events/other_writers.ts";
+    process.on("SIGURG", () => process.exit());
+    process.stdout.write(String(tryLeaseExclusive(fs.openSync(process.argv[1], "r+"))));
+    process.stdin.resume();`;
+  const command = [process.execPath, "-e", program, join(source, "a")];
+  await using holder = Bun.spawn(command, { cwd: import.meta.dir, stdin: "pipe" });
+  expect(new TextDecoder().decode((await holder.stdout.getReader().read()).value)).toBe("true");
+  const changes = await Array.fromAsync(readUnwatched(source, FIRST_FORMAT));
+  expect(changes).toMatchObject([{ kind: "file" }, { bytes: Buffer.from("text") }]);
+});

@@ -134,8 +134,8 @@ function isDatabaseAt(path: string | undefined): boolean {
 
 /** Returns the first bytes of a regular file, and none for any other path. */
 function headerOf(path: string): Buffer {
-  const flags = constants.O_RDONLY | constants.O_NONBLOCK;
-  const fd = statusOf(path)?.isFile() ? tolerating(["ENOENT"], () => openSync(path, flags)) : undefined;
+  // With O_NONBLOCK, a lease of a file server would fail the push. Only the command waits here.
+  const fd = statusOf(path)?.isFile() ? tolerating(["ENOENT"], () => openSync(path, "r")) : undefined;
   try {
     return readAt(fd, 0, HEADER.length);
   } finally {
