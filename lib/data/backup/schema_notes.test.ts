@@ -8,7 +8,7 @@ import { noteReleaseStart, schemaChangesSince } from "./schema_notes.ts";
 let folder: string;
 eachInFolder((path) => void (folder = path));
 
-test("a database whose log takes too long to read is left out", () => {
+test("a database whose log takes too long to read counts as unknown", () => {
   using reads = spyOn(fs, "readSync");
   using _slowDisk = spyOn(performance, "now").mockImplementation(() => reads.mock.calls.length * 20);
   using database = new Database(join(folder, "a.db"));
@@ -20,6 +20,11 @@ test("a database whose log takes too long to read is left out", () => {
 
   database.run("INSERT INTO second VALUES (zeroblob(2000000))");
   reads.mockClear();
-  expect(schemaChangesSince(folders, 1)?.databases).toEqual([]);
+  expect(() => schemaChangesSince(folders, 1)).toThrow("log of a.db");
   expect(reads.mock.calls.length).toBeLessThan(100);
+
+  noteReleaseStart(folders, 3, 1);
+  database.run("PRAGMA wal_checkpoint(truncate)");
+  expect(schemaChangesSince(folders, 1)?.databases).toEqual(["a.db"]);
+  expect(() => schemaChangesSince(folders, 2)).toThrow("log of a.db");
 });

@@ -1,6 +1,6 @@
 /** Records SQLite's schema cookies at each change of release, so that a rollback can warn of later migrations. */
 import { join } from "node:path";
-import { MS, orElse, SECOND } from "../../base/mod.ts";
+import { CellError, MS, orElse, SECOND } from "../../base/mod.ts";
 import { jsonIfReadable, replaceFile } from "../../host/sys/mod.ts";
 import { blockBytesOf } from "../changes/mod.ts";
 import { bytesAt, findDatabases, openToRead } from "./find_databases.ts";
@@ -13,7 +13,7 @@ const NOTES_MAX = 16;
  * checked.
  */
 const SEARCH_MS_MAX = 100 * MS;
-/** The time limit for one write-ahead log, which may have gigabytes. Its database is left out afterwards. */
+/** The time limit for one write-ahead log, which may have gigabytes. Its database then counts as unread. */
 const LOG_MS_MAX = 1 * SECOND;
 /**
  * The offset of the schema cookie in a database, and the header sizes of a write-ahead log and of its frames. See
@@ -21,11 +21,17 @@ const LOG_MS_MAX = 1 * SECOND;
  */
 const [COOKIE_AT, LOG_HEADER_BYTES, FRAME_HEADER_BYTES] = [40, 32, 24];
 
+interface Schemas {
+  readonly cookies: [string, number][];
+  /** The databases whose log took too long to read. Cell 0.2.0 does not record them. */
+  readonly unread?: readonly string[];
+}
+
 interface Notes {
   /** The release number and the data's ownership epoch when a worker of the service last started on this node. */
   readonly release: number;
   readonly epoch: number;
-  readonly ends: readonly { readonly release: number; readonly atMs: number; readonly cookies: [string, number][] }[];
+  readonly ends: readonly (Schemas & { readonly release: number; readonly atMs: number })[];
 }
 
 /** Records the schema cookies if the release has changed. Call it before a worker starts. */
@@ -35,12 +41,13 @@ export function noteReleaseStart({ folder, metaFolder }: CopyFolders, release: n
   const ends = last?.ends.filter((end) => end.release !== release) ?? [];
   // Record the cookies only if the data has not changed owner. Otherwise the new release may already have migrated it
   // on another node.
-  if (last?.epoch === epoch) ends.push({ release: last.release, atMs: Date.now(), cookies: [...readCookies(folder)] });
+  if (last?.epoch === epoch) ends.push({ release: last.release, atMs: Date.now(), ...readSchemas(folder) });
   replaceFile(join(metaFolder, NOTES_FILE), JSON.stringify({ release, epoch, ends: ends.slice(-NOTES_MAX) }));
 }
 
 /**
  * Returns the databases whose schema has changed since a release ended. Null if the release did not end on this node.
+ * Throws FAILED_PRECONDITION if it finds none, but could not compare a database.
  */
 export function schemaChangesSince(
   { folder, metaFolder }: CopyFolders,
@@ -50,18 +57,28 @@ export function schemaChangesSince(
     one.release === release
   );
   if (end === undefined) return null;
-  const now = readCookies(folder);
+  const { cookies, unread } = readSchemas(folder);
+  const now = new Map(cookies);
   const changed = end.cookies.filter(([path, cookie]) => (now.get(path) ?? cookie) !== cookie);
+  const unknown = end.unread?.[0] ?? end.cookies.find(([path]) => unread.includes(path))?.[0];
+  if (changed.length === 0 && unknown !== undefined) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `the write-ahead log of ${unknown.toWellFormed()} took too long to read`,
+    );
+  }
   return { endedAt: new Date(end.atMs), databases: changed.map(([path]) => path.toWellFormed()).sort() };
 }
 
-function readCookies(folder: string): Map<string, number> {
-  return new Map(
-    findDatabases(folder, performance.now() + SEARCH_MS_MAX).flatMap(({ path, header }): [string, number][] => {
-      const logged = orElse(() => loggedCookie(`${folder}/${path}-wal`, blockBytesOf(header)), undefined);
-      return logged === "too long" ? [] : [[path, logged ?? header.readUInt32BE(COOKIE_AT)]];
-    }),
-  );
+function readSchemas(folder: string): Required<Schemas> {
+  const cookies: [string, number][] = [];
+  const unread: string[] = [];
+  for (const { path, header } of findDatabases(folder, performance.now() + SEARCH_MS_MAX)) {
+    const logged = orElse(() => loggedCookie(`${folder}/${path}-wal`, blockBytesOf(header)), undefined);
+    if (logged === "too long") unread.push(path);
+    else cookies.push([path, logged ?? header.readUInt32BE(COOKIE_AT)]);
+  }
+  return { cookies, unread };
 }
 
 /** Returns the schema cookie from the last committed version of page 1 in a write-ahead log. */
