@@ -115,6 +115,11 @@ export class DataLeases extends Ownership {
     return this.manager.assertPossible(service);
   }
 
+  /** See `TaskLeases.startWait`. */
+  startWait(service: string, sha256: string): Promise<void> | undefined {
+    return this.node?.startWait(service, sha256);
+  }
+
   /** See `TaskLeases.restorePoint`. */
   async restorePoint(service: string): Promise<Date | undefined> {
     return await this.node?.transfers.restorePoint(service);

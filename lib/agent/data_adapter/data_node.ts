@@ -124,6 +124,13 @@ export class DataNode implements DataApi {
     await this.#records.delete(service);
   }
 
+  /** See `TaskLeases.startWait`. */
+  startWait(service: string, sha256: string): Promise<void> | undefined {
+    const operation = this.#copies.get(service)?.disk.operation;
+    if (operation === undefined) return undefined;
+    return orElse(() => dataSettings(packageManifest(sha256)) === undefined, false) ? operation : undefined;
+  }
+
   /** Call it before a worker of this package starts. Throws like `Ownership.beforeUncopiedStart`. */
   beforeStart(service: string, sha256: string): void {
     if (!this.#copies.has(service)) return;

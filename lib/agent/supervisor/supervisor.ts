@@ -357,8 +357,12 @@ export class Supervisor {
     }
   }
 
-  #spawn({ id, release, isHeld }: EffectOf<"spawn">): void {
+  #spawn(effect: EffectOf<"spawn">): void {
+    const { id, release, isHeld } = effect;
     const code = this.#releaseOf(id.service, release);
+    const wait = code && this.tasks.startWait(id.service, code);
+    // The slot stays "spawning" meanwhile, so the wait counts as no failure.
+    if (wait !== undefined) return void wait.then(() => this.#isEnding || this.apply([effect]));
     let pid: number;
     try {
       if (code === undefined) throw new Error(`release ${release} is gone`);

@@ -79,6 +79,7 @@ export class BeforeReleaseRuns {
   async #run(service: string, release: StoredRelease): Promise<void> {
     const { host } = this;
     const restoreAt = await this.tasks.restorePoint(service);
+    for (let wait; (wait = this.tasks.startWait(service, release)) !== undefined;) await wait;
     if (!isSame(this.#dueOf(service), release)) return;
     const output = { tail: "" };
     let started: StartedTask | undefined;

@@ -20,6 +20,11 @@ export interface TaskLeases {
   fenceOf(service: string): number | undefined;
   sync(service: string, fence: number): Promise<void>;
   /**
+   * Returns what a process of this package has to await before it starts, if anything: a package without `[cell.data]`
+   * detaches this node's copy, which must be idle for that.
+   */
+  startWait(service: string, sha256: string): Promise<void> | undefined;
+  /**
    * Backs up the service's data before its newest release's `before_release`, within seconds. Returns the time to which
    * a restore would undo that command; undefined if there is no such backup.
    */
@@ -59,6 +64,11 @@ export class Tasks {
    */
   fenceOf(service: string): number | undefined {
     return this.options.leases()?.fenceOf(service);
+  }
+
+  /** See `TaskLeases.startWait`. */
+  startWait(service: string, release: ReleaseCode): Promise<void> | undefined {
+    return this.options.leases()?.startWait(service, release.package);
   }
 
   /** See `TaskLeases.restorePoint`. */

@@ -334,15 +334,17 @@ test("setting files aside does not wait for one that has become a pipe", async (
   expect(read(copy.setAside.at(-1)!, "b")).toBe("2");
 });
 
-test("a follower is not detached in the middle of a batch", async () => {
+test("a follower is not detached in the middle of a batch, but before the next operation", async () => {
   const copy = await following();
   const [begun, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   using _slowDisk = spyOn(FolderWriter.prototype, "apply").mockImplementation(() => (begun.resolve(), resumed.promise));
   const batch = commit(copy, file("a", "late"));
   await begun.promise;
   expect(() => copy.detach()).toThrow("still in use");
+  const queued = copy.position();
   resumed.resolve();
-  await batch;
+  await copy.operation;
   copy.detach();
+  await Promise.all([batch, queued]);
   expect(opened().state).toBeUndefined();
 });

@@ -58,7 +58,7 @@ export class FolderCopy implements CopyDisk {
   #preparedTimer: Timer | undefined;
   readonly #formerOwner: FormerOwner;
   readonly #mutex = new KeyedMutex();
-  #isBusy = false;
+  #operation: Promise<void> | undefined;
 
   constructor(private readonly options: FolderCopyOptions) {
     this.#stored = readCopyState(options.metaFolder);
@@ -78,6 +78,11 @@ export class FolderCopy implements CopyDisk {
   /** See `StoredCopy.exclude`. A follower has no patterns. */
   get storedExclude(): readonly string[] {
     return this.#stored?.exclude ?? [];
+  }
+
+  /** Resolves when the running operation has ended, before the next one begins. Undefined if none runs. */
+  get operation(): Promise<void> | undefined {
+    return this.#operation;
   }
 
   isIntact(): boolean {
@@ -102,15 +107,15 @@ export class FolderCopy implements CopyDisk {
   /**
    * Prepares for the service to run on this node without replication. If this node was the data's owner and released it
    * cleanly, or has a reservation, its files still count as the data. Otherwise the folder stops being a copy, which
-   * throws FAILED_PRECONDITION during another operation: that would go on writing beside the service.
+   * throws FAILED_PRECONDITION during an `operation`: that would go on writing beside the service. Await it first.
    */
   detach(): void {
-    this.#formerOwner.remember(undefined);
     if ((this.isIntact() && this.#stored!.role === "released") || reservationOf(this) !== undefined) {
       this.#write({ ...this.#stored!, role: "detached", isForced: false });
-    } else if (this.#isBusy) {
+    } else if (this.#operation !== undefined) {
       throw new CellError("FAILED_PRECONDITION", "this node's copy of its data is still in use. Try again");
     } else this.#forget();
+    this.#formerOwner.remember(undefined);
   }
 
   save(state: CopyState): Promise<void> {
@@ -297,7 +302,8 @@ export class FolderCopy implements CopyDisk {
    */
   #exclusively<T>(work: () => T | Promise<T>): Promise<T> {
     return this.#mutex.run("", async () => {
-      this.#isBusy = true;
+      const { promise, resolve } = Promise.withResolvers<void>();
+      this.#operation = promise;
       try {
         return await work();
       } catch (error) {
@@ -305,7 +311,8 @@ export class FolderCopy implements CopyDisk {
         this.#stored = readCopyState(this.options.metaFolder);
         throw error;
       } finally {
-        this.#isBusy = false;
+        this.#operation = undefined;
+        resolve();
       }
     });
   }
