@@ -1,5 +1,6 @@
 import { Database } from "bun:sqlite";
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
+import * as fs from "node:fs";
 import { linkSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
@@ -76,4 +77,15 @@ test.skipIf(process.platform !== "linux")("a file is read once another program h
   expect(new TextDecoder().decode((await holder.stdout.getReader().read()).value)).toBe("true");
   const changes = await Array.fromAsync(readUnwatched(source, FIRST_FORMAT));
   expect(changes).toMatchObject([{ kind: "file" }, { bytes: Buffer.from("text") }]);
+});
+
+test("a file that becomes a pipe just before it is opened fails the push at once", async () => {
+  const [path, { openSync }] = [join(source, "a"), fs];
+  writeFileSync(path, "text");
+  expect(Bun.spawnSync(["mkfifo", join(target, "pipe")]).success).toBe(true);
+  using _swap = spyOn(fs, "openSync").mockImplementation((opened, flags, mode) => {
+    if (opened === path) fs.renameSync(join(target, "pipe"), path);
+    return openSync(opened, flags, mode);
+  });
+  await expect(Array.fromAsync(readUnwatched(source, FIRST_FORMAT))).rejects.toThrow("deleted meanwhile");
 });

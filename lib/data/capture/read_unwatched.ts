@@ -18,6 +18,7 @@ import { join } from "node:path";
 import { CellError, holdsWithin, MS, SECOND, tolerating } from "../../base/mod.ts";
 import { joinPath } from "../../host/sys/file_events/mod.ts";
 import {
+  afterLease,
   attributesOf,
   blockBytesOf,
   type Change,
@@ -56,7 +57,7 @@ export async function* readUnwatched(folder: string, format: number): AsyncGener
         yield* readBelow(path);
       } else if (found.isSymbolicLink() && !isCellFile(absolute, true)) {
         yield { kind: "link", path, target: linkTarget(absolute) };
-      } else if (found.isFile() && !isDatabaseAt(databaseOf(absolute))) {
+      } else if (found.isFile() && !await isDatabaseAt(databaseOf(absolute))) {
         const from = firstNames.get(identityOf(found));
         if (from === undefined) yield* readFile(absolute, path, found);
         else yield { kind: "hardlink", path, from };
@@ -76,7 +77,7 @@ export function unreadable(path: string, reason: string): CellError {
 async function* readFile(source: string, path: string, found: BigIntStats): AsyncGenerator<Change, void, void> {
   using descriptors = new DisposableStack();
   const [main, journal, wal] = await openClones(
-    isDatabaseAt(source) ? [source, `${source}-journal`, `${source}-wal`] : [source],
+    await isDatabaseAt(source) ? [source, `${source}-journal`, `${source}-wal`] : [source],
     descriptors,
   );
   if (main === undefined) throw unreadable(source, "it was deleted meanwhile");
@@ -113,7 +114,7 @@ async function openClones(paths: readonly string[], descriptors: DisposableStack
     return paths.map(versionOf).join() === before;
   };
   try {
-    if (!await holdsWithin(CLONE_MS_MAX, clonesUnchanged, { intervalMs: 1 * MS })) {
+    if (!await holdsWithin(CLONE_MS_MAX, () => afterLease(clonesUnchanged), { intervalMs: 1 * MS })) {
       throw unreadable(paths[0]!, "a program keeps changing it. Stop that program first");
     }
     return clones.map((clone) => tolerating(["ENOENT"], () => descriptors.adopt(openSync(clone, "r+"), closeSync)));
@@ -128,16 +129,17 @@ function versionOf(path: string): string {
   return `${found?.ino} ${found?.size} ${found?.mtimeNs} ${headerOf(path).toHex()}`;
 }
 
-function isDatabaseAt(path: string | undefined): boolean {
-  return path !== undefined && blockBytesOf(headerOf(path)) !== PLAIN_BLOCK_BYTES;
+async function isDatabaseAt(path: string | undefined): Promise<boolean> {
+  return path !== undefined && blockBytesOf(await afterLease(() => headerOf(path))) !== PLAIN_BLOCK_BYTES;
 }
 
-/** Returns the first bytes of a regular file, and none for any other path. */
+/** Returns the first bytes of a regular file, and none for any other path. Throws EAGAIN during a lease. */
 function headerOf(path: string): Buffer {
-  // With O_NONBLOCK, a lease of a file server would fail the push. Only the command waits here.
-  const fd = statusOf(path)?.isFile() ? tolerating(["ENOENT"], () => openSync(path, "r")) : undefined;
+  // The file may become a pipe before it is opened.
+  const flags = constants.O_RDONLY | constants.O_NONBLOCK;
+  const fd = statusOf(path)?.isFile() ? tolerating(["ENOENT"], () => openSync(path, flags)) : undefined;
   try {
-    return readAt(fd, 0, HEADER.length);
+    return fd !== undefined && fstatSync(fd).isFile() ? readAt(fd, 0, HEADER.length) : Buffer.alloc(0);
   } finally {
     if (fd !== undefined) closeSync(fd);
   }
