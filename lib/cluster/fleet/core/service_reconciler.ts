@@ -301,9 +301,9 @@ export class ServiceReconciler {
     const isRunning = local?.active === release.id && !local.isHeldBack && (!isPending || size.isStopped) &&
       (hadPassed || (isDone && local.isUp));
     const isStandby = order.isStopped && !size.isStopped && isDone;
-    const isPreparing = order.isStopped && !size.isStopped && this.#isPreparing(plan, release);
-    const progress: Omit<Attempt, "release"> | undefined = isPreparing
-      ? { state: "starting", reason: "it verifies its copy of the data" }
+    const preparation = order.isStopped && !size.isStopped ? this.#preparationReason(plan, release) : undefined;
+    const progress: Omit<Attempt, "release"> | undefined = preparation !== undefined
+      ? { state: "starting", reason: preparation }
       : isStandby && this.options.leases.isReplacing?.(this.service)
       ? { state: "starting", reason: "a restore or a push is replacing its data" }
       : isStandby
@@ -326,11 +326,13 @@ export class ServiceReconciler {
     return release === plan.releases[0] && mismatchOf(plan, this.options.host) !== undefined;
   }
 
-  /** Whether this node verifies its copy, or has yet to recover it; see owner_recovery.ts. */
-  #isPreparing(plan: Plan, release: Release): boolean {
+  /** Returns why this node's copy is not ready, if the node has yet to recover or verify it; see owner_recovery.ts. */
+  #preparationReason(plan: Plan, release: Release): string | undefined {
     const { leases } = this.options;
-    return leases.isPreparing?.(this.service) === true ||
-      (this.#isMismatched(plan, release) && leases.isInterrupted?.(this.service) === true);
+    if (this.#isMismatched(plan, release) && leases.isInterrupted?.(this.service)) {
+      return `its data's owner was interrupted, and ${this.#standbyReason(plan, release)}`;
+    }
+    return leases.isPreparing?.(this.service) ? "it verifies its copy of the data" : undefined;
   }
 
   #standbyReason(plan: Plan, release: Release): string {
