@@ -1,5 +1,5 @@
 /** An owner loses power while a rollback, which has no trial to undo, takes `[cell.data]` from its service. */
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { COPIES_CONDITION, MINUTE, SECOND } from "../../base/mod.ts";
 import { changedSizing } from "../../cluster/fleet/core/service_record_edits.ts";
 import { derivedLineage } from "../../cluster/fleet/core/size_trial.ts";
@@ -135,4 +135,36 @@ test("no copy recovers the data while an owner that has run without copies is aw
     world.run(SECOND);
     for (const { agent } of world.nodes) expect(agent?.ownership.recoveryCopies(SERVICE)).toBeUndefined();
   }
+});
+
+/** Cuts the power of the node that is to recover the data, before it can take over. */
+function loseSuccessor({ world, owner, followers }: Scene): void {
+  rollBack(followers[0]!);
+  world.repair();
+  world.until(() => owner.member.core.plan(SERVICE)?.size.hasCopies === false, "the rollback does not arrive");
+  world.until(() => owner.member.core.plan(SERVICE)!.size.hasCopies, "no recovery begins", MINUTE);
+  const { moves } = owner.member.core.plan(SERVICE)!.size;
+  followers.find(({ member }) => member.id === moves[0]!.node)!.cutPower();
+}
+
+test.each([0, 1, 2])("a recovery that loses its node passes over follower %d, which has Cell 0.2.0", (index) => {
+  const scene = afterPowerCut(4);
+  const old = scene.followers[index]!;
+  old.member.traits = { ...CURRENT, ignoresExtensions: true };
+  old.startAgent();
+  using _neverRecovers = spyOn(old.agent!.ownership, "recoveryCopies").mockReturnValue(undefined);
+  loseSuccessor({ ...scene, followers: scene.followers.filter((node) => node !== old) });
+  expectReturn(scene.world);
+});
+
+test("an interrupted owner that cannot recover the data gives the reason and the remedy", () => {
+  const scene = afterPowerCut();
+  loseSuccessor(scene);
+  for (const node of scene.followers) node.cutPower();
+  scene.world.run(30 * SECOND);
+  const { core, id } = scene.owner.member;
+  expect(core.plan(SERVICE)!.reports.get(id)!.status.attempt).toMatchObject({
+    state: "starting",
+    reason: expect.stringContaining("deploy it with [cell.data]"),
+  });
 });

@@ -26,6 +26,20 @@ export function recoveryNodeOf(plan: Plan, self: MemberNode, leases: FleetLeases
     .find((node) => knowsFormat8(node) && unfitness(node, size.where, authors) === undefined);
 }
 
+/**
+ * Returns another node for a recovery that has fallen to a follower with Cell 0.2.0; undefined unless this node is the
+ * interrupted owner. Call it only while the release and the settings differ.
+ */
+export function nextRecoveryNodeOf(plan: Plan, leases: FleetLeases): MemberNode | undefined {
+  const { service, size, authors, copies, reports, trial } = plan;
+  const [chosen, ...others] = copies?.candidates ?? [];
+  if (chosen === undefined || knowsFormat8(chosen) || size.isStopped || trial !== undefined) return undefined;
+  if (reports.get(chosen.id)?.status.copy?.state !== "ready") return undefined;
+  if (!leases.isInterrupted?.(service) || !leases.isLastOwner?.(service)) return undefined;
+  const next = others.find((node) => knowsFormat8(node) && unfitness(node, size.where, authors) === undefined);
+  return next === copies?.target ? undefined : next;
+}
+
 /** Whether a node may have run the service without copies. A recovery would hide what it has written. */
 function mayHaveOwnWrites({ status, isFresh }: Report): boolean {
   return hasWantedData(status) || status.copy?.state === "detached" || status.up > 0 || (status.isHeld && !isFresh);

@@ -23,7 +23,7 @@ import {
 import { highestEpoch, reachOf, usualReachOf } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { knowsFormat8, mayWriteFor, type MemberNode, unfitness } from "./fleet_membership.ts";
-import { recoveryNodeOf } from "./owner_recovery.ts";
+import { nextRecoveryNodeOf, recoveryNodeOf } from "./owner_recovery.ts";
 import type { Sizing } from "./record_types.ts";
 import { tiedTo } from "./release_settings.ts";
 import { ServiceChanges } from "./service_change_commands.ts";
@@ -69,13 +69,14 @@ export class SettingsRepair {
     const { service, code, size, authors } = plan;
     const { self, membership, spreader, context: { nowMs } } = this.core;
     const needed = mismatchOf(plan, this.options.host);
-    const successor = recoveryNodeOf(plan, self, this.options.leases);
+    const { leases } = this.options;
+    const successor = needed ? nextRecoveryNodeOf(plan, leases) : recoveryNodeOf(plan, self, leases);
     const isDue = needed !== undefined || successor !== undefined;
     if (!isDue || !mayWriteFor(self, authors, membership)) return void this.pending.delete(service);
     const [ids, known] = [`${code.id} ${code.phase} ${size.id}`, this.pending.get(service)];
     if (known?.ids === ids && nowMs < known.nextAtMs) return;
     this.pending.set(service, { ids, nextAtMs: nowMs + REPAIR_AFTER_MS });
-    if (known?.ids === ids) return needed ? this.#repair(plan, needed) : this.#beginRecovery(plan, successor!);
+    if (known?.ids === ids) return successor ? this.#beginRecovery(plan, successor) : this.#repair(plan, needed!);
     // If only one record of a command has arrived, its writer has the other.
     for (const id of new Set(authors.map(({ id }) => id))) {
       if (id !== self.id && membership.get(id)?.isLive) spreader.exchangeWith(id, service, () => {});
@@ -84,7 +85,8 @@ export class SettingsRepair {
 
   #beginRecovery({ service, size }: Plan, successor: MemberNode): void {
     const [{ records }, lineage] = [this.core, derivedLineage(size)];
-    const sizing = changedSizing(size, { where: [...size.where, COPIES_CONDITION], keep: "exactly-one" });
+    const where = [...new Set([...size.where, COPIES_CONDITION])];
+    const sizing = changedSizing(size, { where, keep: "exactly-one" });
     const next = { ...size, ...sizing, ...lineage, moves: [{ node: successor.id, replicas: 1 }], movesId: lineage.id };
     if (!fitsIntoRecord(next)) return;
     records.publish(records.draft(service, next, 0, true));
