@@ -7,7 +7,7 @@ import { FolderCopy, ID_FILE } from "../../data/copy/mod.ts";
 import { type OwnerRecord, Replica, type ReplicaPorts } from "../../data/replication/mod.ts";
 import { checkDataDisk, copiesFolder, dataDirectory, home, isServiceName, PermitFile } from "../../host/home/mod.ts";
 import { namesIfReadable } from "../../host/sys/mod.ts";
-import { type DataSettings, dataSettings, packageManifest } from "../../project/package/mod.ts";
+import { type DataSettings, dataSettings, defaultDataSettings, packageManifest } from "../../project/package/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import type { DataApi, DataSummary, NodeDataStatus } from "../../service/agent_api/mod.ts";
 import { hasFullDisk } from "../health/mod.ts";
@@ -80,13 +80,14 @@ export class DataNode implements DataApi {
     if (known !== undefined) return known;
     const folder = join(home(), "data", service);
     const log = (line: string): void => this.options.log(line.replace(/^(?:warn: |error: )?/, `$&${service}: `));
-    const settings = this.#settingsOf(service);
+    const storedExclude = (): readonly string[] => disk.storedExclude;
+    const settings = this.#settingsOf(service, storedExclude);
     const metaFolder = join(copiesFolder(), service);
-    const disk = new FolderCopy({
+    const disk: FolderCopy = new FolderCopy({
       folder,
       metaFolder,
       prepareFolder: () => (checkDataDisk(service), dataDirectory(service), finishReplacement({ folder, metaFolder })),
-      exclude: () => settings()?.exclude ?? [],
+      exclude: () => settings()?.exclude ?? storedExclude(),
       maySwitchToWal: () => settings()?.wal ?? false,
       pids: () => this.#pidsOf(service),
       takeovers: () => outsideCalls(() => fetchTakeovers(this.options.fleet(), service)),
@@ -121,6 +122,13 @@ export class DataNode implements DataApi {
     this.ownership.review(service);
     this.options.fleet().requestReconcile(service);
     await this.#records.delete(service);
+  }
+
+  /** See `TaskLeases.startWait`. */
+  startWait(service: string, sha256: string): Promise<void> | undefined {
+    const operation = this.#copies.get(service)?.disk.operation;
+    if (operation === undefined) return undefined;
+    return orElse(() => dataSettings(packageManifest(sha256)) === undefined, false) ? operation : undefined;
   }
 
   /** Call it before a worker of this package starts. Throws like `Ownership.beforeUncopiedStart`. */
@@ -208,6 +216,8 @@ export class DataNode implements DataApi {
 
   #onOwner(service: string, capture: Capture, { dataId, epoch }: OwnerRecord): () => Promise<void> {
     const { folder, replica, settings } = this.#copies.get(service)!;
+    // The settings of a recovery end with the ownership, which `replaceFiles` outlasts.
+    const firstSettings = settings()!;
     const ending = new AbortController();
     const replaceFiles = (work: () => Promise<void>): Promise<void> => replica.replaceFiles(work);
     const endBackup = this.transfers.onOwner({
@@ -223,7 +233,7 @@ export class DataNode implements DataApi {
       dataId,
       epoch,
       ended: ending.signal,
-      settings: () => settings()!,
+      settings: () => settings() ?? firstSettings,
       replaceFiles,
     });
     return () => endBackup().finally(() => ending.abort());
@@ -231,16 +241,20 @@ export class DataNode implements DataApi {
 
   /**
    * Returns a getter for the settings of the newest release that had `[cell.data]`. Every write reads them, so they are
-   * cached.
+   * cached. A recovery without such a release keeps the copies and the excluded files as they are.
    */
-  #settingsOf(service: string): () => DataSettings | undefined {
+  #settingsOf(service: string, storedExclude: () => readonly string[]): () => DataSettings | undefined {
     let read: { sha256?: string; settings?: DataSettings | undefined } = {};
     return () => {
       const sha256 = this.options.local.supervisor.deployed.get(service)?.releases.at(-1)?.package;
       if (sha256 !== undefined && sha256 !== read.sha256) {
         read = orElse(() => ({ sha256, settings: dataSettings(packageManifest(sha256)) ?? read.settings }), read);
       }
-      return read.settings;
+      if (read.settings !== undefined || read.sha256 === undefined) return read.settings;
+      // A release that cannot be read may have the table. An owner needs settings all the same.
+      if (sha256 !== read.sha256 && this.#copies.get(service)?.replica.owner === undefined) return undefined;
+      const copies = this.ownership.recoveryCopies(service);
+      return copies === undefined ? undefined : { ...defaultDataSettings(), copies, exclude: [...storedExclude()] };
     };
   }
 }

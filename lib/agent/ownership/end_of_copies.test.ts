@@ -62,6 +62,16 @@ test("a release that adds [cell.data] names no node to which Cell 0.2.0 would re
   expect(size.trial!.home).toBeUndefined();
 });
 
+test("an upgraded node removes that name from a deploy through Cell 0.2.0", () => {
+  const world = newWorld({ nodes: [CURRENT, CURRENT, { ...CURRENT, ignoresExtensions: true }] });
+  const { home } = onBrokenTrial(world);
+  const { member } = world.nodes[2]!;
+  const { size } = member.core.plan(SERVICE)!;
+  member.commit(SERVICE, [{ ...size, trial: { ...size.trial!, home: home.member.id } }]);
+  world.run(2 * SECOND);
+  expect(member.core.plan(SERVICE)!.size).toEqual(size);
+});
+
 test("no drain begins while a release adds [cell.data] and a node with Cell 0.2.0 may run the service", () => {
   const { world, home } = onBrokenTrial(
     newWorld({ nodes: [CURRENT, CURRENT, { ...CURRENT, ignoresExtensions: true }] }),
@@ -105,11 +115,12 @@ test("no node stands in for a last owner whose files a power cut has taken", () 
   home.platter.synced = new Set();
   home.cutPower();
   world.repair();
+  world.store.isDown = true;
   expectRunsOn(world, undefined);
   expect(() => home.member.move(SERVICE, home.member, follower.member)).toThrow("--leave-data");
   expect(() => home.member.changes.drain.begin(() => false, true)).toThrow("cell move --leave-data");
-  world.deploy(home, "good");
-  world.untilWritten();
+  world.repair();
+  world.until(() => world.serving === follower, "the follower's copy is not used");
 });
 
 test("a release without [cell.data] is undone if the owner is drained at the same time", () => {

@@ -58,6 +58,7 @@ export class FolderCopy implements CopyDisk {
   #preparedTimer: Timer | undefined;
   readonly #formerOwner: FormerOwner;
   readonly #mutex = new KeyedMutex();
+  #operation: Promise<void> | undefined;
 
   constructor(private readonly options: FolderCopyOptions) {
     this.#stored = readCopyState(options.metaFolder);
@@ -74,12 +75,22 @@ export class FolderCopy implements CopyDisk {
     return setAsideFolders(this.options.metaFolder);
   }
 
+  /** See `StoredCopy.exclude`. A follower has no patterns. */
+  get storedExclude(): readonly string[] {
+    return this.#stored?.exclude ?? [];
+  }
+
+  /** Resolves when the running operation has ended, before the next one begins. Undefined if none runs. */
+  get operation(): Promise<void> | undefined {
+    return this.#operation;
+  }
+
   isIntact(): boolean {
     return this.#stored !== undefined && idIn(this.options.folder) === this.#stored.id;
   }
 
   replicatedChecksum(table: FileTable): string {
-    return replicatedPart(this.options.folder, table, this.#stored?.exclude ?? []).checksum;
+    return replicatedPart(this.options.folder, table, this.storedExclude).checksum;
   }
 
   position(): Promise<Position | undefined> {
@@ -95,13 +106,16 @@ export class FolderCopy implements CopyDisk {
 
   /**
    * Prepares for the service to run on this node without replication. If this node was the data's owner and released it
-   * cleanly, or has a reservation, its files still count as the data. Otherwise the folder stops being a copy.
+   * cleanly, or has a reservation, its files still count as the data. Otherwise the folder stops being a copy, which
+   * throws FAILED_PRECONDITION during an `operation`: that would go on writing beside the service. Await it first.
    */
   detach(): void {
-    this.#formerOwner.remember(undefined);
     if ((this.isIntact() && this.#stored!.role === "released") || reservationOf(this) !== undefined) {
       this.#write({ ...this.#stored!, role: "detached", isForced: false });
+    } else if (this.#operation !== undefined) {
+      throw new CellError("FAILED_PRECONDITION", "this node's copy of its data is still in use. Try again");
     } else this.#forget();
+    this.#formerOwner.remember(undefined);
   }
 
   save(state: CopyState): Promise<void> {
@@ -288,12 +302,17 @@ export class FolderCopy implements CopyDisk {
    */
   #exclusively<T>(work: () => T | Promise<T>): Promise<T> {
     return this.#mutex.run("", async () => {
+      const { promise, resolve } = Promise.withResolvers<void>();
+      this.#operation = promise;
       try {
         return await work();
       } catch (error) {
         this.#unload();
         this.#stored = readCopyState(this.options.metaFolder);
         throw error;
+      } finally {
+        this.#operation = undefined;
+        resolve();
       }
     });
   }

@@ -121,7 +121,9 @@ export class ServiceReconciler {
   #withCopy({ plan: { size }, self, before }: StepInput, status: NodeStatus): NodeStatus {
     const copy = this.options.leases.copyOf?.(this.service);
     const hasArrived = status.hasLease && status.up > 0 && moveTargetOf(size) === self.id;
-    return { ...status, copy, arrivedBy: hasArrived ? size.movesId : before.arrivedBy };
+    // A power cut may have taken all files. Cell 0.2.0 would then start the service on another node, without the data.
+    const hasData = status.hasData || (status.isHeld && this.options.leases.isInterrupted?.(this.service) === true);
+    return { ...status, copy, hasData, arrivedBy: hasArrived ? size.movesId : before.arrivedBy };
   }
 
   #act(input: StepInput, nowMs: number): NodeStatus {
@@ -299,9 +301,9 @@ export class ServiceReconciler {
     const isRunning = local?.active === release.id && !local.isHeldBack && (!isPending || size.isStopped) &&
       (hadPassed || (isDone && local.isUp));
     const isStandby = order.isStopped && !size.isStopped && isDone;
-    const isPreparing = order.isStopped && !size.isStopped && this.options.leases.isPreparing?.(this.service);
-    const progress: Omit<Attempt, "release"> | undefined = isPreparing
-      ? { state: "starting", reason: "it verifies its copy of the data" }
+    const preparation = order.isStopped && !size.isStopped ? this.#preparationReason(plan, release) : undefined;
+    const progress: Omit<Attempt, "release"> | undefined = preparation !== undefined
+      ? { state: "starting", reason: preparation }
       : isStandby && this.options.leases.isReplacing?.(this.service)
       ? { state: "starting", reason: "a restore or a push is replacing its data" }
       : isStandby
@@ -322,6 +324,15 @@ export class ServiceReconciler {
   /** See settings_repair.ts. */
   #isMismatched(plan: Plan, release: Release): boolean {
     return release === plan.releases[0] && mismatchOf(plan, this.options.host) !== undefined;
+  }
+
+  /** Returns why this node's copy is not ready, if the node has yet to recover or verify it; see owner_recovery.ts. */
+  #preparationReason(plan: Plan, release: Release): string | undefined {
+    const { leases } = this.options;
+    if (this.#isMismatched(plan, release) && leases.isInterrupted?.(this.service)) {
+      return `its data's owner was interrupted, and ${this.#standbyReason(plan, release)}`;
+    }
+    return leases.isPreparing?.(this.service) ? "it verifies its copy of the data" : undefined;
   }
 
   #standbyReason(plan: Plan, release: Release): string {
