@@ -8,7 +8,7 @@ import { Supervisor, type SupervisorOptions } from "./supervisor.ts";
 
 eachInHome((folder) => mkdirSync(`${folder}/home`, { mode: 0o700 }));
 
-test("a worker's start waits until the node's copy is idle", async () => {
+test.each([false, true])("a start waits until the copy is idle; stopped meanwhile: %p", async (isStopped) => {
   using folder = new StateFolder();
   const store = folder.open();
   store.create("hello", { ...SETTINGS, minReplicas: 1 }, RELEASE);
@@ -32,6 +32,8 @@ test("a worker's start waits until the node's copy is idle", async () => {
   await using _ending = { [Symbol.asyncDispose]: () => supervisor.end(SECOND) };
   supervisor.begin();
   expect(environmentOf).not.toHaveBeenCalled();
+  if (isStopped) supervisor.applyUnstored("hello", { ...supervisor.deployed.get("hello")!, stopped: true });
   await operation;
-  expect(environmentOf).toHaveBeenCalledTimes(1);
+  expect(environmentOf).toHaveBeenCalledTimes(isStopped ? 0 : 1);
+  expect(supervisor.core.instances()).toHaveLength(isStopped ? 0 : 1);
 });

@@ -368,6 +368,7 @@ export class Supervisor {
     let pid: number;
     try {
       if (code === undefined) throw new Error(`release ${release} is gone`);
+      if (this.#viewOf(id)?.state === "draining") throw new Error("it was stopped meanwhile");
       if (this.#imageWaits.blockOf(id.service, code)) throw new Error("its image is missing, and is pulled again");
       this.#memory.assertHeadroom();
       checkDataDisk(id.service);

@@ -38,6 +38,7 @@ export class ExecService implements ExecApi {
     if (!command[0] || Buffer.byteLength(JSON.stringify(command)) > COMMAND_BYTES_MAX) {
       throw new CellError("INVALID_ARGUMENT", `expected a command of at most ${COMMAND_BYTES_MAX / KIB} KiB`);
     }
+    for (let wait; (wait = this.tasks.startWait(service, this.#releaseOf(service))) !== undefined;) await wait;
     gone.throwIfAborted();
     const asked = { command, terminal, isBeforeRelease: false };
     const started = outsideCalls(() => this.tasks.start(service, this.#releaseOf(service), asked));
