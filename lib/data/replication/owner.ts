@@ -166,23 +166,33 @@ export class Owner implements LinkOwner {
     if (isReserved(this.record) && !(this.mayHandOver && await this.#dropReservation())) return;
     const unreserved = isReserved(this.record) &&
       { hasUnprotected: this.#needsMark(this.record), reservedEpoch: undefined };
-    await this.#store?.swap(this.#revision, {
+    const released: OwnerRecord = {
       ...this.record,
       ...unreserved,
       store: this.#reservation.storeId,
       phase: "released",
       progress: followersProgress(this.record, [...this.links.values()]),
-    });
+    };
+    if (this.#store === undefined || await this.#store.swap(this.#revision, released) !== undefined) return;
+    if (await this.#readRevision()) await this.#store.swap(this.#revision, released);
   }
 
   /** Returns the `progress` for the next record. It changes only after a batch, and at most once in `PROGRESS_MS`. */
-  #nextProgress(): OwnerRecord["progress"] {
+  async #nextProgress(): Promise<OwnerRecord["progress"]> {
     const [{ record }, nowMs] = [this, this.ports.clock.steadyMs()];
     if (nowMs < this.#progressDueAtMs || record.inSync.length < 2 || this.#possible.length > 1) return record.progress;
     const progress = followersProgress(record, [...this.links.values()]);
     if (record.inSync.every(({ id }) => isSame(progress?.[id], record.progress?.[id]))) return record.progress;
     this.#progressDueAtMs = nowMs + PROGRESS_MS;
-    return { ...progress, [record.owner]: { epoch: record.epoch, counter: this.ticket } };
+    const { ticket, ports: { disk } } = this;
+    if (this.#isClosed || !disk.isIntact()) return record.progress;
+    try {
+      await disk.save({ ...disk.state!, ticket });
+    } catch {
+      // Keep the owner's old entry, because a full disk must not block a change of the in-sync set.
+      return progress;
+    }
+    return { ...progress, [record.owner]: { epoch: record.epoch, counter: ticket } };
   }
 
   /** Whether a record with these copies has to forbid a failover, because its followers may lack unprotected files. */
@@ -318,7 +328,7 @@ export class Owner implements LinkOwner {
       isComplete: inSync.length >= settings.copies,
       hasUnprotected: this.#needsMark({ inSync }) || reserves,
       reservedEpoch: reserves ? record.epoch : undefined,
-      progress: reserves ? undefined : this.#nextProgress(),
+      progress: reserves ? undefined : await this.#nextProgress(),
     };
     if (!this.isSuperseded && (this.#possible.length > 1 || !isSame(next, record))) await this.#change(next);
     const isRecorded = this.#possible.length === 1 && isReserved(this.record);
@@ -360,7 +370,10 @@ export class Owner implements LinkOwner {
     }
     if (!this.#hasAllWrites(next) || this.#isClosed || !disk.isIntact()) return void (this.#possible = before);
     const revision = await this.#commit(next);
-    if (revision === undefined) return await this.#readRevision();
+    if (revision === undefined) {
+      if (!await this.#readRevision()) this.onLaterEpoch();
+      return;
+    }
     if (!isSame(next.inSync, this.record.inSync)) {
       log(`the copies in sync are on ${next.inSync.map(({ node }) => nodeName(node)).sort().join(", ")}`);
     }
@@ -378,7 +391,7 @@ export class Owner implements LinkOwner {
       await this.#reservation.save(next, current.isAlone);
       return this.#revision;
     }
-    await disk.save({ ...disk.state!, isIrreplaceable: isIrreplaceable(next), ticket: this.ticket });
+    await disk.save({ ...disk.state!, isIrreplaceable: isIrreplaceable(next) });
     return this.#store === undefined ? 0 : await this.#store.swap(this.#revision, next);
   }
 
@@ -393,12 +406,13 @@ export class Owner implements LinkOwner {
 
   /**
    * Rereads the record after a failed swap. Either another node has taken over, or an earlier unanswered swap did
-   * succeed.
+   * succeed. Returns whether the record is still this owner's.
    */
-  async #readRevision(): Promise<void> {
+  async #readRevision(): Promise<boolean> {
     const { record, revision, store } = await this.#store!.read();
-    if (store === this.#reservation.storeId && record?.epoch === this.record.epoch) this.#revision = revision;
-    else this.onLaterEpoch();
+    const isOwn = store === this.#reservation.storeId && record?.epoch === this.record.epoch;
+    if (isOwn) this.#revision = revision;
+    return isOwn;
   }
 }
 

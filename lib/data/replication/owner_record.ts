@@ -101,7 +101,7 @@ export interface CopyState extends Pick<OwnerRecord, "dataId" | "history" | "epo
    * a crash.
    */
   readonly isIrreplaceable?: boolean;
-  /** For an owner, its latest ticket when it last began to change the store's record in this epoch. */
+  /** For an owner, its latest ticket when it last proposed new `progress` in this epoch. */
   readonly ticket?: number;
   /** Whether the copy was found to come from an older image of the disk. */
   readonly isReset?: boolean;

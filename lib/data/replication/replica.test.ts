@@ -265,3 +265,50 @@ test("a write waits while the owner's new agent waits for the store, as long as 
   await world.run(5 * SECOND);
   expect(outcome).toBe("answered");
 });
+
+test("a copy does not claim the data if reading its position reveals damage", async () => {
+  const { world, ann, bob } = await started(3);
+  using _verify = spyOn(SimulatedDisk.prototype, "verify").mockResolvedValue();
+  const { epoch } = world.stored.record!;
+  ann.cutPower();
+  await world.run(1 * SECOND);
+  const { id } = bob.platter.state!;
+  bob.platter.isDamaged = true;
+  world.misplaced = [bob];
+  await world.run(30 * SECOND);
+  expect(bob.platter.state!.id).not.toBe(id);
+  expect(world.stored.record!.epoch).toBe(epoch);
+});
+
+test("an owner that cannot save its ticket drops a dead follower, and keeps its own progress entry", async () => {
+  const { world, ann, bob } = await started(3);
+  await world.run(10 * SECOND);
+  const { disk } = ann.replica!.owner!.ports;
+  const { owner, progress } = world.stored.record!;
+  // Like `FolderCopy`, this disk needs no room for an unchanged state.
+  using _save = spyOn(disk, "save").mockImplementation((state) =>
+    Bun.deepEquals(state, disk.state) ? Promise.resolve() : Promise.reject(new Error("the disk is full"))
+  );
+  bob.cutPower();
+  expect(await takesWrites(world)).toBe(true);
+  expect(world.stored.record).toMatchObject({ inSync: { length: 2 }, progress: { [owner]: progress![owner] } });
+});
+
+test.each([["its own", "released"], ["a later epoch's", "owned"], ["another store's", "owned"]] as const)(
+  "a release that conflicts with %s record leaves the data %s",
+  async (kind, phase) => {
+    const { world, ann } = await started(3);
+    const owner = ann.replica!.owner!;
+    const { record, revision, store } = world.stored;
+    owner.close();
+    ann.platter.sync();
+    world.stored = {
+      record: { ...record!, epoch: record!.epoch + (kind === "a later epoch's" ? 1 : 0) },
+      revision: revision + 1,
+      store: kind === "another store's" ? "second" : store,
+    };
+    const released = owner.markReleased().then(() => world.stored.record!.phase);
+    await world.run(1 * SECOND);
+    expect(await released).toBe(phase);
+  },
+);

@@ -224,6 +224,8 @@ export class Replica {
     // follower was paused.
     const stored = await this.ports.store.read();
     if (!this.#mayOwn(stored) || await retireIfReset(this.ports, stored)) return;
+    // `retireIfReset` reads the copy's position, which gives a damaged copy a new id.
+    if (!this.#mayOwn(stored)) return;
     await this.#own(await claim(this.ports, stored), fence);
   }
 

@@ -60,6 +60,7 @@ export class SimulatedDisk implements CopyDisk {
   }
 
   position(): Promise<Position | undefined> {
+    if (this.state?.role === "follower") this.#findDamage();
     return Promise.resolve(this.state?.role === "follower" ? this.platter.position : undefined);
   }
 
