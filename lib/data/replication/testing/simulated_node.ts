@@ -138,7 +138,9 @@ export class SimulatedNode {
           const isChecked = world.node(id).keepsOrder && world.mistake !== "a follower ignores the order";
           return request(id, () => followerOn(id).send(message, isChecked ? number : undefined));
         },
-        point: () => request(id, () => followerOn(id).point()),
+        // An owner that sees a later epoch here opens no session, which would hide that mistake.
+        point: async () =>
+          world.mistake === "a copy accepts an old epoch" ? undefined : await request(id, () => followerOn(id).point()),
         keepHistory: (checksum) => request(id, () => followerOn(id).keepHistory(checksum)),
       }),
       nodeId: () => this.id,
