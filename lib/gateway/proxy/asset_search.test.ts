@@ -46,3 +46,29 @@ test("a release that lacks the asset is asked once", async () => {
   };
   expect([await findAsset(site, VISIT, HERE), count]).toEqual([undefined, 1]);
 });
+
+/** A site with these releases, of which only `keyWithAsset` has the asset. `asked` lists the requests. */
+function siteOf(keys: string[], keyWithAsset?: string): SearchedSite & { asked: string[] } {
+  const asked: string[] = [];
+  return {
+    asked,
+    releases: async () => keys.map((key) => ({ ...HERE, key })),
+    async request(affinity) {
+      const key = affinity.keys![0]!;
+      asked.push(key);
+      affinity.picked = { ...HERE, key };
+      return new Response(key, { status: key === keyWithAsset ? 200 : 404 });
+    },
+  };
+}
+
+test("the search reaches a canary's node while a rollback replaces the release on all nodes", async () => {
+  const site = siteOf(["1", "3", "ann/1", "ann/3", "cyd/1", "cyd/3", "bob/3"], "bob/3");
+  expect(await (await findAsset(site, VISIT, HERE))?.text()).toBe("bob/3");
+});
+
+test("a missing asset is searched on four nodes at most", async () => {
+  const site = siteOf([..."abcdefg"].map((node) => `${node}/1`));
+  expect(await findAsset(site, VISIT, HERE)).toBeUndefined();
+  expect(site.asked).toHaveLength(4);
+});

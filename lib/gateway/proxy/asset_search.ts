@@ -2,10 +2,10 @@ import { holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import type { NodeRelease, ReleaseAffinity, RunningRelease } from "../../rpc/routing/mod.ts";
 import { looksHashed } from "../../service/assets/mod.ts";
 import type { Visit } from "./visit.ts";
-import { mayReplace, OTHER_RELEASES_MAX, otherReleases } from "./visitor_router.ts";
+import { mayReplace, onSearchedNodes, otherReleases } from "./visitor_router.ts";
 
-/** How long the search for a hashed asset goes on while a listed release cannot be reached. */
-const SEARCH_MS_MAX = 3 * SECOND;
+/** How long the search for a hashed asset goes on while a listed release cannot be reached. A busy rollback takes 3 s. */
+const SEARCH_MS_MAX = 6 * SECOND;
 const RETRY_MS = 500 * MS;
 
 /** The site in which an asset is searched. */
@@ -25,8 +25,8 @@ export async function findAsset(site: SearchedSite, visit: Visit, lacking: NodeR
   const unasked = async (): Promise<RunningRelease[]> => {
     const releases = await site.releases();
     const unknown = looksHashed(visit.path) ? releases.filter(({ state }) => state === "unknown") : [];
-    const candidates = new Set([...otherReleases(visit, releases, lacking), ...unknown]);
-    return [...candidates].filter(({ key }) => !asked.has(key)).slice(0, OTHER_RELEASES_MAX - asked.size);
+    const candidates = onSearchedNodes([...otherReleases(visit, releases, lacking), ...unknown]);
+    return candidates.filter(({ key }) => !asked.has(key));
   };
   let found: Response | undefined;
 

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { RunningRelease } from "../../rpc/routing/mod.ts";
 import { type Visit, visitOf } from "./visit.ts";
-import { lacksAsset, mayReplace, OTHER_RELEASES_MAX, otherReleases, VisitorRouter } from "./visitor_router.ts";
+import { lacksAsset, mayReplace, otherReleases, SEARCHED_NODES_MAX, VisitorRouter } from "./visitor_router.ts";
 
 type Fields = Record<string, string>;
 
@@ -119,5 +119,5 @@ test("other nodes with the same release are asked only for static files, and onl
   const nodes = Array.from({ length: 9 }, (_, node) => release(`${node}/1`, "old"));
   expect(otherReleases(visit({}, HASHED), nodes, OLD)).toEqual([]);
   const withFiles = nodes.map((one) => ({ ...one, site: { tag: "old", hasStaticFiles: true } }));
-  expect(otherReleases(visit({}, HASHED), withFiles, OLD)).toHaveLength(OTHER_RELEASES_MAX);
+  expect(otherReleases(visit({}, HASHED), withFiles, OLD)).toHaveLength(SEARCHED_NODES_MAX);
 });

@@ -12,8 +12,11 @@ const LOT_STEP = 6_181;
 const PREVIOUS_RELEASE_LOT = 0;
 /** The tag of all instances that report none. Only the lot tells their releases apart. */
 const NO_TAG = "0";
-/** The most releases that are asked for an asset after the first. Any client can cause these requests. */
-export const OTHER_RELEASES_MAX = 4;
+/**
+ * The most nodes on which an asset is searched. Any client can cause these requests. The limit does not count releases,
+ * because each node has two during a roll-out.
+ */
+export const SEARCHED_NODES_MAX = 4;
 
 /** The part of a response that the router reads. */
 type Answer = Pick<Response, "status" | "headers">;
@@ -78,7 +81,14 @@ export function otherReleases(visit: Visit, releases: readonly RunningRelease[],
   const different = others.filter(({ site }) => site === undefined || site.tag !== asked.site?.tag);
   const oneOfEach = Map.groupBy(different, tagOf).values().map(([first]) => first!);
   const withFiles = others.filter(({ site }) => site?.hasStaticFiles);
-  return [...new Set([...onTrial, ...oneOfEach, ...withFiles])].slice(0, OTHER_RELEASES_MAX);
+  return onSearchedNodes([...onTrial, ...oneOfEach, ...withFiles]);
+}
+
+/** Keeps the releases of the first `SEARCHED_NODES_MAX` nodes, each once. */
+export function onSearchedNodes(releases: readonly RunningRelease[]): RunningRelease[] {
+  const nodeOf = ({ key }: RunningRelease): string => key.slice(0, key.lastIndexOf("/") + 1);
+  const nodes = [...new Set(releases.map(nodeOf))].slice(0, SEARCHED_NODES_MAX);
+  return [...new Set(releases)].filter((release) => nodes.includes(nodeOf(release)));
 }
 
 /**
