@@ -28,8 +28,8 @@ export const OUT_MS_MAX: number = 20 * SECOND;
  */
 export const BUSY_MS_MAX: number = 5 * MINUTE;
 /**
- * For how long an instance that answers its checks may wait for a used service that cannot be reached. It does not hang,
- * and would probably not start again. There is a limit because that service may in turn be waiting for this one.
+ * For how long an instance that answers its checks may wait for a used service that cannot be reached. Such an instance
+ * does not hang, and would probably not start again. There is a limit because that service may be waiting for this one.
  */
 const WAITING_MS_MAX = 6 * HOUR;
 /**
