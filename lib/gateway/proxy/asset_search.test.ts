@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { RunningRelease } from "../../rpc/routing/mod.ts";
-import { findAsset, type SearchedSite } from "./asset_search.ts";
+import { findAsset, REQUESTS_MAX, type SearchedSite } from "./asset_search.ts";
 import { visitOf } from "./visit.ts";
 
 const PATH = "/assets/index-Bx3dEf9h.js";
@@ -71,4 +71,10 @@ test("a missing asset is searched on four nodes at most", async () => {
   const site = siteOf([..."abcdefg"].map((node) => `${node}/1`));
   expect(await findAsset(site, VISIT, HERE)).toBeUndefined();
   expect(site.asked).toHaveLength(4);
+});
+
+test("a search makes a limited number of requests", async () => {
+  const site = siteOf(Array.from({ length: 2 * REQUESTS_MAX }, (_, release) => `bob/${release}`));
+  await findAsset(site, VISIT, HERE);
+  expect(site.asked).toHaveLength(REQUESTS_MAX);
 });

@@ -7,6 +7,8 @@ import { mayReplace, onSearchedNodes, otherReleases } from "./visitor_router.ts"
 /** How long the search for a hashed asset goes on while a listed release cannot be reached. A busy rollback takes 3 s. */
 const SEARCH_MS_MAX = 6 * SECOND;
 const RETRY_MS = 500 * MS;
+/** The most requests of one search, with its retries. Any client can cause them. */
+export const REQUESTS_MAX = 32;
 
 /** The site in which an asset is searched. */
 export interface SearchedSite {
@@ -29,9 +31,11 @@ export async function findAsset(site: SearchedSite, visit: Visit, lacking: NodeR
     return candidates.filter(({ key }) => !asked.has(key));
   };
   let found: Response | undefined;
+  let requests = 0;
 
   async function isOver(): Promise<boolean> {
     for (const release of await unasked()) {
+      if (++requests > REQUESTS_MAX) return true;
       const affinity: ReleaseAffinity = { keys: [release.key] };
       const response = await site.request(affinity);
       const isReached = affinity.picked?.key === release.key && response !== undefined && response.status !== 503;
