@@ -68,7 +68,12 @@ export class MappedFiles {
   review(): void {
     const { tracked } = this;
     this.removeClosed();
-    if (tracked.writeLogs.isOn) return this.addNew();
+    if (tracked.writeLogs.isOn) {
+      this.addNew();
+      // The next look is a minute away, and the cache holds a descriptor for each process.
+      if (this.files.size === 0) tracked.processes.expire();
+      return;
+    }
     const pageFaults = tracked.processes.pageFaults();
     if (pageFaults === this.#pageFaults) return;
     this.#pageFaults = pageFaults;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
-import { fstatSync, ftruncateSync, renameSync, writeSync } from "node:fs";
-import { holdsWithin, MINUTE } from "../../base/mod.ts";
+import { fstatSync, ftruncateSync, readdirSync, readlinkSync, renameSync, writeSync } from "node:fs";
+import { holdsWithin, MINUTE, orElse, SECOND } from "../../base/mod.ts";
 import { type FileCall, incarnationOf, UNKNOWN_WRITE } from "../../host/sys/file_calls/mod.ts";
 import { PLAIN_BLOCK_BYTES as BLOCK } from "../changes/mod.ts";
 import { RECORDS, WriteLogWriter } from "../intercept/mod.ts";
@@ -103,6 +103,18 @@ describe.skipIf(process.platform !== "linux")("a file with a write log", () => {
     await folder.capture.onProgramEnd();
     await copy.pull();
     expect([copy.lacking, folder.capture.unprotected]).toEqual([[], []]);
+  });
+
+  test("the capture keeps no descriptor for the processes of the program", async () => {
+    const targets = (): string[] =>
+      readdirSync("/proc/self/fd").map((fd) => orElse(() => readlinkSync(`/proc/self/fd/${fd}`), ""));
+    await using child = Bun.spawn(["cat"], { stdin: "pipe" });
+    // After an unknown write, the capture looks at the mappings of all processes.
+    log.begin(1, UNKNOWN_WRITE);
+    log.end(1);
+    await expectCopied(0);
+    await expectCopied(1);
+    expect(await holdsWithin(20 * SECOND, () => !targets().includes(`/proc/${child.pid}/statm`))).toBeTrue();
   });
 
   inLongRun("a running call outlasts the ring", async () => {

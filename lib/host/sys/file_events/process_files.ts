@@ -102,7 +102,7 @@ export class ProcessFiles implements Disposable {
     return this.#reviewed.pageFaults;
   }
 
-  /** Makes the next call read everything again. */
+  /** Closes the processes' descriptors, and makes the next call read everything again. */
   expire(): void {
     for (const { statm } of this.#processes.values()) if (statm !== undefined) closeSync(statm);
     this.#processes.clear();
