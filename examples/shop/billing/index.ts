@@ -1,9 +1,9 @@
 import { context, method } from "cell";
 import { attachReceipt, type Order, unbilled } from "cell:orders";
 
-/** Makes the receipt of an order. If `pdf` or `orders` is away, Cell tries again with growing pauses. */
+/** Makes the receipt of an order. If `pdf` or `orders` is away, Cell tries again for over three hours. */
 export const bill = method(
-  { on: "order-placed", retries: 10 },
+  { on: "order-placed", retries: 50 },
   async (order: Order): Promise<void> => {
     const response = await fetch(
       `http://${process.env.PDF_HOST}:${process.env.PDF_PORT}/`,
