@@ -39,6 +39,9 @@ test("health warns only of files that may have acknowledged writes, and cell dat
     .toEqual([onlyCopy, onlyCopy, expect.stringContaining("neither copied nor backed up: work/.cache")]);
   mkdirSync(join(root, "diverged-3-fork"));
   expect(dataFindings(copy).map((one) => ruleOf(one).fails)).toEqual([undefined, "cluster"]);
+  const [, ofFork, ofTail] = (await nodeDataStatus("ann", copy)).warnings;
+  expect(ofFork).toMatch(/compare.*cell data pull orders.*clears this finding.*cell data push orders.*replaces all/);
+  expect(ofTail).toContain(`move the folder out of ${root} on ann, which clears this warning`);
 });
 
 test.each([

@@ -5,7 +5,7 @@ import { namesIn } from "../../data/changes/mod.ts";
 import { type FolderCopy, isFork, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
 import { PathFilter } from "../../data/watch/mod.ts";
-import { joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
+import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
 import type {
   BackupStatus,
@@ -72,7 +72,9 @@ export async function nodeDataStatus(
     warnings: [
       ...dataFindings(copy).map(({ text }) => text),
       ...disk.setAside.filter(isTail).map((folder) =>
-        `its files from before a failover are in ${folder}. ${ONLY_COPY}. This node's next failover replaces that folder`
+        `its files from before a failover are in ${folder}. ${ONLY_COPY}. ` +
+        `Then move the folder out of ${folderOf(folder)} on ${node}, which clears this warning. ` +
+        "Otherwise that node's next failover replaces the folder"
       ),
       ...coverageWarnings(caches, replica.owner?.capture.skewedDatabases ?? []),
     ],
@@ -193,9 +195,12 @@ function soleWritesText({ disk, ownName, settings }: LocalCopy): string {
 }
 
 function forkAdvice(service: string, folder: string): string {
-  return "They may have answered writes that the service now lacks, so choose on that node. " +
-    "To keep the present data, move the folder away. To go on with the folder instead, " +
-    `run \`cell data push ${service} ${folder}\`, which keeps the present data aside, and then move the folder away`;
+  return "They may have answered writes that the service lacks, or nothing new. " +
+    `First compare them on that node with the present data, which \`cell data pull ${service} NEW_FOLDER\` fetches, ` +
+    "and add what is missing through the service. " +
+    `Then move the set-aside folder out of ${folderOf(folder)}, which clears this finding. ` +
+    `Only to give up the present data, run \`cell data push ${service} ${folder}\` before that move: ` +
+    "it replaces all of the service's data, and sets aside every write since the histories split";
 }
 
 function ownedStatus(

@@ -281,9 +281,9 @@ export const FINDING_RULES = {
     fails: "cluster",
     isPerNode: true,
     meaning:
-      "A node has writes that the service lacks, after `cell data takeover` or because the owner has booted from an older disk image. Both histories are kept.",
+      "A node may have writes that the service lacks, after `cell data takeover` or because the owner has booted from an older disk image. Both histories are kept.",
     advice:
-      "On that node, move the named folder away to keep the present data. To go on with the folder, run `cell data push SERVICE FOLDER` first.",
+      "On that node, compare the named folder with the present data from `cell data pull`, and add what is missing through the service. Then move the folder out of `copies/`, which clears the finding. Push the folder only to give up the present data: `cell data push` replaces all of it, including newer writes.",
   },
   "files-set-aside": {
     group: "node",
