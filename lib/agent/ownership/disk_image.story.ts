@@ -188,6 +188,18 @@ test("a follower keeps a batch that its running owner has not read yet, as after
   expect([world.serving?.name, platter.setAside.has("after the image")]).toEqual([owner.name, true]);
 });
 
+test.each([0, 20])("a follower that is %d batches ahead returns after its owner has made more writes", (lost) => {
+  const { world, owner, follower, follower: { platter } } = withImage({ copies: 3 });
+  follower.cutPower();
+  const counter = platter.position!.counter + lost;
+  platter.position = { ...platter.position!, counter };
+  const running = owner.agent!.replica().owner!;
+  while (running.counters.highest(running.ticket) <= counter) world.untilWritten();
+  follower.startAgent();
+  world.until(() => platter.position!.counter > counter, "the follower does not follow");
+  expect([world.serving?.name, platter.forks]).toEqual([owner.name, lost === 0 ? 0 : 1]);
+});
+
 /** Restores a node's disk from an image that is `ageMs` old when `end` has stopped the owner. */
 function restoreAfter(world: World, node: SimulatedNode, ageMs: number, end: () => void): void {
   const image = node.platter.image();

@@ -67,6 +67,8 @@ export class CopyLink {
    * batch.
    */
   #synced = 0;
+  /** The counter of the last whole batch that this link has sent in any session, whether or not it has arrived. */
+  #sentCounter: number | undefined;
   /** When the owner began to wait for the follower's answer to the oldest batch in flight. */
   #owesSinceMs: number | undefined;
   #lastBatchMs = Infinity;
@@ -198,7 +200,8 @@ export class CopyLink {
     const point = await peer.point();
     if (this.#isClosed || point?.history !== header.history) return;
     // After an image with the memory, the owner goes on within a span that it has logged in advance.
-    const isAhead = point.epoch === header.epoch && point.counter > counters.highest(this.owner.ticket);
+    const highest = this.#sentCounter ?? counters.highest(this.owner.ticket);
+    const isAhead = point.epoch === header.epoch && point.counter > highest;
     if (!isAhead && !isUnsent(disk.sent, point)) return;
     if (point.epoch <= header.epoch && point.checksum !== "") return await peer.keepHistory(point.checksum);
     this.owner.onLaterEpoch();
@@ -219,6 +222,7 @@ export class CopyLink {
       if (this.#isClosed) throw new CellError("CANCELLED", "the link is closed");
       this.#owesSinceMs ??= this.#nowMs();
       [bytes, this.#toldInSync] = [0, owner.isInSync(this.id!)];
+      if (checksum !== "") this.#sentCounter = counter;
       const changes = Buffer.concat(pieces.splice(0));
       pipeline.send({ session: session.id, changes, counter, checksum, isInSync: this.#toldInSync }, () => {
         const nowMs = this.answeredAtMs = this.#nowMs();
