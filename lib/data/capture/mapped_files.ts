@@ -3,6 +3,8 @@ import { MINUTE, orElse, SECOND, tolerating } from "../../base/mod.ts";
 import { IN, isOpenForWriting, type Mapping } from "../../host/sys/file_events/mod.ts";
 import { statusOf } from "../changes/mod.ts";
 import { FileReplaced } from "./file_access.ts";
+import { findOutsideMappings } from "./outside_mappings.ts";
+import type { Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
@@ -58,10 +60,11 @@ export class MappedFiles {
     }
   }
 
-  /** Has all mapped files read again, also those that only the write logs have named so far. */
-  onProgramEnd(): void {
+  /** Has all mapped files read again, also those that only the write logs have named so far, and those of other processes. */
+  *onProgramEnd(): Steps {
     for (const file of this.tracked.writeLogs.mappedFiles()) this.files.add(file);
     this.removeClosed();
+    for (const file of yield* findOutsideMappings(this.tracked)) this.#onUnseenWrite(file);
   }
 
   /** Keeps `files` current between batches. */

@@ -6,6 +6,7 @@ import type { FileAccess } from "./file_access.ts";
 import { FileImage } from "./file_image.ts";
 import { OutsideWrites } from "./outside_writes.ts";
 import type { Steps } from "./steps.ts";
+import type { WriterState } from "./writer_state.ts";
 
 const scratch = Buffer.allocUnsafeSlow(PLAIN_BLOCK_BYTES);
 
@@ -19,14 +20,20 @@ export class MarkedImage extends FileImage {
   #markedFrom = 0;
   readonly #outside: OutsideWrites;
   #seen = { losses: 0, unseenWrites: 0 };
+  #closesAtWholeRead = 0;
   readonly #inode: number;
   readonly #incarnation: number;
 
-  constructor(file: FileAccess, blockBytes: number, private readonly unseenWrites: () => number) {
+  constructor(file: FileAccess, blockBytes: number, private readonly writer: () => WriterState) {
     super(file, blockBytes);
     this.#outside = new OutsideWrites(file);
     const found = fstatSync(file.fd());
     [this.#inode, this.#incarnation] = [found.ino, incarnationOf(found)];
+  }
+
+  /** Whether a writer has closed the file since all its blocks were last marked. */
+  get isClosedSinceWholeRead(): boolean {
+    return this.writer().closes !== this.#closesAtWholeRead;
   }
 
   /** Marks the range of a call with this file's inode. Returns false if the call concerns another file. */
@@ -73,11 +80,12 @@ export class MarkedImage extends FileImage {
   #collectMarks(): void {
     const [{ writeLogs }, before] = [this.file.context, this.#seen];
     const { size, isExplained } = this.#outside.check();
-    const seen = this.#seen = { losses: writeLogs.losses, unseenWrites: this.unseenWrites() };
+    const seen = this.#seen = { losses: writeLogs.losses, unseenWrites: this.writer().unseenWrites };
     if (!isExplained || seen.losses !== before.losses || seen.unseenWrites !== before.unseenWrites) this.#markFrom(0);
     if (size !== this.size) this.#markFrom(Math.min(size, this.size));
     this.resize(size);
     for (const call of writeLogs.runningOn(this.#inode)) this.#markRange(call);
+    if (this.#markedFrom === 0) this.#closesAtWholeRead = this.writer().closes;
     this.#markBlocks(this.#markedFrom, Infinity);
     this.#markedFrom = Infinity;
   }

@@ -21,6 +21,7 @@
  *
  * `path_copier.ts` copies contents. `tree_copier.ts` adds renames, hard links, times and modes.
  * `vanished_links.ts` finds the changes whose events name a hard link that is gone.
+ * `outside_mappings.ts` finds the files that other processes may have mapped, for the batch after the program's end.
  * `quiet_files.ts` tells a restarted agent which files it need not read.
  *
  * Reads are synchronous, because all readers share the images, descriptors and scratch buffers, and none may change them

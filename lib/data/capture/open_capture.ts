@@ -124,7 +124,7 @@ export class FolderCapture implements Capture, PathListener {
     if (tracked.watch.unwatched.size > 0) tracked.startOver();
     await runSteps(tracked.catchUp());
     for (const file of tracked.files.values()) file.gapControl?.release();
-    tracked.mapped.onProgramEnd();
+    await runSteps(tracked.mapped.onProgramEnd());
     for (const file of tracked.unsettled) {
       if (file.isDatabase || file.problem === CHANGED_IN_PLACE || file.problem === TOO_LARGE_TO_COMPARE) {
         file.problem = undefined;

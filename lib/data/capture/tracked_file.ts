@@ -246,7 +246,7 @@ export class TrackedFile extends FileAccess {
   *#followMarks(): Steps {
     const blockBytes = blockBytesOf(readAt(this.fd(), 0, HEADER.length));
     if (this.markedImage?.blockBytes !== blockBytes) {
-      this.#image = new MarkedImage(this, blockBytes, () => this.writer.unseenWrites);
+      this.#image = new MarkedImage(this, blockBytes, () => this.writer);
     }
     // The write logs name inodes, so no search for vanished links is needed.
     this.stamp = undefined;

@@ -70,6 +70,7 @@ export class CapturedFolder implements Disposable {
   readonly path: string = mkdtempSync(join(this.top, "data-"));
   exclude: string[] = [];
   maySwitchToWal = false;
+  pids: number[] = [process.pid];
   onChange: () => void = () => {};
   #capture: Capture | undefined;
   readonly #fds: number[] = [];
@@ -90,7 +91,7 @@ export class CapturedFolder implements Disposable {
     return {
       exclude: () => this.exclude,
       maySwitchToWal: () => this.maySwitchToWal,
-      pids: () => [process.pid],
+      pids: () => this.pids,
       onChange: () => this.onChange(),
     };
   }
