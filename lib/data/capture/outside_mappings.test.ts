@@ -57,6 +57,18 @@ describe.skipIf(process.platform !== "linux").each([false, true])("the last batc
     });
   }
 
+  test("ends although a mapped file changes after each read", async () => {
+    const [bytes, { setHash }, copies] = [Bun.mmap(folder.at("table")), FileImage.prototype, [copy, folder.newCopy()]];
+    stack.use(spyOn(FileImage.prototype, "setHash")).mockImplementation(function (this: FileImage, index, hash) {
+      crypto.getRandomValues(bytes.subarray(1, 9));
+      setHash.call(this, index, hash);
+    });
+    bytes.set(Buffer.from("x"));
+    await folder.capture.onProgramEnd();
+    await Promise.all(copies.map((each) => each.pull()));
+    expect(copies.map((each) => each.text("table")[0])).toEqual(["x", "x"]);
+  });
+
   test("reads neither an untouched file, nor a large one that the program has closed", async () => {
     folder.write("untouched");
     truncateSync(folder.at("table"), REREAD_BYTES_MAX + 1);

@@ -54,6 +54,8 @@ export class TrackedFile extends FileAccess {
   initial: InitialEntry | undefined;
   /** Whether a reader has relied on `QuietFiles`, and the background check has yet to read the file. */
   isSkipped = false;
+  /** Set after the program's end. Such a file may never stand still, so each block is copied as it is found. */
+  mayBeMappedOutside = false;
   inode: number | undefined;
   /** The file's stamp when it was last read. Undefined after a write event, which has the file read anyway. */
   stamp: FileStamp | undefined;
@@ -85,7 +87,7 @@ export class TrackedFile extends FileAccess {
     return { size, blockBytes, hashes, stamp: this.stamp, atMs: this.#hashed.atMs };
   }
 
-  /** The image of a plain file that has been read while the program's writes are intercepted. */
+  /** The image of a plain file that has been read while the program's writes are intercepted, or `mayBeMappedOutside`. */
   get markedImage(): MarkedImage | undefined {
     return this.#image instanceof MarkedImage ? this.#image : undefined;
   }
@@ -197,7 +199,7 @@ export class TrackedFile extends FileAccess {
         this.#image = undefined;
         if (this.writes !== this.#hashed.writes) yield* this.#onGap(0, gaps++);
         this.#hashed.writes = this.writes;
-      } else if (writeLogs.isOn) {
+      } else if (writeLogs.isOn || this.mayBeMappedOutside) {
         yield* this.#followMarks();
         return true;
       } else {
