@@ -37,6 +37,8 @@ export function* copyMarked(file: TrackedFile, image: MarkedImage, queue: Change
     for (const change of context.writeLogs.patches.reduce(write, image.hashes[index]!, theirs)) queue.push(change);
     yield;
   }
+  // Each reader may find other bytes, so two readers would keep announcing the file to each other.
+  if (file.mayBeMappedOutside) return;
   // A read can see half of a running write. That write ends here, so the next read of its range differs.
   awaitRunningWrite(file.fd());
   if ((yield* file.current()) !== image || !isEqual()) context.announce(path);

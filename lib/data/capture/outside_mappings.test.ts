@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
+import { randomFillSync } from "node:crypto";
 import { fstatSync, truncateSync, writeSync } from "node:fs";
 import { incarnationOf } from "../../host/sys/file_calls/mod.ts";
 import { PLAIN_BLOCK_BYTES as BLOCK } from "../changes/mod.ts";
@@ -60,7 +61,7 @@ describe.skipIf(process.platform !== "linux").each([false, true])("the last batc
   test("ends although a mapped file changes after each read", async () => {
     const [bytes, { setHash }, copies] = [Bun.mmap(folder.at("table")), FileImage.prototype, [copy, folder.newCopy()]];
     stack.use(spyOn(FileImage.prototype, "setHash")).mockImplementation(function (this: FileImage, index, hash) {
-      crypto.getRandomValues(bytes.subarray(1, 9));
+      randomFillSync(bytes.subarray(index * BLOCK + 1, (index + 1) * BLOCK));
       setHash.call(this, index, hash);
     });
     bytes.set(Buffer.from("x"));
