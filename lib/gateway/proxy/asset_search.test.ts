@@ -1,7 +1,9 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
+import { SECOND } from "../../base/mod.ts";
 import type { RunningRelease } from "../../rpc/routing/mod.ts";
 import { findAsset, REQUESTS_MAX, type SearchedSite } from "./asset_search.ts";
 import { visitOf } from "./visit.ts";
+import { SEARCHED_NODES_MAX } from "./visitor_router.ts";
 
 const PATH = "/assets/index-Bx3dEf9h.js";
 const VISIT = visitOf("web", "/", new Request(`http://shop.test${PATH}`), PATH)!;
@@ -67,9 +69,26 @@ test("the search reaches a canary's node while a rollback replaces the release o
   expect(await (await findAsset(site, VISIT, HERE))?.text()).toBe("bob/3");
 });
 
-test("a missing asset is searched on four nodes at most", async () => {
-  const site = siteOf([..."abcdefg"].map((node) => `${node}/1`));
+/** The keys of one release on each of `count` other nodes. */
+function keysOnNodes(count: number): string[] {
+  return Array.from({ length: count }, (_, node) => `${node}/1`);
+}
+
+test.each([5, 6, 10])("the search reaches the former canary's node if it is the last of %d", async (nodeCount) => {
+  const site = siteOf(["1", "3", ...keysOnNodes(nodeCount - 2), "bob/3"], "bob/3");
+  expect(await (await findAsset(site, VISIT, HERE))?.text()).toBe("bob/3");
+});
+
+test("a missing asset is searched on a limited number of nodes", async () => {
+  const site = siteOf(keysOnNodes(2 * SEARCHED_NODES_MAX));
   expect(await findAsset(site, VISIT, HERE)).toBeUndefined();
+  expect(site.asked).toHaveLength(SEARCHED_NODES_MAX);
+});
+
+test("a search among slow releases ends before it has asked them all", async () => {
+  const site = siteOf([...keysOnNodes(4), "0/2", "1/2"]);
+  using _now = spyOn(performance, "now").mockImplementation(() => site.asked.length * 5 * SECOND);
+  await findAsset(site, VISIT, HERE);
   expect(site.asked).toHaveLength(4);
 });
 

@@ -116,7 +116,7 @@ test("any script can fall back on the release on trial", () => {
 });
 
 test("other nodes with the same release are asked only for static files, and only a few", () => {
-  const nodes = Array.from({ length: 9 }, (_, node) => release(`${node}/1`, "old"));
+  const nodes = Array.from({ length: 2 * SEARCHED_NODES_MAX }, (_, node) => release(`${node}/1`, "old"));
   expect(otherReleases(visit({}, HASHED), nodes, OLD)).toEqual([]);
   const withFiles = nodes.map((one) => ({ ...one, site: { tag: "old", hasStaticFiles: true } }));
   expect(otherReleases(visit({}, HASHED), withFiles, OLD)).toHaveLength(SEARCHED_NODES_MAX);

@@ -14,9 +14,10 @@ const PREVIOUS_RELEASE_LOT = 0;
 const NO_TAG = "0";
 /**
  * The most nodes on which an asset is searched. Any client can cause these requests. The limit does not count releases,
- * because each node has two during a roll-out.
+ * because each node has two during a roll-out. After a rollback only one node has the canary's assets, and the gateway
+ * does not know which.
  */
-export const SEARCHED_NODES_MAX = 4;
+export const SEARCHED_NODES_MAX = 10;
 
 /** The part of a response that the router reads. */
 type Answer = Pick<Response, "status" | "headers">;
