@@ -12,7 +12,7 @@ import type { TrackedFile } from "./tracked_file.ts";
  * of states, the file is announced again, so that the batch goes on. Throws like `TrackedFile.current`.
  */
 export function* copyMarked(file: TrackedFile, image: MarkedImage, queue: ChangeQueue): Steps {
-  const { path, context } = file;
+  const { path, context, writes } = file;
   const entry = (): FileEntry | undefined => {
     const found = queue.table.entries.get(path);
     return found?.kind === "file" ? found : undefined;
@@ -37,9 +37,10 @@ export function* copyMarked(file: TrackedFile, image: MarkedImage, queue: Change
     for (const change of context.writeLogs.patches.reduce(write, image.hashes[index]!, theirs)) queue.push(change);
     yield;
   }
-  // Each reader may find other bytes, so two readers would keep announcing the file to each other.
-  if (file.mayBeMappedOutside) return;
   // A read can see half of a running write. That write ends here, so the next read of its range differs.
   awaitRunningWrite(file.fd());
-  if ((yield* file.current()) !== image || !isEqual()) context.announce(path);
+  if ((yield* file.current()) === image && isEqual()) return;
+  if (file.writes === writes) file.onSilentChange();
+  // Each read of a busy mapping may find other bytes, so the batch would never end.
+  if (!file.hasBusyMapping) context.announce(path);
 }

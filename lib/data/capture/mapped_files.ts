@@ -64,10 +64,7 @@ export class MappedFiles {
   *onProgramEnd(): Steps {
     for (const file of this.tracked.writeLogs.mappedFiles()) this.files.add(file);
     this.removeClosed();
-    for (const file of yield* findOutsideMappings(this.tracked)) {
-      file.mayBeMappedOutside = true;
-      this.#onUnseenWrite(file);
-    }
+    for (const file of yield* findOutsideMappings(this.tracked)) this.#onUnseenWrite(file);
   }
 
   /** Keeps `files` current between batches. */

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
 import { randomFillSync } from "node:crypto";
 import { fstatSync, truncateSync, writeSync } from "node:fs";
+import { MIB } from "../../base/mod.ts";
 import { incarnationOf } from "../../host/sys/file_calls/mod.ts";
 import { PLAIN_BLOCK_BYTES as BLOCK } from "../changes/mod.ts";
 import { WriteLogWriter } from "../intercept/mod.ts";
@@ -12,6 +13,19 @@ import { CapturedFolder, type TestCopy } from "./testing/captured_folder.ts";
 /** Writes each input to the start of a mapped file, and then echoes it. */
 const MAPPER = `globalThis.bytes = Bun.mmap("table");
 for await (const input of Bun.stdin.stream()) bytes.set(input), process.stdout.write(input);`;
+/** A file of this size is copied in several steps. */
+const LARGE_BYTES = 2 * MIB;
+
+/** Changes each block of a mapping, apart from its first byte, whenever it has been hashed. */
+function changeAfterEachRead(bytes: Uint8Array): Disposable {
+  const { setHash } = FileImage.prototype;
+  const spy = spyOn(FileImage.prototype, "setHash");
+  spy.mockImplementation(function (this: FileImage, index, hash) {
+    randomFillSync(bytes.subarray(index * BLOCK + 1, (index + 1) * BLOCK));
+    setHash.call(this, index, hash);
+  });
+  return spy;
+}
 
 describe.skipIf(process.platform !== "linux").each([false, true])("the last batch, open_files = %p", (hasLog) => {
   let stack: DisposableStack;
@@ -59,15 +73,42 @@ describe.skipIf(process.platform !== "linux").each([false, true])("the last batc
   }
 
   test("ends although a mapped file changes after each read", async () => {
-    const [bytes, { setHash }, copies] = [Bun.mmap(folder.at("table")), FileImage.prototype, [copy, folder.newCopy()]];
-    stack.use(spyOn(FileImage.prototype, "setHash")).mockImplementation(function (this: FileImage, index, hash) {
-      randomFillSync(bytes.subarray(index * BLOCK + 1, (index + 1) * BLOCK));
-      setHash.call(this, index, hash);
-    });
+    const [bytes, copies] = [Bun.mmap(folder.at("table")), [copy, folder.newCopy()]];
+    stack.use(changeAfterEachRead(bytes));
     bytes.set(Buffer.from("x"));
     await folder.capture.onProgramEnd();
     await Promise.all(copies.map((each) => each.pull()));
     expect(copies.map((each) => each.text("table")[0])).toEqual(["x", "x"]);
+  });
+
+  /** Has a process outside the service fill the file, and ends the program. Returns that process's descriptor. */
+  async function endBesideWriter(): Promise<number> {
+    const fd = folder.open("table", "r+");
+    writeSync(fd, "a".repeat(LARGE_BYTES));
+    await folder.capture.onProgramEnd();
+    return fd;
+  }
+
+  /** Pulls a batch, and runs `action` after its first group. */
+  function pullAround(action: () => unknown): Promise<number> {
+    let groups = 0;
+    return copy.pull(() => groups++ === 0 && action());
+  }
+
+  test("has no hole if another reader finds an outside append", async () => {
+    const fd = await endBesideWriter();
+    await pullAround(() => (writeSync(fd, "a".repeat(2 * BLOCK)), folder.newCopy().pull()));
+    expect([new Set(copy.text("table")), copy.lacking]).toEqual([new Set("a"), []]);
+  });
+
+  test.each(["alone", "after a busy mapping"])("has all of an outside overwrite, %s", async (kind) => {
+    const fd = await endBesideWriter();
+    if (kind !== "alone") {
+      using _ = changeAfterEachRead(Bun.mmap(folder.at("table")));
+      await folder.newCopy().pull();
+    }
+    await pullAround(() => writeSync(fd, "b".repeat(LARGE_BYTES), 0));
+    expect([new Set(copy.text("table")), copy.lacking]).toEqual([new Set("b"), []]);
   });
 
   test("reads neither an untouched file, nor a large one that the program has closed", async () => {

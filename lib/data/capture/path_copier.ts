@@ -146,11 +146,14 @@ export class PathCopier {
   *#copyFile(file: TrackedFile): Steps {
     for (let pass = 1, beganAtMs = performance.now(); pass <= PASSES_MAX; pass++) {
       if (pass > 2 && file.gapControl) yield* file.gapControl.onInterrupted(performance.now() - beganAtMs);
+      const { writes } = file;
       const image = yield* this.#imageOf(file);
       if (image === undefined) return;
       if (image instanceof MarkedImage) {
         this.#isTorn = true;
         yield* copyMarked(file, image, this.queue);
+        // A `write` has interrupted the copy of a busy mapping. Without write logs, no further round need follow.
+        if (this.tracked.hasProgramEnded && !this.tracked.writeLogs.isOn && file.writes !== writes) continue;
         return this.#complete(file, image);
       }
       const [before, equal] = [this.#entry(file.path), this.#versions.get(image)];

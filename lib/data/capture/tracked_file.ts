@@ -26,6 +26,8 @@ const FAILURES_MIN = 4;
 const CLOSE_WAIT_MS = 500 * MS;
 /** How much of a file's end is hashed in a single step, in runs of blocks. A run is the amount of one read. */
 const TAIL_RUNS = 4;
+/** This many changes in a row without an event show a mapping. One `write` whose event is late can spoil two reads. */
+const SILENT_CHANGES_MIN = 3;
 
 /** The reason shown to the user when a file that is not a database cannot be copied while the program runs. */
 export const CHANGED_IN_PLACE = "the program keeps it open and changes it in place";
@@ -54,8 +56,6 @@ export class TrackedFile extends FileAccess {
   initial: InitialEntry | undefined;
   /** Whether a reader has relied on `QuietFiles`, and the background check has yet to read the file. */
   isSkipped = false;
-  /** Set after the program's end. Such a file may never stand still, so each block is copied as it is found. */
-  mayBeMappedOutside = false;
   inode: number | undefined;
   /** The file's stamp when it was last read. Undefined after a write event, which has the file read anyway. */
   stamp: FileStamp | undefined;
@@ -64,6 +64,8 @@ export class TrackedFile extends FileAccess {
   gapControl: GapControl | undefined;
   #image: FileImage | undefined;
   #growing: GrowingFile | undefined;
+  /** The number of reads that a change has spoiled since the program's end and the last write event. */
+  #silentChanges = 0;
   /** The event counts and the time at which a plain file was last hashed. */
   #hashed = { writes: 0, closes: 0, atMs: 0 };
   /**
@@ -87,9 +89,17 @@ export class TrackedFile extends FileAccess {
     return { size, blockBytes, hashes, stamp: this.stamp, atMs: this.#hashed.atMs };
   }
 
-  /** The image of a plain file that has been read while the program's writes are intercepted, or `mayBeMappedOutside`. */
+  /** The image of a plain file that has been read while the program's writes are intercepted, or `hasBusyMapping`. */
   get markedImage(): MarkedImage | undefined {
     return this.#image instanceof MarkedImage ? this.#image : undefined;
+  }
+
+  /**
+   * Whether the file keeps changing without events after the program's end. It may never stand still, so each block is
+   * copied as it is found.
+   */
+  get hasBusyMapping(): boolean {
+    return this.#silentChanges >= SILENT_CHANGES_MIN;
   }
 
   get isUpdating(): boolean {
@@ -114,8 +124,13 @@ export class TrackedFile extends FileAccess {
 
   onEvent(mask: number): void {
     this.events++;
-    if (mask & IN.MODIFY) [this.writes, this.stamp] = [this.writes + 1, undefined];
+    if (mask & IN.MODIFY) [this.writes, this.stamp, this.#silentChanges] = [this.writes + 1, undefined, 0];
     this.writer.onEvent(mask);
+  }
+
+  /** Records that the file has changed during a read, without a write event. */
+  onSilentChange(): void {
+    if (this.context.hasProgramEnded && !this.isDatabase) this.#silentChanges++;
   }
 
   /**
@@ -148,6 +163,7 @@ export class TrackedFile extends FileAccess {
     if (this.#image !== image || this.#job !== undefined) return;
     this.#image = this.#outcome = undefined;
     this.gapControl?.rehash?.forgetHashes();
+    this.onSilentChange();
   }
 
   *#finishJob(): Steps {
@@ -199,7 +215,7 @@ export class TrackedFile extends FileAccess {
         this.#image = undefined;
         if (this.writes !== this.#hashed.writes) yield* this.#onGap(0, gaps++);
         this.#hashed.writes = this.writes;
-      } else if (writeLogs.isOn || this.mayBeMappedOutside) {
+      } else if (writeLogs.isOn || this.hasBusyMapping) {
         yield* this.#followMarks();
         return true;
       } else {
@@ -211,6 +227,11 @@ export class TrackedFile extends FileAccess {
         const blockBytes = blockBytesOf(readAt(this.fd(), 0, HEADER.length));
         if (draft?.blockBytes !== blockBytes) draft = new FileImage(this, blockBytes);
         if (state === "closed" && (yield* this.#hashPlain(draft, writes))) return true;
+        if (this.context.hasProgramEnded && this.writes === writes) {
+          // These attempts are few, so they may exceed the time limit.
+          yield void this.onSilentChange();
+          continue;
+        }
       }
       if (typeof found === "string" && performance.now() >= endMs) {
         this.problem = found === "locked" ? LOCKED : CHANGED_IN_PLACE;
