@@ -3,8 +3,9 @@ import { expect, test } from "bun:test";
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
+import { changeAfterEachRead } from "../capture/testing/busy_mapping.ts";
 import { SqlProcess } from "../capture/testing/sql_process.ts";
-import { FIRST_FORMAT } from "../changes/mod.ts";
+import { FIRST_FORMAT, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
 import { convertFrames, readSourceFolder, replayFrames } from "./mod.ts";
 
 let root: string;
@@ -44,3 +45,10 @@ test.skipIf(process.platform !== "linux")(
     expect(readdirSync(target)).toEqual(["tea"]);
   },
 );
+
+test.skipIf(process.platform !== "linux")("a push refuses a mapped file that changes after each read", async () => {
+  const source = mkdtempSync(join(root, "a"));
+  writeFileSync(join(source, "table"), new Uint8Array(4 * PLAIN_BLOCK_BYTES));
+  using _writer = changeAfterEachRead(Bun.mmap(join(source, "table")));
+  await expect(replayFrames(readSourceFolder(source))).rejects.toThrow("changes it faster than it can be read");
+});

@@ -34,8 +34,8 @@ export async function* readSourceFolder(
   }
   using capture = openCapture(folder, { exclude: () => [], onChange: () => {} });
   // Tell the capture that no program is running, so that it also reads files that are open, and creates no
-  // files beside databases.
-  await capture.onProgramEnd();
+  // files beside databases. A program may run all the same, and a push, unlike a move, can be repeated without it.
+  await capture.onProgramEnd({ mayMixStates: false });
   using reader = capture.reader(new FileTable(format));
   for await (const frame of readFrames(reader)) {
     const [left] = frame.mark === null ? [] : capture.unprotected.filter(({ reason }) => reason !== toleratedReason);

@@ -58,6 +58,9 @@ export interface Capture extends Disposable {
   syncToDisk(): Promise<void>;
   /** Tells the capture that the program will soon be stopped, so that it hurries with the work that its end needs. */
   expectProgramEnd(): void;
-  /** Tells the capture that the program has exited for good. Later reads include the files that it had open. */
-  onProgramEnd(): Promise<void>;
+  /**
+   * Tells the capture that the program has exited for good. Later reads include the files that it had open. If another
+   * process keeps changing a file through a mapping, its copy mixes several states, unless `mayMixStates` is false.
+   */
+  onProgramEnd(options?: { readonly mayMixStates?: boolean }): Promise<void>;
 }

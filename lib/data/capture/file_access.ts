@@ -26,6 +26,8 @@ export interface FileContext {
   readonly processes: ProcessFiles;
   readonly writeLogs: WriteLogs;
   readonly hasProgramEnded: boolean;
+  /** See `Capture.onProgramEnd`. False while the program runs. */
+  readonly mayMixStates: boolean;
   /** The sum of the files' `blocks`. */
   blocks: number;
   /** Whether the user has asked for the switch of busy databases to WAL mode. */

@@ -118,9 +118,9 @@ export class FolderCapture implements Capture, PathListener {
     this.tracked.vanishedLinks.hurry();
   }
 
-  async onProgramEnd(): Promise<void> {
+  async onProgramEnd({ mayMixStates = true } = {}): Promise<void> {
     const { tracked } = this;
-    tracked.hasProgramEnded = true;
+    [tracked.hasProgramEnded, tracked.mayMixStates] = [true, mayMixStates];
     if (tracked.watch.unwatched.size > 0) tracked.startOver();
     await runSteps(tracked.catchUp());
     for (const file of tracked.files.values()) file.gapControl?.release();

@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
-import { randomFillSync } from "node:crypto";
 import { fstatSync, truncateSync, writeSync } from "node:fs";
 import { MIB } from "../../base/mod.ts";
 import { incarnationOf } from "../../host/sys/file_calls/mod.ts";
@@ -8,6 +7,7 @@ import { WriteLogWriter } from "../intercept/mod.ts";
 import { BackgroundCheck } from "./background_check.ts";
 import { FileImage } from "./file_image.ts";
 import { REREAD_BYTES_MAX } from "./outside_mappings.ts";
+import { changeAfterEachRead } from "./testing/busy_mapping.ts";
 import { CapturedFolder, type TestCopy } from "./testing/captured_folder.ts";
 
 /** Writes each input to the start of a mapped file, and then echoes it. */
@@ -15,17 +15,6 @@ const MAPPER = `globalThis.bytes = Bun.mmap("table");
 for await (const input of Bun.stdin.stream()) bytes.set(input), process.stdout.write(input);`;
 /** A file of this size is copied in several steps. */
 const LARGE_BYTES = 2 * MIB;
-
-/** Changes each block of a mapping, apart from its first byte, whenever it has been hashed. */
-function changeAfterEachRead(bytes: Uint8Array): Disposable {
-  const { setHash } = FileImage.prototype;
-  const spy = spyOn(FileImage.prototype, "setHash");
-  spy.mockImplementation(function (this: FileImage, index, hash) {
-    randomFillSync(bytes.subarray(index * BLOCK + 1, (index + 1) * BLOCK));
-    setHash.call(this, index, hash);
-  });
-  return spy;
-}
 
 describe.skipIf(process.platform !== "linux").each([false, true])("the last batch, open_files = %p", (hasLog) => {
   let stack: DisposableStack;

@@ -152,7 +152,8 @@ export class PathCopier {
       if (image instanceof MarkedImage) {
         this.#isTorn = true;
         yield* copyMarked(file, image, this.queue);
-        // A `write` has interrupted the copy of a busy mapping. Without write logs, no further round need follow.
+        // A `write` has interrupted the copy of a busy mapping. Without write logs the batch may end after this round,
+        // so copy the file again now.
         if (this.tracked.hasProgramEnded && !this.tracked.writeLogs.isOn && file.writes !== writes) continue;
         return this.#complete(file, image);
       }

@@ -26,7 +26,7 @@ const FAILURES_MIN = 4;
 const CLOSE_WAIT_MS = 500 * MS;
 /** How much of a file's end is hashed in a single step, in runs of blocks. A run is the amount of one read. */
 const TAIL_RUNS = 4;
-/** This many changes in a row without an event show a mapping. One `write` whose event is late can spoil two reads. */
+/** This many spoiled reads since the last write event show a mapping. One `write` whose event is late can spoil two. */
 const SILENT_CHANGES_MIN = 3;
 
 /** The reason shown to the user when a file that is not a database cannot be copied while the program runs. */
@@ -89,7 +89,7 @@ export class TrackedFile extends FileAccess {
     return { size, blockBytes, hashes, stamp: this.stamp, atMs: this.#hashed.atMs };
   }
 
-  /** The image of a plain file that has been read while the program's writes are intercepted, or `hasBusyMapping`. */
+  /** The image of a plain file that was read while the program's writes were intercepted, or that has a busy mapping. */
   get markedImage(): MarkedImage | undefined {
     return this.#image instanceof MarkedImage ? this.#image : undefined;
   }
@@ -130,7 +130,7 @@ export class TrackedFile extends FileAccess {
 
   /** Records that the file has changed during a read, without a write event. */
   onSilentChange(): void {
-    if (this.context.hasProgramEnded && !this.isDatabase) this.#silentChanges++;
+    if (this.context.mayMixStates && !this.isDatabase) this.#silentChanges++;
   }
 
   /**
@@ -227,7 +227,7 @@ export class TrackedFile extends FileAccess {
         const blockBytes = blockBytesOf(readAt(this.fd(), 0, HEADER.length));
         if (draft?.blockBytes !== blockBytes) draft = new FileImage(this, blockBytes);
         if (state === "closed" && (yield* this.#hashPlain(draft, writes))) return true;
-        if (this.context.hasProgramEnded && this.writes === writes) {
+        if (this.context.mayMixStates && this.writes === writes) {
           // These attempts are few, so they may exceed the time limit.
           yield void this.onSilentChange();
           continue;

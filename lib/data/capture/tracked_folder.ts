@@ -55,6 +55,7 @@ export class TrackedFolder implements FileContext, Disposable {
   /** See `Capture.skewedDatabases`. */
   skewedDatabases: readonly string[] = [];
   hasProgramEnded = false;
+  mayMixStates = false;
   blocks = 0;
   events = 0;
   /** The number of calls of `startOver`. Paths that vanished before such a call are not announced to listeners. */
