@@ -27,9 +27,13 @@ export class BackgroundCheck {
     return [...this.#found].flatMap(([path, atMs]) => performance.now() - atMs < REPORTED_MS ? [path] : []);
   }
 
-  /** Compares up to `blocks` blocks, if a pass is running or due. */
+  /**
+   * Compares up to `blocks` blocks, if a pass is running or due. It stops at the program's end, because a busy mapping
+   * would keep a move's last batch going.
+   */
   *advance(blocks: number): Steps {
-    if (!this.tracked.writeLogs.isOn || performance.now() < this.#dueAtMs) return;
+    const { writeLogs, hasProgramEnded } = this.tracked;
+    if (!writeLogs.isOn || hasProgramEnded || performance.now() < this.#dueAtMs) return;
     for (this.#pass ??= this.#compareAll(); blocks > 0; blocks--, yield) {
       if (!this.#pass.next().done) continue;
       [this.#pass, this.#dueAtMs] = [

@@ -111,6 +111,20 @@ describe.skipIf(process.platform !== "linux")("a restarted capture of an interce
     expect(await restart()).toEqual(["a", "b"]);
   });
 
+  test("knows the size of a skipped file", async () => {
+    await save();
+    await restart();
+    expect(tracked.files.get("a")).toMatchObject({ isSkipped: true, blocks: 1 });
+  });
+
+  test("checks no file in the background after the program's end", async () => {
+    await save();
+    await restart();
+    tracked.hasProgramEnded = true;
+    await runSteps(new BackgroundCheck(tracked).advance(Infinity));
+    expect(tracked.files.get("a")!.isSkipped).toBe(true);
+  });
+
   test("copies in the background a change that the earlier capture has missed", async () => {
     await write("a", "new");
     {

@@ -50,6 +50,7 @@ export class QuietFiles {
     const version = found && versionOf(table, file.path, found);
     if (found === undefined || version === undefined || !this.#versions.has(version)) return undefined;
     file.isSkipped = true;
+    file.charge(Math.ceil(Number(found.size) / PLAIN_BLOCK_BYTES));
     file.stamp ??= stampOf(found);
     tracked.noteInode(file, Number(found.ino));
     return identityOf(found);
