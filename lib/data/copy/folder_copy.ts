@@ -21,7 +21,7 @@ import { type JournaledFiles, replayJournal } from "./replay_journal.ts";
 import { replicatedPart } from "./replicated_part.ts";
 import { SentFile } from "./sent_file.ts";
 import { isTail, newSetAsideName, overwrittenPaths, setAside, setAsideFolders, setAsideFork } from "./set_aside.ts";
-import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
+import { ID_FILE, idIn, readCopyState, removeCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
 
 /** How long a follower keeps its preparation for a takeover that does not come. */
 const PREPARED_MS = 2 * MINUTE;
@@ -290,7 +290,8 @@ export class FolderCopy implements CopyDisk {
   #forget(): void {
     const { folder, metaFolder } = this.options;
     this.#unload();
-    const paths = ["state.json", "journal", APPLIED_FILE, QUIET_FILE].map((name) => join(metaFolder, name));
+    removeCopyState(metaFolder);
+    const paths = ["journal", APPLIED_FILE, QUIET_FILE].map((name) => join(metaFolder, name));
     for (const path of [...paths, this.sent.path, join(folder, ID_FILE)]) {
       rmSync(path, { recursive: true, force: true });
     }

@@ -1,9 +1,10 @@
 import { closeSync, constants, mkdirSync, openSync, readSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { orElse } from "../../base/mod.ts";
-import { HERE_SUFFIX, readJson, writeJson } from "../../host/home/mod.ts";
+import { HERE_SUFFIX, readJson } from "../../host/home/mod.ts";
 import { replaceFile, syncPath } from "../../host/sys/mod.ts";
 import type { CopyState, Position } from "../replication/mod.ts";
+import { removeSpare, replaceWithSpare } from "./spare_file.ts";
 
 /**
  * The file in the data folder that holds the copy's id. Backups exclude it, and it disappears if the folder is deleted.
@@ -39,7 +40,7 @@ export function readCopyState(metaFolder: string): StoredCopy | undefined {
 
 /**
  * Writes the id file and `state.json`. After a crash between the two, their ids differ and the copy counts as out of
- * sync.
+ * sync. An owner can do so on a full disk, because its answers wait until it has recorded the loss of a follower.
  */
 export function writeCopyState(metaFolder: string, dataFolder: string, state: StoredCopy): void {
   makeMetaFolder(metaFolder);
@@ -48,7 +49,17 @@ export function writeCopyState(metaFolder: string, dataFolder: string, state: St
     replaceFile(join(dataFolder, ID_FILE), state.id);
     syncPath(dirname(dataFolder));
   }
-  writeJson(join(metaFolder, "state.json"), { format: FORMAT, ...state });
+  const [path, text] = [join(metaFolder, "state.json"), JSON.stringify({ format: FORMAT, ...state })];
+  if (state.role === "owner") return replaceWithSpare(path, text);
+  removeSpare(path);
+  replaceFile(path, text);
+}
+
+/** Removes `state.json`. */
+export function removeCopyState(metaFolder: string): void {
+  const path = join(metaFolder, "state.json");
+  rmSync(path, { recursive: true, force: true });
+  removeSpare(path);
 }
 
 /** Reads the copy's id from a data folder. It allows for a service that has replaced the file with anything else. */
