@@ -197,24 +197,21 @@ export class AgentLink {
 }
 
 /** Waits until the previous instance, which holds an exclusive resource, has exited and the agent permits the start. */
-export async function awaitStartPermission(worker: WorkerArguments, species: string): Promise<void> {
-  const agent = new AgentLink(worker, species);
-  await agent.awaitTurn();
-  agent.close();
+export function awaitStartPermission(worker: WorkerArguments, species: string): Promise<void> {
+  return askOnce(worker, species, (agent) => agent.awaitTurn());
 }
 
 /** Asks the agent for the time until the start of this instance times out. */
-export async function startLeftMs(worker: WorkerArguments): Promise<number> {
-  const agent = new AgentLink(worker, "");
-  const answer = await agent.startLeftMs();
-  agent.close();
-  return answer;
+export function startLeftMs(worker: WorkerArguments): Promise<number> {
+  return askOnce(worker, "", (agent) => agent.startLeftMs());
 }
 
 /** Asks the agent whether this draining instance may go on with its calls. */
-export async function mayFinish(worker: WorkerArguments): Promise<boolean> {
-  const agent = new AgentLink(worker, "");
-  const answer = await agent.mayFinish();
-  agent.close();
-  return answer;
+export function mayFinish(worker: WorkerArguments): Promise<boolean> {
+  return askOnce(worker, "", (agent) => agent.mayFinish());
+}
+
+function askOnce<T>(worker: WorkerArguments, species: string, ask: (agent: AgentLink) => Promise<T>): Promise<T> {
+  const agent = new AgentLink(worker, species);
+  return ask(agent).finally(() => agent.close());
 }
