@@ -59,7 +59,7 @@ export class ConsensusRole implements Role {
       this.#automatic = new AutomaticMembers(member, membership, env, this.sendPackage, log);
       this.#automatic.start((error) => this.#warnOnce("changing the members", error));
     }
-    return [new StagedStoreService(member), new AdminAndPeerService(name, member, membership, isAutomatic)];
+    return [new StagedStoreService(member), new AdminAndPeerService(name, member, membership, this.#automatic)];
   }
 
   /**

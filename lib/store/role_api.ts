@@ -281,7 +281,7 @@ export interface MemberStanding {
 /** The standing of the member that answers. */
 export declare function standing(): Promise<MemberStanding>;
 
-/** The member's findings, for `cell health`: it has no majority, or clients use another store. */
+/** The member's findings, for `cell health`: the store lacks a majority or a member, or clients use another. */
 export declare function findings(): Promise<Finding[]>;
 export declare function members(): Promise<MemberStatus[]>;
 

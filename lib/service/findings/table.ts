@@ -248,6 +248,12 @@ export const FINDING_RULES = {
     meaning: "A node has a store of its own, and clients use that of the cluster.",
     advice: "`cell consensus status` on that node says how to save its keys and end it.",
   },
+  "store-incomplete": {
+    group: "node",
+    severity: "warning",
+    meaning: "Cell has tried for five minutes to give the store a further member, and a node refuses it.",
+    advice: "Remove the cause that the text names. Cell tries again every minute.",
+  },
   "writes-failing": {
     group: "node",
     severity: "problem",

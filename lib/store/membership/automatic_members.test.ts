@@ -24,6 +24,7 @@ class ManagedStore implements Disposable {
     isLeader: true,
     status: () => ({ configuration: { ...configurationOf(this.voters), learners: this.learners } }),
   };
+  readonly silentAgents = new Set<string>();
   agentsFailToRemove = false;
   readonly #automatic: AutomaticMembers;
   readonly #connect = spyOn(agentClient, "connectToAgent");
@@ -32,9 +33,11 @@ class ManagedStore implements Disposable {
   constructor(private readonly nodes: string, third: Pick<MemberStatus, "role" | "is_reachable">) {
     jest.useFakeTimers();
     this.members.set("c.1", third);
-    this.#connect.mockImplementation((options) =>
-      Promise.resolve(this.#agentOf(String(options?.node ?? "a")) as never)
-    );
+    this.#connect.mockImplementation((options) => {
+      const node = String(options?.node ?? "a");
+      if (this.silentAgents.has(node)) return Promise.reject(new CellError("UNAVAILABLE", "the agent does not answer"));
+      return Promise.resolve(this.#agentOf(node) as never);
+    });
     const links = { isAnswering: (id: string) => this.members.get(id)?.is_reachable };
     const { replica } = this;
     const leader = { id: "a.1", service: "consensus", hasReplica: true, conflicts: {}, replica, links };
@@ -52,6 +55,10 @@ class ManagedStore implements Disposable {
 
   get voters(): string[] {
     return [...this.members.keys()].filter((id) => !this.learners.includes(id)).sort();
+  }
+
+  get findings(): string[] {
+    return this.#automatic.findings().map(({ code, text }) => `${code}: ${text}`);
   }
 
   run(durationMs: number): void {
@@ -111,14 +118,21 @@ test("a learner that has ended with its deployment is replaced on its node witho
   expect(store.voters).toEqual(["a.1", "b.1", "c.1"]);
 });
 
-test("a silent voter without a deployment is replaced once an operator removes it", () => {
+test("a silent voter without a deployment is replaced", () => {
   using store = new ManagedStore("abc", { role: "voter", is_reachable: false });
   store.deployed.delete("c");
-  store.run(10 * MINUTE);
-  expect(store.members.get("c.1")?.is_reachable).toBe(false);
-  store.members.delete("c.1");
+  store.run(GONE_MS - SECOND);
+  expect(store.deployed.has("c")).toBe(false);
   store.run(10 * SECOND);
   expect(store.members.get("c.1")).toEqual({ role: "voter", is_reachable: true });
+});
+
+test.each(["has its deployment", "does not answer"])("a silent voter stays if its node %s", (kind) => {
+  using store = new ManagedStore("abcd", { role: "voter", is_reachable: false });
+  if (kind === "does not answer") store.silentAgents.add("c");
+  store.run(10 * MINUTE);
+  expect(store.members.get("c.1")?.is_reachable).toBe(false);
+  expect(store.deployed).toEqual(new Set("abc"));
 });
 
 test("a deployment that outlives its member does not keep another node from getting one", () => {
@@ -139,6 +153,18 @@ test.each(["joins again", "is removed"])("three nodes get their members when a l
   else store.members.set("c.1", { role: "voter", is_reachable: true });
   store.run(2 * MINUTE);
   expect(store.voters).toEqual(["a.1", "b.1", "c.1"]);
+});
+
+test("a node that keeps refusing a member is a finding, until the store is complete", () => {
+  using store = new ManagedStore("abc", { role: "learner", is_reachable: false });
+  store.members.delete("c.1");
+  store.run(4 * MINUTE);
+  expect(store.findings).toEqual([]);
+  store.run(3 * MINUTE);
+  expect(store.findings).toEqual([expect.stringMatching(/^store-incomplete: .*cell rm consensus --on c$/)]);
+  store.deployed.delete("c");
+  store.run(2 * MINUTE);
+  expect([store.voters.length, store.findings]).toEqual([3, []]);
 });
 
 test("a learner that answers but does not catch up stays, and another node gets a member", () => {

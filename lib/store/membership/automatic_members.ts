@@ -2,10 +2,20 @@ import { alignedDelayMs, backoffMs, CellError, holdsWithin, MINUTE, SECOND, toCe
 import { membersOf } from "../../raft/mod.ts";
 import type { DeployRequest, Member as Node } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import { nodeOfMember } from "../identity/mod.ts";
 import type { StoreMember } from "../member/mod.ts";
 import type { MemberStatus } from "../role_api.ts";
-import { hasUsersMember, MEMBERS_WANTED, nextChange, nodeOf, storeNodesOf } from "./automatic_plan.ts";
+import {
+  GONE_MS,
+  hasUsersMember,
+  type MemberChange,
+  MEMBERS_WANTED,
+  nextChange,
+  nodeOf,
+  type StoreNode,
+  storeNodesOf,
+} from "./automatic_plan.ts";
 import { AUTOMATIC } from "./bootstrap_store.ts";
 import type { GroupMembership } from "./group_membership.ts";
 
@@ -19,6 +29,8 @@ const JOIN_MS_MAX = 30 * SECOND;
  * a member that a user deployed.
  */
 const PAUSE_MS = 1 * MINUTE;
+/** Refusals that follow each other for this long are a finding. A single one may be a timeout. */
+const REFUSED_MS = 5 * MINUTE;
 
 /** Sends a package of this node to another node's agent. */
 export type SendPackage = (agent: AgentClient, sha256: string) => Promise<void>;
@@ -41,6 +53,8 @@ export async function isAutomaticOn(node: string, service: string): Promise<bool
  */
 export class AutomaticMembers {
   readonly #refusedUntilMs = new Map<string, number>();
+  /** The latest refusal of a node, and the start of the series that it belongs to. */
+  #refusal = { text: "", atMs: -Infinity, sinceMs: -Infinity };
   #silentSinceMs = new Map<string, number>();
   #learningSinceMs = new Map<string, number>();
   #pausedUntilMs = 0;
@@ -65,6 +79,19 @@ export class AutomaticMembers {
   stop(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
+  }
+
+  /** Reports that nodes keep refusing the members that the store lacks. */
+  findings(): KnownFinding[] {
+    const { text, atMs, sinceMs } = this.#refusal;
+    if (!this.#isRefused || atMs - sinceMs < REFUSED_MS || !this.#isLeading) return [];
+    if (this.member.replica.status().configuration.voters.length >= MEMBERS_WANTED) return [];
+    return [{ code: "store-incomplete", text: `the store may not survive the loss of a machine, because ${text}` }];
+  }
+
+  /** Whether the last attempt to add a member was refused. The next one follows after `PAUSE_MS`. */
+  get #isRefused(): boolean {
+    return performance.now() - this.#refusal.atMs < 2 * PAUSE_MS;
   }
 
   get #isLeading(): boolean {
@@ -105,10 +132,11 @@ export class AutomaticMembers {
     }));
     const silentMsOf = (member: string) => nowMs - (this.#silentSinceMs.get(member) ?? nowMs);
     const learningMsOf = (member: string) => nowMs - (this.#learningSinceMs.get(member) ?? nowMs);
-    const change = nextChange(members, nodes, silentMsOf, learningMsOf);
-    if (change === undefined) return;
     const { service } = this.member;
     const live = nodes.filter(({ isLive }) => isLive);
+    const change = nextChange(members, nodes, silentMsOf, learningMsOf) ??
+      await removalOfUndeployed(silent.filter(({ member }) => silentMsOf(member) >= GONE_MS), live, service);
+    if (change === undefined) return;
     if (await hasUsersMember(members, live, change, (node) => isAutomaticOn(node, service))) {
       this.#pausedUntilMs = nowMs + PAUSE_MS;
       return;
@@ -154,8 +182,10 @@ export class AutomaticMembers {
         await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
         await work(agent, node);
       } catch (cause) {
-        this.#refusedUntilMs.set(node, performance.now() + PAUSE_MS);
-        throw new CellError("UNAVAILABLE", `node ${node} gets no member: ${toCellError(cause).message}`, { cause });
+        const [atMs, text] = [performance.now(), `node ${node} gets no member: ${toCellError(cause).message}`];
+        this.#refusedUntilMs.set(node, atMs + PAUSE_MS);
+        this.#refusal = { text, atMs, sinceMs: this.#isRefused ? this.#refusal.sinceMs : atMs };
+        throw new CellError("UNAVAILABLE", text, { cause });
       }
     }
   }
@@ -196,6 +226,27 @@ async function intermittentNodes(
   }));
   // An agent that is too old or does not answer is no witness, and must not prevent other changes.
   return [own, ...answers.map((answer) => answer.status === "fulfilled" ? answer.value : [])];
+}
+
+/**
+ * Returns the removal of a member that cannot return, because its node has no deployment any more. `cell rm` leaves such
+ * a member behind if it runs during a partition.
+ */
+async function removalOfUndeployed(
+  gone: readonly MemberStatus[],
+  liveNodes: readonly StoreNode[],
+  service: string,
+): Promise<MemberChange | undefined> {
+  const isUndeployed = async (node: string): Promise<boolean> => {
+    await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
+    return await deploymentOn(agent, service) === undefined;
+  };
+  for (const { member } of gone) {
+    const node = nodeOf(member, liveNodes);
+    // An agent that does not answer may still have its deployment.
+    if (node !== undefined && await isUndeployed(node.id).catch(() => false)) return { remove: member };
+  }
+  return undefined;
 }
 
 /** The request that deploys a node's package of the store again; undefined if the node has none. */

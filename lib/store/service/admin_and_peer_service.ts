@@ -1,7 +1,7 @@
 import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
 import { decodeMessage } from "../../raft/mod.ts";
 import { assertAdmin, assertMemberCalls, callerName, type StoreMember } from "../member/mod.ts";
-import { bootstrapStore, type GroupMembership, loadSnapshot } from "../membership/mod.ts";
+import { type AutomaticMembers, bootstrapStore, type GroupMembership, loadSnapshot } from "../membership/mod.ts";
 import type { Submission } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
 import { UntrustedCallerGuard } from "./untrusted_caller_guard.ts";
@@ -12,7 +12,8 @@ export class AdminAndPeerService {
     private readonly service: string,
     private readonly member: StoreMember,
     private readonly membership: GroupMembership,
-    private readonly isAutomatic: boolean,
+    /** Undefined unless Cell manages the members. */
+    private readonly automatic: AutomaticMembers | undefined,
   ) {}
 
   status(): ReturnType<typeof Api.status> {
@@ -24,7 +25,7 @@ export class AdminAndPeerService {
   }
 
   findings(): ReturnType<typeof Api.findings> {
-    return Promise.resolve(this.member.findings());
+    return Promise.resolve([...this.member.findings(), ...this.automatic?.findings() ?? []]);
   }
 
   members(): ReturnType<typeof Api.members> {
@@ -33,7 +34,7 @@ export class AdminAndPeerService {
 
   async transfer({ to }: Parameters<typeof Api.transfer>[0]): Promise<void> {
     await this.#assertAdmin();
-    await (this.isAutomatic ? this.membership.appoint(to) : this.membership.transfer(to));
+    await (this.automatic ? this.membership.appoint(to) : this.membership.transfer(to));
   }
 
   async remove_member({ member }: Parameters<typeof Api.remove_member>[0]): Promise<void> {
@@ -66,7 +67,7 @@ export class AdminAndPeerService {
   }
 
   async found(): Promise<void> {
-    if (!this.member.hasReplica) await bootstrapStore(this.member, this.isAutomatic);
+    if (!this.member.hasReplica) await bootstrapStore(this.member, this.automatic !== undefined);
   }
 
   identify(): ReturnType<typeof Api.identify> {
