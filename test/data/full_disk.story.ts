@@ -10,7 +10,7 @@ import { LoopDisk } from "./faults/loop_disk.ts";
 
 /** It overwrites its file in place, which needs no room. */
 const REGISTER = `import { readFileSync, writeFileSync } from "node:fs";
-writeFileSync("value", "-", { flag: "a" });
+writeFileSync("value", "", { flag: "a" });
 export function swap(value: string): string {
   const before = readFileSync("value", "utf8");
   writeFileSync("value", value, { flag: "r+" });
