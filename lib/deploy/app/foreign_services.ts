@@ -6,15 +6,19 @@ export function assertOwn(app: AppNames, owners: readonly ServiceOwner[], action
   const taken = owners.filter((owner) => withoutStage(owner.app) !== app.name);
   const [first] = taken;
   if (first === undefined) return;
-  const advice = app.prefixed.length > 0
-    ? "Give yours another [cell] name, and use that name in the cell: imports and uses of its callers"
-    : `To give the services of ${app.name} names of their own, such as ${app.name}-${first.service}, ` +
-      "write into the application's cell.toml: [app] prefix = true";
   throw new CellError(
     "ALREADY_EXISTS",
-    `${action}: ${taken.map(ownerText).join("; ")}. ${advice}\n` +
+    `${action}: ${taken.map(ownerText).join("; ")}. ${ownNameAdvice(app, first.service)}\n` +
       `Only if this folder is that application, renamed or in another checkout, write: [app] name = "${
         withoutStage(first.app)
       }"`,
   );
+}
+
+/** Says how an application can avoid the name of a service that is not its own. */
+export function ownNameAdvice(app: AppNames, service: string): string {
+  return app.prefixed.length > 0
+    ? "Give yours another [cell] name, and use that name in the cell: imports and uses of its callers"
+    : `To give the services of ${app.name} names of their own, such as ${app.name}-${service}, ` +
+      "write into the application's cell.toml: [app] prefix = true";
 }

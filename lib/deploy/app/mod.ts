@@ -20,7 +20,7 @@ export {
 export { checkApp, checkEntries, entriesOf, readAppTypes } from "./app_types.ts";
 export { findFiles, folderText, moveAdvice } from "./data_folders.ts";
 export { findByHand, keepAsItRuns } from "./hand_deployments.ts";
-export { assertOwn } from "./foreign_services.ts";
+export { assertOwn, ownNameAdvice } from "./foreign_services.ts";
 export { withRecognizedApp } from "./other_checkout.ts";
 export { askedApp, removeStage } from "./remove_stage.ts";
 export { failuresOf, restoreSteps, reverseSteps } from "./restore_steps.ts";

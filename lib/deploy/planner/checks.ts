@@ -11,6 +11,7 @@ import type { Draft } from "./draft.ts";
 import { checkEvents } from "./event_compatibility.ts";
 import { checkHomeMajority } from "./home_majority.ts";
 import { checkPasswords, checkSecrets } from "./missing_secrets.ts";
+import { checkJoining } from "./joining_services.ts";
 import { checkMixedMachines } from "./mixed_machines.ts";
 import { checkPasswordChange } from "./password_change.ts";
 import { checkAppName, checkLeftCallees, checkPrefix } from "./prefix_checks.ts";
@@ -52,6 +53,7 @@ const CHECKS: readonly Check[] = [
   { run: checkPasswords, alone: ["built"], inApp: ["built"] },
   { run: checkSticky, alone: ["built"], inApp: ["built"] },
   { run: checkUses, alone: ["built"], inApp: ["built"] },
+  { run: checkJoining, alone: [], inApp: ["previewed"] },
   { run: checkDeployOrder, alone: [], inApp: ["previewed"] },
   { run: checkUsedPorts, alone: ["built"], inApp: ["built"] },
   { run: checkHomeMajority, alone: ["built"], inApp: ["built"] },

@@ -26,6 +26,20 @@ test.each(["whole", "alone"])("no other application replaces a service that was 
 
 const at = (host: string): string => `[cell.http]\nhosts = ["${host}.example.com"]`;
 
+test("an application replaces a service from outside only if it keeps one of its hosts, or by force", async () => {
+  await using cluster = new FakeCluster();
+  await cluster.deploy(cluster.service("web", at("blog")));
+  for (const web of [at("shop"), ""]) {
+    await expect(said(cluster, cluster.app({ web }))).rejects.toThrow(
+      /serves blog.example.com.*prefix = true.*--force/s,
+    );
+  }
+  await said(cluster, cluster.app({ web: at("shop") }), { force: true });
+  await cluster.deploy(cluster.app({ web: at("blog") }));
+  await cluster.deploy(cluster.app({ web: at("shop") }));
+  expect(cluster.changes).toContain("keep web");
+});
+
 test.each<Record<string, string>[]>([
   [{ web: at("shop"), api: "" }, { web: at("blog"), api: "" }],
   [{ web: "", api: "" }, { web: "" }],
