@@ -211,6 +211,16 @@ test("sources stay in the image, a migration runs before the release, and data i
   expect(todos).toContain("!c.yml:6 web and worker share ./uploads");
 });
 
+test("a file that was mounted writable is said to be read-only", () => {
+  const { todos } = imported({
+    "c.yml": 'services:\n  web: { image: a, volumes: ["./state.json:/state.json", "./a.conf:/a.conf:ro"] }',
+    "state.json": "{}",
+    "a.conf": "",
+  });
+  expect(todos).toContain("web: ./state.json is packed, and read-only");
+  expect(todos).not.toContain("a.conf");
+});
+
 test("Coolify's variables and files are filled in", () => {
   const { tables, proposal } = imported({
     "c.yml": `services:

@@ -146,6 +146,11 @@ function addBind(context: Context, service: Service, volume: Volume, storage: St
         at,
         `${subject} is packed without encryption. To mount a secret instead, write "{secret:NAME}" in mounts`,
       );
+    } else if (!isReadOnly) {
+      notes.mention(
+        at,
+        `${subject} is packed, and read-only. If the program writes it, have it use a file in a volume`,
+      );
     }
     return void storage.mounts.set(target, path);
   }
