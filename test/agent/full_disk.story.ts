@@ -39,6 +39,24 @@ grep -q "the disk of $CELL_HOME is full" err || fail "the start does not say whi
 echo "done"
 `;
 
+/** Each round fills the disk again, as a program that logs without end would. */
+const CRASH_SCRIPT = `
+set -u
+fail() { echo "FAILED: $1"; cat err 2>/dev/null; cell down >/dev/null 2>&1; exit 1; }
+mkdir -m 700 "$CELL_HOME" && mount -t tmpfs -o size=24m,mode=700 tmpfs "$CELL_HOME" || exit 77
+cell up >/dev/null 2>err && cell deploy steady.ts >/dev/null 2>err || fail deploy
+for round in 1 2 3; do
+  cat /dev/zero >>"$CELL_HOME/ballast" 2>/dev/null
+  cell call steady crash >/dev/null 2>&1
+  cat /dev/zero >>"$CELL_HOME/ballast" 2>/dev/null
+  for _ in $(seq 300); do [ "$(cell call steady answer 2>err)" = 42 ] && continue 2; sleep 0.1; done
+  fail "no instance after crash $round"
+done
+rm "$CELL_HOME/ballast"
+cell down >/dev/null 2>err || fail down
+echo "done"
+`;
+
 const READ_ONLY_SCRIPT = `
 set -u
 fail() { echo "FAILED: $1"; cat err 2>/dev/null; kill $agent; exit 1; }
@@ -84,4 +102,15 @@ test.skipIf(!canMount)("a full disk gives errors and stops nothing that runs", a
   const { exit, stdout, stderr } = await machine.cell(["-Urm", "bash", script], { command: ["unshare"] });
   expect({ exit, stdout, stderr }).toMatchObject({ exit: 0, stderr: "" });
   expect(stdout.split("\n")).toEqual(expect.arrayContaining(["refused", "kept", "done"]));
+});
+
+test.skipIf(!canMount)("an instance that crashes on a full disk starts again", async () => {
+  await using machine = new NodeMachine();
+  machine.write(
+    "steady.ts",
+    "export const answer = (): number => 42;\nexport const crash = (): void => process.exit(1);",
+  );
+  const script = machine.write("script.sh", `cell() { '${BINARY}' "$@"; }\n${CRASH_SCRIPT}`);
+  const { exit, stdout, stderr } = await machine.cell(["-Urm", "bash", script], { command: ["unshare"] });
+  expect({ exit, stdout, stderr }).toEqual({ exit: 0, stdout: "done\n", stderr: "" });
 });

@@ -16,6 +16,7 @@ import { roleOf } from "../../project/package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import type { ReleaseMarks } from "../state/mod.ts";
+import { makeRoomForStart } from "./disk_reserve.ts";
 import { waitForAdoptedExit } from "./adopted_worker_exit.ts";
 import { workerEnvironment } from "./worker_environment.ts";
 import { workerVariables } from "./image_sandbox.ts";
@@ -95,6 +96,7 @@ export class ProcessManager {
   /** Starts a worker and returns its pid, or its launcher's pid under bubblewrap. Throws if it cannot be started. */
   spawn(id: InstanceId, code: WorkerCode): number {
     if (this.inProcessRoles.admit(id, code)) return process.pid;
+    makeRoomForStart();
     const { sandboxes } = this.options;
     const chosen = sandboxes?.choose(code);
     const plan = chosen && sandboxes!.prepare(id, code, chosen);
