@@ -76,15 +76,15 @@ export class LogFiles {
 
   /**
    * Writes records as one group, and syncs. `metadata` is the state before these records. Returns true if the log's
-   * files have grown.
+   * files have grown. Without `hasHeadroom`, they grow only as far as needed, and leave the rest to other programs.
    */
-  async append(records: readonly LogRecord[], metadata: LogMetadata): Promise<boolean> {
+  async append(records: readonly LogRecord[], metadata: LogMetadata, hasHeadroom: boolean): Promise<boolean> {
     const previous = this.files.at(-1);
     const isNew = previous === undefined || previous.bytes >= this.fileBytes;
     const file = isNew ? await this.#begin(previous) : previous;
     const synced = { kind: "synced", file: file.number - 1, bytes: previous?.bytes ?? 0 } as const;
     const group = encodeGroup(isNew ? [synced, ...metadata.repeated(), ...records] : records, file.bytes);
-    const hasGrown = await this.#fill(file.bytes + group.length);
+    const hasGrown = await this.#fill(file.bytes + group.length, hasHeadroom ? this.groupBytesMax : 0);
     if (hasGrown) {
       // Sync the whole file, since its new length is durable only once the zeros are.
       await this.#file!.write(group, file.bytes);
@@ -136,10 +136,10 @@ export class LogFiles {
    * Preallocates zeros ahead of the log, because a sync is faster if the file's length is unchanged. Returns true if
    * the file grew.
    */
-  async #fill(end: number): Promise<boolean> {
+  async #fill(end: number, stepBytes: number): Promise<boolean> {
     const needed = pageEnd(end) + PAGE_BYTES;
     if (needed <= this.#filledBytes) return false;
-    const zeros = new Uint8Array(Math.max(needed - this.#filledBytes, this.groupBytesMax));
+    const zeros = new Uint8Array(Math.max(needed - this.#filledBytes, stepBytes));
     await this.#file!.write(zeros, this.#filledBytes);
     this.#filledBytes += zeros.length;
     return true;

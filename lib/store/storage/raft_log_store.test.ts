@@ -178,6 +178,17 @@ test("clients' writes end before the disk is full", async () => {
   await store.close();
 });
 
+test("on a nearly full disk the log takes only the room that it needs", async () => {
+  const disk = new SimulatedDisk(new Random(1));
+  disk.runByItself();
+  await (await RaftLogStore.open(disk, {})).store.close();
+  disk.capacityBytes = MIB / 2;
+  const { store } = await RaftLogStore.open(disk, {});
+  await store.write(commands(1, 10, 2_000));
+  expect(await disk.freeBytes()).toBeGreaterThan(MIB / 2 - 50_000);
+  await store.close();
+});
+
 test("a checkpoint that does not fit leaves the last one, and the store goes on", async () => {
   const disk = new SimulatedDisk(new Random(1));
   disk.runByItself();

@@ -230,7 +230,7 @@ export class RaftLogStore {
   async #storeGroup(items: readonly Item[]): Promise<void> {
     for (const { chunk } of items) if (chunk !== undefined) await writePiece(this.disk, chunk);
     const records = items.flatMap(({ record }) => record ?? []);
-    const hasGrown = records.length > 0 && await this.log.append(records, this.metadata);
+    const hasGrown = records.length > 0 && await this.log.append(records, this.metadata, this.hasHeadroom);
     if (hasGrown) await this.#space.refresh();
     for (const record of records) this.metadata.add(record);
     for (const { done } of this.#queue.splice(0, items.length)) done?.resolve();
