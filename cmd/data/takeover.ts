@@ -81,7 +81,8 @@ function assertNeeded(service: string, { nodes: [furthest], silent }: DataSurvey
   if (copies.filter(({ state }) => state === "owner" || state === "in sync").length >= minCopies) {
     throw new CellError(
       "FAILED_PRECONDITION",
-      `${service} needs no takeover: ${furthest!.node} owns the data, and takes writes`,
+      `${service} needs no takeover: ${furthest!.node} owns the data, and has enough copies for writes. ` +
+        `To choose another owner, for example if that disk is full: cell move ${service} ${furthest!.node} NODE`,
     );
   }
   if (furthest === undefined) {

@@ -50,5 +50,8 @@ test.skipIf(lacksLoopDisk).each(["manual", "automatic"])(
     await bob.up();
     await untilInSync();
     expect(await ann.call<string>("register", "swap", "c")).toBe("b");
+    for (const args of [["register"], ["takeover", "register", "--yes"]]) {
+      expect((await bob.cell(["data", ...args])).stderr).toContain("cell move register ann NODE");
+    }
   },
 );

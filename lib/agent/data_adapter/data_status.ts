@@ -16,6 +16,7 @@ import type {
   OwnedDataStatus,
 } from "../../service/agent_api/mod.ts";
 import { ANY_NODE, type FindingCode, type KnownFinding } from "../../service/findings/mod.ts";
+import { hasFullDisk } from "../health/mod.ts";
 import { lackingProblem } from "./backups.ts";
 
 const LISTED_FILES_MAX = 1000;
@@ -76,6 +77,11 @@ export async function nodeDataStatus(
         `Then move the folder out of ${folderOf(folder)} on ${node}, which clears this warning. ` +
         "Otherwise that node's next failover replaces the folder"
       ),
+      ...replica.owner && hasFullDisk(copy.folder)
+        ? [
+          `its writes may fail, because the disk of ${node} is full. Make room, or run \`cell move ${copy.service} ${node} NODE\``,
+        ]
+        : [],
       ...coverageWarnings(caches, replica.owner?.capture.skewedDatabases ?? []),
     ],
     owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files, omitted),

@@ -26,7 +26,7 @@ export async function settleStoreMembers(
       ? `Give it three: cell deploy ${STORE} --instances 3`
       : `See cell ${STORE} members`;
     const text = `the store has ${counted(voters.length, "member")}, and no majority without ${needed.join(" or ")}: ` +
-      `services with [cell.data] stop while that node is off. ${advice}`;
+      `services with [cell.data] and automatic failover stop while that node is off. ${advice}`;
     report(context, "store-fragile", undefined, text);
   } catch (error) {
     const text = `the store does not list its members: ${toCellError(error).message}`;
