@@ -18,15 +18,15 @@ export async function checkJoining({ agent }: Context, { app, owner, services, o
   const [sites, owners] = await Promise.all([agent.sites(), serviceOwners(agent, names)]);
   for (const { kept, built: { service, config } } of joining) {
     if (owners.some((one) => one.service === service)) continue;
-    const { http } = programSettings(config);
+    const claimed = claimedHosts(programSettings(config).http);
     const hosts = sites.flatMap((site) => site.service === service ? site.hosts : []);
-    const keepsHost = http !== undefined && claimedHosts(http).some((host) => hosts.includes(host));
+    const losesHosts = hosts.length > 0 && !hosts.some((host) => claimed.includes(host));
     const losesData = kept?.copies !== undefined && dataSettings(config) === undefined;
-    if (keepsHost || (hosts.length === 0 && !losesData)) continue;
+    if (!losesHosts && !losesData) continue;
     throw new CellError(
       "ALREADY_EXISTS",
       `deploying ${app.name}: a service ${service} is already deployed, which ` +
-        `${hosts.length > 0 ? `serves ${nameList(hosts)}` : "has [cell.data]"}, and yours does not. ` +
+        `${losesHosts ? `serves ${nameList(hosts)}` : "has [cell.data]"}, and yours does not. ` +
         `${ownNameAdvice(owner, service)}\nTo replace that service, and give yours its files and secrets, add --force`,
     );
   }

@@ -40,6 +40,13 @@ test("an application replaces a service from outside only if it keeps one of its
   expect(cluster.changes).toContain("keep web");
 });
 
+test("an application does not take [cell.data] from a service from outside", async () => {
+  await using cluster = new FakeCluster();
+  await using outside = await plan(cluster.context, cluster.service("db", "[cell.data]"), {});
+  cluster.running.set("db", outside.services[0]!.built.sha256);
+  await expect(said(cluster, cluster.app({ db: "" }))).rejects.toThrow("has [cell.data], and yours does not");
+});
+
 test.each<Record<string, string>[]>([
   [{ web: at("shop"), api: "" }, { web: at("blog"), api: "" }],
   [{ web: "", api: "" }, { web: "" }],

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { PREFIXED_VARIABLE } from "../../host/home/mod.ts";
-import { packageManifest, programSettings } from "../../project/package/mod.ts";
+import { dataSettings, packageManifest, programSettings } from "../../project/package/mod.ts";
 import type {
   AppMember,
   DeployPreview,
@@ -199,6 +199,7 @@ export class FakeCluster implements AsyncDisposable {
       wanted: 1,
       undone: null,
       holders: [],
+      ...dataSettings(packageManifest(id)) && { copies: [] },
       problems: [],
       notes: [],
     };
