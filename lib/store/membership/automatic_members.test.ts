@@ -25,6 +25,7 @@ class ManagedStore implements Disposable {
     status: () => ({ configuration: { ...configurationOf(this.voters), learners: this.learners } }),
   };
   readonly silentAgents = new Set<string>();
+  readonly deadNodes = new Set<string>();
   agentsFailToRemove = false;
   readonly #automatic: AutomaticMembers;
   readonly #connect = spyOn(agentClient, "connectToAgent");
@@ -75,7 +76,10 @@ class ManagedStore implements Disposable {
   }
 
   #agentOf(node: string): object {
-    const nodes = [...this.nodes].map((id) => ({ id, name: id, state: "alive", isLive: true, managers: ["*"] }));
+    const nodes = [...this.nodes].map((id) => {
+      const isLive = !this.deadNodes.has(id);
+      return { id, name: id, state: isLive ? "alive" : "dead", isLive, managers: ["*"] };
+    });
     return {
       members: () => nodes,
       fleet: () => ({ nodes, services: [{ copies: {}, holders: [{ nodeId: "a", up: 1 }], unfit: [] }] }),
@@ -165,6 +169,14 @@ test("a node that keeps refusing a member is a finding, until the store is compl
   store.deployed.delete("c");
   store.run(2 * MINUTE);
   expect([store.voters.length, store.findings]).toEqual([3, []]);
+});
+
+test("a refused replacement of a lost voter is a finding", () => {
+  using store = new ManagedStore("abcd", { role: "voter", is_reachable: false });
+  store.deadNodes.add("c");
+  store.silentAgents.add("d");
+  store.run(7 * MINUTE);
+  expect(store.findings).toEqual([expect.stringMatching(/^store-incomplete: .*node d gets no member/)]);
 });
 
 test("a learner that answers but does not catch up stays, and another node gets a member", () => {

@@ -85,7 +85,9 @@ export class AutomaticMembers {
   findings(): KnownFinding[] {
     const { text, atMs, sinceMs } = this.#refusal;
     if (!this.#isRefused || atMs - sinceMs < REFUSED_MS || !this.#isLeading) return [];
-    if (this.member.replica.status().configuration.voters.length >= MEMBERS_WANTED) return [];
+    const { id, links, replica } = this.member;
+    const answering = replica.status().configuration.voters.filter((one) => one === id || links.isAnswering(one));
+    if (answering.length >= MEMBERS_WANTED) return [];
     return [{ code: "store-incomplete", text: `the store may not survive the loss of a machine, because ${text}` }];
   }
 
