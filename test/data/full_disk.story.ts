@@ -53,5 +53,8 @@ test.skipIf(lacksLoopDisk).each(["manual", "automatic"])(
     for (const args of [["register"], ["takeover", "register", "--yes"]]) {
       expect((await bob.cell(["data", ...args])).stderr).toContain("cell move register ann NODE");
     }
+    if (failover === "automatic") return;
+    await bob.ok(["move", "register", "ann", "bob"]);
+    expect(await bob.call<string>("register", "swap", "d")).toBe("c");
   },
 );

@@ -7,15 +7,19 @@ import { dirname } from "node:path";
 import { isDiskFull, succeeds } from "../../base/mod.ts";
 import { replaceFile, syncFile, syncPath } from "../../host/sys/mod.ts";
 
-/** Like `replaceFile`. It leaves a spare file if there is room, and uses that once the disk is full. */
-export function replaceWithSpare(path: string, text: string): void {
+/**
+ * Like `replaceFile`, but uses the spare file if the disk is full. With `keepsSpare`, it leaves one for the next call if
+ * there is room.
+ */
+export function replaceWithSpare(path: string, text: string, keepsSpare: boolean): void {
   const spare = `${path}.spare`;
   try {
     replaceFile(path, text);
   } catch (error) {
     if (!isDiskFull((error as Error).cause) || !succeeds(() => swapIn(spare, path, text))) throw error;
   }
-  if (!existsSync(spare)) succeeds(() => replaceFile(spare, text));
+  if (!keepsSpare) removeSpare(path);
+  else if (!existsSync(spare)) succeeds(() => replaceFile(spare, text));
 }
 
 /** Removes what `replaceWithSpare` has left beside a file. */

@@ -49,10 +49,11 @@ export function writeCopyState(metaFolder: string, dataFolder: string, state: St
     replaceFile(join(dataFolder, ID_FILE), state.id);
     syncPath(dirname(dataFolder));
   }
-  const [path, text] = [join(metaFolder, "state.json"), JSON.stringify({ format: FORMAT, ...state })];
-  if (state.role === "owner") return replaceWithSpare(path, text);
-  removeSpare(path);
-  replaceFile(path, text);
+  replaceWithSpare(
+    join(metaFolder, "state.json"),
+    JSON.stringify({ format: FORMAT, ...state }),
+    state.role === "owner",
+  );
 }
 
 /** Removes `state.json`. */
