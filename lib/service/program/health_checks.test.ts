@@ -91,6 +91,7 @@ test("a hung instance has only the usual time left once its used service is back
 
 test.each([
   [[undefined, 500, 500, 500], true],
+  [[undefined, 404, 404, 404], true],
   [[undefined, undefined, 500, 500], false],
   [[500, 500, undefined, 500], false],
   [[503, 503, 503, 503], false],
@@ -98,3 +99,12 @@ test.each([
   const errors = new StartErrors();
   expect(statuses.some((status, index) => errors.record(status, index * BROKEN_AFTER_MS / 2))).toBe(isBroken);
 });
+
+test.each([[[404], false], [[404, 200], true], [[503, 200], false]])(
+  "a start with %j had errors: %p",
+  (statuses, hasAny) => {
+    const errors = new StartErrors();
+    for (const status of statuses) errors.record(status, 0);
+    expect(errors.hasAny).toBe(hasAny);
+  },
+);

@@ -37,19 +37,22 @@ const WAITING_MS_MAX = 6 * HOUR;
  */
 const START_PAUSE_MS = { min: 5 * MS, max: 250 * MS };
 
-/** A starting program counts as broken after it has answered every check with 500 for this long. */
+/** A starting program counts as broken after it has answered every check with one of `BROKEN_STATUSES` for this long. */
 export const BROKEN_AFTER_MS: number = 5 * SECOND;
+/** The answers of a program that has started, but has a bug, or lacks the path in `health`. */
+const BROKEN_STATUSES: readonly (number | undefined)[] = [404, 500];
 
 /** Tells a broken start from a slow one. A slow program does not answer yet, or answers with a status such as 503. */
 export class StartErrors {
-  /** Whether any check was answered with 500. */
+  /** Whether any check has failed with one of `BROKEN_STATUSES`. */
   hasAny = false;
   #sinceMs = Infinity;
 
   /** Records the status of a check. Returns whether the program is broken. */
   record(status: number | undefined, nowMs: number): boolean {
-    this.hasAny ||= status === 500;
-    this.#sinceMs = status === 500 ? Math.min(this.#sinceMs, nowMs) : Infinity;
+    // Without `health`, a 404 passes. It has failed only if another check follows.
+    this.hasAny ||= status === 500 || this.#sinceMs !== Infinity;
+    this.#sinceMs = BROKEN_STATUSES.includes(status) ? Math.min(this.#sinceMs, nowMs) : Infinity;
     return nowMs - this.#sinceMs >= BROKEN_AFTER_MS;
   }
 }

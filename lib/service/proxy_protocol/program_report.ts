@@ -9,7 +9,7 @@ export interface ProgramReport {
   readonly problem?: string;
   /** The addresses beyond loopback at which the program listens. */
   readonly exposed: readonly string[];
-  /** Whether it became ready without answering a health check with 500. Earlier versions do not report it. */
+  /** Whether it became ready without failing a health check with 404 or 500. Earlier versions do not report it. */
   readonly hadCleanStart?: boolean;
   /** The fixed port of an image. Other images reach the service at this port. */
   readonly port?: number;
