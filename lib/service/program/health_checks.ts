@@ -50,7 +50,7 @@ export class StartErrors {
 
   /** Records the status of a check. Returns whether the program is broken. */
   record(status: number | undefined, nowMs: number): boolean {
-    // Without `health`, a 404 passes. It has failed only if another check follows.
+    // A 404 passes if `health` is not set. So count it only at the next check, which shows that it has failed.
     this.hasAny ||= status === 500 || this.#sinceMs !== Infinity;
     this.#sinceMs = BROKEN_STATUSES.includes(status) ? Math.min(this.#sinceMs, nowMs) : Infinity;
     return nowMs - this.#sinceMs >= BROKEN_AFTER_MS;

@@ -274,7 +274,7 @@ async function untilReady(
   if (broken.signal.aborted) {
     throw failure(
       `its health check fails: ${problem} for ${BROKEN_AFTER_MS / SECOND} s, while visitors waited. ` +
-        "If it only needs longer, set start_timeout",
+        "Correct the program, or the path in [cell.http] health. If it only needs longer, set start_timeout",
     );
   }
   const why = (usesPort ? port!.mistake() : undefined) ?? `its health check fails: ${problem}`;
