@@ -24,7 +24,7 @@ export function addReleaseOptions<Command extends AnyCommand>(command: Command):
   addKeyOptions(command, CELL_KEYS.service)
     .option("--env-file <file>", "like --env: NAME=VALUE lines of a file; repeatable; --env wins", collect)
     .option("--parallel", "keep the old species running beside the new one")
-    .option("--force", "deploy even if callers of the old types break")
+    .option("--force", "deploy even if it breaks callers or replaces another service")
     .option("--observe <duration>", "compare both releases for this long before the old one stops", parseObserve)
     .option(
       "--canary <share>",

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { KIB, MIB, succeeds } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 
-/** More than the folders, the record and the lock file of a start take, also with an image. */
+/** More than the folders, the record and the lock file of a start take. */
 const START_BYTES = 128 * KIB;
 const RESERVE_BYTES = 1 * MIB;
 

@@ -10,8 +10,7 @@ const ANSWER_MS_MAX = 2 * SECOND;
 
 /**
  * Whether a new release with `[cell.data]` is given up early if it keeps answering its health check with 404 or 500.
- * That needs an earlier release to return to, which started without such answers. Call it while that
- * release still runs.
+ * That needs an earlier release to return to, which started without such answers. Call it while that release still runs.
  */
 export async function givesUpEarly(
   { service, release }: WorkerArguments,

@@ -40,7 +40,8 @@ export function readCopyState(metaFolder: string): StoredCopy | undefined {
 
 /**
  * Writes the id file and `state.json`. After a crash between the two, their ids differ and the copy counts as out of
- * sync. An owner can do so on a full disk, because its answers wait until it has recorded the loss of a follower.
+ * sync. An owner keeps a spare block for this write: its answers wait until it has recorded the loss of a follower, so
+ * the write must succeed on a full disk.
  */
 export function writeCopyState(metaFolder: string, dataFolder: string, state: StoredCopy): void {
   makeMetaFolder(metaFolder);
