@@ -129,6 +129,21 @@ test.each([
   },
 );
 
+test.each([
+  { failsAt: 0, majorityAt: 0, reportedAt: 0 },
+  { failsAt: 1, majorityAt: 10, reportedAt: 13 },
+  { failsAt: 5, majorityAt: 10, reportedAt: 5 },
+])("an outage explains many failed calls while nothing can fail over, in minutes: %j", (minutes) => {
+  const finder = new ProblemFinder();
+  const polls = Array.from({ length: 15 }, (_, minute) =>
+    finder.problemsOf([
+      ...troublesAfter("failed", WELL),
+      ...minute < minutes.majorityAt ? [trouble("consensus", "store-no-majority")] : [],
+      ...minute >= minutes.failsAt ? [trouble("web", "calls-failing", { level: "bad", nodes: ["vps"] })] : [],
+    ], minute * MINUTE));
+  expect(polls.findIndex((problems) => problems.some(({ key }) => key === "web"))).toBe(minutes.reportedAt);
+});
+
 test("a restart is only a trace", () => {
   const restarted = { ...WELL, instances: WELL.instances.map((one) => ({ ...one, restarts: 1 })) };
   expect(problemsOf(troublesAfter("alive", WELL, restarted))).toMatchObject([{ key: "shop", level: "past" }]);

@@ -53,9 +53,10 @@ export class ProblemFinder {
   #causeOf(trouble: Trouble, away: readonly string[], nowMs: number): string | undefined {
     const [key, missing] = [effectKeyOf(trouble), trouble.missing ?? 0];
     let node = evidentCause(trouble, away);
-    if (node === undefined && mayFollowOutage(trouble)) {
+    const awaitsFailover = nowMs - this.#noMajorityAtMs <= ONSET_MS_MAX;
+    if (node === undefined && mayFollowOutage(trouble, awaitsFailover)) {
       // A health check has to pass again once its database has had time to fail over.
-      const mayLast = trouble.code !== "health-check-failing" || nowMs - this.#noMajorityAtMs <= ONSET_MS_MAX;
+      const mayLast = trouble.code !== "health-check-failing" || awaitsFailover;
       const known = mayLast ? this.#effects.get(key) : undefined;
       node = known !== undefined && away.includes(known.node) && missing <= known.missing
         ? known.node
@@ -105,10 +106,10 @@ function evidentCause({ nodes, causedBy = [] }: Trouble, away: readonly string[]
 }
 
 /** Whether an outage can cause such a trouble, as can other faults. */
-function mayFollowOutage({ code, level, service, nodes }: Trouble): boolean {
+function mayFollowOutage({ code, level, service, nodes }: Trouble, awaitsFailover: boolean): boolean {
   // An outage can make calls fail: the remaining nodes carry more load, and the Raft store now waits for its slowest
-  // member.
-  if (FAILED_CALLS.has(code) && (level === "warn" || service === "consensus")) return true;
+  // member. While nothing fails over, all calls fail that need a service of the missing nodes.
+  if (FAILED_CALLS.has(code) && (level === "warn" || service === "consensus" || awaitsFailover)) return true;
   // Many health checks ask a database, which may have been on that node.
   if (code === "health-check-failing") return true;
   // An outage can also leave a service short of a replica that the cluster cannot place on any other node.
