@@ -53,7 +53,7 @@ test("the old agent's wait for relayed calls is not taken from the new agent's m
   deadline.observeOldAgent(28 * SECOND);
   expect(deadline.atMs).toBe(88 * SECOND);
   deadline.observeOldAgent(80 * SECOND);
-  expect(deadline.atMs).toBe(90 * SECOND);
+  expect(deadline.atMs).toBe(100 * SECOND);
 });
 
 test("a service fails if it is down or between two crashes, and not if it starts or has crashed long ago", () => {

@@ -3,8 +3,8 @@ import { MINUTE, SECOND } from "../../base/mod.ts";
 import type { Finding, InstanceStatus, ServiceStatus } from "../../service/agent_api/mod.ts";
 import { ANY_NODE, ruleOf } from "../../service/findings/mod.ts";
 
-/** How long an agent that is asked to restart may go on for the calls that it relays. One open WebSocket uses it up. */
-export const OLD_AGENT_MS_MAX: number = 30 * SECOND;
+/** How long an agent that is asked to restart may go on for the calls that it relays. Open WebSockets use it up. */
+export const OLD_AGENT_MS_MAX: number = 40 * SECOND;
 /** How long a node may take to become healthy after an upgrade. It allows for a board with a busy SD card. */
 const HEALTHY_MS_MAX = 1 * MINUTE;
 /** The limit for a node whose instances start slowly, one after the other. */

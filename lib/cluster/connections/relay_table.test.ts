@@ -1,5 +1,5 @@
-import { expect, test } from "bun:test";
-import { MINUTE, MS, retryWithin } from "../../base/mod.ts";
+import { expect, jest, test } from "bun:test";
+import { MINUTE, MS, retryWithin, SECOND } from "../../base/mod.ts";
 import { settled } from "../../base/testing/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { RelayTable } from "./relay_table.ts";
@@ -34,6 +34,30 @@ test("new calls go on beside a slow one, and are drained after it", async () => 
   expect([dismissed, Bun.peek.status(drained)]).toEqual([["user", "user"], "pending"]);
   later[Symbol.dispose]();
   await drained;
+  expect(add).toThrow("restarting");
+});
+
+test.each([
+  { beginsAt: 20, endsAt: 31, drainedAt: 31 },
+  { beginsAt: 20, endsAt: Infinity, drainedAt: 35 },
+  { beginsAt: Infinity, endsAt: Infinity, drainedAt: 25 },
+])("a slow call that began beside a WebSocket gets further time, in seconds: %j", async (times) => {
+  jest.useFakeTimers();
+  using _clock = { [Symbol.dispose]: () => void jest.useRealTimers() };
+  const { table } = world();
+  const add = (): Disposable => table.add({ peer: USER, instance: "shop@1" });
+  const drained = table.drain(25 * SECOND);
+  let [second, slow]: [number, Disposable?] = [0];
+  while (Bun.peek.status(drained) === "pending") {
+    jest.advanceTimersByTime(SECOND);
+    await settled();
+    if (++second === times.beginsAt) slow = add();
+    if (second === times.endsAt) slow![Symbol.dispose]();
+    await settled();
+    // Quick calls are held only for moments.
+    if (second === 28) add()[Symbol.dispose]();
+  }
+  expect(second).toBe(times.drainedAt);
   expect(add).toThrow("restarting");
 });
 

@@ -11,6 +11,8 @@ const EXEMPT_SERVICES: readonly string[] = [NUCLEUS, "consensus"];
 const HOLD_MS = 400 * MS;
 /** The last attempt holds them for longer, because the calls that outlast it fail. */
 const LAST_HOLD_MS = 3 * SECOND;
+/** The time for the calls that began during a drain. They need their own, since one WebSocket uses up the drain's. */
+const LATER_CALLS_MS_MAX = 10 * SECOND;
 
 /** A connection that this agent relays. */
 export interface Relay {
@@ -58,26 +60,40 @@ export class RelayTable {
 
   /**
    * Waits for a moment without relayed calls, and refuses new connections from then on. A slow call does not hold the
-   * others up: they move to new connections while it finishes. After `timeoutMs`, the slow calls are given up.
-   * `dismissOthers` dismisses the callers that come through other agents.
+   * others up: they move to new connections while it finishes. After `timeoutMs`, the calls that are that slow are
+   * given up, and those that began meanwhile get `LATER_CALLS_MS_MAX`. `dismissOthers` dismisses the callers that come
+   * through other agents.
    */
   async drain(timeoutMs: number, dismissOthers?: () => void): Promise<void> {
-    const endMs = performance.now() + timeoutMs;
+    const laterMs = Math.min(timeoutMs, LATER_CALLS_MS_MAX);
+    const dismissedAtMs = new Map<Relay, number>();
+    /** Returns the connections to wait for. One that has outlasted an earlier attempt by far is given up. */
     const dismissAll = (): Relay[] => {
       this.#isDraining = true;
-      const open = [...this.#relays].filter(isDrained);
-      for (const { peer } of open) this.dismiss(peer, "the agent is restarting");
+      const [open, nowMs] = [[...this.#relays].filter(isDrained), performance.now()];
+      for (const relay of open) {
+        if (!dismissedAtMs.has(relay)) dismissedAtMs.set(relay, nowMs);
+        this.dismiss(relay.peer, "the agent is restarting");
+      }
       dismissOthers?.();
-      return open;
+      return open.filter((relay) => nowMs - dismissedAtMs.get(relay)! <= laterMs / 2);
     };
+    if (await this.#findsQuietMoment(timeoutMs, dismissAll) || await this.#findsQuietMoment(laterMs, dismissAll)) {
+      return;
+    }
+    await this.#haveEnded(dismissAll(), LAST_HOLD_MS);
+  }
+
+  /** Repeats `dismissAll` until the connections that it returns end while new ones are held. */
+  async #findsQuietMoment(timeoutMs: number, dismissAll: () => Relay[]): Promise<boolean> {
+    const endMs = performance.now() + timeoutMs;
     let dismissed: Relay[];
     do {
       dismissed = dismissAll();
-      if (await this.#haveEnded(dismissed, Math.min(HOLD_MS, timeoutMs))) return;
+      if (await this.#haveEnded(dismissed, Math.min(HOLD_MS, timeoutMs))) return true;
       this.#isDraining = false;
     } while (await this.#haveEnded(dismissed, endMs - performance.now()) && performance.now() < endMs);
-    const recent = dismissAll().filter((relay) => !dismissed.includes(relay));
-    await this.#haveEnded(recent, LAST_HOLD_MS);
+    return false;
   }
 
   #haveEnded(relays: readonly Relay[], timeoutMs: number): Promise<boolean> {

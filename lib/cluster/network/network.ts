@@ -36,7 +36,7 @@ import {
 import { shutOut } from "./member_change_handlers.ts";
 import { NetworkContext, type NetworkInputs } from "./network_context.ts";
 
-/** How long a restart waits for slow relayed calls. The guard of an upgrade allows 30 s until the `exec`. */
+/** How long a restart waits for a slow relayed call. The whole drain must fit `OLD_AGENT_MS_MAX` of an upgrade. */
 const RELAYED_CALLS_MS_MAX = 25 * SECOND;
 /** The time for other agents' calls when a relay restarts. Its tunnels never end sooner, and visitors wait meanwhile. */
 const RELAY_STOP_MS = 150 * MS;
