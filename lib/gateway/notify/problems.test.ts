@@ -144,6 +144,17 @@ test.each([
   expect(polls.findIndex((problems) => problems.some(({ key }) => key === "web"))).toBe(minutes.reportedAt);
 });
 
+test("a few failed calls after an outage do not hide many that begin later", () => {
+  const finder = new ProblemFinder();
+  const polls = Array.from({ length: 8 }, (_, minute) =>
+    finder.problemsOf([
+      ...troublesAfter("failed", WELL),
+      trouble("consensus", "store-no-majority"),
+      trouble("web", "calls-failing", { level: minute < 6 ? "warn" : "bad", nodes: ["vps"] }),
+    ], minute * MINUTE));
+  expect(polls.findIndex((problems) => problems.some(({ key }) => key === "web"))).toBe(6);
+});
+
 test("a restart is only a trace", () => {
   const restarted = { ...WELL, instances: WELL.instances.map((one) => ({ ...one, restarts: 1 })) };
   expect(problemsOf(troublesAfter("alive", WELL, restarted))).toMatchObject([{ key: "shop", level: "past" }]);

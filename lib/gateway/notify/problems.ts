@@ -19,6 +19,14 @@ const ONSET_MS_MAX = 3 * MINUTE;
 const GAP_MS_MAX = 1 * MINUTE;
 const LEVELS: readonly Problem["level"][] = ["outage", "bad", "warn", "past"];
 
+/** A trouble that is attributed to the outage of `node`. It becomes a problem of its own if it gets worse later. */
+interface Effect {
+  readonly node: string;
+  readonly missing: number;
+  readonly hasFailedManyCalls: boolean;
+  readonly lastMs: number;
+}
+
 /**
  * Groups the dashboard's `Trouble` entries into the problems that notifications report. It remembers which entries
  * began with a node's outage.
@@ -27,7 +35,7 @@ export class ProblemFinder {
   /** When each node's outage was first and last seen. */
   readonly #outages = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
   /** The troubles that are attributed to an outage, by `effectKeyOf`. */
-  readonly #effects = new Map<string, { readonly node: string; readonly missing: number; readonly lastMs: number }>();
+  readonly #effects = new Map<string, Effect>();
   /** When the store last had no majority, without which nothing fails over. */
   #noMajorityAtMs = -Infinity;
 
@@ -52,17 +60,20 @@ export class ProblemFinder {
   /** Returns the unreachable node, from `away`, whose outage explains a trouble; undefined if none does. */
   #causeOf(trouble: Trouble, away: readonly string[], nowMs: number): string | undefined {
     const [key, missing] = [effectKeyOf(trouble), trouble.missing ?? 0];
+    const known = this.#effects.get(key);
     let node = evidentCause(trouble, away);
     const awaitsFailover = nowMs - this.#noMajorityAtMs <= ONSET_MS_MAX;
     if (node === undefined && mayFollowOutage(trouble, awaitsFailover)) {
       // A health check has to pass again once its database has had time to fail over.
       const mayLast = trouble.code !== "health-check-failing" || awaitsFailover;
-      const known = mayLast ? this.#effects.get(key) : undefined;
-      node = known !== undefined && away.includes(known.node) && missing <= known.missing
+      const isNoWorse = known !== undefined && missing <= known.missing &&
+        (known.hasFailedManyCalls || !failsManyCalls(trouble));
+      node = mayLast && isNoWorse && away.includes(known.node)
         ? known.node
         : away.find((one) => nowMs - this.#outages.get(one)!.firstMs <= ONSET_MS_MAX);
     }
-    if (node !== undefined) this.#effects.set(key, { node, missing, lastMs: nowMs });
+    const hasFailedManyCalls = known?.hasFailedManyCalls === true || failsManyCalls(trouble);
+    if (node !== undefined) this.#effects.set(key, { node, missing, hasFailedManyCalls, lastMs: nowMs });
     return node;
   }
 }
@@ -106,14 +117,22 @@ function evidentCause({ nodes, causedBy = [] }: Trouble, away: readonly string[]
 }
 
 /** Whether an outage can cause such a trouble, as can other faults. */
-function mayFollowOutage({ code, level, service, nodes }: Trouble, awaitsFailover: boolean): boolean {
+function mayFollowOutage(trouble: Trouble, awaitsFailover: boolean): boolean {
+  const { code, level, service, nodes } = trouble;
   // An outage can make calls fail: the remaining nodes carry more load, and the Raft store now waits for its slowest
-  // member. While nothing fails over, all calls fail that need a service of the missing nodes.
-  if (FAILED_CALLS.has(code) && (level === "warn" || service === "consensus" || awaitsFailover)) return true;
+  // member.
+  if (FAILED_CALLS.has(code) && (level === "warn" || service === "consensus")) return true;
+  // Without a failover, the callers of the missing nodes' services fail too.
+  if (failsManyCalls(trouble)) return awaitsFailover;
   // Many health checks ask a database, which may have been on that node.
   if (code === "health-check-failing") return true;
   // An outage can also leave a service short of a replica that the cluster cannot place on any other node.
   return code === "service-short" && nodes.length === 0;
+}
+
+/** Whether a user's service fails so many calls that this is a problem, and not only a warning. */
+function failsManyCalls({ code, level, service }: Trouble): boolean {
+  return FAILED_CALLS.has(code) && level === "bad" && service !== "consensus";
 }
 
 /** Returns a key for a trouble that stays the same when its numbers change. */
