@@ -17,10 +17,10 @@ import { say } from "../terminal/stderr.ts";
 import { restartKept } from "./kept/lifecycle_commands.ts";
 
 /**
- * The time that the agent has to re-execute its binary and adopt the running workers. It allows for a board with a busy
- * SD card.
+ * The time that the agent has to drain the calls that it relays, re-execute its binary and adopt the running workers.
+ * It allows for a board with a busy SD card.
  */
-const EXECUTE_MS_MAX = 60 * SECOND;
+const EXECUTE_MS_MAX = 70 * SECOND;
 /** The wait for findings. An agent that cannot give them is restarted all the same. */
 const FINDINGS_MS_MAX = 3 * SECOND;
 

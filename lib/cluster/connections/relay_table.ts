@@ -11,8 +11,10 @@ const EXEMPT_SERVICES: readonly string[] = [NUCLEUS, "consensus"];
 const HOLD_MS = 400 * MS;
 /** The last attempt holds them for longer, because the calls that outlast it fail. */
 const LAST_HOLD_MS = 3 * SECOND;
-/** The time for the calls that began during a drain. They need their own, since one WebSocket uses up the drain's. */
+/** Extra time for the calls that began during a drain, because one open WebSocket uses up the first wait. */
 const LATER_CALLS_MS_MAX = 10 * SECOND;
+/** When a wait ends, a connection that was dismissed longer ago than this is given up. It is probably a stream. */
+const STREAM_FROM_MS = 5 * SECOND;
 
 /** A connection that this agent relays. */
 export interface Relay {
@@ -60,14 +62,13 @@ export class RelayTable {
 
   /**
    * Waits for a moment without relayed calls, and refuses new connections from then on. A slow call does not hold the
-   * others up: they move to new connections while it finishes. After `timeoutMs`, the calls that are that slow are
-   * given up, and those that began meanwhile get `LATER_CALLS_MS_MAX`. `dismissOthers` dismisses the callers that come
-   * through other agents.
+   * others up: they move to new connections while it finishes. After `timeoutMs`, it gives up the long calls, and
+   * waits once more for the recent ones. `dismissOthers` dismisses the callers that come through other agents.
    */
   async drain(timeoutMs: number, dismissOthers?: () => void): Promise<void> {
     const laterMs = Math.min(timeoutMs, LATER_CALLS_MS_MAX);
     const dismissedAtMs = new Map<Relay, number>();
-    /** Returns the connections to wait for. One that has outlasted an earlier attempt by far is given up. */
+    /** Returns the connections to wait for. */
     const dismissAll = (): Relay[] => {
       this.#isDraining = true;
       const [open, nowMs] = [[...this.#relays].filter(isDrained), performance.now()];
@@ -76,7 +77,7 @@ export class RelayTable {
         this.dismiss(relay.peer, "the agent is restarting");
       }
       dismissOthers?.();
-      return open.filter((relay) => nowMs - dismissedAtMs.get(relay)! <= laterMs / 2);
+      return open.filter((relay) => nowMs - dismissedAtMs.get(relay)! <= Math.min(timeoutMs, STREAM_FROM_MS));
     };
     if (await this.#findsQuietMoment(timeoutMs, dismissAll) || await this.#findsQuietMoment(laterMs, dismissAll)) {
       return;
