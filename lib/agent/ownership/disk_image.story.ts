@@ -188,16 +188,41 @@ test("a follower keeps a batch that its running owner has not read yet, as after
   expect([world.serving?.name, platter.setAside.has("after the image")]).toEqual([owner.name, true]);
 });
 
+function untilCopiedBeyond(world: World, counter: number): void {
+  const isBeyond = ({ platter }: SimulatedNode): boolean => (platter.position?.counter ?? 0) > counter;
+  while (!world.nodes.some(isBeyond)) world.untilWritten();
+}
+
 test.each([0, 20])("a follower that is %d batches ahead returns after its owner has made more writes", (lost) => {
   const { world, owner, follower, follower: { platter } } = withImage({ copies: 3 });
   follower.cutPower();
   const counter = platter.position!.counter + lost;
   platter.position = { ...platter.position!, counter };
-  const running = owner.agent!.replica().owner!;
-  while (running.counters.highest(running.ticket) <= counter) world.untilWritten();
+  untilCopiedBeyond(world, counter);
   follower.startAgent();
   world.until(() => platter.position!.counter > counter, "the follower does not follow");
   expect([world.serving?.name, platter.forks]).toEqual([owner.name, lost === 0 ? 0 : 1]);
+});
+
+test.each([
+  { name: "has sent it another batch with that counter", isAwayAtImage: false },
+  { name: "has sent it nothing in this epoch", isAwayAtImage: true },
+])("a follower keeps one lost batch although its owner $name", ({ isAwayAtImage }) => {
+  const { world, owner, follower, follower: { platter } } = withImage({ ...MANUAL, copies: 3 });
+  const other = world.nodes.find((node) => node !== owner && node !== follower)!;
+  follower.cutPower();
+  if (isAwayAtImage) {
+    owner.startAgent();
+    world.until(() => other.platter.position!.epoch > platter.position!.epoch, "no epoch begins");
+  }
+  const { epoch, counter } = (isAwayAtImage ? other.platter : platter).position!;
+  platter.position = { epoch, counter: counter + 1, checksum: "of the lost batch" };
+  platter.rows.add("after the image");
+  platter.sync();
+  untilCopiedBeyond(world, counter + 1);
+  follower.startAgent();
+  world.until(() => !platter.rows.has("after the image"), "the follower does not follow");
+  expect([platter.forks, platter.setAside.has("after the image")]).toEqual([1, true]);
 });
 
 /** Restores a node's disk from an image that is `ageMs` old when `end` has stopped the owner. */

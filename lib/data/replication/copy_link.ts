@@ -4,6 +4,7 @@ import { type Change, encodeChanges, type FileTable } from "../changes/mod.ts";
 import type { OwnerRecord, Progress } from "./owner_record.ts";
 import { PIECE_BYTES, Pipeline } from "./pipeline.ts";
 import type { CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
+import type { RecentBatches } from "./recent_batches.ts";
 import { type BatchCounters, isUnsent } from "./sent_log.ts";
 
 /** A follower that needs longer than this for a batch, or is silent this long, is removed from the in-sync set. */
@@ -31,6 +32,7 @@ export interface LinkOwner {
   readonly header: Omit<SessionHeader, "session">;
   readonly record: OwnerRecord;
   readonly counters: BatchCounters;
+  readonly recentBatches: RecentBatches;
   /** The most recently issued ticket, which numbers a request to sync. */
   readonly ticket: number;
   isInSync(id: string): boolean;
@@ -67,8 +69,6 @@ export class CopyLink {
    * batch.
    */
   #synced = 0;
-  /** The counter of the last whole batch that this link has sent in any session, whether or not it has arrived. */
-  #sentCounter: number | undefined;
   /** When the owner began to wait for the follower's answer to the oldest batch in flight. */
   #owesSinceMs: number | undefined;
   #lastBatchMs = Infinity;
@@ -196,13 +196,10 @@ export class CopyLink {
 
   /** Keeps this owner from overwriting writes that its disk has lost. Throws if they come from a later owner. */
   async #keepUnsentWrites(peer: CopyPeer): Promise<void> {
-    const { header, counters, ports: { disk } } = this.owner;
+    const { header, recentBatches, ports: { disk } } = this.owner;
     const point = await peer.point();
     if (this.#isClosed || point?.history !== header.history) return;
-    // After an image with the memory, the owner goes on within a span that it has logged in advance.
-    const highest = this.#sentCounter ?? counters.highest(this.owner.ticket);
-    const isAhead = point.epoch === header.epoch && point.counter > highest;
-    if (!isAhead && !isUnsent(disk.sent, point)) return;
+    if (!recentBatches.isUnsent(this.node, point) && !isUnsent(disk.sent, point)) return;
     if (point.epoch <= header.epoch && point.checksum !== "") return await peer.keepHistory(point.checksum);
     this.owner.onLaterEpoch();
     throw new CellError("ABORTED", "its copy has a later owner");
@@ -222,7 +219,7 @@ export class CopyLink {
       if (this.#isClosed) throw new CellError("CANCELLED", "the link is closed");
       this.#owesSinceMs ??= this.#nowMs();
       [bytes, this.#toldInSync] = [0, owner.isInSync(this.id!)];
-      if (checksum !== "") this.#sentCounter = counter;
+      if (checksum !== "") owner.recentBatches.add(this.node, counter, checksum);
       const changes = Buffer.concat(pieces.splice(0));
       pipeline.send({ session: session.id, changes, counter, checksum, isInSync: this.#toldInSync }, () => {
         const nowMs = this.answeredAtMs = this.#nowMs();

@@ -87,6 +87,8 @@ export class Follower implements CopyPeer {
       await clock.wait(untilMs - clock.steadyMs(), this.#arrived, this.#arrived.count);
     }
     if (number !== this.#nextNumber) {
+      // An owner that was restored with its memory repeats numbers. Its next message may fit, but builds on this one.
+      this.#header = undefined;
       throw new CellError("FAILED_PRECONDITION", `expected message ${this.#nextNumber}, found ${number}`);
     }
     this.#nextNumber++;

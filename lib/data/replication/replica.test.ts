@@ -312,3 +312,16 @@ test.each([["its own", "released"], ["a later epoch's", "owned"], ["another stor
     expect(await released).toBe(phase);
   },
 );
+
+test("a follower ends a session whose numbers go back, as after an image with the owner's memory", async () => {
+  const { world, ann, bob } = await started(2);
+  const { follower } = bob.replica!;
+  using send = spyOn(follower, "send");
+  await world.run(5 * SECOND);
+  ann.killAgent();
+  await world.run(SECOND);
+  const [message, number] = send.mock.lastCall!;
+  const answers = Promise.allSettled([follower.send(message, number), follower.send(message, number! + 1)]);
+  await world.run(SECOND);
+  expect((await answers).map(({ status }) => status)).toEqual(["rejected", "rejected"]);
+});

@@ -66,11 +66,6 @@ export class BatchCounters {
     this.#first = this.#isReserved ? randomCounter(ports) : ports.disk.sent.spans.at(-1)!.first;
   }
 
-  /** Returns the highest counter that a batch can have until the ticket after `ticket` is issued. */
-  highest(ticket: number): number {
-    return this.#first + ticket;
-  }
-
   /** Returns a batch's counter. Await `log` after reading the batch, and before sending its last piece. */
   next(record: OwnerRecord, ticket: number): { counter: number; log(): Promise<void> } {
     if (isReserved(record) !== this.#isReserved) this.#first += SPAN_COUNTERS;
