@@ -83,6 +83,11 @@ export class AgentParts {
     this.handlers = [recordingRequests(handlers, (change) => this.history.recordChange(change))];
   }
 
+  /** How long a restart waits for a slow relayed call. An idle agent does not load the module that knows it. */
+  async relayDrainLimitMs(): Promise<number> {
+    return (await import("../upgrade/mod.ts")).relayDrainLimitMs();
+  }
+
   #createImages(): NodeImages {
     return new NodeImages({
       command: this.options.imageCommand,

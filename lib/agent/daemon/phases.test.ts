@@ -28,6 +28,7 @@ class World {
       notify: fake("notify", "begin"),
       history: fake("history", "begin", "end"),
       roleRenewal: fake("roles", "settle"),
+      relayDrainLimitMs: () => 0,
     };
     this.lifecycle = new Lifecycle(phasesOf(parts as unknown as AgentParts));
   }

@@ -94,7 +94,10 @@ export function phasesOf(parts: AgentParts): Phases {
 
     requests: [
       // Relayed calls may take seconds, which must not be taken from the renewed leases.
-      { pause: () => cluster.network?.drainRelays(), resume: () => cluster.network?.resumeRelays() },
+      {
+        pause: async () => await cluster.network?.drainRelays(await parts.relayDrainLimitMs()),
+        resume: () => cluster.network?.resumeRelays(),
+      },
       // However the agent ends, it first refuses further changes.
       { stop: () => services.close(), giveWay: () => services.close(), close: () => services.close() },
     ],

@@ -10,7 +10,7 @@ import { OLD_AGENT_MS_MAX } from "./health_rules.ts";
 import { agentPid, ANSWER_MS_MAX, type Condition, readCondition, untilHealthy } from "./node_health.ts";
 import { backUpState, isStateMigrated, restoreState } from "./state_backup.ts";
 import { unitStartCommand } from "./systemd_unit.ts";
-import { hashOf, previousPath, recordFailure, stagedPath, upgradeFile } from "./upgrade_files.ts";
+import { hashOf, isUpgrading, previousPath, recordFailure, stagedPath, upgradeFile } from "./upgrade_files.ts";
 
 /** A service manager gets this long to start the agent again. */
 const MANAGER_MS_MAX = 20 * SECOND;
@@ -80,6 +80,11 @@ export async function beginAttempt(): Promise<void> {
 /** The services that were failing before the last upgrade. */
 export function failingBefore(): string[] {
   return jsonIfReadable(upgradeFile("before.json"), ({ failing }: Before) => [...failing]) ?? [];
+}
+
+/** Whether an upgrade is running that Cell 0.2.0 has begun. False if its files cannot be read. */
+export function isGuardedByOlderCell(): boolean {
+  return orElse(() => storedBefore().findings === undefined && isUpgrading(), false);
 }
 
 /**
@@ -162,7 +167,11 @@ function install(source: string, binary: string): void {
   syncPath(dirname(binary));
 }
 
+function storedBefore(): Omit<Before, "findings"> & Partial<Before> {
+  return JSON.parse(readFileSync(upgradeFile("before.json"), "utf8"));
+}
+
 function before(): Before {
-  const stored: Before = JSON.parse(readFileSync(upgradeFile("before.json"), "utf8"));
+  const stored = storedBefore();
   return { ...stored, findings: stored.findings ?? stored.problems.map(findingOfOlderLine) };
 }

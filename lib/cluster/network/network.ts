@@ -1,5 +1,5 @@
 import { findMember } from "../../service/agent_api/mod.ts";
-import { CellError, MS, type Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, MS, type Notifier, toCellError } from "../../base/mod.ts";
 import { NODE_PORT } from "../../host/home/mod.ts";
 import {
   type AdoptedIdentity,
@@ -36,8 +36,6 @@ import {
 import { shutOut } from "./member_change_handlers.ts";
 import { NetworkContext, type NetworkInputs } from "./network_context.ts";
 
-/** How long a restart waits for a slow relayed call. The whole drain must fit `OLD_AGENT_MS_MAX` of an upgrade. */
-const RELAYED_CALLS_MS_MAX = 25 * SECOND;
 /** The time for other agents' calls when a relay restarts. Its tunnels never end sooner, and visitors wait meanwhile. */
 const RELAY_STOP_MS = 150 * MS;
 
@@ -229,11 +227,11 @@ export class Network implements CredentialsIssuer {
   }
 
   /** Before a restart of the agent: lets the relayed calls finish, while the rest of the network still works for them. */
-  async drainRelays(): Promise<void> {
+  async drainRelays(timeoutMs: number): Promise<void> {
     const { relayTable, reverseTunnels, remoteNodes } = this.#context;
     // Ignore failures: if a relay is too old or does not answer, its callers learn of the restart when the tunnel
     // drains.
-    await relayTable.drain(RELAYED_CALLS_MS_MAX, () =>
+    await relayTable.drain(timeoutMs, () =>
       void Promise.allSettled(
         reverseTunnels?.carriers.map(async (id) => await remoteNodes.agentOf(id).dismissCallers()) ?? [],
       ));
