@@ -49,7 +49,8 @@ export function command(program: Program): AnyCommand {
     .option("--breaking", "allow changes that break only the application's callers")
     .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName);
   for (const role of roles) addRoleOptions(deploy, role, "hidden");
-  addKeyOptions(addReleaseOptions(deploy), CELL_KEYS.cluster)
+  addReleaseOptions(deploy, "deploy even if it breaks callers or replaces another service");
+  addKeyOptions(deploy, CELL_KEYS.cluster)
     .option("--leave-data", "let --where move the service away from its files in data/")
     .addOption(new Option("--replicas <count>").argParser(parseReplicas).hideHelp());
   for (const option of deploy.options.filter((one) => !APP_OPTIONS.includes(one.name()))) {

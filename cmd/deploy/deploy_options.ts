@@ -19,12 +19,12 @@ export interface DeployFlags extends TargetOptions, EnvOptions {
 const OBSERVE_MS_MAX = 10 * MINUTE;
 
 /** Adds the options that `cell deploy` and `cell swap` share. */
-export function addReleaseOptions<Command extends AnyCommand>(command: Command): Command {
+export function addReleaseOptions<Command extends AnyCommand>(command: Command, forceHelp: string): Command {
   command.option("-i, --instances <count>", "the number of instances (default: as before, else 1)", parseInstances);
   addKeyOptions(command, CELL_KEYS.service)
     .option("--env-file <file>", "like --env: NAME=VALUE lines of a file; repeatable; --env wins", collect)
     .option("--parallel", "keep the old species running beside the new one")
-    .option("--force", "deploy even if it breaks callers or replaces another service")
+    .option("--force", forceHelp)
     .option("--observe <duration>", "compare both releases for this long before the old one stops", parseObserve)
     .option(
       "--canary <share>",

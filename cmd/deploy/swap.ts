@@ -10,7 +10,8 @@ export function command(program: Program): AnyCommand {
   })
     .argument("<service>", "", parseDeployedName)
     .argument("<path>");
-  return addReleaseOptions(swap).action(async (name: string, path: string, options: DeployFlags) => {
+  addReleaseOptions(swap, "deploy even if callers of the old types break");
+  return swap.action(async (name: string, path: string, options: DeployFlags) => {
     const release = { mode: "swap", source: path, name } as const;
     await (await import("./deploy_service.ts")).deployService(program, release, options);
   });
