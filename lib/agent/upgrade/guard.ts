@@ -82,7 +82,7 @@ export function failingBefore(): string[] {
   return jsonIfReadable(upgradeFile("before.json"), ({ failing }: Before) => [...failing]) ?? [];
 }
 
-/** Whether an upgrade is running that Cell 0.2.0 has begun. False if its files cannot be read. */
+/** Whether Cell 0.2.0 began the running upgrade. False if its files cannot be read. */
 export function isGuardedByOlderCell(): boolean {
   return orElse(() => storedBefore().findings === undefined && isUpgrading(), false);
 }

@@ -14,7 +14,7 @@ const LAST_HOLD_MS = 3 * SECOND;
 /** Extra time for the calls that began during a drain, because one open WebSocket uses up the first wait. */
 const LATER_CALLS_MS_MAX = 10 * SECOND;
 /** When a wait ends, a connection that was dismissed longer ago than this is given up. It is probably a stream. */
-const STREAM_FROM_MS = 5 * SECOND;
+const STREAM_AGE_MS_MIN = 5 * SECOND;
 
 /** A connection that this agent relays. */
 export interface Relay {
@@ -77,7 +77,7 @@ export class RelayTable {
         this.dismiss(relay.peer, "the agent is restarting");
       }
       dismissOthers?.();
-      return open.filter((relay) => nowMs - dismissedAtMs.get(relay)! <= Math.min(timeoutMs, STREAM_FROM_MS));
+      return open.filter((relay) => nowMs - dismissedAtMs.get(relay)! <= Math.min(timeoutMs, STREAM_AGE_MS_MIN));
     };
     if (await this.#findsQuietMoment(timeoutMs, dismissAll) || await this.#findsQuietMoment(laterMs, dismissAll)) {
       return;
