@@ -2,7 +2,7 @@ import { zstdDecompressSync } from "node:zlib";
 import { KIB, MIB, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { CHANGE_FORMAT, decodeDifference, encodeDifference, FileTable, FIRST_FORMAT } from "../../data/changes/mod.ts";
-import type { CopyMessage, CopyPeer, SessionHeader } from "../../data/replication/mod.ts";
+import type { CopyMessage, CopyPeer, MessageOrder, SessionHeader } from "../../data/replication/mod.ts";
 import { transferGarbage } from "../../net/mod.ts";
 import { unlessTooOld } from "../../service/agent_client/mod.ts";
 
@@ -43,13 +43,13 @@ export class CopyPeers {
       get keepsOrder() {
         return keepsOrder;
       },
-      send(message, number = 0) {
+      send(message, order) {
         const isCompressed = message.changes.length >= COMPRESSED_BYTES_MIN;
         if (isCompressed) transferGarbage.count(message.changes.length);
         const changes = isCompressed ? Bun.zstdCompressSync(message.changes, { level: 1 }) : message.changes;
         const piece = { ...message, changes, isCompressed };
-        if (keepsOrder) return agent(changes.length >= BULK_BYTES_MIN).sendPiece(service, piece, number);
-        return agent().sendChanges(service, piece);
+        if (!keepsOrder || order === undefined) return agent().sendChanges(service, piece);
+        return agent(changes.length >= BULK_BYTES_MIN).sendPiece(service, piece, order.number, order.base);
       },
     };
   }
@@ -76,12 +76,12 @@ export class CopyPeers {
     yield* digests.length > 0 && format === CHANGE_FORMAT ? encodeDifference(table, digests) : table.encode(format);
   }
 
-  receive(service: string, message: CopyMessage & { isCompressed: boolean }, number?: number): Promise<void> {
+  receive(service: string, message: CopyMessage & { isCompressed: boolean }, order?: MessageOrder): Promise<void> {
     const changes = message.isCompressed
       ? zstdDecompressSync(message.changes, { maxOutputLength: CHANGES_BYTES_MAX })
       : message.changes;
     if (message.isCompressed) transferGarbage.count(changes.length);
-    return this.followerOf(service).send({ ...message, changes }, number);
+    return this.followerOf(service).send({ ...message, changes }, order);
   }
 }
 

@@ -80,8 +80,8 @@ export class DataLeases extends Ownership {
       keepCopyHistory: async (_caller, service, checksum) =>
         await (await load()).peers.followerOf(service).keepHistory(checksum),
       sendChanges: async (_caller, service, message) => await (await load()).peers.receive(service, message),
-      sendPiece: async (_caller, service, message, number) =>
-        await (await load()).peers.receive(service, message, number),
+      sendPiece: async (_caller, service, message, number, base) =>
+        await (await load()).peers.receive(service, message, { number, base }),
     });
   }
 

@@ -366,10 +366,18 @@ export const PEER_METHODS = {
     result: { kind: "undefined" },
     timeoutMs: 10 * MINUTE,
   },
-  /** Like `sendChanges`, with several calls in flight. This node applies a session's pieces by their numbers, from 0. */
+  /**
+   * Like `sendChanges`, with several calls in flight. This node applies a session's pieces by their numbers, from 0.
+   * `base` must be the checksum of the session's previous batch, or empty in the first.
+   */
   sendPiece: {
     from: "manager",
-    params: [{ name: "service", type: name }, { name: "message", type: copyMessage }, { name: "number", type: count }],
+    params: [
+      { name: "service", type: name },
+      { name: "message", type: copyMessage },
+      { name: "number", type: count },
+      { name: "base", type: name },
+    ],
     result: { kind: "undefined" },
     timeoutMs: 10 * MINUTE,
   },

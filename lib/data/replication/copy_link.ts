@@ -199,7 +199,10 @@ export class CopyLink {
     const { header, recentBatches, ports: { disk } } = this.owner;
     const point = await peer.point();
     if (this.#isClosed || point?.history !== header.history) return;
-    if (!recentBatches.isUnsent(this.node, point) && !isUnsent(disk.sent, point)) return;
+    if (!recentBatches.isUnsent(this.node, point) && !isUnsent(disk.sent, point)) {
+      // Otherwise the attempts to reach a full disk would push this position out.
+      return recentBatches.add(this.node, point);
+    }
     if (point.epoch <= header.epoch && point.checksum !== "") return await peer.keepHistory(point.checksum);
     this.owner.onLaterEpoch();
     throw new CellError("ABORTED", "its copy has a later owner");
@@ -219,7 +222,7 @@ export class CopyLink {
       if (this.#isClosed) throw new CellError("CANCELLED", "the link is closed");
       this.#owesSinceMs ??= this.#nowMs();
       [bytes, this.#toldInSync] = [0, owner.isInSync(this.id!)];
-      if (checksum !== "") owner.recentBatches.add(this.node, counter, checksum);
+      if (checksum !== "") owner.recentBatches.add(this.node, { epoch: owner.header.epoch, counter, checksum });
       const changes = Buffer.concat(pieces.splice(0));
       pipeline.send({ session: session.id, changes, counter, checksum, isInSync: this.#toldInSync }, () => {
         const nowMs = this.answeredAtMs = this.#nowMs();

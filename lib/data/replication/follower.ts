@@ -2,7 +2,9 @@ import { CellError, KeyedMutex, Notifier } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { HEARTBEAT_MS, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import type { HistoryPoint } from "./owner_record.ts";
-import type { CopyMessage, CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
+import type { CopyMessage, CopyPeer, MessageOrder, ReplicaPorts, SessionHeader } from "./ports.ts";
+
+const FIRST_MESSAGE: MessageOrder = { number: 0, base: "" };
 
 /** The follower's side of replication: it accepts sessions and batches from the owner. */
 export class Follower implements CopyPeer {
@@ -15,8 +17,8 @@ export class Follower implements CopyPeer {
   #isNew = true;
   /** The checksum of the history that was set aside last. The owner asks again until a batch has arrived. */
   #keptChecksum: string | undefined;
-  /** The number of the session's next message. */
-  #nextNumber = 0;
+  /** The order that the session's next message must have. */
+  #next = FIRST_MESSAGE;
   readonly #arrived = new Notifier();
   readonly #mutex = new KeyedMutex();
 
@@ -73,25 +75,28 @@ export class Follower implements CopyPeer {
         { id, dataId, history, epoch, fence, role: "follower", isForced: false },
         mayDiverge ? startChecksum : undefined,
       );
-      [this.#header, this.#heardAtMs, this.#nextNumber] = [header, clock.steadyMs(), 0];
+      [this.#header, this.#heardAtMs, this.#next] = [header, clock.steadyMs(), FIRST_MESSAGE];
       this.onStatus();
       return { id: disk.state!.id, table };
     });
   }
 
-  async send(message: CopyMessage, number: number = this.#nextNumber): Promise<void> {
+  async send(message: CopyMessage, { number, base }: MessageOrder = this.#next): Promise<void> {
     const { clock } = this.ports;
     const untilMs = clock.steadyMs() + SYNC_MS_MAX;
     // A message can overtake an earlier one that took another connection.
-    while (this.#headerOf(message) && number > this.#nextNumber && clock.steadyMs() < untilMs) {
+    while (this.#headerOf(message) && number > this.#next.number && clock.steadyMs() < untilMs) {
       await clock.wait(untilMs - clock.steadyMs(), this.#arrived, this.#arrived.count);
     }
-    if (number !== this.#nextNumber) {
-      // An owner that was restored with its memory repeats numbers. Its next message may fit, but builds on this one.
+    if (number !== this.#next.number || base !== this.#next.base) {
+      // An owner that was restored with its memory repeats numbers, and builds on batches that this copy has not got.
       this.#header = undefined;
-      throw new CellError("FAILED_PRECONDITION", `expected message ${this.#nextNumber}, found ${number}`);
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `message ${number} does not follow the ${this.#next.number} that this copy has`,
+      );
     }
-    this.#nextNumber++;
+    this.#next = { number: number + 1, base: message.checksum || base };
     this.#arrived.notify();
     await this.#mutex.run("", () => this.#store(message));
   }

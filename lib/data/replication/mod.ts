@@ -65,6 +65,7 @@ export type {
   CopyMessage,
   CopyPeer,
   CopySettings,
+  MessageOrder,
   RecordStore,
   ReplicaPorts,
   SessionHeader,

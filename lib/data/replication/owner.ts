@@ -7,7 +7,7 @@ import { nextInSync } from "./in_sync_set.ts";
 import { isIrreplaceable, isReserved, isSame, minCopiesOf, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
 import type { RecordStore, ReplicaPorts } from "./ports.ts";
 import { followersProgress, PROGRESS_MS } from "./progress.ts";
-import { RecentBatches } from "./recent_batches.ts";
+import type { RecentBatches } from "./recent_batches.ts";
 import { ReservationWriter } from "./reservation_writer.ts";
 import { BatchCounters } from "./sent_log.ts";
 import { SilentCopies } from "./silent_copies.ts";
@@ -37,7 +37,6 @@ export class Owner implements LinkOwner {
   readonly header: LinkOwner["header"];
   readonly silentCopies: SilentCopies;
   readonly counters: BatchCounters;
-  readonly recentBatches: RecentBatches;
   record: OwnerRecord;
   #revision: number;
   /** Undefined after a `cell data takeover` during which the Raft store was unavailable. */
@@ -69,6 +68,7 @@ export class Owner implements LinkOwner {
     readonly capture: Capture,
     { record, revision }: Claim,
     startChecksum: string,
+    readonly recentBatches: RecentBatches,
     private readonly onSuperseded: () => void,
   ) {
     const { dataId, history, epoch, fence } = ports.disk.state!;
@@ -78,7 +78,7 @@ export class Owner implements LinkOwner {
     this.#reservation = new ReservationWriter(ports, record.store, () => this.onLaterEpoch());
     this.silentCopies = new SilentCopies(this, this.#reservation);
     this.counters = new BatchCounters(ports, capture, record);
-    this.recentBatches = new RecentBatches(epoch);
+    recentBatches.beginEpoch(epoch);
     this.#possible = [record];
     this.#progressDueAtMs = ports.clock.steadyMs() + PROGRESS_MS;
     this.#mark = new UnprotectedMark(capture, record.hasUnprotected, () => this.nextTicket());

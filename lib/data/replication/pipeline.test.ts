@@ -47,7 +47,7 @@ test("the window is bounded, and is one piece for a follower that keeps no order
 
 test("batches are durable in order, and none after a failed one", async () => {
   const answers = Array.from({ length: BATCHES_MAX }, () => Promise.withResolvers<void>());
-  const peer = { keepsOrder: true, send: (_: unknown, number = 0) => answers[number]!.promise };
+  const peer = { keepsOrder: true, send: (_: unknown, { number } = { number: 0 }) => answers[number]!.promise };
   const [pipeline, durable] = [new Pipeline(peer, { steadyMs: () => 0 }, new Notifier()), [] as number[]];
   for (const batch of answers.keys()) {
     await pipeline.room();

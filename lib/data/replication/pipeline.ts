@@ -20,6 +20,7 @@ const ROUND_TRIP_MS_MAX = 300 * MS;
 export class Pipeline {
   /** The number of messages that were sent. */
   sent = 0;
+  #base = "";
   #answered = 0;
   #bytes = 0;
   #batches = 0;
@@ -55,8 +56,10 @@ export class Pipeline {
   send(message: CopyMessage, onAnswer: () => void): void {
     const [bytes, sentAtMs] = [message.changes.length, this.clock.steadyMs()];
     const isLast = message.checksum !== "";
+    const order = { number: this.sent++, base: this.#base };
+    if (isLast) this.#base = message.checksum;
     // A closure over `message` would keep its bytes in memory until the answer.
-    const outcome = Promise.allSettled([Promise.try(this.peer.send.bind(this.peer), message, this.sent++)]);
+    const outcome = Promise.allSettled([Promise.try(this.peer.send.bind(this.peer), message, order)]);
     this.#bytes += bytes;
     this.#enqueue(async () => {
       const [answer] = await outcome;

@@ -45,6 +45,14 @@ export interface CopyMessage {
   readonly isInSync: boolean;
 }
 
+/** The place of a `CopyMessage` in its session. */
+export interface MessageOrder {
+  /** Counts the session's messages from 0. */
+  readonly number: number;
+  /** The checksum of the session's previous batch, on which this message builds. Empty in the first batch. */
+  readonly base: string;
+}
+
 /** The interface through which an owner calls a follower. `open` throws ABORTED if the follower knows a later epoch. */
 export interface CopyPeer {
   /** `similar` is a table that the follower probably has, so that it need only send the difference. */
@@ -52,10 +60,10 @@ export interface CopyPeer {
   /** Whether the follower is known to store messages in the order of their numbers, so that several may be in flight. */
   readonly keepsOrder: boolean;
   /**
-   * Sends a piece of a batch. For the last piece, it resolves when the batch is durable. `number` counts a session's
-   * messages from 0. An owner of Cell 0.2.0 gives none, and awaits each answer.
+   * Sends a piece of a batch. For the last piece, it resolves when the batch is durable. An owner of Cell 0.2.0
+   * gives no `order`, and awaits each answer.
    */
-  send(message: CopyMessage, number?: number): Promise<void>;
+  send(message: CopyMessage, order?: MessageOrder): Promise<void>;
   /** Returns how far the copy has come, with an empty checksum for an owner. Undefined if it cannot tell. */
   point(): Promise<HistoryPoint | undefined>;
   /** Makes the follower set all its files aside, if they still have this checksum. */

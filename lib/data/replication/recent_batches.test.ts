@@ -13,7 +13,17 @@ test.each([
   ["other files under a sent counter", "ann", 7, LAST, "other", true],
   ["a batch on a node that got none", "bob", 7, 1, "other", true],
 ])("tells whether it is unsent: %s", (_, node, epoch, counter, checksum, isUnsent) => {
-  const batches = new RecentBatches(7);
-  for (let sent = 1; sent <= LAST; sent++) batches.add("ann", sent, "sent");
+  const batches = new RecentBatches();
+  batches.beginEpoch(7);
+  for (let sent = 1; sent <= LAST; sent++) batches.add("ann", { epoch: 7, counter: sent, checksum: "sent" });
   expect(batches.isUnsent(node, { epoch, counter, checksum })).toBe(isUnsent);
+});
+
+test.each([[8, true], [9, false]])("in epoch %d, a lost batch of epoch 7 is noticed: %j", (epoch, isNoticed) => {
+  const batches = new RecentBatches();
+  batches.beginEpoch(7);
+  batches.add("ann", { epoch: 7, counter: 1, checksum: "sent" });
+  batches.beginEpoch(epoch);
+  expect(batches.isUnsent("ann", { epoch: 7, counter: 1, checksum: "sent" })).toBe(false);
+  expect(batches.isUnsent("ann", { epoch: 7, counter: 2, checksum: "lost" })).toBe(isNoticed);
 });

@@ -1,28 +1,39 @@
 import type { Position } from "./owner_record.ts";
 import { BATCHES_MAX } from "./pipeline.ts";
 
-/** Enough for the batches in flight at the time of an image and after its restore, and the stored one before them. */
-export const RECENT_BATCHES_MAX: number = 2 * BATCHES_MAX + 1;
+/** Covers the last stored batch, the batches in flight at an image, and those that are sent after its restore. */
+export const RECENT_BATCHES_MAX: number = 3 * BATCHES_MAX;
 
 /**
- * The last batches that an owner has sent to each follower in its epoch. An owner that is restored from an image with
- * its memory uses counters for a second time, so only the checksums tell its batches from those that it has lost.
+ * The last batches that this agent has sent to each follower. An owner that is restored from an image with its memory
+ * uses counters for a second time, so only the checksums tell its batches from those that it has lost.
  */
 export class RecentBatches {
+  #firstEpoch = Infinity;
+  #lastEpoch = -Infinity;
   readonly #byNode = new Map<string, readonly Position[]>();
 
-  constructor(private readonly epoch: number) {}
-
-  /** Call it before the batch's last piece is sent. */
-  add(node: string, counter: number, checksum: string): void {
-    const batches = [...this.#byNode.get(node) ?? [], { epoch: this.epoch, counter, checksum }];
-    this.#byNode.set(node, batches.slice(-RECENT_BATCHES_MAX));
+  /** Keeps the earlier batches if no other owner came between, because a restored owner often loses its lease first. */
+  beginEpoch(epoch: number): void {
+    if (epoch !== this.#lastEpoch + 1) {
+      this.#byNode.clear();
+      this.#firstEpoch = epoch;
+    }
+    this.#lastEpoch = epoch;
   }
 
-  /** Whether a follower has a batch of this epoch that this owner has not sent. False for one that is too old to tell. */
+  /** Notes a position that a follower may rightly have from now on. */
+  add(node: string, position: Position): void {
+    this.#byNode.set(node, [...this.#byNode.get(node) ?? [], position].slice(-RECENT_BATCHES_MAX));
+  }
+
+  /**
+   * Whether a follower has a batch of this agent's epochs that this agent has not sent. False if the follower has noted
+   * positions and is behind them all, as after an image of its own disk.
+   */
   isUnsent(node: string, { epoch, counter, checksum }: Position): boolean {
-    const oldest = this.#byNode.get(node)?.[0];
-    if (epoch !== this.epoch || (oldest !== undefined && counter <= oldest.counter)) return false;
+    if (epoch < this.#firstEpoch || epoch > this.#lastEpoch) return false;
+    if (this.#byNode.get(node)?.every((sent) => (epoch - sent.epoch || counter - sent.counter) <= 0)) return false;
     // Search the batches of all nodes, because a machine that rejoins the cluster has a new id.
     return ![...this.#byNode.values()].flat().some((sent) => sent.counter === counter && sent.checksum === checksum);
   }

@@ -313,15 +313,41 @@ test.each([["its own", "released"], ["a later epoch's", "owned"], ["another stor
   },
 );
 
-test("a follower ends a session whose numbers go back, as after an image with the owner's memory", async () => {
+test.each(["in order", "overtaking"])(
+  "a follower refuses the messages of an owner that was restored with its memory: %s",
+  async (arrival) => {
+    const { world, ann, bob } = await started(2);
+    const { follower } = bob.replica!;
+    using send = spyOn(follower, "send");
+    await world.run(5 * SECOND);
+    ann.killAgent();
+    await world.run(SECOND);
+    const [message, repeated] = send.mock.lastCall!;
+    const next = { number: repeated!.number + 1, base: "of another batch" };
+    const orders = arrival === "in order" ? [repeated, next] : [next, repeated];
+    const answers = Promise.allSettled(orders.map((order) => follower.send(message, order)));
+    await world.run(SECOND);
+    expect((await answers).map(({ status }) => status)).toEqual(["rejected", "rejected"]);
+  },
+);
+
+test("a follower keeps a lost batch if its restored owner first loses the lease", async () => {
+  const { world, ann, bob: { platter } } = await started(2);
+  world.misplaced = [ann];
+  ann.cutFrom.add("bob").add("store");
+  await world.run(20 * SECOND);
+  const { epoch, counter } = platter.position!;
+  platter.position = { epoch, counter: counter + 1, checksum: "of the lost batch" };
+  ann.cutFrom.clear();
+  expect(await takesWrites(world)).toBe(true);
+  expect([platter.state!.epoch, platter.forks]).toEqual([epoch + 1, 1]);
+});
+
+test("an owner still knows the last batch of a follower that has refused many since", async () => {
   const { world, ann, bob } = await started(2);
-  const { follower } = bob.replica!;
-  using send = spyOn(follower, "send");
-  await world.run(5 * SECOND);
-  ann.killAgent();
-  await world.run(SECOND);
-  const [message, number] = send.mock.lastCall!;
-  const answers = Promise.allSettled([follower.send(message, number), follower.send(message, number! + 1)]);
-  await world.run(SECOND);
-  expect((await answers).map(({ status }) => status)).toEqual(["rejected", "rejected"]);
+  using _receive = spyOn(SimulatedDisk.prototype, "receive").mockImplementation(() =>
+    Promise.reject(new Error("full"))
+  );
+  await world.run(MINUTE);
+  expect(ann.replica!.owner!.recentBatches.isUnsent("bob, after a rejoin", bob.platter.position!)).toBe(false);
 });

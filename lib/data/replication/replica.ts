@@ -21,6 +21,7 @@ import { LaterOwner } from "./later_owner.ts";
 import { notOwner, Owner } from "./owner.ts";
 import { type CopyState, isReserved, RESET_PROBLEM, type StoredRecord, whyNoOwner } from "./owner_record.ts";
 import type { Placement, ReplicaPorts } from "./ports.ts";
+import { RecentBatches } from "./recent_batches.ts";
 import { exemptionOf, isFromEarlierMembership, isStillReserved, reservationOf } from "./reservation.ts";
 import { beginLog } from "./sent_log.ts";
 
@@ -64,6 +65,7 @@ export class Replica {
   #isVerified = false;
   readonly #check: CopyCheck;
   readonly #laterOwner: LaterOwner;
+  readonly #batches = new RecentBatches();
   /** Pending work on the data folder, such as a restore. It runs once this node has stopped acting as the owner. */
   #task: (() => Promise<void>) | undefined;
   readonly #fullDisk: FullDiskWatch;
@@ -337,7 +339,7 @@ export class Replica {
     await beginLog(ports, claimed);
     const opened = await disk.own(ownerState(ports, claimed, fence), () => this.owner?.nextTicket());
     using capture = opened.capture;
-    const owner = this.owner = new Owner(ports, capture, claimed, opened.checksum, () => this.wake());
+    const owner = this.owner = new Owner(ports, capture, claimed, opened.checksum, this.#batches, () => this.wake());
     try {
       this.#resumedFence = undefined;
       this.#fullDisk.reset();

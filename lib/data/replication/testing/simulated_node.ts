@@ -134,9 +134,9 @@ export class SimulatedNode {
               ),
           ),
         keepsOrder: world.node(id).keepsOrder,
-        send: (message, number) => {
+        send: (message, order) => {
           const isChecked = world.node(id).keepsOrder && world.mistake !== "a follower ignores the order";
-          return request(id, () => followerOn(id).send(message, isChecked ? number : undefined));
+          return request(id, () => followerOn(id).send(message, isChecked ? order : undefined));
         },
         // An owner that sees a later epoch here opens no session, which would hide that mistake.
         point: async () =>
