@@ -25,3 +25,9 @@ test.each([
   ];
   expect(droppedVolumeWarnings("db", changes)).toEqual(warnings.map((text) => expect.stringContaining(text)));
 });
+
+test("the advice for one dropped volume keeps the others too", () => {
+  const advice = expect.stringContaining('volumes = ["/c","/a","/b"]');
+  expect(droppedVolumeWarnings("db", [{ key: "volumes", before: '["/a","/b"]', after: '["/c"]' }]))
+    .toEqual([advice, advice]);
+});

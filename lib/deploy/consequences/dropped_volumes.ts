@@ -13,10 +13,11 @@ export function droppedVolumeWarnings(service: string, changes: readonly Setting
       `To use them, move them into a volume's folder, such as data/${service}/${volumeFolder(after[0] ?? "/data")}`,
     ];
   }
-  return before.filter((path) => !after.some((kept) => `${path}/`.startsWith(`${kept}/`))).map((path) =>
+  const dropped = before.filter((path) => !after.some((kept) => `${path}/`.startsWith(`${kept}/`)));
+  return dropped.map((path) =>
     `${service} drops the volume ${path}. Its files stay in data/${service}/${
       volumeFolder(path)
     }, and the program no ` +
-    `longer sees them. To keep it: [cell] volumes = ${JSON.stringify([...after, path])}`
+    `longer sees them. To keep it: [cell] volumes = ${JSON.stringify([...after, ...dropped])}`
   );
 }

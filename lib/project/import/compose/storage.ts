@@ -176,7 +176,7 @@ function addBind(context: Context, service: Service, volume: Volume, storage: St
     if (!isReadOnly) {
       notes.mention(
         at,
-        `${subject} is packed, and read-only. If the program writes there, move ${target} from mounts to volumes`,
+        `${subject} is packed, and read-only. If the program writes there, move ${target} from mounts to volumes, and push its files as in cell help guide images`,
       );
     }
   }
