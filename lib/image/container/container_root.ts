@@ -106,7 +106,7 @@ async function mountTargets(root: string, options: RootOptions, overlay: (lower:
     await explaining(`mounting ${target}`, async () => {
       const packed = mounts[target];
       if (packed && isSecretPlaceholder(packed)) return mountSecret(root, target, withSecrets(packed, options.secrets));
-      using volume = packed === undefined ? await openVolume(dataFolder, target, imageRoot) : undefined;
+      using volume = packed === undefined ? await openVolume(dataFolder, target, imageRoot, volumes) : undefined;
       const source = volume?.path ?? packedPath(filesFolder, packed!);
       using point = pinTarget(root, target, statSync(source).isDirectory() ? "folder" : "file");
       const kept = place === placeOf(root, "/etc") ? Object.keys(options.settingsFiles) : [];

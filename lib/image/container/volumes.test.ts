@@ -18,9 +18,20 @@ test.skipIf(process.platform !== "linux")("the next start completes an interrupt
       if (names().length > 0) throw new Error("interrupted");
       renameSync(from, to);
     });
-    await expect(openVolume(data, "/srv", image)).rejects.toThrow("interrupted");
+    await expect(openVolume(data, "/srv", image, [])).rejects.toThrow("interrupted");
   }
-  using _ = await openVolume(data, "/srv", image);
+  using _ = await openVolume(data, "/srv", image, []);
   expect(names()).toEqual(["a", "b"]);
   expect(fs.readdirSync(data)).toEqual(["volumes"]);
+});
+
+test.skipIf(process.platform !== "linux").each([
+  { pushed: ["www/uploads/own"], added: ["index", "www/style"] },
+  { pushed: ["www/uploads/own", "www/own"], added: [] },
+])("a volume counts as empty if only a volume within it has files: %j", async ({ pushed, added }) => {
+  const [image, data] = [join(folder, "image"), join(folder, "data")];
+  for (const name of ["index", "www/style", "www/uploads/sample"]) await Bun.write(join(image, "srv", name), name);
+  for (const name of pushed) await Bun.write(join(data, "volumes/srv", name), name);
+  using _ = await openVolume(data, "/srv", image, ["/srv", "/srv/www/uploads"]);
+  expect([...new Bun.Glob("**").scanSync(join(data, "volumes/srv"))].sort()).toEqual([...pushed, ...added].sort());
 });

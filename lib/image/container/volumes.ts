@@ -19,38 +19,77 @@ import { type PinnedPath, pinPath } from "./pinned_path.ts";
 /** The copy of the image's files, until it is complete. It is not replicated. */
 const DRAFT = `.volume${HERE_SUFFIX}`;
 
-/** Opens the folder of a volume. If it is missing or empty, it first gets the files that the image has at `target`. */
-export async function openVolume(dataFolder: string, target: string, imageRoot: string): Promise<PinnedPath> {
+/**
+ * Opens the folder of a volume. If it is missing or empty, it first gets the files that the image has at `target`. The
+ * files of other `volumes` within it do not count, because a push may have brought only those.
+ */
+export async function openVolume(
+  dataFolder: string,
+  target: string,
+  imageRoot: string,
+  volumes: readonly string[],
+): Promise<PinnedPath> {
   using undo = new DisposableStack();
   const volume = undo.use(pinPath(dataFolder, volumeFolder(target), "folder"));
   const seed = resolveInRoot(imageRoot, target);
   if (lstatSync(seed, { throwIfNoEntry: false })?.isDirectory()) {
-    await fillIfEmpty(volume.path, target, seed, dataFolder);
+    await fillIfEmpty(volume.path, target, seed, dataFolder, pathsBelow(target, volumes));
   }
   undo.move();
   return volume;
 }
 
-async function fillIfEmpty(volume: string, target: string, seed: string, dataFolder: string): Promise<void> {
+async function fillIfEmpty(
+  volume: string,
+  target: string,
+  seed: string,
+  dataFolder: string,
+  inner: readonly string[],
+): Promise<void> {
   // A task may start at the same time as the worker.
   using files = new DisposableStack();
   const lock = files.adopt(openSync(join(dataFolder, volumeFolder("/")), "r"), closeSync);
   await holdsWithin(Infinity, () => tryLockExclusive(lock));
   // A complete copy has a name of its own, so that the next start finishes an interrupted fill.
   const complete = join(dataFolder, `.volume-${Bun.hash(target).toString(16)}${HERE_SUFFIX}`);
-  const present = new Set(readdirSync(volume));
   if (!existsSync(complete)) {
-    if (present.size > 0) return;
+    if (!isEmptyExcept(volume, inner)) return;
     chmodSync(volume, lstatSync(seed).mode & 0o777 | 0o700);
-    if (readdirSync(seed).length === 0) return;
+    if (isEmptyExcept(seed, inner)) return;
     copyWhole(seed, join(dataFolder, DRAFT), complete);
   }
   // The folder itself is not replaced, because a running program may have it mounted.
   using source = pinPath(dataFolder, basename(complete), "folder");
-  for (const name of readdirSync(source.path)) {
-    if (!present.has(name)) renameSync(join(source.path, name), join(volume, name));
-  }
+  moveMissing(source.path, volume, inner);
   rmSync(complete, { recursive: true });
+}
+
+/** Returns the `paths` that lie below `folder`, relative to it. */
+function pathsBelow(folder: string, paths: readonly string[]): string[] {
+  return paths.filter((path) => path.startsWith(`${folder}/`)).map((path) => path.slice(folder.length + 1));
+}
+
+/** Whether a folder has nothing but the `inner` volumes, and the folders that lead to them. */
+function isEmptyExcept(folder: string, inner: readonly string[]): boolean {
+  return readdirSync(folder, { withFileTypes: true }).every((entry) => {
+    if (!entry.isDirectory()) return false;
+    const below = pathsBelow(entry.name, inner);
+    return inner.includes(entry.name) || (below.length > 0 && isEmptyExcept(join(folder, entry.name), below));
+  });
+}
+
+/** Moves the entries that `target` lacks, also within the folders that lead to the `inner` volumes. */
+function moveMissing(source: string, target: string, inner: readonly string[]): void {
+  const present = new Set(readdirSync(target));
+  for (const entry of readdirSync(source, { withFileTypes: true })) {
+    const [{ name }, below] = [entry, pathsBelow(entry.name, inner)];
+    if (!present.has(name)) renameSync(join(source, name), join(target, name));
+    else if (entry.isDirectory() && below.length > 0 && !inner.includes(name)) {
+      using from = pinPath(source, name, "folder");
+      using to = pinPath(target, name, "folder");
+      moveMissing(from.path, to.path, below);
+    }
+  }
 }
 
 function copyWhole(source: string, draft: string, target: string): void {

@@ -1,7 +1,8 @@
 import { posix } from "node:path";
-import { CellError, toCellError } from "../../../base/mod.ts";
+import { CellError, succeeds, toCellError } from "../../../base/mod.ts";
 import { volumeFolder } from "../../../host/home/mod.ts";
 import { parseValue } from "../../../host/toml/mod.ts";
+import type { ImageSettings } from "../../../service/proxy_protocol/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { dataSettings } from "./data_settings.ts";
 import { IMAGE_KEYS } from "./image_keys.ts";
@@ -38,11 +39,12 @@ export function withImageDefaults(
   defaults: ImageDefaults,
 ): { config: ServiceConfig; warnings: string[] } {
   const { image, http, isTcp } = programSettings(written);
-  const { reference, mounts, port } = image!;
+  const { reference, volumes, port } = image!;
   const settings = { ...written.settings };
   const warnings: string[] = [];
 
-  settings[IMAGE_KEYS.volumes.path] ??= ownVolumes(reference, defaults).filter((path) => !(path in mounts));
+  const wantsNoVolumes = settings[IMAGE_KEYS.volumes.path] !== undefined && volumes.length === 0;
+  if (!wantsNoVolumes) settings[IMAGE_KEYS.volumes.path] = allVolumes(image!, defaults);
 
   const { ports, stopSignal } = defaults;
   if (port === undefined && (http !== undefined || isTcp)) {
@@ -86,11 +88,19 @@ function checkCopiedData(written: ServiceConfig, volumes: readonly string[]): st
   );
 }
 
-function ownVolumes(reference: string, { volumes }: ImageDefaults): string[] {
+/**
+ * Adds the image's volumes to the written ones, as Docker does. Otherwise a volume for a database's dumps would leave the
+ * database itself in the root, which each start discards.
+ */
+function allVolumes({ reference, volumes: written, mounts }: ImageSettings, defaults: ImageDefaults): string[] {
+  const { type } = IMAGE_KEYS.volumes;
+  const own = defaults.volumes.map((path) => posix.resolve("/", path))
+    .filter((path) => !(path in mounts) && !written.some((outer) => `${path}/`.startsWith(`${outer}/`)));
+  const added = written.length === 0 ? own : own.filter((path) => succeeds(() => parseValue(type, [path])));
   try {
-    return parseValue(IMAGE_KEYS.volumes.type, volumes.map((path) => posix.resolve("/", path)));
+    return parseValue(type, [...written, ...added]);
   } catch (error) {
-    const why = `${toCellError(error).message}. Write volumes below [cell] to replace them`;
+    const why = `${toCellError(error).message}. Name the folders of its data below [cell], as in volumes = ["/data"]`;
     throw new CellError("INVALID_ARGUMENT", `the volumes of ${reference}: ${why}`, { cause: error });
   }
 }

@@ -119,7 +119,8 @@ export const IMAGE_KEYS = {
   workdir: key("cell.workdir", IMAGE_PATH, { unset: "the image's", doc: "The working directory in the image." }),
   volumes: key("cell.volumes", VOLUMES, {
     unset: "the image's",
-    doc: "The folders of the image that lie in the data folder. All other changes of files are lost at the next start.",
+    doc: "The folders that lie in the data folder, in addition to the image's own volumes; `[]` drops those too. " +
+      "All other changes of files are lost at the next start.",
   }),
   mounts: key("cell.mounts", MOUNTS, {
     doc: "Files and folders that a deploy packs, by their path in the image. They are read-only there.",

@@ -30,6 +30,17 @@ test("written keys replace those of the image", () => {
   expect(ownsDataFolder(config)).toBe(false);
 });
 
+test.each([
+  { written: ["/backups"], own: ["/var/lib/pg/"], kept: ["/backups", "/var/lib/pg"] },
+  { written: ["/var/lib/p"], own: ["/var/lib/pg"], kept: ["/var/lib/p", "/var/lib/pg"] },
+  { written: ["/var/lib/pg/data"], own: ["/var/lib/pg"], kept: ["/var/lib/pg", "/var/lib/pg/data"] },
+  { written: ["/var/lib"], own: ["/var/lib/pg"], kept: ["/var/lib"] },
+  { written: ["/data"], own: ["/data", "/logs", "/sys/fs/cgroup"], kept: ["/data", "/logs"] },
+])("written volumes add to those of the image: %j", ({ written, own, kept }) => {
+  const { config } = resolved(`volumes = ${JSON.stringify(written)}`, { volumes: own });
+  expect(programSettings(config).image?.volumes).toEqual(kept);
+});
+
 test("a mount replaces the image's volume at its path", () => {
   expect(programSettings(resolved('mounts = { "/var/lib/pg" = "pg" }').config).image?.volumes).toEqual([]);
 });
