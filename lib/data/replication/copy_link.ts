@@ -200,7 +200,7 @@ export class CopyLink {
     const point = await peer.point();
     if (this.#isClosed || point?.history !== header.history) return;
     if (!recentBatches.isUnsent(this.node, point) && !isUnsent(disk.sent, point)) {
-      // Otherwise the attempts to reach a full disk would push this position out.
+      // Note the position again, so that the batches which a full follower refuses do not evict it.
       return recentBatches.add(this.node, point);
     }
     if (point.epoch <= header.epoch && point.checksum !== "") return await peer.keepHistory(point.checksum);

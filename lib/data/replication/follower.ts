@@ -88,13 +88,13 @@ export class Follower implements CopyPeer {
     while (this.#headerOf(message) && number > this.#next.number && clock.steadyMs() < untilMs) {
       await clock.wait(untilMs - clock.steadyMs(), this.#arrived, this.#arrived.count);
     }
-    if (number !== this.#next.number || base !== this.#next.base) {
-      // An owner that was restored with its memory repeats numbers, and builds on batches that this copy has not got.
+    if (number > this.#next.number) {
+      throw new CellError("FAILED_PRECONDITION", `expected message ${this.#next.number}, found ${number}`);
+    }
+    if (number < this.#next.number || base !== this.#next.base) {
+      // The owner may have been restored with its memory, and then its further messages would damage this copy.
       this.#header = undefined;
-      throw new CellError(
-        "FAILED_PRECONDITION",
-        `message ${number} does not follow the ${this.#next.number} that this copy has`,
-      );
+      throw new CellError("FAILED_PRECONDITION", `message ${number} does not build on this copy's last one`);
     }
     this.#next = { number: number + 1, base: message.checksum || base };
     this.#arrived.notify();

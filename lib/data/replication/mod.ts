@@ -37,7 +37,7 @@
  * its history aside before it follows. Without a reservation, a crashed owner recovers from a follower anyway, and
  * `firstUnusedEpoch` reveals an image of a stopped one. An image of a follower looks like a copy that has missed only
  * unconfirmed batches, so the record says how far each copy has come (`progress.ts`). A copy behind that does not own.
- * An image with the memory involves no start, so a running owner also compares checksums (`recent_batches.ts`).
+ * An owner that is restored with its memory skips these checks, so it also compares checksums (`recent_batches.ts`).
  *
  * **Invariants.**
  * - Each copy in the record's set has every confirmed write on its disk. The exception is an owner with two other

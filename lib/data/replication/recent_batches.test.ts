@@ -19,11 +19,11 @@ test.each([
   expect(batches.isUnsent(node, { epoch, counter, checksum })).toBe(isUnsent);
 });
 
-test.each([[8, true], [9, false]])("in epoch %d, a lost batch of epoch 7 is noticed: %j", (epoch, isNoticed) => {
+test.each([8, 9])("a lost batch of epoch 7 is still noticed in epoch %d", (epoch) => {
   const batches = new RecentBatches();
   batches.beginEpoch(7);
   batches.add("ann", { epoch: 7, counter: 1, checksum: "sent" });
   batches.beginEpoch(epoch);
   expect(batches.isUnsent("ann", { epoch: 7, counter: 1, checksum: "sent" })).toBe(false);
-  expect(batches.isUnsent("ann", { epoch: 7, counter: 2, checksum: "lost" })).toBe(isNoticed);
+  expect(batches.isUnsent("ann", { epoch: 7, counter: 2, checksum: "lost" })).toBe(true);
 });

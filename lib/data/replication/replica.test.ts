@@ -331,6 +331,23 @@ test.each(["in order", "overtaking"])(
   },
 );
 
+test("a slow message is stored although a later one has given up waiting for it", async () => {
+  const { world, ann, bob } = await started(2);
+  const { follower } = bob.replica!;
+  world.misplaced = [ann];
+  using send = spyOn(follower, "send").mockImplementation(() => new Promise(() => {}));
+  while (send.mock.calls.length === 0) await world.run(SECOND);
+  const [message, order] = send.mock.calls[0]!;
+  ann.killAgent();
+  await world.run(SECOND);
+  send.mockRestore();
+  const later = Promise.allSettled([follower.send(message, { number: order!.number + 1, base: message.checksum })]);
+  await world.run(15 * SECOND);
+  const slow = Promise.allSettled([follower.send(message, order)]);
+  await world.run(SECOND);
+  expect([...await later, ...await slow].map(({ status }) => status)).toEqual(["rejected", "fulfilled"]);
+});
+
 test("a follower keeps a lost batch if its restored owner first loses the lease", async () => {
   const { world, ann, bob: { platter } } = await started(2);
   world.misplaced = [ann];
