@@ -462,3 +462,26 @@ test.each([
   const text = `services: { a: { ${mounting("one")}, ports: [80] }, b: { ${mounting("two")}, command: work } }`;
   expect(imported({ "c.yml": `${text}\nconfigs: { conf: { content: x } }` }).tables).toHaveProperty("b.mounts");
 });
+
+test.each([
+  ["image: postgres, environment: [PGDATA=/pg/]", ["/pg"]],
+  ['image: postgres, environment: [PGDATA=/pg], volumes: ["d:/dumps"]', ["/dumps", "/pg"]],
+  ['image: postgres, environment: [PGDATA=/pg/17], volumes: ["d:/pg"]', ["/pg"]],
+  ['build: ., volumes: [".:/app", /app/uploads, /app/.cache]', ["/app/uploads"]],
+])("the data of { %s } is in the volumes %j", (service, volumes) => {
+  const { tables } = imported({ "c.yml": `services: { one: { ${service} } }`, Dockerfile: "FROM node\nCOPY . /app" });
+  expect(tables).toMatchObject({ one: { volumes, data: {} } });
+});
+
+test.each([
+  ["a: { image: mariadb }", /a names no volume, so no other node/],
+  ['a: { image: a, volumes: ["./site:/srv:ro", { type: tmpfs, target: /srv/own }] }', /!.*\/srv\/own hides nothing/],
+  ['a: { image: a, volumes: ["./empty:/examples:ro"] }', /empty is empty, and becomes a writable volume/],
+  ['a: { image: a, volumes: ["./data:/d"] }, b: { image: b, volumes: ["./data/up:/up"] }', /!.*a and b share .\/data,/],
+  [
+    'a: { image: a, volumes: ["/srv/zz/:/d"] }, b: { image: b, volumes: ["/srv/zz:/d"] }',
+    /!.*a and b share \/srv\/zz,/,
+  ],
+])("files that differ from Docker's are named: %s", (services, note) => {
+  expect(imported({ "c.yml": `services: { ${services} }`, "site/own/key": "" }).todos).toMatch(note);
+});

@@ -13,10 +13,13 @@ export interface Server {
   readonly isMailCatcher?: true;
 }
 
+/** The port of PostgreSQL and of the servers that extend it. */
+export const POSTGRES_PORT = 5432;
+
 const SERVERS: readonly Server[] = [
   {
     image: /(?:postgres(?:ql)?|postgis|pgvector|pgvecto-rs|pgautoupgrade|paradedb|timescaledb(?:-ha)?)$/,
-    port: 5432,
+    port: POSTGRES_PORT,
     openFiles: "tested",
   },
   { image: /mariadb$/, port: 3306, openFiles: "tested" },

@@ -72,6 +72,14 @@ export function serviceSettings(context: Context, service: Service, translated: 
   }
   noteOtherKeys(context, service);
   if (volumes.size > 0) noteDataRisks(context, service);
+  else if (service.server?.openFiles !== undefined) {
+    notes.mention(
+      entry.at,
+      `${name} names no volume, so no other node has a copy of its data, and a restart keeps only the image's own volumes. If the data matters, add`,
+      "[cell.data]",
+      "open_files = true",
+    );
+  }
   return [
     ...setting(
       "cell",

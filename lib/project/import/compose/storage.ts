@@ -6,6 +6,7 @@ import { CELL_KEYS, CONFIG_FILE } from "../../package/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
 import { hasMark } from "./passwords.ts";
+import { POSTGRES_PORT } from "./servers.ts";
 import { folderOf, type Service } from "./service.ts";
 import { type Volume, volumesOf } from "./short_syntax.ts";
 import { problemOf } from "./value_problem.ts";
@@ -13,6 +14,8 @@ import { problemOf } from "./value_problem.ts";
 /** Matches the paths of folders that a program usually writes to. */
 const DATA_PATH =
   /(?:data|\bdb|database|storage|uploads?|media|logs?|cache|backups?|state|files|letsencrypt|wp-content)$|^\/var\/(?:lib|log)\/|^\/(?:bitnami\/|config$)/i;
+/** Matches the folders among a project's sources that no build fills. */
+const USER_FILES_PATH = /\/(?:data|db|storage|uploads?|media)$/;
 const SETTINGS_PATH = /^\/docker-entrypoint|\/etc\/(?!letsencrypt)/;
 const DATA_FILE = /\.(?:db|sqlite3?)$|acme\.json$/;
 const SYSTEM_PATH = /^\/(?:$|(?:etc|proc|sys|dev|run|lib|usr|var\/(?:run|log|lib\/docker))(?:\/|$))/;
@@ -46,7 +49,10 @@ export function noteSharedVolumes(
       isData: volumes.has(target),
     }))
   );
-  for (const [id, group] of Map.groupBy(uses, ({ id }) => id)) {
+  const dataIds = uses.filter(({ id, isData }) => isData && id !== "").map(({ id }) => id).sort();
+  /** A folder within a folder of data is shared with it. */
+  const outermost = ({ id }: { id: string }): string => dataIds.find((outer) => id.startsWith(`${outer}/`)) ?? id;
+  for (const [id, group] of Map.groupBy(uses, outermost)) {
     if (id === "" || group.length === 1 || !group.some(({ isData }) => isData)) continue;
     const names = [...new Set(group.map(({ name }) => name))];
     if (names.length === 1) {
@@ -89,7 +95,10 @@ function storageOf(context: Context, service: Service): Storage {
     const { value: content } = entry.get("content");
     const isInBind = volumes.some((other) => other.type === "bind" && target.startsWith(`${other.target}/`));
     if (type === "tmpfs" || target === "/dev/shm") {
-      notes.mention(entry.at, `${subject} is no tmpfs of its own, but its files are lost at each start`);
+      const lasting = "Its files are lost at each start, unless they lie in a volume, such as one of the image";
+      if (isInBind) {
+        notes.demand(entry.at, `${subject} hides nothing, because Cell has no tmpfs. Move private files away`);
+      } else notes.mention(entry.at, `${subject} is no tmpfs of its own. ${lasting}`);
     } else if (/^\/dev\/u?random$/.test(target)) {
       notes.mention(entry.at, `${subject} is not mounted, because every image has it`);
     } else if (/^\/etc\/(?:localtime|timezone)$/.test(target)) {
@@ -100,8 +109,14 @@ function storageOf(context: Context, service: Service): Storage {
     else if (type !== "volume") {
       notes.demand(entry.at, `${subject} is left out: Cell has no mounts of the type ${type}`);
     } // As a volume, node_modules would keep the packages of the first release for ever.
-    else if (service.build && ((isInBind && source === "") || target.endsWith("/node_modules"))) {
-      notes.mention(entry.at, `${subject} is no volume, so that each release has the files of its own image`);
+    else if (
+      service.build &&
+      ((isInBind && source === "" && !USER_FILES_PATH.test(target)) || target.endsWith("/node_modules"))
+    ) {
+      notes.mention(
+        entry.at,
+        `${subject} is no volume, so that each release has the files of its own image. Changes there are lost at each start`,
+      );
     } else {
       const definition = root.get("volumes").get(source);
       notes.otherKeys(`the volume ${source}`, definition, []);
@@ -112,7 +127,16 @@ function storageOf(context: Context, service: Service): Storage {
     }
   }
   addConfigs(context, service, storage);
+  addPostgresFolder(service, volumes, storage);
   return storage;
+}
+
+/** Docker keeps a database outside of all volumes until the container is replaced. Cell would lose it at each start. */
+function addPostgresFolder({ server, env }: Service, volumes: readonly Volume[], storage: Storage): void {
+  const path = env.get("PGDATA")?.text ?? "";
+  if (server?.port !== POSTGRES_PORT || hasMark(path) || problemOf(CELL_KEYS.image.volumes.type, [path])) return;
+  const folder = posix.resolve(path);
+  if (!volumes.some(({ target }) => `${folder}/`.startsWith(`${target}/`))) storage.volumes.set(folder, "");
 }
 
 function addBind(context: Context, service: Service, volume: Volume, storage: Storage): void {
@@ -128,7 +152,7 @@ function addBind(context: Context, service: Service, volume: Volume, storage: St
         `${subject} is left out: an image sees no path outside of the project. Copy the files here, and add them to mounts`,
       );
     }
-    storage.volumes.set(target, source);
+    storage.volumes.set(target, posix.join(source, "."));
     if (project.hasFolder(source.startsWith("~") ? homedir() + source.slice(1) : path)) {
       return demandData(context, service, volume, source);
     }
@@ -166,6 +190,9 @@ function addBind(context: Context, service: Service, volume: Volume, storage: St
   if (isEmpty || (isData && !isReadOnly && path !== service.build?.context)) {
     storage.volumes.set(target, `./${path}`);
     if (!isEmpty) demandData(context, service, volume, path);
+    else if (isReadOnly) {
+      notes.mention(at, `${subject} is empty, and becomes a writable volume that starts with the image's files`);
+    }
   } else if (isInImage(service, path)) {
     notes.mention(
       at,
@@ -176,7 +203,7 @@ function addBind(context: Context, service: Service, volume: Volume, storage: St
     if (!isReadOnly) {
       notes.mention(
         at,
-        `${subject} is packed, and read-only. If the program writes there, move ${target} from mounts to volumes, and push its files as in cell help guide images`,
+        `${subject} is packed, and read-only. If the program writes there, move ${target} from mounts to volumes. It then starts without these files; to bring them: cell help guide images`,
       );
     }
   }
