@@ -3,39 +3,56 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eachInFolder, lacksTools } from "../../base/testing/mod.ts";
 import { canMount } from "../../host/sys/mod.ts";
+import type { RootOptions } from "./container_root.ts";
 
 let folder: string;
 eachInFolder((path) => folder = path);
 
-test.skipIf(!canMount() || lacksTools("unshare"))(
-  "a volume or a mount at /etc does not hide the network's files",
-  () => {
-    const at = (name: string): string => join(folder, name);
-    for (const name of ["image/etc", "files", "data", "scratch"]) mkdirSync(at(name), { recursive: true });
-    for (const name of ["image/etc/hosts", "files/own"]) writeFileSync(at(name), "own");
-    symlinkSync("../run/absent", at("image/etc/resolv.conf"));
-    const roots = [{}, { volumes: [], mounts: { "/etc": "." } }, { mounts: { "/etc/hosts": "own" } }].map((
-      targets,
-    ) => ({
-      imageRoot: at("image"),
-      scratchFolder: at("scratch"),
-      dataFolder: at("data"),
-      filesFolder: at("files"),
-      volumes: ["/etc"],
-      mounts: {},
-      user: "",
-      workdir: "/",
-      settingsFiles: { hosts: "names", "resolv.conf": "server" },
-      ...targets,
-    }));
-    const script = `import { mountRoot } from "./container_root.ts";
-    for (const options of ${JSON.stringify(roots)}) {
-      using root = await mountRoot(options);
-      for (const name in options.settingsFiles) console.log(await Bun.file(root.path + "/etc/" + name).text());
-    }`;
-    const { stdout, stderr } = Bun.spawnSync(["unshare", "-rm", process.execPath, "-e", script], {
-      cwd: import.meta.dir,
-    });
-    expect(`${stdout}${stderr}`).toBe("names\nserver\nnames\nserver\nown\nserver\n");
-  },
-);
+const at = (name: string): string => join(folder, name);
+const cannotMount = !canMount() || lacksTools("unshare");
+
+/** Mounts a root in a namespace of its own, and returns a line for each of its `files`. */
+function readInRoot(options: Partial<RootOptions>, ...files: string[]): string {
+  for (const name of ["data", "scratch"]) mkdirSync(at(name), { recursive: true });
+  const all = {
+    imageRoot: at("image"),
+    scratchFolder: at("scratch"),
+    dataFolder: at("data"),
+    filesFolder: at("files"),
+    mounts: {},
+    user: "",
+    workdir: "/",
+    settingsFiles: { hosts: "names", "resolv.conf": "server" },
+    ...options,
+  };
+  const script = `import { mountRoot } from "./container_root.ts";
+  using root = await mountRoot(${JSON.stringify(all)});
+  for (const path of ${JSON.stringify(files)}) console.log(await Bun.file(root.path + path).text());`;
+  const { stdout, stderr } = Bun.spawnSync(["unshare", "-rm", process.execPath, "-e", script], {
+    cwd: import.meta.dir,
+  });
+  return `${stdout}${stderr}`;
+}
+
+test.skipIf(cannotMount)("a volume or a mount at /etc does not hide the network's files", () => {
+  for (const name of ["image/etc", "files"]) mkdirSync(at(name), { recursive: true });
+  for (const name of ["image/etc/hosts", "files/own"]) writeFileSync(at(name), "own");
+  symlinkSync("../run/absent", at("image/etc/resolv.conf"));
+  const read = (options: Partial<RootOptions>): string => readInRoot(options, "/etc/hosts", "/etc/resolv.conf");
+  expect(read({ volumes: ["/etc"] })).toBe("names\nserver\n");
+  expect(read({ volumes: [], mounts: { "/etc": "." } })).toBe("names\nserver\n");
+  expect(read({ volumes: ["/etc"], mounts: { "/etc/hosts": "own" } })).toBe("own\nserver\n");
+});
+
+test.skipIf(cannotMount).each([
+  { link: "/config", used: "/config" },
+  { link: "/config", used: "/data" },
+  { link: "/data/same", used: "/data/same" },
+  { link: "/data/same", used: "/data" },
+])("of two volumes that a link joins, the one with files is mounted: %j", async ({ link, used }) => {
+  await Bun.write(at("image/data/rows"), "sample");
+  symlinkSync("/data", at(`image${link}`));
+  expect(readInRoot({ volumes: [used] }, "/data/rows")).toBe("sample\n");
+  writeFileSync(at(`data/volumes${used}/rows`), "own");
+  expect(readInRoot({ volumes: [link, "/data"].sort() }, "/data/rows")).toBe("own\n");
+});

@@ -15,7 +15,7 @@ import { bindMount, makeMountReadOnly, mountOverlay, unmount } from "../../host/
 import { resolveInRoot } from "../store/mod.ts";
 import { chooseUser, type ContainerUser } from "./container_user.ts";
 import { type PinnedPath, pinPath } from "./pinned_path.ts";
-import { openVolume } from "./volumes.ts";
+import { hasFiles, openVolume } from "./volumes.ts";
 
 /** The folders that bubblewrap fills. It would follow links in their place. */
 const KERNEL_FOLDERS: readonly string[] = ["/proc", "/dev", "/sys"];
@@ -98,7 +98,8 @@ function readAccounts(root: string, name: string): string {
 }
 
 async function mountTargets(root: string, options: RootOptions, overlay: (lower: string) => string): Promise<void> {
-  const { volumes, mounts, dataFolder, filesFolder, imageRoot } = options;
+  const { mounts, dataFolder, filesFolder, imageRoot } = options;
+  const volumes = distinctVolumes(root, options);
   // A folder is mounted before the targets that lie in it.
   const targets = [...volumes, ...Object.keys(mounts)].map((target) => ({ target, place: placeOf(root, target) }))
     .sort((one, other) => one.place.length - other.place.length);
@@ -121,6 +122,13 @@ async function mountTargets(root: string, options: RootOptions, overlay: (lower:
       }
     });
   }
+}
+
+/** Returns one volume for each place. If links in the image join several, an empty one must not hide one with files. */
+function distinctVolumes(root: string, { volumes, dataFolder }: RootOptions): string[] {
+  return [...Map.groupBy(volumes, (target) => placeOf(root, target)).values()].map((joined) =>
+    joined.length > 1 && joined.findLast((target) => hasFiles(dataFolder, target, volumes)) || joined.at(-1)!
+  );
 }
 
 /** Mounts a file that exists only in memory, and has no other name. */

@@ -39,6 +39,13 @@ export async function openVolume(
   return volume;
 }
 
+/** Whether a volume has files of its own, outside of the other `volumes`. */
+export function hasFiles(dataFolder: string, target: string, volumes: readonly string[]): boolean {
+  const folder = join(dataFolder, volumeFolder(target));
+  return lstatSync(folder, { throwIfNoEntry: false })?.isDirectory() === true &&
+    !isEmptyExcept(folder, pathsBelow(target, volumes));
+}
+
 async function fillIfEmpty(
   volume: string,
   target: string,

@@ -94,11 +94,10 @@ function checkCopiedData(written: ServiceConfig, volumes: readonly string[]): st
  */
 function allVolumes({ reference, volumes: written, mounts }: ImageSettings, defaults: ImageDefaults): string[] {
   const { type } = IMAGE_KEYS.volumes;
-  const own = defaults.volumes.map((path) => posix.resolve("/", path))
-    .filter((path) => !(path in mounts) && !written.some((outer) => `${path}/`.startsWith(`${outer}/`)));
+  const own = defaults.volumes.map((path) => posix.resolve("/", path)).filter((path) => !(path in mounts));
   const added = written.length === 0 ? own : own.filter((path) => succeeds(() => parseValue(type, [path])));
   try {
-    return parseValue(type, [...written, ...added]);
+    return parseValue(type, [...new Set([...written, ...added])]);
   } catch (error) {
     const why = `${toCellError(error).message}. Name the folders of its data below [cell], as in volumes = ["/data"]`;
     throw new CellError("INVALID_ARGUMENT", `the volumes of ${reference}: ${why}`, { cause: error });

@@ -119,7 +119,7 @@ export const IMAGE_KEYS = {
   workdir: key("cell.workdir", IMAGE_PATH, { unset: "the image's", doc: "The working directory in the image." }),
   volumes: key("cell.volumes", VOLUMES, {
     unset: "the image's",
-    doc: "The folders that lie in the data folder, in addition to the image's own volumes; `[]` drops those too. " +
+    doc: "Folders to keep in the data folder, besides the image's volumes. `[]` keeps none, not even the image's. " +
       "All other changes of files are lost at the next start.",
   }),
   mounts: key("cell.mounts", MOUNTS, {

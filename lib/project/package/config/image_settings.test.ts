@@ -34,7 +34,7 @@ test.each([
   { written: ["/backups"], own: ["/var/lib/pg/"], kept: ["/backups", "/var/lib/pg"] },
   { written: ["/var/lib/p"], own: ["/var/lib/pg"], kept: ["/var/lib/p", "/var/lib/pg"] },
   { written: ["/var/lib/pg/data"], own: ["/var/lib/pg"], kept: ["/var/lib/pg", "/var/lib/pg/data"] },
-  { written: ["/var/lib"], own: ["/var/lib/pg"], kept: ["/var/lib"] },
+  { written: ["/var/lib"], own: ["/var/lib/pg"], kept: ["/var/lib", "/var/lib/pg"] },
   { written: ["/data"], own: ["/data", "/logs", "/sys/fs/cgroup"], kept: ["/data", "/logs"] },
 ])("written volumes add to those of the image: %j", ({ written, own, kept }) => {
   const { config } = resolved(`volumes = ${JSON.stringify(written)}`, { volumes: own });
