@@ -467,15 +467,16 @@ test.each([
   ["image: postgres, environment: [PGDATA=/pg/]", ["/pg"]],
   ['image: postgres, environment: [PGDATA=/pg], volumes: ["d:/dumps"]', ["/dumps", "/pg"]],
   ['image: postgres, environment: [PGDATA=/pg/17], volumes: ["d:/pg"]', ["/pg"]],
-  ['build: ., volumes: [".:/app", /app/uploads, /app/.cache]', ["/app/uploads"]],
+  ['build: ., volumes: [".:/app", /app/uploads, /app/db, /app/.cache]', ["/app/uploads"]],
 ])("the data of { %s } is in the volumes %j", (service, volumes) => {
   const { tables } = imported({ "c.yml": `services: { one: { ${service} } }`, Dockerfile: "FROM node\nCOPY . /app" });
   expect(tables).toMatchObject({ one: { volumes, data: {} } });
 });
 
 test.each([
+  ['a: { image: postgres, environment: [PGDATA=/pg], tmpfs: "/pg:size=1g" }', /a names no volume/],
   ["a: { image: mariadb }", /a names no volume, so no other node/],
-  ['a: { image: a, volumes: ["./site:/srv:ro", { type: tmpfs, target: /srv/own }] }', /!.*\/srv\/own hides nothing/],
+  ['a: { image: a, volumes: ["./site:/srv:ro", { type: tmpfs, target: /srv/own }] }', /!.*can read site\/own/],
   ['a: { image: a, volumes: ["./empty:/examples:ro"] }', /empty is empty, and becomes a writable volume/],
   ['a: { image: a, volumes: ["./data:/d"] }, b: { image: b, volumes: ["./data/up:/up"] }', /!.*a and b share .\/data,/],
   [
@@ -484,4 +485,12 @@ test.each([
   ],
 ])("files that differ from Docker's are named: %s", (services, note) => {
   expect(imported({ "c.yml": `services: { ${services} }`, "site/own/key": "" }).todos).toMatch(note);
+});
+
+test.each([
+  'a: { image: a, volumes: ["./data:/data", { type: tmpfs, target: /data/cache }] }',
+  'a: { image: a, volumes: ["./data:/data", "./data/logs:/data/logs"] }',
+  'a: { image: a, volumes: ["./data:/data"] }, db: { image: mariadb, volumes: ["./data/db:/var/lib/mysql"] }',
+])("harmless nesting needs no work: %s", (services) => {
+  expect(imported({ "c.yml": `services: { ${services} }` }).todos).not.toMatch(/^!|several paths/m);
 });

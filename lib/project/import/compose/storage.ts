@@ -15,7 +15,7 @@ import { problemOf } from "./value_problem.ts";
 const DATA_PATH =
   /(?:data|\bdb|database|storage|uploads?|media|logs?|cache|backups?|state|files|letsencrypt|wp-content)$|^\/var\/(?:lib|log)\/|^\/(?:bitnami\/|config$)/i;
 /** Matches the folders among a project's sources that no build fills. */
-const USER_FILES_PATH = /\/(?:data|db|storage|uploads?|media)$/;
+const USER_FILES_PATH = /\/(?:data|storage|uploads?|media)$/;
 const SETTINGS_PATH = /^\/docker-entrypoint|\/etc\/(?!letsencrypt)/;
 const DATA_FILE = /\.(?:db|sqlite3?)$|acme\.json$/;
 const SYSTEM_PATH = /^\/(?:$|(?:etc|proc|sys|dev|run|lib|usr|var\/(?:run|log|lib\/docker))(?:\/|$))/;
@@ -47,12 +47,14 @@ export function noteSharedVolumes(
       at: entry.at,
       id: volumes.get(target) ?? `./${mounts.get(target)}`,
       isData: volumes.has(target),
+      isServer: service.server !== undefined,
     }))
   );
-  const dataIds = uses.filter(({ id, isData }) => isData && id !== "").map(({ id }) => id).sort();
-  /** A folder within a folder of data is shared with it. */
-  const outermost = ({ id }: { id: string }): string => dataIds.find((outer) => id.startsWith(`${outer}/`)) ?? id;
-  for (const [id, group] of Map.groupBy(uses, outermost)) {
+  // A folder within another service's data is shared with it. But no other program needs the files of a database server.
+  const sharedId = ({ id, name, isServer }: typeof uses[number]): string =>
+    uses.find((outer) => !isServer && outer.name !== name && outer.isData && outer.id && id.startsWith(`${outer.id}/`))
+      ?.id ?? id;
+  for (const [id, group] of Map.groupBy(uses, sharedId)) {
     if (id === "" || group.length === 1 || !group.some(({ isData }) => isData)) continue;
     const names = [...new Set(group.map(({ name }) => name))];
     if (names.length === 1) {
@@ -93,12 +95,9 @@ function storageOf(context: Context, service: Service): Storage {
       ? "its path has a variable that is named like a password"
       : problemOf(CELL_KEYS.image.volumes.type, [target]);
     const { value: content } = entry.get("content");
-    const isInBind = volumes.some((other) => other.type === "bind" && target.startsWith(`${other.target}/`));
+    const outerBind = volumes.findLast((other) => other.type === "bind" && target.startsWith(`${other.target}/`));
     if (type === "tmpfs" || target === "/dev/shm") {
-      const lasting = "Its files are lost at each start, unless they lie in a volume, such as one of the image";
-      if (isInBind) {
-        notes.demand(entry.at, `${subject} hides nothing, because Cell has no tmpfs. Move private files away`);
-      } else notes.mention(entry.at, `${subject} is no tmpfs of its own. ${lasting}`);
+      noteTmpfs(context, service, volume, outerBind);
     } else if (/^\/dev\/u?random$/.test(target)) {
       notes.mention(entry.at, `${subject} is not mounted, because every image has it`);
     } else if (/^\/etc\/(?:localtime|timezone)$/.test(target)) {
@@ -111,7 +110,7 @@ function storageOf(context: Context, service: Service): Storage {
     } // As a volume, node_modules would keep the packages of the first release for ever.
     else if (
       service.build &&
-      ((isInBind && source === "" && !USER_FILES_PATH.test(target)) || target.endsWith("/node_modules"))
+      ((outerBind && source === "" && !USER_FILES_PATH.test(target)) || target.endsWith("/node_modules"))
     ) {
       notes.mention(
         entry.at,
@@ -131,12 +130,22 @@ function storageOf(context: Context, service: Service): Storage {
   return storage;
 }
 
+/** A tmpfs within a bind can hide files of the project, which the service would now see. */
+function noteTmpfs({ notes, project }: Context, { name }: Service, { target, entry }: Volume, bind?: Volume): void {
+  const hidden = bind && pathIn(project, bind.entry, bind.source + target.slice(bind.target.length));
+  const text = `${name}: ${target} becomes an ordinary folder, whose files survive a restart only in a volume`;
+  if (hidden === undefined || !project.hasFolder(hidden)) return notes.mention(entry.at, text);
+  notes.demand(entry.at, `${text}. The service can read ${hidden}, so move any private files out of that folder`);
+}
+
 /** Docker keeps a database outside of all volumes until the container is replaced. Cell would lose it at each start. */
-function addPostgresFolder({ server, env }: Service, volumes: readonly Volume[], storage: Storage): void {
+function addPostgresFolder({ server, env, entry }: Service, volumes: readonly Volume[], storage: Storage): void {
   const path = env.get("PGDATA")?.text ?? "";
   if (server?.port !== POSTGRES_PORT || hasMark(path) || problemOf(CELL_KEYS.image.volumes.type, [path])) return;
   const folder = posix.resolve(path);
-  if (!volumes.some(({ target }) => `${folder}/`.startsWith(`${target}/`))) storage.volumes.set(folder, "");
+  const tmpfs = entry.get("tmpfs").texts().map((text) => posix.resolve("/", text.split(":")[0]!));
+  const targets = [...volumes.map(({ target }) => target), ...tmpfs];
+  if (!targets.some((target) => `${folder}/`.startsWith(`${target}/`))) storage.volumes.set(folder, "");
 }
 
 function addBind(context: Context, service: Service, volume: Volume, storage: Storage): void {
