@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, SECOND } from "../../lib/base/mod.ts";
 import type { CatalogInstance } from "../../lib/service/agent_api/mod.ts";
 import { formatToken } from "../../lib/net/identity/mod.ts";
 import { CommandMachine, until } from "../../test/harness/mod.ts";
@@ -558,6 +558,18 @@ test("deploy --spread gives every node that is alive its share, and says what we
   expect(spread.stderr).toContain(
     "hello also runs on mute, which this deploy does not include: cell rm hello --on NODE",
   );
+});
+
+test("deploy --spread gives a share to a node that refutes its suspicion at once", async () => {
+  const pi = cluster.agent("pi");
+  let refutedAtMs: number | undefined;
+  pi.answers.members = () => {
+    refutedAtMs ??= performance.now() + 1 * SECOND;
+    const state = performance.now() < refutedAtMs ? "suspect" : "alive";
+    return pi.members().map((member) => member.name === "vps" ? { ...member, state } : member);
+  };
+  expect((await cluster.cell(["deploy", "hello.ts", "--spread", "node", "-i", "3"])).exit).toBe(0);
+  expect(cluster.askedOf("deploy").map(({ node }) => node).sort()).toEqual(["board", "pi", "vps"]);
 });
 
 test("when a node fails, the error says which and why, and what was done on the others", async () => {

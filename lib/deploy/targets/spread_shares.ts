@@ -1,9 +1,12 @@
-import { CellError, ONE_PER_NODE_TEXT, UsageError } from "../../base/mod.ts";
+import { CellError, ONE_PER_NODE_TEXT, pollWithin, SECOND, UsageError } from "../../base/mod.ts";
 import { packageManifest } from "../../project/package/mod.ts";
 import type { Member, ScaledDeployRequest, Spread } from "../../service/agent_api/mod.ts";
 import type { Context, Share, Spreading, SpreadPlacement } from "../model/mod.ts";
 import { spread } from "./spread_placement.ts";
 import { ableMembers } from "./unfit_nodes.ts";
+
+/** The time for a suspect node to show that it lives. One missed probe, as in a restart, must not cost it its share. */
+const REFUTATION_MS_MAX = 2 * SECOND;
 
 /** Gives each live node that fits its share of the replicas. Throws if the count does not fit the service. */
 export async function placeShares(
@@ -13,7 +16,11 @@ export async function placeShares(
 ): Promise<Pick<SpreadPlacement, "shares" | "away">> {
   const { service, minReplicas, maxReplicas } = request;
   assertBetween(replicas, minReplicas, maxReplicas);
-  const members = await context.agent.members();
+  const members = await pollWithin(
+    REFUTATION_MS_MAX,
+    () => context.agent.members(),
+    (all) => all.every(({ state }) => state !== "suspect"),
+  );
   const alive = await ableMembers(context, members.filter(({ state }) => state === "alive"), request);
   const away = members.filter(({ state }) => state === "suspect" || state === "failed");
   if (away.length > 0) context.emit({ kind: "without-share", members: away });
