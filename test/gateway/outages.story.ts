@@ -26,7 +26,8 @@ let gateway: TestGateway;
 
 async function visit(path: string): Promise<string> {
   const response = await gateway.post(path, "", HEADERS);
-  return `${response.status} ${await response.text()}`;
+  // A stream that waits for a silent node may get a heartbeat, which is a space before the next line.
+  return `${response.status} ${(await response.text()).replace("\n ", "\n")}`;
 }
 
 function visitBySocket(path: string): Promise<string> {
