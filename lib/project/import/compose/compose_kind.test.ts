@@ -467,7 +467,7 @@ test.each([
   ["image: postgres, environment: [PGDATA=/pg/]", ["/pg"]],
   ['image: postgres, environment: [PGDATA=/pg], volumes: ["d:/dumps"]', ["/dumps", "/pg"]],
   ['image: postgres, environment: [PGDATA=/pg/17], volumes: ["d:/pg"]', ["/pg"]],
-  ['build: ., volumes: [".:/app", /app/uploads, /app/db, /app/.cache]', ["/app/uploads"]],
+  ['build: ., volumes: [".:/app", /app/uploads, /app/db, /app/.cache]', ["/app/uploads", "/app/db"]],
 ])("the data of { %s } is in the volumes %j", (service, volumes) => {
   const { tables } = imported({ "c.yml": `services: { one: { ${service} } }`, Dockerfile: "FROM node\nCOPY . /app" });
   expect(tables).toMatchObject({ one: { volumes, data: {} } });
@@ -475,6 +475,12 @@ test.each([
 
 test.each([
   ['a: { image: postgres, environment: [PGDATA=/pg], tmpfs: "/pg:size=1g" }', /a names no volume/],
+  ['a: { image: a, volumes: ["./site:/srv/www:ro", "./b:/srv:ro"], tmpfs: [/srv/www/own] }', /!.*can read site\/own/],
+  ['a: { image: a, volumes: ["./up:/up"] }, b: { image: mariadb, volumes: ["./up/b:/dumps"] }', /!.*a and b share/],
+  [
+    'a: { image: a, volumes: ["./d/e:/d"] }, b: { image: b, volumes: ["./d:/d"] }, c: { image: c, volumes: ["./d/e/f:/d"] }',
+    /!.*a, b,? and c share/,
+  ],
   ["a: { image: mariadb }", /a names no volume, so no other node/],
   ['a: { image: a, volumes: ["./site:/srv:ro", { type: tmpfs, target: /srv/own }] }', /!.*can read site\/own/],
   ['a: { image: a, volumes: ["./empty:/examples:ro"] }', /empty is empty, and becomes a writable volume/],
@@ -488,9 +494,10 @@ test.each([
 });
 
 test.each([
-  'a: { image: a, volumes: ["./data:/data", { type: tmpfs, target: /data/cache }] }',
+  'a: { image: a, volumes: ["./site:/srv:ro", { type: tmpfs, target: /srv/cache }] }',
   'a: { image: a, volumes: ["./data:/data", "./data/logs:/data/logs"] }',
   'a: { image: a, volumes: ["./data:/data"] }, db: { image: mariadb, volumes: ["./data/db:/var/lib/mysql"] }',
 ])("harmless nesting needs no work: %s", (services) => {
+  mkdirSync(join(folder, "site/cache"), { recursive: true });
   expect(imported({ "c.yml": `services: { ${services} }` }).todos).not.toMatch(/^!|several paths/m);
 });

@@ -75,3 +75,12 @@ export function volumesOf(service: Entry): Volume[] {
   });
   return [...new Map(volumes.map((volume) => [volume.target, volume])).values()];
 }
+
+/** The tmpfs mounts of a service, from `tmpfs` and from `volumes`. */
+export function tmpfsOf(service: Entry): Pick<Volume, "target" | "entry">[] {
+  const short = service.get("tmpfs").items().map((entry) => ({
+    target: posix.resolve("/", entry.text()?.split(":")[0] ?? ""),
+    entry,
+  }));
+  return [...short, ...volumesOf(service).filter(({ type }) => type === "tmpfs")];
+}

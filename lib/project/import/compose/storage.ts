@@ -8,14 +8,16 @@ import type { Context } from "./context.ts";
 import { hasMark } from "./passwords.ts";
 import { POSTGRES_PORT } from "./servers.ts";
 import { folderOf, type Service } from "./service.ts";
-import { type Volume, volumesOf } from "./short_syntax.ts";
+import { tmpfsOf, type Volume, volumesOf } from "./short_syntax.ts";
 import { problemOf } from "./value_problem.ts";
 
 /** Matches the paths of folders that a program usually writes to. */
 const DATA_PATH =
   /(?:data|\bdb|database|storage|uploads?|media|logs?|cache|backups?|state|files|letsencrypt|wp-content)$|^\/var\/(?:lib|log)\/|^\/(?:bitnami\/|config$)/i;
 /** Matches the folders among a project's sources that no build fills. */
-const USER_FILES_PATH = /\/(?:data|storage|uploads?|media)$/;
+const USER_FILES_PATH = /\/(?:data|db|storage|uploads?|media)$/;
+/** Matches the folders in which database servers keep their own files. */
+const DATABASE_PATH = /^\/(?:var\/lib|data|bitnami)\/|data$/;
 const SETTINGS_PATH = /^\/docker-entrypoint|\/etc\/(?!letsencrypt)/;
 const DATA_FILE = /\.(?:db|sqlite3?)$|acme\.json$/;
 const SYSTEM_PATH = /^\/(?:$|(?:etc|proc|sys|dev|run|lib|usr|var\/(?:run|log|lib\/docker))(?:\/|$))/;
@@ -47,13 +49,13 @@ export function noteSharedVolumes(
       at: entry.at,
       id: volumes.get(target) ?? `./${mounts.get(target)}`,
       isData: volumes.has(target),
-      isServer: service.server !== undefined,
+      isDatabase: service.server !== undefined && DATABASE_PATH.test(target),
     }))
   );
-  // A folder within another service's data is shared with it. But no other program needs the files of a database server.
-  const sharedId = ({ id, name, isServer }: typeof uses[number]): string =>
-    uses.find((outer) => !isServer && outer.name !== name && outer.isData && outer.id && id.startsWith(`${outer.id}/`))
-      ?.id ?? id;
+  const folders = uses.filter(({ id, isData }) => isData && id !== "").sort((a, b) => a.id.length - b.id.length);
+  // A folder within another service's data is shared with it. But only its server needs a database's own files.
+  const sharedId = ({ id, name, isDatabase }: typeof uses[number]): string =>
+    isDatabase ? id : folders.find((outer) => outer.name !== name && id.startsWith(`${outer.id}/`))?.id ?? id;
   for (const [id, group] of Map.groupBy(uses, sharedId)) {
     if (id === "" || group.length === 1 || !group.some(({ isData }) => isData)) continue;
     const names = [...new Set(group.map(({ name }) => name))];
@@ -95,9 +97,8 @@ function storageOf(context: Context, service: Service): Storage {
       ? "its path has a variable that is named like a password"
       : problemOf(CELL_KEYS.image.volumes.type, [target]);
     const { value: content } = entry.get("content");
-    const outerBind = volumes.findLast((other) => other.type === "bind" && target.startsWith(`${other.target}/`));
     if (type === "tmpfs" || target === "/dev/shm") {
-      noteTmpfs(context, service, volume, outerBind);
+      notes.mention(entry.at, `${subject} becomes an ordinary folder, whose files survive a restart only in a volume`);
     } else if (/^\/dev\/u?random$/.test(target)) {
       notes.mention(entry.at, `${subject} is not mounted, because every image has it`);
     } else if (/^\/etc\/(?:localtime|timezone)$/.test(target)) {
@@ -110,7 +111,8 @@ function storageOf(context: Context, service: Service): Storage {
     } // As a volume, node_modules would keep the packages of the first release for ever.
     else if (
       service.build &&
-      ((outerBind && source === "" && !USER_FILES_PATH.test(target)) || target.endsWith("/node_modules"))
+      ((bindAround(volumes, target) && source === "" && !USER_FILES_PATH.test(target)) ||
+        target.endsWith("/node_modules"))
     ) {
       notes.mention(
         entry.at,
@@ -127,15 +129,27 @@ function storageOf(context: Context, service: Service): Storage {
   }
   addConfigs(context, service, storage);
   addPostgresFolder(service, volumes, storage);
+  noteUnhiddenFiles(context, service, volumes);
   return storage;
 }
 
+/** Returns the innermost bind in which `path` lies. */
+function bindAround(volumes: readonly Volume[], path: string): Volume | undefined {
+  return volumes.filter(({ type, target }) => type === "bind" && path.startsWith(`${target}/`))
+    .sort((a, b) => b.target.length - a.target.length)[0];
+}
+
 /** A tmpfs within a bind can hide files of the project, which the service would now see. */
-function noteTmpfs({ notes, project }: Context, { name }: Service, { target, entry }: Volume, bind?: Volume): void {
-  const hidden = bind && pathIn(project, bind.entry, bind.source + target.slice(bind.target.length));
-  const text = `${name}: ${target} becomes an ordinary folder, whose files survive a restart only in a volume`;
-  if (hidden === undefined || !project.hasFolder(hidden)) return notes.mention(entry.at, text);
-  notes.demand(entry.at, `${text}. The service can read ${hidden}, so move any private files out of that folder`);
+function noteUnhiddenFiles({ notes, project }: Context, service: Service, volumes: readonly Volume[]): void {
+  for (const { target, entry } of tmpfsOf(service.entry)) {
+    const bind = bindAround(volumes, target);
+    const hidden = bind && pathIn(project, bind.entry, bind.source + target.slice(bind.target.length));
+    if (hidden === undefined || project.list(hidden).length === 0) continue;
+    notes.demand(
+      entry.at,
+      `${service.name} can read ${hidden}, because no tmpfs hides it. Move any private files out of that folder`,
+    );
+  }
 }
 
 /** Docker keeps a database outside of all volumes until the container is replaced. Cell would lose it at each start. */
@@ -143,9 +157,8 @@ function addPostgresFolder({ server, env, entry }: Service, volumes: readonly Vo
   const path = env.get("PGDATA")?.text ?? "";
   if (server?.port !== POSTGRES_PORT || hasMark(path) || problemOf(CELL_KEYS.image.volumes.type, [path])) return;
   const folder = posix.resolve(path);
-  const tmpfs = entry.get("tmpfs").texts().map((text) => posix.resolve("/", text.split(":")[0]!));
-  const targets = [...volumes.map(({ target }) => target), ...tmpfs];
-  if (!targets.some((target) => `${folder}/`.startsWith(`${target}/`))) storage.volumes.set(folder, "");
+  const isCovered = [...volumes, ...tmpfsOf(entry)].some(({ target }) => `${folder}/`.startsWith(`${target}/`));
+  if (!isCovered) storage.volumes.set(folder, "");
 }
 
 function addBind(context: Context, service: Service, volume: Volume, storage: Storage): void {
