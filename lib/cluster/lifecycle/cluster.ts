@@ -152,7 +152,7 @@ export class Cluster {
    */
   networkFor(what: string): Network {
     if (this.#network !== undefined) return this.#network;
-    this.#assertRunning(what);
+    this.assertRunning(what);
     const why = this.condition.problem ??
       "the network of this node is off. Turn it on with cell token create, or join others with cell join TOKEN.";
     throw new CellError("FAILED_PRECONDITION", `${what}: ${why}`, { data: { started: false } });
@@ -163,11 +163,12 @@ export class Cluster {
     const network = this.#network;
     const found = await network?.lookup.find(service) ?? [];
     const isUnasked = network === undefined || this.#queue.closing.aborted;
-    if (found.length === 0 && isUnasked) this.#assertRunning(`looking for ${service.slice(0, 64)}`);
+    if (found.length === 0 && isUnasked) this.assertRunning(`looking for ${service.slice(0, 64)}`);
     return this.overview.withEstimates(found);
   }
 
-  #assertRunning(what: string): void {
+  /** Throws a retryable UNAVAILABLE while the agent starts, restarts or ends: it sees no other node then. */
+  assertRunning(what: string): void {
     if (this.#queue.closing.aborted) throw closing(`${what}: ${toCellError(this.#queue.closing.reason).message}`);
     if (!this.#hasBegun) throw closing(`${what}: the node agent is starting`);
   }

@@ -33,6 +33,28 @@ describe.each([
   });
 });
 
+describe.each(["lookup", "activate"] as const)("%s of a service whose node seems to be gone", (method) => {
+  test.each([
+    ["a failover that is given up", () => Promise.reject(new CellError("FAILED_PRECONDITION", "gone"))],
+    ["an absent owner", () => Promise.resolve()],
+  ])("reports %s only if this agent is not restarting", async (_, untilRunning) => {
+    const view = { absenceOf: () => ({ isAway: true, message: "gone" }) };
+    const others = { lookup: () => Promise.resolve([]), assertRunning: (): void => {} };
+    const options = {
+      others,
+      failover: { untilRunning, isAway: () => true },
+      fleet: { view, until: () => Promise.resolve(), loaded: () => Promise.resolve(), plan: () => undefined },
+      isHere: () => false,
+    };
+    const redirect = new LocalCommandRedirect(options as unknown as LocalCommandRedirectOptions);
+    await expect(redirect[method]("hello")).rejects.toThrow("gone");
+    others.assertRunning = () => {
+      throw new CellError("UNAVAILABLE", "restarting", { retryable: true });
+    };
+    await expect(redirect[method]("hello")).rejects.toThrow("restarting");
+  });
+});
+
 test("an instance is found although the records of this node show its service as stopped", async () => {
   const instances = [{ service: "hello" } as CatalogInstance];
   expect(await lookupStopped(true, () => Promise.resolve(instances))).toEqual(instances);

@@ -1,7 +1,6 @@
 import type {
   AgentApi,
   CatalogInstance,
-  ClusterApi,
   DeployAnswer,
   DeployRequest,
   KeepRequest,
@@ -12,6 +11,7 @@ import type {
 import { CellError, toCellError } from "../../../base/mod.ts";
 import { serviceAway } from "../../../rpc/routing/mod.ts";
 import { type Absence, type DesiredStateEditor, type Fleet, type FleetService } from "../../../cluster/fleet/mod.ts";
+import type { Cluster } from "../../../cluster/mod.ts";
 import { stoppedError } from "../../supervisor/mod.ts";
 import type { FailoverWait } from "./failover_wait.ts";
 import { assertStageReaches } from "../../../service/mod.ts";
@@ -22,7 +22,7 @@ type Routed = Pick<AgentApi, typeof ROUTED[number]>;
 /** The dependencies of `LocalCommandRedirect`: the handlers for this node and for the cluster. */
 export interface LocalCommandRedirectOptions {
   readonly node: Routed;
-  readonly others: Pick<ClusterApi, "lookup">;
+  readonly others: Pick<Cluster, "lookup" | "assertRunning">;
   readonly failover: FailoverWait;
   readonly fleet: Fleet;
   readonly editor: DesiredStateEditor;
@@ -98,7 +98,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
   async activate(service: string): Promise<{ instances: number }> {
     const { node, fleet, failover, isHeldBack, lacksLease } = this.options;
     await fleet.until(() => !isHeldBack(service));
-    await failover.untilRunning(service);
+    await this.#untilFailedOver(service);
     if (!failover.isAway(service)) {
       return await node.activate(service).catch(async (thrown: unknown) => {
         const { code, message } = toCellError(thrown);
@@ -109,7 +109,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
       });
     }
     const absence = fleet.view?.absenceOf(service);
-    if (absence?.isAway) throw this.#errorOf(absence);
+    if (absence?.isAway) throw this.#errorOf(service, absence);
     throw retryableError(`the one instance of ${service} runs on another node`);
   }
 
@@ -119,8 +119,8 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
    */
   async lookup(service: string): Promise<CatalogInstance[]> {
     assertStageReaches(service);
-    const { failover, fleet, others, isHere } = this.options;
-    await failover.untilRunning(service);
+    const { fleet, others, isHere } = this.options;
+    await this.#untilFailedOver(service);
     const instances = await others.lookup(service).catch((error: unknown) => {
       // For a stopped service, replace the lookup's error: it advises `--on`, which is refused for kept services.
       throw this.#stoppedError(service) ?? error;
@@ -130,8 +130,20 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     const stopped = this.#stoppedError(service);
     if (stopped !== undefined) throw stopped;
     const absence = fleet.view?.absenceOf(service);
-    if (absence !== undefined) throw this.#errorOf(absence);
+    if (absence !== undefined) throw this.#errorOf(service, absence);
     return instances;
+  }
+
+  async #untilFailedOver(service: string): Promise<void> {
+    await this.options.failover.untilRunning(service).catch((error: unknown) => {
+      this.#assertSeesOthers(service);
+      throw error;
+    });
+  }
+
+  /** Makes the caller retry if the other nodes only seem to be gone, because a restart has turned the network off. */
+  #assertSeesOthers(service: string): void {
+    this.options.others.assertRunning(`looking for ${service}`);
   }
 
   async #keep(request: KeepRequest): Promise<DeployAnswer> {
@@ -164,14 +176,15 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     if (absenceNow() === undefined) return undefined;
     const isAnswered = await others.lookup(service).then((instances) => instances.length > 0, () => true);
     const absence = isAnswered ? undefined : absenceNow();
-    return absence && this.#errorOf(absence);
+    return absence && this.#errorOf(service, absence);
   }
 
   /**
    * Returns the error for a service without a reachable instance. Callers keep retrying it while an instance starts,
-   * and while this node has just started and not heard from the other nodes.
+   * and while this node has just started and not heard from the other nodes. Throws while the agent restarts.
    */
-  #errorOf({ message, isAway }: Absence): CellError {
+  #errorOf(service: string, { message, isAway }: Absence): CellError {
+    this.#assertSeesOthers(service);
     if (isAway && !this.options.fleet.view?.isListening) return serviceAway(message);
     return retryableError(message);
   }
