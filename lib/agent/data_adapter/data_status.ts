@@ -17,7 +17,7 @@ import type {
 } from "../../service/agent_api/mod.ts";
 import { ANY_NODE, type FindingCode, type KnownFinding } from "../../service/findings/mod.ts";
 import { hasFullDisk } from "../health/mod.ts";
-import { lackingProblem } from "./backups.ts";
+import { backupFindings } from "./backup_findings.ts";
 
 const LISTED_FILES_MAX = 1000;
 const NAMED_FILES_MAX = 3;
@@ -185,12 +185,7 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
       `${files} not protected, so it does not fail over by itself: ${named}. ${advice}For the remedies: cell help guide data`,
     );
   }
-  const backup = copy.backup();
-  if (backup?.problem && !backup.lacking?.isOnlyProblem) {
-    add("backup-failing", `its backup in ${backup.place} ${backup.problem}`);
-  }
-  if (backup?.lacking) add("backup-incomplete", `its backup in ${backup.place} ${lackingProblem(backup.lacking)}`);
-  return findings;
+  return [...findings, ...backupFindings(service, copy.backup())];
 }
 
 /** Returns a further sentence if an owner with manual failover has lost all its followers; otherwise "". */

@@ -92,6 +92,15 @@ export const FINDING_RULES = {
     meaning: "A program fails its health check.",
     advice: "Read `cell logs SERVICE`, and check what the program depends on.",
   },
+  "program-unavailable": {
+    group: "node",
+    severity: "warning",
+    fails: "cluster",
+    namesService: true,
+    isPerNode: true,
+    meaning: "A program without a `health` key answers with 503, as in a maintenance mode. Cell does not restart it.",
+    advice: "Wait for the maintenance to end, or read `cell logs SERVICE`. `cell restart SERVICE` starts it anew.",
+  },
   "network-off": {
     group: "node",
     severity: "problem",
@@ -121,6 +130,14 @@ export const FINDING_RULES = {
     isPerNode: true,
     meaning: "A node that may have to take a service over cannot get its image, and keeps trying.",
     advice: "Make room on the node, start a node that has the image, or deploy the service again.",
+  },
+  "disk-filling": {
+    group: "node",
+    severity: "warning",
+    isPerNode: true,
+    meaning: "A disk of the home has little room left, or will be full within a day at its present rate.",
+    advice:
+      "Enlarge the disk, or delete files that you do not need. `cell data SERVICE` shows the size of a service's data.",
   },
   "disk-full": {
     group: "node",
@@ -326,6 +343,14 @@ export const FINDING_RULES = {
     severity: "warning",
     meaning: "The continuous backup of a service's data does not work.",
     advice: "`cell data SERVICE` gives the error. Check the backup's place and its credentials.",
+  },
+  "backup-down": {
+    group: "node",
+    severity: "warning",
+    fails: "cluster",
+    meaning:
+      "New writes of a service are not backed up: the place has vanished, another cluster has taken it over, or the backup is five minutes behind.",
+    advice: "`cell data SERVICE` gives the cause. Bring the place back, or deploy the service with a new one.",
   },
   "backup-incomplete": {
     group: "node",
