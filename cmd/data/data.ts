@@ -59,9 +59,14 @@ async function showData(service: string, isJson: boolean): Promise<void> {
   await printLines([
     ...owner ? [...fileLines(owner.owned!), ""] : [],
     ...titledTable(COPY_COLUMNS, rows, stdoutStyle()),
-    ...owner ? ["", ...backupLines(owner.owned!.backup)] : [],
+    ...owner ? ["", ...failoverLines(owner.owned!), ...backupLines(owner.owned!.backup)] : [],
   ]);
   warn(warnings);
+}
+
+function failoverLines({ failover }: OwnedDataStatus): string[] {
+  if (failover === undefined) return [];
+  return [`failover: ${failover.isAutomatic ? "automatic" : "only by cell data takeover"}, because ${failover.reason}`];
 }
 
 function copiesWithoutOwner(

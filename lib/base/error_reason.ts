@@ -33,6 +33,8 @@ export const REASON_KINDS = [
   "transport-variable",
   /** An option of a role, or its variable, has a wrong value. */
   "role-option",
+  /** The disk of a follower has no room for the owner's changes. */
+  "disk-full",
 ] as const;
 
 /** Why an error occurred. */

@@ -15,6 +15,7 @@ const CRON = "_cron";
 const STAGE = "_stage";
 const SPECIES = "_species";
 const FORMAT_8 = "_format8";
+const FORMAT_9 = "_format9";
 const LACKS = "_lacks/";
 /** Marks a service that has at most one replica per node. Every node meets this condition. */
 const ONE_PER_NODE = "_replicas!=many";
@@ -39,6 +40,9 @@ export const SPECIES_CONDITION: string = `${SPECIES}=1`;
 /** The placement condition that selects nodes that read manifests of format 8. */
 export const FORMAT_8_CONDITION: string = `${FORMAT_8}=1`;
 
+/** The placement condition that selects nodes that read manifests of format 9. */
+export const FORMAT_9_CONDITION: string = `${FORMAT_9}=1`;
+
 /** The ability to run images counts as this program. So a node tests it only while a service needs it, and repeatedly. */
 export const IMAGE_SUPPORT: string = "@images";
 
@@ -56,6 +60,13 @@ export const TOO_OLD_FOR_IMAGES: string = "runs a cell that is too old for image
 
 /** Marks a service with `failover = "manual"`. Every node meets this condition. */
 export const MANUAL_FAILOVER_CONDITION: string = "_failover!=automatic";
+
+/** Marks a service with `stay_up = true` and without `failover`. Every node meets this condition. */
+export const STAY_UP_CONDITION: string = "_stay_up!=false";
+
+/** The phrase after the name of a node that runs Cell 0.3.0 or earlier. */
+export const TOO_OLD_FOR_STAY_UP: string =
+  "runs a cell that is too old for stay_up. Upgrade it, or remove the line `stay_up = true` from cell.toml";
 
 /** The error text for an attempt to deploy a service with `[cell.data]` as anything but exactly-one. */
 export const COPIES_TEXT: string =
@@ -128,6 +139,7 @@ export function machineLabels(platform: string, lacking: readonly string[]): Lab
     [STAGE]: "1",
     [SPECIES]: "1",
     [FORMAT_8]: "1",
+    [FORMAT_9]: "1",
     ...Object.fromEntries(lacking.map((name) => [LACKS + name, "1"])),
     ...platform !== withoutLibc(platform) && { [LIBC]: platform.replace("linux-", "") },
   };
@@ -152,6 +164,8 @@ export interface Conditions {
   readonly hasCopies: boolean;
   /** Whether only a command changes the owner of that data. */
   readonly isFailoverManual: boolean;
+  /** Whether the data is reserved for its owner wherever a failover could help no visitor. */
+  readonly staysUp: boolean;
   /** Whether a node runs at most one replica. */
   readonly isOnePerNode: boolean;
   readonly hasBeforeRelease: boolean;
@@ -164,6 +178,7 @@ export function decodeConditions(where: readonly string[]): Conditions {
     where,
     hasCopies: where.includes(COPIES_CONDITION),
     isFailoverManual: where.includes(MANUAL_FAILOVER_CONDITION),
+    staysUp: where.includes(STAY_UP_CONDITION),
     isOnePerNode: where.includes(ONE_PER_NODE),
     hasBeforeRelease: where.includes(BEFORE_RELEASE_CONDITION),
     isStaged: where.includes(STAGE_CONDITION),
@@ -191,6 +206,7 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   if (unmet === FORMAT_8_CONDITION || unmet === OPEN_FILES_CONDITION) {
     return "runs a cell that is too old for the keys failover, open_files, ports, prefix, wal and writable";
   }
+  if (unmet === FORMAT_9_CONDITION) return TOO_OLD_FOR_STAY_UP;
   if (unmet === COPIES_CONDITION) {
     const isLinux = labels[PLATFORM]?.startsWith("linux-") ?? true;
     return isLinux

@@ -67,6 +67,7 @@ export {
   CRON_CONDITION,
   decodeConditions,
   FORMAT_8_CONDITION,
+  FORMAT_9_CONDITION,
   IMAGE_SUPPORT,
   IMAGES_CONDITION,
   isMachineTerm,
@@ -83,7 +84,9 @@ export {
   programsIn,
   SPECIES_CONDITION,
   STAGE_CONDITION,
+  STAY_UP_CONDITION,
   TOO_OLD_FOR_IMAGES,
+  TOO_OLD_FOR_STAY_UP,
   unmetText,
 } from "./machine_conditions.ts";
 export { CONTROLS, escapeControl, withoutColors } from "./control_characters.ts";

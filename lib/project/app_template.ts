@@ -44,6 +44,7 @@ entry = "notes.ts"
 # Keeps the database on three nodes, so that it outlives a machine:
 # [cell.data]
 # copies = 3
+# stay_up = true   # Goes on while the other nodes are off. If the only public node burns, a person takes over.
 `;
 
 const webText = (notes: string): string =>

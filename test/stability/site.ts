@@ -3,10 +3,11 @@ import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import type { InstanceStatus, NodeDataStatus } from "../../lib/service/agent_api/mod.ts";
 import type { MemberStatus } from "../../lib/store/client/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
-import { type ClusterNode, HomeStage, until } from "../harness/mod.ts";
+import { PUBLIC_OPTIONS } from "../gateway/public/public_setup.ts";
+import { type ClusterNode, HomeStage, type HomeStageOptions, until } from "../harness/mod.ts";
 import { startNamespaceRelay } from "../harness/namespace_relay.ts";
 
-/** The lines of `[cell.data]` that the manual advises for one VPS with boards at home. */
+/** The lines of `[cell.data]` that reserve the data for any owner. */
 export const MANUAL_FAILOVER = 'failover = "manual"\nmin_copies = 1';
 
 const HOST = "notes.internal";
@@ -19,6 +20,15 @@ const db = new Database("notes.db");
 db.run("CREATE TABLE IF NOT EXISTS notes (id INTEGER)");
 export function add(id: number): void { db.run("INSERT INTO notes VALUES (?)", [id]); }
 export function list(): number[] { return db.query("SELECT id FROM notes").values().flat() as number[]; }`;
+
+/** How a site is set up. */
+interface SiteOptions extends Pick<HomeStageOptions, "nodes"> {
+  readonly isAlone?: boolean;
+  /** Whether the gateway of the VPS is public. */
+  readonly isPublic?: boolean;
+  /** The lines of `[cell.data]`. */
+  readonly data?: string;
+}
 
 /** The service `notes` with a database, which the VPS of the home stage owns and publishes. */
 export class Site implements AsyncDisposable {
@@ -34,18 +44,22 @@ export class Site implements AsyncDisposable {
     this.#socket = join(this.vps.folder, "gateway.sock");
   }
 
-  /** Resolves when the site is settled. `data` has the lines of `[cell.data]`. */
-  static async start({ isAlone = false, data = "" }: { isAlone?: boolean; data?: string }): Promise<Site> {
+  /** Resolves when the site is settled. */
+  static async start({ isAlone = false, isPublic = false, data = "", nodes }: SiteOptions): Promise<Site> {
     await using building = new AsyncDisposableStack();
     const parts = building.use(new AsyncDisposableStack());
-    const site = new Site(parts.use(await HomeStage.start(isAlone ? { nodes: { vps: {} } } : { rttMs: 30 })), parts);
+    const site = new Site(
+      parts.use(await HomeStage.start(isAlone ? { nodes: { vps: {} } } : { rttMs: 30, ...nodes && { nodes } })),
+      parts,
+    );
     const { stage, vps } = site;
     const route = { from: { path: site.#socket }, to: { host: "127.0.0.1", port: 8080 } };
     parts.use(await startNamespaceRelay(stage.network.namespacePath("vps"), [route]));
     if (!isAlone) await untilNodeSpecsKnown(stage.cluster.nodes);
     vps.write("notes/notes.ts", NOTES);
     vps.write("notes/cell.toml", `[cell.http]\nhosts = ["${HOST}"]\nmethods = "/api"\n[cell.data]\n${data}`);
-    for (const service of ["./notes", "gateway"]) await vps.ok(["deploy", service]);
+    await vps.ok(["deploy", "./notes"]);
+    await vps.ok(["deploy", "gateway", ...isPublic ? PUBLIC_OPTIONS : []]);
     await site.settle();
     await until(() => site.read().then(() => true, () => false), "the site to answer");
     building.move();
@@ -77,9 +91,10 @@ export class Site implements AsyncDisposable {
   /** Waits until all members of the store vote and all copies are in sync. Moves the data to the VPS if it is elsewhere. */
   async settle(): Promise<void> {
     const { nodes } = this.stage.cluster;
+    const voters = nodes.length < 3 ? 1 : nodes.length;
     const allVote = async (): Promise<boolean> => {
       const members = await this.vps.json<MemberStatus[]>(["consensus", "members", "--json"]).catch(() => []);
-      return members.filter(({ role, is_reachable }) => role !== "learner" && is_reachable).length === nodes.length;
+      return members.filter(({ role, is_reachable }) => role !== "learner" && is_reachable).length === voters;
     };
     await until(allVote, "all members of the store", RECOVERY_MS_MAX);
     const owner = await until(() => this.#ownerInSync(), "copies in sync", RECOVERY_MS_MAX);

@@ -18,6 +18,7 @@ import type {
 import { ANY_NODE, type FindingCode, type KnownFinding } from "../../service/findings/mod.ts";
 import { hasFullDisk } from "../health/mod.ts";
 import { backupFindings } from "./backup_findings.ts";
+import { failoverStatus, lacksStayUp } from "./failover_status.ts";
 
 const LISTED_FILES_MAX = 1000;
 const NAMED_FILES_MAX = 3;
@@ -94,7 +95,8 @@ export function ownedDataOf(copy: LocalCopy): DataSummary | undefined {
   if (owner === undefined || copy.settings() === undefined) return undefined;
   const { wantedCopies, minCopies, copies, backup } = ownedStatus(copy, owner, []);
   const unprotectedCount = owner.capture.unprotected.length;
-  return { service, epoch: disk.state?.epoch ?? 0, wantedCopies, minCopies, copies, unprotectedCount, backup };
+  const summary = { service, epoch: disk.state?.epoch ?? 0, wantedCopies, minCopies, copies, unprotectedCount, backup };
+  return lacksStayUp(owner, copy.settings()!) ? { ...summary, lacksStayUp: true } : summary;
 }
 
 /** Names the limits of the guarantee that apply to this data. They are no findings, because a sound service may meet them. */
@@ -142,12 +144,15 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
   const awaited = [...owner.links.values()].filter(({ id, isSilent, error }) => !id && !isSilent && !error).length;
   if (count + awaited < minCopies) {
     const reached = copies.filter(({ state }) => state !== "unreachable").length;
-    const advice = takeoverAdvice(service, "To go on with fewer", { reached, all: copies.length });
+    const full = [...owner.links.values()].filter(({ isFull }) => isFull).map(({ node }) => copy.nodeName(node));
+    const room = full.length === 0 ? "" : `Make room on ${nameList(full.sort())}, and the writes go on. `;
+    const purpose = full.length === 0 ? "To go on with fewer" : "To go on with fewer, for example to delete data";
+    const advice = room + takeoverAdvice(service, purpose, { reached, all: copies.length });
     const inSync = `${count} of the ${minCopies} copies that they need ${count === 1 ? "is" : "are"} in sync`;
     add("writes-failing", `writes fail, because ${inSync}: ${why}. ${advice}`, { causedBy });
   } else if (count < wantedCopies) {
     const missing = wantedCopies - count;
-    add("copies-missing", `its data has ${count} of ${wantedCopies} copies: ${why}${soleWritesText(copy)}`, {
+    add("copies-missing", `its data has ${count} of ${wantedCopies} copies: ${why}${soleWritesText(copy, owner)}`, {
       causedBy,
       missing,
     });
@@ -188,11 +193,15 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
   return [...findings, ...backupFindings(service, copy.backup())];
 }
 
-/** Returns a further sentence if an owner with manual failover has lost all its followers; otherwise "". */
-function soleWritesText({ disk, ownName, settings }: LocalCopy): string {
-  const { soleSinceMs, record } = disk.state?.reservation ?? {};
-  if (soleSinceMs === undefined || record?.waiver !== null || settings()?.failover !== "manual") return "";
-  return `. Writes answered since ${new Date(soleSinceMs).toISOString().slice(0, 19)}Z may exist only on ${ownName()}`;
+/** Returns a further sentence if an owner with manual failover or `stay_up` has lost all its followers; otherwise "". */
+function soleWritesText({ disk, ownName, settings }: LocalCopy, { record }: Owner): string {
+  const { failover, stayUp } = settings()!;
+  if (record.waiver !== null || !(failover === "manual" || stayUp) || record.inSync.length > 1) return "";
+  const soleSinceMs = disk.state?.reservation?.soleSinceMs;
+  const writes = soleSinceMs === undefined
+    ? "The latest writes"
+    : `Writes answered since ${new Date(soleSinceMs).toISOString().slice(0, 19)}Z`;
+  return `. ${writes} may exist only on ${ownName()}`;
 }
 
 function forkAdvice(service: string, folder: string): string {
@@ -205,15 +214,16 @@ function forkAdvice(service: string, folder: string): string {
 }
 
 function ownedStatus(
-  { settings, backup, nodeName }: LocalCopy,
+  { settings, backup, nodeName, ownName }: LocalCopy,
   owner: Owner,
   files: readonly DataFile[],
   omitted: readonly UnprotectedFile[] = [],
 ): OwnedDataStatus {
   const unprotected = new Map([...owner.capture.unprotected, ...omitted].map((file) => [file.path, file]));
   const others = [...owner.links.values()].map((link): CopyStatus => {
-    const { node, id = "", lagMs, isSilent, error = null, failures } = link;
-    const state = isSilent ? "unreachable" : owner.isInSync(id) ? "in sync" : "catching up";
+    const { node, id = "", lagMs, isSilent, isFull, isFailing, error = null, failures } = link;
+    const isInSync = owner.isInSync(id) && !isFull && !isFailing;
+    const state = isSilent && !isFull ? "unreachable" : isInSync ? "in sync" : "catching up";
     return { node: nodeName(node), state, lagMs: Math.round(lagMs), error, ...error !== null && { failures } };
   });
   return {
@@ -228,6 +238,7 @@ function ownedStatus(
     files: files.toSorted((one, other) => other.bytes - one.bytes).slice(0, LISTED_FILES_MAX),
     unprotected: [...unprotected.values()].slice(0, LISTED_FILES_MAX),
     backup: backup(),
+    ...settings()!.stayUp && { failover: failoverStatus(owner, settings()!, ownName()) },
   };
 }
 

@@ -1,4 +1,5 @@
-import type { DesiredState, Exemption } from "../../cluster/fleet/core/mod.ts";
+import type { DesiredState, Exemption, FutileFailover } from "../../cluster/fleet/core/mod.ts";
+import type { CopySettings, ReservationCause } from "../../data/replication/mod.ts";
 import type { Copy, Placement } from "./ports.ts";
 
 /**
@@ -40,12 +41,25 @@ export function modeOf(desired: DesiredState | undefined): Mode {
   return desired?.code.phase === "rolling" ? "uncopied on trial" : "uncopied";
 }
 
-/** Whether no other node is to take the data over by itself, so that its owner needs no lease. */
-export function wantsReservation(
-  { copies, failover }: { readonly copies: number; readonly failover?: "automatic" | "manual" },
-  isOnlyCopy: boolean,
-): boolean {
-  return failover === "manual" || copies === 1 || isOnlyCopy;
+/** What an owner knows when it decides about a reservation. */
+export interface ReservationFacts {
+  /** Whether no follower is in sync, and none is about to be. */
+  readonly isOnlyCopy: boolean;
+  /** See `PlacementView.futileFailover`. */
+  readonly futileFailover: FutileFailover | "unknown" | undefined;
+  /** Whether the owner's disk has a reservation. */
+  readonly isReserved: boolean;
+  readonly hasLease: boolean;
+}
+
+/** Returns why no other node is to take the data over by itself, so that its owner needs no lease; or else undefined. */
+export function reservationCause(settings: CopySettings, facts: ReservationFacts): ReservationCause | undefined {
+  if (settings.failover === "manual") return "manual";
+  if (settings.copies === 1 || facts.isOnlyCopy) return "only copy";
+  if (!settings.stayUp || settings.failover !== undefined) return undefined;
+  if (facts.futileFailover === "unknown") return facts.isReserved ? "cluster away" : undefined;
+  // Ending a reservation needs the lease, and an owner that waits for it could not drop a lost follower.
+  return facts.futileFailover ?? (facts.isReserved && !facts.hasLease ? "cluster away" : undefined);
 }
 
 /** Applies the rules of ownership. */

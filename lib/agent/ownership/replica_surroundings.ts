@@ -1,5 +1,6 @@
 import type { CopyHint, LeaseState, PlacementView } from "../../cluster/fleet/core/mod.ts";
-import { wantsReservation } from "./decision.ts";
+import type { CopySettings, ReservationCause } from "../../data/replication/mod.ts";
+import { reservationCause } from "./decision.ts";
 import type { OwnershipPorts } from "./ports.ts";
 
 /** The part of `ReplicaPorts` through which a replica sees the placement and the lease. */
@@ -9,7 +10,7 @@ export interface ReplicaSurroundings {
   wantedNodes(count: number, current: readonly string[]): readonly string[];
   hasLiveCopy(node: string): boolean;
   mayRunOn(node: string): boolean;
-  readonly wantsReservation: typeof wantsReservation;
+  reservationCause(settings: CopySettings, isOnlyCopy: boolean): ReservationCause | undefined;
   successor(): string | undefined;
   hasLaterOwner(epoch: number): boolean;
   hasCopyElsewhere(): boolean;
@@ -39,7 +40,15 @@ export function surroundingsOf(service: string, ports: OwnershipPorts, onChange:
       return report?.isFresh === true && (report.status.copy?.state ?? "behind") !== "behind";
     },
     mayRunOn: (node) => placement()?.mayRunOn(service, node) === true,
-    wantsReservation,
+    reservationCause: (settings, isOnlyCopy) => {
+      const view = placement();
+      return reservationCause(settings, {
+        isOnlyCopy,
+        futileFailover: view === undefined ? "unknown" : view.futileFailover(),
+        isReserved: copies().get(service)?.disk.state?.reservation !== undefined,
+        hasLease: leases.leaseState(service) !== "none",
+      });
+    },
     successor: () => {
       const view = placement();
       const { candidates: [chosen] = [], target } = view?.plan(service)?.copies ?? {};

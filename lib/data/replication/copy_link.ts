@@ -1,4 +1,4 @@
-import { backoffMs, CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { backoffMs, CellError, hasReason, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Capture, ChangeReader } from "../capture/mod.ts";
 import { type Change, encodeChanges, type FileTable } from "../changes/mod.ts";
 import type { OwnerRecord, Progress } from "./owner_record.ts";
@@ -57,6 +57,8 @@ export class CopyLink {
   id: string | undefined;
   /** The error that ended the last session. It is cleared after a successful batch. */
   error: string | undefined;
+  /** Whether `error` is that of a full disk on the follower. */
+  isFull = false;
   /** The number of sessions that have failed since the last successful batch. */
   failures = 0;
   answeredAtMs = -Infinity;
@@ -95,6 +97,11 @@ export class CopyLink {
   /** Whether the follower is failing or not answering. A follower that is receiving a long batch does not count. */
   get isSilent(): boolean {
     return this.lagMs >= SLOW_MS && this.#nowMs() - this.answeredAtMs >= SLOW_MS;
+  }
+
+  /** Whether the follower keeps the owner waiting because it fails to store a batch. It may still answer each piece. */
+  get isFailing(): boolean {
+    return this.#hasFailedBatch && this.lagMs >= SLOW_MS;
   }
 
   /**
@@ -140,7 +147,9 @@ export class CopyLink {
       try {
         await this.#runSession();
       } catch (error) {
-        [this.error, this.#synced] = [toCellError(error).message, 0];
+        this.error = toCellError(error).message;
+        this.isFull = hasReason(error, "disk-full");
+        this.#synced = 0;
         await this.owner.ports.clock.wait(backoffMs(++this.failures, RETRY_MS_MIN, RETRY_MS_MAX), this.#closed, 0);
       }
     }
@@ -279,7 +288,11 @@ export class CopyLink {
 
   #onDurable(ticket: number, beganAtMs: number): void {
     this.#hasFailedBatch = false;
-    [this.#synced, this.#lastBatchMs, this.failures, this.error] = [ticket, this.#nowMs() - beganAtMs, 0, undefined];
+    this.#synced = ticket;
+    this.#lastBatchMs = this.#nowMs() - beganAtMs;
+    this.failures = 0;
+    this.error = undefined;
+    this.isFull = false;
     this.#progressUntilMs = Math.min(this.#progressUntilMs, this.#nowMs() + SYNC_MS_MAX);
     this.owner.onSynced(this.id!, ticket);
   }

@@ -18,9 +18,9 @@
  * nothing more. Then it raises the epoch. The lease keeps the old owner from answering reads.
  *
  * **Data is *reserved* for its owner while no other node is to take over** (`reservation.ts`): with manual failover,
- * with `copies = 1`, or without a node for a second copy. The owner then needs no lease. It keeps the record on its own
- * disk, where it changes the set and raises the epoch, and updates the store when that answers. Each step of a
- * transition is safe if the next never comes:
+ * with `copies = 1`, without a node for a second copy, or with `stay_up` where a failover could help no visitor. The
+ * owner then needs no lease. It keeps the record on its own disk, where it changes the set and raises the epoch, and
+ * updates the store when that answers. Each step of a transition is safe if the next never comes:
  *
  *     to reserve:  the store forbids a failover ▶ the disk gets the reservation ▶ the worker loses its deadline
  *     to end it:   the lease is held ▶ the disk loses the reservation ▶ the worker has a deadline ▶ the store allows it
@@ -49,6 +49,7 @@
  * - Files that may hold writes which the owner lacks are set aside before a batch changes them.
  */
 export {
+  type CopySettings,
   type CopyState,
   counterOfOwner,
   type HistoryPoint,
@@ -64,10 +65,10 @@ export type {
   CopyDisk,
   CopyMessage,
   CopyPeer,
-  CopySettings,
   MessageOrder,
   RecordStore,
   ReplicaPorts,
+  ReservationCause,
   SessionHeader,
 } from "./ports.ts";
 export { Replica } from "./replica.ts";

@@ -309,12 +309,10 @@ export class Owner implements LinkOwner {
     if (this.#isClosed || this.isSuperseded) return;
     this.#linkTo(followers);
     // Batches wait for the mark, so the mark must not wait for a new copy to catch up.
-    const inSync = this.#lacksMark()
-      ? record.inSync
-      : nextInSync(record, [...this.links.values()], wanted, minCopiesOf(record, settings));
+    const inSync = this.#lacksMark() ? record.inSync : nextInSync(record, [...this.links.values()], wanted, settings);
     // A reservation lasts until a second copy has caught up, which may take long.
     const isOnlyCopy = inSync.length === 1 && (isReserved(record) || followers.length === 0);
-    const reserves = this.#store !== undefined && ports.wantsReservation(settings, isOnlyCopy);
+    const reserves = this.#store !== undefined && ports.reservationCause(settings, isOnlyCopy) !== undefined;
     if (isReserved(record) && !reserves && !(await this.#dropReservation() && ports.leaseState() === "enforced")) {
       return;
     }

@@ -6,6 +6,11 @@ export const NO_STORE = "";
 /** Why a copy from an older image of the disk may not own the data. */
 export const RESET_PROBLEM = "its disk has gone back to an earlier state, and other copies may have later writes";
 
+/** The keys of `[cell.data]` that decide about ownership. */
+export type CopySettings =
+  & Pick<DataSettings, "copies" | "minCopies">
+  & Partial<Pick<DataSettings, "failover" | "stayUp">>;
+
 /**
  * Identifies a copy by a random id and its node. A restored or damaged copy gets a new id, and so leaves the in-sync
  * set.
@@ -135,12 +140,9 @@ export function firstUnusedEpoch(record: OwnerRecord, state: CopyState | undefin
 }
 
 /** The number of in-sync copies that a write needs. */
-export function minCopiesOf(
-  { waiver }: OwnerRecord,
-  { copies, minCopies }: Pick<DataSettings, "copies" | "minCopies">,
-): number {
+export function minCopiesOf({ waiver }: OwnerRecord, { copies, minCopies, stayUp }: CopySettings): number {
   if (waiver === "takeover") return 1;
-  return minCopies ?? (waiver === "new" ? 1 : Math.min(2, copies));
+  return minCopies ?? (waiver === "new" || stayUp ? 1 : Math.min(2, copies));
 }
 
 /**
@@ -158,7 +160,7 @@ export function needsOwnSync({ store, inSync, hasUnprotected }: OwnerRecord): bo
  */
 export function canReplaceOwner(
   record: OwnerRecord,
-  settings: Pick<DataSettings, "copies" | "minCopies">,
+  settings: CopySettings,
   isAble: (node: string) => boolean,
   isRunning: boolean,
 ): boolean {

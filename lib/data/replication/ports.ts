@@ -1,9 +1,8 @@
 import type { Notifier } from "../../base/mod.ts";
-import type { LeaseState } from "../../cluster/fleet/core/mod.ts";
-import type { DataSettings } from "../../project/package/mod.ts";
+import type { FutileFailover, LeaseState } from "../../cluster/fleet/core/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
-import type { CopyState, HistoryPoint, OwnerRecord, Position, StoredRecord } from "./owner_record.ts";
+import type { CopySettings, CopyState, HistoryPoint, OwnerRecord, Position, StoredRecord } from "./owner_record.ts";
 import type { SentLog } from "./sent_log.ts";
 
 /** The clocks and the timer that a replica uses. */
@@ -118,8 +117,8 @@ export interface CopyDisk {
  */
 export type Placement = "chosen" | "elsewhere" | "unused";
 
-/** The keys of `[cell.data]` that decide about ownership. */
-export type CopySettings = Pick<DataSettings, "copies" | "minCopies"> & Partial<Pick<DataSettings, "failover">>;
+/** Why data is reserved. "cluster away": it was reserved, and the owner has not reached the other nodes since. */
+export type ReservationCause = "manual" | "only copy" | FutileFailover | "cluster away";
 
 /** The dependencies of a `Replica`. */
 export interface ReplicaPorts {
@@ -138,8 +137,8 @@ export interface ReplicaPorts {
   hasLiveCopy(node: string): boolean;
   /** Whether a node meets the service's conditions, and is not drained. */
   mayRunOn(node: string): boolean;
-  /** Whether to reserve the data. `isOnlyCopy` means that no follower is in sync, and none is about to be. */
-  wantsReservation(settings: CopySettings, isOnlyCopy: boolean): boolean;
+  /** Why to reserve the data, if at all. `isOnlyCopy` means that no follower is in sync, and none is about to be. */
+  reservationCause(settings: CopySettings, isOnlyCopy: boolean): ReservationCause | undefined;
   /** The node to which a move, a drain or a new condition sends the service, once placement has chosen it. */
   successor(): string | undefined;
   /** Whether another node reports that it owns the data in an epoch after `epoch`. */

@@ -3,6 +3,10 @@ import { counted } from "../../base/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
 import type { FleetNode, KeptService } from "../../service/agent_api/mod.ts";
 
+/** The advice for a service that depends on nodes which could not replace its owner. */
+export const STAY_UP_ADVICE: string =
+  "To let the owner go on alone, write `stay_up = true` below [cell.data] in cell.toml, and deploy";
+
 /** Returns the warning for a release that drops `[cell.data]`. */
 export function droppedTableWarning(service: string): string {
   return `the data of ${service} is NO LONGER COPIED or backed up, and is lost with its machine: ` +
@@ -13,8 +17,11 @@ export function droppedTableWarning(service: string): string {
 export function fewNodesWarnings(
   { name, unfit, copies: held = [] }: KeptService,
   nodes: readonly FleetNode[],
-  { copies, minCopies }: DataSettings,
+  settings: DataSettings,
 ): string[] {
+  const { copies, stayUp, failover } = settings;
+  const minCopies = settings.minCopies ?? (stayUp ? 1 : undefined);
+  const hasDefaults = [stayUp, failover, minCopies].every((value) => value === undefined);
   const count = Math.max(nodes.length - unfit.length, 1);
   const needed = minCopies ?? Math.min(held.length, copies, 2);
   const loss = minCopies === 1
@@ -29,6 +36,8 @@ export function fewNodesWarnings(
     nodes.length === 2 && count === 2 && copies > 1 &&
     `two nodes cannot fail over by themselves. ${loss} stops the writes of ${name} until that node returns, ` +
       `or you run: cell data takeover ${name}`,
+    nodes.length === 2 && count === 2 && copies > 1 && hasDefaults &&
+    `${name} depends on both nodes. ${STAY_UP_ADVICE}`,
   ].filter((line) => line !== false);
 }
 
@@ -42,7 +51,7 @@ export function neededCopyWarnings(kept: readonly KeptService[], nodeId: string)
       ? `${own.node} has the only current copy of the data of ${name}, which does not run without it. See cell data ${name}`
       : `without ${own.node}, only ${
         others[0]!.node
-      } has the data of ${name}. Unless min_copies is 1, its writes stop ` +
+      } has the data of ${name}. Unless it has stay_up or min_copies is 1, its writes stop ` +
         `until there is a second copy, or you run: cell data takeover ${name}`;
   });
 }

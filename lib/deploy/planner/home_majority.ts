@@ -28,10 +28,12 @@ export function homeMajorityWarning(services: readonly string[], nodes: readonly
   return `${nameList(services)}: the majority of the nodes (${home}) is behind one router, and visitors arrive at ` +
     `${outside}. While that router is offline, the data is served only where no visitor reaches it. To go on ` +
     "without the router, keep the data on a public node (cell data shows the owner, cell move changes it). If you " +
-    "accept a takeover by hand when that node is lost, write below [cell.data] in cell.toml:\n" +
+    "accept a takeover by hand when that node is lost, write `stay_up = true` below [cell.data] in cell.toml. To have " +
+    "manual failover on any node, write instead:\n" +
     '  failover = "manual"\n  min_copies = 1';
 }
 
 function failsOver(data: DataSettings | undefined): boolean {
-  return data !== undefined && data.copies > 1 && data.failover !== "manual";
+  if (data === undefined || data.copies === 1) return false;
+  return data.failover === "automatic" || (data.failover === undefined && !data.stayUp);
 }

@@ -8,6 +8,7 @@ import {
   mergedChanges,
   reportIfUnvisited,
   reportLastingMigration,
+  reportOnStayUp,
   warnOfFiles,
   warnOfNodes,
   warnOfSeparateFiles,
@@ -29,7 +30,7 @@ import { attribute, authorOf, nodesIn, settleRelease, settleStoreMembers } from 
 import { checkStage } from "../stage/mod.ts";
 import { assertKeyCanBeShown } from "./backup_key.ts";
 import { provideStore } from "./data_store.ts";
-import { ableMembers } from "./unfit_nodes.ts";
+import { ableMembers, assertAgentReads } from "./unfit_nodes.ts";
 
 const ADVICE = "--parallel keeps the old species beside it, --force replaces it anyway";
 
@@ -58,6 +59,7 @@ export async function previewInCluster(
   const before = await findKept(agent, service);
   await checkStage(context, request.package, before);
   await assertKeyCanBeShown(context, built);
+  await assertAgentReads(agent, request);
   await ableMembers(context, (await agent.members()).filter(({ state }) => state === "alive"), request);
   const preview = await sendAndPreview(context, prepared, request, before).catch((error: unknown) => {
     if (!prepared.foundsStore || before !== null || !hasReason(error, "no-store")) throw error;
@@ -153,6 +155,7 @@ export async function releaseInCluster(
   });
   if (kept === undefined) return;
   if (data) await settleStoreMembers(context, context.openStore);
+  if (data) await reportOnStayUp(context, service, data, nodesIn(kept, "up").map(({ node }) => node));
   if (packageManifest(request.package).image) await (await import("../images/mod.ts")).shipToCopies(context, release);
   await warnOfNodes(context, service, nodesIn(kept, "up"));
   if (!kept.isStopped) await reportOnRunning(context, release, answer, before, kept);

@@ -13,6 +13,8 @@ export interface Setting {
   readonly value?: SettingValue;
   /** The reason for the setting, which is written above it. */
   readonly comment?: string | undefined;
+  /** Set if the import of Cell 0.3.0 did not write it. A file from that import is accepted without it. */
+  readonly isNewer?: true;
 }
 
 /** A `cell.toml` to write. */
@@ -72,3 +74,12 @@ export const SERVICES_FOLDER = "cells";
 export function setting(table: string, key: string, value: SettingValue | undefined, comment?: string): Setting[] {
   return value === undefined || (Array.isArray(value) && value.length === 0) ? [] : [{ table, key, value, comment }];
 }
+
+/** The line that every `[cell.data]` of an import has. */
+export const STAY_UP: Setting = {
+  table: "cell.data",
+  key: "stay_up",
+  value: true,
+  comment: "Goes on while the other nodes are off. If the only public node burns, a person takes over.",
+  isNewer: true,
+};

@@ -14,16 +14,21 @@ export interface PlannedFile {
   readonly state: "new" | "same" | "differs";
 }
 
-/** Formats the files of a proposal, and compares them with the existing ones. */
+/** Formats the files of a proposal, and compares them with the existing ones. One from an earlier import stays as it is. */
 export function planFiles(project: ProjectFolder, { files, otherFiles = [] }: Proposal): PlannedFile[] {
   const formatted = files.map(({ folder, settings }) => ({
     path: relative(project.path, configFile(join(project.path, folder))),
     text: tomlText(settings),
+    earlierText: tomlText(settings.filter(({ isNewer }) => !isNewer)),
   }));
-  return [...formatted, ...otherFiles].map(({ path, text }) => {
+  const others = otherFiles.map((file) => ({ ...file, earlierText: file.text }));
+  return [...formatted, ...others].map(({ path, text, earlierText }) => {
     const file = join(project.path, path);
     if (orElse(() => lstatSync(file), undefined) === undefined) return { path, text, state: "new" };
-    return { path, text, state: tolerating(CellError, () => project.text(path)) === text ? "same" : "differs" };
+    const found = tolerating(CellError, () => project.text(path));
+    return found === text || found === earlierText
+      ? { path, text: found, state: "same" }
+      : { path, text, state: "differs" };
   });
 }
 

@@ -18,6 +18,13 @@ export interface CopyStatus {
   failures?: number;
 }
 
+/** Whether another node would take over from a lost owner by itself. */
+export interface FailoverStatus {
+  isAutomatic: boolean;
+  /** A phrase that follows "because". */
+  reason: string;
+}
+
 /** The part of the data status that only the owning node knows. */
 export interface OwnedDataStatus {
   wantedCopies: number;
@@ -30,6 +37,8 @@ export interface OwnedDataStatus {
   /** The files that are not copied while the service runs. */
   unprotected: { path: string; reason: string }[];
   backup: BackupStatus | null;
+  /** Present with `stay_up`. */
+  failover?: FailoverStatus;
 }
 
 /** An owner's summary of a service's data. */
@@ -42,6 +51,8 @@ export interface DataSummary {
   /** The number of files that are not copied while the service runs. */
   unprotectedCount: number;
   backup: BackupStatus | null;
+  /** Set if the service stops without other nodes that could not replace this one, and no setting has chosen that. */
+  lacksStayUp?: boolean;
 }
 
 /** One node's role and progress in replicating a service's data. */

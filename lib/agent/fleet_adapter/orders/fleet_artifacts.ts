@@ -3,6 +3,7 @@ import {
   abridged,
   COPIES_CONDITION,
   FORMAT_8_CONDITION,
+  FORMAT_9_CONDITION,
   type Labels,
   machineConditions,
   NOT_REACHABLE,
@@ -146,9 +147,9 @@ export class FleetArtifacts implements ArtifactsPort {
     }
     // Leave nodes that are too old for the package's format out of the warning about missing copies. They cannot store
     // the package, and the deploy already names them.
-    const ofFormat = [...machineConditions({}), COPIES_CONDITION, FORMAT_8_CONDITION].filter((condition) =>
-      release.where.includes(condition)
-    );
+    const ofFormat = [...machineConditions({}), COPIES_CONDITION, FORMAT_8_CONDITION, FORMAT_9_CONDITION].filter((
+      condition,
+    ) => release.where.includes(condition));
     const able = this.options.nodes().filter(({ labels }) => unmetCondition(ofFormat, labels) === undefined);
     return { settings, warnings: [...warnings, ...shortageOf(service, spread, able)] };
   }

@@ -10,13 +10,15 @@ const ROUNDS = 14;
 /** Longer than a lease. */
 const FAULT_MS_MAX = 30 * SECOND;
 
+const PUBLIC = { ...CURRENT, isPublic: true };
+
 type Event = (node: SimulatedNode, world: World) => void;
 
 /** The clusters that a storm may hit. The node without traits is too old for `[cell.data]`. */
 const CLUSTERS: readonly WorldOptions["nodes"][] = [
   [CURRENT],
   [CURRENT, CURRENT],
-  [{ ...CURRENT, isPublic: true }, CURRENT, CURRENT],
+  [PUBLIC, CURRENT, CURRENT],
   [CURRENT, CURRENT, CURRENT],
   [CURRENT, CURRENT, CURRENT, CURRENT],
   [CURRENT, CURRENT, {}],
@@ -30,6 +32,24 @@ const SETTINGS: readonly WorldOptions["settings"][] = [
   { copies: 3, failover: "manual" },
   { copies: 3, minCopies: 1, failover: "manual" },
   { copies: 2, minCopies: 1, failover: "manual" },
+];
+
+/** The clusters of a storm with `stay_up`. Their last nodes may join during the storm. */
+const STAY_UP_CLUSTERS: readonly WorldOptions["nodes"][] = [
+  [PUBLIC, CURRENT],
+  [CURRENT, PUBLIC],
+  [PUBLIC, CURRENT, CURRENT],
+  [PUBLIC, CURRENT, CURRENT, PUBLIC],
+  [CURRENT, CURRENT, PUBLIC],
+  [CURRENT, CURRENT, CURRENT],
+];
+const STAY_UP_SETTINGS: readonly WorldOptions["settings"][] = [
+  { copies: 3, stayUp: true },
+  { copies: 3, stayUp: true },
+  { copies: 2, stayUp: true },
+  { copies: 3, stayUp: true, minCopies: 2 },
+  { copies: 3, stayUp: true, failover: "automatic" },
+  { copies: 3 },
 ];
 
 const FAULTS: Record<string, Event> = {
@@ -68,6 +88,16 @@ const COMMANDS: Record<string, Event> = {
   },
 };
 
+/** The commands that switch between a reservation and a lease under `stay_up`. */
+const STAY_UP_COMMANDS: Record<string, Event> = {
+  "other settings": (node, world) => world.deploy(node, "good", world.random.pick(STAY_UP_SETTINGS)),
+  "other settings that are undone": (node, world) => world.deploy(node, "broken", world.random.pick(STAY_UP_SETTINGS)),
+  "join": (_, world) => void (world.nodes[0]!.isReady && world.join(SECOND, 1)),
+  "second join": (_, world) => void (world.nodes[0]!.isReady && world.join(SECOND, 1)),
+  "gateway opens or closes": ({ member }) =>
+    void (member.traits = { ...member.traits, isPublic: !member.traits.isPublic }),
+};
+
 /** A storm has one of these groups. Both begin new histories, and the invariants could not tell those apart. */
 const NEW_HISTORIES: readonly Record<string, Event>[] = [{
   "uncopied release": (node, world) => world.deploy(node, "uncopied"),
@@ -83,7 +113,19 @@ export function storm(seed: number): void {
   const nodes = random.pick(CLUSTERS);
   const older = [...nodes.keys()].filter((index) => index > 0 && random.withProbability(0.25));
   const world = new World({ seed, nodes, older, settings: random.pick(SETTINGS) });
-  const commands = { ...COMMANDS, ...random.pick(NEW_HISTORIES) };
+  runStorm(world, random, { ...COMMANDS, ...random.pick(NEW_HISTORIES) });
+}
+
+/** Like `storm`, with `stay_up`, while nodes join and become public. */
+export function stayUpStorm(seed: number): void {
+  const random = new Random(seed);
+  const nodes = random.pick(STAY_UP_CLUSTERS);
+  const later = random.integer(0, nodes.length - 1);
+  const world = new World({ seed, nodes, later, settings: { copies: 3, stayUp: true } });
+  runStorm(world, random, { ...COMMANDS, ...STAY_UP_COMMANDS, ...random.pick(NEW_HISTORIES) });
+}
+
+function runStorm(world: World, random: Random, commands: Record<string, Event>): void {
   for (let round = 0; round < ROUNDS; round++) {
     const node = (random.withProbability(0.6) ? world.serving : undefined) ?? random.pick(world.nodes);
     const [name, event] = random.pick(Object.entries(node.isReady && random.withProbability(0.45) ? commands : FAULTS));
@@ -155,7 +197,16 @@ function awaitService(world: World): void {
       store.stored.record?.inSync.filter(({ node }) => fit.some(({ member }) => member.id === node)).length === copies,
     "the copies do not return",
   );
+  const isReservedToStayUp = (): boolean => {
+    const publicNodes = nodes.filter(({ member }) => member.traits.isPublic);
+    const isOnlyEntrance = publicNodes.length === 1 && publicNodes[0] === world.serving;
+    return settings.stayUp === true && settings.failover === undefined && (nodes.length <= 2 || isOnlyEntrance);
+  };
   const mayFailOver = settings.failover !== "manual" && copies > 1;
-  world.until(() => !(mayFailOver && isReserved(store.stored.record!)), "the reservation does not end");
+  world.until(() => !isReservedToStayUp() || isReserved(store.stored.record!), "the data is not reserved");
+  world.until(
+    () => !(mayFailOver && !isReservedToStayUp() && isReserved(store.stored.record!)),
+    "the reservation does not end",
+  );
   world.untilWritten();
 }

@@ -10,7 +10,7 @@ export function asOlder(ports: ReplicaPorts, platter: Platter): ReplicaPorts {
   platter.state &&= { ...platter.state, reservation: undefined };
   return {
     ...ports,
-    wantsReservation: () => false,
+    reservationCause: () => undefined,
     hasLaterOwner: () => false,
     store: {
       async read() {

@@ -1,5 +1,12 @@
 import { drainMicrotasks } from "bun:jsc";
-import { COPIES_CONDITION, MANUAL_FAILOVER_CONDITION, MINUTE, MS, SECOND } from "../../../base/mod.ts";
+import {
+  COPIES_CONDITION,
+  MANUAL_FAILOVER_CONDITION,
+  MINUTE,
+  MS,
+  SECOND,
+  STAY_UP_CONDITION,
+} from "../../../base/mod.ts";
 import { Random, type Timeline } from "../../../base/sim/mod.ts";
 import type { Release } from "../../../cluster/fleet/core/mod.ts";
 import { type NodeTraits, wordOf } from "../../../cluster/fleet/core/testing/simulated_agent.ts";
@@ -44,7 +51,7 @@ export class World {
   readonly store: SimulatedStore;
   /** The members. */
   readonly nodes: SimulatedNode[];
-  /** The nodes that begin with Cell 0.2.0, and may go back to it. They get no release with manual failover. */
+  /** The nodes that begin with Cell 0.2.0, and may go back to it. They get no release with manual failover or `stay_up`. */
   readonly older: readonly SimulatedNode[];
   readonly invariants = new Invariants();
   /** The share of messages to the store and the copies that are lost, and that of those that are very late. */
@@ -106,9 +113,13 @@ export class World {
   }
 
   /** Returns the placement conditions of a package with this `[cell.data]`. */
-  conditionsOf({ failover }: CopySettings): string[] {
-    const manual = [MANUAL_FAILOVER_CONDITION, ...this.older.map(({ name }) => `node!=${name}`)];
-    return [COPIES_CONDITION, ...failover === "manual" ? manual : []];
+  conditionsOf({ failover, stayUp }: CopySettings): string[] {
+    return [
+      COPIES_CONDITION,
+      ...failover === "manual" ? [MANUAL_FAILOVER_CONDITION] : [],
+      ...stayUp && failover === undefined ? [STAY_UP_CONDITION] : [],
+      ...failover === "manual" || stayUp ? this.older.map(({ name }) => `node!=${name}`) : [],
+    ];
   }
 
   /** Returns a release's `[cell.data]`. */
@@ -116,8 +127,8 @@ export class World {
     return this.#settings.get(wordOf(release.package))!;
   }
 
-  /** Lets the later nodes join, if the first node's agent admits them within `timeoutMs`. Returns whether it did. */
-  join(timeoutMs: number): boolean {
+  /** Lets `count` later nodes join, if the first node's agent admits them within `timeoutMs`. Returns whether it did. */
+  join(timeoutMs: number, count: number = Infinity): boolean {
     const { ownership, process } = this.nodes[0]!.agent!;
     using join = ownership.beginJoin();
     for (
@@ -127,8 +138,9 @@ export class World {
     ) {
       if (this.timeline.now >= endMs) return false;
     }
-    this.nodes.push(...this.#later);
-    for (const node of this.#later.splice(0)) node.startAgent();
+    const joining = this.#later.splice(0, count);
+    this.nodes.push(...joining);
+    for (const node of joining) node.startAgent();
     return true;
   }
 

@@ -17,6 +17,7 @@ import {
 import type { ExtensionType } from "./extensions.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { mayWriteFor, type MemberNode } from "./fleet_membership.ts";
+import { futileFailover } from "./futile_failover.ts";
 import type { Move, NodeStatus, VersionId } from "./record_types.ts";
 import type { Plan } from "./service_plan.ts";
 import { fitsIntoRecord } from "./signed_record.ts";
@@ -80,7 +81,7 @@ export class DataReturn {
   /** Makes, renews or withdraws this node's claim. Returns the preferred owner as it was before. */
   #reviewClaim(plan: Plan, status: NodeStatus | undefined): PreferredOwner | undefined {
     const { self, context, extensions } = this.core;
-    const isReturning = plan.size.hasCopies && !plan.size.isFailoverManual && plan.releases.length > 0;
+    const isReturning = plan.size.hasCopies && !this.#isReserved(plan) && plan.releases.length > 0;
     const preferred = isReturning ? preferredOwnerOf(plan, extensions, context) : undefined;
     const isPreferred = isReturning && (preferred ? preferred.node === self.id : mayBePreferred(plan, self, context));
     if (isPreferred && status?.hasLease && status.copy?.state === "owner" && plan.copies?.candidates[0] === self) {
@@ -88,6 +89,13 @@ export class DataReturn {
       this.#publish(plan, { epoch: status.copy.epoch, movesId: plan.size.movesId, returns, returnedAtMs });
     } else if (preferred?.node !== self.id) this.#publish(plan, undefined);
     return preferred;
+  }
+
+  /** Whether only a command may change the owner. With `stay_up`, a return would make the site depend on another node. */
+  #isReserved({ size, copies }: Plan): boolean {
+    const owner = copies?.candidates[0];
+    if (size.isFailoverManual) return true;
+    return size.staysUp && owner !== undefined && futileFailover(this.core.membership, owner.id) !== undefined;
   }
 
   /**

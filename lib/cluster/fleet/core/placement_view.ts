@@ -2,6 +2,7 @@ import { unmetCondition } from "../../../base/mod.ts";
 import { copyNodesOf, moveTargetOf } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { type MemberNode, obeysAll, unfitness } from "./fleet_membership.ts";
+import { type FutileFailover, futileFailover } from "./futile_failover.ts";
 import { preferredOwnerOf } from "./preferred_owner.ts";
 import { type DesiredState, desiredStateOf, type Plan } from "./service_plan.ts";
 
@@ -40,6 +41,12 @@ export class PlacementView {
   runsOnlyWhere(service: string, condition: string): boolean {
     return this.core.membership.values()
       .every(({ id, labels }) => unmetCondition([condition], labels) === undefined || !this.mayRunOn(service, id));
+  }
+
+  /** See `futileFailover`, for this node. "unknown" before the other nodes' records have arrived. */
+  futileFailover(): FutileFailover | "unknown" | undefined {
+    const { spreader, membership, self } = this.core;
+    return spreader.isListening ? "unknown" : futileFailover(membership, self.id);
   }
 
   /**

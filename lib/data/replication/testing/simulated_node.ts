@@ -153,7 +153,7 @@ export class SimulatedNode {
       isDiskFull: () => this.platter.isFull,
       fence: () => this.#fence,
       // The simulation in `lib/agent/ownership` covers reservations, which need the real lease and placement.
-      wantsReservation: () => false,
+      reservationCause: () => undefined,
       successor: () => undefined,
       hasLaterOwner: () => false,
       leaseState: () => this.#fence === undefined ? "none" : "enforced",

@@ -1,4 +1,4 @@
-import { type Setting, setting } from "../proposal.ts";
+import { type Setting, setting, STAY_UP } from "../proposal.ts";
 
 /** A well-known server that other services connect to. */
 export interface Server {
@@ -74,6 +74,7 @@ export function dataSettings(server: Server | undefined): Setting[] {
   return [
     { table: "cell.data", comment: "Other nodes keep copies of the volumes." },
     ...setting("cell.data", "open_files", server?.openFiles && true, "A database server changes its files in place."),
+    STAY_UP,
   ];
 }
 

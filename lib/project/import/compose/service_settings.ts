@@ -78,6 +78,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
       `${name} names no volume, so no other node has a copy of its data, and a restart keeps only the image's own volumes. If the data matters, add`,
       "[cell.data]",
       "open_files = true",
+      "stay_up = true",
     );
   }
   return [

@@ -87,7 +87,7 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
     ),
     ...when(
       data.length > 0 || possibleData.length > 0,
-      optional(`The data lies on one node. For copies on others, add to ${file}:`, "[cell.data]"),
+      optional(`The data lies on one node. For copies on others, add to ${file}:`, "[cell.data]", "stay_up = true"),
     ),
     ...when(image === undefined && project.hasFile("Dockerfile"), {
       text: "These settings use no image. If this file installs system packages, each node needs them.",
@@ -112,8 +112,8 @@ function shown(command: Command): string {
   return command.map((word) => word.includes(" ") ? JSON.stringify(word) : word).join(" ");
 }
 
-function optional(text: string, line: string): Todo {
-  return { text, lines: [line], isEssential: false };
+function optional(text: string, ...lines: string[]): Todo {
+  return { text, lines, isEssential: false };
 }
 
 /** The commands that make a file's variables secrets. A secret NODE_ENV would override that of the recipe. */

@@ -302,12 +302,17 @@ export const CELL_KEYS = {
       default: 3,
       doc: "The number of nodes that have the data folder, the service's own node included.",
     }),
+    stayUp: key("cell.data.stay_up", BOOLEAN, {
+      unset: "`false`",
+      doc:
+        "Whether the owner [goes on without the other nodes](../services/data.md#a-vps-with-boards-at-home). If the only public node is lost, a person then takes over.",
+    }),
     minCopies: key("cell.data.min_copies", wholeNumber(1, 7), {
-      unset: "2, or 1 until a second copy has existed",
+      unset: "2; 1 with `stay_up`, and until a second copy has existed",
       doc: "With fewer copies in sync, answers that follow a write wait and then fail.",
     }),
     failover: key("cell.data.failover", oneOf(["automatic", "manual"]), {
-      default: "automatic",
+      unset: '`"automatic"`, unless `stay_up` decides otherwise',
       doc:
         "Whether another node takes over from a lost owner by itself. With [manual failover](../services/data.md#manual-failover), the owner runs without a majority.",
     }),

@@ -5,6 +5,7 @@ import {
   COPIES_CONDITION,
   CRON_CONDITION,
   FORMAT_8_CONDITION,
+  FORMAT_9_CONDITION,
   IMAGES_CONDITION,
   machineConditions,
   MANUAL_FAILOVER_CONDITION,
@@ -13,11 +14,12 @@ import {
   platformConditions,
   programCondition,
   STAGE_CONDITION,
+  STAY_UP_CONDITION,
 } from "../../../base/mod.ts";
 import { beforeReleaseOf } from "../config/before_release.ts";
 import { dataSettings } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
-import { hasSchedule, needsFormat8, type PackageManifest, PROGRAM_FORMAT } from "./manifest.ts";
+import { hasSchedule, needsFormat8, needsFormat9, type PackageManifest, PROGRAM_FORMAT } from "./manifest.ts";
 import { runsOn } from "./native_platform.ts";
 
 /** The variables of a service. */
@@ -28,16 +30,19 @@ type Variables = { readonly [name: string]: string } | undefined;
  * checked only when the service starts, because the agent may not find it.
  */
 export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
+  const data = dataSettings(manifest);
   return [
     ...manifest.image === undefined ? [] : [IMAGES_CONDITION],
     ...conditionsOfProgram(manifest, env),
     ...beforeReleaseOf(manifest) === undefined ? [] : [BEFORE_RELEASE_CONDITION],
-    ...dataSettings(manifest) === undefined ? [] : [COPIES_CONDITION],
-    ...dataSettings(manifest)?.failover === "manual" ? [MANUAL_FAILOVER_CONDITION] : [],
-    ...dataSettings(manifest)?.openFiles ? [OPEN_FILES_CONDITION] : [],
+    ...data === undefined ? [] : [COPIES_CONDITION],
+    ...data?.failover === "manual" ? [MANUAL_FAILOVER_CONDITION] : [],
+    ...data?.stayUp && data.failover === undefined ? [STAY_UP_CONDITION] : [],
+    ...data?.openFiles ? [OPEN_FILES_CONDITION] : [],
     ...hasSchedule(manifest) ? [CRON_CONDITION] : [],
     ...manifest.stage === undefined ? [] : [STAGE_CONDITION],
     ...needsFormat8(manifest) ? [FORMAT_8_CONDITION] : [],
+    ...needsFormat9(manifest) ? [FORMAT_9_CONDITION] : [],
     ...conditionsOfNativeCode(manifest),
   ];
 }

@@ -1,4 +1,4 @@
-import { type AppNames, assertStageName, CellError, type Stage, toCellError } from "../../../base/mod.ts";
+import { type AppNames, assertStageName, CellError, parseBoolean, type Stage, toCellError } from "../../../base/mod.ts";
 import { type CapsidSettings, parseCapsidSettings } from "../../../host/sandbox/mod.ts";
 import { assertServiceName } from "../../../host/home/mod.ts";
 import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents } from "../../../schema/mod.ts";
@@ -44,7 +44,16 @@ const BEFORE_RELEASE_FORMAT = 7;
  * otherwise ignore those settings.
  */
 const FORMAT_8 = 8;
-const GUARD_FORMATS: readonly unknown[] = [DATA_FORMAT, SCHEDULE_FORMAT, STAGE_FORMAT, BEFORE_RELEASE_FORMAT, FORMAT_8];
+/** The same for `needsFormat9`. */
+const FORMAT_9 = 9;
+const GUARD_FORMATS: readonly unknown[] = [
+  DATA_FORMAT,
+  SCHEDULE_FORMAT,
+  STAGE_FORMAT,
+  BEFORE_RELEASE_FORMAT,
+  FORMAT_8,
+  FORMAT_9,
+];
 /** The key among the written settings which records that `[cell.data]` is present, even if it is empty. */
 export const DATA_TABLE = "cell.data";
 /** The name of the file with a package's bundled code. */
@@ -194,11 +203,17 @@ export function needsFormat8(
   return /manual/i.test(String(settings?.["cell.data.failover"]));
 }
 
+/** Whether a package has a setting that Cell 0.3.0 does not know. */
+export function needsFormat9({ settings }: Pick<PackageManifest, "settings">): boolean {
+  return parseBoolean(String(settings?.["cell.data.stay_up"])) === true;
+}
+
 /**
  * Returns the format number that makes older Cell versions refuse a package that they would run wrongly, if it needs
  * one.
  */
 function guardFormat(manifest: PackageManifest): number | undefined {
+  if (needsFormat9(manifest)) return FORMAT_9;
   if (needsFormat8(manifest)) return FORMAT_8;
   if (manifest.settings?.["cell.before_release"] !== undefined) return BEFORE_RELEASE_FORMAT;
   if (manifest.stage !== undefined) return STAGE_FORMAT;
@@ -213,7 +228,7 @@ function checked(value: unknown, path: string): PackageManifest {
     throw new CellError(
       "FAILED_PRECONDITION",
       `reading ${path}: its format is ${JSON.stringify(format)}, and this version of cell reads ` +
-        `${PACKAGE_FORMAT} to ${FORMAT_8}. Use the cell that built it, or deploy it again.`,
+        `${PACKAGE_FORMAT} to ${FORMAT_9}. Use the cell that built it, or deploy it again.`,
     );
   }
   const isTree = format === TREE_FORMAT || (format === PROGRAM_FORMAT && fields["tree"] !== undefined);
