@@ -1,6 +1,6 @@
 import { closeSync, constants, fdatasync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
-import { KIB, MIB } from "../../base/mod.ts";
+import { isDiskFull, KIB, MIB } from "../../base/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
 import type { Position } from "../replication/mod.ts";
 
@@ -67,30 +67,14 @@ export class Journal implements Disposable {
   }
 
   /** Appends a frame, and syncs the journal if the frame ends a batch. */
-  async append({ changes, position }: Frame): Promise<void> {
-    const frame = Buffer.concat([
-      Buffer.alloc(HEAD_BYTES),
-      changes,
-      Buffer.from(position ? JSON.stringify(position) : ""),
-    ]);
-    frame.writeUInt32LE(changes.length, 4);
-    frame.writeUInt32LE(frame.length - HEAD_BYTES - changes.length, 8);
-    const crc = Bun.hash.crc32(frame.subarray(4), this.#end.crc);
-    frame.writeUInt32LE(crc, 0);
-    for (let at = 0; at < frame.length;) at += writeSync(this.#fd, frame, at, frame.length - at, this.#end.offset + at);
-    this.#end = { offset: this.#end.offset + frame.length, crc };
-    this.#unsyncedBytes += frame.length;
-    if (position === undefined && this.#unsyncedBytes < EARLY_SYNC_BYTES) return;
-    this.#unsyncedBytes = 0;
-    // The kernel reports a failed write only to one sync.
-    const failure = await this.#earlySync;
-    if (failure) throw failure;
-    if (position === undefined) return void (this.#earlySync = new Promise((resolve) => fdatasync(this.#fd, resolve)));
-    if (fstatSync(this.#fd).size === this.#end.offset) {
-      writeSync(this.#fd, Buffer.alloc(GROWTH_BYTES), 0, GROWTH_BYTES, this.#end.offset);
+  async append(frame: Frame): Promise<void> {
+    try {
+      await this.#append(frame);
+    } catch (error) {
+      // The unfinished batch would keep the disk full, even after the owner has deleted the files in it.
+      if (isDiskFull(error)) ftruncateSync(this.#fd, this.#committed.offset);
+      throw error;
     }
-    await this.#sync();
-    this.#committed = this.#end;
   }
 
   /** Yields the frames of the complete batches that no earlier call has yielded. */
@@ -115,6 +99,32 @@ export class Journal implements Disposable {
 
   [Symbol.dispose](): void {
     closeSync(this.#fd);
+  }
+
+  async #append({ changes, position }: Frame): Promise<void> {
+    const frame = Buffer.concat([
+      Buffer.alloc(HEAD_BYTES),
+      changes,
+      Buffer.from(position ? JSON.stringify(position) : ""),
+    ]);
+    frame.writeUInt32LE(changes.length, 4);
+    frame.writeUInt32LE(frame.length - HEAD_BYTES - changes.length, 8);
+    const crc = Bun.hash.crc32(frame.subarray(4), this.#end.crc);
+    frame.writeUInt32LE(crc, 0);
+    for (let at = 0; at < frame.length;) at += writeSync(this.#fd, frame, at, frame.length - at, this.#end.offset + at);
+    this.#end = { offset: this.#end.offset + frame.length, crc };
+    this.#unsyncedBytes += frame.length;
+    if (position === undefined && this.#unsyncedBytes < EARLY_SYNC_BYTES) return;
+    this.#unsyncedBytes = 0;
+    // The kernel reports a failed write only to one sync.
+    const failure = await this.#earlySync;
+    if (failure) throw failure;
+    if (position === undefined) return void (this.#earlySync = new Promise((resolve) => fdatasync(this.#fd, resolve)));
+    if (fstatSync(this.#fd).size === this.#end.offset) {
+      writeSync(this.#fd, Buffer.alloc(GROWTH_BYTES), 0, GROWTH_BYTES, this.#end.offset);
+    }
+    await this.#sync();
+    this.#committed = this.#end;
   }
 
   #sync(): Promise<void> {

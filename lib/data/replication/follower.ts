@@ -1,4 +1,4 @@
-import { CellError, KeyedMutex, Notifier } from "../../base/mod.ts";
+import { CellError, isDiskFull, KeyedMutex, Notifier, toCellError, withReason } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { HEARTBEAT_MS, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import type { HistoryPoint } from "./owner_record.ts";
@@ -51,7 +51,7 @@ export class Follower implements CopyPeer {
   }
 
   open(header: SessionHeader): Promise<{ id: string; table: FileTable }> {
-    return this.#mutex.run("", async () => {
+    return this.#exclusively(async () => {
       const { disk, clock, randomId } = this.ports;
       const { dataId, history, epoch, fence, startChecksum } = header;
       if (disk.state !== undefined && epoch < disk.state.epoch) {
@@ -98,11 +98,11 @@ export class Follower implements CopyPeer {
     }
     this.#next = { number: number + 1, base: message.checksum || base };
     this.#arrived.notify();
-    await this.#mutex.run("", () => this.#store(message));
+    await this.#exclusively(() => this.#store(message));
   }
 
   point(): Promise<HistoryPoint | undefined> {
-    return this.#mutex.run("", async () => {
+    return this.#exclusively(async () => {
       const { disk } = this.ports;
       if (!disk.isIntact()) return undefined;
       const { role, history, epoch } = disk.state!;
@@ -113,7 +113,7 @@ export class Follower implements CopyPeer {
   }
 
   keepHistory(checksum: string): Promise<void> {
-    return this.#mutex.run("", async () => {
+    return this.#exclusively(async () => {
       const { disk } = this.ports;
       if (checksum === this.#keptChecksum || checksum !== (await disk.position())?.checksum) return;
       await disk.keepHistory();
@@ -126,11 +126,23 @@ export class Follower implements CopyPeer {
    * old owner can then confirm no more writes.
    */
   pause(): Promise<Disposable> {
-    return this.#mutex.run("", () => {
+    return this.#exclusively(() => {
       this.#isNew = false;
       [this.#header, this.#heardAtMs, this.#isPaused, this.#isInSync] = [undefined, -Infinity, true, false];
       return Promise.resolve({ [Symbol.dispose]: () => void (this.#isPaused = false) });
     });
+  }
+
+  /** Runs `work` under the mutex. The error of a full disk gets a reason, so that the owner can name the cause. */
+  async #exclusively<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      return await this.#mutex.run("", work);
+    } catch (error) {
+      if (!isDiskFull(error) && !isDiskFull(toCellError(error).cause)) throw error;
+      throw withReason(new CellError("FAILED_PRECONDITION", "its disk is full", { cause: error }), {
+        kind: "disk-full",
+      });
+    }
   }
 
   async #store(message: CopyMessage): Promise<void> {
