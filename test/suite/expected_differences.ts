@@ -43,4 +43,5 @@ export const EXPECTED_DIFFERENCES: Readonly<Record<string, readonly Difference[]
     titles: ["the binary lists every page for users under a topic of its own"],
     reason: "The manual has new pages, and the test allows only those of its own commit.",
   }],
+  "86dc0e4e": [],
 };

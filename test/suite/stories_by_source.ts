@@ -108,7 +108,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/gateway/proxy": ["test/programs", "test/visitors"],
   "lib/gateway/public": ["test/gateway/public", "test/https", "test/ports"],
   "lib/host": ["test/agent", "test/service"],
-  "lib/host/executable": ["test/release/arm64", "test/release/newest/verify_package"],
+  "lib/host/executable": ["test/release/arm64", "test/release/previous/verify_package"],
   "lib/host/sandbox": ["test/agent/sandbox"],
   "lib/host/sys": ["test/release/arm64", "test/shm"],
   "lib/image": ["test/images"],

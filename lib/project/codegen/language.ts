@@ -28,7 +28,7 @@ export interface Language {
 }
 
 /** A released version of Cell that generates clients. */
-export type ReleasedVersion = "0.1.0" | "0.2.0";
+export type ReleasedVersion = "0.1.0" | "0.2.0" | "0.3.0";
 
 /** The options of `Language.generate`. */
 export interface LanguageOptions {

@@ -1,7 +1,7 @@
 /**
  * Builds the binaries of all releases.
  *
- * @takes 40 seconds
+ * @takes 70 seconds
  */
 import { buildReleasedBinaries, RELEASED_COMMITS } from "./released_binary.ts";
 

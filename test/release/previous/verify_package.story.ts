@@ -4,13 +4,13 @@ import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { GitServer } from "../../../lib/registry/git/testing/mod.ts";
 import { AuthorMachine } from "../../registry/author_machine.ts";
-import { BUILD_MS_MAX, NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../previous/released_binary.ts";
+import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
 
 const SHOP = `import { Hono } from "hono";
 export const page = (): string => String(<b>{new Hono().routes.length}</b>);
 `;
 
-test.skipIf(whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(
+test.skipIf(whyNoReleasedBinary("cfcee229") !== undefined)(
   "a package that an earlier bundler printed differently is verified",
   async () => {
     await using server = new GitServer();
@@ -21,7 +21,7 @@ test.skipIf(whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(
     const hono = "node_modules/hono";
     cpSync(join(import.meta.dir, "../../..", hono), join(alice.folder, "shop", hono), { recursive: true });
     const { path } = server.create("shop.git");
-    const { authority } = await alice.publish("shop", [path], { command: [await releasedBinary(NEWEST_RELEASE)] });
+    const { authority } = await alice.publish("shop", [path], { command: [await releasedBinary("cfcee229")] });
 
     await using bob = new AuthorMachine();
     await bob.cell(["registry", "trust", "alice", authority, "--mirror", path]);

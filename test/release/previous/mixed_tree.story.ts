@@ -15,9 +15,9 @@ import { removeTreeSync } from "../../../lib/data/changes/mod.ts";
 import { describeTree, writeSampleTree } from "../../../lib/data/changes/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster } from "../../harness/mod.ts";
-import { PATIENT_NODE } from "../previous/patient_node.ts";
-import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "../previous/released_binary.ts";
-import { addItem, deployStock, makeOwner, setBackupKey, untilBackedUp } from "../previous/stock_service_fixture.ts";
+import { PATIENT_NODE } from "./patient_node.ts";
+import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { addItem, deployStock, makeOwner, setBackupKey, untilBackedUp } from "./stock_service_fixture.ts";
 
 const RELEASE = "cfcee229";
 

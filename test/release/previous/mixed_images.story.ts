@@ -4,7 +4,7 @@ import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster } from "../../harness/mod.ts";
 import { busyboxImage } from "../../images/kit/mod.ts";
-import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "../previous/released_binary.ts";
+import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
 
 test.skipIf(
   process.platform !== "linux" || lacksTools("bwrap", "busybox") || whyNoReleasedBinary("cfcee229") !== undefined,

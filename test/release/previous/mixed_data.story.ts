@@ -1,0 +1,3 @@
+import { testMixedData } from "./mixed_data.ts";
+
+testMixedData("cfcee229");
