@@ -52,5 +52,6 @@ async function intercept(
     // The program's own sync is all that a sole copy needs.
     durable: (isForced) => PermitFile.isSoleCopy(service, fence) ? Promise.resolve() : durable(isForced),
     log,
+    exit: () => process.exit(1),
   });
 }

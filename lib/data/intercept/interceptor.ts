@@ -2,7 +2,7 @@ import { closeSync, readFileSync } from "node:fs";
 import { CellError, holdsWithin, MS, retryWithin, toCellError } from "../../base/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
 import { CallListener } from "../../host/sys/file_calls/mod.ts";
-import { bootMs, isReadableWithin, receiveDescriptors, socketPair } from "../../host/sys/mod.ts";
+import { bootMs, isHungUp, isReadableWithin, receiveDescriptors, socketPair } from "../../host/sys/mod.ts";
 import { AnswerPause } from "./answer_pause.ts";
 import type { ListenerJob, ListenerReport } from "./listener_thread.ts";
 import { throughLauncher } from "./launcher.ts";
@@ -21,6 +21,8 @@ export interface InterceptorPorts {
   /** Resolves when the copies have all earlier writes. `isForced` says that there is news without a file event. */
   durable(isForced: boolean): Promise<void>;
   log(line: string): void;
+  /** Ends this process and its programs. Without a listener each of their writes fails, while a port stays open. */
+  exit(): void;
 }
 
 /** Records the writes of the programs that this process starts, and makes their syncs wait for the copies. */
@@ -49,15 +51,16 @@ export class Interceptor {
     if (/^NSpid:\t\d+\t/m.test(readFileSync("/proc/self/status", "latin1"))) {
       throw new CellError("FAILED_PRECONDITION", "open_files needs the /proc of this process's own pid namespace");
     }
-    const { launcher, log } = this.ports;
+    const { launcher, log, exit } = this.ports;
     const [ours, theirs] = socketPair();
-    this.#serve(ours).catch((error: unknown) =>
-      log(`error: the program's writes fail, because they cannot be recorded: ${toCellError(error).message}`)
-    );
+    this.#serve(ours).catch((error: unknown) => {
+      log(`error: the program is ended, because its writes cannot be recorded: ${toCellError(error).message}`);
+      exit();
+    });
     return throughLauncher(launcher, launch, theirs);
   }
 
-  /** Resolves when the program and its descendants have ended. */
+  /** Resolves when the program and its descendants have ended. Rejects if the listener ends before them. */
   async #serve(socket: number): Promise<void> {
     using files = new DisposableStack();
     files.adopt(socket, closeSync);
@@ -69,7 +72,7 @@ export class Interceptor {
     const { url } = await import("./listener_thread.ts");
     const thread = new Thread(url, { smol: true } as WorkerOptions);
     thread.postMessage({ listenerFd, folder: this.ports.folder, pause: this.#pause.memory } satisfies ListenerJob);
-    thread.onmessage = async ({ data }: MessageEvent<ListenerReport>): Promise<void> => {
+    const onReport = async (data: ListenerReport): Promise<void> => {
       if ("warning" in data) return this.ports.log(`warn: ${data.warning}`);
       const beganAtMs = bootMs();
       await retryWithin(Infinity, () => files.disposed ? Promise.resolve() : this.#sync(data.isForced), () => true);
@@ -77,9 +80,11 @@ export class Interceptor {
       if (!files.disposed) listener.answer(data.id);
     };
     await new Promise((resolve, reject) => {
+      thread.onmessage = ({ data }: MessageEvent<ListenerReport>): void => void onReport(data).catch(reject);
       thread.addEventListener("close", resolve);
       thread.onerror = ({ message }): void => reject(new Error(message));
     });
+    if (!isHungUp(listenerFd)) throw new CellError("INTERNAL", "the thread that records them has ended");
   }
 
   async #sync(isForced: boolean): Promise<void> {

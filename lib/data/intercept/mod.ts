@@ -17,6 +17,7 @@
  * - The capture counts each file's writes, and so notices those of outside processes (`capture/outside_writes.ts`). On a
  *   full disk the program has no log, and counts as one of them.
  * - A mapping that can change a file waits until the store has that file as unprotected.
+ * - No program outlives its listener, without which every write fails: the worker ends then.
  * - A sync never fails for want of copies, because databases abort then. It waits.
  * - A *hold* delays the program's writes, and expires by itself. Soundness does not depend on it: the capture checks by
  *   itself that the folder stood still (`capture/folder_reader.ts`).

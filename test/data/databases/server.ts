@@ -36,6 +36,7 @@ export class Server implements AsyncDisposable {
       launcher: LAUNCHER,
       durable: (isForced) => gate.durable(isForced),
       log() {},
+      exit: () => process.exit(1),
     })
       .wrap({ command: [...ISOLATED, ...command], env: ENV, files: [], folder });
     const log = openSync(logPath, "w");

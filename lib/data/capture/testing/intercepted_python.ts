@@ -41,6 +41,7 @@ export class InterceptedPython implements AsyncDisposable {
       launcher: LAUNCHER,
       durable: () => this.isSoleCopy ? Promise.resolve() : this.pull(),
       log() {},
+      exit: () => this.#process.kill("SIGKILL"),
     })
       .wrap({ command: [Bun.which("python3")!, "-c", INTERPRETER], env: {}, files: [], folder: folder.path });
     this.#process = Bun.spawn([...command], { env, stdio: ["pipe", "pipe", "inherit", ...files] });
