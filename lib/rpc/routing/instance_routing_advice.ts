@@ -44,7 +44,7 @@ export interface Canary {
  * omitted.
  */
 export function adviceIn(hello: Hello): InstanceAdvice & SelfReport {
-  const { options, canary, site, weight, uptimeMs, cpu, memory } = (hello?.routing ?? {}) as {
+  const { options, canary, site, weight, uptimeMs, cpu, memory, program } = (hello?.routing ?? {}) as {
     [name: string]: unknown;
   };
   const { share, replaces, species } = (canary ?? {}) as { [name in keyof Canary]?: unknown };
@@ -60,6 +60,7 @@ export function adviceIn(hello: Hello): InstanceAdvice & SelfReport {
     canary: isCanary ? { share, replaces, ...typeof species === "string" && { species } } : undefined,
     site: isSite ? { tag, hasStaticFiles: hasStaticFiles === true, ...flags } : undefined,
     weight,
+    isInMaintenance: Object(program).maintenanceMs !== undefined,
     uptimeMs,
     cpu,
     memory,

@@ -273,3 +273,15 @@ test("calls still go round if each follows a call that is out of turn", async ()
   const check = (): Promise<unknown> => client.call("once", [], { affinity: { isOutOfTurn: true } });
   expect(await tally(10, () => check().then(() => client.call("once", [])))).toEqual({ "s@1": 5, "s@2": 5 });
 });
+
+test("an instance in maintenance gets calls only while there is no other, not even a standby", async () => {
+  await using fleet = new TestFleet();
+  const advice = { weight: 0, program: { problem: "503", maintenanceMs: 0 } };
+  fleet.start(3, { advice, answer: () => "maintenance" });
+  expect(await fleet.open().call("once", [])).toBe("maintenance");
+  fleet.start(1, { node: "a", distance: 1, advice: { weight: 0 }, answer: () => "standby" });
+  const client = fleet.open();
+  expect(await tally(5, () => client.call("once", []))).toEqual({ standby: 5 });
+  fleet.start(1, { answer: () => "working" });
+  expect(await tally(10, () => fleet.open().call("once", []))).toEqual({ working: 10 });
+});

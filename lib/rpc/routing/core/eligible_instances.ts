@@ -22,12 +22,15 @@ export function hasWeight({ weight }: TrackedInstance): boolean {
 /**
  * The instances that may get calls: the healthy ones. If those are too few, also the degraded ones; then also the ejected
  * ones; the ones that are down only if there is no other. `spare` instances could be connected to, and count as healthy.
+ * Instances in maintenance are left out while any other is not down.
  */
 export function eligibleOf<T extends TrackedInstance>(
-  instances: readonly T[],
+  connected: readonly T[],
   spare: number,
   nowMs: number,
 ): readonly T[] {
+  const serving = connected.filter(({ isInMaintenance }) => !isInMaintenance);
+  const instances = serving.some(({ health }) => health !== "down") ? serving : connected;
   const needed = Math.max(1, instances.length * HEALTHY_SHARE_MIN - spare * (1 - HEALTHY_SHARE_MIN));
   const healthy = instances.filter((instance) => isHealthy(instance, nowMs));
   if (healthy.length >= needed) return healthy.some(hasWeight) ? healthy.filter(hasWeight) : healthy;

@@ -105,6 +105,9 @@ export class TrackedInstance {
   failures = 0;
   refusals = 0;
 
+  /** Whether the instance's program is in maintenance. It then gets calls only if no other instance can. */
+  isInMaintenance = false;
+
   #estimatedTripMs: number | undefined = undefined;
   #weight = 1;
   #hasSaidUsage = false;
@@ -172,7 +175,8 @@ export class TrackedInstance {
   }
 
   /** Applies the instance's self-report. Invalid values are ignored. */
-  describe({ weight, uptimeMs, cpu, memory }: SelfReport, nowMs: number): void {
+  describe({ weight, uptimeMs, cpu, memory, isInMaintenance = false }: SelfReport, nowMs: number): void {
+    this.isInMaintenance = isInMaintenance;
     this.describedAtMs = nowMs;
     this.#weight = within(weight, WEIGHT_MAX) ?? this.#weight;
     this.#startedAtMs = nowMs - (within(uptimeMs, Infinity) ?? Infinity);
@@ -292,6 +296,7 @@ export interface SelfReport {
   readonly uptimeMs?: unknown;
   readonly cpu?: unknown;
   readonly memory?: unknown;
+  readonly isInMaintenance?: boolean;
 }
 
 function within(value: unknown, max: number): number | undefined {

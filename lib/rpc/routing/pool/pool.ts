@@ -358,18 +358,26 @@ export class Pool {
     this.#asleep = isRunning ? undefined : needed.at(-1);
   }
 
-  /** Tries to connect to an instance on another node, to avoid using a standby (an instance of weight 0). */
+  /**
+   * Tries to connect to another instance, to avoid using a standby (an instance of weight 0). A weight is that of a
+   * whole node, unless the instance is in maintenance.
+   */
   async #insteadOfStandby(
     standby: PooledConnection,
     need: Need,
     tried: ReadonlySet<string>,
   ): Promise<PooledConnection> {
     if (!this.#hasListed) await this.#list();
-    const known = new Set(this.endpointSet.usable.map(nodeOf));
-    const others = this.#toDial(need.method, tried).filter((endpoint) => !known.has(nodeOf(endpoint)));
+    const { usable } = this.endpointSet;
+    const knownNodes = new Set(usable.filter(({ isInMaintenance }) => !isInMaintenance).map(nodeOf));
+    const others = this.#toDial(need.method, tried).filter((endpoint) =>
+      !knownNodes.has(nodeOf(endpoint)) && !usable.some(({ id }) => id === endpoint.id)
+    );
     const other = others.length === 0 ? undefined : await this.#connector.reachAny(others).catch(() => undefined);
     if (other === undefined) return standby;
-    return other.weight > 0 ? other : await this.#insteadOfStandby(standby, need, tried);
+    if (other.weight > 0) return other;
+    // An instance that dismisses its callers leaves the pool again, and must not be dialed for ever.
+    return await this.#insteadOfStandby(standby.isInMaintenance ? other : standby, need, new Set([...tried, other.id]));
   }
 
   /**

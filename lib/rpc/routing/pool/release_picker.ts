@@ -65,7 +65,8 @@ export class ReleasePicker {
     let picked = sticky ?? usual;
     if (sticky === undefined && keys !== undefined && (usual === undefined || !keys.includes(releaseKeyOf(usual)))) {
       const fit = this.endpoints.usable.filter((one) =>
-        keys.includes(releaseKeyOf(one)) && !tried.has(one.id) && one.health === "up" && !one.isSilent
+        keys.includes(releaseKeyOf(one)) && !tried.has(one.id) && one.health === "up" && !one.isSilent &&
+        !one.isInMaintenance
       );
       if (fit.length > 0) picked = this.traffic.balancer.pickAmong(fit, this.traffic.clock.now(), keyHash);
       else if (this.missing(keys, tried) !== undefined) return undefined;
@@ -126,7 +127,9 @@ export class ReleasePicker {
 
   #connectionTo(instance: string, tried: ReadonlySet<string>): PooledConnection | undefined {
     const id = this.#listedAs(instance)?.id;
-    return this.endpoints.usable.find((one) => one.id === id && !tried.has(id) && one.advice.site?.isSticky);
+    return this.endpoints.usable.find((one) =>
+      one.id === id && !tried.has(id) && one.advice.site?.isSticky && !one.isInMaintenance
+    );
   }
 
   #isWorthDial({ id, isSilent }: Endpoint, tried: ReadonlySet<string> | undefined): boolean {
