@@ -1,5 +1,5 @@
-import { CellError, toCellError } from "../../lib/base/mod.ts";
-import type { ExecControl, ExecRequest, TerminalSize } from "../../lib/service/agent_api/mod.ts";
+import { CellError, hasReason, toCellError } from "../../lib/base/mod.ts";
+import type { ExecControl, ExecEvent, ExecRequest, TerminalSize } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, isTooOld } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
@@ -19,6 +19,7 @@ export function command(): AnyCommand {
     examples: [
       ["cell exec orders -- sqlite3 orders.db", "opens its database"],
       ["cell exec orders -- ./migrate.ts", "Cell runs a packed script"],
+      ["cell exec web --inside -- nginx -s reload", "signals the running program"],
       ["cell exec web --on attic -- ls -l", "the folder of one replica"],
     ],
     notes: "The exit code is the command's. It gets a terminal if stdin, stdout and stderr\nare terminals. " +
@@ -28,16 +29,19 @@ export function command(): AnyCommand {
     .argument("<service>", "a deployed service; it need not run", parseDeployedName)
     .argument("<command...>", "what to run, with its arguments")
     .option("--on <node>", "the node of the replica: its name or id")
-    .action(async (service, words, { on }) => {
+    .option("--inside", "run among the processes of a running instance, and end with it")
+    .action(async (service, words, { on, inside }) => {
       await using agent = await connectToServiceNode(service, on);
       const terminal = [STDIN, STDOUT, STDERR].every(isTerminal) &&
         { name: process.env["TERM"] ?? "xterm", size: terminalSize() };
       try {
-        await relay(agent, { service, command: words, ...terminal && { terminal } });
+        const request = { service, command: words, ...terminal && { terminal } };
+        await relay(agent, inside ? "execInside" : "exec", request);
       } catch (error) {
         if (!isTooOld(error)) throw error;
         const { node } = await agent.status();
-        throw new CellError("FAILED_PRECONDITION", `${node} runs a cell that is too old for cell exec. Upgrade it`);
+        const feature = inside ? "cell exec --inside" : "cell exec";
+        throw new CellError("FAILED_PRECONDITION", `${node} runs a cell that is too old for ${feature}. Upgrade it`);
       } finally {
         if (terminal) process.stdin.setRawMode(false);
       }
@@ -45,10 +49,10 @@ export function command(): AnyCommand {
 }
 
 /** Runs the command through the agent, and relays its standard streams, signals and exit code. */
-async function relay(agent: AgentClient, request: ExecRequest): Promise<void> {
+async function relay(agent: AgentClient, method: "exec" | "execInside", request: ExecRequest): Promise<void> {
   const signals = new SignalRelay();
   const write = { stdout: programOutput("stdout"), stderr: programOutput("stderr") };
-  for await (const event of agent.exec(request, input())) {
+  for await (const event of explainingLoss(agent[method](request, input()))) {
     if (event.kind === "stdout" || event.kind === "stderr") await write[event.kind](event.bytes);
     else if (event.kind === "ended") process.exitCode = event.exitCode;
     else {
@@ -60,6 +64,23 @@ async function relay(agent: AgentClient, request: ExecRequest): Promise<void> {
         process.stdout.on("resize", () => send({ size: terminalSize() }));
       } else if (request.terminal) warn(["the command gets no terminal, because its sandbox is Landlock"]);
     }
+  }
+}
+
+/** Passes the events on. If the connection is lost while the command runs, its error says what that means for it. */
+async function* explainingLoss(events: AsyncIterable<ExecEvent>): AsyncGenerator<ExecEvent, void, void> {
+  let hasStarted = false;
+  try {
+    for await (const event of events) {
+      hasStarted = true;
+      yield event;
+    }
+  } catch (error) {
+    if (!hasStarted || !hasReason(error, "unserved")) throw error;
+    const { code, message } = toCellError(error);
+    throw new CellError(code, `${message}. That kills the command, as every restart of the nucleus does`, {
+      cause: error,
+    });
   }
 }
 

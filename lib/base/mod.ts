@@ -45,6 +45,7 @@ export {
   SERVICE_STOP_MS_MAX,
   stopBudget,
 } from "./stop_budget.ts";
+export { SPARED_MS_MAX } from "./spared_time.ts";
 export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";
 export { ByteWriter } from "./byte_writer.ts";

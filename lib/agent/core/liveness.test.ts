@@ -55,3 +55,18 @@ test("a time in which nobody listened does not count as silence", () => {
   expect(at(liveness, 3612)).toBe("well");
   expect(at(liveness, 3612.5)).toBe("ping");
 });
+
+test.each([[600, 617.5], [9999, 3617.5]])(
+  "beside a command of %d s, a silent instance hangs only after a further ping, and within about %d s",
+  (commandSeconds, latestSeconds) => {
+    const liveness = new Liveness(0);
+    const results: string[] = [];
+    let nowMs = 0;
+    while (results.at(-1) !== "hung") {
+      nowMs = liveness.nextAt(DEFAULTS);
+      results.push(liveness.examine(nowMs, DEFAULTS, nowMs < commandSeconds * SECOND));
+    }
+    expect(results.filter((result) => result !== "well")).toEqual(["ping", "ping", "hung"]);
+    expect(nowMs / SECOND).toBeWithin(latestSeconds - 17.5, latestSeconds + 0.1);
+  },
+);

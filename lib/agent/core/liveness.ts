@@ -1,3 +1,4 @@
+import { SPARED_MS_MAX } from "../../base/mod.ts";
 import { type CoreOptions, PING_TIMEOUT_MS } from "./core_options.ts";
 
 /** The grace period, in heartbeat intervals, before a late heartbeat counts as missed. */
@@ -21,6 +22,8 @@ export class Liveness {
   heartbeatAt: number;
   #pingedAt: number | undefined;
   #hasPingFailed = false;
+  /** When the instance was last spared. Its silence counts anew from then. */
+  #sparedAt = -Infinity;
 
   constructor(now: number) {
     this.#heardAt = now;
@@ -47,9 +50,19 @@ export class Liveness {
     this.#hasPingFailed = this.#pingedAt !== undefined;
   }
 
-  /** Checks the instance's liveness. Returns "ping" once per silence; the caller must then send the ping. */
-  examine(now: number, options: CoreOptions): LivenessResult {
+  /**
+   * Checks the instance's liveness. Returns "ping" once per silence; the caller must then send the ping. `hasCommand`
+   * says that `cell exec` runs, whose locks may block the worker.
+   */
+  examine(now: number, options: CoreOptions, hasCommand = false): LivenessResult {
     if (now < this.nextAt(options)) return "well";
+    const isSuspect = this.#pingedAt !== undefined || this.#sparedAt > this.#heardAt;
+    if (isSuspect && hasCommand && now - this.#heardAt < SPARED_MS_MAX) {
+      this.#sparedAt = now;
+      this.#pingedAt = undefined;
+      this.#hasPingFailed = false;
+      return "well";
+    }
     if (this.#pingedAt !== undefined) return "hung";
     this.#pingedAt = now;
     return "ping";
@@ -57,8 +70,9 @@ export class Liveness {
 
   /** Returns when `examine` is next due. */
   nextAt({ heartbeatMs }: CoreOptions): number {
-    if (this.#pingedAt === undefined) return this.#heardAt + (MISSED_UNTIL_PING + SLACK) * heartbeatMs;
-    const missedAt = this.#heardAt + (MISSED_UNTIL_HUNG + SLACK) * heartbeatMs;
+    const silentSince = Math.max(this.#heardAt, this.#sparedAt);
+    if (this.#pingedAt === undefined) return silentSince + (MISSED_UNTIL_PING + SLACK) * heartbeatMs;
+    const missedAt = silentSince + (MISSED_UNTIL_HUNG + SLACK) * heartbeatMs;
     return this.#hasPingFailed ? missedAt : Math.max(missedAt, this.#pingedAt + PING_TIMEOUT_MS);
   }
 
@@ -66,6 +80,7 @@ export class Liveness {
   postpone(lostMs: number): void {
     this.#heardAt += lostMs;
     this.heartbeatAt += lostMs;
+    this.#sparedAt += lostMs;
     if (this.#pingedAt !== undefined) this.#pingedAt += lostMs;
   }
 }

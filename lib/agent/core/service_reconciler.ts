@@ -328,7 +328,7 @@ export class ServiceReconciler {
     if (slot.phase !== "killing") context.tell("error", slot.id, `${reason}; it is killed`);
     slot.kill(reason, context.now);
     context.emit({ kind: "kill", id: slot.id, reason });
-    this.#abortFor(slot, reason, context);
+    this.abortFor(slot, reason, context);
   }
 
   #drain(slot: Slot, context: StepContext): void {
@@ -351,7 +351,7 @@ export class ServiceReconciler {
     }
     this.slots.remove(slot);
     context.tell("info", slot.id, `ended: ${reason}`);
-    this.#abortFor(slot, reason, context);
+    this.abortFor(slot, reason, context);
     return true;
   }
 
@@ -414,7 +414,8 @@ export class ServiceReconciler {
     return this.slots.of(slot.release).length > this.desired.target;
   }
 
-  #abortFor(slot: Slot, reason: string, context: StepContext): void {
+  /** Aborts the trial, if the failed slot belongs to the candidate. */
+  abortFor(slot: Slot, reason: string, context: StepContext): void {
     if (!this.trial.fail(slot, reason, context)) return;
     this.#failWaiters(slot, reason);
     this.reconcile(context);

@@ -69,6 +69,8 @@ export class Slot {
   prolongedAt = -Infinity;
   /** When this slot's process was last known to wait for a sync of its data. */
   syncingAt = -Infinity;
+  /** Whether `cell exec` ran in or beside this slot's process at the last tick. */
+  hasCommand = false;
   /** Whether the draining process has freed its exclusive resources. */
   hasHandedOver = false;
   /** Whether a rolling restart will replace this slot. */
@@ -322,7 +324,7 @@ export class Slot {
 
   /** Checks the liveness of an instance that is up. */
   examine({ now, options }: StepContext): "well" | "ping" | "hung" {
-    const finding = this.#liveness.examine(now, options);
+    const finding = this.#liveness.examine(now, options, this.hasCommand);
     if (finding === "ping") this.reason = `no heartbeat for ${Math.round(this.#liveness.silentMs(now) / SECOND)} s`;
     return finding;
   }

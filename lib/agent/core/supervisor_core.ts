@@ -136,6 +136,11 @@ export class SupervisorCore {
     return this.#at(id, undefined, now, (service, slot, step) => service.onPingAnswered(slot, counts, step));
   }
 
+  /** An instance that stays up has failed its health check for long. That fails its release, if this is on trial. */
+  onUnfit(id: InstanceId, reason: string, now: number): Effect[] {
+    return this.#at(id, undefined, now, (service, slot, step) => service.abortFor(slot, reason, step));
+  }
+
   /** A `ping` could not be delivered, or nobody answered it in time. */
   onPingFailed(id: InstanceId, now: number): Effect[] {
     return this.#at(id, undefined, now, (_service, slot) => slot.onPingFailed());
@@ -225,15 +230,19 @@ export class SupervisorCore {
   /**
    * Handles the expired deadlines of all services. The workers of the `syncing` services wait for the agent to replicate
    * their writes, so their drains get more time, except at a removal or a shutdown. A worker's lease still limits it.
+   * An instance for which `hasCommand` holds does not count as hung for a while.
    */
-  tick(now: number, syncing: readonly string[] = []): Effect[] {
+  tick(now: number, syncing: readonly string[] = [], hasCommand = (_id: InstanceId): boolean => false): Effect[] {
     return this.#step(now, (step) => {
       for (const name of syncing) {
         const service = this.#services.get(name);
         if (service === undefined || service.desired.isOver) continue;
         for (const slot of service.slots.values()) slot.syncingAt = step.now;
       }
-      for (const service of this.#services.values()) service.tick(step);
+      for (const service of this.#services.values()) {
+        for (const slot of service.slots.values()) slot.hasCommand = hasCommand(slot.id);
+        service.tick(step);
+      }
     });
   }
 

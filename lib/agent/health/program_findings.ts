@@ -27,14 +27,13 @@ export async function programFindings(instances: readonly InstanceStatus[]): Pro
   );
   const reports = await Promise.all(asked.map(async (one) => ({ ...one, ...await reportOf(one.instance) })));
   return {
-    failing: reports.flatMap(({ service, instance, problem }): KnownFinding[] =>
-      problem === undefined ? [] : [{
-        code: "health-check-failing",
-        service,
-        subject: instance,
-        text: `${instance} fails its health check: ${problem}`,
-      }]
-    ),
+    failing: reports.flatMap(({ service, instance, problem, maintenanceMs }): KnownFinding[] => {
+      if (problem === undefined) return [];
+      const about = { service, subject: instance };
+      return maintenanceMs === undefined
+        ? [{ code: "health-check-failing", ...about, text: `${instance} fails its health check: ${problem}` }]
+        : [{ code: "program-unavailable", ...about, text: `${instance} is unavailable, and runs on: ${problem}` }];
+    }),
     exposed: [...Map.groupBy(reports, ({ service }) => service)].flatMap(([service, own]): KnownFinding[] => {
       const addresses = own.flatMap(({ exposed }) => exposed).join(", ");
       const text = `it listens at ${addresses}, where other machines reach it without [cell.access]. ` +

@@ -6,18 +6,12 @@ import {
   type Launch,
   outboundProblem,
   type SandboxPlan,
-  storedSandboxes,
   systemProgram,
   temporaryFolderOf,
 } from "../../host/sandbox/mod.ts";
-import {
-  type ContainerOrder,
-  imageProblem,
-  joinRunningContainer,
-  PROCESSORS_FOLDER,
-} from "../../image/container/mod.ts";
+import { type ContainerOrder, imageProblem, PROCESSORS_FOLDER } from "../../image/container/mod.ts";
 import { unpackedImage } from "../../image/store/mod.ts";
-import { packageManifest, packagePath } from "../../project/package/mod.ts";
+import { packageManifest } from "../../project/package/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
 import {
@@ -89,20 +83,6 @@ export function containerOrder(plan: SandboxPlan, sha256: string, env: Variables
     bubblewrap: bubblewrapPath(),
     hasOutbound: plan.container!.hasOutbound,
   };
-}
-
-/** The launch that runs a task in the newest running instance of its package; undefined without one. */
-export function joinInstance(
-  task: SandboxPlan,
-  sha256: string,
-  runner: Launch,
-  order: ContainerOrder,
-): Launch | undefined {
-  const [service] = task.instance.split("@");
-  const sandboxes = storedSandboxes()
-    .filter(({ plan }) => plan.instance.startsWith(`${service}@`) && plan.read.includes(packagePath(sha256)))
-    .sort((one, other) => (other.launcher.startTicks ?? 0) - (one.launcher.startTicks ?? 0));
-  return joinRunningContainer(sandboxes, runner, order);
 }
 
 function bubblewrapPath(): string {

@@ -34,6 +34,7 @@ export { makeExpendable, ProcessManager } from "./process_manager.ts";
 export { isRunning, mayBeWorkerOf } from "./process_scan.ts";
 export { processEntry } from "../../host/sys/mod.ts";
 export { ownPlaces, ReleaseSandboxes } from "./release_sandboxes.ts";
+export { findInstance, type RunningInstance } from "./running_sandboxes.ts";
 export { longestDrainMs, timeoutsOf } from "./release_timeouts.ts";
 export { sweepSandboxes } from "./worker_processes.ts";
 export { identityOf, killGroup } from "./signal.ts";

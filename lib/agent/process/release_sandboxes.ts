@@ -3,12 +3,15 @@ import { dirname, isAbsolute } from "node:path";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import {
   bubblewrapConfiner,
+  canEnterSandboxes,
   canLauncherMount,
   CAPSID_DEFAULTS,
   chooseSandbox,
   type ChosenSandbox,
   type Confiner,
   deviceGap,
+  enterSandbox,
+  enterSandboxConfined,
   landlockConfiner,
   landlockGaps,
   type Launch,
@@ -21,6 +24,7 @@ import {
   replacedFiles,
   type SandboxPlan,
   type SandboxView,
+  shareIpc,
   viewOf,
   withMounts,
   workerNetwork,
@@ -48,9 +52,10 @@ import {
   showsFiles,
 } from "../../project/package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
-import { containerOrder, imageWarnings, joinInstance, unpackedImageOf, withContainer } from "./image_sandbox.ts";
+import { containerOrder, imageWarnings, unpackedImageOf, withContainer } from "./image_sandbox.ts";
 import type { WorkerCode } from "./process_manager.ts";
 import { addViewsToLegacySandboxes, SHARED_FILES_WARNING } from "./release_mounts.ts";
+import { ipcPartners, type RunningInstance } from "./running_sandboxes.ts";
 import { collectorAuthorityFiles } from "./worker_environment.ts";
 
 /**
@@ -61,6 +66,8 @@ const RESOLVER_RENEWAL_MS = 1 * SECOND;
 
 /** The part of a release that decides its sandbox. */
 export type SandboxedCode = Pick<WorkerCode, "package" | "marks">;
+
+type LaunchedCode = Pick<WorkerCode, "package" | "env">;
 
 /** Gives the releases of this node their sandboxes. */
 export class ReleaseSandboxes {
@@ -170,20 +177,29 @@ export class ReleaseSandboxes {
     return image === undefined ? plan : withContainer(plan, image.root);
   }
 
-  /** The launch that runs `worker` under `plan`. With `mayJoin`, the worker of an image enters a running instance. */
-  wrap(plan: SandboxPlan, worker: Launch, code: Pick<WorkerCode, "package" | "env">, mayJoin = false): Launch {
+  /** The launch that runs `worker` under `plan`. */
+  wrap(plan: SandboxPlan, worker: Launch, code: LaunchedCode, purpose: "instance" | "task" = "instance"): Launch {
     if (plan.level === "none") return plan.mounts ? withMounts(this.launcher, plan.mounts, worker) : worker;
-    const told = {
-      [SANDBOX_VARIABLE]: plan.level,
-      [OWN_FOLDER_VARIABLE]: plan.ownFolder,
-      ...workerNetwork(plan) !== "all" && { [NETWORK_VARIABLE]: workerNetwork(plan) },
-    };
-    const [confiner, launch] = [this.#confiner(plan.level, plan.view), { ...worker, env: { ...worker.env, ...told } }];
-    if (plan.container === undefined) return confiner.wrap(plan, launch);
-    const order = containerOrder(plan, code.package, code.env, launch);
-    const joined = mayJoin ? joinInstance(plan, code.package, launch, order) : undefined;
-    // This worker stays out of the data folder, because the runtime looks for libraries in its working directory.
-    return joined ?? confiner.wrap(plan, withContainerOrder({ ...launch, folder: "/" }, order));
+    const confiner = this.#confiner(plan.level, plan.view);
+    const enclose = (plan: SandboxPlan): Launch => confiner.wrap(plan, sandboxedLaunch(plan, worker, code));
+    return shareIpc(ipcPartners(plan, purpose), () => enclose({ ...plan, sharesIpc: true })) ?? enclose(plan);
+  }
+
+  /**
+   * The launch that runs a task among the processes of `instance`. Throws FAILED_PRECONDITION if its sandbox cannot be
+   * entered on this machine.
+   */
+  enter(instance: RunningInstance, plan: SandboxPlan, runner: Launch, code: LaunchedCode): Launch {
+    if (plan.view === "machine" || plan.level === "none") {
+      return this.wrap({ ...plan, reachesOutside: true }, runner, code, "task");
+    }
+    if (plan.level === "landlock" || !canEnterSandboxes()) {
+      const lacking = plan.level === "landlock" ? "bubblewrap, and it runs under Landlock" : "nsenter of util-linux";
+      throw new CellError("FAILED_PRECONDITION", `entering ${instance.name} needs ${lacking}`);
+    }
+    const { workerPid, container } = instance;
+    const launch = sandboxedLaunch(plan, runner, code, container);
+    return container ? enterSandbox(workerPid, launch) : enterSandboxConfined(this.launcher, workerPid, launch);
   }
 
   /**
@@ -241,6 +257,25 @@ export class ReleaseSandboxes {
   #confiner(level: "bubblewrap" | "landlock", view: SandboxView): Confiner {
     return level === "bubblewrap" ? this.#bubblewrap[view] : this.#landlock;
   }
+}
+
+/** Adds to a launch what a worker learns about its sandbox, and the order for its image. */
+function sandboxedLaunch(
+  plan: SandboxPlan,
+  worker: Launch,
+  code: LaunchedCode,
+  running?: RunningInstance["container"],
+): Launch {
+  const told = {
+    [SANDBOX_VARIABLE]: plan.level,
+    [OWN_FOLDER_VARIABLE]: plan.ownFolder,
+    ...workerNetwork(plan) !== "all" && { [NETWORK_VARIABLE]: workerNetwork(plan) },
+  };
+  const launch = { ...worker, env: { ...worker.env, ...told } };
+  if (plan.container === undefined) return launch;
+  const order = { ...containerOrder(plan, code.package, code.env, launch), ...running && { running } };
+  // This worker stays out of the data folder, because the runtime looks for libraries in its working directory.
+  return withContainerOrder({ ...launch, folder: "/" }, order);
 }
 
 /** Returns HOME and TMPDIR for a worker that sees only its own files, since the user's folders are hidden from it. */

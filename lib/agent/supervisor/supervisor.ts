@@ -31,6 +31,7 @@ import { OomGuard } from "./oom_guard.ts";
 import { ping, type Pong, ProcessManager, type ReleaseSandboxes, timeoutsOf } from "../process/mod.ts";
 import { RestartCounts } from "./restart_counts.ts";
 import { ScaledServices, type ScalingOptions } from "../autoscaler/mod.ts";
+import { OUT_MS_MAX, programReportIn } from "../../service/proxy_protocol/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { ReleaseCode, StateStore, StoredRelease, StoredService } from "../state/mod.ts";
 import { StartMonitor } from "./start_monitor.ts";
@@ -297,7 +298,7 @@ export class Supervisor {
   /** Reads the idle heartbeats, and lets the core handle its deadlines. */
   tick(): void {
     this.pages.read();
-    this.apply(this.core.tick(this.now(), this.syncs.recent()));
+    this.apply(this.core.tick(this.now(), this.syncs.recent(), (id) => this.tasks.spares(id)));
   }
 
   /** Drains one service ahead of the others during a shutdown. It stays deployed. */
@@ -406,6 +407,11 @@ export class Supervisor {
     this.#attempt("ping", () => {
       if (pong?.hello.pid !== pid) return this.apply(this.core.onPingFailed(id, this.now()));
       this.deployed.hasAnswered(id.service);
+      // The worker does not end for maintenance, and does not know whether its release is on trial.
+      const { problem, maintenanceMs = 0 } = programReportIn(pong!.hello);
+      if (maintenanceMs >= OUT_MS_MAX) {
+        this.apply(this.core.onUnfit(id, `fails its health check: ${problem}`, this.now()));
+      }
       this.apply(this.core.onPingAnswered(id, pong!.counts, this.now()));
     });
   }

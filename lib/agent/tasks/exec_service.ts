@@ -1,14 +1,18 @@
-import { CellError, counted, KIB } from "../../base/mod.ts";
+import { CellError, counted, holdsWithin, KIB, SECOND } from "../../base/mod.ts";
 import { roleOf } from "../../project/package/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import type { ExecApi, ExecControl, ExecEvent, ExecRequest } from "../../service/agent_api/mod.ts";
 import { type DeployedServices, unknownServiceError } from "../deployed/mod.ts";
 import type { StoredRelease } from "../state/mod.ts";
-import type { Task } from "./task.ts";
-import type { Tasks } from "./task_table.ts";
+import { KILLED, type Task } from "./task.ts";
+import type { StartedTask, Tasks } from "./task_table.ts";
 
 /** The maximum size of a command. It is passed in one environment variable, which Linux limits to 128 KiB. */
 const COMMAND_BYTES_MAX = 100 * KIB;
+/** A command may die a moment before its instance or its lease is seen to have ended. */
+const CAUSE_MS_MAX = 1 * SECOND;
+
+type PlacedRequest = ExecRequest & { readonly isInside: boolean };
 
 /** Answers `cell exec`. */
 export class ExecService implements ExecApi {
@@ -21,16 +25,25 @@ export class ExecService implements ExecApi {
   ) {}
 
   exec(request: ExecRequest, stdin: AsyncIterable<Uint8Array>): AsyncGenerator<ExecEvent, void, void> {
-    const { signal, peer, caller } = currentCall()!;
-    return this.#run(request, stdin, signal, peer.kind === "instance" ? `node ${peer.nodeName}` : `pid ${caller.pid}`);
+    return this.#answer({ ...request, isInside: false }, stdin);
+  }
+
+  execInside(request: ExecRequest, stdin: AsyncIterable<Uint8Array>): AsyncGenerator<ExecEvent, void, void> {
+    return this.#answer({ ...request, isInside: true }, stdin);
   }
 
   controlExec(id: string, control: ExecControl): Promise<void> {
     return Promise.resolve(this.#running.get(id)?.control(control));
   }
 
+  /** Reads the call's context now, because a generator's body runs later. */
+  #answer(request: PlacedRequest, stdin: AsyncIterable<Uint8Array>): AsyncGenerator<ExecEvent, void, void> {
+    const { signal, peer, caller } = currentCall()!;
+    return this.#run(request, stdin, signal, peer.kind === "instance" ? `node ${peer.nodeName}` : `pid ${caller.pid}`);
+  }
+
   async *#run(
-    { service, command, terminal }: ExecRequest,
+    { service, command, terminal, isInside }: PlacedRequest,
     stdin: AsyncIterable<Uint8Array>,
     gone: AbortSignal,
     caller: string,
@@ -40,7 +53,7 @@ export class ExecService implements ExecApi {
     }
     for (let wait; (wait = this.tasks.startWait(service, this.#releaseOf(service))) !== undefined;) await wait;
     gone.throwIfAborted();
-    const asked = { command, terminal, isBeforeRelease: false };
+    const asked = { command, terminal, isInside, isBeforeRelease: false };
     const started = outsideCalls(() => this.tasks.start(service, this.#releaseOf(service), asked));
     await using task = started.task;
     const id = crypto.randomUUID();
@@ -59,6 +72,10 @@ export class ExecService implements ExecApi {
     feed(task, stdin).catch(hangUp);
     yield { kind: "started", id, hasTerminal: task.hasTerminal };
     yield* task.output();
+    // This is no error of the call, so that the exit code stays the command's.
+    if (await task.ended === KILLED) {
+      yield { kind: "stderr", bytes: Buffer.from(`cell: ${await whyKilled(started)}\n`) };
+    }
     await outsideCalls(started.copied);
     yield { kind: "ended", exitCode: await task.ended };
   }
@@ -69,6 +86,15 @@ export class ExecService implements ExecApi {
     if (roleOf(release.package) === undefined) return release;
     throw new CellError("FAILED_PRECONDITION", `${service} is a part of Cell, and runs no commands`);
   }
+}
+
+async function whyKilled({ task: { id, instance }, hasLease }: StartedTask): Promise<string> {
+  await holdsWithin(CAUSE_MS_MAX, () => instance?.hasEnded() === true || !hasLease());
+  if (!hasLease()) return `the command was killed, because this node no longer owns ${id.service}`;
+  if (instance?.hasEnded()) {
+    return `the command was killed, because the instance ${instance.name} has ended. See: cell logs ${id.service}`;
+  }
+  return `the command has ended with code ${KILLED}, as when another process kills it, or the kernel for lack of memory`;
 }
 
 async function feed({ stdin }: Task, input: AsyncIterable<Uint8Array>): Promise<void> {

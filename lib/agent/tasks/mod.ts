@@ -5,6 +5,9 @@
  * The runner opens the ports of `uses` and starts the command, which inherits three pipes to the agent (`task.ts`). Signals and
  * terminal sizes go through a file (`control_file.ts`). A task has an instance number, but serves nothing.
  *
+ * A command of `cell exec` runs *inside* a running instance if that is an image's, or with `--inside`, and then ends with it.
+ * Any other task has a sandbox of its own, which shares only the IPC with the service's instances.
+ *
  * **Invariants.**
  * - No task outlives its agent, or the lease under which it began. The runner sees to both by itself.
  * - A task that has ended has no process left, and the copies of the data have its writes.
@@ -12,8 +15,8 @@
  *
  * **Turned down.**
  * - Running the command in the first worker: a stop-first swap would end the old release before a migration that may fail.
- * - Entering the sandbox of a running worker: a stopped or crashing service has none. Only `cell exec` of an image does
- *   so where it can, because the image's ports and sockets exist nowhere else.
+ * - Always entering the sandbox of a running worker: a stopped or crashing service has none, and a deploy would kill a
+ *   long command. An image is entered where it can be, because its ports and sockets exist nowhere else.
  */
 export { BeforeReleaseRuns } from "./before_release_runs.ts";
 export { ExecService } from "./exec_service.ts";

@@ -44,6 +44,9 @@ const QUIET_POLLS_MIN = 2;
 const LEASE_MARGIN_MS = 500 * MS;
 /** A shell's exit code for a command that it cannot start. */
 const NOT_STARTED = 127;
+const CTRL_C = 3;
+/** Of a terminal's local flags on Linux: off while a program reads Ctrl-C as a key (termios(3)). */
+const ISIG = 1;
 
 type Runtime = Pick<WorkerOptions, "sdk" | "threadPreload" | "interceptCommand">;
 
@@ -87,6 +90,7 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
     if (container === undefined) succeeds(() => process.kill(-child.pid, signal));
     else container.signal(tree.descendants(), signal, "group");
   };
+  if (child.terminal !== undefined && container?.takesTerminal === false) onCtrlC(child.terminal, () => send("SIGINT"));
   const polling = setInterval(() => {
     if (!hasLease()) send("SIGKILL");
     for (const { signal, size } of controls()) {
@@ -166,6 +170,13 @@ function spawn(
   const isQuiet = (): boolean => quietPolls++ >= QUIET_POLLS_MIN;
   process.stdin.on("data", (keys: Buffer) => child.terminal!.closed || child.terminal!.write(keys));
   return { child, drain: () => isImage ? holdsWithin(Infinity, isQuiet, { intervalMs: POLL_MS }) : ended };
+}
+
+/** Calls `interrupt` when the kernel would send SIGINT, if `terminal` were the command's controlling one. */
+function onCtrlC(terminal: Bun.Terminal, interrupt: () => void): void {
+  process.stdin.on("data", (keys: Buffer) => {
+    if (keys.includes(CTRL_C) && (terminal.localFlags & ISIG) !== 0) interrupt();
+  });
 }
 
 /**

@@ -2,11 +2,20 @@ import { closeSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, SECOND, succeeds } from "../../base/mod.ts";
 import { dataDirectory, formatInstanceId } from "../../host/home/mod.ts";
-import { type Launch, makeOwnFolder, removeSandbox, storeSandbox } from "../../host/sandbox/mod.ts";
+import {
+  canEnterSandboxes,
+  type Launch,
+  makeOwnFolder,
+  removeSandbox,
+  type SandboxPlan,
+  storeSandbox,
+} from "../../host/sandbox/mod.ts";
 import { pauseAfter, PolledPipe } from "../../host/sys/mod.ts";
+import { dataSettings, packageManifest } from "../../project/package/mod.ts";
 import type { ExecControl } from "../../service/agent_api/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import {
+  findInstance,
   identityOf,
   killGroup,
   lowerPriority,
@@ -14,10 +23,12 @@ import {
   ownPlaces,
   prepareStage,
   type ReleaseSandboxes,
+  type RunningInstance,
   workerEnvironment,
   workerVariables,
 } from "../process/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";
+import { type CallFilters, ioUringAdvice } from "../worker/mod.ts";
 import { createControlFile, TASK_VARIABLE, type TaskOrder } from "./control_file.ts";
 
 /**
@@ -26,10 +37,14 @@ import { createControlFile, TASK_VARIABLE, type TaskOrder } from "./control_file
  */
 const STOP_MS_MAX = 5 * SECOND;
 /** The exit code after SIGKILL. */
-const KILLED = 137;
+export const KILLED = 137;
 
 /** The command of a task. */
-export type TaskCommand = Pick<TaskOrder, "command" | "terminal" | "isBeforeRelease" | "hasOwnFolder" | "hasOpenFiles">;
+export interface TaskCommand
+  extends Pick<TaskOrder, "command" | "terminal" | "isBeforeRelease" | "hasOwnFolder" | "hasOpenFiles"> {
+  /** See `ExecApi.execInside`. */
+  readonly isInside?: boolean;
+}
 
 /** The command and sandboxes with which the process of a task is started. */
 export interface TaskLauncher {
@@ -46,12 +61,17 @@ export class Task implements AsyncDisposable {
   readonly pid: number;
   readonly stdin: PolledPipe;
   readonly hasTerminal: boolean;
+  /** The instance in which the command runs, and with which it ends. */
+  readonly instance: RunningInstance | undefined;
+  /** The instance or service that no failed check restarts meanwhile. */
+  readonly spares: string | undefined;
   /** Resolves to the exit code, when the sandbox is gone. */
   readonly ended: Promise<number>;
   /** Why the agent has stopped the task, as a phrase that follows "the command". */
   stopReason: string | undefined;
   readonly #outputs: { readonly stdout: PolledPipe; readonly stderr: PolledPipe };
   readonly #control: ReturnType<typeof createControlFile>;
+  readonly #filters: CallFilters;
   readonly #kill: () => void;
   #isOver = false;
 
@@ -67,6 +87,12 @@ export class Task implements AsyncDisposable {
     const chosen = sandboxes?.choose(code);
     const plan = chosen && sandboxes!.prepare(id, code, chosen, "no log");
     const folder = undo.adopt(plan?.ownFolder ?? makeOwnFolder(), removeSandbox);
+    this.instance = instanceToEnter(id.service, plan, code, asked);
+    this.spares = asked.isBeforeRelease ? undefined : this.instance?.name ?? service;
+    this.#filters = {
+      isSandboxed: plan !== undefined && plan.level !== "none",
+      hasOpenFiles: dataSettings(packageManifest(code.package))?.openFiles === true,
+    };
     const controlFile = join(folder, "control");
     this.#control = undo.use(createControlFile(controlFile));
     // A strict Landlock sandbox gets no terminal, because Landlock could only allow all of the user's terminals at
@@ -87,7 +113,9 @@ export class Task implements AsyncDisposable {
     };
     const { command, env, files } = plan === undefined
       ? runner
-      : sandboxes!.wrap(plan, runner, code, !asked.isBeforeRelease);
+      : this.instance === undefined
+      ? sandboxes!.wrap(plan, runner, code, "task")
+      : sandboxes!.enter(this.instance, plan, runner, code);
     for (const fd of files) childFds.adopt(fd, closeSync);
     const pipe = (direction: "to child" | "from child"): PolledPipe =>
       childFds.adopt(undo.use(new PolledPipe(direction)), ({ childFd }) => closeSync(childFd));
@@ -107,7 +135,7 @@ export class Task implements AsyncDisposable {
     undo.defer(() => (this.#kill(), void sandboxes?.limiter.end(instance, false)));
     lowerPriority(child.pid);
     makeExpendable(child.pid);
-    if (plan !== undefined) storeSandbox({ plan, launcher: identity });
+    if (plan !== undefined) storeSandbox({ plan, launcher: identity, spares: this.spares });
     undo.move();
     [this.stdin, this.#outputs] = [stdin, { stdout, stderr }];
     this.ended = child.exited.then((exitCode) => {
@@ -122,8 +150,9 @@ export class Task implements AsyncDisposable {
     });
   }
 
-  /** Yields the command's output. Throws ABORTED at the end if the agent has stopped the command. */
+  /** Yields the command's output, and any advice on its failure. Throws ABORTED at the end if the agent has stopped the command. */
   async *output(): AsyncGenerator<{ kind: "stdout" | "stderr"; bytes: Uint8Array }, void, void> {
+    let advice: string | undefined;
     for (let idlePolls = 0;;) {
       const wasOver = this.#isOver;
       const pieces = (["stdout", "stderr"] as const).flatMap((kind) => {
@@ -131,11 +160,16 @@ export class Task implements AsyncDisposable {
         return bytes === undefined ? [] : [{ kind, bytes }];
       });
       if (pieces.length === 0 && wasOver) break;
+      const errors = pieces.find(({ kind }) => kind === "stderr");
+      if (errors !== undefined) advice ??= ioUringAdvice(Buffer.from(errors.bytes).toString("latin1"), this.#filters);
       yield* pieces;
       if (pieces.length > 0) idlePolls = 0;
       await (pieces.length > 0 ? new Promise(setImmediate) : pauseAfter(idlePolls++));
     }
     if (this.stopReason !== undefined) throw new CellError("ABORTED", `the command ${this.stopReason}`);
+    if (advice !== undefined && await this.ended !== 0) {
+      yield { kind: "stderr", bytes: Buffer.from(`cell: ${advice}\n`) };
+    }
   }
 
   control(control: ExecControl): void {
@@ -155,4 +189,21 @@ export class Task implements AsyncDisposable {
     await this.ended;
     for (const pipe of [this.stdin, ...Object.values(this.#outputs)]) pipe[Symbol.dispose]();
   }
+}
+
+/** Returns the instance in which a command runs, if any. Throws FAILED_PRECONDITION if it asks for one in vain. */
+function instanceToEnter(
+  service: string,
+  plan: SandboxPlan | undefined,
+  code: ReleaseCode,
+  { isInside, isBeforeRelease }: TaskCommand,
+): RunningInstance | undefined {
+  // The ports and sockets of an image exist nowhere else.
+  const prefersInside = plan?.container !== undefined && !isBeforeRelease && canEnterSandboxes();
+  const instance = plan !== undefined && (isInside || prefersInside) ? findInstance(plan, code.package) : undefined;
+  if (instance !== undefined || !isInside) return instance;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `no instance of ${service} runs on this node. Start it with cell restart ${service}, or leave out --inside`,
+  );
 }

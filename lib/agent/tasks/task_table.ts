@@ -1,6 +1,7 @@
-import { CellError, MINUTE, MS, retryWithin, SECOND, toCellError } from "../../base/mod.ts";
-import { checkDataDisk, INSTANCE_NUMBER_MAX } from "../../host/home/mod.ts";
+import { CellError, MINUTE, MS, retryWithin, SECOND, succeeds, toCellError } from "../../base/mod.ts";
+import { checkDataDisk, formatInstanceId, INSTANCE_NUMBER_MAX } from "../../host/home/mod.ts";
 import { dataSettings, packageManifest } from "../../project/package/mod.ts";
+import type { InstanceId } from "../core/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";
 import { Task, type TaskCommand, type TaskLauncher } from "./task.ts";
 
@@ -59,6 +60,11 @@ export class Tasks {
     return this.#running.values().some(({ id }) => id.service === service);
   }
 
+  /** Whether `cell exec` runs in an instance, or beside all instances of its service. */
+  spares(id: InstanceId): boolean {
+    return this.#running.values().some(({ spares }) => spares === id.service || spares === formatInstanceId(id));
+  }
+
   /**
    * Returns a service's fencing token; undefined unless this node has its lease and owns its replicated data, if any.
    */
@@ -102,6 +108,8 @@ export class Tasks {
     const polling = setInterval(() => {
       if (!hasLease()) task.stop(`was killed, because this node no longer owns ${service}`, "SIGKILL");
       else if (!isDeployed(service)) task.stop(`was killed, because ${service} has left this node`, "SIGKILL");
+      // Where the instance has a pid namespace, the kernel has done this already.
+      else if (task.instance?.hasEnded()) succeeds(() => task.control({ signal: "SIGKILL" }));
     }, POLL_MS);
     this.#running.add(task);
     void task.ended.then(() => (clearInterval(polling), this.#running.delete(task)));

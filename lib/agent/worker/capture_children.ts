@@ -39,7 +39,11 @@ export class WorkerChildren {
 
   /** Calls `onLines` with the output of the worker and its children, after it is logged. */
   watchLines(onLines: (text: string) => void): void {
-    this.log.afterLines = onLines;
+    const earlier = this.log.afterLines;
+    this.log.afterLines = (text): void => {
+      earlier?.(text);
+      onLines(text);
+    };
   }
 
   /** Returns the process that kills the worker's children when the worker dies, and starts it if necessary. */

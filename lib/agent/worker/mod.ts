@@ -32,3 +32,4 @@ export {
 } from "./run_worker.ts";
 export { serveSite } from "./lazy_used_site.ts";
 export { openContainer } from "./open_container.ts";
+export { type CallFilters, ioUringAdvice } from "./io_uring_advice.ts";

@@ -1,6 +1,6 @@
 import { join, normalize } from "node:path";
 import type { Interceptor } from "../../data/intercept/mod.ts";
-import { assetFolder, type Claim, dataDirectory } from "../../host/home/mod.ts";
+import { assetFolder, type Claim, dataDirectory, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import {
   type Package,
   programSettings,
@@ -14,6 +14,7 @@ import { handlersOf, importFile, type ServeOptions } from "../../service/mod.ts"
 import { type ServedProgram, serveProgram } from "../../service/program/mod.ts";
 import { type HttpSettings, isProxyMethod, type ProgramSettings } from "../../service/proxy_protocol/mod.ts";
 import type { WorkerChildren } from "./capture_children.ts";
+import { ioUringAdvice } from "./io_uring_advice.ts";
 import { serveSite } from "./lazy_used_site.ts";
 import { openContainer } from "./open_container.ts";
 import { StartDeadline } from "./start_deadline.ts";
@@ -46,6 +47,10 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
   const site = settings.http && siteAdvice(opened, settings.http);
   const container = await openContainer(opened, "instance", note);
   if (container !== undefined) children.watchLines((text) => container.observe(text));
+  const isSandboxed = process.env[SANDBOX_VARIABLE] !== undefined;
+  const filters = { isSandboxed, hasOpenFiles: worker.interceptor !== undefined };
+  let advice: string | undefined;
+  children.watchLines((text) => advice ??= ioUringAdvice(text, filters));
   using deadline = new StartDeadline(startTimeoutMs, performance.now() - startedAtMs, worker.startLeftMs);
   return await serveProgram(schema, claim, note, { ...serving, site }, {
     settings,
@@ -66,6 +71,7 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
     startDeadline: deadline.signal,
     givesUpEarly: worker.givesUpEarly,
     watcher: () => children.watcher(),
+    failureAdvice: () => advice === undefined ? "" : `. ${advice}`,
     flushOutput: () => children.flush(),
   });
 }

@@ -36,6 +36,7 @@ export function bubblewrapConfiner(view: SandboxView, launcher: readonly string[
     },
     boundsTemporaryFiles,
     wrap(plan, worker) {
+      if (plan.reachesOutside) return enclose(plan, worker);
       if (view === "machine") return enclose(plan, { ...worker, command: withSignalsScoped(launcher, worker.command) });
       const isBounded = plan.limits.memoryBytes !== undefined && boundsTemporaryFiles();
       const launch = enclose(isBounded ? plan : { ...plan, limits: {} }, worker);

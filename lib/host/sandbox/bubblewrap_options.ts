@@ -18,7 +18,7 @@ const CLOSED = ["--perms", "0700"];
 /** The parts of a plan that bubblewrap carries out. */
 export type BubblewrapSetup =
   & Pick<SandboxPlan, "view" | "hidden" | "read" | "write" | "network" | "limits">
-  & Partial<Pick<SandboxPlan, "mounts" | "copies" | "container">>;
+  & Partial<Pick<SandboxPlan, "mounts" | "copies" | "container" | "sharesIpc">>;
 
 /**
  * The options of bubblewrap for a plan. There is no `--die-with-parent`, because workers outlive their agent, and no
@@ -57,9 +57,11 @@ function ownView(plan: BubblewrapSetup): string[] {
   // covered with an empty tmpfs below.
   const exposed = plan.hidden.filter((place) => plan.read.some((path) => isWithin(place, path)));
   const covered = [...new Set([...exposed, ...plan.read.some(isInside) ? [home()] : []])];
+  // On the way into another sandbox's IPC namespace, a normal user has become root.
+  const user = plan.sharesIpc ? ["--uid", String(process.getuid!()), "--gid", String(process.getgid!())] : [];
   return [
-    ...["--unshare-user", "--unshare-pid", "--unshare-ipc", "--unshare-uts"],
-    ...plan.container === undefined ? ["--cap-drop", "ALL"] : ["--uid", "0", "--gid", "0", "--cap-add", "ALL"],
+    ...["--unshare-user", "--unshare-pid", ...plan.sharesIpc ? [] : ["--unshare-ipc"], "--unshare-uts"],
+    ...plan.container === undefined ? [...user, "--cap-drop", "ALL"] : ["--uid", "0", "--gid", "0", "--cap-add", "ALL"],
     ...workerNetwork(plan) === "all" ? [] : ["--unshare-net"],
     // Make /proc/sys read-only: the machine's root could write there by its uid alone, without any capability.
     ...["--proc", "/proc", "--ro-bind", "/proc/sys", "/proc/sys"],

@@ -91,6 +91,7 @@ function wrap(launcher: readonly string[], plan: SandboxPlan, worker: Launch): L
       ...[...plan.write, ...Object.values(temporary)].map((path): PathRule => [path, "write"]),
     ]),
     allowsTcp: plan.network === "all",
+    reachesOutside: plan.reachesOutside,
     capabilities: seesMachine && !hasUserNamespace ? ROOT_KEEPS : [],
     mounts: plan.mounts ?? [],
     guardsDevices: guardsDevices(plan.view),

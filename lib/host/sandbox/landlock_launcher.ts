@@ -29,6 +29,13 @@ export interface LaunchOrder extends MountOrder, LandlockRules {
   readonly guardsDevices: boolean;
 }
 
+/** The instructions for a launcher that has entered a running sandbox. */
+export interface EntryOrder extends Pick<MountOrder, "env"> {
+  readonly folder: string;
+}
+
+/** The launcher's first argument in a running sandbox. Its files are an `EntryOrder` and the binary, which it passes on. */
+export const ENTERED = "entered";
 /** The launcher's first argument when bubblewrap does all else, and only signals are left to restrict. */
 export const SIGNALS_ONLY = "signals";
 /** The launcher's first argument when it only makes /dev read-only for bubblewrap. The number of files to pass on follows. */
@@ -47,16 +54,28 @@ export function launchConfined([how, ...command]: readonly string[]): never {
   // Leave the working directory: the runtime looks there for missing libraries, and the service can write to it.
   const folder = process.cwd();
   process.chdir("/");
+  if (how === ENTERED) return executeEntered(command);
   if (how === SIGNALS_ONLY) restrictSignals();
   if (how === DEVICES_ONLY) {
     guardDevices();
-    passFilesOn(Number(command.shift()));
+    const count = Number(command.shift());
+    for (let fd = FIRST_FILE; fd < FIRST_FILE + count; fd++) passFileOn(fd);
   }
   const env = how === SIGNALS_ONLY || how === DEVICES_ONLY
     ? process.env
     : how === MOUNTS_ONLY
     ? mountAsOrdered(Number(command.shift())).env
     : obey(Number(how));
+  process.chdir(folder);
+  return execute({ command, env, ignoredSignals: [], heldSignals: [] });
+}
+
+function executeEntered(command: readonly string[]): never {
+  const { env, folder } = JSON.parse(readFileSync(FIRST_FILE, "utf8")) as EntryOrder;
+  closeSync(FIRST_FILE);
+  passFileOn(FIRST_FILE + 1);
+  dropPrivileges([]);
+  restrictBySeccomp({ sharesPids: false });
   process.chdir(folder);
   return execute({ command, env, ignoredSignals: [], heldSignals: [] });
 }
@@ -91,13 +110,11 @@ function guardDevices(): void {
 }
 
 /**
- * Lets `count` descriptors, from 3 on, survive `exec`. The runtime marks inherited descriptors as close-on-exec, and
- * duplicating each onto its own number clears that flag.
+ * Lets a descriptor survive `exec`. The runtime marks inherited descriptors as close-on-exec, and
+ * duplicating one onto its own number clears that flag.
  */
-function passFilesOn(count: number): void {
-  for (let fd = FIRST_FILE; fd < FIRST_FILE + count; fd++) {
-    const copy = inheritable(fd);
-    redirect(copy.fd, fd);
-    copy.close();
-  }
+function passFileOn(fd: number): void {
+  const copy = inheritable(fd);
+  redirect(copy.fd, fd);
+  copy.close();
 }

@@ -23,6 +23,8 @@
  * **The worker of an image** is root in its sandbox, and confines the image itself (`lib/image/container`). The sandbox
  * has a network of its own (`outbound_network.ts`).
  *
+ * **`cell exec`** enters a running sandbox, or has one of its own that shares only the IPC (`enter_sandbox.ts`).
+ *
  * **Invariants.** A service's environment variables reach no process outside its sandbox. The paths of `read` and
  * `write` are checked before every start, since symlinks can change (`allowed_path_checks.ts`). A third party's package
  * cannot widen its sandbox.
@@ -43,6 +45,7 @@ export { landlockConfiner, landlockGaps } from "./landlock_confiner.ts";
 export { FIRST_FILE, launchConfined } from "./landlock_launcher.ts";
 export * from "./limits/mod.ts";
 export { bubblewrapConfiner, SIZE_TRIAL, tryBubblewrap } from "./bubblewrap.ts";
+export { canEnterSandboxes, enterSandbox, enterSandboxConfined, shareIpc } from "./enter_sandbox.ts";
 export { APPARMOR_FILE, appArmorProfile } from "./apparmor_profile.ts";
 export { deviceGap } from "./device_guard.ts";
 export { TrialSandbox } from "./trial_sandbox.ts";

@@ -33,6 +33,8 @@ export interface StoredSandbox {
    * The init process of the pid namespace, if there is one. When it exits, all processes in the namespace are killed.
    */
   readonly init?: StartedProcess;
+  /** For `cell exec`: the instance, or the service, that no failed check restarts meanwhile. */
+  readonly spares?: string | undefined;
 }
 
 /** Creates a worker's empty private folder and the lock file beside it, for one start of one instance. */

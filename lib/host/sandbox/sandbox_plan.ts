@@ -44,6 +44,10 @@ export interface SandboxPlan {
    * in it, without a seccomp filter.
    */
   readonly container?: { readonly hasOutbound: boolean };
+  /** Under bubblewrap in the view "own": whether it keeps the IPC namespace in which it starts. See `shareIpc`. */
+  readonly sharesIpc?: boolean;
+  /** In the view "machine": whether it may signal other sandboxes. Landlock cannot let it into only one of them. */
+  readonly reachesOutside?: boolean;
   readonly limits: ResourceLimits;
   /** Whether a limit that the machine cannot enforce is an error and not a warning. */
   readonly isRequired: boolean;

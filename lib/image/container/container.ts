@@ -10,13 +10,14 @@ import {
   containerOptions,
   type ContainerProcess,
   fullCommand,
+  identityOptions,
   withImageEntrypoint,
 } from "./container_command.ts";
 import { CONTAINER_ADDRESS, networkFiles, setUpNetwork, tunnelAddress } from "./container_network.ts";
 import type { ContainerOrder } from "./container_order.ts";
 import { mountRoot, type RootOptions, type RootView } from "./container_root.ts";
-import { killInRoot, signalProgram } from "./container_signals.ts";
-import { recordRunningContainer } from "./running_container.ts";
+import { killInRoot, signalJoined, signalProgram } from "./container_signals.ts";
+import { canTakeTerminal, joinProcesses, recordRunningContainer } from "./running_container.ts";
 import { mentionsUsers, userHint } from "./user_hint.ts";
 
 const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -89,9 +90,14 @@ export class Container {
     return sibling;
   }
 
-  /** Whether the root and the network belong to a running instance, which also has the tunnels of `uses`. */
+  /** Whether the root, the processes and the network belong to a running instance, which also has the tunnels of `uses`. */
   get isShared(): boolean {
     return this.order.running !== undefined;
+  }
+
+  /** Whether the terminal of a command becomes its controlling one, so that the kernel turns Ctrl-C into a signal. */
+  get takesTerminal(): boolean {
+    return !this.isShared || canTakeTerminal(this.#view());
   }
 
   /** The port at which the program listens; undefined if any free one will do, or if a task runs without it. */
@@ -133,23 +139,29 @@ export class Container {
     const command = withImageEntrypoint({ entrypoint: entrypoint.slice(skipsInit ? 1 : 0), cmd }, written);
     const described = this.#process(env);
     assertExecutable(command[0]!, described);
-    const { bubblewrap } = this.order;
+    const { bubblewrap, running } = this.order;
+    const words = command.map((word) => withSecrets(word, described.env));
+    const files = [anonymousFile(containerOptions(described)), anonymousFile(seccompFilter({ hasOneUser: true }))];
+    const options = ["--args", String(FIRST_FILE), "--seccomp", String(FIRST_FILE + 1)];
+    const surroundings = { env: { PATH: DEFAULT_PATH }, folder: "/" };
+    if (running !== undefined) {
+      const joined = joinProcesses(running.view, [bubblewrap, ...options], files, hasTerminal);
+      return { ...surroundings, command: [...joined.command, ...words], files: joined.files };
+    }
     // There is no `--die-with-parent`: a server may outlive the shell before it, and the worker's end takes all with it.
     const launcher = hasTerminal
       ? [...TERMINAL_LAUNCHER, bubblewrap]
       : [bubblewrap, "--unshare-pid", "--new-session", ...this.#programPid() === 1 ? ["--as-pid-1"] : []];
-    const words = command.map((word) => withSecrets(word, described.env));
     return {
-      command: [...launcher, "--args", String(FIRST_FILE), "--seccomp", String(FIRST_FILE + 1), "--", ...words],
-      env: { PATH: DEFAULT_PATH },
-      files: [anonymousFile(containerOptions(described)), anonymousFile(seccompFilter({ hasOneUser: true }))],
-      folder: "/",
+      ...surroundings,
+      command: [...launcher, ...identityOptions(described), ...options, "--", ...words],
+      files,
     };
   }
 
   /** See `signalProgram`. */
   signal(processes: readonly ProcessEntry[], signal: NodeJS.Signals, to: "program" | "group"): number[] {
-    return signalProgram(processes, this.#programPid(), signal, to);
+    return this.isShared ? signalJoined(processes, signal) : signalProgram(processes, this.#programPid(), signal, to);
   }
 
   /** Kills the processes of this container, and spares those of its siblings. True if none was left. */

@@ -53,14 +53,19 @@ export function assertExecutable(word: string, { view, workdir, env }: Container
   throw new CellError("FAILED_PRECONDITION", `the program ${word} ${why}`);
 }
 
+/** Returns bubblewrap's options for the users and the host name of a new container. */
+export function identityOptions({ view: { user }, hostname }: ContainerProcess): string[] {
+  const users = ["--unshare-user", "--uid", String(user.uid), "--gid", String(user.gid)];
+  return [...users, "--unshare-uts", "--hostname", hostname];
+}
+
 /**
- * Returns bubblewrap's options in the form of `--args`, except those for the pid namespace and the filter. Throws
+ * Returns bubblewrap's options in the form of `--args`, except those for namespaces and the filter. Throws
  * INVALID_ARGUMENT for a zero byte, with which an image could add options.
  */
-export function containerOptions({ view, hostname, workdir, env, hasMemoryLimit }: ContainerProcess): string {
+export function containerOptions({ view, workdir, env, hasMemoryLimit }: ContainerProcess): string {
   const options = [
-    ...["--unshare-user", "--uid", String(view.user.uid), "--gid", String(view.user.gid), "--cap-drop", "ALL"],
-    ...["--unshare-ipc", "--unshare-uts", "--hostname", hostname],
+    ...["--cap-drop", "ALL"],
     ...["--bind", view.path, "/"],
     // The machine's root could write to /proc/sys by its uid alone.
     ...["--proc", "/proc", "--ro-bind", "/proc/sys", "/proc/sys"],

@@ -29,6 +29,18 @@ export function signalProgram(
   );
 }
 
+/**
+ * Like `signalProgram`, for the group of a command that has joined a running container. `processes` are those of its
+ * task. bubblewrap is left out, because it would die of the signal and lose the command's exit code.
+ */
+export function signalJoined(processes: readonly ProcessEntry[], signal: NodeJS.Signals): number[] {
+  const launchers = processes.filter(({ name }) => name === "bwrap").map(({ pid }) => pid);
+  const others = processes.filter(({ pid }) => !launchers.includes(pid));
+  const command = others.find(({ parent }) => launchers.includes(parent));
+  if (command === undefined || signal === "SIGKILL") return send(processes, "SIGKILL");
+  return send(others.filter(({ group }) => group === command.group), signal);
+}
+
 /** Kills the processes whose root is the overlay at `root`, orphans too. Returns their pids. */
 export function killInRoot(processes: readonly ProcessEntry[], root: string): number[] {
   const { dev } = statSync(root);

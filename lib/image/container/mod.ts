@@ -6,7 +6,7 @@
  *       the worker                makes the mounts and the address; proxy, health checks, tunnels of `uses`
  *         a second bubblewrap     the image as its root, a user and a pid namespace, no capabilities, seccomp
  *
- * The worker shares only the network with the image, so nothing has to reach in. It makes the mounts itself, so the
+ * The worker shares only the network and the IPC with the image, so nothing has to reach in. It makes the mounts itself, so the
  * second bubblewrap needs no `--overlay`.
  *
  * **Invariants.**
@@ -25,7 +25,7 @@
  */
 export { Container } from "./container.ts";
 export { type ContainerOrder, takeContainerOrder, withContainerOrder } from "./container_order.ts";
-export { joinRunningContainer } from "./running_container.ts";
+export { findRunningContainer } from "./running_container.ts";
 export { imageProblem } from "./machine_support.ts";
 export { outboundProblem } from "../../host/sandbox/mod.ts";
 export { PROCESSORS_FOLDER } from "./container_command.ts";

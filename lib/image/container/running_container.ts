@@ -1,15 +1,21 @@
 /**
- * `cell exec` shares the root and the network of a running instance, so that `psql` finds its server. The worker leaves
- * a record in its scratch folder, and the agent starts the task's runner in that worker's namespaces.
+ * `cell exec` shares the root, the network, the processes and the IPC of a running instance, so that `psql` finds its
+ * server and `nginx -s reload` its master. The worker leaves a record in its scratch folder, the agent starts the
+ * task's runner in that worker's namespaces, and the runner starts a bubblewrap that joins the program's.
  */
-import { writeFileSync } from "node:fs";
+import { existsSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Launch, type StoredSandbox, systemProgram, temporaryFolderOf } from "../../host/sandbox/mod.ts";
-import { jsonIfReadable, processEntry } from "../../host/sys/mod.ts";
-import { type ContainerOrder, withContainerOrder } from "./container_order.ts";
+import { CellError, orElse } from "../../base/mod.ts";
+import { FIRST_FILE, type Launch, type SandboxPlan, temporaryFolderOf } from "../../host/sandbox/mod.ts";
+import { allPids, jsonIfReadable, type ProcessEntry, processEntry, textIfReadable } from "../../host/sys/mod.ts";
+import { namespaceAt, namespaceOf, openNamespace, openOwnerOfNamespace } from "../../host/sys/namespaces/mod.ts";
+import { resolveInRoot } from "../store/mod.ts";
 import type { RootView } from "./container_root.ts";
 
 const RECORD = "running.v1.json";
+/** Matches the status of the first process of a nested pid namespace. */
+const IS_INIT = /^NSpid:.*\d\t1$/m;
+const SHELL = "/bin/sh";
 
 /** The record of a container whose program is ready. */
 export interface RunningContainer {
@@ -18,25 +24,74 @@ export interface RunningContainer {
   readonly addresses: Readonly<Record<string, string>>;
 }
 
-/** Lets `joinRunningContainer` find this worker's container. */
+/** Lets `findRunningContainer` find this worker's container. */
 export function recordRunningContainer(scratchFolder: string, running: RunningContainer): void {
   writeFileSync(join(scratchFolder, RECORD), JSON.stringify(running));
 }
 
-/** The launch that runs `runner` in one of `sandboxes`; undefined if none has a ready program, or without nsenter. */
-export function joinRunningContainer(
-  sandboxes: readonly StoredSandbox[],
-  runner: Omit<Launch, "files">,
-  order: ContainerOrder,
-): Launch | undefined {
-  const nsenter = systemProgram("nsenter");
-  if (nsenter === null) return undefined;
-  for (const { plan, worker } of sandboxes) {
-    if (worker === undefined || processEntry(worker.pid)?.startTicks !== worker.startTicks) continue;
-    const running = jsonIfReadable(join(temporaryFolderOf(plan.ownFolder), RECORD), (read: RunningContainer) => read);
-    if (running === undefined) continue;
-    const options = ["-t", String(worker.pid), "-U", "-m", "-n", "-p", "-i", "-u", "--preserve-credentials", "--"];
-    return withContainerOrder({ ...runner, command: [nsenter, ...options, ...runner.command] }, { ...order, running });
-  }
-  return undefined;
+/** Returns the container of a worker, with its first process. Undefined if its program is not ready, or has ended. */
+export function findRunningContainer(
+  plan: SandboxPlan,
+  workerPid: number,
+): { readonly running: RunningContainer; readonly init: ProcessEntry } | undefined {
+  const running = jsonIfReadable(join(temporaryFolderOf(plan.ownFolder), RECORD), (read: RunningContainer) => read);
+  const init = running && initInRoot(`/proc/${workerPid}/root${running.view.path}`);
+  return running && init && { running, init };
+}
+
+/**
+ * Returns the start of a launch that runs a command among the processes of a running container. `bubblewrap` is that
+ * program with its options, and `files` are those that it reads. The command's words follow.
+ */
+export function joinProcesses(
+  view: RootView,
+  bubblewrap: readonly string[],
+  files: readonly number[],
+  hasTerminal: boolean,
+): Pick<Launch, "command" | "files"> {
+  const pid = initInRoot(view.path)?.pid;
+  if (pid === undefined) throw new CellError("UNAVAILABLE", "the instance has just ended. Run the command again");
+  // It stays open in this process, where nsenter finds it without passing it on to the command.
+  const owner = openOwnerOfNamespace(pid, "pid");
+  const hasOwnIpc = namespaceOf(pid, "ipc") !== namespaceOf("self", "ipc");
+  const hasOwnUsers = namespaceOf(pid, "user") !== namespaceAt(owner);
+  const pids = String(FIRST_FILE + files.length);
+  const users = String(FIRST_FILE + files.length + 1);
+  return {
+    command: [
+      ...["nsenter", `--target=${pid}`, `--user=/proc/${process.pid}/fd/${owner}`, "--preserve-credentials", "--uts"],
+      ...hasOwnIpc ? ["--ipc"] : [],
+      ...["--", ...bubblewrap, "--new-session", "--pidns", pids],
+      // bubblewrap leaves the descriptors of namespaces open in the command, but closes that of `--block-fd`.
+      ...hasOwnUsers ? ["--userns2", users, "--block-fd", users] : [],
+      ...sessionStart(pids, hasTerminal && canTakeTerminal(view)),
+    ],
+    files: [...files, openNamespace(pid, "pid"), ...hasOwnUsers ? [openNamespace(pid, "user")] : []],
+  };
+}
+
+/** Whether a command that joins a container can make its terminal the controlling one. That takes the image's shell. */
+export function canTakeTerminal({ path }: RootView): boolean {
+  return orElse(() => existsSync(resolveInRoot(path, SHELL)), false);
+}
+
+/**
+ * Returns the words before the command, which close the descriptor `pids`. A session's leader takes a terminal by opening
+ * it. bubblewrap cannot be that leader, because it would die of the user's Ctrl-C.
+ */
+function sessionStart(pids: string, takesTerminal: boolean): string[] {
+  if (!takesTerminal) return ["--sync-fd", pids, "--"];
+  return ["--", SHELL, "-c", `: </proc/self/fd/0; exec "$@" ${pids}<&-`, "sh"];
+}
+
+/** Returns the first process of the container whose root is the overlay at `root`. Each sidecar has another overlay. */
+function initInRoot(root: string): ProcessEntry | undefined {
+  const deviceOf = (path: string): number | undefined => orElse(() => statSync(path).dev, undefined);
+  const device = deviceOf(root);
+  if (device === undefined) return undefined;
+  return allPids()
+    .filter((pid) => deviceOf(`/proc/${pid}/root`) === device)
+    .filter((pid) => IS_INIT.test(textIfReadable(`/proc/${pid}/status`) ?? ""))
+    .flatMap((pid) => processEntry(pid) ?? [])
+    .sort((one, other) => one.startTicks - other.startTicks)[0];
 }

@@ -34,6 +34,8 @@ export interface ExecControl {
 export interface ExecApi {
   /** Runs a command, which is stopped if the call ends. With `[cell.data]` this node must own the data. */
   exec(request: ExecRequest, stdin: AsyncIterable<Uint8Array>): AsyncGenerator<ExecEvent, void, void>; // @remote
+  /** Like `exec`, among the processes of a running instance, with which the command ends. Fails without one. */
+  execInside(request: ExecRequest, stdin: AsyncIterable<Uint8Array>): AsyncGenerator<ExecEvent, void, void>; // @remote
   /** Sends a signal or terminal size to a command. Does nothing if the command has ended. */
   controlExec(id: string, control: ExecControl): Promise<void>; // @remote
 }

@@ -28,6 +28,8 @@ export interface ChildOptions {
   readonly container?: Container | undefined;
   /** Intercepts the writes of a program with `open_files`. */
   readonly interceptor?: { wrap(launch: Launch): Launch; isRecovering(): boolean } | undefined;
+  /** Returns the text to append to a failure of the program, by its output so far; may be empty. */
+  readonly failureAdvice?: () => string;
   /** Variables beside those of this process. */
   readonly env?: Readonly<Record<string, string>>;
 }

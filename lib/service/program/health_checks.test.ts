@@ -1,12 +1,13 @@
 import { expect, jest, spyOn, test } from "bun:test";
-import { MINUTE } from "../../base/mod.ts";
+import { HOUR, MINUTE, SECOND } from "../../base/mod.ts";
+import { OUT_MS_MAX } from "../proxy_protocol/mod.ts";
 import {
   BLOCKED_MS_MAX,
   BROKEN_AFTER_MS,
   BUSY_MS_MAX,
   type HealthCheck,
   HealthState,
-  OUT_MS_MAX,
+  type Reprieve,
   StartErrors,
 } from "./health_checks.ts";
 
@@ -108,3 +109,22 @@ test.each([[[404], false], [[404, 200], true], [[503, 200], false]])(
     expect(errors.hasAny).toBe(hasAny);
   },
 );
+
+/** Fails a check each second, and returns how long the instance lasts, up to a day. */
+function lastingMs(reprieveAt: (nowMs: number) => Reprieve | undefined): number {
+  const state = new HealthState();
+  state.record("failed", 0);
+  let nowMs = 0;
+  while (nowMs < 24 * HOUR && state.record("failed", nowMs, false, reprieveAt(nowMs)) !== "given up") nowMs += SECOND;
+  return nowMs;
+}
+
+test("maintenance has no limit, and another failure after it has the usual time", () => {
+  expect(lastingMs(() => "maintenance")).toBe(24 * HOUR);
+  expect(lastingMs((nowMs) => nowMs <= 7 * HOUR ? "maintenance" : undefined)).toBe(7 * HOUR + OUT_MS_MAX);
+});
+
+test("a command spares a failing instance for an hour, and its end leaves the usual time", () => {
+  expect(lastingMs(() => "exec")).toBe(HOUR);
+  expect(lastingMs((nowMs) => nowMs <= 10 * MINUTE ? "exec" : undefined)).toBe(10 * MINUTE + OUT_MS_MAX);
+});

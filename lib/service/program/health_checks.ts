@@ -1,4 +1,5 @@
-import { HOUR, MINUTE, MS, SECOND } from "../../base/mod.ts";
+import { HOUR, MINUTE, MS, SECOND, SPARED_MS_MAX } from "../../base/mod.ts";
+import { OUT_MS_MAX } from "../proxy_protocol/mod.ts";
 
 /**
  * Resolves to the reason why the program is not healthy, or to undefined. It gives up when `signal` aborts. A check over
@@ -20,8 +21,6 @@ const FAILURES_UNTIL_OUT = 2;
  * instances wait alike. Their requests succeed in the end, but would fail if the instances were taken out.
  */
 export const BLOCKED_MS_MAX: number = 30 * SECOND;
-/** How long an instance may be out of load balancing because of failed health checks before it exits. */
-export const OUT_MS_MAX: number = 20 * SECOND;
 /**
  * How long an unhealthy instance may run before it exits, if a restart is unlikely to help. A single-threaded server may
  * only be busy with a request, and a site may only be waiting for its database.
@@ -77,18 +76,25 @@ export async function awaitHealth(check: HealthCheck, signal: AbortSignal): Prom
 /** Why a service in `uses` is unavailable: no instance answers, or it fails its own health check. */
 export type UsedServiceFault = "unreachable" | "unhealthy";
 
+/** Why a failed check leads to no restart: the program says that it is in maintenance, or `cell exec` runs in it. */
+export type Reprieve = "maintenance" | "exec";
+
 /** The circumstances that decide whether a failed check counts. */
 interface CheckedProgram {
   readonly isOver: () => boolean;
   /** Whether a caller waits for the program, which may then only be busy. */
   readonly isAwaited?: (() => boolean) | undefined;
   readonly usedServiceFault: () => Promise<UsedServiceFault | undefined>;
+  /** Returns the reprieve for a failed check. `status` is that of its HTTP answer. */
+  readonly reprieveOf?: (status: number | undefined) => Promise<Reprieve | undefined>;
 }
 
 /** Tracks the health checks of a running program. */
 export class HealthState {
   /** Why the instance is out of the balancing; undefined while it is in. */
   problem: string | undefined;
+  /** Since when the instance has been out of the balancing for maintenance; undefined if it is not. */
+  maintenanceSinceMs: number | undefined;
   #failures = 0;
   #outSinceMs = 0;
   /** The start of the `BUSY_MS_MAX` countdown. */
@@ -105,37 +111,48 @@ export class HealthState {
   }
 
   /** Records the result of a check, and returns the resulting change of state. */
-  record(problem: string | undefined, nowMs: number, isExcused = false): "nothing" | "out" | "back" | "given up" {
+  record(
+    problem: string | undefined,
+    nowMs: number,
+    isExcused = false,
+    reprieve?: Reprieve,
+  ): "nothing" | "out" | "back" | "given up" {
     const wasOut = this.problem !== undefined;
     if (problem === undefined) this.#blockedSinceMs = undefined;
     this.#failures = problem === undefined ? 0 : this.#failures + 1;
     this.problem = this.#failures >= FAILURES_UNTIL_OUT ? problem : undefined;
+    const isInMaintenance = this.problem !== undefined && reprieve === "maintenance";
+    this.maintenanceSinceMs = isInMaintenance ? this.maintenanceSinceMs ?? nowMs : undefined;
     if (this.problem === undefined) return wasOut ? "back" : "nothing";
-    if (isExcused || !wasOut) this.#unexcusedSinceMs = nowMs;
+    if (!wasOut || isInMaintenance) this.#outSinceMs = nowMs;
+    // The usual time to recover follows a command, and is part of its hour.
+    const isSpared = reprieve !== undefined && nowMs - this.#outSinceMs <= SPARED_MS_MAX - OUT_MS_MAX;
+    if (!wasOut || isSpared) this.#suspectSinceMs = nowMs;
+    if (!wasOut || isSpared || isExcused) this.#unexcusedSinceMs = nowMs;
+    if (!wasOut) return "out";
     const isGivenUp = nowMs - this.#unexcusedSinceMs >= OUT_MS_MAX || nowMs - this.#suspectSinceMs >= BUSY_MS_MAX ||
       nowMs - this.#outSinceMs >= WAITING_MS_MAX;
-    if (wasOut) return isGivenUp ? "given up" : "nothing";
-    this.#outSinceMs = this.#suspectSinceMs = nowMs;
-    return "out";
+    return isGivenUp ? "given up" : "nothing";
   }
 
   /** Waits for the next check and makes it, unless `isOver` by then. The wait does not keep the process alive. */
   async next(check: HealthCheck, program: CheckedProgram): Promise<ReturnType<HealthState["record"]>> {
-    const { isOver, isAwaited, usedServiceFault } = program;
+    const { isOver, isAwaited, usedServiceFault, reprieveOf } = program;
     const pauseMs = this.#failures === 0 ? HEALTHY_PAUSE_MS : FAILING_PAUSE_MS;
     await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
     if (isOver()) return "nothing";
     const timeout = AbortSignal.timeout(CHECK_MS_MAX);
-    let hasAnswered = false;
-    const problem = await check(timeout, (status) => hasAnswered = status !== undefined);
+    let status: number | undefined;
+    const problem = await check(timeout, (answered) => status = answered);
     const isOut = this.problem !== undefined;
     const isLate = timeout.aborted;
     const isBusy = isLate && isAwaited?.() === true;
     const fault = problem !== undefined && (isOut || isLate) ? await usedServiceFault() : undefined;
     const isBlocked = !isOut && fault !== undefined;
     if (isBlocked && !this.recordBlocked(performance.now())) return "nothing";
-    if (hasAnswered && fault === "unreachable") this.#suspectSinceMs = performance.now();
+    if (status !== undefined && fault === "unreachable") this.#suspectSinceMs = performance.now();
     const isExcused = isBusy || fault !== undefined;
-    return isOver() ? "nothing" : this.record(problem, performance.now(), isExcused);
+    const reprieve = problem === undefined ? undefined : await reprieveOf?.(status);
+    return isOver() ? "nothing" : this.record(problem, performance.now(), isExcused, reprieve);
   }
 }

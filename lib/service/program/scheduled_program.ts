@@ -54,7 +54,8 @@ export function scheduledProgram(
       log(`error: ${name} has failed: ${message}`);
       throw new CellError("DEADLINE_EXCEEDED", message);
     }
-    if (!child.hasSucceeded) throw new CellError("UNKNOWN", how + (container?.advice ?? ""), { retryable: true });
+    const advice = (container?.advice ?? "") + (options.failureAdvice?.() ?? "");
+    if (!child.hasSucceeded) throw new CellError("UNKNOWN", how + advice, { retryable: true });
     log(`${name} has succeeded`);
   };
   const limits = { timeoutMs: timeoutMs + CALL_MARGIN_MS, maxConcurrency: 1, keyOf: () => eventKey(handling, null) };

@@ -2,9 +2,9 @@ import { CellError, DRAIN_GRACE_MS, programStopMs, SECOND } from "../../base/mod
 import { type Claim, NETWORK_VARIABLE } from "../../host/home/mod.ts";
 import { type Handler, notStarted, type RpcServer } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import type { ProgramReport } from "../proxy_protocol/mod.ts";
+import { OUT_MS_MAX, type ProgramReport } from "../proxy_protocol/mod.ts";
 import { type ProgramHooks, type RunningService, serve, type ServeOptions } from "../server/mod.ts";
-import { HealthState, OUT_MS_MAX, type UsedServiceFault } from "./health_checks.ts";
+import { HealthState, type Reprieve, type UsedServiceFault } from "./health_checks.ts";
 import { type ProgramOptions, type StartedProgram, startProgram } from "./start_program.ts";
 import { absentUsedService } from "./used_services.ts";
 
@@ -12,6 +12,8 @@ import { absentUsedService } from "./used_services.ts";
 const ENDED_DRAIN_MS = 1 * SECOND;
 /** How long the list of a program's non-loopback listeners is cached, since the kernel's socket table may be long. */
 const EXPOSURE_KEPT_MS = 10 * SECOND;
+/** The status with which a site says that it is in maintenance. */
+const SERVICE_UNAVAILABLE = 503;
 
 /** A running service whose worker also runs an external program. */
 export interface ServedProgram {
@@ -48,6 +50,7 @@ class ProgramMonitor implements ProgramHooks {
   #server!: RpcServer;
   #failure: string | undefined;
   #absentService: string | undefined;
+  #reprieve: Reprieve | undefined;
   #exposure = { addresses: [] as string[], atMs: -Infinity };
 
   constructor(
@@ -73,7 +76,8 @@ class ProgramMonitor implements ProgramHooks {
   }
 
   refusal(): CellError | undefined {
-    if (this.#health.problem === undefined) return undefined;
+    // In maintenance it answers the callers that have found no other instance, so that visitors see its own page.
+    if (this.#health.problem === undefined || this.#health.maintenanceSinceMs !== undefined) return undefined;
     return notStarted(
       new CellError("UNAVAILABLE", `${this.claim.instance} fails its health check`, { retryable: true }),
     );
@@ -85,7 +89,7 @@ class ProgramMonitor implements ProgramHooks {
     if (nowMs - this.#exposure.atMs >= EXPOSURE_KEPT_MS && process.env[NETWORK_VARIABLE] === undefined) {
       this.#exposure = { addresses: this.started.port?.exposed() ?? [], atMs: nowMs };
     }
-    const { problem } = this.#health;
+    const { problem, maintenanceSinceMs } = this.#health;
     const { hadCleanStart = true } = this.started;
     const port = this.options.container?.port;
     const otherPorts = this.options.settings.image?.expose;
@@ -93,6 +97,7 @@ class ProgramMonitor implements ProgramHooks {
       exposed: this.#exposure.addresses,
       hadCleanStart,
       ...problem !== undefined && { problem },
+      ...maintenanceSinceMs !== undefined && { maintenanceMs: Math.round(nowMs - maintenanceSinceMs) },
       ...port && { port },
       ...otherPorts && { otherPorts },
     };
@@ -114,7 +119,7 @@ class ProgramMonitor implements ProgramHooks {
       this.log(`warn: the program was killed, because it still ran ${timeoutMs / SECOND} s after ${stopSignal}`);
     }
     if (this.#failure === undefined) return;
-    this.log(`error: ${this.#failure}`);
+    this.log(`error: ${this.#failure}${this.options.failureAdvice?.() ?? ""}`);
     process.exit(code);
   }
 
@@ -127,20 +132,41 @@ class ProgramMonitor implements ProgramHooks {
     return absent?.fault;
   }
 
+  async #reprieveOf(status: number | undefined): Promise<Reprieve | undefined> {
+    if (status === SERVICE_UNAVAILABLE && this.options.settings.http?.health === undefined) return "maintenance";
+    const { isSparedByTask } = await import("./spared_by_task.ts");
+    return isSparedByTask(this.claim) ? "exec" : undefined;
+  }
+
   async #followHealth(fail: (why: string) => void): Promise<void> {
     const { check, isAwaited } = this.started;
     const isOver = (): boolean => this.#server.draining;
     const usedServiceFault = (): Promise<UsedServiceFault | undefined> => this.#usedServiceFault();
+    const reprieveOf = async (status: number | undefined): Promise<Reprieve | undefined> =>
+      this.#reprieve = await this.#reprieveOf(status);
+    let wasInMaintenance = false;
     while (check !== undefined && !isOver()) {
-      const change = await this.#health.next(check, { isOver, isAwaited, usedServiceFault });
-      const { problem } = this.#health;
-      if (change === "out") this.log(`warn: it gets no calls, because its health check fails: ${problem}`);
+      const change = await this.#health.next(check, { isOver, isAwaited, usedServiceFault, reprieveOf });
+      const { problem, maintenanceSinceMs } = this.#health;
+      const isInMaintenance = maintenanceSinceMs !== undefined;
+      if (isInMaintenance && !wasInMaintenance) {
+        this.log(`warn: it is not restarted, and gets calls only if no other instance can: ${problem}`);
+      }
+      if (change === "out" && !isInMaintenance) {
+        this.log(`warn: it gets no calls, because its health check fails: ${problem}`);
+        if (this.#reprieve === "exec") this.log("it is not restarted while cell exec runs, for up to an hour");
+      }
       if (change === "back") this.log("its health check passes again");
       if (change === "given up") {
         return fail(`its health check has failed for at least ${OUT_MS_MAX / SECOND} s: ${problem}`);
       }
       if (problem === undefined) this.#absentService = undefined;
-      else this.#server.dismissClients(`${this.claim.instance} fails its health check`);
+      // Callers learn of maintenance, and of its end, when they connect.
+      if (isInMaintenance !== wasInMaintenance || this.refusal() !== undefined) {
+        const news = problem === undefined ? "passes its health check again" : "fails its health check";
+        this.#server.dismissClients(`${this.claim.instance} ${news}`);
+      }
+      wasInMaintenance = isInMaintenance;
     }
   }
 }

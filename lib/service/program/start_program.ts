@@ -27,7 +27,7 @@ export interface ProgramEntry {
 }
 
 /** The options of `startProgram`. */
-export interface ProgramOptions extends TunnelsOptions, Pick<ChildOptions, "interceptor"> {
+export interface ProgramOptions extends TunnelsOptions, Pick<ChildOptions, "interceptor" | "failureAdvice"> {
   readonly settings: ProgramSettings;
   /** The TypeScript entry; undefined for a foreign program and for a static site. */
   readonly entry: ProgramEntry | undefined;
@@ -243,7 +243,7 @@ async function untilReady(
   child: ChildProgram | undefined,
   port: ProgramPort | undefined,
   errors: StartErrors,
-  { startDeadline, startTimeoutMs, givesUpEarly, container, interceptor, flushOutput }: ProgramOptions,
+  { startDeadline, startTimeoutMs, givesUpEarly, container, interceptor, failureAdvice, flushOutput }: ProgramOptions,
 ): Promise<void> {
   const ended = new AbortController();
   void child?.ended.then((how) => ended.abort(how));
@@ -259,9 +259,9 @@ async function untilReady(
     await holdsWithin(Infinity, () => givenUp.aborted || !interceptor.isRecovering());
   }
   const failure = (message: string): CellError => {
-    // The container's advice depends on the output.
+    // The advice depends on the output.
     flushOutput();
-    return new CellError("FAILED_PRECONDITION", message + (container?.advice ?? ""));
+    return new CellError("FAILED_PRECONDITION", message + (container?.advice ?? "") + (failureAdvice?.() ?? ""));
   };
   if (usesPort && port!.isTaken()) {
     throw failure(

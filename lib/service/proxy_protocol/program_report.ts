@@ -1,12 +1,16 @@
-import { PORT_MAX } from "../../base/mod.ts";
+import { PORT_MAX, SECOND } from "../../base/mod.ts";
 
 /** The maximum length of `[cell] expose`. Each caller listens at every such port. */
 export const EXPOSED_PORTS_MAX = 16;
+/** How long an instance may be out of load balancing because of failed health checks before it counts as broken. */
+export const OUT_MS_MAX: number = 20 * SECOND;
 
 /** An instance's report on its program, sent in `hello` as `routing.program`. */
 export interface ProgramReport {
-  /** Why its health check fails. It takes no calls meanwhile. */
+  /** Why its health check fails. It takes no calls meanwhile, unless it is in maintenance. */
   readonly problem?: string;
+  /** For how long a program without `health` has answered its checks with 503. Absent if it is not in maintenance. */
+  readonly maintenanceMs?: number;
   /** The addresses beyond loopback at which the program listens. */
   readonly exposed: readonly string[];
   /** Whether it became ready without failing a health check with 404 or 500. Earlier versions do not report it. */
@@ -22,12 +26,15 @@ export interface ProgramReport {
  * so invalid values are dropped.
  */
 export function programReportIn(hello: { readonly routing?: unknown } | undefined): ProgramReport {
-  const { problem, exposed, hadCleanStart, port, otherPorts } = Object(Object(hello?.routing).program) as {
+  const { problem, maintenanceMs, exposed, hadCleanStart, port, otherPorts } = Object(
+    Object(hello?.routing).program,
+  ) as {
     [name in keyof ProgramReport]: unknown;
   };
   return {
     exposed: Array.isArray(exposed) ? exposed.filter((address) => /^[\w.:[\]]+$/.test(String(address))) : [],
     ...typeof problem === "string" && { problem },
+    ...typeof maintenanceMs === "number" && { maintenanceMs },
     ...typeof hadCleanStart === "boolean" && { hadCleanStart },
     ...isPort(port) && { port },
     ...Array.isArray(otherPorts) && { otherPorts: otherPorts.slice(0, EXPOSED_PORTS_MAX).filter(isPort) },

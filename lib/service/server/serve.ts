@@ -147,7 +147,7 @@ export async function serve(
     tracer,
     sampler: options.isTraced ? new TraceSampler(process.env[TRACES_VARIABLE]) : undefined,
     shedsLoad: shedsLoad && routing?.shed !== false,
-    ...(claim.name !== NUCLEUS && { advice: program ? () => ({ ...advise(), program: program.report() }) : advise }),
+    ...(claim.name !== NUCLEUS && { advice: program ? () => withReport(advise(), program.report()) : advise }),
     instance: claim.number === undefined ? `${claim.name}-${crypto.randomUUID().slice(0, 8)}` : claim.instance,
     log: (entry) => {
       const line = logLine(entry);
@@ -163,6 +163,11 @@ export async function serve(
   const announcer = clusters &&
     new ServiceAnnouncer(chooseDirectory(DHT_SERVICE, "auto", who), claim.name, [...clusters]);
   return new Served({ schema, claim, server, listen, listener, presence, announcer, tracer, log, options });
+}
+
+/** Adds a program's report to the advice. In maintenance the weight is 0, which callers of every version avoid. */
+function withReport(advice: object, program: ProgramReport): object {
+  return { ...advice, ...program.maintenanceMs !== undefined && { weight: 0 }, program };
 }
 
 /** Advertises the instance to other nodes. Returns undefined for the agent, which they already know as a member. */

@@ -15,6 +15,8 @@ export interface LandlockRules {
   readonly grants: readonly { readonly path: string; readonly access: LandlockAccess }[];
   /** False refuses to bind and connect TCP sockets, from ABI 4 on. */
   readonly allowsTcp: boolean;
+  /** Whether signals and abstract sockets reach processes outside of the restriction. @default false */
+  readonly reachesOutside?: boolean | undefined;
 }
 
 // The constants of linux/landlock.h.
@@ -74,12 +76,12 @@ function askForAbi(): number | CellError {
  * Restricts this thread and all that it executes or starts (landlock(7)), as far as this kernel can. From ABI 6 on, signals and
  * abstract sockets reach only processes under the same restriction. Call `dropPrivileges` first.
  */
-export function restrictByLandlock({ grants, allowsTcp }: LandlockRules): void {
+export function restrictByLandlock({ grants, allowsTcp, reachesOutside }: LandlockRules): void {
   const abi = landlockAbi();
   const since = (version: number, bits: number): number => abi >= version ? bits : 0;
   const handled = ALL_OF_ABI_1 | since(2, REFER) | since(3, TRUNCATE) | since(5, IOCTL_DEV);
   const network = allowsTcp ? 0 : since(4, BIND_AND_CONNECT_TCP);
-  restrict(handled, network, since(6, SCOPE_ABSTRACT_SOCKETS | SCOPE_SIGNALS), grants);
+  restrict(handled, network, reachesOutside ? 0 : since(6, SCOPE_ABSTRACT_SOCKETS | SCOPE_SIGNALS), grants);
 }
 
 /** Keeps this thread, and all that it executes or starts, from signalling or tracing any other process. Needs ABI 6. */

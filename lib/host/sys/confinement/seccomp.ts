@@ -119,8 +119,8 @@ export function seccompFilter(options: FilterOptions = {}): Uint8Array {
 }
 
 /** Puts this thread, and all that it executes or starts, under `seccompFilter`. Call `dropPrivileges` first. */
-export function restrictBySeccomp(): void {
-  const filter = seccompFilter({ sharesPids: true });
+export function restrictBySeccomp(options: FilterOptions = { sharesPids: true }): void {
+  const filter = seccompFilter(options);
   // struct sock_fprog { u16 len; struct sock_filter *filter; }
   const program = BigUint64Array.of(BigInt(filter.length / INSTRUCTION_BYTES), libc().addressOf(filter));
   systemCall("applying a seccomp filter", "prctl", PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program);

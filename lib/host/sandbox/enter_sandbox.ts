@@ -1,0 +1,112 @@
+/**
+ * Starts a process in the namespaces of a running bubblewrap sandbox. It takes nsenter, because a process with threads
+ * cannot enter a user namespace.
+ *
+ * A normal user first enters the owner of the sandbox's IPC namespace. That user namespace is the outermost one even if
+ * the sandbox has taken its IPC from another, so its capabilities open all the others.
+ */
+import { closeSync, openSync } from "node:fs";
+import { orElse } from "../../base/mod.ts";
+import { allPids, anonymousFile, effectiveUserId, processEntry } from "../sys/mod.ts";
+import { namespaceAt, namespaceOf, openNamespace, openOwnerOfNamespace } from "../sys/namespaces/mod.ts";
+import { ENTERED, type EntryOrder, FIRST_FILE } from "./landlock_launcher.ts";
+import type { StoredSandbox } from "./running_sandbox_records.ts";
+import type { Launch } from "./sandbox_plan.ts";
+import { systemProgram } from "./system_programs.ts";
+
+/** The namespaces besides that of users. nsenter refuses one that it is in already. */
+const NSENTER_OPTIONS = { mnt: "--mount", pid: "--pid", ipc: "--ipc", uts: "--uts", net: "--net" } as const;
+
+/** Whether this machine has the program with which sandboxes are entered. */
+export function canEnterSandboxes(): boolean {
+  return systemProgram("nsenter") !== null;
+}
+
+/**
+ * Returns the launch of `enclose`, in the IPC namespace of the first of `sandboxes` that runs and has one. Undefined
+ * without such a sandbox. PostgreSQL looks there for the shared memory of a running server when the pid in its lock
+ * file means nothing, and without it starts a second server on the same files.
+ */
+export function shareIpc(sandboxes: readonly StoredSandbox[], enclose: () => Launch): Launch | undefined {
+  for (const sandbox of canEnterSandboxes() ? sandboxes : []) {
+    const opened = orElse(() => openIpcOf(sandbox), undefined);
+    if (opened === undefined) continue;
+    const launch = enclose();
+    const [ipc, user] = opened.map((_, index) => pathOf(FIRST_FILE + launch.files.length + index));
+    const options = [`--ipc=${ipc}`, ...user === undefined ? [] : [`--user=${user}`]];
+    return { ...launch, command: [...nsenter(options), ...launch.command], files: [...launch.files, ...opened] };
+  }
+  return undefined;
+}
+
+/**
+ * Returns the launch that runs `runner`, a command of this binary, in all namespaces of a worker, with the capabilities
+ * that the worker of an image has. Throws if the worker has ended.
+ */
+export function enterSandbox(workerPid: number, runner: Launch): Launch {
+  const entry = openEntry(workerPid, runner.files.length);
+  const command = [...entry.outer, ...entry.inner, entry.binary, ...runner.command.slice(1)];
+  return { ...runner, command, files: [...runner.files, ...entry.files] };
+}
+
+/**
+ * Like `enterSandbox`, without capabilities and under the seccomp filter. `launcher` is the command that calls
+ * `launchConfined`. The variables travel as data, since `LD_PRELOAD` would run code before that.
+ */
+export function enterSandboxConfined(launcher: readonly string[], workerPid: number, runner: Launch): Launch {
+  const { outer, inner, binary, files } = openEntry(workerPid, 1);
+  const order: EntryOrder = { env: runner.env, folder: runner.folder ?? "/" };
+  const confine = [binary, ...launcher.slice(1), ENTERED];
+  return {
+    command: [...outer, ...confine, ...inner, binary, ...runner.command.slice(1)],
+    env: {},
+    files: [anonymousFile(JSON.stringify(order)), ...files],
+  };
+}
+
+/** The steps into a sandbox. */
+interface Entry {
+  /** The words that enter all namespaces, with every capability. */
+  readonly outer: readonly string[];
+  /** The words that go on into the worker's own user namespace, if that is another. */
+  readonly inner: readonly string[];
+  /** This binary. At its usual path, a sandbox that has outlived an upgrade still shows the old one. */
+  readonly binary: string;
+  readonly files: readonly number[];
+}
+
+function openEntry(workerPid: number, filesBefore: number): Entry {
+  const kinds = Object.keys(NSENTER_OPTIONS) as (keyof typeof NSENTER_OPTIONS)[];
+  const others = kinds.filter((kind) => namespaceOf(workerPid, kind) !== namespaceOf("self", kind));
+  const workersUsers = namespaceOf(workerPid, "user");
+  const user = effectiveUserId() === 0 ? openNamespace(workerPid, "user") : openOwnerOfNamespace(workerPid, "ipc");
+  const binaryFd = FIRST_FILE + filesBefore;
+  const options = others.map((kind) => NSENTER_OPTIONS[kind]);
+  return {
+    outer: nsenter([`--target=${workerPid}`, `--user=${pathOf(binaryFd + 1)}`, ...options]),
+    inner: namespaceAt(user) === workersUsers ? [] : nsenter(["--target=1", "--user"]),
+    binary: pathOf(binaryFd),
+    files: [openSync("/proc/self/exe", "r"), user],
+  };
+}
+
+/** Opens a sandbox's IPC namespace and, for a normal user, its owner. Undefined or throws if the sandbox has none. */
+function openIpcOf({ launcher }: StoredSandbox): number[] | undefined {
+  if (processEntry(launcher.pid)?.startTicks !== launcher.startTicks) return undefined;
+  const own = namespaceOf("self", "ipc");
+  const pid = allPids().find((pid) => processEntry(pid)?.parent === launcher.pid && namespaceOf(pid, "ipc") !== own);
+  if (pid === undefined) return undefined;
+  using undo = new DisposableStack();
+  const ipc = undo.adopt(openNamespace(pid, "ipc"), closeSync);
+  const opened = effectiveUserId() === 0 ? [ipc] : [ipc, openOwnerOfNamespace(pid, "ipc")];
+  undo.move();
+  return opened;
+}
+
+function nsenter(options: readonly string[]): string[] {
+  return [systemProgram("nsenter")!, ...options, "--preserve-credentials", "--"];
+}
+
+function pathOf(fd: number): string {
+  return `/proc/self/fd/${fd}`;
+}

@@ -1,0 +1,36 @@
+import { closeSync, openSync, readlinkSync } from "node:fs";
+import { systemCall } from "../ffi/system_call.ts";
+
+/** A kind of namespace, by its name in /proc/PID/ns. */
+type NamespaceKind = "user" | "mnt" | "pid" | "ipc" | "uts" | "net";
+
+/** The request of ioctl_ns(2) that opens the user namespace which owns a namespace. */
+const NS_GET_USERNS = 0xb701;
+
+/** Returns a name that tells a namespace of a process from all others. Throws if the process has ended. */
+export function namespaceOf(pid: number | "self", kind: NamespaceKind): string {
+  return readlinkSync(`/proc/${pid}/ns/${kind}`);
+}
+
+/** Like `namespaceOf`, for an open namespace. */
+export function namespaceAt(fd: number): string {
+  return readlinkSync(`/proc/self/fd/${fd}`);
+}
+
+/** Opens a namespace of a process. Throws if the process has ended. */
+export function openNamespace(pid: number, kind: NamespaceKind): number {
+  return openSync(`/proc/${pid}/ns/${kind}`, "r");
+}
+
+/**
+ * Opens the user namespace whose capabilities let a process enter another namespace. It is often not the one in which
+ * `pid` runs: bubblewrap sets a sandbox up as root of one user namespace, and runs the program in a second one below it.
+ */
+export function openOwnerOfNamespace(pid: number, kind: NamespaceKind): number {
+  const fd = openNamespace(pid, kind);
+  try {
+    return systemCall(`finding the owner of a namespace of pid ${pid}`, "ioctl", fd, NS_GET_USERNS);
+  } finally {
+    closeSync(fd);
+  }
+}
