@@ -19,6 +19,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/cluster/fleet/exactly_one",
   "test/cluster/fleet/service_files",
   "test/cluster/fleet/single_machine_to_cluster",
+  "test/cluster/fleet/undone_changes",
   "test/data",
   "test/events",
   "test/home_stage/schedule_storm",

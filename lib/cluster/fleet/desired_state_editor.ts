@@ -1,9 +1,10 @@
 import type { KeepAnswer, KeepRequest, ScalingChange } from "../../service/agent_api/mod.ts";
-import { CellError, decodeConditions, isMachineTerm, KeyedMutex } from "../../base/mod.ts";
+import { CellError, decodeConditions, isMachineTerm, KeyedMutex, nameList } from "../../base/mod.ts";
 import {
   canaryOf,
   type Change,
   isDeployedByHand,
+  nodesRepeatingHook,
   nodesWithWantedData,
   OBSERVE_MS_DEFAULT,
   type Release,
@@ -183,8 +184,10 @@ export class DesiredStateEditor {
     const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });
     await this.options.deploys.assertHostsFree(service, earlier.package, restored ? "siblings" : []);
     this.#assertStill(session, service, current);
-    const code = changes.rollback(service, earlier, settings, beside);
-    const runsAlready = trial === undefined && current?.package === earlier.package && current.settings === settings;
+    const code = changes.rollback(service, earlier, settings, beside, conditions);
+    const [proved] = changes.proved(service);
+    const runsAlready = proved?.id === current?.id && current?.package === earlier.package &&
+      current.settings === settings;
     // Keep `exactly-one` during the rollback: the code that is being replaced has never run beside another instance.
     const isExactlyOne = conditions.hasCopies || (size.keep === "exactly-one" && !runsAlready);
     const sizing = {
@@ -203,8 +206,13 @@ export class DesiredStateEditor {
       await session.commit(service, resized);
       return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured", warnings);
     }
+    const older = proved?.id === earlier.id ? [] : nodesRepeatingHook(conditions, session.core.membership.values());
+    const ofOlder = older.length === 0 ? [] : [
+      `${service}: this rollback is not undone if it fails, because cell on ${nameList(older)} is too old for that. ` +
+      "If it fails, roll back once more",
+    ];
     await session.commit(service, changes.publish(service, sizing, code));
-    return answerOf(service, code.releases[0]!, "swapping", warnings);
+    return answerOf(service, code.releases[0]!, "swapping", [...warnings, ...ofOlder]);
   }
 
   /**

@@ -4,7 +4,7 @@ import type { NodeSettings } from "../../host/home/mod.ts";
 import { canInterceptChildren } from "../../host/sys/file_calls/mod.ts";
 import { imageProblem } from "../../image/container/mod.ts";
 import { hasProgram, ownPlatform } from "../../project/package/mod.ts";
-import { type FleetCoreOptions, LAPTOP_LABEL, MANAGERS_BYTES_MAX } from "./core/mod.ts";
+import { type FleetCoreOptions, LAPTOP_LABEL, MANAGERS_BYTES_MAX, ROLLBACK_LABEL } from "./core/mod.ts";
 
 /**
  * Returns the description that this node publishes for placement: its location, labels, capacity, managers and
@@ -38,7 +38,12 @@ export function ownMachineLabels(programs: readonly string[]): Labels {
         ? orElse(() => canInterceptChildren([process.execPath, "__intercept"]), true)
         : isProvided(program))
   );
-  return { arch: process.arch, ...machineLabels(ownPlatform(), lacking), ...isLaptop() && { [LAPTOP_LABEL]: "1" } };
+  return {
+    arch: process.arch,
+    ...machineLabels(ownPlatform(), lacking),
+    ...isLaptop() && { [LAPTOP_LABEL]: "1" },
+    [ROLLBACK_LABEL]: "1",
+  };
 }
 
 /** Whether this machine has a built-in battery. Every Mac counts, since macOS sleeps by default. */

@@ -14,7 +14,7 @@ const attempt = (state: Attempt["state"], hook?: Attempt["hook"]): Partial<NodeS
 /** The turns of bob and cat, given the status of ann. */
 function turns(
   ofAnn: Partial<NodeStatus>,
-  { live = ["ann", "bob", "cat"], release = NEW, isTried = true } = {},
+  { live = ["ann", "bob", "cat"], release = NEW, isTried = true, isRollback = false } = {},
 ): string {
   const report = {
     node: { id: "ann" },
@@ -23,6 +23,7 @@ function turns(
   } as Report;
   const plan = {
     trial: isTried ? release : undefined,
+    isRollback,
     releases: [release, OLD],
     size: nextSize(undefined, { ...DEFAULT_SIZING, hasBeforeRelease: true }, "size"),
     reports: new Map([["ann", report]]),
@@ -57,4 +58,8 @@ test("a rollback, a new replica and a change of secrets run nothing, unless the 
   expect(turns({}, { live, isTried: false })).toBe("- -");
   expect(turns({}, { live, release: { ...NEW, package: OLD.package, again: 1 } })).toBe("- -");
   expect(turns({}, { live, release: { ...NEW, again: 2 } })).toBe("due awaited");
+});
+
+test("a rollback on trial runs nothing", () => {
+  expect(turns({}, { live: ["bob", "cat"], release: { ...NEW, again: 1 }, isRollback: true })).toBe("- -");
 });

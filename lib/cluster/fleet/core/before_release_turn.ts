@@ -11,7 +11,7 @@ import type { LocalState, Order } from "./supervisor_interface.ts";
  * it is not needed. `silent` are the nodes that the roll-out has skipped.
  */
 export function beforeReleaseTurn(
-  plan: Pick<Plan, "trial" | "releases" | "size" | "reports" | "live" | "stranded">,
+  plan: Pick<Plan, "trial" | "isRollback" | "releases" | "size" | "reports" | "live" | "stranded">,
   release: Release,
   { self, local, silent }: { self: string; local: LocalState | undefined; silent: ReadonlySet<string> },
 ): Order["beforeRelease"] {
@@ -23,7 +23,7 @@ export function beforeReleaseTurn(
   });
   // A release that only changes secrets does not run the `before_release` hook again, unless the release that it
   // replaces has the same code and was still on trial.
-  const isNew = release === trial && size.hasBeforeRelease &&
+  const isNew = release === trial && size.hasBeforeRelease && !plan.isRollback &&
     (release.again === 0 || release.package !== releases[1]?.package);
   const isPending = local?.awaitingBeforeRelease?.includes(release.id) === true;
   if (!isNew && !isPending && runners.length === 0 && !isOwed(plan, release)) return undefined;

@@ -43,4 +43,5 @@ export { isPublicNode } from "./first_data_node.ts";
 export type { FutileFailover } from "./futile_failover.ts";
 export type { Exemption, LeaseState } from "./lease_terms.ts";
 export { LAPTOP_LABEL } from "./node_absences.ts";
+export { nodesRepeatingHook, ROLLBACK_LABEL } from "./rollback_trial.ts";
 export { MANY_NODES } from "./service_node_count.ts";

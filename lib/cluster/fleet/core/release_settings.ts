@@ -1,5 +1,6 @@
 import { areFilesLeft, isSingle, nodesWithWantedData } from "./data_placement.ts";
-import type { CodeRecord, SizeTrial, Sizing } from "./record_types.ts";
+import type { CodeRecord, Release, SizeTrial, Sizing } from "./record_types.ts";
+import { isRollbackOnTrial } from "./rollback_trial.ts";
 import type { Plan } from "./service_plan.ts";
 import { askedOf, onTrial } from "./size_trial.ts";
 
@@ -10,17 +11,21 @@ export type Fallback = Pick<SizeTrial, "before" | "home">;
  * Returns the settings to publish with `code`. While its release rolls out, they include the previous settings from
  * `plan` as a fallback.
  */
-export function tiedTo({ id, phase, releases: [release, fallback] }: CodeRecord, sizing: Sizing, plan: Plan): Sizing {
-  const asked = askedOf(sizing);
-  if (phase !== "rolling") {
-    // A rollback discards the release on trial, together with its settings.
-    return plan.before === undefined || release!.again === plan.trial!.number ? asked : plan.before.size;
-  }
-  if (fallback === undefined) return asked;
+export function tiedTo(code: CodeRecord, sizing: Sizing, plan: Plan): Sizing {
+  const { id, phase, releases: [, fallback] } = code;
+  const asked = plan.before !== undefined && discardsTrial(code, plan.trial!) ? plan.before.size : askedOf(sizing);
+  if (phase !== "rolling" || fallback === undefined) return asked;
   const { size, dataNode, ownShares } = fallback.id === plan.trial?.id ? plan : plan.before ?? plan;
   const home = isSingle(size) ? dataNode?.id ?? ownShares.keys().next().value : undefined;
   const way = followingData(asked, { before: askedOf(size), home }, plan);
   return onTrial(asked, id, way.before, way.home);
+}
+
+/** Whether `code` is a rollback that discards the release on trial, together with its settings. */
+function discardsTrial(code: CodeRecord, trial: Release): boolean {
+  const isRollback = code.phase !== "rolling" || isRollbackOnTrial(code);
+  const goesOn = code.releases[0]!.again === trial.number || code.releases.some(({ id }) => id === trial.id);
+  return isRollback && !goesOn;
 }
 
 /** Adjusts the fallback of settings that add `[cell.data]`, so that it keeps the service with the data's last owner. */

@@ -38,7 +38,8 @@ export class RolloutTracker {
       return state === undefined ? "unheard" : "busy";
     };
     const rolling = isCanaryStopped(plan) ? undefined : trial;
-    this.release.follow(rolling?.id ?? "", rolling === undefined ? [] : live, ofRelease, nowMs);
+    const firstWaveSize = plan.isRollback ? live.length : 1;
+    this.release.follow(rolling?.id ?? "", rolling === undefined ? [] : live, ofRelease, nowMs, firstWaveSize);
     const ofRestart = (node: string): WaveProgress => restartProgress(reports.get(node), size);
     this.restart.follow(String(size.restarts), size.restarts === 0 ? [] : live, ofRestart, nowMs);
     this.#followUnheard(plan, nowMs);

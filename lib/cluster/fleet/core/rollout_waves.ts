@@ -35,7 +35,13 @@ export class RolloutWaves {
   }
 
   /** Updates the waves from each node's progress with `change`. `nodes` are in placement order. */
-  follow(change: string, nodes: readonly string[], progressOf: (node: string) => WaveProgress, nowMs: number): void {
+  follow(
+    change: string,
+    nodes: readonly string[],
+    progressOf: (node: string) => WaveProgress,
+    nowMs: number,
+    firstWaveSize: number = 1,
+  ): void {
     if (change !== this.#change) {
       this.#change = change;
       this.silent.clear();
@@ -45,7 +51,7 @@ export class RolloutWaves {
     let end = 0;
     this.#isOver = true;
     while (this.#isOver && end < nodes.length) {
-      const wave = nodes.slice(end, 2 * end + 1);
+      const wave = nodes.slice(end, 2 * end + firstWaveSize);
       end += wave.length;
       for (const node of wave) if (!this.#isPast(node, progressOf(node), nowMs)) this.#isOver = false;
     }

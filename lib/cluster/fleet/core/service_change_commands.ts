@@ -1,6 +1,7 @@
 import type { KeepRequest } from "../../../service/agent_api/mod.ts";
 import {
   CellError,
+  type Conditions,
   counted,
   didYouMean,
   isMachineTerm,
@@ -47,6 +48,7 @@ import { askedOf } from "./size_trial.ts";
 import { dataStaysText, refusal, unfitError } from "./change_refusals.ts";
 import { NodeDrain } from "./node_drain.ts";
 import { movedSizing } from "./service_move.ts";
+import { nodesRepeatingHook, ROLLBACK_OBSERVE_MS, SECRETS_OBSERVE_MS_MIN } from "./rollback_trial.ts";
 import { tiedTo } from "./release_settings.ts";
 
 /** The maximum number of kept services in a cluster. */
@@ -276,11 +278,12 @@ export class ServiceChanges {
   ): CodeRecord {
     const plan = this.current(service);
     const beside = this.survivors(service, releaseSpec.species, parallel ? "parallel" : "deploy");
-    // A release that only updates a running canary's secrets keeps the canary's share and observation time.
-    const running = plan !== undefined && again === plan.trial?.number ? canaryOf(plan) : undefined;
-    const trial = running === undefined
-      ? { observeMs, canary }
-      : { observeMs: plan!.code.observeMs, canary: running.share };
+    // A release that only updates the secrets of a canary or of a rollback on trial goes on as that canary or rollback.
+    const amended = again === plan?.trial?.number ? plan : undefined;
+    const share = amended && canaryOf(amended)?.share;
+    const trial = amended !== undefined && (share !== undefined || amended.isRollback)
+      ? { observeMs: amended.code.observeMs, canary: share }
+      : { observeMs: again === 0 ? observeMs : Math.max(observeMs, SECRETS_OBSERVE_MS_MIN), canary };
     return this.#code(service, releaseSpec, { again, beside, ...trial });
   }
 
@@ -364,14 +367,19 @@ export class ServiceChanges {
     );
   }
 
-  /** Returns a code record that restores an earlier release under a new number, on all nodes at once. */
+  /**
+   * Returns a code record that restores an earlier release under a new number, on all nodes at once. `conditions` are
+   * those of that release. See rollback_trial.ts.
+   */
   rollback(
     service: string,
     earlier: Release,
     settings: string | undefined,
     beside: readonly Release[] = this.survivors(service, earlier.species, "rollback"),
+    conditions: Conditions = this.require(service).size,
   ): CodeRecord {
-    const arrival = { again: earlier.number, observeMs: undefined, canary: undefined, beside };
+    const observeMs = this.#hasFallback(service, earlier, conditions) ? ROLLBACK_OBSERVE_MS : undefined;
+    const arrival = { again: earlier.number, observeMs, canary: undefined, beside };
     return this.#code(service, { ...earlier, settings }, arrival);
   }
 
@@ -387,6 +395,17 @@ export class ServiceChanges {
    */
   move(service: string, from: string, to: string, leavesData: boolean): Change {
     return this.resize(service, movedSizing(this.core, this.require(service), { from, to, leavesData }, this.newId));
+  }
+
+  /** Whether a failed rollback to `earlier` can be undone. */
+  #hasFallback(service: string, earlier: Release, conditions: Conditions): boolean {
+    const plan = this.require(service);
+    const [fallback] = this.proved(service);
+    if (fallback === undefined || fallback.id === earlier.id) return false;
+    // An owner that is not up may have been interrupted. Its recovery waits for the end of a trial (owner_recovery.ts).
+    const endsCopies = plan.size.hasCopies && !conditions.hasCopies;
+    if (endsCopies && this.core.report(plan).service.up === 0) return false;
+    return nodesRepeatingHook(conditions, this.core.membership.values()).length === 0;
   }
 
   /** Returns the nodes whose files the service would leave behind under these settings. */

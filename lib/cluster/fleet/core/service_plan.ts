@@ -15,6 +15,7 @@ import { hasOldSpecies } from "./old_species.ts";
 import { place, rankNodes, type Sha256 } from "./placement.ts";
 import { formerLeaseOwnerOf, isStranded, substitutesOf } from "./substitute_nodes.ts";
 import type { RecordStore } from "./record_store.ts";
+import { isRollbackOnTrial } from "./rollback_trial.ts";
 import { isUntouchedByTrial, passedSize, undoneSize } from "./size_trial.ts";
 import { knowsSpecies, type MemberNode, unfitness } from "./fleet_membership.ts";
 import type { IntermittentCopies } from "./intermittent_copies.ts";
@@ -91,6 +92,8 @@ export interface Plan extends DesiredState {
   readonly copies: CopyPlan | undefined;
   /** The release that is rolling out and can still be undone; undefined once it has failed. */
   readonly trial: Release | undefined;
+  /** Whether the release on trial is a rollback. See rollback_trial.ts. */
+  readonly isRollback: boolean;
   /** The plan to restore if the release on trial fails; undefined unless that release also changed the settings. */
   readonly before: Plan | undefined;
   /** The report of the node on which the trial release failed. Set only until the code record is marked "undone". */
@@ -200,7 +203,8 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   const placed = { shares, ownShares, wanted, stranded, live, candidates, pins, dataNode, copies };
   const maySpeciesSleep = !hasOldSpecies(code) ||
     context.membership.values().every((node) => !node.isLive || knowsSpecies(node));
-  return { ...desired, ...placed, reports, trial, before, failure, releases, maySpeciesSleep, nextAtMs };
+  const isRollback = trial !== undefined && isRollbackOnTrial(code);
+  return { ...desired, ...placed, reports, trial, isRollback, before, failure, releases, maySpeciesSleep, nextAtMs };
 }
 
 /** When the replicas of a missing node go to other nodes; Infinity for never. */
