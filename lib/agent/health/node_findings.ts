@@ -4,6 +4,7 @@ import type { Finding, NodeStatus } from "../../service/agent_api/mod.ts";
 import { type KnownFinding, withRule } from "../../service/findings/mod.ts";
 import { type LocalServices, withError } from "../services/mod.ts";
 import { diskFindings } from "./disk_findings.ts";
+import { FillingDisks } from "./filling_disks.ts";
 import { programFindings } from "./program_findings.ts";
 import { GATEWAY, GatewayFindings, storeFindings } from "./role_findings.ts";
 import { secretFindings } from "./secret_findings.ts";
@@ -23,6 +24,7 @@ interface AgentSource {
 /** Asks all sources of this node for their findings. */
 export class NodeFindings {
   readonly #gateway = new GatewayFindings();
+  readonly #disks = new FillingDisks();
 
   constructor(private readonly local: LocalServices, private readonly agent: AgentSource) {}
 
@@ -53,6 +55,7 @@ export class NodeFindings {
       ...ofStore,
       ...ofSecrets,
       ...diskFindings(),
+      ...this.#disks.findings(performance.now()),
       ...gateways === undefined ? [] : await settingFindings(nodeFile(), { isNetworkOn, gateways, ofGateway }),
     ].map(withRule);
   }
