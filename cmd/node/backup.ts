@@ -17,9 +17,9 @@ export function command(): AnyCommand {
       ["cell restore pi.backup", "bring it back, here or on another machine"],
     ],
     notes: "With --keys, a reader of the file can take the node's place in its cluster.\n" +
-      "SQLite databases are copied consistently while services write, unless a service\n" +
-      "keeps one locked. The command warns of damaged copies and of other files that\n" +
-      "changed meanwhile, and still exits with 0.",
+      "A service with [cell.data] is saved as of one moment, and so is each SQLite\n" +
+      "database unless a service keeps it locked. The command names each service that\n" +
+      "may not start from the backup, and still exits with 0.",
   })
     .argument("<file>", "a new file, or a backup that is to be replaced")
     .option("--keys", "include the node's keys, and its authority key if it has one")

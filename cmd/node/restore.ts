@@ -20,9 +20,10 @@ export function command(): AnyCommand {
       "interruption leaves the home unchanged.",
   })
     .argument("<file>", "a backup")
-    .option("--json", "print { home, node, createdAt, services, replaced }")
+    .option("--json", "print { home, node, createdAt, services, replaced, warnings }")
     .action(async (file, { json }) => {
       const { kept, eventsSetAside, ...restored } = await restoreBackup(file);
+      warn(restored.warnings);
       if (eventsSetAside > 0) {
         warn([
           `the backup lacks ${eventsSetAside} of the events that were kept here, so they are not delivered. To have this ` +

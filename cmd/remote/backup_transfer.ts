@@ -5,27 +5,32 @@ import { type BackupOptions, receiveBackup, writeBackup, type WrittenBackup } fr
 import { CellError } from "../../lib/base/mod.ts";
 import { cacheDirectory } from "../../lib/host/home/mod.ts";
 import type { RpcClient } from "../../lib/rpc/mod.ts";
+import { ignoreOlderServer } from "../../lib/service/agent_client/mod.ts";
 import type { BackupPiece } from "./protocol.ts";
 
 /**
  * Backs up this node, and yields the file in chunks. The file is written in the home, because /tmp may be in memory.
  */
-export async function* sendBackup(keys: boolean, data: boolean): AsyncGenerator<BackupPiece> {
+export async function* sendBackup(options: BackupOptions): AsyncGenerator<BackupPiece> {
   const folder = mkdtempSync(join(cacheDirectory(), "backup-"));
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
-  const { file, services, warnings } = await writeBackup(join(folder, "backup"), { keys, data });
+  const { file, services, warnings } = await writeBackup(join(folder, "backup"), options);
   for await (const bytes of Bun.file(file).stream()) yield { bytes };
   yield { bytes: new Uint8Array(), summary: { services: [...services], warnings: [...warnings] } };
 }
 
 /** Saves a backup of the server's node in a file of this machine. */
 export function fetchBackup(session: RpcClient, path: string, options: BackupOptions): Promise<WrittenBackup> {
-  return receiveBackup(path, async (draft) => {
-    const pieces = session.stream("backup", [options.keys ?? false, options.data ?? true]);
+  const fetch = async (method: string, draft: string): Promise<NonNullable<BackupPiece["summary"]>> => {
+    const pieces = session.stream(method, [options.keys ?? false, options.data ?? true]);
     for await (const { bytes, summary } of pieces as AsyncIterable<BackupPiece>) {
       appendFileSync(draft, bytes, { mode: 0o600 });
       if (summary !== undefined) return summary;
     }
     throw new CellError("DATA_LOSS", "the server did not send all of it");
-  });
+  };
+  return receiveBackup(
+    path,
+    async (draft) => await fetch("backupWithHoles", draft).catch(ignoreOlderServer) ?? await fetch("backup", draft),
+  );
 }

@@ -1,6 +1,6 @@
 /** The service that `cell ssh-server` offers on its stdin and stdout. A later version may add methods, and changes none. */
 import { type Link, tunnelLink } from "../../lib/net/mod.ts";
-import { finishSchema, type Schema } from "../../lib/schema/mod.ts";
+import { finishSchema, type Method, type Schema } from "../../lib/schema/mod.ts";
 
 /** The command that serves one connection. */
 export const SERVER_COMMAND = "ssh-server";
@@ -56,6 +56,11 @@ const input = { name: "input", type: bytes, stream: true } as const;
 const service = { name: "service", type: text } as const;
 const variable = { kind: "object", properties: { name: { type: text }, value: { type: text } } } as const;
 const summary = { kind: "object", properties: { services: { type: texts }, warnings: { type: texts } } } as const;
+const backup: Method = {
+  params: [{ name: "keys", type: boolean }, { name: "data", type: boolean }],
+  result: { kind: "object", properties: { bytes: { type: bytes }, summary: { type: summary, optional: true } } },
+  resultStream: true,
+};
 const request = {
   kind: "object",
   properties: {
@@ -77,11 +82,8 @@ export const SESSION_SCHEMA: Schema = finishSchema({
     connect: { params: [service, input], result: bytes, resultStream: true },
     hasEvents: { params: [], result: boolean },
     foundStore: { params: [], result: text },
-    backup: {
-      params: [{ name: "keys", type: boolean }, { name: "data", type: boolean }],
-      result: { kind: "object", properties: { bytes: { type: bytes }, summary: { type: summary, optional: true } } },
-      resultStream: true,
-    },
+    backup,
+    backupWithHoles: backup,
     run: {
       params: [{ name: "request", type: request }, input],
       result: {

@@ -58,8 +58,12 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
         const node = await foundStore(printingContext(agent), findRole(ROLES, STORE));
         return node ?? "";
       },
+      /** Sends a backup in the format that every client reads. */
       async *backup(keys: boolean, data: boolean) {
-        yield* (await import("../remote/backup_transfer.ts")).sendBackup(keys, data);
+        yield* (await import("../remote/backup_transfer.ts")).sendBackup({ keys, data, holes: false });
+      },
+      async *backupWithHoles(keys: boolean, data: boolean) {
+        yield* (await import("../remote/backup_transfer.ts")).sendBackup({ keys, data });
       },
       /** Runs a `cell` command. The methods `signal` and `resize` act on the most recently started command. */
       run(request: RunRequest, input: AsyncIterable<Uint8Array>) {

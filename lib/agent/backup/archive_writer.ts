@@ -1,12 +1,22 @@
 import { closeSync, fstatSync, openSync, readSync, writeSync } from "node:fs";
-import { tolerating } from "../../base/mod.ts";
+import { KIB, tolerating } from "../../base/mod.ts";
 import { syncFile } from "../../host/sys/mod.ts";
 import { PREFIX_BYTES } from "../../project/package/mod.ts";
-import { type BackupHead, CONTENT_BYTES_MAX, type EntryHead, FIRST_LINE } from "./backup_format.ts";
+import {
+  type BackupHead,
+  CONTENT_BYTES_MAX,
+  type EntryHead,
+  FIRST_LINE,
+  FIRST_LINE_WITH_HOLES,
+  HOLE_BASE,
+} from "./backup_format.ts";
 import type { BackupEntry } from "./contents/store_interface.ts";
 import { type FilePath, GONE } from "./non_utf8_paths.ts";
 import { openWithin } from "./open_within_folder.ts";
+import { runsOf } from "./zero_blocks.ts";
 
+/** The smallest hole that a backup leaves out. Most backups have none, and so stay readable for older versions. */
+const HOLE_BYTES_MIN = 64 * KIB;
 const FILE_MODE = 0o600;
 const OWNER_BITS = 0o700;
 const NOTHING = new Uint8Array(0);
@@ -16,9 +26,11 @@ export class ArchiveWriter implements Disposable {
   readonly #fd: number;
   readonly #hash = new Bun.CryptoHasher("sha256");
   #isEmpty = true;
+  #hasHoles = false;
   readonly #buffer = new Uint8Array(CONTENT_BYTES_MAX);
 
-  constructor(path: string, head: BackupHead) {
+  /** Without `mayHaveHoles`, all zeros are written out. */
+  constructor(path: string, head: BackupHead, private readonly mayHaveHoles: boolean = true) {
     this.#fd = openSync(path, "wx", FILE_MODE);
     this.#write(new TextEncoder().encode(FIRST_LINE));
     this.#writeHead(head);
@@ -30,7 +42,7 @@ export class ArchiveWriter implements Disposable {
   }
 
   /** Appends a file with its current content, or a folder without its entries. */
-  add({ path, source, mayGo = false, within }: BackupEntry): void {
+  add({ path, source, mayGo = false, within, doubt }: BackupEntry): void {
     const file = tolerating(mayGo ? GONE : [], () => openWithin(source, within));
     if (file === undefined) return;
     const { fd } = file;
@@ -38,12 +50,13 @@ export class ArchiveWriter implements Disposable {
       this.#isEmpty = false;
       const found = fstatSync(fd);
       const kind = found.isDirectory() ? "folder" : "file";
-      this.#writeHead({ ...written(path), kind, mode: found.mode & OWNER_BITS, modifiedAt: found.mtimeMs });
+      const mode = found.mode & OWNER_BITS;
+      this.#writeHead({ ...written(path), kind, mode, modifiedAt: found.mtimeMs, ...doubt !== undefined && { doubt } });
       if (kind === "folder") return;
       for (let at = 0;;) {
         const count = readSync(fd, this.#buffer, 0, CONTENT_BYTES_MAX, at);
-        this.#writePart(this.#buffer.subarray(0, count));
-        if (count === 0) return;
+        if (count === 0) return this.#writePart(NOTHING);
+        this.#writeContent(this.#buffer.subarray(0, count));
         at += count;
       }
     } finally {
@@ -54,6 +67,10 @@ export class ArchiveWriter implements Disposable {
   /** Completes the file and makes it durable. */
   end(): void {
     this.#writePart(NOTHING);
+    if (this.#hasHoles) {
+      writeSync(this.#fd, FIRST_LINE_WITH_HOLES, 0);
+      this.#hash.update(FIRST_LINE_WITH_HOLES);
+    }
     this.#put(this.#hash.digest());
     syncFile(this.#fd);
   }
@@ -66,11 +83,24 @@ export class ArchiveWriter implements Disposable {
     this.#writePart(new TextEncoder().encode(JSON.stringify(head)));
   }
 
+  #writeContent(content: Uint8Array): void {
+    if (!this.mayHaveHoles) return this.#writePart(content);
+    for (const { bytes, isZeros } of runsOf(content, HOLE_BYTES_MIN)) {
+      this.#hasHoles ||= isZeros;
+      if (isZeros) this.#writeLength(HOLE_BASE + bytes.length);
+      else this.#writePart(bytes);
+    }
+  }
+
   #writePart(bytes: Uint8Array): void {
-    const prefix = new Uint8Array(PREFIX_BYTES);
-    new DataView(prefix.buffer).setUint32(0, bytes.length);
-    this.#write(prefix);
+    this.#writeLength(bytes.length);
     this.#write(bytes);
+  }
+
+  #writeLength(length: number): void {
+    const prefix = new Uint8Array(PREFIX_BYTES);
+    new DataView(prefix.buffer).setUint32(0, length);
+    this.#write(prefix);
   }
 
   #write(bytes: Uint8Array): void {

@@ -10,6 +10,15 @@ import { KIB, MIB } from "../../base/mod.ts";
  * The last 32 bytes are the SHA-256 of everything before them.
  */
 export const FIRST_LINE = "cell backup 1\n";
+/**
+ * The first line of a backup with holes, which no Cell up to 0.3.0 reads. Among a file's parts, a length above
+ * `HOLE_BASE` stands for so many zeros as it exceeds that, and no bytes follow it.
+ *
+ * The writer knows only at the end whether there are holes. So the checksum begins with `FIRST_LINE` all the same, and
+ * ends with this line.
+ */
+export const FIRST_LINE_WITH_HOLES = "cell backup 3\n";
+export const HOLE_BASE: number = 2 ** 31;
 /** Matches the first line of a backup file of any format version. */
 export const FIRST_LINE_PATTERN = /^cell backup (\d{1,9})\n/;
 export const DIGEST_BYTES = 32;
@@ -22,6 +31,8 @@ export interface BackupHead {
   readonly node: string;
   /** When the backup was made, in milliseconds since 1970. */
   readonly createdAt: number;
+  /** Whether the backup marks each folder that is not as of one moment. Absent up to Cell 0.3.0. */
+  readonly marksDoubts?: boolean;
 }
 
 /** The header of a file or folder in a backup. */
@@ -35,4 +46,6 @@ export interface EntryHead {
   readonly mode: number;
   /** The modification time, in milliseconds since 1970. */
   readonly modifiedAt: number;
+  /** Set on a second entry of a service's folder, after its files: why the service may not start from them. */
+  readonly doubt?: string;
 }

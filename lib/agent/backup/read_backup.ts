@@ -1,5 +1,6 @@
-import { closeSync, fchmodSync, fsyncSync, futimesSync, mkdirSync, openSync, writeSync } from "node:fs";
-import { CellError } from "../../base/mod.ts";
+import { closeSync, fchmodSync, fsyncSync, ftruncateSync, futimesSync, mkdirSync, openSync, writeSync } from "node:fs";
+import { basename } from "node:path";
+import { CellError, KIB } from "../../base/mod.ts";
 import { ArchiveReader } from "../../project/package/mod.ts";
 import { unusableBackup } from "./backup_error.ts";
 import {
@@ -9,15 +10,26 @@ import {
   type EntryHead,
   FIRST_LINE,
   FIRST_LINE_PATTERN,
+  FIRST_LINE_WITH_HOLES,
   HEAD_BYTES_MAX,
+  HOLE_BASE,
 } from "./backup_format.ts";
 import { STORES } from "./contents/store_list.ts";
+import { runsOf } from "./zero_blocks.ts";
 
 const OWNER_BITS = 0o700;
 const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
 /** The largest timestamp that a `Date` can hold. */
 const TIME_MAX = 8.64e15;
+/** Each page of zeros becomes a hole, also in a backup that has written its zeros out. */
+const PAGE_BYTES = 4 * KIB;
+
+/** What a backup says about itself. */
+export interface UnpackedBackup extends BackupHead {
+  /** Why a service may not start from its files, by service. */
+  readonly doubts: ReadonlyMap<string, string>;
+}
 
 /** Throws unless the file at `path` is a backup with a known version and a correct checksum. */
 export async function checkBackup(path: string): Promise<void> {
@@ -25,21 +37,22 @@ export async function checkBackup(path: string): Promise<void> {
   const beginning = await file.slice(0, 2 * FIRST_LINE.length).text();
   const [line, version] = FIRST_LINE_PATTERN.exec(beginning) ?? [];
   if (line === undefined) throw unusableBackup("it is not a Cell backup");
-  if (line !== FIRST_LINE) {
+  if (line !== FIRST_LINE && line !== FIRST_LINE_WITH_HOLES) {
     throw new CellError(
       "FAILED_PRECONDITION",
       `the format of the backup is ${version}, which this version of cell does not know: use a newer one`,
     );
   }
   const end = file.size - DIGEST_BYTES;
-  const hash = new Bun.CryptoHasher("sha256");
-  for await (const chunk of file.slice(0, end).stream()) hash.update(chunk);
+  const hash = new Bun.CryptoHasher("sha256").update(FIRST_LINE);
+  for await (const chunk of file.slice(line.length, Math.max(end, line.length)).stream()) hash.update(chunk);
+  if (line === FIRST_LINE_WITH_HOLES) hash.update(line);
   const digest = await file.slice(end).bytes();
   if (Buffer.compare(hash.digest(), digest) !== 0) throw unusableBackup("it was cut off, or changed since");
 }
 
-/** Unpacks a verified backup into the empty `folder`, and returns its header. */
-export async function unpackBackup(path: string, folder: string): Promise<BackupHead> {
+/** Unpacks a verified backup into the empty `folder`. */
+export async function unpackBackup(path: string, folder: string): Promise<UnpackedBackup> {
   const file = Bun.file(path);
   const content = file.slice(FIRST_LINE.length, file.size - DIGEST_BYTES).stream();
   await using reader = new ArchiveReader(content, undefined, {
@@ -47,6 +60,7 @@ export async function unpackBackup(path: string, folder: string): Promise<Backup
     advice: "Nothing was changed.",
   });
   const head = headOf(await reader.whole("its head", HEAD_BYTES_MAX));
+  const doubts = new Map<string, string>();
   for (;;) {
     const bytes = await reader.whole("the head of a file", HEAD_BYTES_MAX);
     if (bytes.length === 0) break;
@@ -55,22 +69,26 @@ export async function unpackBackup(path: string, folder: string): Promise<Backup
     const needed = entry.kind === "folder" ? target : target.subarray(0, target.lastIndexOf("/"));
     mkdirSync(needed, { recursive: true, mode: FOLDER_MODE });
     if (entry.kind === "file") await writeFile(reader, entry, target);
+    if (entry.doubt !== undefined) doubts.set(basename(entry.path), entry.doubt);
   }
   await reader.end();
-  return head;
+  return { ...head, doubts };
 }
 
 /** Extracts one file. It never overwrites a file, and follows no symlink, because a backup contains none. */
 async function writeFile(reader: ArchiveReader, { path, mode, modifiedAt }: EntryHead, target: Buffer): Promise<void> {
   const fd = openSync(target, "wx", FILE_MODE);
   try {
-    for (;;) {
-      const byteCount = await reader.length(path, CONTENT_BYTES_MAX);
-      if (byteCount === 0) break;
-      for await (const chunk of reader.chunks(path, byteCount)) {
-        for (let written = 0; written < chunk.length;) written += writeSync(fd, chunk, written);
-      }
+    let size = 0;
+    for (let length; (length = await reader.length(path, HOLE_BASE + CONTENT_BYTES_MAX)) > 0;) {
+      if (length > HOLE_BASE) size += length - HOLE_BASE;
+      else if (length <= CONTENT_BYTES_MAX) {
+        writeWithoutZeros(fd, Buffer.concat(await Array.fromAsync(reader.chunks(path, length))), size);
+        size += length;
+      } else throw unusableBackup(`a part of ${path} has ${length} bytes`);
     }
+    // A hole at the end has not extended the file.
+    ftruncateSync(fd, size);
     futimesSync(fd, modifiedAt / 1000, modifiedAt / 1000);
     fchmodSync(fd, mode);
     fsyncSync(fd);
@@ -79,20 +97,28 @@ async function writeFile(reader: ArchiveReader, { path, mode, modifiedAt }: Entr
   }
 }
 
+function writeWithoutZeros(fd: number, part: Uint8Array, offset: number): void {
+  for (const { bytes, isZeros } of runsOf(part, PAGE_BYTES)) {
+    for (let at = 0; !isZeros && at < bytes.length;) at += writeSync(fd, bytes, at, bytes.length - at, offset + at);
+    offset += bytes.length;
+  }
+}
+
 function headOf(bytes: Uint8Array): BackupHead {
-  const { node, createdAt } = parse(bytes);
-  if (typeof node === "string" && isTime(createdAt)) return { node, createdAt };
+  const { node, createdAt, marksDoubts } = parse(bytes);
+  if (typeof node === "string" && isTime(createdAt)) return { node, createdAt, marksDoubts: marksDoubts === true };
   throw unusableBackup("its header is not valid");
 }
 
 function entryOf(bytes: Uint8Array): EntryHead {
   const head = parse(bytes);
-  const { path: place, encoding, kind, mode, modifiedAt } = head;
+  const { path: place, encoding, kind, mode, modifiedAt, doubt } = head;
   const isKnown = (kind === "file" || kind === "folder") && typeof mode === "number" && isTime(modifiedAt);
   // A character above 0xff would be truncated to one byte, which could be a slash.
   const isEncoded = (text: string) => encoding === undefined || (encoding === "latin1" && /^[\0-\xff]*$/.test(text));
   if (typeof place === "string" && isPlace(place) && isEncoded(place) && isKnown) {
-    return { path: place, ...(encoding === "latin1" && { encoding }), kind, mode: mode & OWNER_BITS, modifiedAt };
+    const optional = { ...encoding === "latin1" && { encoding } as const, ...typeof doubt === "string" && { doubt } };
+    return { path: place, ...optional, kind, mode: mode & OWNER_BITS, modifiedAt };
   }
   throw unusableBackup(`it has a path that does not belong in a home: ${JSON.stringify(head).slice(0, 200)}`);
 }

@@ -1,13 +1,17 @@
 import { readdirSync, rmSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { CellError } from "../../base/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
 import { type Claim, claimName, home, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
+import { dataSettings, packageManifest } from "../../project/package/mod.ts";
 import { noteRevision } from "../../store/identity/mod.ts";
+import type { StoredRelease } from "../state/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { eventsOnlyIn } from "./contents/events.ts";
+import { doubtText } from "./moment/mod.ts";
 import { recoverRestore, replaceHome, stageIn } from "./replace_home.ts";
 import { checkBackup, unpackBackup } from "./read_backup.ts";
-import { keptServicesIn, servicesIn } from "./contents/deployed_services.ts";
+import { keptServicesIn, servicesIn, stateIn } from "./contents/deployed_services.ts";
+import { DATA } from "./contents/service_data.ts";
 import { storesIn } from "./contents/store_list.ts";
 import { TemporaryFolder } from "./temporary_folder.ts";
 import { forgetRestoreBegun, noteRestoreBegun } from "./unfinished_restore.ts";
@@ -26,6 +30,8 @@ export interface RestoredBackup {
   readonly replaced: string | undefined;
   /** The number of queued events and dead letters that now exist only in the replaced files. */
   readonly eventsSetAside: number;
+  /** One line for each service that may not start from its restored files. */
+  readonly warnings: readonly string[];
 }
 
 const STAGE_PREFIX = ".restoring-";
@@ -71,9 +77,10 @@ async function restore(file: string): Promise<RestoredBackup> {
   // Disposal deletes this temporary folder only if the restore fails before `replaceHome`, which renames the folder.
   await using folder = new TemporaryFolder(join(home(), STAGE_PREFIX));
   const stage = stageIn(folder.path);
-  const { node, createdAt } = await unpackBackup(file, stage);
+  const { node, createdAt, marksDoubts, doubts } = await unpackBackup(file, stage);
   for (const store of storesIn(readdirSync(stage))) store.check(stage);
   const [services, kept] = [servicesIn(stage), keptServicesIn(stage)];
+  const hasData = storesIn(readdirSync(stage)).includes(DATA);
   // The Raft store may have been founded after the backup was made. Note that it may have existed, so that a newly
   // founded store issues higher fencing tokens.
   noteRevision(STORE, 0);
@@ -83,8 +90,19 @@ async function restore(file: string): Promise<RestoredBackup> {
     if (!done) continue;
     const { replaced } = value;
     const eventsSetAside = replaced === undefined ? 0 : eventsOnlyIn(replaced);
-    return { home: home(), node, createdAt: new Date(createdAt), services, kept, replaced, eventsSetAside };
+    const warnings = [...marksDoubts || !hasData ? doubts : doubtsOfOlderBackup()].map(([name, why]) =>
+      doubtText(name, why)
+    );
+    return { home: home(), node, createdAt: new Date(createdAt), services, kept, replaced, eventsSetAside, warnings };
   }
+}
+
+/** Cell 0.3.0 took no cuts, although `open_files` says that a service needs one. */
+function doubtsOfOlderBackup(): Map<string, string> {
+  const needsCut = ({ package: sha256 }: StoredRelease): boolean =>
+    orElse(() => dataSettings(packageManifest(sha256))?.openFiles === true, false);
+  const running = stateIn(home()).filter(({ stopped, releases }) => !stopped && releases.some(needsCut));
+  return new Map(running.map(({ name }) => [name, "an older Cell has read its files one by one while it ran"]));
 }
 
 /** Takes the agent's name lock, so that no agent can start. Throws if the agent or an instance is running. */

@@ -6,7 +6,7 @@ import { TemporaryFolder } from "./temporary_folder.ts";
 
 const LOCK = "lock";
 /** The names that a staging folder may contain. A folder with any other name in it is never removed. */
-const OURS = /^(?:lock|backup|state\.db|copy)(?:-wal|-shm|-journal)?$/;
+const OURS = /^(?:lock|backup|state\.db|events\.db|copy|cut)(?:-wal|-shm|-journal)?$/;
 /** The suffix of a staging folder after the backup's file name. Earlier versions used six random characters. */
 const SUFFIX = /^\.new-(?:[A-Za-z0-9]{6}|[0-9a-f-]{36})$/;
 /**

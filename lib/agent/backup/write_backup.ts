@@ -8,12 +8,13 @@ import { FIRST_LINE_PATTERN } from "./backup_format.ts";
 import { ArchiveWriter } from "./archive_writer.ts";
 import { DATA } from "./contents/service_data.ts";
 import { EVENTS } from "./contents/events.ts";
+import { DataSources } from "./moment/mod.ts";
 import { unreadable } from "./non_utf8_paths.ts";
 import { KEYS, notifyUrlsAtStake, ownCertificatesAtStake, signingKeysAtStake } from "./contents/keys.ts";
 import { StagingFolder } from "./staging_folder.ts";
 import { assertNoPendingRestore } from "./replace_home.ts";
 import { checkBackup } from "./read_backup.ts";
-import { sealedServicesIn, servicesIn } from "./contents/deployed_services.ts";
+import { sealedServicesIn, servicesIn, stateIn } from "./contents/deployed_services.ts";
 import { STORES } from "./contents/store_list.ts";
 
 /** Selects the parts of the home to back up. */
@@ -24,6 +25,8 @@ export interface BackupOptions {
   readonly keys?: boolean;
   /** Whether to include the services' data folders and the queued events. @default true */
   readonly data?: boolean;
+  /** Whether the backup may leave runs of zeros out, so that Cell 0.3.0 cannot read it. @default true */
+  readonly holes?: boolean;
 }
 
 /** A backup that was written. */
@@ -33,7 +36,7 @@ export interface WrittenBackup {
   readonly bytes: number;
   /** The names of the services in the backup. */
   readonly services: readonly string[];
-  /** One line for each file that was skipped or may be inconsistent. */
+  /** One line for each file that was skipped or may be inconsistent, and each service that may not start. */
   readonly warnings: readonly string[];
 }
 
@@ -44,7 +47,7 @@ export interface WrittenBackup {
  */
 export async function writeBackup(
   path: string,
-  { keys = false, data = true }: BackupOptions = {},
+  { keys = false, data = true, holes = true }: BackupOptions = {},
 ): Promise<WrittenBackup> {
   const file = resolve(path);
   if (carriesSandboxMark()) {
@@ -61,9 +64,11 @@ export async function writeBackup(
     const complete = join(folder, "backup");
     const warnings: string[] = [];
     {
-      using writer = new ArchiveWriter(complete, { node: nodeName(), createdAt: Date.now() });
+      using writer = new ArchiveWriter(complete, { node: nodeName(), createdAt: Date.now(), marksDoubts: true }, holes);
+      await using dataSources = new DataSources(file);
       for (const store of STORES.filter((one) => !left.includes(one))) {
-        for (const entry of store.entries(folder, (problem) => warnings.push(problem))) {
+        const sources = store === DATA ? await dataSources.find(stateIn(folder)) : undefined;
+        for (const entry of store.entries(folder, (problem) => warnings.push(problem), sources)) {
           try {
             writer.add(entry);
           } catch (error) {

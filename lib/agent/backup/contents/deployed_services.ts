@@ -86,7 +86,8 @@ function packagesIn(folder: string): Set<string> {
   return new Set(stateIn(folder).flatMap(({ releases }) => releases.map((release) => release.package)));
 }
 
-function stateIn(folder: string): StoredService[] {
+/** Returns the services in the `state.db` of `folder`; empty if it has none. */
+export function stateIn(folder: string): StoredService[] {
   const path = join(folder, STATE);
   return existsSync(path) ? StateStore.read(path) : [];
 }

@@ -1,9 +1,12 @@
 import { existsSync, lstatSync, readdirSync, realpathSync, rmSync, type Stats, statSync } from "node:fs";
-import { join } from "node:path";
-import { tolerating } from "../../../base/mod.ts";
+import { basename, join } from "node:path";
+import { succeeds, tolerating } from "../../../base/mod.ts";
+import { databaseOf } from "../../../data/watch/mod.ts";
 import { HERE_SUFFIX, home } from "../../../host/home/mod.ts";
+import { decodeName, systemPath } from "../../../host/sys/file_events/mod.ts";
 import { isLinkIntoPackage } from "../../../project/package/mod.ts";
 import { unusableBackup } from "../backup_error.ts";
+import { changedFiles, type Cut, doubtOf, doubtText, listFolder, type LiveFolder } from "../moment/mod.ts";
 import type { BackupEntry, BackupStore } from "./store_interface.ts";
 import { type CheckedCopy, checkedCopy } from "../sqlite/locked_database_copy.ts";
 import { copyWithWal } from "../sqlite/copy_with_wal.ts";
@@ -20,16 +23,39 @@ const LOGS = ["-wal", "-journal"];
  */
 const PATH_BYTES_MAX = 3072;
 
+/** Keeps an entry with a doubt below `HEAD_BYTES_MAX`, however long the names of its files are. */
+const DOUBT_LENGTH_MAX = 4096;
+
 const WHOLE: CheckedCopy = { hasChanged: false, damage: undefined };
 
 type Warn = (problem: string) => void;
+
+/** The state of a walk through a folder of the home. Its paths are relative to the home. */
+interface Walk {
+  /** A scratch path for the snapshot of a database. */
+  readonly copy: string;
+  readonly warn: Warn;
+  /** The databases of which the walk has taken a snapshot. */
+  readonly databases: string[];
+  /** The files that the walk has read while they changed. */
+  readonly torn: string[];
+}
 
 /** The services' data folders. Services may write and remove files during the backup. */
 export const DATA: BackupStore = {
   names: [FOLDER],
 
-  *entries(scratch, warn): Generator<BackupEntry, void, void> {
-    if (existsSync(join(home(), FOLDER))) yield* folderEntries(FOLDER, join(scratch, "copy"), warn);
+  *entries(scratch, warn, sources): Generator<BackupEntry, void, void> {
+    if (!existsSync(join(home(), FOLDER))) return;
+    const names = savedNamesIn(join(home(), FOLDER));
+    yield original(FOLDER);
+    for (const name of names) {
+      const walk: Walk = { copy: join(scratch, "copy"), warn, databases: [], torn: [] };
+      const source = sources?.get(String(name));
+      if (source === undefined) yield* pathEntries(pathIn(FOLDER, name), names, walk);
+      else if (source.kind === "cut") yield* cutServiceEntries(String(name), source, walk);
+      else yield* liveServiceEntries(String(name), source, walk);
+    }
   },
 
   check(folder): void {
@@ -39,28 +65,83 @@ export const DATA: BackupStore = {
   },
 };
 
-function* folderEntries(path: FilePath, copy: string, warn: Warn): Generator<BackupEntry, void, void> {
-  const names = namesIn(original(path).source).filter((name) => !String(name).endsWith(HERE_SUFFIX));
-  yield original(path);
-  for (const name of names) {
+/** Yields the cut of a service, and then its excluded files as they are now. */
+function* cutServiceEntries(service: string, { root, excluded }: Cut, walk: Walk): Generator<BackupEntry, void, void> {
+  yield* cutEntries(root, `${FOLDER}/${service}`, walk.warn);
+  for (const path of excluded) {
+    const database = databaseOf(path);
+    // An excluded database is saved together with its logs.
+    if (database !== undefined && excluded.includes(database)) continue;
+    yield* pathEntries(systemPath(`${FOLDER}/${service}/${path}`), [], walk);
+  }
+}
+
+/** Yields a folder of a cut, which nothing changes. Removes each file once it is saved, to make room for the backup. */
+function* cutEntries(root: string, path: FilePath, warn: Warn): Generator<BackupEntry, void, void> {
+  yield { path, source: pathIn(root, path) };
+  for (const name of savedNamesIn(pathIn(root, path))) {
     const inner = pathIn(path, name);
-    if (Buffer.byteLength(inner) > PATH_BYTES_MAX) {
-      warn(`${inner} is longer than ${PATH_BYTES_MAX} bytes: left out`);
-      continue;
-    }
-    try {
-      const found = statsOf(inner);
-      // Skip symlinks into the package, which an instance recreates.
-      if (found === undefined || (found.isSymbolicLink() && isLinkIntoPackage(original(inner).source))) continue;
-      if (found.isDirectory()) yield* folderEntries(inner, copy, warn);
-      else if (!found.isFile()) warn(`${inner} is neither a file nor a folder: left out`);
-      // Copy the file without a SQLite snapshot if SQLite could not open it safely. SQLite accepts only UTF-8 paths.
-      else if (typeof inner !== "string" || hasLinkAsLog(inner)) yield* unsteadyEntries([inner], found, warn);
-      else if (!isPartOfDatabase(String(name), names)) yield* fileEntries(inner, found, copy, warn);
-    } catch (error) {
-      warn(unreadable(inner, error));
+    const source = pathIn(root, inner);
+    if (isTooLong(inner, warn)) continue;
+    const found = lstatSync(source);
+    if (found.isDirectory()) yield* cutEntries(root, inner, warn);
+    else if (!found.isFile()) warn(irregular(inner));
+    else {
+      yield { path: inner, source };
+      succeeds(() => rmSync(source));
     }
   }
+}
+
+/** Yields a service's folder as it is, and marks it if the service may not start from that. */
+function* liveServiceEntries(service: string, source: LiveFolder, walk: Walk): Generator<BackupEntry, void, void> {
+  const path = `${FOLDER}/${service}`;
+  const before = listFolder(join(home(), path), source.exclude);
+  yield* pathEntries(path, [], walk);
+  const after = listFolder(join(home(), path), source.exclude);
+  const inner = (saved: string): string => saved.slice(path.length + 1);
+  const doubt = doubtOf(source, {
+    changed: changedFiles(before, after),
+    databases: new Set(walk.databases.map(inner)),
+    // The service does not need its excluded files to start.
+    torn: walk.torn.map(inner).filter((file) => before.files.has(file) || after.files.has(file)),
+  });
+  if (doubt === undefined) return;
+  walk.warn(doubtText(service, doubt));
+  yield { ...original(path), doubt: doubt.slice(0, DOUBT_LENGTH_MAX) };
+}
+
+/** Yields a file, or a folder with all that it has. `siblings` are the names beside it. */
+function* pathEntries(path: FilePath, siblings: readonly FilePath[], walk: Walk): Generator<BackupEntry, void, void> {
+  if (isTooLong(path, walk.warn)) return;
+  try {
+    const found = statsOf(path);
+    // Skip symlinks into the package, which an instance recreates.
+    if (found === undefined || (found.isSymbolicLink() && isLinkIntoPackage(original(path).source))) return;
+    if (found.isDirectory()) yield* folderEntries(path, walk);
+    else if (!found.isFile()) walk.warn(irregular(path));
+    // Copy the file without a SQLite snapshot if SQLite could not open it safely. SQLite accepts only UTF-8 paths.
+    else if (typeof path !== "string" || hasLinkAsLog(path)) yield* unsteadyEntries([path], found, walk);
+    else if (!isPartOfDatabase(basename(path), siblings)) yield* fileEntries(path, found, walk);
+  } catch (error) {
+    walk.warn(unreadable(path, error));
+  }
+}
+
+function* folderEntries(path: FilePath, walk: Walk): Generator<BackupEntry, void, void> {
+  const names = savedNamesIn(original(path).source);
+  yield original(path);
+  for (const name of names) yield* pathEntries(pathIn(path, name), names, walk);
+}
+
+function isTooLong(path: FilePath, warn: Warn): boolean {
+  if (Buffer.byteLength(path) <= PATH_BYTES_MAX) return false;
+  warn(`${path} is longer than ${PATH_BYTES_MAX} bytes: left out`);
+  return true;
+}
+
+function irregular(path: FilePath): string {
+  return `${path} is neither a file nor a folder: left out`;
 }
 
 /**
@@ -76,8 +157,9 @@ function isPartOfDatabase(name: string, names: readonly FilePath[]): boolean {
   return database !== undefined && names.includes(database);
 }
 
-/** Yields the entries of one file, with its logs if it is a database. `copy` is a scratch path for a snapshot. */
-function* fileEntries(path: string, found: Stats, copy: string, warn: Warn): Generator<BackupEntry, void, void> {
+/** Yields the entries of one file, with its logs if it is a database. */
+function* fileEntries(path: string, found: Stats, walk: Walk): Generator<BackupEntry, void, void> {
+  const { copy } = walk;
   const source = join(home(), path);
   const within = serviceFolderOf(path);
   // Clear the scratch path: a failed copy may have left another database's write-ahead log there.
@@ -85,12 +167,14 @@ function* fileEntries(path: string, found: Stats, copy: string, warn: Warn): Gen
   const isWhole = copyWithWal(source, copy, within) ||
     (!existsSync(`${source}-wal`) && copyBetweenWrites(source, copy, within));
   if (!isWhole && !isDatabase(source)) {
-    yield* unsteadyEntries(endings(source).map((suffix) => path + suffix), found, warn);
+    yield* unsteadyEntries(endings(source).map((suffix) => path + suffix), found, walk);
     return;
   }
   const checked = isWhole ? WHOLE : tolerating(GONE, () => checkedCopy(source, copy, within));
   if (checked !== undefined) {
-    warnOfCopy(path, checked, warn);
+    walk.databases.push(path);
+    if (checked.hasChanged) walk.torn.push(path);
+    warnOfCopy(path, checked, walk.warn);
     for (const suffix of endings(copy)) yield { path: path + suffix, source: copy + suffix };
   }
   removeCopy(copy);
@@ -121,12 +205,13 @@ function endings(source: string): string[] {
 }
 
 /** Yields files without taking a snapshot. Warns if the first file has changed since the stat `found`. */
-function* unsteadyEntries(paths: readonly FilePath[], found: Stats, warn: Warn): Generator<BackupEntry, void, void> {
+function* unsteadyEntries(paths: readonly FilePath[], found: Stats, walk: Walk): Generator<BackupEntry, void, void> {
   yield* paths.map(original);
   const [path] = paths as [FilePath];
   const after = statsOf(path);
   if (after === undefined || (after.mtimeMs === found.mtimeMs && after.size === found.size)) return;
-  warn(changed(path));
+  walk.torn.push(typeof path === "string" ? path : decodeName(path));
+  walk.warn(changed(path));
 }
 
 function original(path: FilePath): BackupEntry {
@@ -147,6 +232,7 @@ function statsOf(path: FilePath): Stats | undefined {
   return tolerating(GONE, () => lstatSync(pathIn(home(), path)));
 }
 
-function namesIn(folder: FilePath): FilePath[] {
-  return tolerating(GONE, () => readdirSync(folder, { encoding: "buffer" }).map(fileName)) ?? [];
+function savedNamesIn(folder: FilePath): FilePath[] {
+  const names = tolerating(GONE, () => readdirSync(folder, { encoding: "buffer" }).map(fileName)) ?? [];
+  return names.filter((name) => !String(name).endsWith(HERE_SUFFIX));
 }

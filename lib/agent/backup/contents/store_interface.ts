@@ -1,3 +1,4 @@
+import type { DataSource } from "../moment/mod.ts";
 import type { FilePath } from "../non_utf8_paths.ts";
 
 /** A file or folder that goes into a backup. */
@@ -13,6 +14,8 @@ export interface BackupEntry {
    * @default anywhere
    */
   readonly within?: string;
+  /** See `EntryHead.doubt`. */
+  readonly doubt?: string;
 }
 
 /** A part of the home that is saved, and restored, as a whole. */
@@ -21,9 +24,14 @@ export interface BackupStore {
   readonly names: readonly string[];
   /**
    * Yields the files and folders to save. Each entry is read before the next is requested. `scratch` is a folder for
-   * snapshots. `warn` is called for each file that is skipped or may be inconsistent.
+   * snapshots. `warn` is called for each file that is skipped or may be inconsistent. `sources` says where to read each
+   * service's files. By default they are read from the home, and nothing checks that they are as of one moment.
    */
-  entries(scratch: string, warn: (problem: string) => void): Iterable<BackupEntry>;
+  entries(
+    scratch: string,
+    warn: (problem: string) => void,
+    sources?: ReadonlyMap<string, DataSource>,
+  ): Iterable<BackupEntry>;
   /** Throws unless this store's files in `folder`, which is laid out like a home, are intact. */
   check(folder: string): void;
 }
