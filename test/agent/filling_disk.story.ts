@@ -34,7 +34,7 @@ test.skipIf(!canMount)("a disk with little room or few inodes warns, and the nod
   expect(exit, stdout + stderr).toBe(0);
   expect(stdout.trim().split("\n")).toEqual([
     "after a download: healthy",
-    expect.stringMatching(/^without room: .*has little room left: .* of 200 MiB are free/),
+    expect.stringMatching(/^without room: .*has little room left: .* of 200.0 MiB are free/),
     expect.stringMatching(/^without inodes: .* of 2000 inodes are free/),
     expect.stringMatching(/^on a service's own disk: .*data\/db has little room left/),
     "with room again: healthy",
