@@ -368,17 +368,18 @@ export class ServiceChanges {
   }
 
   /**
-   * Returns a code record that restores an earlier release under a new number, on all nodes at once. `conditions` are
-   * those of that release. See rollback_trial.ts.
+   * Returns a code record that restores an earlier release under a new number, on all nodes at once. Given the
+   * `conditions` of that release, it is on trial where that is possible; see rollback_trial.ts.
    */
   rollback(
     service: string,
     earlier: Release,
     settings: string | undefined,
     beside: readonly Release[] = this.survivors(service, earlier.species, "rollback"),
-    conditions: Conditions = this.require(service).size,
+    conditions?: Conditions,
   ): CodeRecord {
-    const observeMs = this.#hasFallback(service, earlier, conditions) ? ROLLBACK_OBSERVE_MS : undefined;
+    const isTried = conditions !== undefined && this.#hasFallback(service, earlier, conditions);
+    const observeMs = isTried ? ROLLBACK_OBSERVE_MS : undefined;
     const arrival = { again: earlier.number, observeMs, canary: undefined, beside };
     return this.#code(service, { ...earlier, settings }, arrival);
   }
@@ -402,7 +403,7 @@ export class ServiceChanges {
     const plan = this.require(service);
     const [fallback] = this.proved(service);
     if (fallback === undefined || fallback.id === earlier.id) return false;
-    // An owner that is not up may have been interrupted. Its recovery waits for the end of a trial (owner_recovery.ts).
+    // An owner that is not up may have been interrupted, which would fail every trial. See owner_recovery.ts.
     const endsCopies = plan.size.hasCopies && !conditions.hasCopies;
     if (endsCopies && this.core.report(plan).service.up === 0) return false;
     return nodesRepeatingHook(conditions, this.core.membership.values()).length === 0;

@@ -247,12 +247,9 @@ export class SimulatedAgent {
 
   rollback(service: string, to?: number): void {
     const { changes } = this;
-    const code = changes.rollback(
-      service,
-      changes.earlier(service, to),
-      changes.require(service).releases[0]?.settings,
-    );
-    this.commit(service, changes.publish(service, changes.require(service).size, code));
+    const { size, releases } = changes.require(service);
+    const code = changes.rollback(service, changes.earlier(service, to), releases[0]?.settings, undefined, size);
+    this.commit(service, changes.publish(service, size, code));
   }
 
   /** `cell secret set`, or without a value `cell secret rm`. Returns the time that orders the change. */
