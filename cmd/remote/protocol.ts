@@ -56,7 +56,7 @@ const input = { name: "input", type: bytes, stream: true } as const;
 const service = { name: "service", type: text } as const;
 const variable = { kind: "object", properties: { name: { type: text }, value: { type: text } } } as const;
 const summary = { kind: "object", properties: { services: { type: texts }, warnings: { type: texts } } } as const;
-const backup: Method = {
+const backup: Omit<Method, "gene"> = {
   params: [{ name: "keys", type: boolean }, { name: "data", type: boolean }],
   result: { kind: "object", properties: { bytes: { type: bytes }, summary: { type: summary, optional: true } } },
   resultStream: true,

@@ -6,7 +6,12 @@ import { SERVICE } from "./testing/releases.ts";
 import { World } from "./testing/world.ts";
 
 function rolledBack(): World {
-  const world = new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], firstRelease: "uncopied", settings: { copies: 3 } });
+  const world = new World({
+    seed: 1,
+    nodes: [CURRENT, CURRENT, CURRENT],
+    firstRelease: "uncopied",
+    settings: { copies: 3 },
+  });
   world.deploy(world.serving!, "good");
   world.until(() => world.isSettled && world.store.stored.record!.isComplete, "the copies are not made");
   world.untilWritten();

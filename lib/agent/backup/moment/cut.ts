@@ -76,8 +76,9 @@ async function stagingFor(file: string, { files }: FolderListing): Promise<Stagi
   const sizes = [...files.values()].map(({ bytes }) => bytes);
   // Each file is removed from the cut once it is in the backup, so only one exists twice.
   const neededBytes = sum(sizes) + sizes.reduce((largest, size) => Math.max(largest, size), 0);
-  for (const place of [file, join(cacheDirectory(), "backup")]) {
-    const staging = await StagingFolder.beside(place);
+  for (const place of [() => file, () => join(cacheDirectory(), "backup")]) {
+    // `cacheDirectory` creates its folder, and the home may be read-only.
+    const staging = await StagingFolder.beside(place());
     const { bavail, bsize } = statfsSync(staging.path);
     if (bavail * bsize >= neededBytes && keepsNames(join(staging.path, "cut"))) return staging;
     await staging[Symbol.asyncDispose]();

@@ -12,9 +12,9 @@ const UNREADABLE = [...GONE, "EACCES", "ENAMETOOLONG"];
 
 /** A regular file in a listing. */
 export interface ListedFile {
-  readonly inode: bigint;
-  /** Changes with each write, and when the file is renamed or replaced. */
-  readonly stamp: string;
+  readonly inode: number;
+  /** Changes with each write, and when the file is renamed or replaced. A hash, since there may be millions. */
+  readonly stamp: number;
   /** The disk space that it takes. */
   readonly bytes: number;
 }
@@ -45,8 +45,8 @@ export function listFolder(folder: string, exclude: readonly string[]): FolderLi
         filter.readTag(path, joinPath(folder, path));
         parents.push(path);
       } else if (found.isFile()) {
-        const stamp = `${found.ino} ${found.size} ${found.mtimeNs} ${found.ctimeNs}`;
-        files.set(path, { inode: found.ino, stamp, bytes: Number(found.blocks) * SECTOR_BYTES });
+        const stamp = Number(Bun.hash(`${found.ino} ${found.size} ${found.mtimeNs} ${found.ctimeNs}`));
+        files.set(path, { inode: Number(found.ino), stamp, bytes: Number(found.blocks) * SECTOR_BYTES });
       }
     }
   }

@@ -87,7 +87,8 @@ describe.each(Object.entries(LAYOUTS))("%s", (_, layout) => {
       expectUndone(world);
     });
 
-    test.skipIf(layout.nodes === 1)("stays undone after a failover", () => {
+    if (layout.nodes === 1) return;
+    test("stays undone after a failover", () => {
       const world = afterFailure();
       world.replicaNodes("hello")[0]!.crash();
       expectUndone(world);
