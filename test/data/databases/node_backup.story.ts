@@ -48,8 +48,8 @@ test.skipIf(whyNoHomeStage() !== undefined || lacksTools("pg_ctlcluster"))(
     for (const [name, text] of Object.entries(postgresService())) vps.write(`pg/${name}`, text);
     await vps.token();
     await vps.ok(["deploy", "./pg"]);
-    await vps.ok(withClients("pgbench -i -s 2"));
-    vps.start(withClients("pgbench -n -c 4 -T 86400"));
+    await vps.ok(withClients("pgbench -i"));
+    vps.start(withClients("pgbench -n -c 4 -R 200 -T 86400"));
     const checkpoints = vps.start(withClients("printf '%s\\n' CHECKPOINT '\\watch 0.2' | psql -q"));
     const transactions = async (): Promise<number> =>
       Number((await vps.ok(withClients(`psql -Atc "${COUNT}"`))).stdout);
