@@ -91,7 +91,7 @@ async function* readChunks(reader: ChangeReader): AsyncGenerator<Uint8Array> {
   let [bytes, lastEntry] = [0, ""];
   for await (const group of reader.read()) {
     for (const change of group) {
-      if (change.kind !== "write") {
+      if (!("bytes" in change)) {
         // Skip a file's entry if it repeats the previous one apart from the time. The reader repeats the size and time
         // of a large file, which would make all its chunks differ from the last snapshot's.
         const entry = change.kind === "file" ? JSON.stringify({ ...change, modifiedMs: 0 }) : "";
@@ -101,7 +101,7 @@ async function* readChunks(reader: ChangeReader): AsyncGenerator<Uint8Array> {
       const piece = encodeChanges([change]);
       pieces.push(piece);
       bytes += piece.length;
-      const place = hashText(`${change.path} ${change.kind === "write" ? change.offset : ""}`) >>> 0;
+      const place = hashText(`${change.path} ${"bytes" in change ? change.offset : ""}`) >>> 0;
       if (bytes < CHUNK_BYTES_MAX && place % CHUNK_BYTES_MEAN >= piece.length) continue;
       yield Buffer.concat(pieces.splice(0));
       bytes = 0;

@@ -2,6 +2,7 @@ import { type FileHandle, open, unlink } from "node:fs/promises";
 import { KIB, MIB } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { type Change, decodeChanges, encodeChanges, type FileTable, parentOf } from "../changes/mod.ts";
+import { BlankBlocks } from "./blank_blocks.ts";
 import { type ConfinedFolder, readAt } from "./confined_folder.ts";
 
 /** The size at which a group is closed. Even with one more change, a group stays below 512 KiB. */
@@ -29,8 +30,11 @@ export class ChangeQueue implements Disposable {
   #group: Change[] = [];
   #groupBytes = 0;
   #spool: { readonly file: FileHandle; readonly lengths: number[]; offset: number } | undefined;
+  readonly #blankBlocks: BlankBlocks;
 
-  constructor(readonly table: FileTable, private readonly folder: ConfinedFolder) {}
+  constructor(readonly table: FileTable, private readonly folder: ConfinedFolder) {
+    this.#blankBlocks = new BlankBlocks(table);
+  }
 
   /** Queues a change and applies it to the table, after any missing parent folders. */
   push(change: Change): void {
@@ -40,12 +44,9 @@ export class ChangeQueue implements Disposable {
     }
     const parent = parentOf(change.path);
     if (parent !== "" && this.table.entries.get(parent)?.kind !== "folder") this.push({ kind: "folder", path: parent });
-    this.table.apply(change);
+    for (const reduced of this.#blankBlocks.reduce(change)) this.#append(reduced);
     if (change.kind !== "attributes") this.changedFolders.add(parent);
     if (change.kind === "rename") this.changedFolders.add(parentOf(change.from));
-    this.#group.push(change);
-    this.#groupBytes += CHANGE_OVERHEAD_BYTES + Buffer.byteLength(change.path) + Buffer.byteLength(contentOf(change));
-    if (this.#groupBytes >= GROUP_BYTES) this.endGroup();
   }
 
   endGroup(): void {
@@ -85,6 +86,13 @@ export class ChangeQueue implements Disposable {
     this.#spool?.file.close().catch(() => {});
     this.#spool = undefined;
     this.#groups.length = 0;
+  }
+
+  #append(change: Change): void {
+    this.table.apply(change);
+    this.#group.push(change);
+    this.#groupBytes += CHANGE_OVERHEAD_BYTES + Buffer.byteLength(change.path) + Buffer.byteLength(contentOf(change));
+    if (this.#groupBytes >= GROUP_BYTES) this.endGroup();
   }
 }
 

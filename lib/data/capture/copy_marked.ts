@@ -32,7 +32,8 @@ export function* copyMarked(file: TrackedFile, image: MarkedImage, queue: Change
     // Another reader may have refreshed the image.
     if (entry()!.size !== image.size) resize();
     if (index >= image.blockCount) break;
-    const write = { kind: "write", path, offset: index * image.blockBytes, bytes: image.readBlock(index) } as const;
+    const bytes = image.zeroBlock(index) ?? image.readBlock(index);
+    const write = { kind: "write", path, offset: index * image.blockBytes, bytes } as const;
     const theirs = queue.table.format === FIRST_FORMAT ? UNKNOWN : entry()!.hashes[index]!;
     for (const change of context.writeLogs.patches.reduce(write, image.hashes[index]!, theirs)) queue.push(change);
     yield;

@@ -1,4 +1,13 @@
-import { BLOCKS_MAX, type FileEntry, hashBlock, type TableEntry, WRITE_BYTES_MAX } from "../changes/mod.ts";
+import { isHole } from "../../host/sys/file_events/mod.ts";
+import {
+  BLOCKS_MAX,
+  type FileEntry,
+  hashBlock,
+  isZeros,
+  PLAIN_BLOCK_BYTES,
+  type TableEntry,
+  WRITE_BYTES_MAX,
+} from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import type { FileAccess } from "./file_access.ts";
 
@@ -24,6 +33,8 @@ export class FileImage implements Contents {
   version = 0;
   /** The indexes of the most recently changed blocks, one for each version. */
   #recent: number[] = [];
+  /** Whether the last read found only zeros. Only then does the next one ask for a hole, which costs a system call. */
+  #mayBeInHole = false;
 
   constructor(protected readonly file: FileAccess, readonly blockBytes: number) {}
 
@@ -106,7 +117,12 @@ export class FileImage implements Contents {
 
   protected read(first: number, count: number, into: Buffer): Buffer {
     const length = this.#runBytes(first, count);
-    return into.subarray(0, length).fill(0, readAt(this.file.fd(), first * this.blockBytes, length, into).length);
+    const [bytes, offset] = [into.subarray(0, length), first * this.blockBytes];
+    // Reading a hole would fill the page cache with zeros, which takes 2 s for each GB.
+    if (this.#mayBeInHole && isHole(this.file.fd(), offset, length)) return bytes.fill(0);
+    bytes.fill(0, readAt(this.file.fd(), offset, length, into).length);
+    this.#mayBeInHole = length >= PLAIN_BLOCK_BYTES && isZeros(bytes);
+    return bytes;
   }
 
   #runBytes(first: number, count: number): number {

@@ -1,6 +1,7 @@
 import { fstatSync } from "node:fs";
 import { type FileCall, incarnationOf } from "../../host/sys/file_calls/mod.ts";
-import { hashBlock, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+import { isHole } from "../../host/sys/file_events/mod.ts";
+import { hashBlock, PLAIN_BLOCK_BYTES, zeros } from "../changes/mod.ts";
 import type { LogRecord } from "../intercept/mod.ts";
 import type { FileAccess } from "./file_access.ts";
 import { FileImage } from "./file_image.ts";
@@ -8,6 +9,8 @@ import { OutsideWrites } from "./outside_writes.ts";
 import type { Steps } from "./steps.ts";
 import type { WriterState } from "./writer_state.ts";
 
+/** A refresh of more blocks than this looks for holes first. */
+const FEW_BLOCKS = 16;
 const scratch = Buffer.allocUnsafeSlow(PLAIN_BLOCK_BYTES);
 
 /**
@@ -49,6 +52,7 @@ export class MarkedImage extends FileImage {
   /** Reads the blocks that may have changed before this call. Throws FileReplaced and FileTooLarge. */
   *refresh(): Steps {
     this.#collectMarks();
+    if (this.#marked.size > FEW_BLOCKS) yield* this.#hashHoles();
     const blocks = [...this.#marked];
     for (const [at, index] of blocks.entries()) {
       if (at > 0) yield;
@@ -66,6 +70,12 @@ export class MarkedImage extends FileImage {
     return bytes;
   }
 
+  /** Returns a block's bytes without reading them, if its hash shows that they are zeros. */
+  zeroBlock(index: number): Buffer | undefined {
+    const bytes = this.#zerosFor(index);
+    return this.hashes[index] === hashBlock(bytes, index) ? bytes : undefined;
+  }
+
   /** Whether a block has changed without a mark. The whole file is then marked. Call it only between refreshes. */
   hasMissedChange(index: number): boolean {
     if (this.matches(index, 1)) return false;
@@ -75,6 +85,23 @@ export class MarkedImage extends FileImage {
     if (index >= this.blockCount || this.#marked.has(index)) return false;
     this.#markFrom(0);
     return true;
+  }
+
+  /**
+   * Hashes the marked blocks that are holes. That has to precede all reads: the kernel reads ahead, and reserved space no
+   * longer counts as a hole once it is in the page cache.
+   */
+  *#hashHoles(): Steps {
+    for (const index of [...this.#marked]) {
+      yield;
+      if (index >= this.blockCount || !isHole(this.file.fd(), index * this.blockBytes, this.blockBytes)) continue;
+      this.#marked.delete(index);
+      this.setHash(index, hashBlock(this.#zerosFor(index), index));
+    }
+  }
+
+  #zerosFor(index: number): Buffer {
+    return zeros(Math.min(this.blockBytes, this.size - index * this.blockBytes));
   }
 
   #collectMarks(): void {

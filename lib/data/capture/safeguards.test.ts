@@ -111,7 +111,7 @@ describe.skipIf(process.platform !== "linux")("the capture's safeguards", () => 
     const copy = folder.newCopy();
     await copy.pull();
     let round = 0;
-    const writeNext = (): void => folder.write(`new-${round}`, Buffer.alloc(240_000));
+    const writeNext = (): void => folder.write(`new-${round}`, Buffer.alloc(240_000, 1));
     writeNext();
     await copy.pull(() => {
       if (++round < 3) writeNext();

@@ -11,10 +11,10 @@ import {
   rmdirSync,
   rmSync,
 } from "node:fs";
-import { copyFile } from "node:fs/promises";
 import { periodicYield, succeeds, tolerating } from "../../base/mod.ts";
 import { decodeName, setFileTime, systemPath } from "../../host/sys/file_events/mod.ts";
 import type { Attributes } from "./change.ts";
+import { copyWithHoles } from "./sparse_files.ts";
 
 /** Returns a path's status, without following a link. Undefined if the path does not exist. */
 export function statusOf(path: string): BigIntStats | undefined {
@@ -71,7 +71,7 @@ export async function linkOrCopy(from: string, to: string): Promise<void> {
 
 /** Copies a file to a new path, off the event loop. */
 export async function copyWithAttributes(from: string, to: string): Promise<void> {
-  await copyFile(systemPath(from), systemPath(to), constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
+  await copyWithHoles(systemPath(from), systemPath(to), constants.COPYFILE_EXCL);
   setAttributes(to, statusOf(to)!, attributesOf(statusOf(from)!));
 }
 

@@ -1,9 +1,10 @@
-import { constants, mkdirSync } from "node:fs";
-import { copyFile, link } from "node:fs/promises";
+import { mkdirSync } from "node:fs";
+import { link } from "node:fs/promises";
 import { joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
 import type { Attributes } from "./change.ts";
 import { attributesOf, identityOf, linkTarget, removeTree, statusOf } from "./disk_entries.ts";
 import { FolderWriter } from "./folder_writer.ts";
+import { copyWithHoles } from "./sparse_files.ts";
 
 /**
  * Durably replaces `target` with these paths of `source`, with their attributes and the hard links among them. A folder
@@ -33,7 +34,7 @@ export async function duplicateTree(
       if (linked !== undefined && await link(systemPath(linked), systemPath(to)).then(() => true, () => false)) {
         continue;
       }
-      await copyFile(systemPath(from), systemPath(to), constants.COPYFILE_FICLONE);
+      await copyWithHoles(systemPath(from), systemPath(to));
       await writer.apply({ kind: "attributes", path, attributes: attributesOf(found) });
       if (found.nlink > 1) copies.set(identityOf(found), to);
     }

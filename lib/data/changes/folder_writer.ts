@@ -8,7 +8,6 @@ import {
   openSync,
   renameSync,
   symlinkSync,
-  writeSync,
 } from "node:fs";
 import { open } from "node:fs/promises";
 import { errorCode, MalformedError, MIB, SECOND } from "../../base/mod.ts";
@@ -25,9 +24,10 @@ import {
   setAttributes,
   statusOf,
 } from "./disk_entries.ts";
+import { writeWithHoles } from "./sparse_files.ts";
 import { syncPaths } from "./sync_paths.ts";
 
-const { O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
+const { O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_RDWR } = constants;
 /** A large file is flushed in parts of this size. One flush of all of it would delay every other sync of that disk. */
 const FLUSH_BYTES = 32 * MIB;
 
@@ -53,9 +53,8 @@ export class FolderWriter implements Disposable {
       if (!this.#files.has(path)) {
         throw new MalformedError(`a write to ${JSON.stringify(path)} comes before its file`);
       }
-      const [fd, { bytes, offset }] = [await this.#file(path), change];
-      for (let at = 0; at < bytes.length;) at += writeSync(fd, bytes, at, bytes.length - at, offset + at);
-      if ((this.#unflushedBytes += bytes.length) >= FLUSH_BYTES) {
+      writeWithHoles(await this.#file(path), change.bytes, change.offset);
+      if ((this.#unflushedBytes += change.bytes.length) >= FLUSH_BYTES) {
         this.#flush ??= Promise.allSettled([this.#flushFile(path)]);
       }
     } else if (change.kind === "file") {
@@ -128,7 +127,7 @@ export class FolderWriter implements Disposable {
       makeWritable(this.#at(path), found);
     } else this.#remove(path);
     // A file server that shares the folder may have a lease on the file, for which a blocking open waits up to 45 s.
-    const flags = O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK;
+    const flags = O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK;
     this.#open = { path, fd: await afterLease(() => openSync(systemPath(this.#at(path)), flags, 0o600)) };
     this.#unsynced.add(path);
     return this.#open.fd;

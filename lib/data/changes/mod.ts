@@ -11,6 +11,8 @@
  * A path may have bytes that are not UTF-8, so it must pass through `systemPath` on its way to `node:fs`,
  * and never through `node:path`.
  *
+ * Changes do not tell holes from zeros. Every page of zeros becomes a hole when it is applied (`sparse_files.ts`).
+ *
  * A database appears as one file with its committed pages, without `-wal`, `-shm` and `-journal`.
  */
 export { afterLease } from "./after_lease.ts";
@@ -50,5 +52,6 @@ export { FolderWriter } from "./folder_writer.ts";
 export { touchesForeignFolder } from "./foreign_folders.ts";
 export { findDamage, isCellFile, scanFolder } from "./scan_folder.ts";
 export { countGarbage } from "./garbage.ts";
+export { copyWithHoles, isZeros, writeWithHoles, zeros } from "./sparse_files.ts";
 export { syncPaths } from "./sync_paths.ts";
 export { decodeDifference, encodeDifference } from "./table_difference.ts";

@@ -1,11 +1,12 @@
-import { constants, mkdirSync, readdirSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
-import { copyFile, open } from "node:fs/promises";
+import { mkdirSync, readdirSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
+import { open } from "node:fs/promises";
 import { CellError, formatSize, orElse } from "../../base/mod.ts";
 import { folderOf, joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
 import {
   attributesOf,
   type Change,
+  copyWithHoles,
   duplicateTree,
   type FileTable,
   parentOf,
@@ -131,7 +132,7 @@ export async function setAside(folder: string, table: FileTable, path: string, t
       throw new CellError("UNAVAILABLE", `setting ${source.toWellFormed()} aside: it is no longer a file`);
     }
     try {
-      await copyFile(systemPath(source), draft, constants.COPYFILE_FICLONE);
+      await copyWithHoles(systemPath(source), draft);
       setAttributes(draft, statusOf(draft)!, attributesOf(found));
       await using file = await open(draft);
       await file.sync();

@@ -7,6 +7,8 @@ interface Functions extends Errno {
   inotify_rm_watch(fd: number, watch: number): number;
   read(fd: number, bytes: Uint8Array, count: number): number;
   pread(fd: number, bytes: Uint8Array, count: number, offset: number): number;
+  lseek(fd: number, offset: number, whence: number): bigint;
+  fallocate(fd: number, mode: number, offset: number, length: number): number;
   fcntl(fd: number, command: number, argument: Uint8Array | number): number;
   utimensat(folder: number, path: Uint8Array, times: BigInt64Array, flags: number): number;
   syscall(number: number, fd: number, bytes: Uint8Array, count: number): number;
@@ -25,6 +27,8 @@ export function fileFunctions(): Functions {
     inotify_rm_watch: { args: ["int", "int"], returns: "int" },
     read: { args: ["int", "ptr", "u64"], returns: "int" },
     pread: { args: ["int", "ptr", "u64", "i64"], returns: "int" },
+    lseek: { args: ["int", "i64", "int"], returns: "i64" },
+    fallocate: { args: ["int", "int", "i64", "i64"], returns: "int" },
     fcntl: { args: ["int", "int", "ptr"], returns: "int" },
     utimensat: { args: ["int", "ptr", "ptr", "int"], returns: "int" },
     syscall: { args: ["i64", "i64", "ptr", "u64"], returns: "int" },
