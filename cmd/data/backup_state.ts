@@ -1,7 +1,8 @@
 import { counted, toCellError } from "../../lib/base/mod.ts";
-import { lackingFilesOf, lackingText } from "../../lib/data/backup/mod.ts";
+import { BEHIND_MS_MAX, lackingFilesOf, lackingText } from "../../lib/data/backup/mod.ts";
 import type { BackupState } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, isTooOld } from "../../lib/service/agent_client/mod.ts";
+import { formatDuration } from "../options/duration.ts";
 import { localTime } from "../options/time.ts";
 
 const NAMED_FILES_MAX = 20;
@@ -15,6 +16,7 @@ export async function askBackupState(agent: AgentClient, service: string, at: Da
     isTooOld(error) ? [] : [ignoreUnreadable(error)]
   );
   return {
+    ...state,
     lacking: state?.lacking ?? lackingFilesOf((await agent.dataStatus(service)).owned?.unprotected ?? []),
     gap: state?.gap ?? null,
   };
@@ -26,12 +28,26 @@ export function ignoreUnreadable(error: unknown): BackupState {
   return { lacking: null, gap: null };
 }
 
+/** Says how far a state is before the requested time, if that is more than a backup may lag. */
+export function distanceText({ time }: BackupState, at: Date | undefined): string | undefined {
+  if (at === undefined || time === undefined) return undefined;
+  const distanceMs = at.getTime() - time.getTime();
+  if (distanceMs <= BEHIND_MS_MAX) return undefined;
+  const distance = formatDuration(distanceMs);
+  return `the backup's last change up to ${localTime(at)} is ${distance} earlier, at ${localTime(time)}`;
+}
+
+/** Whether a state may lack the writes of more than the time that a backup may lag. */
+export function isDeepInGap({ gap }: BackupState, at: Date | undefined): boolean {
+  return at !== undefined && gap !== null && at.getTime() - gap.from.getTime() > BEHIND_MS_MAX;
+}
+
 /** The warnings about a state of a backup. */
 export function stateWarnings({ lacking, gap }: BackupState): string[] {
   const warnings: string[] = [];
   if (gap !== null) {
     warnings.push(
-      `the backup has a gap from ${localTime(gap.from)} to ${localTime(gap.to)}, as after a failover. ` +
+      `the backup has a gap from ${localTime(gap.from)} to ${localTime(gap.to)}, as after a failover or an outage. ` +
         `This state has no writes from that period. For the first state after it: --at ${gap.to.toISOString()}`,
     );
   }

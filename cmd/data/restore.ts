@@ -1,11 +1,12 @@
 import { CellError, MS, pollWithin } from "../../lib/base/mod.ts";
+import type { BackupState } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToOwner } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { askBackupState, stateWarnings } from "./backup_state.ts";
+import { askBackupState, distanceText, isDeepInGap, stateWarnings } from "./backup_state.ts";
 import { reportReplacement } from "./restore_report.ts";
 import { localTime, parsePastTime, TIME_FORMS } from "../options/time.ts";
 
@@ -29,7 +30,10 @@ export function restoreCommand(): AnyCommand {
       const at = options.at === undefined ? undefined : parsePastTime(options.at);
       await using agent = await connectToOwner(service);
       const before = await backupProblem(agent, service);
+      let state: BackupState | undefined;
       if (before !== null) {
+        // The question comes even if the problem keeps the backup from being read.
+        state = await announceState(agent, service, at).catch(() => undefined);
         await confirm(
           `The backup of ${service} ${before}.\n` +
             "The restored state may be older than you expect. If another service writes this backup, it can no longer do so.\n" +
@@ -37,20 +41,31 @@ export function restoreCommand(): AnyCommand {
           options.yes,
         );
       }
-      const state = await askBackupState(agent, service, at);
-      warn(stateWarnings(state));
+      state ??= await announceState(agent, service, at);
       if (state.lacking?.count) {
         await confirm(
           `After the restore, these files will be missing or outdated, and ${service} may be unable to start.\n` +
             "Its present files will be kept aside.",
           options.yes,
         );
+      } else if (before === null && isDeepInGap(state, at) && process.stdin.isTTY) {
+        // A script gets only the warning, because a gap has never needed --yes.
+        await confirm("The restored state lacks any writes from the beginning of that gap on.", options.yes);
       }
       say(`${service}: restoring the last state${at === undefined ? " of its backup" : ` up to ${localTime(at)}`}`);
       await reportReplacement(agent, service, agent.restoreData(service, at), "json" in command.optsWithGlobals());
       const problem = (await agent.dataStatus(service)).owned?.backup?.problem;
       if (problem) warn([`its backup ${problem}`]);
     });
+}
+
+/** Prints how the state that a restore would bring differs from the data at the requested time, and returns it. */
+async function announceState(agent: AgentClient, service: string, at: Date | undefined): Promise<BackupState> {
+  const state = await askBackupState(agent, service, at);
+  const distance = distanceText(state, at);
+  if (distance !== undefined) say(`${service}: ${distance}`);
+  warn(stateWarnings(state));
+  return state;
 }
 
 /**

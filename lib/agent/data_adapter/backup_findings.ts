@@ -6,7 +6,8 @@ import { lackingProblem } from "./backups.ts";
 export function backupFindings(service: string, backup: BackupStatus | null): KnownFinding[] {
   const findings: KnownFinding[] = [];
   if (backup?.problem && !backup.lacking?.isOnlyProblem) {
-    findings.push({ code: "backup-failing", service, text: `its backup in ${backup.place} ${backup.problem}` });
+    const code = backup.isDown ? "backup-down" : "backup-failing";
+    findings.push({ code, service, text: `its backup in ${backup.place} ${backup.problem}` });
   }
   if (backup?.lacking) {
     const text = `its backup in ${backup.place} ${lackingProblem(backup.lacking)}`;

@@ -1,6 +1,7 @@
-import { answerWithin, CellError, MS, nameList, repeatAligned, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, MINUTE, MS, nameList, repeatAligned, SECOND, toCellError } from "../../base/mod.ts";
 import {
   Backup,
+  BEHIND_MS_MAX,
   foreignSecrets,
   type LackingFiles,
   lackingText,
@@ -11,9 +12,13 @@ import {
 } from "../../data/backup/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
 import type { BackupStatus } from "../../service/agent_api/mod.ts";
+import { BackupLagFile } from "./backup_lag_file.ts";
 import type { OwnedData } from "./data_node.ts";
 
-const BEHIND_MS_MAX = 10 * SECOND;
+/** A backup that is this far behind counts as down. */
+const DOWN_MS = 5 * MINUTE;
+/** How long a status waits for a check of the backup's place. */
+const CHECK_MS_MAX = SECOND;
 /**
  * How long a node that gives up a service's data waits for its last backup upload. Callers are blocked meanwhile, so a
  * longer upload finishes in the background.
@@ -39,13 +44,14 @@ export class OwnedBackup {
   /** Resolves when the uploads that `end` has left running are over. */
   lastUpload: Promise<void> | undefined;
   #backup: Backup | undefined;
-  #opened: { readonly settings: string; readonly atMs: number; readonly backup: Promise<Backup> } | undefined;
+  #opened: { readonly settings: string; readonly lag: BackupLagFile; readonly backup: Promise<Backup> } | undefined;
   #error: string | undefined;
   #isLoggedAsFailing = false;
   readonly #ending = new AbortController();
 
   constructor(
     private readonly owned: OwnedData,
+    private readonly metaFolder: string,
     private readonly variables: () => Variables,
     private readonly secrets: SecretsSource,
     private readonly log: (line: string) => void,
@@ -59,11 +65,13 @@ export class OwnedBackup {
     if (place === undefined) return null;
     const { completeAtMs, storedAtMs, lacking, verifiedAtMs, problem = this.#error } = this.#backup ?? {};
     const keyId = this.#backup?.repository.newestKeyId;
-    const behindMs = Date.now() - (storedAtMs ?? this.#opened?.atMs ?? Infinity);
+    const behindMs = Date.now() - (storedAtMs ?? this.#opened?.lag.firstSinceMs ?? Infinity);
     const lag = storedAtMs === undefined
       ? "is behind: a snapshot is being written"
       : `is ${Math.round(behindMs / SECOND)} s behind`;
     const failure = problem ?? (behindMs > BEHIND_MS_MAX ? lag : this.#secretsProblem());
+    // `#error` means that the key or the credentials are missing.
+    const isDown = behindMs >= DOWN_MS || (this.#backup?.hasLostPlace ?? this.#error !== undefined);
     return {
       place,
       completeAt: completeAtMs === undefined ? null : new Date(completeAtMs),
@@ -71,8 +79,14 @@ export class OwnedBackup {
       // The commands of cfcee229 know only `problem`, and have to ask before a restore too.
       problem: failure ?? (lacking ? lackingProblem(lacking) : null),
       ...lacking && { lacking: { ...lacking, othersAt: new Date(storedAtMs!), isOnlyProblem: failure === null } },
+      ...isDown && { isDown },
       ...keyId !== undefined && { keyId },
     };
+  }
+
+  /** Makes `status` tell of a place that has just vanished or was taken, if the storage answers soon. */
+  async checkPlace(): Promise<void> {
+    if (this.#backup !== undefined) await answerWithin(this.#backup.checkPlace(), CHECK_MS_MAX);
   }
 
   /** The backup, with the latest writes if they can be stored soon. Throws FAILED_PRECONDITION if it is not set up. */
@@ -82,6 +96,7 @@ export class OwnedBackup {
       throw new CellError("FAILED_PRECONDITION", "its running release names no backup in [cell.data]");
     }
     await answerWithin(backup.flush(), FLUSH_MS_MAX);
+    this.#noteLag();
     return backup.repository;
   }
 
@@ -121,6 +136,12 @@ export class OwnedBackup {
       `List each in [cell] secrets of ${this.owned.service}, and deploy through a node that cell secret ls names`;
   }
 
+  #noteLag(): void {
+    const [lag, storedAtMs] = [this.#opened?.lag, this.#backup?.storedAtMs];
+    if (storedAtMs === undefined) lag?.note(lag.firstSinceMs);
+    else lag?.note(Date.now() - storedAtMs > BEHIND_MS_MAX ? storedAtMs : undefined);
+  }
+
   async #tick(): Promise<void> {
     try {
       void (await this.#current())?.tick();
@@ -128,6 +149,7 @@ export class OwnedBackup {
     } catch (error) {
       this.#error = `fails: ${toCellError(error).message}`;
     }
+    this.#noteLag();
     const problem = this.#backup?.problem ?? this.#error;
     if (problem !== undefined && !this.#isLoggedAsFailing) {
       this.log(`warn: ${this.owned.service}: its backup ${problem}`);
@@ -152,7 +174,7 @@ export class OwnedBackup {
         warn: (line) => this.log(`warn: ${owned.service}: ${line}`),
       });
     });
-    this.#opened = { settings, atMs: Date.now(), backup };
+    this.#opened = { settings, lag: new BackupLagFile(this.metaFolder, place, owned.epoch), backup };
     return backup;
   }
 

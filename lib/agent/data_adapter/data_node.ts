@@ -145,6 +145,7 @@ export class DataNode implements DataApi {
 
   async dataStatus(service: string): Promise<NodeDataStatus> {
     await this.options.fleet().informed();
+    await this.transfers.checkBackupPlace(service);
     return await nodeDataStatus(
       this.options.cluster.name,
       this.#required(service),

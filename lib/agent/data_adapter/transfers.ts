@@ -76,8 +76,8 @@ export class Transfers implements DataTransferApi {
   onOwner(owned: OwnedData): () => Promise<void> {
     const { service } = owned;
     const secrets = this.options.generatedSecrets(service);
-    const backup = new OwnedBackup(owned, this.#variablesOf(service), secrets, this.options.log);
     const metaFolder = join(copiesFolder(), service);
+    const backup = new OwnedBackup(owned, metaFolder, this.#variablesOf(service), secrets, this.options.log);
     // Remove staged files that a crash may have left.
     if (!this.#replacing.has(service)) removeTreeSync(join(metaFolder, STAGED));
     if (this.#conversions === 0) removeTreeSync(join(metaFolder, CONVERTED));
@@ -106,6 +106,11 @@ export class Transfers implements DataTransferApi {
   /** Resolves after one attempt to back up the present files. */
   async backedUp(service: string): Promise<void> {
     await this.#entries.get(service)?.backup.flush();
+  }
+
+  /** See `OwnedBackup.checkPlace`. */
+  async checkBackupPlace(service: string): Promise<void> {
+    await this.#entries.get(service)?.backup.checkPlace();
   }
 
   backupStatus(service: string): BackupStatus | null {

@@ -1,8 +1,17 @@
 import { afterEach, expect, test as anyTest } from "bun:test";
 import { randomBytes } from "node:crypto";
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
-import { DAY, HOUR, MIB, MINUTE, SECOND } from "../../base/mod.ts";
+import { CellError, DAY, HOUR, MIB, MINUTE, SECOND } from "../../base/mod.ts";
 import { eachAtTime, eachInFolder, eachOnSteadyClock, inLongRun, rejection } from "../../base/testing/mod.ts";
 import { openCapture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
@@ -367,4 +376,188 @@ test("a backup has the newest generated secrets, and other data does not superse
   ann.source.secrets = secrets({ A: "4" });
   await ann.backup.flush();
   expect(ann.backup.problem).toBe("fails: away");
+});
+
+/** Returns an owner whose backup has a snapshot, and then so many changes that a resume point follows them. */
+async function ownerOfMuch() {
+  const first = owner();
+  await first.write("one");
+  writeFileSync(join(first.folder, "large"), randomBytes(5 * MIB));
+  await first.write("two");
+  return first;
+}
+
+function refuseSnapshots(): void {
+  storage.beforePut = (name) => /^(chunks|generations)/.test(name) && away();
+}
+
+async function expectRestores(folder: string, atMs?: number): Promise<void> {
+  const target = mkdtempSync(join(root, "restored-"));
+  await replayFrames(readBackup(repository, atMs), target);
+  const hashes = (top: string) =>
+    readdirSync(top).sort().map((name) => [name, Bun.hash(readFileSync(join(top, name)))]);
+  expect(hashes(target)).toEqual(hashes(folder));
+}
+
+test("each of several owners goes on at once, although none finishes its snapshot", async () => {
+  const { folder } = await ownerOfMuch();
+  refuseSnapshots();
+  const times: number[] = [];
+  for (const epoch of [2, 3, 4]) {
+    const { backup, write } = owner({ epoch });
+    storage.putBytes = 0;
+    times.push(await write(`epoch ${epoch}`));
+    expect([backup.completeAtMs, storage.putBytes < MIB / 8]).toEqual([times.at(-1), true]);
+    writeFileSync(join(folder, `of ${epoch}`), randomBytes(4 * MIB));
+    await write(`later in ${epoch}`);
+    await expectRestores(folder);
+  }
+  expect(await Promise.all(times.map((timeMs) => restored(timeMs)))).toEqual(["epoch 2", "epoch 3", "epoch 4"]);
+  expect(await describeState(repository)).toMatchObject({ gap: null, lacking: { count: 0 } });
+});
+
+test("after a failover, the writes that only the backup has are undone, also while their owner goes on", async () => {
+  const former = await ownerOfMuch();
+  cpSync(former.folder, join(root, "bob"), { recursive: true });
+  writeFileSync(join(former.folder, "large"), randomBytes(6 * MIB));
+  writeFileSync(join(former.folder, "unconfirmed"), "lost");
+  const lostMs = await former.write("lost");
+  const next = owner({ node: "bob", epoch: 2 });
+  const bridgedMs = await next.write("three");
+  expect((await describeState(repository, lostMs + 1)).gap).toEqual({
+    from: new Date(lostMs),
+    to: new Date(bridgedMs),
+  });
+  await former.write("stale");
+  await expectRestores(next.folder);
+  await next.live(MINUTE);
+  expect([storage.names("generations").length, next.backup.problem]).toEqual([2, undefined]);
+  for (const atMs of [undefined, bridgedMs, bridgedMs + 2 * SECOND]) await expectRestores(next.folder, atMs);
+  expect(await restored(lostMs)).toBe("lost");
+});
+
+test("a new owner's snapshot reads only the differences, until a day has passed", async () => {
+  writeFileSync(join(mkdirSync(join(root, "ann"), { recursive: true })!, "large"), randomBytes(5 * MIB));
+  await owner().write("one");
+  const addedBytes = async () =>
+    (await repository.snapshot((await repository.generations()).at(-1)!)).basis!.addedBytes;
+  const { folder, write, live } = owner({ epoch: 2 });
+  rmSync(join(folder, "word"));
+  writeFileSync(join(folder, "other"), "new");
+  await live(MINUTE);
+  expect(await addedBytes()).toBeWithin(1, 1000);
+  await expectRestores(folder);
+  await live(DAY);
+  await write("two");
+  await live(MINUTE);
+  await live(DAY);
+  expect([await addedBytes(), storage.names("tables").every((name) => name.startsWith("tables/3/"))]).toEqual([
+    0,
+    true,
+  ]);
+  await expectRestores(folder);
+});
+
+test.each([
+  ["a damaged table", () => storage.names("tables").forEach((name) => storage.objects.get(name)!.bytes[30]! ^= 1)],
+  ["no table", () => storage.names("tables").forEach((name) => storage.objects.delete(name))],
+  ["a missing segment", () => storage.objects.delete(storage.names("segments")[0]!)],
+  ["a clock that is behind", () => wall.nowMs -= HOUR],
+])("with %s, a new owner begins with a snapshot", async (_, harm) => {
+  const { folder } = await ownerOfMuch();
+  harm();
+  await owner({ epoch: 2 }).write("three");
+  expect(storage.names("segments").filter((name) => name.includes("bridge"))).toEqual([]);
+  await expectRestores(folder);
+});
+
+test("a new owner's snapshot does not build on one that lacks a chunk", async () => {
+  writeFileSync(join(mkdirSync(join(root, "ann"), { recursive: true })!, "large"), randomBytes(5 * MIB));
+  await owner().write("one");
+  storage.objects.delete(storage.names("chunks")[0]!);
+  const { folder, backup } = owner({ epoch: 2 });
+  await backup.tick();
+  await expectRestores(folder);
+});
+
+test("neither other data nor a former owner begins a bridge", async () => {
+  await ownerOfMuch();
+  refuseSnapshots();
+  await owner({ epoch: 3 }).write("three");
+  await owner({ node: "bob", epoch: 2 }).write("stale");
+  await owner({ node: "cid", dataId: "other", epoch: 4 }).write("other");
+  expect(await restored()).toBe("three");
+});
+
+test.each(["start", "0-"])(
+  "a bridge without its object %s fails a restore, which names a time that works",
+  async (end) => {
+    await ownerOfMuch();
+    const { write } = owner({ epoch: 2 });
+    for (const word of ["three", "four"]) await write(word);
+    storage.objects.delete(storage.names("segments").find((name) => name.includes(`.${end}`))!);
+    const { code, message } = await rejection(restored());
+    expect([code, await restored(Date.parse(message.split("--at ")[1]!))]).toEqual([
+      "DATA_LOSS",
+      end === "start" ? "one" : "two",
+    ]);
+  },
+);
+
+test("the time of a batch that waits for slow uploads is a gap, and a quiet time is none", async () => {
+  const { write, live } = owner();
+  const quietMs = await write("one");
+  await live(MINUTE);
+  const fromMs = wall.nowMs;
+  storage.beforePut = (name) => name.endsWith("part") && pass(MINUTE);
+  const toMs = await write("x".repeat(3 * MIB));
+  expect(await describeState(repository, quietMs + 30 * SECOND)).toMatchObject({ time: new Date(quietMs), gap: null });
+  expect((await describeState(repository, toMs - 1)).gap).toEqual({ from: new Date(fromMs), to: new Date(toMs) });
+});
+
+test("after an outage in the middle of a batch, the backup goes on before its snapshot", async () => {
+  const { folder, write } = await ownerOfMuch();
+  storage.beforePut = away;
+  await write("x".repeat(3 * MIB));
+  refuseSnapshots();
+  await write("three");
+  await expectRestores(folder);
+});
+
+test("an idle backup is complete only up to the last time at which its place was there", async () => {
+  const { backup, write, live } = owner();
+  await write("one");
+  await live(MINUTE);
+  const [list, vanishedMs] = [storage.list, wall.nowMs];
+  storage.list = async function* () {
+    yield await Promise.reject(new CellError("FAILED_PRECONDITION", "the folder does not exist"));
+  };
+  await live(10 * SECOND);
+  await backup.checkPlace();
+  await live(10 * MINUTE);
+  expect([backup.hasLostPlace, backup.completeAtMs! <= vanishedMs]).toEqual([true, true]);
+  storage.list = list;
+  await live(MINUTE);
+  expect([backup.hasLostPlace, backup.problem, backup.completeAtMs]).toEqual([false, undefined, wall.nowMs]);
+});
+
+test("the writes since another cluster has taken the place do not count as backed up", async () => {
+  const { backup, write } = owner();
+  const ownMs = await write("one");
+  await repository.adopt({ dataId: "new", epoch: 1 });
+  await owner({ node: "bob", dataId: "new" }).write("drill");
+  await write("two");
+  await backup.checkPlace();
+  expect([backup.hasLostPlace, backup.completeAtMs]).toEqual([true, ownMs]);
+  expect(backup.problem).toContain("Another service has adopted it");
+});
+
+test("a backup whose place was emptied is complete up to no time, until it is written again", async () => {
+  const { backup, write, live } = owner();
+  await write("one");
+  storage.objects.clear();
+  await backup.checkPlace();
+  expect(backup.completeAtMs).toBeUndefined();
+  await live(MINUTE);
+  expect([backup.problem, await restored()]).toEqual([undefined, "one"]);
 });

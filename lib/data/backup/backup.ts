@@ -1,11 +1,15 @@
-import { DAY, HOUR, MIB, MINUTE, SECOND } from "../../base/mod.ts";
+import { DAY, HOUR, MINUTE, SECOND } from "../../base/mod.ts";
 import type { Capture } from "../capture/mod.ts";
-import { FileTable } from "../changes/mod.ts";
+import { CHANGE_FORMAT, FileTable } from "../changes/mod.ts";
+import { beginBridge } from "./bridge.ts";
+import { FolderStorage } from "./folder_storage.ts";
 import { Job } from "./job.ts";
 import type { LackingFiles } from "./lacking_files.ts";
 import { prune } from "./prune.ts";
-import { type Author, type Generation, ignoreDamage, type Repository } from "./repository.ts";
+import { type Author, type Generation, ignoreDamage, type Repository, segmentFolder } from "./repository.ts";
 import { SegmentWriter } from "./segment_writer.ts";
+import { isSmall, needsFullSnapshot, type SnapshotBasis } from "./snapshot_basis.ts";
+import { MissingBucket } from "./storage.ts";
 import { verifyBackup } from "./verify_backup.ts";
 import { writeSnapshot } from "./write_snapshot.ts";
 import { type Secrets, storeSecrets } from "./secrets_note.ts";
@@ -16,10 +20,10 @@ import { type Secrets, storeSecrets } from "./secrets_note.ts";
  */
 const UPLOAD_MS = 4.5 * SECOND;
 /**
- * A backup writes a new snapshot (begins a generation) once the changes since the last one exceed both this size and
- * four times that snapshot's size. This bounds what a restore replays.
+ * The intervals at which a backup checks that its place is still its own. S3 bills each request. A check is also made on
+ * demand unless one is `recentMs` old, and after `answerMs` without an answer the place no longer counts as present.
  */
-const GENERATION_BYTES = 256 * MIB;
+const CHECK = { s3Ms: MINUTE, folderMs: 10 * SECOND, recentMs: SECOND, answerMs: 5 * SECOND };
 const CLOCK_STEP_MS = 5 * SECOND;
 
 /** The data that is backed up. */
@@ -38,17 +42,18 @@ export interface BackupSource extends Author {
   warn?(line: string): void;
 }
 
+/** How far a backup has come. */
+interface Progress {
+  readonly completeAtMs?: number | undefined;
+  readonly storedAtMs?: number | undefined;
+  readonly lacking?: LackingFiles | undefined;
+}
+
 /**
  * Continuously backs up a service's data folder from the node that owns it to one destination. Only `recordEnd` throws;
  * `problem` reports failures.
  */
 export class Backup implements Disposable {
-  /** The backup has all writes from before this time. */
-  completeAtMs: number | undefined;
-  /** The backup has all writes from before this time, except those to the `lacking` files. */
-  storedAtMs: number | undefined;
-  /** The files that the newest stored state lacks, if any. */
-  lacking: LackingFiles | undefined;
   /** When a verification last found the newest state intact. */
   verifiedAtMs: number | undefined;
   /** The generation that the last verification found intact. Nothing is pruned without one. */
@@ -62,42 +67,78 @@ export class Backup implements Disposable {
   #format: number | undefined;
   #damage: { readonly message: string; isRepaired: boolean; readonly untilMs: number } | undefined;
   readonly #closed = new AbortController();
+  #progress: Progress = {};
+  /** The progress when the place was last found to have this backup. Later uploads may have gone astray. */
+  #checkedProgress: Progress = {};
+  /** Undefined until this owner has written a snapshot. */
+  #basis: SnapshotBasis | undefined;
+  /** Whether a bridge was begun since the last snapshot. A folder that cannot be read must not begin one at each retry. */
+  #hasBridged = false;
   readonly #jobs = {
+    bridge: new Job(0, 0, () => this.#beginBridge()),
     snapshot: new Job(10 * SECOND, 30 * SECOND, () => this.#beginGeneration()),
     upload: new Job(UPLOAD_MS, 10 * SECOND, () => this.#upload()),
     read: new Job(0, SECOND, () => this.#read()),
+    // Without a resume point the next owner only takes longer, so a failure is no problem.
+    point: new Job(0, MINUTE, async () => await this.#writer?.storePoint()),
     secrets: new Job(0, 10 * SECOND, () => this.#storeSecrets()),
-    check: new Job(MINUTE, 30 * SECOND, () => this.#checkPlace()),
+    check: new Job(CHECK.s3Ms, 30 * SECOND, () => this.#checkPlace()),
     trial: new Job(DAY, HOUR, () => this.#verify()),
     prune: new Job(0, HOUR, () => this.#prune()),
   };
 
   constructor(readonly repository: Repository, private readonly source: BackupSource) {
     this.#jobs.prune.dueMs = Infinity;
+    if (repository.storage instanceof FolderStorage) this.#jobs.check.intervalMs = CHECK.folderMs;
+  }
+
+  /** The backup has all writes from before this time. */
+  get completeAtMs(): number | undefined {
+    return this.#progress.completeAtMs;
+  }
+
+  /** The backup has all writes from before this time, except those to the `lacking` files. */
+  get storedAtMs(): number | undefined {
+    return this.#progress.storedAtMs;
+  }
+
+  /** The files that the newest stored state lacks, if any. */
+  get lacking(): LackingFiles | undefined {
+    return this.#progress.lacking;
   }
 
   /** A warning for the operator, phrased to follow "its backup". Undefined if the backup is healthy. */
   get problem(): string | undefined {
     const { snapshot, upload, read, secrets, check, trial, prune } = this.#jobs;
     const error = snapshot.error ?? upload.error ?? read.error ?? secrets.error ?? check.error;
-    if (error !== undefined) return `fails: ${error}`;
+    if (error !== undefined) return `fails: ${error.message}`;
     if (this.#damage !== undefined && performance.now() < this.#damage.untilMs) {
       const repair = this.#isDamaged ? "is being written" : "was written";
       return `did not open, so a new snapshot ${repair}. Earlier times may be lost: ${this.#damage.message}`;
     }
-    return trial.error ? `does not open: ${trial.error}` : prune.error && `is not pruned: ${prune.error}`;
+    if (trial.error !== undefined) return `does not open: ${trial.error.message}`;
+    return prune.error && `is not pruned: ${prune.error.message}`;
+  }
+
+  /** Whether the place is gone, or has another backup. Waiting does not end such a `problem`. */
+  get hasLostPlace(): boolean {
+    const { snapshot, upload, check } = this.#jobs;
+    return [snapshot, upload, check].some(({ error }) =>
+      error instanceof MissingBucket || error?.code === "FAILED_PRECONDITION"
+    );
   }
 
   /** Starts the jobs that are due, and resolves when they have ended. Call it once a second, without awaiting it. */
   async tick(): Promise<void> {
-    const { snapshot, read, upload, secrets, check, trial, prune } = this.#jobs;
+    const { snapshot, read, upload, point, secrets, check, trial, prune } = this.#jobs;
     const before = Object.values(this.#jobs).map((job) => job.running);
     if (this.#needsGeneration()) snapshot.startIfDue();
     if (this.source.keepMs() < this.#keepMs && (snapshot.error ?? upload.error) !== undefined) trial.dueMs = 0;
     this.#keepMs = this.source.keepMs();
+    const writing = this.#writer === undefined ? [] : [upload, read, point, secrets, check];
     // If snapshots fail, still verify and prune the backup: a full destination accepts no snapshot until it is pruned.
-    const withoutWriter = snapshot.error === undefined ? [] : [trial, prune];
-    for (const job of this.#writer === undefined ? withoutWriter : [upload, read, secrets, check, trial, prune]) {
+    const upkeep = this.#writer?.isBridge === false || snapshot.error !== undefined ? [trial, prune] : [];
+    for (const job of [...writing, ...upkeep]) {
       if (job !== prune || this.source.mayPrune()) job.startIfDue();
     }
     await Promise.all(Object.values(this.#jobs).map((job) => job.running).filter((run) => !before.includes(run)));
@@ -105,7 +146,8 @@ export class Backup implements Disposable {
 
   /** Tries once to store all writes from before this call. */
   async flush(): Promise<void> {
-    const { snapshot, read, upload } = this.#jobs;
+    const { bridge, snapshot, read, upload, point, secrets } = this.#jobs;
+    if (this.#writer === undefined) await (bridge.running ?? bridge.runNow());
     if (this.#writer === undefined) await snapshot.running;
     if (this.#writer === undefined) await snapshot.runNow();
     let writer: SegmentWriter | undefined;
@@ -116,12 +158,25 @@ export class Backup implements Disposable {
       await read.runNow();
       await upload.runNow();
     }
-    if (writer !== undefined) await this.#jobs.secrets.runNow();
+    if (writer === undefined) return;
+    await secrets.runNow();
+    if (point.running === undefined) await point.runNow();
+  }
+
+  /** Checks that the place still has this backup, so that the progress is true now and not only at the last check. */
+  async checkPlace(): Promise<void> {
+    const { check } = this.#jobs;
+    if (this.#writer === undefined || check.error !== undefined) return;
+    if (performance.now() - check.startedMs >= CHECK.recentMs) check.dueMs = 0;
+    check.startIfDue();
+    await check.running;
   }
 
   /** Records up to when this owner has stored the writes, so that a quiet time before its end does not pass for a gap. */
   async recordEnd(): Promise<void> {
-    if (this.#jobs.upload.error === undefined) await this.#writer?.end(this.storedAtMs!);
+    const [writer, { storedAtMs }] = [this.#writer, this];
+    if (this.#jobs.upload.error !== undefined || writer?.storedLacking === undefined) return;
+    if (storedAtMs !== undefined) await writer.end(storedAtMs);
   }
 
   [Symbol.dispose](): void {
@@ -133,45 +188,83 @@ export class Backup implements Disposable {
     return this.#damage?.isRepaired === false;
   }
 
+  get #isPlaceInDoubt(): boolean {
+    const { error, running, startedMs } = this.#jobs.check;
+    return error !== undefined || (running !== undefined && performance.now() - startedMs > CHECK.answerMs);
+  }
+
   #needsGeneration(): boolean {
-    if (this.#writer === undefined || this.#isDamaged || this.#jobs.snapshot.error !== undefined) return true;
-    const { bytes, snapshot } = this.#writer;
+    const [writer, basis] = [this.#writer, this.#basis];
+    if (writer === undefined || writer.isBridge || basis === undefined) return true;
+    if (this.#isDamaged || this.#jobs.snapshot.error !== undefined) return true;
     if (this.#format !== this.source.format?.()) return true;
-    if (bytes === 0) return false;
-    return Math.abs(Date.now() - performance.now() - this.#clockOffsetMs) > CLOCK_STEP_MS ||
-      bytes > Math.max(GENERATION_BYTES, 4 * snapshot.bytes) ||
-      this.#writer.markedMs - snapshot.timeMs > Math.min(DAY, this.source.keepMs());
+    if (writer.bytes === 0) return false;
+    if (Math.abs(Date.now() - performance.now() - this.#clockOffsetMs) > CLOCK_STEP_MS) return true;
+    const addedBytes = basis.addedBytes + writer.bytes;
+    return needsFullSnapshot({ ...basis, addedBytes }, writer.markedMs, this.source.keepMs());
+  }
+
+  /** Whether this owner may build on the tables in the backup, which have the newest format. */
+  get #mayResume(): boolean {
+    return !this.#isDamaged && (this.source.format?.() ?? CHANGE_FORMAT) === CHANGE_FORMAT;
+  }
+
+  /** Lets a backup without a writer go on before its next snapshot. After a failure, it waits for that snapshot. */
+  async #beginBridge(): Promise<void> {
+    const isWanted = (): boolean =>
+      this.#writer === undefined && !this.#hasBridged && !this.#closed.signal.aborted && !this.source.ended.aborted;
+    const bridge = isWanted() && this.#mayResume ? await beginBridge(this.repository, this.source) : undefined;
+    if (bridge === undefined || !isWanted()) return;
+    this.#hasBridged = true;
+    this.#writer = new SegmentWriter(this.repository, this.source.capture.reader(bridge.table), bridge.start);
+    this.#jobs.check.error = undefined;
+    // The first state comes before the snapshot, which would compete with it for the disk and the network.
+    await this.#jobs.read.runNow();
+    await this.#jobs.upload.runNow();
   }
 
   /** Writes a new snapshot. The previous generation continues meanwhile, so a slow snapshot leaves no gap. */
   async #beginGeneration(): Promise<void> {
-    const [startMs, damage] = [Date.now(), this.#damage];
-    const signal = AbortSignal.any([this.#closed.signal, this.source.ended]);
+    const { source, repository } = this;
+    const { bridge, secrets, upload, point, check, trial } = this.#jobs;
+    await (bridge.running ?? bridge.runNow());
+    const [startMs, damage, isFirst] = [Date.now(), this.#damage, this.#basis === undefined];
+    const signal = AbortSignal.any([this.#closed.signal, source.ended]);
     signal.throwIfAborted();
     using unused = new DisposableStack();
-    const format = this.source.format?.();
-    const reader = unused.use(this.source.capture.reader(new FileTable(format)));
-    const snapshot = await writeSnapshot(this.repository, this.source, reader, {
+    const format = source.format?.();
+    const mayExtend = (this.#writer === undefined || this.#writer.isBridge) && this.#mayResume;
+    const { id, timeMs, basis, lacking, reader } = await writeSnapshot(repository, source, {
+      openReader: (table = new FileTable(format)) => unused.use(source.capture.reader(table)),
       reusesChunks: !this.#isDamaged,
+      mayExtend: (basis) => mayExtend && !isSmall(basis) && !needsFullSnapshot(basis, startMs, source.keepMs()),
       signal,
     });
     // The place may have been emptied since the last snapshot.
     this.#storedSecrets = undefined;
-    await this.#jobs.secrets.runNow();
-    await this.#jobs.upload.runNow();
+    await secrets.runNow();
+    await upload.runNow();
+    // Without this record, a restore only names a gap that the backup does not have.
+    if (this.#writer?.isBridge) await this.recordEnd().catch(() => {});
     signal.throwIfAborted();
     unused.move();
     this.#drop(this.#writer);
-    this.#writer = new SegmentWriter(this.repository, reader, snapshot);
+    const start = { generationId: id, prefix: `${segmentFolder(id)}/`, earlierSegments: [], timeMs, lacking };
+    this.#writer = new SegmentWriter(repository, reader, start);
+    this.#basis = basis;
+    this.#hasBridged = false;
     this.#format = format;
     if (damage !== undefined) damage.isRepaired = true;
-    if (this.storedAtMs === undefined || this.#jobs.trial.error !== undefined) {
-      this.#jobs.trial.error = undefined;
-      this.#jobs.trial.dueMs = 0;
+    if (isFirst || this.storedAtMs === undefined || trial.error !== undefined) {
+      trial.error = undefined;
+      trial.dueMs = 0;
     }
-    this.#readAtMs = Math.max(startMs, Math.min(this.storedAtMs ?? 0, snapshot.timeMs));
+    check.error = undefined;
+    this.#readAtMs = Math.max(startMs, Math.min(this.storedAtMs ?? 0, timeMs));
     this.#onStored(this.#writer, this.#readAtMs);
+    this.#checkedProgress = this.#progress;
     this.#clockOffsetMs = Date.now() - performance.now();
+    await point.runNow();
   }
 
   async #read(): Promise<void> {
@@ -190,9 +283,14 @@ export class Backup implements Disposable {
 
   async #upload(): Promise<void> {
     const [writer, readAtMs] = [this.#writer, this.#readAtMs];
+    const { upload, check } = this.#jobs;
     if (!writer?.hasUnstored) return;
     // After a failed upload, check the destination first, since another disk may be mounted there by now.
-    if (this.#jobs.upload.error !== undefined) await this.#checkPlace();
+    if (upload.error !== undefined) {
+      await check.runNow();
+      if (check.error !== undefined) throw check.error;
+      if (writer !== this.#writer) return;
+    }
     await writer.store();
     if (writer === this.#writer) this.#onStored(writer, readAtMs);
   }
@@ -204,24 +302,39 @@ export class Backup implements Disposable {
     this.#storedSecrets = secrets;
   }
 
-  #onStored({ storedLacking: { count, paths } }: SegmentWriter, timeMs: number): void {
-    this.storedAtMs = timeMs;
-    this.lacking = count > 0 ? { count, paths } : undefined;
-    if (count === 0) this.completeAtMs = timeMs;
+  #onStored({ storedLacking }: SegmentWriter, timeMs: number): void {
+    // An idle service uploads nothing, so only the checks show whether its backup still exists.
+    if (storedLacking === undefined || this.#isPlaceInDoubt) return;
+    const { count, paths } = storedLacking;
+    this.#progress = count === 0
+      ? { storedAtMs: timeMs, completeAtMs: timeMs }
+      : { storedAtMs: timeMs, completeAtMs: this.completeAtMs, lacking: { count, paths } };
   }
 
   /**
    * Stops appending to the current generation if the backup's destination was emptied, or if another node has written a
-   * newer snapshot there.
+   * newer snapshot there. Unless the generation is found, the progress since the last check is taken back.
    */
   async #checkPlace(): Promise<void> {
-    const writer = this.#writer;
-    const newest = (await this.repository.generations()).at(-1);
-    if (newest?.id !== writer?.snapshot.id && this.#jobs.snapshot.running === undefined) this.#drop(writer);
+    const [writer, progress] = [this.#writer, this.#progress];
+    const generations = await this.repository.generations().catch((error: unknown) => {
+      this.#progress = this.#checkedProgress;
+      throw error;
+    });
+    if (writer === undefined || writer !== this.#writer) return;
+    const newest = generations.at(-1);
+    const isBeingWritten = this.#jobs.snapshot.running !== undefined && newest?.epoch === this.source.epoch &&
+      this.repository.continues(newest, this.source);
+    if (newest?.id === writer.start.generationId || isBeingWritten) return void (this.#checkedProgress = progress);
+    this.#drop(writer);
+    if (!generations.some(({ id }) => id === writer.start.generationId)) this.#checkedProgress = {};
+    this.#progress = this.#checkedProgress;
+    // This throws if the place is another's, and so names the problem before the next snapshot is due.
+    await this.repository.newestFor(this.source);
   }
 
   async #verify(): Promise<void> {
-    const appended = this.#writer && { id: this.#writer.snapshot.id, names: [...this.#writer.storedNames] };
+    const appended = this.#writer && { id: this.#writer.start.generationId, names: [...this.#writer.storedNames] };
     // This makes the next tick read the note of the secrets too, and replace a damaged one.
     this.#storedSecrets = undefined;
     this.#verified = undefined;

@@ -1,17 +1,19 @@
-import { backoffMs, SECOND, toCellError } from "../../base/mod.ts";
+import { backoffMs, type CellError, SECOND, toCellError } from "../../base/mod.ts";
 
 /** A periodic background task. At most one run is active at a time, and failures cause a back-off. */
 export class Job {
   /** Why the last run has failed. */
-  error: string | undefined;
+  error: CellError | undefined;
   /** The current run, if any. The promise never rejects. */
   running: Promise<void> | undefined;
   /** The time of the next run, on the monotonic clock. */
   dueMs = 0;
+  /** When the last run began, on the monotonic clock. */
+  startedMs = -Infinity;
   #failures = 0;
 
   constructor(
-    private readonly intervalMs: number,
+    public intervalMs: number,
     private readonly retryMsMax: number,
     private readonly work: () => Promise<void>,
   ) {}
@@ -29,12 +31,13 @@ export class Job {
   }
 
   async #run(): Promise<void> {
-    this.dueMs = performance.now() + this.intervalMs;
+    this.startedMs = performance.now();
+    this.dueMs = this.startedMs + this.intervalMs;
     try {
       await this.work();
       [this.error, this.#failures] = [undefined, 0];
     } catch (error) {
-      this.error = toCellError(error).message;
+      this.error = toCellError(error);
       this.dueMs = performance.now() + backoffMs(++this.#failures, SECOND, this.retryMsMax);
     }
   }

@@ -2,8 +2,8 @@
  * The continuous backup of a data folder, and the transfers that replace such a folder.
  * `docs/operating/data-backups.md` is the manual.
  *
- * A backup is a series of *generations*. Each has one writer, and consists of a snapshot and the batches that followed
- * it.
+ * A backup is a series of *generations*. Each consists of a snapshot and the batches that followed it. Each owner begins
+ * one of its own.
  *
  * | object                                          | content                                                        |
  * | ----------------------------------------------- | -------------------------------------------------------------- |
@@ -12,6 +12,10 @@
  * | `segments/NUMBER/EPOCH-…/INDEX-TIME`            | batches, each ending with a time and the folder's checksum     |
  * | `segments/NUMBER/EPOCH-…/lacking-INDEX`         | the files that a segment's states lack, if these have changed  |
  * | `segments/NUMBER/EPOCH-…/ended-TIME`            | empty; the owner has stopped with all writes up to that time   |
+ * | `segments/NUMBER/EPOCH-…/gap-TIME-TIME`         | empty; the data changed between these times, without a state   |
+ * | `segments/NUMBER/EPOCH-…/bridge-EPOCH-….NAME`   | the same four of a later owner, and the `start` they build on  |
+ * | `tables/NUMBER/EPOCH-…/point-COUNT-RANDOM`      | a resume point: a state after COUNT segments, and its table    |
+ * | `tables/NUMBER/EPOCH-…/HASH`                    | a part of such a table                                         |
  * | `verified/NUMBER-SEQUENCE`                      | the names of the objects that were downloaded and found intact |
  * | `probes/NUMBER-TIME`                            | empty; a deploy has tried the storage                          |
  * | `secrets/SEQUENCE-RANDOM`                       | the application's generated secrets; the newest object counts  |
@@ -27,8 +31,13 @@
  * authenticated with their names. So a generation is intact if the storage lists all its objects and has returned each.
  * Pruning counts back from such a generation only.
  *
- * Turned down: letting a new owner continue the last generation. It would have to trust segments that the previous
- * owner may still be writing.
+ * **A new owner goes on from a table in the backup** (`resume_points.ts`), like an owner with a follower. It at once
+ * appends the difference from the newest table, and then its batches, as a *bridge* (`bridge.ts`). Meanwhile it writes
+ * its snapshot: the chunks of the last one, and the difference from that one's table (`snapshot_basis.ts`). Without a
+ * table it reads the whole folder. Cell 0.3.0 restores such a snapshot like any other, and takes a bridge for a gap.
+ *
+ * Turned down: appending to the previous owner's segments, which that owner may still be writing; and a bridge without a
+ * snapshot after it, since only a generation tells former owners and Cell 0.3.0 that the backup has moved on.
  */
 export { Backup } from "./backup.ts";
 export { BackupKey, KEY_LENGTH_MIN } from "./backup_key.ts";
@@ -42,5 +51,6 @@ export { type Author, Repository } from "./repository.ts";
 export { s3Settings } from "./s3_storage.ts";
 export { noteReleaseStart, schemaChangesSince } from "./schema_notes.ts";
 export { foreignSecrets, hasSecrets, readSecrets, type Secrets } from "./secrets_note.ts";
+export { BEHIND_MS_MAX } from "./segment_writer.ts";
 export { outwardLinks, truncatedDatabases } from "./source_warnings.ts";
 export type { Variables } from "./variables.ts";

@@ -9,6 +9,8 @@ import { type Author, type Generation, ignoreDamage, type Repository, segmentFol
 const PRUNED_NAME = /^(?:chunks\/(\d+)\/[0-9a-f]{32}|segments\/(\d+)\/\d+-\d+-[0-9a-f]{32}-)/;
 /** Matches the objects that no restore reads. Captures the number of the generation that was verified or the newest at the time. */
 const RECORD_NAME = /^(?:verified|probes)\/(\d+)-\d+$/;
+/** Matches the objects of resume points, of which only the newest generation's are read. Captures that number. */
+const POINT_NAME = /^tables\/(\d+)\/\d+-\d+-[0-9a-f]{32}-/;
 
 /**
  * Deletes the generations that ended at least `keepMs` before the `verified` one began, by both the owners' clocks and
@@ -56,11 +58,12 @@ export async function prune(
   const removeIfUnused = async ({ name }: { name: string }): Promise<void> => {
     // A probe from before the first generation has the number 0, and stays as long as that generation.
     if (Number(RECORD_NAME.exec(name)?.[1]) < unexpiredNumber - 1) return await storage.remove(name);
+    if (Number(POINT_NAME.exec(name)?.[1]) < newest.number) return await storage.remove(name);
     const [, ofChunk, ofSegment] = PRUNED_NAME.exec(name) ?? [];
     const isUnused = ofChunk ? Number(ofChunk) > unreadableNumber && !needed.has(name) : !needed.has(dirname(name));
     if (isUnused && Number(ofChunk ?? ofSegment) < newest.number) await storage.remove(name);
   };
-  for (const folder of ["segments", "chunks", "verified", "probes"]) {
+  for (const folder of ["segments", "chunks", "verified", "probes", "tables"]) {
     for await (const _ of mapAhead(storage.list(folder), removeIfUnused)) signal.throwIfAborted();
   }
 }

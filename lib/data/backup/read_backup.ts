@@ -1,8 +1,9 @@
 import { CellError, DAY } from "../../base/mod.ts";
+import { segmentsBefore } from "./bridge.ts";
 import { decodeFrames, type Frame } from "./frames.ts";
 import { mapAhead } from "./map_ahead.ts";
 import { type Generation, ignoreDamage, type Repository } from "./repository.ts";
-import { listSegments, missingSegment } from "./segment_listing.ts";
+import { listRuns, missingSegment, runAt } from "./segment_listing.ts";
 
 /** A generation, with the time of its last state at or before the requested time. */
 interface Candidate {
@@ -64,7 +65,8 @@ async function generationAt(
   let best: Candidate | undefined;
   for (const generation of begun) {
     if (best !== undefined && generation.timeMs < best.stateMs - DAY) break;
-    const times = (await listSegments(repository, generation)).segments.map(({ firstMarkMs }) => firstMarkMs);
+    const { segments } = runAt(await listRuns(repository, generation), atMs);
+    const times = segments.map(({ firstMarkMs }) => firstMarkMs);
     const stateMs = times.findLast((timeMs) => timeMs <= atMs) ?? generation.timeMs;
     // Whatever the clocks say, the end of a generation is older than any state of a generation with a higher number.
     const found = { generation, stateMs, hasEnded: !times.some((timeMs) => timeMs > atMs) };
@@ -79,10 +81,12 @@ async function generationAt(
 
 async function* readGeneration(repository: Repository, generation: Generation, atMs: number): AsyncGenerator<Frame> {
   const { chunks, checksum } = await repository.snapshot(generation);
-  const listing = await listSegments(repository, generation);
+  const run = runAt(await listRuns(repository, generation), atMs);
   for await (const changes of mapAhead(chunks, (name) => repository.read(name))) yield { changes, mark: null };
   yield { changes: new Uint8Array(), mark: { timeMs: generation.timeMs, checksum } };
-  const { segments, intact } = listing;
+  const earlier = await segmentsBefore(repository, run);
+  for await (const content of mapAhead(earlier, (name) => repository.read(name))) yield* decodeFrames(content);
+  const { segments, intact } = run;
   const needed = intact.slice(0, intact.findLastIndex(({ firstMarkMs }) => firstMarkMs <= atMs) + 1);
   let [left, seenMs] = [needed.length, generation.timeMs];
   for await (const content of mapAhead(needed, ({ name }) => repository.read(name))) {
@@ -91,7 +95,7 @@ async function* readGeneration(repository: Repository, generation: Generation, a
     yield* --left > 0 ? frames : frames.slice(0, frames.findLastIndex(({ mark }) => mark && mark.timeMs <= atMs) + 1);
   }
   if (intact.length < segments.length && seenMs < atMs && !intact.some(({ firstMarkMs }) => firstMarkMs > atMs)) {
-    throw missingSegment(generation, listing);
+    throw missingSegment(run);
   }
 }
 

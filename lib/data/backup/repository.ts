@@ -4,6 +4,7 @@ import { BackupKey, KEY_LENGTH_MIN } from "./backup_key.ts";
 import { FolderStorage } from "./folder_storage.ts";
 import { type LackingFiles, parseLackingFiles } from "./lacking_files.ts";
 import { S3Storage } from "./s3_storage.ts";
+import { parseBasis, type SnapshotBasis } from "./snapshot_basis.ts";
 import type { Storage } from "./storage.ts";
 import { REMEDIES, type SettingsSource, type Variables } from "./variables.ts";
 
@@ -39,6 +40,8 @@ export interface Snapshot {
   readonly checksum: string;
   /** Undefined in a snapshot of cfcee229. */
   readonly lacking?: LackingFiles | undefined;
+  /** Undefined in a snapshot of Cell 0.3.0 or earlier. */
+  readonly basis?: SnapshotBasis | undefined;
 }
 
 /** The encrypted objects of one backup. */
@@ -137,10 +140,11 @@ export class Repository {
 
   /** Reads a generation's snapshot. Throws DATA_LOSS if it is missing or damaged. */
   async snapshot({ id }: Generation): Promise<Snapshot> {
-    const { chunks, checksum, lacking } = await this.#readJson(`generations/${id}`);
-    const hasChunks = Array.isArray(chunks) &&
-      chunks.every((name) => typeof name === "string" && CHUNK_NAME.test(name));
-    if (hasChunks && typeof checksum === "string") return { chunks, checksum, lacking: parseLackingFiles(lacking) };
+    const { chunks, checksum, lacking, basis } = await this.#readJson(`generations/${id}`);
+    const hasChunks = isTextList(chunks) && chunks.every((name) => CHUNK_NAME.test(name));
+    if (hasChunks && typeof checksum === "string") {
+      return { chunks, checksum, lacking: parseLackingFiles(lacking), basis: parseBasis(basis) };
+    }
     throw new CellError("DATA_LOSS", `the backup's object generations/${id} is damaged`);
   }
 
@@ -200,6 +204,11 @@ export function storageAt(place: string, variables: Variables, source: SettingsS
 /** The folder with the segments of a generation. */
 export function segmentFolder(id: string): string {
   return `segments/${id.replace("-", "/")}`;
+}
+
+/** Whether stored JSON is a list of strings. */
+export function isTextList(json: unknown): json is string[] {
+  return Array.isArray(json) && json.every((item) => typeof item === "string");
 }
 
 /** A `catch` handler that ignores a damaged, malformed or missing object, and rethrows other errors. */

@@ -12,7 +12,7 @@ import {
   toCellError,
 } from "../../base/mod.ts";
 import { askRegion, putObject, type S3Signer } from "./s3_request.ts";
-import type { Storage, StoredObject } from "./storage.ts";
+import { MissingBucket, type Storage, type StoredObject } from "./storage.ts";
 import { REMEDIES, type SettingsSource, type Variables } from "./variables.ts";
 
 const ATTEMPTS_MAX = 4;
@@ -149,10 +149,8 @@ export class S3Storage implements Storage {
         if (attempt === attemptsMax || LASTING_ERRORS.includes(code)) {
           const why = shortened(toCellError(error).message, 200);
           const advice = await this.#adviceFor(code);
-          throw new CellError(
-            "UNAVAILABLE",
-            `S3 fails with ${code}: ${why}${advice === undefined ? "" : ` (${advice})`}`,
-          );
+          const message = `S3 fails with ${code}: ${why}${advice === undefined ? "" : ` (${advice})`}`;
+          throw new (code === "NoSuchBucket" ? MissingBucket : CellError)("UNAVAILABLE", message);
         }
         await Bun.sleep(backoffMs(attempt, 100 * MS, 10 * SECOND));
       }

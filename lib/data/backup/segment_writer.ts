@@ -1,45 +1,87 @@
-import { MIB } from "../../base/mod.ts";
+import { MIB, SECOND } from "../../base/mod.ts";
 import type { ChangeReader } from "../capture/mod.ts";
 import { encodeFrames, type Frame, type Mark, readFrames } from "./frames.ts";
 import { type LackingFiles, lackingFilesOf, type LackingSince } from "./lacking_files.ts";
-import { type Repository, segmentFolder } from "./repository.ts";
-import type { WrittenSnapshot } from "./write_snapshot.ts";
+import type { Repository } from "./repository.ts";
+import { type EncodedPoint, encodePoint, storePoint } from "./resume_points.ts";
+import type { Gap } from "./segment_listing.ts";
 
+/** How far a backup may be behind, and how far a restored state may be before its time without counting as a gap. */
+export const BEHIND_MS_MAX: number = 10 * SECOND;
 const SEGMENT_BYTES = 2 * MIB;
+/**
+ * A resume point follows changes of this size, and of this multiple of the last point's size. Smaller values cost more
+ * uploads, and larger ones leave more for the next owner to upload again before its first state.
+ */
+const POINT_AFTER = { bytes: 4 * MIB, tables: 8 };
 
-/** A frame. Its mark has `lacking` if the lacking files differ from those at the mark before. */
-type NotedFrame = Frame & { readonly lacking?: LackingSince };
+/** A frame, with what is stored beside its segment. Only a frame with a mark has any of that. */
+interface NotedFrame extends Frame {
+  /** Set if the lacking files differ from those at the mark before. */
+  readonly lacking?: LackingSince | undefined;
+  readonly gap?: Gap | undefined;
+  readonly point?: EncodedPoint | undefined;
+}
+
+/** The state of a backup on which a run of segments builds. */
+export interface RunStart {
+  readonly generationId: string;
+  /** See `Run.prefix`. */
+  readonly prefix: string;
+  /** The segments between the snapshot and this state. */
+  readonly earlierSegments: readonly string[];
+  /** All states of the run get a later time. */
+  readonly timeMs: number;
+  /** Undefined for a bridge, since the state is a former owner's. Its first batch is stored even without changes. */
+  readonly lacking: LackingFiles | undefined;
+}
 
 /**
  * Appends batches of changes to a backup, after its latest snapshot. The batches are grouped into objects called
  * segments. It holds at most two in memory: one that it uploads, and one that it fills.
  */
 export class SegmentWriter implements Disposable {
-  /** The size of the changes since the snapshot. */
+  /** The size of the changes since the start. */
   bytes = 0;
   /** The end time of the last batch that was read from the folder, and of the last batch that was uploaded. */
   markedMs: number;
   storedMs: number;
-  /** The files that the last uploaded state lacks. */
-  storedLacking: LackingFiles;
-  /** The objects that were uploaded since the snapshot. */
+  /** The files that the last uploaded state lacks. Undefined until a bridge has uploaded a state. */
+  storedLacking: LackingFiles | undefined;
+  /** The segments and notes of lacking files that were uploaded. */
   readonly storedNames: string[] = [];
-  #lacking: LackingFiles;
+  /** The segments from the snapshot on, with those before the start. */
+  readonly #segments: string[];
+  #lacking: LackingFiles | undefined;
+  /** The folder had no change from the last mark up to this time. Undefined before the first batch of a bridge. */
+  #quietUntilMs: number | undefined;
   #frames: NotedFrame[] = [];
   #frameBytes = 0;
   #count = 0;
   /** The segment being uploaded. A failed request may still arrive, so a retry must send the same content. */
   #closed: readonly NotedFrame[] | undefined;
   #upload: Promise<void> | undefined;
+  #nextPointAtBytes = POINT_AFTER.bytes;
+  /** A resume point whose segments are all stored. */
+  #duePoint: { readonly point: EncodedPoint; readonly segments: readonly string[] } | undefined;
 
-  /** Takes ownership of the reader that produced the snapshot. */
+  /** Takes ownership of the reader, whose table must describe the state of `start`. */
   constructor(
     private readonly repository: Repository,
     private readonly reader: ChangeReader,
-    readonly snapshot: WrittenSnapshot,
+    readonly start: RunStart,
   ) {
-    this.markedMs = this.storedMs = snapshot.timeMs;
-    this.#lacking = this.storedLacking = snapshot.lacking;
+    this.markedMs = this.storedMs = start.timeMs;
+    this.#lacking = this.storedLacking = start.lacking;
+    this.#segments = [...start.earlierSegments];
+    if (this.isBridge) return;
+    this.#quietUntilMs = start.timeMs;
+    const point = this.#takePoint();
+    this.#duePoint = point && { point, segments: [] };
+  }
+
+  get isBridge(): boolean {
+    return this.start.lacking === undefined;
   }
 
   get isFull(): boolean {
@@ -52,13 +94,12 @@ export class SegmentWriter implements Disposable {
 
   /** Reads one batch. It waits for uploads only if the batch is large. After a failure, the writer cannot be reused. */
   async read(signal: AbortSignal): Promise<void> {
-    const bytesBefore = this.bytes;
+    const [bytesBefore, startMs] = [this.bytes, Date.now()];
     for await (const frame of readFrames(this.reader)) {
       signal.throwIfAborted();
-      if (frame.mark !== null) return this.#endBatch(frame.mark, this.bytes > bytesBefore);
+      if (frame.mark !== null) return this.#endBatch(frame.mark, this.bytes > bytesBefore, startMs);
       while (this.isFull) await this.#uploadNext();
-      this.#frames.push(frame);
-      this.#frameBytes += frame.changes.length;
+      this.#addFrame(frame);
       this.bytes += frame.changes.length;
     }
   }
@@ -68,42 +109,88 @@ export class SegmentWriter implements Disposable {
     for (const untilMs = this.markedMs; this.storedMs < untilMs;) await this.#uploadNext();
   }
 
+  /** Stores a resume point, if one is due. It can be called again after a failure. */
+  async storePoint(): Promise<void> {
+    const due = this.#duePoint;
+    if (due === undefined) return;
+    await storePoint(this.repository, this.start.generationId, due.segments, due.point);
+    if (this.#duePoint === due) this.#duePoint = undefined;
+  }
+
   /** Records that the stored batches have all writes from before `timeMs`, and that no more follow. */
   end(timeMs: number): Promise<void> {
-    return this.repository.write(`${segmentFolder(this.snapshot.id)}/ended-${timeMs}`, new Uint8Array());
+    return this.repository.write(`${this.start.prefix}ended-${timeMs}`, new Uint8Array());
   }
 
   [Symbol.dispose](): void {
     this.reader[Symbol.dispose]();
   }
 
-  #endBatch(mark: Mark, hasChanges: boolean): void {
+  #endBatch(mark: Mark, hasChanges: boolean, startMs: number): void {
     const lacking = lackingFilesOf(this.reader.lacking);
     const lacksOthers = !Bun.deepEquals(lacking, this.#lacking);
-    if (!hasChanges && !lacksOthers) return;
-    const timeMs = this.markedMs = Math.max(this.markedMs + 1, mark.timeMs);
-    const frame = { changes: new Uint8Array(), mark: { ...mark, timeMs } };
-    this.#frames.push(lacksOthers ? { ...frame, lacking: { ...lacking, timeMs } } : frame);
-    if (lacksOthers) this.#frameBytes += JSON.stringify(lacking).length;
+    if (!hasChanges && !lacksOthers) return void (this.#quietUntilMs = startMs);
+    const timeMs = Math.max(this.markedMs + 1, mark.timeMs);
+    const fromMs = this.#quietUntilMs ?? timeMs;
+    this.#addFrame({
+      changes: new Uint8Array(),
+      mark: { ...mark, timeMs },
+      lacking: lacksOthers ? { ...lacking, timeMs } : undefined,
+      gap: hasChanges && timeMs - fromMs > BEHIND_MS_MAX ? { fromMs, toMs: timeMs } : undefined,
+      point: this.bytes >= this.#nextPointAtBytes ? this.#takePoint() : undefined,
+    });
+    this.markedMs = timeMs;
+    this.#quietUntilMs = timeMs;
     this.#lacking = lacking;
+  }
+
+  /** Call it only between batches, when the reader's table is a state of the folder. */
+  #takePoint(): EncodedPoint | undefined {
+    const point = encodePoint(this.reader.table);
+    this.#nextPointAtBytes = this.bytes + Math.max(POINT_AFTER.bytes, POINT_AFTER.tables * (point?.table.length ?? 0));
+    return point;
+  }
+
+  #addFrame(frame: NotedFrame): void {
+    this.#frames.push(frame);
+    this.#frameBytes += bytesOf(frame);
   }
 
   #uploadNext(): Promise<void> {
     return this.#upload ??= this.#writeSegment().finally(() => this.#upload = undefined);
   }
 
+  /** Takes the frames of the next segment. A resume point ends it, because a bridge builds on whole segments. */
+  #closeSegment(): NotedFrame[] {
+    const pointIndex = this.#frames.findIndex(({ point }) => point !== undefined);
+    const frames = this.#frames.splice(0, pointIndex === -1 ? Infinity : pointIndex + 1);
+    for (const frame of frames) this.#frameBytes -= bytesOf(frame);
+    return frames;
+  }
+
   async #writeSegment(): Promise<void> {
-    if (this.#closed === undefined) [this.#closed, this.#frames, this.#frameBytes] = [this.#frames, [], 0];
-    const times = this.#closed.flatMap(({ mark }) => mark?.timeMs ?? []);
-    const changes = this.#closed.flatMap(({ lacking }) => lacking ?? []);
-    const folder = segmentFolder(this.snapshot.id);
-    const [note, segment] = [`${folder}/lacking-${this.#count}`, `${folder}/${this.#count}-${times[0] ?? "part"}`];
-    // The note comes first, so that no state passes for complete after a crash in between.
-    if (changes.length > 0) await this.repository.writeNote(note, { changes });
-    await this.repository.write(segment, encodeFrames(this.#closed));
+    const frames = this.#closed ??= this.#closeSegment();
+    const { repository, start: { prefix } } = this;
+    const times = frames.flatMap(({ mark }) => mark?.timeMs ?? []);
+    const changes = frames.flatMap(({ lacking }) => lacking ?? []);
+    const [note, segment] = [`${prefix}lacking-${this.#count}`, `${prefix}${this.#count}-${times[0] ?? "part"}`];
+    // The notes come first, so that no state passes for complete after a crash in between.
+    if (changes.length > 0) await repository.writeNote(note, { changes });
+    for (const { fromMs, toMs } of frames.flatMap(({ gap }) => gap ?? [])) {
+      await repository.write(`${prefix}gap-${fromMs}-${toMs}`, new Uint8Array());
+    }
+    await repository.write(segment, encodeFrames(frames));
     this.storedNames.push(...changes.length > 0 ? [note, segment] : [segment]);
+    this.#segments.push(segment);
+    const point = frames.at(-1)?.point;
+    if (point !== undefined) this.#duePoint = { point, segments: [...this.#segments] };
     this.storedLacking = changes.at(-1) ?? this.storedLacking;
-    [this.#closed, this.storedMs] = [undefined, times.at(-1) ?? this.storedMs];
+    this.storedMs = times.at(-1) ?? this.storedMs;
+    this.#closed = undefined;
     this.#count++;
   }
+}
+
+function bytesOf({ changes, lacking }: NotedFrame): number {
+  return changes.length + (lacking === undefined ? 0 : JSON.stringify(lacking).length);
 }

@@ -1,3 +1,8 @@
+import { CellError } from "../../base/mod.ts";
+
+/** Thrown if a bucket does not exist. */
+export class MissingBucket extends CellError {}
+
 /** An object in the storage's listing. */
 export interface StoredObject {
   readonly name: string;

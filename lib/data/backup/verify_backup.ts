@@ -1,9 +1,10 @@
 import { CellError, DAY, GIB, KIB, MIB, toCellError } from "../../base/mod.ts";
 import { countGarbage } from "../changes/mod.ts";
+import { segmentsBefore } from "./bridge.ts";
 import { mapAhead } from "./map_ahead.ts";
 import { lostSuccessorMs } from "./read_backup.ts";
 import { type Generation, ignoreDamage, type Repository } from "./repository.ts";
-import { listSegments, missingSegment } from "./segment_listing.ts";
+import { listRuns, missingSegment } from "./segment_listing.ts";
 import { VerifiedObjects } from "./verified_objects.ts";
 
 /** The share of the verified objects that is downloaded again each day, rounded up. */
@@ -78,10 +79,12 @@ class Verification {
   /** Returns the names of a generation's objects. Throws DATA_LOSS if the listings lack one. */
   async #objectsOf(generation: Generation): Promise<string[]> {
     const { chunks } = await this.repository.snapshot(generation);
-    const listing = await listSegments(this.repository, generation);
-    if (listing.intact.length < listing.segments.length) throw missingSegment(generation, listing);
-    const listed = new Set([...listing.segments, ...listing.notes].map(({ name }) => name));
-    const expected = [...chunks, ...generation.id === this.appended?.id ? this.appended.names : []];
+    const runs = await listRuns(this.repository, generation);
+    const broken = runs.find(({ intact, segments }) => intact.length < segments.length);
+    if (broken !== undefined) throw missingSegment(broken);
+    const listed = new Set(runs.flatMap(({ segments, notes }) => [...segments, ...notes]).map(({ name }) => name));
+    const bases = await Array.fromAsync(mapAhead(runs, (run) => segmentsBefore(this.repository, run)));
+    const expected = [...chunks, ...bases.flat(), ...generation.id === this.appended?.id ? this.appended.names : []];
     const missing = expected.find((name) => !listed.has(name) && !this.listedChunks.has(name));
     if (missing !== undefined) throw new CellError("DATA_LOSS", `the backup's object ${missing} is missing`);
     return [...new Set(chunks), ...listed];

@@ -5,6 +5,8 @@ import { countGarbage, decodeChanges, encodeChanges, FileTable } from "../change
 import { type LackingFiles, lackingFilesOf } from "./lacking_files.ts";
 import { mapAhead } from "./map_ahead.ts";
 import { type Author, type Generation, ignoreDamage, type Repository } from "./repository.ts";
+import { listPoints, readPoint } from "./resume_points.ts";
+import type { SnapshotBasis } from "./snapshot_basis.ts";
 
 const CHUNK_BYTES_MEAN = 512 * KIB;
 const CHUNK_BYTES_MAX = 2 * MIB;
@@ -13,35 +15,55 @@ const CHUNK_BYTES_MAX = 2 * MIB;
 export interface WrittenSnapshot {
   readonly id: string;
   readonly timeMs: number;
-  /** The snapshot's size before compression, including reused chunks. */
-  readonly bytes: number;
+  readonly basis: SnapshotBasis;
   readonly lacking: LackingFiles;
+  /** The reader whose table describes the snapshot. */
+  readonly reader: ChangeReader;
 }
 
-/**
- * Writes a full snapshot of a data folder to the backup, which begins a new generation. `reader` must not have been
- * read yet. Without `reusesChunks`, it uploads every chunk, even if the backup already has it.
- */
+/** How `writeSnapshot` reads the folder, and what it may take from the backup. */
+export interface SnapshotOptions {
+  /** Opens a reader from the state of `table`, or else from an empty folder. The caller disposes of it. */
+  openReader(table?: FileTable): ChangeReader;
+  /** If false, every chunk is uploaded, even if the backup already has it. */
+  readonly reusesChunks: boolean;
+  /** Whether the snapshot may be the newest one with only the differences added. That needs `reusesChunks`. */
+  mayExtend(basis: SnapshotBasis): boolean;
+  readonly signal: AbortSignal;
+}
+
+/** A stored snapshot, to which the differences from its table can be added. */
+interface Base {
+  readonly chunks: readonly string[];
+  readonly table: FileTable;
+  readonly basis: SnapshotBasis;
+}
+
+/** Writes a snapshot of a data folder to the backup, which begins a new generation. */
 export async function writeSnapshot(
   repository: Repository,
   author: Author,
-  reader: ChangeReader,
-  { reusesChunks, signal }: { reusesChunks: boolean; signal: AbortSignal },
+  { openReader, reusesChunks, mayExtend, signal }: SnapshotOptions,
 ): Promise<WrittenSnapshot> {
   const before = await repository.newestFor(author);
   const number = (before?.number ?? 0) + 1;
-  const stored = reusesChunks ? await reusableChunks(repository, before, number) : undefined;
-  let [bytes, timeMs] = [0, 0];
+  const stored = reusesChunks ? await reusableChunks(repository, before, number) : new Map<string, string>();
+  const base = before !== undefined && repository.continues(before, author)
+    ? await baseOf(repository, before, stored, mayExtend).catch(ignoreDamage)
+    : undefined;
+  signal.throwIfAborted();
   // Replay the chunks as a restore does. A verification then only has to show that the storage returns each of them.
-  const replayed = new FileTable();
+  const replayed = base?.table.clone() ?? new FileTable();
+  const reader = openReader(base?.table);
+  let [bytes, timeMs] = [0, 0];
   const store = async (content: Uint8Array): Promise<string> => {
     signal.throwIfAborted();
     bytes += content.length;
     for (const change of decodeChanges(content)) replayed.apply(change);
     countGarbage(content);
     const hash = repository.key.hash(content);
-    const name = stored?.get(hash) ?? `chunks/${number}/${hash}`;
-    await (stored?.has(hash) ? new Promise(setImmediate) : repository.write(name, content));
+    const name = stored.get(hash) ?? `chunks/${number}/${hash}`;
+    await (stored.has(hash) ? new Promise(setImmediate) : repository.write(name, content));
     return name;
   };
   async function* contents(): AsyncGenerator<Uint8Array> {
@@ -50,19 +72,36 @@ export async function writeSnapshot(
     yield* readChunks(reader);
     timeMs = Date.now();
   }
-  const chunks = await Array.fromAsync(mapAhead(contents(), store));
+  const chunks = [...base?.chunks ?? [], ...await Array.fromAsync(mapAhead(contents(), store))];
   const [{ checksum }, lacking] = [reader.table, lackingFilesOf(reader.lacking)];
   if (replayed.checksum !== checksum) throw new CellError("DATA_LOSS", "the snapshot does not match its checksum");
   if ((await repository.newestFor(author))?.id !== before?.id) {
     throw new CellError("ABORTED", "another node has written to it meanwhile");
   }
   signal.throwIfAborted();
-  return {
-    id: await repository.addGeneration(number, author, timeMs, { chunks, checksum, lacking }),
-    timeMs,
-    bytes,
-    lacking,
+  const basis = base === undefined ? { fullAtMs: timeMs, fullBytes: bytes, addedBytes: 0 } : {
+    // A former owner's clock that was ahead must not put off the next full snapshot.
+    fullAtMs: Math.min(base.basis.fullAtMs, timeMs),
+    fullBytes: base.basis.fullBytes,
+    addedBytes: base.basis.addedBytes + bytes,
   };
+  const id = await repository.addGeneration(number, author, timeMs, { chunks, checksum, lacking, basis });
+  return { id, timeMs, basis, lacking, reader };
+}
+
+/** Returns a generation's snapshot if `stored` has all its chunks, and a stored table has its checksum. Throws DATA_LOSS. */
+async function baseOf(
+  repository: Repository,
+  generation: Generation,
+  stored: ReadonlyMap<string, string>,
+  mayExtend: SnapshotOptions["mayExtend"],
+): Promise<Base | undefined> {
+  const { chunks: names, checksum, basis } = await repository.snapshot(generation);
+  const chunks = names.flatMap((name) => stored.get(basename(name)) ?? []);
+  if (basis === undefined || !mayExtend(basis) || chunks.length < names.length) return undefined;
+  const pointName = (await listPoints(repository, generation.id)).get(0);
+  const point = pointName === undefined ? undefined : await readPoint(repository, pointName);
+  return point?.table.checksum === checksum ? { chunks, table: point.table, basis } : undefined;
 }
 
 /**

@@ -96,6 +96,11 @@ test("a word that is also a failed node's name makes no finding an effect of tha
   expect(problemsOf([outage, ...failing]).map(({ key }) => key)).toEqual(["node backup", "shop backup-failing"]);
 });
 
+test("a backup that is down is posted, as the same problem as one that fails", () => {
+  const down = reported({ code: "backup-down", service: "shop", text: "its backup in /x fails" });
+  expect(problemsOf(down).map(({ key, level }) => [key, level])).toEqual([["shop backup-failing", "warn"]]);
+});
+
 test("a copy that no node can take over is a detail of the outage", () => {
   const copies = trouble("orders", "copies-missing", { level: "warn", nodes: ["vps"], causedBy: [ANY_NODE] });
   expect(problemsOf([...troublesAfter("failed", WELL), copies])).toMatchObject([{ key: "node pi" }]);

@@ -142,7 +142,9 @@ function effectKeyOf(trouble: Trouble): string {
 
 /** The states of a service or node are one problem, so that a change from one to the next posts nothing. */
 function keyOf(trouble: Trouble): string {
-  const { isReported, code, subject = "" } = trouble;
+  const { isReported, subject = "" } = trouble;
+  // A failing backup that goes down must not be posted as resolved.
+  const code = trouble.code === "backup-down" ? "backup-failing" : trouble.code;
   const bounded = subject.length > TITLE_LENGTH_MAX ? Bun.hash(subject).toString(16) : subject;
   return isReported ? [nameOf(trouble), code, bounded, ownNodeOf(trouble)].filter(Boolean).join(" ") : nameOf(trouble);
 }

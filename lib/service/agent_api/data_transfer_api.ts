@@ -17,6 +17,8 @@ export interface BackupStatus {
   verifiedAt: Date | null;
   /** The backup's problem, as a phrase that follows "its backup". */
   problem: string | null;
+  /** Set if the `problem` is that the place is gone or taken, or has lasted so long that the backup is five minutes behind. */
+  isDown?: boolean;
   /** The id of the key that opens the backup's newest snapshot. Absent until this owner has seen a snapshot. */
   keyId?: string;
   /**
@@ -28,6 +30,8 @@ export interface BackupStatus {
 
 /** The ways in which a state of a backup may differ from the data at the requested time. */
 export interface BackupState {
+  /** The time of the state. An agent of Cell 0.3.0 does not tell. */
+  time?: Date;
   /** The files that are absent or outdated, with at most 100 paths. Null if the backup does not tell. */
   lacking: { count: number; paths: string[] } | null;
   /** A period around the requested time in which the data changed, and of which the backup has no state. */

@@ -1,0 +1,60 @@
+/**
+ * A bridge is a run of segments that a new owner appends to the newest generation, from a resume point, until its own
+ * snapshot is stored. Its objects have names of their own, so a former owner that still writes cannot disturb it.
+ */
+import { CellError } from "../../base/mod.ts";
+import type { FileTable } from "../changes/mod.ts";
+import { type Author, type Generation, isTextList, type Repository } from "./repository.ts";
+import { listPoints, readPoint } from "./resume_points.ts";
+import { bridgePrefix, listRuns, type Run } from "./segment_listing.ts";
+import type { RunStart } from "./segment_writer.ts";
+import { isSmall } from "./snapshot_basis.ts";
+
+/**
+ * Begins a bridge, and returns the table of the state on which its first batch has to build. Returns undefined if the
+ * backup does not prove any state, or needs no bridge. Throws the storage's errors, and DATA_LOSS.
+ */
+export async function beginBridge(
+  repository: Repository,
+  author: Author,
+): Promise<{ start: RunStart; table: FileTable } | undefined> {
+  const generation = (await repository.generations()).at(-1);
+  if (generation === undefined || !repository.continues(generation, author)) return undefined;
+  const [{ basis }, points, runs] = await Promise.all([
+    repository.snapshot(generation),
+    listPoints(repository, generation.id),
+    listRuns(repository, generation),
+  ]);
+  const [segmentCount, pointName] = [...points].at(-1) ?? [];
+  if (basis === undefined || pointName === undefined) return undefined;
+  if (segmentCount === 0 && isSmall(basis)) return undefined;
+  // A restore would prefer the bridge of a later owner to this one.
+  if (runs.some(({ bridge }) => bridge !== undefined && bridge.epoch > author.epoch)) return undefined;
+  // With a clock that is behind, this bridge would hide the former owner's last states.
+  const timeMs = lastTimeMs(generation, runs);
+  if (Date.now() < timeMs) return undefined;
+  const point = await readPoint(repository, pointName);
+  const listed = new Set(runs.flatMap(({ segments }) => segments.map(({ name }) => name)));
+  if (point === undefined || !point.segments.every((name) => listed.has(name))) return undefined;
+  const prefix = bridgePrefix(generation, author.epoch, runs.length);
+  await repository.writeNote(startName(prefix), { segments: point.segments });
+  const start = { generationId: generation.id, prefix, earlierSegments: point.segments, timeMs, lacking: undefined };
+  return { start, table: point.table };
+}
+
+/** Returns the names of the segments between the snapshot and a run. Throws DATA_LOSS. */
+export async function segmentsBefore(repository: Repository, { bridge, prefix }: Run): Promise<readonly string[]> {
+  if (bridge === undefined) return [];
+  const { segments } = await repository.readNote(startName(prefix));
+  if (isTextList(segments)) return segments;
+  throw new CellError("DATA_LOSS", `the backup's object ${startName(prefix)} is missing or damaged`);
+}
+
+function startName(prefix: string): string {
+  return `${prefix}start`;
+}
+
+function lastTimeMs(generation: Generation, runs: readonly Run[]): number {
+  const times = runs.flatMap(({ segments }) => segments.map(({ firstMarkMs }) => firstMarkMs));
+  return times.reduce((last, timeMs) => timeMs > last ? timeMs : last, generation.timeMs);
+}
