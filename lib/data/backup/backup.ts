@@ -198,9 +198,10 @@ export class Backup implements Disposable {
     if (writer === undefined || writer.isBridge || basis === undefined) return true;
     if (this.#isDamaged || this.#jobs.snapshot.error !== undefined) return true;
     if (this.#format !== this.source.format?.()) return true;
-    if (writer.bytes === 0) return false;
+    if (writer.markedBytes === 0) return false;
     if (Math.abs(Date.now() - performance.now() - this.#clockOffsetMs) > CLOCK_STEP_MS) return true;
-    const addedBytes = basis.addedBytes + writer.bytes;
+    // A batch that is still being read does not count, because a snapshot beside it would double its time.
+    const addedBytes = basis.addedBytes + writer.markedBytes;
     return needsFullSnapshot({ ...basis, addedBytes }, writer.markedMs, this.source.keepMs());
   }
 

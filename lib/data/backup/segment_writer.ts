@@ -41,8 +41,8 @@ export interface RunStart {
  * segments. It holds at most two in memory: one that it uploads, and one that it fills.
  */
 export class SegmentWriter implements Disposable {
-  /** The size of the changes since the start. */
-  bytes = 0;
+  /** The size of the changes since the start, up to the end of the last batch. */
+  markedBytes = 0;
   /** The end time of the last batch that was read from the folder, and of the last batch that was uploaded. */
   markedMs: number;
   storedMs: number;
@@ -55,6 +55,7 @@ export class SegmentWriter implements Disposable {
   #lacking: LackingFiles | undefined;
   /** The folder had no change from the last mark up to this time. Undefined before the first batch of a bridge. */
   #quietUntilMs: number | undefined;
+  #bytes = 0;
   #frames: NotedFrame[] = [];
   #frameBytes = 0;
   #count = 0;
@@ -94,13 +95,13 @@ export class SegmentWriter implements Disposable {
 
   /** Reads one batch. It waits for uploads only if the batch is large. After a failure, the writer cannot be reused. */
   async read(signal: AbortSignal): Promise<void> {
-    const [bytesBefore, startMs] = [this.bytes, Date.now()];
+    const startMs = Date.now();
     for await (const frame of readFrames(this.reader)) {
       signal.throwIfAborted();
-      if (frame.mark !== null) return this.#endBatch(frame.mark, this.bytes > bytesBefore, startMs);
+      if (frame.mark !== null) return this.#endBatch(frame.mark, startMs);
       while (this.isFull) await this.#uploadNext();
       this.#addFrame(frame);
-      this.bytes += frame.changes.length;
+      this.#bytes += frame.changes.length;
     }
   }
 
@@ -126,7 +127,8 @@ export class SegmentWriter implements Disposable {
     this.reader[Symbol.dispose]();
   }
 
-  #endBatch(mark: Mark, hasChanges: boolean, startMs: number): void {
+  #endBatch(mark: Mark, startMs: number): void {
+    const hasChanges = this.#bytes > this.markedBytes;
     const lacking = lackingFilesOf(this.reader.lacking);
     const lacksOthers = !Bun.deepEquals(lacking, this.#lacking);
     if (!hasChanges && !lacksOthers) return void (this.#quietUntilMs = startMs);
@@ -137,9 +139,10 @@ export class SegmentWriter implements Disposable {
       mark: { ...mark, timeMs },
       lacking: lacksOthers ? { ...lacking, timeMs } : undefined,
       gap: hasChanges && timeMs - fromMs > BEHIND_MS_MAX ? { fromMs, toMs: timeMs } : undefined,
-      point: this.bytes >= this.#nextPointAtBytes ? this.#takePoint() : undefined,
+      point: this.#bytes >= this.#nextPointAtBytes ? this.#takePoint() : undefined,
     });
     this.markedMs = timeMs;
+    this.markedBytes = this.#bytes;
     this.#quietUntilMs = timeMs;
     this.#lacking = lacking;
   }
@@ -147,7 +150,7 @@ export class SegmentWriter implements Disposable {
   /** Call it only between batches, when the reader's table is a state of the folder. */
   #takePoint(): EncodedPoint | undefined {
     const point = encodePoint(this.reader.table);
-    this.#nextPointAtBytes = this.bytes + Math.max(POINT_AFTER.bytes, POINT_AFTER.tables * (point?.table.length ?? 0));
+    this.#nextPointAtBytes = this.#bytes + Math.max(POINT_AFTER.bytes, POINT_AFTER.tables * (point?.table.length ?? 0));
     return point;
   }
 

@@ -1,7 +1,7 @@
 /**
  * A node's copy of a service's data. The files are in `data/SERVICE`, as on the owner, so a takeover moves nothing.
- * `copies/SERVICE` holds the rest: `state.json`, the `journal`, set-aside files, and an owner's `sent`, `quiet.json` and
- * `state.json.spare`.
+ * `copies/SERVICE` holds the rest: `state.json`, the `journal`, set-aside files, and an owner's `sent`, `quiet.json`,
+ * `backup-lag.json` and `state.json.spare`.
  *
  * **A batch costs one disk sync.** A follower appends the batch to its journal, syncs the journal, and applies the
  * batch to the files. It syncs the files only when it empties the journal. After a crash it replays the journal. A
