@@ -3,7 +3,7 @@ import {
   type FileEntry,
   type FileTable,
   FIRST_FORMAT,
-  hashBlock,
+  hashZeros,
   isZeros,
   zeros,
 } from "../changes/mod.ts";
@@ -48,7 +48,7 @@ export class BlankBlocks {
     if (entry.hashes.subarray(first, end).some((hash) => hash !== UNKNOWN)) return yield write;
     if (!isBlank) yield* this.#cutOff(entry, first);
     for (let at = 0, index = first; at < bytes.length; at += blockBytes, index++) {
-      const hash = hashBlock(bytes.subarray(at, at + blockBytes), index);
+      const hash = hashZeros(Math.min(blockBytes, bytes.length - at), index);
       yield { kind: "patch", path, offset: offset + at, bytes: zeros(1), hash };
     }
   }

@@ -32,10 +32,12 @@ export function* copyMarked(file: TrackedFile, image: MarkedImage, queue: Change
     // Another reader may have refreshed the image.
     if (entry()!.size !== image.size) resize();
     if (index >= image.blockCount) break;
-    const bytes = image.zeroBlock(index) ?? image.readBlock(index);
+    const zeros = image.zeroBlock(index);
+    const bytes = zeros ?? image.readBlock(index);
     const write = { kind: "write", path, offset: index * image.blockBytes, bytes } as const;
     const theirs = queue.table.format === FIRST_FORMAT ? UNKNOWN : entry()!.hashes[index]!;
-    for (const change of context.writeLogs.patches.reduce(write, image.hashes[index]!, theirs)) queue.push(change);
+    const changes = zeros ? [write] : context.writeLogs.patches.reduce(write, image.hashes[index]!, theirs);
+    for (const change of changes) queue.push(change);
     yield;
   }
   // A read can see half of a running write. That write ends here, so the next read of its range differs.

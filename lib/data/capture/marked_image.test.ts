@@ -47,6 +47,16 @@ describe.skipIf(process.platform !== "linux")("a file with a write log", () => {
     expect(new Set(read.mock.calls.flat())).toEqual(new Set([1]));
   });
 
+  test("the space that a call reserves is neither read nor sent", async () => {
+    using read = spyOn(MarkedImage.prototype, "readBlock");
+    log.begin(1, { ...callOf(4 * BLOCK, 400 * BLOCK), usesPosition: false });
+    ftruncateSync(fd, 400 * BLOCK);
+    expect(await copy.pull()).toBeLessThan(BLOCK);
+    expect(read.mock.calls.length).toBeLessThan(20);
+    await expectCopied(200 * BLOCK);
+    await folder.expectEqual(copy);
+  });
+
   test("a write without a call is copied, also beside a call whose write has been seen", async () => {
     begin(1, 0);
     await expectCopied(0);

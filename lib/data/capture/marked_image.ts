@@ -1,7 +1,7 @@
 import { fstatSync } from "node:fs";
 import { type FileCall, incarnationOf } from "../../host/sys/file_calls/mod.ts";
 import { isHole } from "../../host/sys/file_events/mod.ts";
-import { hashBlock, PLAIN_BLOCK_BYTES, zeros } from "../changes/mod.ts";
+import { hashBlock, hashZeros, PLAIN_BLOCK_BYTES, zeros } from "../changes/mod.ts";
 import type { LogRecord } from "../intercept/mod.ts";
 import type { FileAccess } from "./file_access.ts";
 import { FileImage } from "./file_image.ts";
@@ -72,8 +72,8 @@ export class MarkedImage extends FileImage {
 
   /** Returns a block's bytes without reading them, if its hash shows that they are zeros. */
   zeroBlock(index: number): Buffer | undefined {
-    const bytes = this.#zerosFor(index);
-    return this.hashes[index] === hashBlock(bytes, index) ? bytes : undefined;
+    const length = this.#lengthOf(index);
+    return this.hashes[index] === hashZeros(length, index) ? zeros(length) : undefined;
   }
 
   /** Whether a block has changed without a mark. The whole file is then marked. Call it only between refreshes. */
@@ -96,12 +96,12 @@ export class MarkedImage extends FileImage {
       yield;
       if (index >= this.blockCount || !isHole(this.file.fd(), index * this.blockBytes, this.blockBytes)) continue;
       this.#marked.delete(index);
-      this.setHash(index, hashBlock(this.#zerosFor(index), index));
+      this.setHash(index, hashZeros(this.#lengthOf(index), index));
     }
   }
 
-  #zerosFor(index: number): Buffer {
-    return zeros(Math.min(this.blockBytes, this.size - index * this.blockBytes));
+  #lengthOf(index: number): number {
+    return Math.min(this.blockBytes, this.size - index * this.blockBytes);
   }
 
   #collectMarks(): void {

@@ -1,14 +1,18 @@
 /** Writes files so that their pages of zeros take no disk space. */
 import { constants, readSync, writeSync } from "node:fs";
 import { copyFile, open, stat } from "node:fs/promises";
-import { KIB } from "../../base/mod.ts";
+import { KIB, setBounded } from "../../base/mod.ts";
 import { isHole, punchHole } from "../../host/sys/file_events/mod.ts";
 import { WRITE_BYTES_MAX } from "./change.ts";
+import { hashBlock, PLAIN_BLOCK_BYTES } from "./file_table.ts";
 
 const PAGE_BYTES = 4 * KIB;
 /** The unit of `Stats.blocks`. */
 const SECTOR_BYTES = 512;
 const ZEROS = Buffer.alloc(WRITE_BYTES_MAX);
+/** The hashes of whole plain blocks of zeros, by index. Each copy needs them again. The bound covers 4 GiB. */
+const zeroHashes = new Map<number, bigint>();
+const ZERO_HASHES_MAX = 32_768;
 
 /** Returns up to `WRITE_BYTES_MAX` zeros. All callers share them, so none may change them. */
 export function zeros(length: number): Buffer {
@@ -18,6 +22,13 @@ export function zeros(length: number): Buffer {
 /** Whether all bytes are zero. There must be at most `WRITE_BYTES_MAX`. */
 export function isZeros(bytes: Uint8Array): boolean {
   return !bytes[0] && !bytes[bytes.length - 1] && zeros(bytes.length).equals(bytes);
+}
+
+/** Returns `hashBlock` of a block of zeros. */
+export function hashZeros(length: number, index: number): bigint {
+  if (length !== PLAIN_BLOCK_BYTES) return hashBlock(zeros(length), index);
+  if (!zeroHashes.has(index)) setBounded(zeroHashes, index, hashBlock(zeros(length), index), ZERO_HASHES_MAX);
+  return zeroHashes.get(index)!;
 }
 
 /**
