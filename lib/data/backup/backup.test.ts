@@ -471,6 +471,18 @@ test.each([
   await expectRestores(folder);
 });
 
+test("a stored batch has its resume point, and one whose last segment has not arrived is passed over", async () => {
+  const { folder, write } = await ownerOfMuch();
+  const points = () => storage.names("tables").filter((name) => name.includes("point"));
+  storage.beforePut = (name) => name.startsWith("segments") && points().length > 2 && away();
+  writeFileSync(join(folder, "more"), randomBytes(4.5 * MIB));
+  await write("unstored");
+  expect([points().length, await restored()]).toEqual([3, "two"]);
+  refuseSnapshots();
+  await owner({ epoch: 2 }).write("three");
+  await expectRestores(folder);
+});
+
 test("a new owner's snapshot does not build on one that lacks a chunk", async () => {
   writeFileSync(join(mkdirSync(join(root, "ann"), { recursive: true })!, "large"), randomBytes(5 * MIB));
   await owner().write("one");

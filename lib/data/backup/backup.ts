@@ -80,7 +80,7 @@ export class Backup implements Disposable {
     upload: new Job(UPLOAD_MS, 10 * SECOND, () => this.#upload()),
     read: new Job(0, SECOND, () => this.#read()),
     // Without a resume point the next owner only takes longer, so a failure is no problem.
-    point: new Job(0, MINUTE, async () => await this.#writer?.storePoint()),
+    point: new Job(0, MINUTE, async () => await this.#writer?.storeSnapshotPoint()),
     secrets: new Job(0, 10 * SECOND, () => this.#storeSecrets()),
     check: new Job(CHECK.s3Ms, 30 * SECOND, () => this.#checkPlace()),
     trial: new Job(DAY, HOUR, () => this.#verify()),

@@ -5,7 +5,7 @@
 import { CellError } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { type Author, type Generation, isTextList, type Repository } from "./repository.ts";
-import { listPoints, readPoint } from "./resume_points.ts";
+import { lastPoint } from "./resume_points.ts";
 import { bridgePrefix, listRuns, type Run } from "./segment_listing.ts";
 import type { RunStart } from "./segment_writer.ts";
 import { isSmall } from "./snapshot_basis.ts";
@@ -20,22 +20,16 @@ export async function beginBridge(
 ): Promise<{ start: RunStart; table: FileTable } | undefined> {
   const generation = (await repository.generations()).at(-1);
   if (generation === undefined || !repository.continues(generation, author)) return undefined;
-  const [{ basis }, points, runs] = await Promise.all([
-    repository.snapshot(generation),
-    listPoints(repository, generation.id),
-    listRuns(repository, generation),
-  ]);
-  const [segmentCount, pointName] = [...points].at(-1) ?? [];
-  if (basis === undefined || pointName === undefined) return undefined;
-  if (segmentCount === 0 && isSmall(basis)) return undefined;
+  const [{ basis }, runs] = await Promise.all([repository.snapshot(generation), listRuns(repository, generation)]);
+  if (basis === undefined) return undefined;
   // A restore would prefer the bridge of a later owner to this one.
   if (runs.some(({ bridge }) => bridge !== undefined && bridge.epoch > author.epoch)) return undefined;
   // With a clock that is behind, this bridge would hide the former owner's last states.
   const timeMs = lastTimeMs(generation, runs);
   if (Date.now() < timeMs) return undefined;
-  const point = await readPoint(repository, pointName);
-  const listed = new Set(runs.flatMap(({ segments }) => segments.map(({ name }) => name)));
-  if (point === undefined || !point.segments.every((name) => listed.has(name))) return undefined;
+  const stored = new Set(runs.flatMap(({ segments }) => segments.map(({ name }) => name)));
+  const point = await lastPoint(repository, generation.id, stored);
+  if (point === undefined || (point.segments.length === 0 && isSmall(basis))) return undefined;
   const prefix = bridgePrefix(generation, author.epoch, runs.length);
   await repository.writeNote(startName(prefix), { segments: point.segments });
   const start = { generationId: generation.id, prefix, earlierSegments: point.segments, timeMs, lacking: undefined };

@@ -9,6 +9,7 @@ import { mapAhead } from "./map_ahead.ts";
 import { isTextList, type Repository } from "./repository.ts";
 
 const PART_BYTES = 2 * MIB;
+const TRIED_POINTS_MAX = 8;
 
 /** A state of a backup, ready to be stored. */
 export interface EncodedPoint {
@@ -47,22 +48,29 @@ export async function storePoint(
   await repository.writeNote(name, { format: CHANGE_FORMAT, checksum, parts, segments });
 }
 
-/** Lists the resume points of the generation `id`, by their number of segments. That of the snapshot has none. */
-export async function listPoints({ storage }: Repository, id: string): Promise<Map<number, string>> {
-  const points: [number, string][] = [];
-  for await (const { name } of storage.list(tableFolder(id))) {
-    const [, count] = /\/point-(\d{1,15})-[0-9a-f]{8}$/.exec(name) ?? [];
-    if (count !== undefined) points.push([Number(count), name]);
+/**
+ * Returns the last resume point of the generation `id` that needs only segments that are `stored`; with an empty set,
+ * that of the snapshot. A point is written before its last segment, which may never have followed. Throws like
+ * `Repository.read`.
+ */
+export async function lastPoint(
+  repository: Repository,
+  id: string,
+  stored: ReadonlySet<string>,
+): Promise<ResumePoint | undefined> {
+  const points: { name: string; count: number }[] = [];
+  for await (const { name } of repository.storage.list(tableFolder(id))) {
+    const count = Number(/\/point-(\d{1,15})-[0-9a-f]{8}$/.exec(name)?.[1]);
+    if (count <= stored.size) points.push({ name, count });
   }
-  return new Map(points.sort(([one], [other]) => one - other));
-}
-
-/** Reads a resume point. Returns undefined if it is of another format or damaged, or throws like `Repository.read`. */
-export async function readPoint(repository: Repository, name: string): Promise<ResumePoint | undefined> {
-  const { format, checksum, parts, segments } = await repository.readNote(name);
-  if (format !== CHANGE_FORMAT || !isTextList(parts) || !isTextList(segments)) return undefined;
-  const table = FileTable.decode(await Array.fromAsync(mapAhead(parts, (part) => repository.read(part))));
-  return table.checksum === checksum ? { table, segments } : undefined;
+  for (const { name } of points.sort((one, other) => other.count - one.count).slice(0, TRIED_POINTS_MAX)) {
+    const { format, checksum, parts, segments } = await repository.readNote(name);
+    if (format !== CHANGE_FORMAT || !isTextList(parts) || !isTextList(segments)) continue;
+    if (!segments.every((segment) => stored.has(segment))) continue;
+    const table = FileTable.decode(await Array.fromAsync(mapAhead(parts, (part) => repository.read(part))));
+    if (table.checksum === checksum) return { table, segments };
+  }
+  return undefined;
 }
 
 function tableFolder(id: string): string {

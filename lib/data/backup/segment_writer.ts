@@ -63,8 +63,8 @@ export class SegmentWriter implements Disposable {
   #closed: readonly NotedFrame[] | undefined;
   #upload: Promise<void> | undefined;
   #nextPointAtBytes = POINT_AFTER.bytes;
-  /** A resume point whose segments are all stored. */
-  #duePoint: { readonly point: EncodedPoint; readonly segments: readonly string[] } | undefined;
+  /** The snapshot's resume point, until it is stored. */
+  #snapshotPoint: EncodedPoint | undefined;
 
   /** Takes ownership of the reader, whose table must describe the state of `start`. */
   constructor(
@@ -77,8 +77,7 @@ export class SegmentWriter implements Disposable {
     this.#segments = [...start.earlierSegments];
     if (this.isBridge) return;
     this.#quietUntilMs = start.timeMs;
-    const point = this.#takePoint();
-    this.#duePoint = point && { point, segments: [] };
+    this.#snapshotPoint = this.#takePoint();
   }
 
   get isBridge(): boolean {
@@ -110,12 +109,11 @@ export class SegmentWriter implements Disposable {
     for (const untilMs = this.markedMs; this.storedMs < untilMs;) await this.#uploadNext();
   }
 
-  /** Stores a resume point, if one is due. It can be called again after a failure. */
-  async storePoint(): Promise<void> {
-    const due = this.#duePoint;
-    if (due === undefined) return;
-    await storePoint(this.repository, this.start.generationId, due.segments, due.point);
-    if (this.#duePoint === due) this.#duePoint = undefined;
+  /** Stores the snapshot's resume point, unless that is done. It can be called again after a failure. */
+  async storeSnapshotPoint(): Promise<void> {
+    if (this.#snapshotPoint === undefined) return;
+    await storePoint(this.repository, this.start.generationId, [], this.#snapshotPoint);
+    this.#snapshotPoint = undefined;
   }
 
   /** Records that the stored batches have all writes from before `timeMs`, and that no more follow. */
@@ -173,7 +171,7 @@ export class SegmentWriter implements Disposable {
 
   async #writeSegment(): Promise<void> {
     const frames = this.#closed ??= this.#closeSegment();
-    const { repository, start: { prefix } } = this;
+    const { repository, start: { generationId, prefix } } = this;
     const times = frames.flatMap(({ mark }) => mark?.timeMs ?? []);
     const changes = frames.flatMap(({ lacking }) => lacking ?? []);
     const [note, segment] = [`${prefix}lacking-${this.#count}`, `${prefix}${this.#count}-${times[0] ?? "part"}`];
@@ -182,11 +180,12 @@ export class SegmentWriter implements Disposable {
     for (const { fromMs, toMs } of frames.flatMap(({ gap }) => gap ?? [])) {
       await repository.write(`${prefix}gap-${fromMs}-${toMs}`, new Uint8Array());
     }
+    // So does a resume point. Otherwise a restart right after a large batch would upload all of it again.
+    const point = frames.at(-1)?.point;
+    if (point !== undefined) await storePoint(repository, generationId, [...this.#segments, segment], point);
     await repository.write(segment, encodeFrames(frames));
     this.storedNames.push(...changes.length > 0 ? [note, segment] : [segment]);
     this.#segments.push(segment);
-    const point = frames.at(-1)?.point;
-    if (point !== undefined) this.#duePoint = { point, segments: [...this.#segments] };
     this.storedLacking = changes.at(-1) ?? this.storedLacking;
     this.storedMs = times.at(-1) ?? this.storedMs;
     this.#closed = undefined;

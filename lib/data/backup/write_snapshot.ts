@@ -5,7 +5,7 @@ import { countGarbage, decodeChanges, encodeChanges, FileTable } from "../change
 import { type LackingFiles, lackingFilesOf } from "./lacking_files.ts";
 import { mapAhead } from "./map_ahead.ts";
 import { type Author, type Generation, ignoreDamage, type Repository } from "./repository.ts";
-import { listPoints, readPoint } from "./resume_points.ts";
+import { lastPoint } from "./resume_points.ts";
 import type { SnapshotBasis } from "./snapshot_basis.ts";
 
 const CHUNK_BYTES_MEAN = 512 * KIB;
@@ -99,8 +99,7 @@ async function baseOf(
   const { chunks: names, checksum, basis } = await repository.snapshot(generation);
   const chunks = names.flatMap((name) => stored.get(basename(name)) ?? []);
   if (basis === undefined || !mayExtend(basis) || chunks.length < names.length) return undefined;
-  const pointName = (await listPoints(repository, generation.id)).get(0);
-  const point = pointName === undefined ? undefined : await readPoint(repository, pointName);
+  const point = await lastPoint(repository, generation.id, new Set());
   return point?.table.checksum === checksum ? { chunks, table: point.table, basis } : undefined;
 }
 
