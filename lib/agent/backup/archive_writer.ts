@@ -1,5 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync, writeSync } from "node:fs";
 import { KIB, tolerating } from "../../base/mod.ts";
+import { runsOf } from "../../data/changes/mod.ts";
 import { syncFile } from "../../host/sys/mod.ts";
 import { PREFIX_BYTES } from "../../project/package/mod.ts";
 import {
@@ -13,7 +14,6 @@ import {
 import type { BackupEntry } from "./contents/store_interface.ts";
 import { type FilePath, GONE } from "./non_utf8_paths.ts";
 import { openWithin } from "./open_within_folder.ts";
-import { runsOf } from "./zero_blocks.ts";
 
 /** The smallest hole that a backup leaves out. Most backups have none, and so stay readable for older versions. */
 const HOLE_BYTES_MIN = 64 * KIB;
@@ -85,9 +85,10 @@ export class ArchiveWriter implements Disposable {
 
   #writeContent(content: Uint8Array): void {
     if (!this.mayHaveHoles) return this.#writePart(content);
-    for (const { bytes, isZeros } of runsOf(content, HOLE_BYTES_MIN)) {
-      this.#hasHoles ||= isZeros;
-      if (isZeros) this.#writeLength(HOLE_BASE + bytes.length);
+    for (const { bytes, areZeros } of runsOf(content, HOLE_BYTES_MIN)) {
+      const isHole = areZeros && bytes.length >= HOLE_BYTES_MIN;
+      this.#hasHoles ||= isHole;
+      if (isHole) this.#writeLength(HOLE_BASE + bytes.length);
       else this.#writePart(bytes);
     }
   }

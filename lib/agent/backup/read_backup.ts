@@ -1,6 +1,7 @@
 import { closeSync, fchmodSync, fsyncSync, ftruncateSync, futimesSync, mkdirSync, openSync, writeSync } from "node:fs";
 import { basename } from "node:path";
 import { CellError, KIB } from "../../base/mod.ts";
+import { runsOf } from "../../data/changes/mod.ts";
 import { ArchiveReader } from "../../project/package/mod.ts";
 import { unusableBackup } from "./backup_error.ts";
 import {
@@ -15,7 +16,6 @@ import {
   HOLE_BASE,
 } from "./backup_format.ts";
 import { STORES } from "./contents/store_list.ts";
-import { runsOf } from "./zero_blocks.ts";
 
 const OWNER_BITS = 0o700;
 const FILE_MODE = 0o600;
@@ -98,9 +98,9 @@ async function writeFile(reader: ArchiveReader, { path, mode, modifiedAt }: Entr
 }
 
 function writeWithoutZeros(fd: number, part: Uint8Array, offset: number): void {
-  for (const { bytes, isZeros } of runsOf(part, PAGE_BYTES)) {
-    for (let at = 0; !isZeros && at < bytes.length;) at += writeSync(fd, bytes, at, bytes.length - at, offset + at);
-    offset += bytes.length;
+  for (const { bytes, start, areZeros } of runsOf(part, PAGE_BYTES)) {
+    if (areZeros) continue;
+    for (let at = 0; at < bytes.length;) at += writeSync(fd, bytes, at, bytes.length - at, offset + start + at);
   }
 }
 

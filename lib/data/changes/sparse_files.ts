@@ -24,6 +24,23 @@ export function isZeros(bytes: Uint8Array): boolean {
   return !bytes[0] && !bytes[bytes.length - 1] && zeros(bytes.length).equals(bytes);
 }
 
+/** Blocks in a row that all have only zeros, or all have something else. */
+export interface BlockRun {
+  readonly bytes: Uint8Array;
+  readonly start: number;
+  readonly areZeros: boolean;
+}
+
+/** Splits bytes into runs of blocks. A block has at most `WRITE_BYTES_MAX`, and the last one may be shorter. */
+export function* runsOf(bytes: Uint8Array, blockBytes: number): Generator<BlockRun, void, void> {
+  const areZerosAt = (at: number): boolean => isZeros(bytes.subarray(at, at + blockBytes));
+  for (let start = 0, end = 0; start < bytes.length; start = end) {
+    const areZeros = areZerosAt(start);
+    do end += blockBytes; while (end < bytes.length && areZerosAt(end) === areZeros);
+    yield { bytes: bytes.subarray(start, end), start, areZeros };
+  }
+}
+
 /** Returns `hashBlock` of a block of zeros. */
 export function hashZeros(length: number, index: number): bigint {
   if (length !== PLAIN_BLOCK_BYTES) return hashBlock(zeros(length), index);
@@ -36,11 +53,7 @@ export function hashZeros(length: number, index: number): bigint {
  * writing, and have its full size already, because a hole does not extend it. Throws file system errors.
  */
 export function writeWithHoles(fd: number, bytes: Uint8Array, offset: number): void {
-  const isZeroPage = (at: number): boolean => isZeros(bytes.subarray(at, at + PAGE_BYTES));
-  for (let start = 0, end = 0; start < bytes.length; start = end) {
-    const areZeros = isZeroPage(start);
-    do end += PAGE_BYTES; while (end < bytes.length && isZeroPage(end) === areZeros);
-    const run = bytes.subarray(start, end);
+  for (const { bytes: run, start, areZeros } of runsOf(bytes, PAGE_BYTES)) {
     if (areZeros && makeHole(fd, offset + start, run.length)) continue;
     for (let at = 0; at < run.length;) at += writeSync(fd, run, at, run.length - at, offset + start + at);
   }
