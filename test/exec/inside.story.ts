@@ -47,6 +47,10 @@ describe.skipIf(isSkipped).each([0, 65534])("with an agent of user %d", (uid) =>
   test("a command inside a capsid has no more rights than the program", async () => {
     expect(await inside("capsid", "grep -E '^(CapEff|CapPrm|NoNewPrivs|Seccomp):' /proc/self/status; ls /proc/self/fd"))
       .toMatch(/^CapPrm:\t0+\nCapEff:\t0+\nNoNewPrivs:\t1\nSeccomp:\t2\n0\n1\n2\n3$/);
+    // The link of a process that was started from outside would lead to a writable mount.
+    await expect(inside("capsid", "chmod --reference=/proc/$PPID/exe /proc/$PPID/exe")).rejects.toThrow(
+      /Read-only file system|Operation not permitted/,
+    );
     await expect(inside("capsid", `cat ${node.machine.home}/state.db`)).rejects.toThrow("No such file");
   });
 

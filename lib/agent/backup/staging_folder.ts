@@ -1,6 +1,7 @@
-import { closeSync, existsSync, lstatSync, readdirSync, rmSync } from "node:fs";
+import { closeSync, existsSync, lstatSync, readdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
+import { removeTreeSync } from "../../data/changes/mod.ts";
 import { openLocked } from "../../host/home/mod.ts";
 import { TemporaryFolder } from "./temporary_folder.ts";
 
@@ -54,7 +55,8 @@ function removeAbandoned(file: string): void {
     const lock = lockOf(path);
     if (typeof lock !== "number") continue;
     try {
-      rmSync(path, { recursive: true, force: true });
+      // A cut may have folders without write permission.
+      removeTreeSync(path);
     } finally {
       closeSync(lock);
     }

@@ -4,7 +4,7 @@ import { mkdirSync, rmSync } from "node:fs";
  * Removes the folder when stdin closes, as it does when the parent exits. Ignores signals, which are meant for the
  * parent.
  */
-const SCRIPT = `trap "" HUP INT TERM; read -r line; exec rm -rf -- "$1"`;
+const SCRIPT = `trap "" HUP INT TERM; read -r line; rm -rf -- "$1" || chmod -R u+rwX "$1"; exec rm -rf -- "$1"`;
 
 /**
  * A new folder that is removed on disposal, or however this process ends. A separate process removes it, because no

@@ -12,6 +12,7 @@ import {
   deviceGap,
   enterSandbox,
   enterSandboxConfined,
+  hasOwnBinary,
   landlockConfiner,
   landlockGaps,
   type Launch,
@@ -199,7 +200,12 @@ export class ReleaseSandboxes {
     }
     const { workerPid, container } = instance;
     const launch = sandboxedLaunch(plan, runner, code, container);
-    return container ? enterSandbox(workerPid, launch) : enterSandboxConfined(this.launcher, workerPid, launch);
+    if (container) return enterSandbox(workerPid, launch);
+    if (hasOwnBinary(workerPid, this.launcher[0]!)) return enterSandboxConfined(this.launcher, workerPid, launch);
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `${instance.name} runs an earlier binary of Cell. Restart it to enter it`,
+    );
   }
 
   /**

@@ -65,6 +65,8 @@ export class Task implements AsyncDisposable {
   readonly instance: RunningInstance | undefined;
   /** The instance or service that no failed check restarts meanwhile. */
   readonly spares: string | undefined;
+  /** Whether the task has processes and IPC of its own beside a running instance, so that its lock files look stale. */
+  readonly isIsolated: boolean;
   /** Resolves to the exit code, when the sandbox is gone. */
   readonly ended: Promise<number>;
   /** Why the agent has stopped the task, as a phrase that follows "the command". */
@@ -89,6 +91,8 @@ export class Task implements AsyncDisposable {
     const folder = undo.adopt(plan?.ownFolder ?? makeOwnFolder(), removeSandbox);
     this.instance = instanceToEnter(id.service, plan, code, asked);
     this.spares = asked.isBeforeRelease ? undefined : this.instance?.name ?? service;
+    this.isIsolated = plan?.level === "bubblewrap" && plan.view === "own" && !canEnterSandboxes() &&
+      findInstance(plan, code.package) !== undefined;
     this.#filters = {
       isSandboxed: plan !== undefined && plan.level !== "none",
       hasOpenFiles: dataSettings(packageManifest(code.package))?.openFiles === true,

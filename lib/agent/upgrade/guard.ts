@@ -6,7 +6,7 @@ import { commandOf, jsonIfReadable, syncPath } from "../../host/sys/mod.ts";
 import { connectToAgent, startDetached, unlessTooOld, waitForAgent } from "../../service/agent_client/mod.ts";
 import { findingOfOlderLine, healthOf } from "../../service/findings/mod.ts";
 import { Journal } from "../../service/history/mod.ts";
-import { OLD_AGENT_MS_MAX } from "./health_rules.ts";
+import { isInMaintenance, OLD_AGENT_MS_MAX } from "./health_rules.ts";
 import { agentPid, ANSWER_MS_MAX, type Condition, readCondition, untilHealthy } from "./node_health.ts";
 import { backUpState, isStateMigrated, restoreState } from "./state_backup.ts";
 import { unitStartCommand } from "./systemd_unit.ts";
@@ -150,10 +150,14 @@ async function replaceAgent(binary: string, tell: (sentence: string) => void): P
   await waitForAgent(MINUTE, isStarted ? undefined : startDetached([binary, NUCLEUS, "--detached"]));
 }
 
-/** Restarts the workers one service at a time, because a small board cannot run all of them twice. */
+/**
+ * Restarts the workers one service at a time, because a small board cannot run all of them twice. A service in
+ * maintenance keeps its workers until its next restart.
+ */
 async function renewWorkers(): Promise<void> {
   await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
   for (const { name } of (await agent.status()).services) {
+    if (isInMaintenance(name, before().findings)) continue;
     await unlessTooOld(Array.fromAsync(agent.renewWorkers(name))).catch((error: unknown) => {
       if (!before().failing.includes(name)) throw error;
     });

@@ -73,6 +73,11 @@ test("a service fails if it is down or between two crashes, and not if it starts
   ]);
 });
 
+test("a site in maintenance does not count against an upgrade", () => {
+  const finding = { code: "program-unavailable", service: "cloud", text: "cloud@1 is unavailable" };
+  expect(failingServices([{ name: "cloud", state: "up" }], [], [finding])).toEqual(["cloud"]);
+});
+
 test("a refused setting keeps an upgrade from beginning, and another warning does not", () => {
   const other = { code: "secret-missing", text: "no KEY" };
   expect(settingsObstacle([other])).toBeUndefined();

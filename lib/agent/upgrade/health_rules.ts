@@ -47,10 +47,16 @@ export function failingServices(
 ): string[] {
   return services.filter(({ name, state }) =>
     (state !== "starting" && findings.some((one) => one.service === name && ruleOf(one).fails === "node")) ||
+    isInMaintenance(name, findings) ||
     instances.some(({ service, state, restarts, uptimeMs }) =>
       service === name && (state === "crash-looping" || (restarts >= CRASHES_MIN && (uptimeMs ?? 0) < STABLE_MS))
     )
   ).map(({ name }) => name);
+}
+
+/** Whether a service answers with 503. A restart would interrupt its maintenance, and a new worker would not get ready. */
+export function isInMaintenance(service: string, findings: readonly Finding[]): boolean {
+  return findings.some((one) => one.service === service && one.code === "program-unavailable");
 }
 
 /** The findings that count against an upgrade. One that makes the node unhealthy is excused only by `failing`. */

@@ -52,6 +52,6 @@ export { FolderWriter } from "./folder_writer.ts";
 export { touchesForeignFolder } from "./foreign_folders.ts";
 export { findDamage, isCellFile, scanFolder } from "./scan_folder.ts";
 export { countGarbage } from "./garbage.ts";
-export { copyWithHoles, hashZeros, isZeros, runsOf, writeWithHoles, zeros } from "./sparse_files.ts";
+export { copyWithHoles, hashZeros, isZeros, runsOf, SECTOR_BYTES, writeWithHoles, zeros } from "./sparse_files.ts";
 export { syncPaths } from "./sync_paths.ts";
 export { decodeDifference, encodeDifference } from "./table_difference.ts";

@@ -8,7 +8,7 @@ import { hashBlock, PLAIN_BLOCK_BYTES } from "./file_table.ts";
 
 const PAGE_BYTES = 4 * KIB;
 /** The unit of `Stats.blocks`. */
-const SECTOR_BYTES = 512;
+export const SECTOR_BYTES = 512;
 const ZEROS = Buffer.alloc(WRITE_BYTES_MAX);
 /** The hashes of whole plain blocks of zeros, by index. Each copy needs them again. The bound covers 4 GiB. */
 const zeroHashes = new Map<number, bigint>();

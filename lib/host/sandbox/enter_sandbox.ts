@@ -5,7 +5,7 @@
  * A normal user first enters the owner of the sandbox's IPC namespace. That user namespace is the outermost one even if
  * the sandbox has taken its IPC from another, so its capabilities open all the others.
  */
-import { closeSync, openSync } from "node:fs";
+import { closeSync, openSync, statSync } from "node:fs";
 import { orElse } from "../../base/mod.ts";
 import { allPids, anonymousFile, effectiveUserId, processEntry } from "../sys/mod.ts";
 import { namespaceAt, namespaceOf, openNamespace, openOwnerOfNamespace } from "../sys/namespaces/mod.ts";
@@ -44,23 +44,31 @@ export function shareIpc(sandboxes: readonly StoredSandbox[], enclose: () => Lau
  * that the worker of an image has. Throws if the worker has ended.
  */
 export function enterSandbox(workerPid: number, runner: Launch): Launch {
-  const entry = openEntry(workerPid, runner.files.length);
-  const command = [...entry.outer, ...entry.inner, entry.binary, ...runner.command.slice(1)];
-  return { ...runner, command, files: [...runner.files, ...entry.files] };
+  const { outer, inner, user } = openEntry(workerPid, runner.files.length);
+  // At its usual path, a sandbox that has outlived an upgrade still shows the old binary.
+  const binary = pathOf(FIRST_FILE + runner.files.length + 1);
+  const command = [...outer, ...inner, binary, ...runner.command.slice(1)];
+  return { ...runner, command, files: [...runner.files, user, openSync("/proc/self/exe", "r")] };
+}
+
+/** Whether the sandbox of a worker has this process's binary at `path`, and not the one from before an upgrade. */
+export function hasOwnBinary(workerPid: number, path: string): boolean {
+  const [own, shown] = ["/proc/self/exe", `/proc/${workerPid}/root${path}`].map((file) => statSync(file));
+  return own!.dev === shown!.dev && own!.ino === shown!.ino;
 }
 
 /**
  * Like `enterSandbox`, without capabilities and under the seccomp filter. `launcher` is the command that calls
- * `launchConfined`. The variables travel as data, since `LD_PRELOAD` would run code before that.
+ * `launchConfined`. The variables travel as data, since `LD_PRELOAD` would run code before that. The sandbox must
+ * `hasOwnBinary`: the service sees these processes, and through a binary from outside it would reach a writable mount.
  */
 export function enterSandboxConfined(launcher: readonly string[], workerPid: number, runner: Launch): Launch {
-  const { outer, inner, binary, files } = openEntry(workerPid, 1);
+  const { outer, inner, user } = openEntry(workerPid, 1);
   const order: EntryOrder = { env: runner.env, folder: runner.folder ?? "/" };
-  const confine = [binary, ...launcher.slice(1), ENTERED];
   return {
-    command: [...outer, ...confine, ...inner, binary, ...runner.command.slice(1)],
+    command: [...outer, ...launcher, ENTERED, ...inner, ...runner.command],
     env: {},
-    files: [anonymousFile(JSON.stringify(order)), ...files],
+    files: [anonymousFile(JSON.stringify(order)), user],
   };
 }
 
@@ -70,9 +78,8 @@ interface Entry {
   readonly outer: readonly string[];
   /** The words that go on into the worker's own user namespace, if that is another. */
   readonly inner: readonly string[];
-  /** This binary. At its usual path, a sandbox that has outlived an upgrade still shows the old one. */
-  readonly binary: string;
-  readonly files: readonly number[];
+  /** The user namespace that `outer` enters. It has to follow the launch's other files. */
+  readonly user: number;
 }
 
 function openEntry(workerPid: number, filesBefore: number): Entry {
@@ -80,13 +87,11 @@ function openEntry(workerPid: number, filesBefore: number): Entry {
   const others = kinds.filter((kind) => namespaceOf(workerPid, kind) !== namespaceOf("self", kind));
   const workersUsers = namespaceOf(workerPid, "user");
   const user = effectiveUserId() === 0 ? openNamespace(workerPid, "user") : openOwnerOfNamespace(workerPid, "ipc");
-  const binaryFd = FIRST_FILE + filesBefore;
   const options = others.map((kind) => NSENTER_OPTIONS[kind]);
   return {
-    outer: nsenter([`--target=${workerPid}`, `--user=${pathOf(binaryFd + 1)}`, ...options]),
+    outer: nsenter([`--target=${workerPid}`, `--user=${pathOf(FIRST_FILE + filesBefore)}`, ...options]),
     inner: namespaceAt(user) === workersUsers ? [] : nsenter(["--target=1", "--user"]),
-    binary: pathOf(binaryFd),
-    files: [openSync("/proc/self/exe", "r"), user],
+    user,
   };
 }
 

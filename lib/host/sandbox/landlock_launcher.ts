@@ -2,6 +2,7 @@ import { closeSync, readFileSync } from "node:fs";
 import { toCellError } from "../../base/mod.ts";
 import {
   type Capability,
+  closeToOtherProcesses,
   dropPrivileges,
   execute,
   type FolderMount,
@@ -34,7 +35,7 @@ export interface EntryOrder extends Pick<MountOrder, "env"> {
   readonly folder: string;
 }
 
-/** The launcher's first argument in a running sandbox. Its files are an `EntryOrder` and the binary, which it passes on. */
+/** The launcher's first argument in a running sandbox. Its first file is an `EntryOrder`. */
 export const ENTERED = "entered";
 /** The launcher's first argument when bubblewrap does all else, and only signals are left to restrict. */
 export const SIGNALS_ONLY = "signals";
@@ -73,7 +74,8 @@ export function launchConfined([how, ...command]: readonly string[]): never {
 function executeEntered(command: readonly string[]): never {
   const { env, folder } = JSON.parse(readFileSync(FIRST_FILE, "utf8")) as EntryOrder;
   closeSync(FIRST_FILE);
-  passFileOn(FIRST_FILE + 1);
+  // The runtime's other threads keep all capabilities, and the service could reach them through this one's memory.
+  closeToOtherProcesses();
   dropPrivileges([]);
   restrictBySeccomp({ sharesPids: false });
   process.chdir(folder);

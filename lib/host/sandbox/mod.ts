@@ -45,7 +45,7 @@ export { landlockConfiner, landlockGaps } from "./landlock_confiner.ts";
 export { FIRST_FILE, launchConfined } from "./landlock_launcher.ts";
 export * from "./limits/mod.ts";
 export { bubblewrapConfiner, SIZE_TRIAL, tryBubblewrap } from "./bubblewrap.ts";
-export { canEnterSandboxes, enterSandbox, enterSandboxConfined, shareIpc } from "./enter_sandbox.ts";
+export { canEnterSandboxes, enterSandbox, enterSandboxConfined, hasOwnBinary, shareIpc } from "./enter_sandbox.ts";
 export { APPARMOR_FILE, appArmorProfile } from "./apparmor_profile.ts";
 export { deviceGap } from "./device_guard.ts";
 export { TrialSandbox } from "./trial_sandbox.ts";

@@ -137,7 +137,7 @@ export {
   restrictSignals,
   scopeOwnSignals,
 } from "./confinement/landlock.ts";
-export { type Capability, dropPrivileges } from "./confinement/drop_privileges.ts";
+export { type Capability, closeToOtherProcesses, dropPrivileges } from "./confinement/drop_privileges.ts";
 export { passesOnLowPorts, withholdLowPorts, withLowPorts } from "./confinement/low_port_capability.ts";
 export { type FolderMount, mountPrivately } from "./confinement/private_mounts.ts";
 export { canMount, makeDevicesReadOnly, ownsDevices } from "./confinement/read_only_devices.ts";

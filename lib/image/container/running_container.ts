@@ -16,6 +16,13 @@ const RECORD = "running.v1.json";
 /** Matches the status of the first process of a nested pid namespace. */
 const IS_INIT = /^NSpid:.*\d\t1$/m;
 const SHELL = "/bin/sh";
+/** A session's leader takes a terminal by opening it. bubblewrap cannot be that leader: it would die of the user's Ctrl-C. */
+const TAKE_TERMINAL = [SHELL, "-c", ': </proc/self/fd/0; exec "$@"', "sh"];
+/**
+ * bubblewrap finishes its work among the image's processes, without a filter and with a descriptor of the worker's /proc.
+ * The kernel closes a process to those that lack one of its capabilities, and this one has no effect in a user namespace.
+ */
+const SHIELD = ["--cap-add", "CAP_WAKE_ALARM"];
 
 /** The record of a container whose program is ready. */
 export interface RunningContainer {
@@ -61,10 +68,12 @@ export function joinProcesses(
     command: [
       ...["nsenter", `--target=${pid}`, `--user=/proc/${process.pid}/fd/${owner}`, "--preserve-credentials", "--uts"],
       ...hasOwnIpc ? ["--ipc"] : [],
-      ...["--", ...bubblewrap, "--new-session", "--pidns", pids],
-      // bubblewrap leaves the descriptors of namespaces open in the command, but closes that of `--block-fd`.
-      ...hasOwnUsers ? ["--userns2", users, "--block-fd", users] : [],
-      ...sessionStart(pids, hasTerminal && canTakeTerminal(view)),
+      ...["--", ...bubblewrap, ...SHIELD, "--new-session", "--pidns", pids],
+      ...hasOwnUsers ? ["--userns2", users] : [],
+      // bubblewrap leaves the descriptors of namespaces open in the command, but closes that of `--block-fd`. The one
+      // that stays leads to the command's own namespace. `--sync-fd` would close it, in a process without the shield.
+      ...["--block-fd", hasOwnUsers ? users : pids, "--"],
+      ...hasTerminal && canTakeTerminal(view) ? TAKE_TERMINAL : [],
     ],
     files: [...files, openNamespace(pid, "pid"), ...hasOwnUsers ? [openNamespace(pid, "user")] : []],
   };
@@ -73,15 +82,6 @@ export function joinProcesses(
 /** Whether a command that joins a container can make its terminal the controlling one. That takes the image's shell. */
 export function canTakeTerminal({ path }: RootView): boolean {
   return orElse(() => existsSync(resolveInRoot(path, SHELL)), false);
-}
-
-/**
- * Returns the words before the command, which close the descriptor `pids`. A session's leader takes a terminal by opening
- * it. bubblewrap cannot be that leader, because it would die of the user's Ctrl-C.
- */
-function sessionStart(pids: string, takesTerminal: boolean): string[] {
-  if (!takesTerminal) return ["--sync-fd", pids, "--"];
-  return ["--", SHELL, "-c", `: </proc/self/fd/0; exec "$@" ${pids}<&-`, "sh"];
 }
 
 /** Returns the first process of the container whose root is the overlay at `root`. Each sidecar has another overlay. */

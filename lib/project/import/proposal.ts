@@ -83,3 +83,6 @@ export const STAY_UP: Setting = {
   comment: "Goes on while the other nodes are off. If the only public node burns, a person takes over.",
   isNewer: true,
 };
+
+/** The same line for a todo. */
+export const STAY_UP_LINE: string = `stay_up = true   # ${STAY_UP.comment}`;

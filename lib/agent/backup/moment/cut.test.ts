@@ -23,7 +23,7 @@ function requestOf(place: TestHome, live: string[], sent: string[], exclude: str
   write(source, sent);
   mkdirSync(join(place.folder, "usb"));
   const owner = { pullDataAs: () => readSourceFolder(source) };
-  return { service: "hello", owner, isOwn: true, exclude, file: join(place.folder, "usb/backup") };
+  return { service: "hello", owner, isOwn: true, exclude, file: join(place.folder, "usb/backup"), reservedBytes: 0 };
 }
 
 test("a cut that lacks a file which the service had all the time is refused, and leaves nothing", async () => {
@@ -46,4 +46,11 @@ test("a cut brings no log of an excluded database", async () => {
   await using cleanup = new AsyncDisposableStack();
   const { root } = await takeCut(requestOf(place, ["hits.db"], ["hits.db-wal"], ["hits.db"]), cleanup);
   expect(existsSync(join(root, "data/hello/hits.db-wal"))).toBe(false);
+});
+
+test("a cut leaves room for the rest of the backup", async () => {
+  await using place = new TestHome();
+  await using cleanup = new AsyncDisposableStack();
+  const request = { ...requestOf(place, [], []), reservedBytes: Number.MAX_SAFE_INTEGER };
+  await expect(takeCut(request, cleanup)).rejects.toThrow("free for a temporary copy");
 });

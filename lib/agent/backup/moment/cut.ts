@@ -1,5 +1,5 @@
-import { mkdirSync, rmSync, statfsSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, rmSync, statfsSync, statSync, symlinkSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { CellError, formatSize, nameList, succeeds, sum } from "../../../base/mod.ts";
 import { replayFrames } from "../../../data/backup/mod.ts";
 import { CHANGE_FORMAT, removeTreeSync, statusOf } from "../../../data/changes/mod.ts";
@@ -29,15 +29,17 @@ export interface CutRequest {
   readonly exclude: readonly string[];
   /** The backup that is being written. */
   readonly file: string;
+  /** The room that the rest of the backup will take on the disk of `file`. */
+  readonly reservedBytes: number;
 }
 
 /** Pulls a service's files from their owner, and leaves their removal to `cleanup`. Throws if that gives no whole cut. */
 export async function takeCut(request: CutRequest, cleanup: AsyncDisposableStack): Promise<Cut> {
-  const { service, owner, isOwn, exclude, file } = request;
+  const { service, owner, isOwn, exclude } = request;
   const live = join(home(), "data", service);
   const before = listFolder(live, exclude);
   await using parts = new AsyncDisposableStack();
-  const root = join(parts.use(await stagingFor(file, before)).path, "cut");
+  const root = join(parts.use(await stagingFor(request, before)).path, "cut");
   // The service may have folders without write permission, which the staging folder could not remove.
   parts.defer(() => removeTreeSync(root));
   const folder = join(root, "data", service);
@@ -58,7 +60,9 @@ export async function takeCut(request: CutRequest, cleanup: AsyncDisposableStack
 
 /** Returns the files that were there all the time. Each moment has them, so a cut without one of them is not whole. */
 function lastingFiles(before: FolderListing, after: FolderListing): string[] {
-  return [...after.files].filter(([path, { inode }]) => before.files.get(path)?.inode === inode).map(([path]) => path);
+  return [...after.files].filter(([path, { identity }]) => before.files.get(path)?.identity === identity).map((
+    [path],
+  ) => path);
 }
 
 /** Whether the cut has a path. It has the logs of a SQLite database within the database. */
@@ -72,7 +76,7 @@ function mayAdd(folder: string, path: string): boolean {
 }
 
 /** Creates a folder for the cut, beside the backup or else in the home. Throws RESOURCE_EXHAUSTED. */
-async function stagingFor(file: string, { files }: FolderListing): Promise<StagingFolder> {
+async function stagingFor({ file, reservedBytes }: CutRequest, { files }: FolderListing): Promise<StagingFolder> {
   const sizes = [...files.values()].map(({ bytes }) => bytes);
   // Each file is removed from the cut once it is in the backup, so only one exists twice.
   const neededBytes = sum(sizes) + sizes.reduce((largest, size) => Math.max(largest, size), 0);
@@ -80,7 +84,9 @@ async function stagingFor(file: string, { files }: FolderListing): Promise<Stagi
     // `cacheDirectory` creates its folder, and the home may be read-only.
     const staging = await StagingFolder.beside(place());
     const { bavail, bsize } = statfsSync(staging.path);
-    if (bavail * bsize >= neededBytes && keepsNames(join(staging.path, "cut"))) return staging;
+    const sharesDisk = statSync(staging.path).dev === statSync(dirname(file)).dev;
+    const freeBytes = bavail * bsize - (sharesDisk ? reservedBytes : 0);
+    if (freeBytes >= neededBytes && keepsNames(join(staging.path, "cut"))) return staging;
     await staging[Symbol.asyncDispose]();
   }
   throw new CellError("RESOURCE_EXHAUSTED", `no disk has ${formatSize(neededBytes)} free for a temporary copy`);

@@ -1,6 +1,6 @@
 import { lstatSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, nameList, orElse, toCellError } from "../../../base/mod.ts";
+import { CellError, nameList, orElse, sum, toCellError } from "../../../base/mod.ts";
 import { copiesFolder, home, isServiceName, readJson } from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
 import { dataSettings, packageManifest, roleOf } from "../../../project/package/mod.ts";
@@ -8,6 +8,7 @@ import type { NodeDataStatus } from "../../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, isAbsent, surveyData } from "../../../service/agent_client/mod.ts";
 import type { StoredService } from "../../state/mod.ts";
 import { type Cut, type CutRequest, takeCut } from "./cut.ts";
+import { listFolder } from "./folder_listing.ts";
 
 /** A folder in `data/` that is read while it may change. */
 export interface LiveFolder {
@@ -29,6 +30,7 @@ export type DataSource = LiveFolder | ({ readonly kind: "cut" } & Cut);
 /** Finds a source for each folder in `data/`, and takes the cuts that can be had. They last until it is disposed of. */
 export class DataSources implements AsyncDisposable {
   readonly #cleanup = new AsyncDisposableStack();
+  readonly #sources = new Map<string, DataSource>();
   #agent: Promise<AgentClient> | undefined;
 
   /** `file` is the backup that is being written. */
@@ -36,7 +38,7 @@ export class DataSources implements AsyncDisposable {
 
   /** Returns the sources by service. It does not throw if an agent fails, because a backup has to work on a bad day. */
   async find(deployed: readonly StoredService[]): Promise<Map<string, DataSource>> {
-    const sources = new Map<string, DataSource>();
+    const sources = this.#sources;
     for (const service of namesIfReadable(join(home(), "data")).filter(isServiceName)) {
       if (!lstatSync(join(home(), "data", service), { throwIfNoEntry: false })?.isDirectory()) continue;
       const sha256 = deployed.find(({ name }) => name === service)?.releases.at(-1)?.package;
@@ -67,11 +69,21 @@ export class DataSources implements AsyncDisposable {
     try {
       // A node that has owned the data may have writes that no other node has, so it never saves another node's files.
       await using other = isFollower ? await connectToOtherOwner(service) : undefined;
-      return await this.#pulled({ service, owner: other ?? agent, isOwn: !isFollower, exclude, file: this.file });
+      const place = { file: this.file, reservedBytes: this.#bytesBeside(service) };
+      return await this.#pulled({ service, owner: other ?? agent, isOwn: !isFollower, exclude, ...place });
     } catch (error) {
       const kind = !isFollower ? "service" : status.role === "follower" ? "follower" : "partial";
       return { kind, exclude, obstacle: toCellError(error).message };
     }
+  }
+
+  /** The size of the other services' files, apart from those whose cuts have taken their room already. */
+  #bytesBeside(service: string): number {
+    const data = join(home(), "data");
+    const others = namesIfReadable(data).filter((name) => name !== service && this.#sources.get(name)?.kind !== "cut");
+    return sum(
+      others.map((name) => sum([...listFolder(join(data, name), []).files.values()].map(({ bytes }) => bytes))),
+    );
   }
 
   /** Returns a cut, unless the owner cannot copy all files. Throws like `takeCut`. */

@@ -1,18 +1,17 @@
 import { tolerating } from "../../../base/mod.ts";
-import { namesIn, statusOf } from "../../../data/changes/mod.ts";
+import { namesIn, SECTOR_BYTES, statusOf } from "../../../data/changes/mod.ts";
 import { databaseOf, PathFilter } from "../../../data/watch/mod.ts";
 import { HERE_SUFFIX } from "../../../host/home/mod.ts";
 import { joinPath } from "../../../host/sys/file_events/mod.ts";
 import { GONE } from "../non_utf8_paths.ts";
 
-/** The unit of `Stats.blocks`. */
-const SECTOR_BYTES = 512;
 /** The backup itself names the files that it cannot read. */
 const UNREADABLE = [...GONE, "EACCES", "ENAMETOOLONG"];
 
 /** A regular file in a listing. */
 export interface ListedFile {
-  readonly inode: number;
+  /** The inode with its time of birth, because a new file may get the number of a deleted one. */
+  readonly identity: string;
   /** Changes with each write, and when the file is renamed or replaced. A hash, since there may be millions. */
   readonly stamp: number;
   /** The disk space that it takes. */
@@ -46,7 +45,11 @@ export function listFolder(folder: string, exclude: readonly string[]): FolderLi
         parents.push(path);
       } else if (found.isFile()) {
         const stamp = Number(Bun.hash(`${found.ino} ${found.size} ${found.mtimeNs} ${found.ctimeNs}`));
-        files.set(path, { inode: Number(found.ino), stamp, bytes: Number(found.blocks) * SECTOR_BYTES });
+        files.set(path, {
+          identity: `${found.ino} ${found.birthtimeNs}`,
+          stamp,
+          bytes: Number(found.blocks) * SECTOR_BYTES,
+        });
       }
     }
   }

@@ -367,7 +367,7 @@ export class FleetCore {
     const programs = [...new Set(this.names().flatMap((service) => this.#programsOf(service)))].sort();
     this.#programsAtMs = programs.length === 0 ? Infinity : this.options.steadyMs() + PROGRAMS_POLL_MS;
     let body: NodeSpec = { ...spec, kind: "node", isDrained };
-    const labels = { ...this.options.machineLabels(programs), ...this.options.isPublic() && { [PUBLIC_LABEL]: "1" } };
+    const labels = { ...this.options.isPublic() && { [PUBLIC_LABEL]: "1" }, ...this.options.machineLabels(programs) };
     for (const [key, value] of Object.entries(labels)) {
       const longer = { ...body, labels: { [key]: value, ...body.labels } };
       if (fitsIntoRecord(longer)) body = longer;

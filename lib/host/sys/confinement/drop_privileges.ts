@@ -17,6 +17,7 @@ export const CAPABILITIES = {
 export type Capability = keyof typeof CAPABILITIES;
 
 const LINUX_CAPABILITY_VERSION_3 = 0x20080522;
+const PR_SET_DUMPABLE = 4;
 const PR_SET_NO_NEW_PRIVS = 38;
 
 /**
@@ -27,6 +28,11 @@ export function dropPrivileges(kept: readonly Capability[]): void {
   systemCall("giving up new privileges", "prctl", PR_SET_NO_NEW_PRIVS, 1);
   const mask = kept.reduce((bits, name) => bits | 1 << CAPABILITIES[name], 0);
   changeCapabilities((bits, index) => index < 3 ? bits & mask : 0);
+}
+
+/** Keeps other processes of this user out of this one's memory and descriptors, until it executes a program. */
+export function closeToOtherProcesses(): void {
+  systemCall("closing this process to others", "prctl", PR_SET_DUMPABLE, 0);
 }
 
 /**

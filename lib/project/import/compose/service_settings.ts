@@ -2,7 +2,7 @@ import { addressPrefix, MINUTE, parseDurationMs, toCellError } from "../../../ba
 import type { ValueType } from "../../../host/toml/mod.ts";
 import { parseImageReference } from "../../../image/format/mod.ts";
 import { CELL_KEYS } from "../../package/mod.ts";
-import { type Setting, setting, type SettingValue } from "../proposal.ts";
+import { type Setting, setting, type SettingValue, STAY_UP_LINE } from "../proposal.ts";
 import { commandWithSecrets } from "./command_secrets.ts";
 import type { Connections } from "./connections.ts";
 import type { Context } from "./context.ts";
@@ -78,7 +78,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
       `${name} names no volume, so no other node has a copy of its data, and a restart keeps only the image's own volumes. If the data matters, add`,
       "[cell.data]",
       "open_files = true",
-      "stay_up = true",
+      STAY_UP_LINE,
     );
   }
   return [

@@ -3,7 +3,7 @@ import { buildVariables } from "../../build/mod.ts";
 import { parseEnvironment } from "../../package/mod.ts";
 import { withPasswordVariables } from "../compose/mod.ts";
 import type { ProjectFolder } from "../project_folder.ts";
-import { type Proposal, type Setting, setting, type Todo } from "../proposal.ts";
+import { type Proposal, type Setting, setting, STAY_UP_LINE, type Todo } from "../proposal.ts";
 import { BUILD_FOLDER, type Command, type Recipe, when } from "./recipe.ts";
 
 /** The service that runs a recipe. */
@@ -87,7 +87,7 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
     ),
     ...when(
       data.length > 0 || possibleData.length > 0,
-      optional(`The data lies on one node. For copies on others, add to ${file}:`, "[cell.data]", "stay_up = true"),
+      optional(`The data lies on one node. For copies on others, add to ${file}:`, "[cell.data]", STAY_UP_LINE),
     ),
     ...when(image === undefined && project.hasFile("Dockerfile"), {
       text: "These settings use no image. If this file installs system packages, each node needs them.",
