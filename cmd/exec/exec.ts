@@ -4,6 +4,7 @@ import { type AgentClient, isTooOld } from "../../lib/service/agent_client/mod.t
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { SignalRelay } from "../process/signal_relay.ts";
+import { say } from "../terminal/stderr.ts";
 import { programOutput } from "../terminal/stdout.ts";
 import { isTerminal, STDERR, STDOUT } from "../terminal/tty.ts";
 import { warn } from "../terminal/warn.ts";
@@ -51,7 +52,8 @@ export function command(): AnyCommand {
 /** Runs the command through the agent, and relays its standard streams, signals and exit code. */
 async function relay(agent: AgentClient, method: "exec" | "execInside", request: ExecRequest): Promise<void> {
   const signals = new SignalRelay();
-  const write = { stdout: programOutput("stdout"), stderr: programOutput("stderr") };
+  const sayEnded = (): void => say("cell: the command is ended, because nothing reads its output any more");
+  const write = { stdout: programOutput("stdout", sayEnded), stderr: programOutput("stderr") };
   for await (const event of explainingLoss(agent[method](request, input()))) {
     if (event.kind === "stdout" || event.kind === "stderr") await write[event.kind](event.bytes);
     else if (event.kind === "ended") process.exitCode = event.exitCode;

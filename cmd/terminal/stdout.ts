@@ -38,14 +38,15 @@ async function writeAll(data: string | Uint8Array): Promise<void> {
 
 /**
  * Returns a writer for the output of a program that the user has started. Control characters pass through unescaped, as
- * with ssh. Signals are still handled while a write waits for the reader.
+ * with ssh. Signals are still handled while a write waits for the reader. If the reader has gone, it calls `onClosed`, and
+ * exits.
  */
-export function programOutput(name: "stdout" | "stderr"): (bytes: Uint8Array) => Promise<void> {
-  const stream = process[name].on("error", endIfClosed);
+export function programOutput(name: "stdout" | "stderr", onClosed?: () => void): (bytes: Uint8Array) => Promise<void> {
+  const stream = process[name].on("error", (error) => endIfClosed(error, onClosed));
   return async (bytes) => {
     const error = await new Promise((resolve) => stream.write(bytes, resolve));
     if (!error) return;
-    endIfClosed(error);
+    endIfClosed(error, onClosed);
     throw error;
   };
 }
@@ -116,6 +117,8 @@ function dataForStdout(data: string | Uint8Array): string | Uint8Array {
 }
 
 /** Exits if the error is EPIPE, which means that stdout has no reader any more. */
-function endIfClosed(error: unknown): void {
-  if (error instanceof Error && "code" in error && error.code === "EPIPE") process.exit(0);
+function endIfClosed(error: unknown, beforeExit?: () => void): void {
+  if (!(error instanceof Error && "code" in error && error.code === "EPIPE")) return;
+  beforeExit?.();
+  process.exit(0);
 }

@@ -24,3 +24,9 @@ test("of releases side by side the busiest decides", () => {
   expect(idleSurplus([idle, [slotOf({ number: 3, idleMs: 0 })]], IDLE_MS)).toBe(0);
   expect(idleSurplus([], IDLE_MS)).toBe(0);
 });
+
+test("an instance in which a command runs is not idle", () => {
+  const slot = slotOf({ number: 1, idleMs: IDLE_MS });
+  slot.hasCommand = true;
+  expect(idleSurplus([[slot]], IDLE_MS)).toBe(0);
+});

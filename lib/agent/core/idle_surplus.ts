@@ -2,7 +2,8 @@ import type { Slot } from "./slot.ts";
 
 /**
  * Returns how many instances of each release may stop as idle, according to their last heartbeats. An instance that has
- * not reported is not idle. Releases that run side by side share one count, so the busiest release decides.
+ * not reported is not idle, nor is one with a `cell exec`. Releases that run side by side share one count, so the busiest
+ * release decides.
  */
 export function idleSurplus(slotsByRelease: readonly (readonly Slot[])[], idleMs: number): number {
   const counts = slotsByRelease.map((slots) => slots.filter((slot) => isIdle(slot, idleMs)).length);
@@ -10,5 +11,5 @@ export function idleSurplus(slotsByRelease: readonly (readonly Slot[])[], idleMs
 }
 
 function isIdle(slot: Slot, idleMs: number): boolean {
-  return slot.isUp && slot.load?.inFlight === 0 && slot.idleMs() >= idleMs;
+  return slot.isUp && !slot.hasCommand && slot.load?.inFlight === 0 && slot.idleMs() >= idleMs;
 }

@@ -1,13 +1,13 @@
 import type { Slot } from "./slot.ts";
 
 /**
- * Returns the `count` slots to stop first: slots that are not up, then those without a call in flight, then the
- * slowest, the least busy, and the highest number.
+ * Returns the `count` slots to stop first: slots that are not up, then those without a call or a `cell exec`, then
+ * the slowest, the least busy, and the highest number.
  */
 export function firstToStop(slots: readonly Slot[], count: number): Slot[] {
   if (count <= 0) return [];
   const ranked = slots.toSorted((a, b) =>
-    rank(a) - rank(b) || Number(hasCalls(a)) - Number(hasCalls(b)) || b.latencyMs - a.latencyMs ||
+    rank(a) - rank(b) || Number(isBusy(a)) - Number(isBusy(b)) || b.latencyMs - a.latencyMs ||
     b.idleMs() - a.idleMs() ||
     (a.load?.inFlight ?? 0) - (b.load?.inFlight ?? 0) ||
     b.id.number - a.id.number
@@ -15,8 +15,8 @@ export function firstToStop(slots: readonly Slot[], count: number): Slot[] {
   return ranked.slice(0, count);
 }
 
-function hasCalls({ load }: Slot): boolean {
-  return (load?.inFlight ?? 0) > 0;
+function isBusy({ load, hasCommand }: Slot): boolean {
+  return (load?.inFlight ?? 0) > 0 || hasCommand;
 }
 
 function rank(slot: Slot): number {

@@ -69,7 +69,7 @@ export class Slot {
   prolongedAt = -Infinity;
   /** When this slot's process was last known to wait for a sync of its data. */
   syncingAt = -Infinity;
-  /** Whether `cell exec` ran in or beside this slot's process at the last tick. */
+  /** Whether `cell exec` ran in or beside this slot's process at the last tick or heartbeat. */
   hasCommand = false;
   /** Whether the draining process has freed its exclusive resources. */
   hasHandedOver = false;

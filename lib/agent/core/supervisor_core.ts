@@ -116,13 +116,21 @@ export class SupervisorCore {
     });
   }
 
-  /** Reports a heartbeat that is `ageMs` old. Returns "unknown" if the process must register again. */
-  onHeartbeat(id: InstanceId, pid: number, load: LoadReport, now: number, ageMs = 0): Effect[] | "unknown" {
+  /** Reports a heartbeat that is `ageMs` old. Returns "unknown" if the process must register again. See `Slot.hasCommand`. */
+  onHeartbeat(
+    id: InstanceId,
+    pid: number,
+    load: LoadReport,
+    now: number,
+    ageMs = 0,
+    hasCommand = false,
+  ): Effect[] | "unknown" {
     const service = this.#services.get(id.service);
     const slot = service?.slots.get(id.number);
     if (service === undefined || slot?.pid !== pid) return "unknown";
     const step = this.#begin(now);
     const isTried = service.trial.rollout !== undefined;
+    slot.hasCommand = hasCommand;
     service.onHeartbeat(slot, load, ageMs, step);
     if (isTried || step.effects.length > 0 || step.now >= this.#nextTickAt) return this.#finish(step);
     // The heartbeat has changed only this slot's deadline, so do not recompute the next tick from all slots. The tick

@@ -252,7 +252,7 @@ export class Supervisor {
 
   /** Handles a heartbeat that is `ageMs` old. Returns "unknown" if the worker must register again. */
   onHeartbeat(id: InstanceId, pid: number, load: InstanceLoad, ageMs = 0): "known" | "unknown" {
-    const effects = this.core.onHeartbeat(id, pid, load, this.now(), ageMs);
+    const effects = this.core.onHeartbeat(id, pid, load, this.now(), ageMs, this.tasks.spares(id));
     if (effects === "unknown") return "unknown";
     this.workers.reported(id, pid, load);
     this.processes.watchLog(id);

@@ -99,7 +99,8 @@ export const FINDING_RULES = {
     namesService: true,
     isPerNode: true,
     meaning: "A program without a `health` key answers with 503, as in a maintenance mode. Cell does not restart it.",
-    advice: "Wait for the maintenance to end, or read `cell logs SERVICE`. `cell restart SERVICE` starts it anew.",
+    advice:
+      "Wait for the maintenance to end, or end it with `cell exec`. A new instance does not start while it answers 503.",
   },
   "network-off": {
     group: "node",
