@@ -37,7 +37,7 @@ export function restoreCommand(): AnyCommand {
         await confirm(
           `The backup of ${service} ${before}.\n` +
             "The restored state may be older than you expect. If another service writes this backup, it can no longer do so.\n" +
-            `To only look at the backup: cell data pull ${service} FOLDER --at 1s`,
+            `To only look at the backup: cell data pull ${service} FOLDER --at ${at?.toISOString() ?? "1s"}`,
           options.yes,
         );
       }

@@ -43,6 +43,7 @@ export function takeoverCommand(): AnyCommand {
         throw new CellError("ABORTED", `${node} has the most recent copy by now. Nothing was changed`);
       }
       await using agent = await connectToAgent({ node: nodeId });
+      const beganAt = new Date();
       await agent.takeOverData(
         service,
         Math.max(...now.nodes.map(({ epoch }) => epoch)),
@@ -52,6 +53,7 @@ export function takeoverCommand(): AnyCommand {
       await untilOwned(agent, service);
       if ("json" in command.optsWithGlobals()) await printJson({ service, owner: node });
       say(`${service}: ${node} owns the data`);
+      if (mayBeBehindBackup(now.nodes[0]!)) say(backupAdvice(service, beganAt));
     });
 }
 
@@ -98,7 +100,7 @@ async function lastReceived(service: string, { nodes }: DataSurvey): Promise<Dat
 
 /** The parts of a survey that say where the copies are. */
 interface SurveyedCopies extends Pick<DataSurvey, "silent" | "reach"> {
-  readonly nodes: readonly Pick<DataSurvey["nodes"][number], "node" | "role">[];
+  readonly nodes: readonly Pick<DataSurvey["nodes"][number], "node" | "role" | "hasBackup">[];
   readonly kept: { readonly copies?: readonly { readonly node: string; readonly isLive: boolean }[] | undefined };
 }
 
@@ -143,8 +145,24 @@ export function consequencesOf(
       "An owner that cannot be reached may go on until its first contact with these nodes. If it has further writes, " +
       "both histories are kept, and cell health --all fails until you have chosen one.",
     ],
+    ...mayBeBehindBackup(nodes[0]!)
+      ? ["Its backup may have later writes. This command ends with the way to restore them."]
+      : [],
     `Until another copy is in sync, new writes will be only on ${node}.`,
   ].join("\n");
+}
+
+/** Whether another owner may have backed up writes that a node lacks. */
+function mayBeBehindBackup({ role, hasBackup }: SurveyedCopies["nodes"][number]): boolean {
+  return hasBackup === true && role !== "owner";
+}
+
+/** The new owner's files become the backup's newest state, so only a time leads to the former owner's last one. */
+function backupAdvice(service: string, takeoverAt: Date): string {
+  const at = `--at ${takeoverAt.toISOString().slice(0, 19)}Z`;
+  return "The backup may have later writes of the former owner.\n" +
+    `  To look at them:                     cell data pull ${service} NEW_FOLDER ${at}\n` +
+    `  To replace the present data by them: cell data restore ${service} ${at}`;
 }
 
 async function untilOwned(agent: AgentClient, service: string): Promise<void> {

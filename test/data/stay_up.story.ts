@@ -1,6 +1,8 @@
 /** The simulation in `lib/agent/ownership` checks the rules, and `test/stability` a home that is offline. */
 import { expect, test } from "bun:test";
-import { MINUTE } from "../../lib/base/mod.ts";
+import { mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
@@ -50,6 +52,35 @@ test.skipIf(process.platform !== "linux")(
     await ann.kill();
     await until(async () => (await bob.cell(["call", "notes", "add", "later"])).exit === 0, "a failover", 2 * MINUTE);
     expect(await bob.call<string[]>("notes", "add", "later")).toContain("alone");
+  },
+  5 * MINUTE,
+);
+
+test.skipIf(process.platform !== "linux")(
+  "a takeover names the restore that brings back the writes which the lost owner has made alone",
+  async () => {
+    await using cluster = await TestCluster.start({ ann: {}, bob: {} });
+    await untilNodeSpecsKnown(cluster.nodes);
+    const [ann, bob] = cluster.nodes as [ClusterNode, ClusterNode];
+    const place = mkdtempSync(join(ann.folder, "backup-"));
+    await ann.ok(["secret", "set", "notes", "CELL_BACKUP_KEY", "--new"], { stdin: "a key that only tests use" });
+    await deploy(ann, `stay_up = true\nbackup = "${place}"`);
+    await untilData(ann, "fewer than three members", 1);
+    const [owner, follower] = (await ann.ok(["data", "notes"])).stdout.match(/^ann +owner/m) ? [ann, bob] : [bob, ann];
+    await follower.ok(["down"]);
+    await owner.call("notes", "add", "alone");
+    const writtenAtMs = Date.now();
+    await until(async () => {
+      const { backup } = await owner.json<{ backup: { completeAt: string } }>(["data", "notes", "--json"]);
+      return Date.parse(backup.completeAt) > writtenAtMs + 2 * SECOND;
+    }, "the backup");
+    await owner.kill();
+    await follower.up();
+
+    const { stderr } = await follower.ok(["data", "takeover", "notes", "--yes"]);
+    expect(await follower.call<string[]>("notes", "add", "later")).not.toContain("alone");
+    await follower.ok([.../cell (data restore .*)/.exec(stderr)![1]!.split(" "), "--yes"]);
+    expect(await follower.call<string[]>("notes", "add", "last")).toContain("alone");
   },
   5 * MINUTE,
 );

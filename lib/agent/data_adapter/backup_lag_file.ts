@@ -13,6 +13,14 @@ interface StoredLag {
   readonly sinceMs: number;
 }
 
+/** Since when the backup in `place` is behind, if this node has noted that as the owner in `epoch` or later. */
+export function storedLagSinceMs(metaFolder: string, place: string, epoch: number): number | undefined {
+  return readJson(join(metaFolder, LAG_FILE), (stored: StoredLag) => {
+    const isOwn = stored.format === FORMAT && stored.place === place && stored.epoch >= epoch;
+    return isOwn && stored.sinceMs < Date.now() ? stored.sinceMs : undefined;
+  });
+}
+
 /**
  * Tells the next agent since when a backup is behind. Otherwise each restart would begin the count anew, and a node that
  * restarts often would never report its backup as down. The file exists only while the backup is behind.
@@ -26,12 +34,8 @@ export class BackupLagFile {
 
   constructor(metaFolder: string, private readonly place: string, private readonly epoch: number) {
     this.#path = join(metaFolder, LAG_FILE);
-    const read = (stored: StoredLag): number | undefined => {
-      // After a longer interval of epochs, another owner may have caught up.
-      const isOwn = stored.format === FORMAT && stored.place === place && stored.epoch >= epoch - 1;
-      return isOwn && stored.sinceMs < Date.now() ? stored.sinceMs : undefined;
-    };
-    this.firstSinceMs = readJson(this.#path, read) ?? Date.now();
+    // After a longer interval of epochs, another owner may have caught up.
+    this.firstSinceMs = storedLagSinceMs(metaFolder, place, epoch - 1) ?? Date.now();
   }
 
   /** Records that the backup lacks the writes from `sinceMs` on, or with undefined that it is not behind. */

@@ -7,7 +7,7 @@ import { openCapture } from "../../data/capture/mod.ts";
 import { CHANGE_FORMAT } from "../../data/changes/mod.ts";
 import { BACKUP_KEY_SECRET, defaultDataSettings } from "../../project/package/mod.ts";
 import { backupFindings } from "./backup_findings.ts";
-import { OwnedBackup } from "./backups.ts";
+import { OwnedBackup, stoppedBackupStatus } from "./backups.ts";
 
 const test = anyTest.skipIf(process.platform !== "linux");
 const [wall, steady] = [eachAtTime(Date.UTC(2026, 0)), eachOnSteadyClock()];
@@ -77,3 +77,17 @@ test("a failing backup is down after five minutes, also across restarts, until i
   writeFileSync(obstacle, "");
   expect(codesOf(await owner(5))).toEqual(["backup-failing"]);
 });
+
+test.each([true, false])(
+  "a stopped owner's backup is a finding if its folder had vanished: %p",
+  async (hasVanished) => {
+    await owner(1);
+    if (hasVanished) renameSync(join(root, "place"), join(root, "away"));
+    pass(1000);
+    writeFileSync(join(root, "data/last"), "write");
+    await opened.disposeAsync();
+    pass(5 * MINUTE);
+    const status = stoppedBackupStatus("shop", join(root, "meta"), join(root, "place"), 1);
+    expect(backupFindings("shop", status).map(({ code }) => code)).toEqual(hasVanished ? ["backup-down"] : []);
+  },
+);

@@ -12,7 +12,7 @@ import {
 } from "../../data/backup/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
 import type { BackupStatus } from "../../service/agent_api/mod.ts";
-import { BackupLagFile } from "./backup_lag_file.ts";
+import { BackupLagFile, storedLagSinceMs } from "./backup_lag_file.ts";
 import type { OwnedData } from "./data_node.ts";
 
 /** A backup that is this far behind counts as down. */
@@ -30,6 +30,20 @@ const NAMED_FILES_MAX = 3;
 /** Says that a backup lacks files, as a phrase that follows "its backup". */
 export function lackingProblem(lacking: LackingFiles): string {
   return `lacks ${lackingText(lacking, NAMED_FILES_MAX)}, so the service may not work after a restore`;
+}
+
+/** The status of a backup whose owner has stopped in `epoch`; null unless it has left the backup behind. */
+export function stoppedBackupStatus(
+  service: string,
+  metaFolder: string,
+  place: string,
+  epoch: number,
+): BackupStatus | null {
+  const sinceMs = storedLagSinceMs(metaFolder, place, epoch);
+  if (sinceMs === undefined || Date.now() - sinceMs <= BEHIND_MS_MAX) return null;
+  const problem = `may lack the writes since ${new Date(sinceMs).toISOString().slice(0, 19)}Z, and has stopped with ` +
+    `the service. Check its place, and then run: cell restart ${service}`;
+  return { place, completeAt: null, verifiedAt: null, problem, ...Date.now() - sinceMs >= DOWN_MS && { isDown: true } };
 }
 
 /** The generated secrets for the backup of one service. */
@@ -139,7 +153,7 @@ export class OwnedBackup {
   #noteLag(): void {
     const [lag, storedAtMs] = [this.#opened?.lag, this.#backup?.storedAtMs];
     if (storedAtMs === undefined) lag?.note(lag.firstSinceMs);
-    else lag?.note(Date.now() - storedAtMs > BEHIND_MS_MAX ? storedAtMs : undefined);
+    else lag?.note(Date.now() - storedAtMs > BEHIND_MS_MAX || this.#backup!.hasLostPlace ? storedAtMs : undefined);
   }
 
   async #tick(): Promise<void> {

@@ -13,6 +13,7 @@ import type { DataApi, DataSummary, NodeDataStatus } from "../../service/agent_a
 import { hasFullDisk } from "../health/mod.ts";
 import type { Copy, Ownership } from "../ownership/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
+import { stoppedBackupStatus } from "./backups.ts";
 import { CopyPeers } from "./copy_peers.ts";
 import { holdData } from "./data_holds.ts";
 import type { DataOptions } from "./data_leases.ts";
@@ -103,7 +104,13 @@ export class DataNode implements DataApi {
       settings,
       nodeName: ports.nodeName,
       ownName: () => this.options.cluster.name,
-      backup: () => this.transfers.backupStatus(service),
+      backup: () => {
+        if (replica.owner !== undefined) return this.transfers.backupStatus(service);
+        const place = this.options.local.supervisor.deployed.get(service) && settings()?.backup;
+        return place && disk.state?.role === "released"
+          ? stoppedBackupStatus(service, metaFolder, place, disk.state.epoch)
+          : null;
+      },
       hasFiles: () => namesIfReadable(folder).some((name) => name !== ID_FILE),
       isReplacing: () => this.transfers.isReplacing(service),
     };

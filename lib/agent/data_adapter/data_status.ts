@@ -86,6 +86,7 @@ export async function nodeDataStatus(
       ...coverageWarnings(caches, replica.owner?.capture.skewedDatabases ?? []),
     ],
     owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files, omitted),
+    ...copy.settings()?.backup !== undefined && { hasBackup: true },
   };
 }
 
@@ -133,7 +134,7 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
       : ["files-set-aside", `${where}. ${ONLY_COPY}. Then move the folder away`] as const;
     add(code, text, { subject: folder });
   }
-  if (owner === undefined) return findings;
+  if (owner === undefined) return [...findings, ...backupFindings(service, copy.backup())];
   const { copies, minCopies, wantedCopies, unprotected } = ownedStatus(copy, owner, []);
   const lacking = copies.filter(({ state }) => state !== "owner" && state !== "in sync");
   const count = copies.length - lacking.length;

@@ -571,5 +571,20 @@ test("a backup whose place was emptied is complete up to no time, until it is wr
   await backup.checkPlace();
   expect(backup.completeAtMs).toBeUndefined();
   await live(MINUTE);
-  expect([backup.problem, await restored()]).toEqual([undefined, "one"]);
+  expect([backup.problem, await restored()]).toEqual([expect.stringContaining("Earlier times may be lost"), "one"]);
+});
+
+test.each(["idle", "writing"])("a place that has gone back to an earlier state is written anew (%s)", async (kind) => {
+  const { backup, write, live } = owner();
+  await write("one");
+  await live(MINUTE);
+  const earlier = new Set(storage.objects.keys());
+  await write("two");
+  await live(MINUTE);
+  for (const name of storage.objects.keys()) if (!earlier.has(name)) storage.objects.delete(name);
+  if (kind === "writing") await write("three");
+  await backup.checkPlace();
+  expect([backup.completeAtMs, backup.problem]).toEqual([undefined, expect.stringContaining("changes are gone")]);
+  await live(MINUTE);
+  expect([backup.completeAtMs, await restored()]).toEqual([wall.nowMs, kind === "idle" ? "two" : "three"]);
 });

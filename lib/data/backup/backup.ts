@@ -313,23 +313,31 @@ export class Backup implements Disposable {
   }
 
   /**
-   * Stops appending to the current generation if the backup's destination was emptied, or if another node has written a
+   * Stops appending to the current generation if the backup's destination was emptied or reset, or if another node has written a
    * newer snapshot there. Unless the generation is found, the progress since the last check is taken back.
    */
   async #checkPlace(): Promise<void> {
     const [writer, progress] = [this.#writer, this.#progress];
-    const generations = await this.repository.generations().catch((error: unknown) => {
-      this.#progress = this.#checkedProgress;
-      throw error;
-    });
+    const [generations, isStored] = await Promise.all([this.repository.generations(), writer?.isStillStored()])
+      .catch((error: unknown) => {
+        this.#progress = this.#checkedProgress;
+        throw error;
+      });
     if (writer === undefined || writer !== this.#writer) return;
     const newest = generations.at(-1);
     const isBeingWritten = this.#jobs.snapshot.running !== undefined && newest?.epoch === this.source.epoch &&
       this.repository.continues(newest, this.source);
+    if (newest?.id === writer.start.generationId && !isStored) {
+      this.#progress = this.#checkedProgress = {};
+      // Further segments would follow a missing one, so that no restore could read them.
+      this.#drop(writer);
+      return this.#onDamage("its latest changes are gone, as from a disk that was reset", false);
+    }
     if (newest?.id === writer.start.generationId || isBeingWritten) return void (this.#checkedProgress = progress);
     this.#drop(writer);
     if (!generations.some(({ id }) => id === writer.start.generationId)) this.#checkedProgress = {};
     this.#progress = this.#checkedProgress;
+    if (newest === undefined) this.#onDamage("the place was found empty", false);
     // This throws if the place is another's, and so names the problem before the next snapshot is due.
     await this.repository.newestFor(this.source);
   }

@@ -41,6 +41,10 @@ export class FolderStorage implements Storage {
     return this.#inRoot(() => readFile(join(this.root, name)).catch(ignoreMissing));
   }
 
+  has(name: string): Promise<boolean> {
+    return this.#inRoot(async () => await stat(join(this.root, name)).catch(ignoreMissing) !== undefined);
+  }
+
   async *list(folder: string): AsyncGenerator<StoredObject> {
     for (const entry of await this.#inRoot(() => readdir(join(this.root, folder)).catch(ignoreMissing)) ?? []) {
       const name = `${folder}/${entry}`;

@@ -107,6 +107,10 @@ export class S3Storage implements Storage {
     return this.#request(2 * MIB, async () => await download() ?? await confirmMissing(), DOWNLOAD_ATTEMPTS_MAX);
   }
 
+  has(name: string): Promise<boolean> {
+    return this.#request(0, () => this.#client.exists(this.#prefix + name));
+  }
+
   async *list(folder: string): AsyncGenerator<StoredObject> {
     for (const query: Bun.S3ListObjectsOptions = { prefix: `${this.#prefix}${folder}/` };;) {
       const page = await this.#request(0, () => this.#listPage(query));

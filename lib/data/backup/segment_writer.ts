@@ -52,6 +52,7 @@ export class SegmentWriter implements Disposable {
   readonly storedNames: string[] = [];
   /** The segments from the snapshot on, with those before the start. */
   readonly #segments: string[];
+  #lastFound: string | undefined;
   #lacking: LackingFiles | undefined;
   /** The folder had no change from the last mark up to this time. Undefined before the first batch of a bridge. */
   #quietUntilMs: number | undefined;
@@ -114,6 +115,19 @@ export class SegmentWriter implements Disposable {
     if (this.#snapshotPoint === undefined) return;
     await storePoint(this.repository, this.start.generationId, [], this.#snapshotPoint);
     this.#snapshotPoint = undefined;
+  }
+
+  /**
+   * Whether the storage still has the last segment, and the one that was last at the previous call. A disk that has gone
+   * back to an earlier state lacks the former until the next upload, and the latter after it.
+   */
+  async isStillStored(): Promise<boolean> {
+    const last = this.#segments.at(-1);
+    for (const name of new Set([this.#lastFound, last])) {
+      if (name !== undefined && !await this.repository.storage.has(name)) return false;
+    }
+    this.#lastFound = last;
+    return true;
   }
 
   /** Records that the stored batches have all writes from before `timeMs`, and that no more follow. */

@@ -16,6 +16,8 @@ export interface Storage {
   put(name: string, bytes: Uint8Array): Promise<void>;
   /** Returns an object, or undefined if it does not exist. */
   get(name: string): Promise<Uint8Array | undefined>;
+  /** Whether an object exists, without downloading it. */
+  has(name: string): Promise<boolean>;
   /** The objects at any depth below a folder, in no particular order. */
   list(folder: string): AsyncIterable<StoredObject>;
   /** Deletes an object. A missing object is not an error. */

@@ -75,6 +75,8 @@ export interface NodeDataStatus {
   /** The warnings that `cell health` shows about this copy of the data. */
   warnings: string[];
   owned: OwnedDataStatus | null;
+  /** Set if the service has a continuous backup. */
+  hasBackup?: boolean;
 }
 
 /** The agent's methods about data copies. All throw NOT_FOUND for a service without `[cell.data]`. */

@@ -24,6 +24,10 @@ export class MemoryStorage implements Storage {
     return Promise.resolve(this.objects.get(name)?.bytes);
   }
 
+  has(name: string): Promise<boolean> {
+    return Promise.resolve(this.objects.has(name));
+  }
+
   async *list(folder: string): AsyncGenerator<StoredObject> {
     yield* this.names(folder).reverse().map((name) => ({ name, storedAtMs: this.objects.get(name)!.storedAtMs }));
   }
