@@ -1,7 +1,7 @@
 import { type ClusterStatus, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, answeringMembers, askNodes, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { decodeText, KIB, MS, pollWithin, SECOND, UsageError } from "../../lib/base/mod.ts";
-import { STAY_UP_ADVICE } from "../../lib/deploy/consequences/mod.ts";
+import { dependenceWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stderrStyle } from "../terminal/color.ts";
@@ -17,8 +17,6 @@ import type { JoinArguments } from "./join_arguments.ts";
 const JOIN_MS_MAX = 90 * SECOND;
 /** The maximum wait for the first peer, so that the output can name it. */
 const FIRST_PEER_MS_MAX = 3 * SECOND;
-/** The maximum wait for a node's list of the data that it owns. The join has succeeded by then. */
-const OWNED_DATA_MS_MAX = 3 * SECOND;
 const POLL_MS = 50 * MS;
 /** The limit for stdin, which is larger than the longest token. */
 const STDIN_BYTES_MAX = 16 * KIB;
@@ -88,18 +86,6 @@ async function join(joinArguments: JoinArguments | undefined): Promise<Joined> {
   } finally {
     line.clear();
   }
-}
-
-/** Returns a warning for each service whose data now depends on nodes that could not replace its owner. */
-async function dependenceWarnings(members: readonly Member[]): Promise<string[]> {
-  const answers = await askNodes(answeringMembers(members), (agent) => agent.ownedData(), OWNED_DATA_MS_MAX);
-  return answers.flatMap(({ member: owner, value = [] }) => {
-    const others = members.filter((member) => member !== owner).map(({ name }) => name);
-    const absence = others.length === 1 ? `${others[0]} is` : "most other nodes are";
-    return value.filter(({ lacksStayUp }) => lacksStayUp).map(({ service }) =>
-      `${service} on ${owner.name} gets copies of its data, and then stops while ${absence} off. ${STAY_UP_ADVICE}`
-    );
-  });
 }
 
 /** Returns the progress message that describes how the node will join. */

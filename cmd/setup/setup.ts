@@ -144,7 +144,7 @@ async function carryOut(
   }
   if (!dryRun) await member?.admit(shell);
   const problems = dryRun ? [] : await member?.contact(shell) ?? [];
-  warn(problems);
+  warn([...problems, ...dryRun ? [] : await member?.dependences() ?? []]);
   const { hasPassed, lines } = dryRun || remove
     ? { hasPassed: true, lines: [] }
     : await runDoctor(shell, { isJson: json === true, hasJoined: member !== undefined && problems.length === 0 });
