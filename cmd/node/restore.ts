@@ -22,7 +22,7 @@ export function command(): AnyCommand {
     .argument("<file>", "a backup")
     .option("--json", "print { home, node, createdAt, services, replaced, warnings }")
     .action(async (file, { json }) => {
-      const { kept, eventsSetAside, ...restored } = await restoreBackup(file);
+      const { kept, copied, eventsSetAside, ...restored } = await restoreBackup(file);
       warn(restored.warnings);
       if (eventsSetAside > 0) {
         warn([
@@ -34,6 +34,11 @@ export function command(): AnyCommand {
       if (kept.length > 0) {
         say(
           `Kept: ${nameList(kept)}. If other nodes know of later changes, those win; cell rollback undoes a release.`,
+        );
+      }
+      for (const service of copied) {
+        say(
+          `${service} does not start from these files by itself. If no other node has its data, run after cell up: cell data takeover ${service}`,
         );
       }
       if (json) return await printJson({ ...restored, replaced: restored.replaced ?? null });

@@ -7,9 +7,14 @@ import { MIB, MINUTE } from "../../lib/base/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until, whyNoHomeStage } from "../harness/mod.ts";
 
+/** A file appears whole. A part of it could fit into a follower's journal, which then needs room until it is applied. */
 const FILES = `import { randomBytes } from "node:crypto";
-import { readdirSync, rmSync, writeFileSync } from "node:fs";
-export function put(name: string, bytes: number): void { writeFileSync(name, randomBytes(bytes)); }
+import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+export function put(name: string, bytes: number): void {
+  mkdirSync(".cache", { recursive: true });
+  writeFileSync(".cache/draft", randomBytes(bytes));
+  renameSync(".cache/draft", name);
+}
 export function remove(name: string): void { rmSync(name); }
 export const list = (): string[] => readdirSync(".").filter((name) => !name.startsWith(".")).sort();`;
 

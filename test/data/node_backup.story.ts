@@ -97,6 +97,7 @@ describe.skipIf(process.platform !== "linux" || lacksTools("python3"))("cell bac
     await using backup = await backedUp(owner);
     expectOneMoment(backup);
     expect(backup.said[0]).not.toContain("data/db");
+    expect(backup.said[1]).toContain("cell data takeover db");
     expect(readFileSync(backup.pathOf("db/index/words"), "utf8")).toBe("excluded");
     expect(readFileSync(backup.pathOf("db/cache.db-wal"), "latin1")).toContain("in the log");
     expect(statSync(join(owner.folder, "node.backup")).size).toBeLessThan(RESERVED_BYTES);

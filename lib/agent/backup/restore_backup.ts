@@ -2,7 +2,7 @@ import { readdirSync, rmSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import { type Claim, claimName, home, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
-import { dataSettings, packageManifest } from "../../project/package/mod.ts";
+import { type DataSettings, dataSettings, packageManifest } from "../../project/package/mod.ts";
 import { noteRevision } from "../../store/identity/mod.ts";
 import type { StoredRelease } from "../state/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
@@ -26,6 +26,8 @@ export interface RestoredBackup {
   readonly services: readonly string[];
   /** The restored services that the cluster keeps. Other nodes may have newer records of them. */
   readonly kept: readonly string[];
+  /** The restored services with `[cell.data]`. Their files are no copy that may own the data by itself. */
+  readonly copied: readonly string[];
   /** Where the replaced files are; undefined where there were none. */
   readonly replaced: string | undefined;
   /** The number of queued events and dead letters that now exist only in the replaced files. */
@@ -93,16 +95,30 @@ async function restore(file: string): Promise<RestoredBackup> {
     const warnings = [...marksDoubts || !hasData ? doubts : doubtsOfOlderBackup()].map(([name, why]) =>
       doubtText(name, why)
     );
-    return { home: home(), node, createdAt: new Date(createdAt), services, kept, replaced, eventsSetAside, warnings };
+    const copied = stateIn(home()).filter(({ releases }) => releases.some(dataSettingsOf)).map(({ name }) => name);
+    return {
+      home: home(),
+      node,
+      createdAt: new Date(createdAt),
+      services,
+      kept,
+      copied,
+      replaced,
+      eventsSetAside,
+      warnings,
+    };
   }
 }
 
 /** Cell 0.3.0 took no cuts, although `open_files` says that a service needs one. */
 function doubtsOfOlderBackup(): Map<string, string> {
-  const needsCut = ({ package: sha256 }: StoredRelease): boolean =>
-    orElse(() => dataSettings(packageManifest(sha256))?.openFiles === true, false);
+  const needsCut = (release: StoredRelease): boolean => dataSettingsOf(release)?.openFiles === true;
   const running = stateIn(home()).filter(({ stopped, releases }) => !stopped && releases.some(needsCut));
   return new Map(running.map(({ name }) => [name, "an older Cell has read its files one by one while it ran"]));
+}
+
+function dataSettingsOf({ package: sha256 }: StoredRelease): DataSettings | undefined {
+  return orElse(() => dataSettings(packageManifest(sha256)), undefined);
 }
 
 /** Takes the agent's name lock, so that no agent can start. Throws if the agent or an instance is running. */

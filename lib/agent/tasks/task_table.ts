@@ -1,5 +1,6 @@
-import { CellError, MINUTE, MS, retryWithin, SECOND, succeeds, toCellError } from "../../base/mod.ts";
-import { checkDataDisk, formatInstanceId, INSTANCE_NUMBER_MAX } from "../../host/home/mod.ts";
+import { join } from "node:path";
+import { CellError, isDiskFull, MINUTE, MS, retryWithin, SECOND, succeeds, toCellError } from "../../base/mod.ts";
+import { checkDataDisk, formatInstanceId, home, INSTANCE_NUMBER_MAX } from "../../host/home/mod.ts";
 import { dataSettings, packageManifest } from "../../project/package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";
@@ -103,7 +104,7 @@ export class Tasks {
     // release.
     const kept = asked.isBeforeRelease ? release.marks.kept : undefined;
     const marks = { ...release.marks, kept, isLeased: fence !== undefined || undefined };
-    const task = new Task(id, { ...release, env: environmentOf(service, { ...release, marks }) }, asked, this.options);
+    const task = this.#launch(id, { ...release, env: environmentOf(service, { ...release, marks }) }, asked);
     const hasLease = (): boolean => fence === undefined || this.fenceOf(service) === fence;
     const polling = setInterval(() => {
       if (!hasLease()) task.stop(`was killed, because this node no longer owns ${service}`, "SIGKILL");
@@ -136,6 +137,18 @@ export class Tasks {
   }
 
   /** Returns a free instance number from the top of the range, which workers never reach. */
+  #launch(id: InstanceId, code: ReleaseCode, asked: TaskCommand): Task {
+    try {
+      return new Task(id, code, asked, this.options);
+    } catch (error) {
+      if (!isDiskFull(error)) throw error;
+      const advice = `Delete files on this node, for example in ${join(home(), "data", id.service)}`;
+      throw new CellError("RESOURCE_EXHAUSTED", `the disk of ${home()} is too full to start a command. ${advice}`, {
+        cause: error,
+      });
+    }
+  }
+
   #freeNumber(service: string): number {
     for (let number = INSTANCE_NUMBER_MAX - COMMANDS_MAX; number < INSTANCE_NUMBER_MAX; number++) {
       if (!this.#running.values().some(({ id }) => id.service === service && id.number === number)) return number;
