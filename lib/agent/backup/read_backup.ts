@@ -25,7 +25,7 @@ const TIME_MAX = 8.64e15;
 /** Each page of zeros becomes a hole, also in a backup that has written its zeros out. */
 const PAGE_BYTES = 4 * KIB;
 
-/** What a backup says about itself. */
+/** The facts that a backup records about itself. */
 export interface UnpackedBackup extends BackupHead {
   /** Why a service may not start from its files, by service. */
   readonly doubts: ReadonlyMap<string, string>;

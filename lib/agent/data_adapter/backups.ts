@@ -151,7 +151,8 @@ export class OwnedBackup {
   }
 
   #noteLag(): void {
-    const [lag, storedAtMs] = [this.#opened?.lag, this.#backup?.storedAtMs];
+    const lag = this.#opened?.lag;
+    const storedAtMs = this.#backup?.storedAtMs;
     if (storedAtMs === undefined) lag?.note(lag.firstSinceMs);
     else lag?.note(Date.now() - storedAtMs > BEHIND_MS_MAX || this.#backup!.hasLostPlace ? storedAtMs : undefined);
   }

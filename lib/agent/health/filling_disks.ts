@@ -46,7 +46,8 @@ function growingPaths(): string[] {
 function shortageText(path: string, trends: DiskTrends, nowMs: number): string | undefined {
   const disk = orElse(() => statfsSync(path), undefined);
   if (disk === undefined) return undefined;
-  const [freeBytes, bytes] = [disk.bavail * disk.bsize, disk.blocks * disk.bsize];
+  const freeBytes = disk.bavail * disk.bsize;
+  const bytes = disk.blocks * disk.bsize;
   // A file system that tells no size or counts no files reports zeros, which are never short.
   const ofBytes = trends.bytes.see(freeBytes, bytes, nowMs);
   const ofInodes = trends.inodes.see(disk.ffree, disk.files, nowMs);

@@ -41,7 +41,7 @@ export function modeOf(desired: DesiredState | undefined): Mode {
   return desired?.code.phase === "rolling" ? "uncopied on trial" : "uncopied";
 }
 
-/** What an owner knows when it decides about a reservation. */
+/** The facts by which an owner decides about a reservation. */
 export interface ReservationFacts {
   /** Whether no follower is in sync, and none is about to be. */
   readonly isOnlyCopy: boolean;

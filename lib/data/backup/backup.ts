@@ -174,7 +174,8 @@ export class Backup implements Disposable {
 
   /** Records up to when this owner has stored the writes, so that a quiet time before its end does not pass for a gap. */
   async recordEnd(): Promise<void> {
-    const [writer, { storedAtMs }] = [this.#writer, this];
+    const writer = this.#writer;
+    const { storedAtMs } = this;
     if (this.#jobs.upload.error !== undefined || writer?.storedLacking === undefined) return;
     if (storedAtMs !== undefined) await writer.end(storedAtMs);
   }
@@ -194,7 +195,8 @@ export class Backup implements Disposable {
   }
 
   #needsGeneration(): boolean {
-    const [writer, basis] = [this.#writer, this.#basis];
+    const writer = this.#writer;
+    const basis = this.#basis;
     if (writer === undefined || writer.isBridge || basis === undefined) return true;
     if (this.#isDamaged || this.#jobs.snapshot.error !== undefined) return true;
     if (this.#format !== this.source.format?.()) return true;
@@ -229,7 +231,9 @@ export class Backup implements Disposable {
     const { source, repository } = this;
     const { bridge, secrets, upload, point, check, trial } = this.#jobs;
     await (bridge.running ?? bridge.runNow());
-    const [startMs, damage, isFirst] = [Date.now(), this.#damage, this.#basis === undefined];
+    const startMs = Date.now();
+    const damage = this.#damage;
+    const isFirst = this.#basis === undefined;
     const signal = AbortSignal.any([this.#closed.signal, source.ended]);
     signal.throwIfAborted();
     using unused = new DisposableStack();
@@ -317,7 +321,8 @@ export class Backup implements Disposable {
    * newer snapshot there. Unless the generation is found, the progress since the last check is taken back.
    */
   async #checkPlace(): Promise<void> {
-    const [writer, progress] = [this.#writer, this.#progress];
+    const writer = this.#writer;
+    const progress = this.#progress;
     const [generations, isStored] = await Promise.all([this.repository.generations(), writer?.isStillStored()])
       .catch((error: unknown) => {
         this.#progress = this.#checkedProgress;

@@ -9,7 +9,7 @@ const ADDED_BYTES_MAX = 256 * MIB;
 /** With less data, a full snapshot takes no longer than the requests for building on the last one. */
 const RESUMED_BYTES_MIN = 4 * MIB;
 
-/** What a snapshot consists of: one full reading of the folder, and the differences that later owners have added. */
+/** The parts of a snapshot: one full reading of the folder, and the differences that later owners have added. */
 export interface SnapshotBasis {
   readonly fullAtMs: number;
   /** The sizes are those before compression, and include reused chunks. */

@@ -53,8 +53,9 @@ export function enterSandbox(workerPid: number, runner: Launch): Launch {
 
 /** Whether the sandbox of a worker has this process's binary at `path`, and not the one from before an upgrade. */
 export function hasOwnBinary(workerPid: number, path: string): boolean {
-  const [own, shown] = ["/proc/self/exe", `/proc/${workerPid}/root${path}`].map((file) => statSync(file));
-  return own!.dev === shown!.dev && own!.ino === shown!.ino;
+  const own = statSync("/proc/self/exe");
+  const shown = statSync(`/proc/${workerPid}/root${path}`);
+  return own.dev === shown.dev && own.ino === shown.ino;
 }
 
 /**

@@ -18,7 +18,7 @@ export interface Cut {
   readonly excluded: readonly string[];
 }
 
-/** What `takeCut` needs to know. */
+/** The arguments of `takeCut`. */
 export interface CutRequest {
   readonly service: string;
   /** The agent that owns the service's data. */

@@ -2,7 +2,7 @@ import { nameList } from "../../../base/mod.ts";
 import { databaseOf } from "../../../data/watch/mod.ts";
 import type { LiveFolder } from "./data_sources.ts";
 
-/** What has happened to a folder while a backup read it. The paths are relative to the folder. */
+/** The changes of a folder while a backup read it. The paths are relative to the folder. */
 export interface Reading {
   /** The files that were written, created or removed between the beginning and the end. */
   readonly changed: readonly string[];

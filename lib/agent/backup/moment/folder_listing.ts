@@ -18,7 +18,7 @@ export interface ListedFile {
   readonly bytes: number;
 }
 
-/** What a service's folder has. The paths are relative to it, and have to pass through `systemPath`. */
+/** The contents of a service's folder. The paths are relative to it, and have to pass through `systemPath`. */
 export interface FolderListing {
   /** The files, apart from the excluded ones. */
   readonly files: ReadonlyMap<string, ListedFile>;
