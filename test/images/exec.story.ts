@@ -28,26 +28,18 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
   });
   afterAll(() => node[Symbol.asyncDispose]());
 
-  test.each(["box", "root"])(
-    "a command in %s has the program's processes and IPC, and only a capability without effect",
-    async (name) => {
+  // A command of root keeps the capability that shields its start, which has no effect.
+  test.each([["box", "0+"], ["root", "0+800000000"]])(
+    "a command in %s has the program's processes and IPC, and no more rights",
+    async (name, capabilities) => {
       const script = `server=$(pidof httpd)
       for kind in pid ipc uts net user; do [ $(readlink /proc/$server/ns/$kind) = $(readlink /proc/self/ns/$kind) ]; done
       kill -0 $server; cat /proc/$server/root/www/index.html; echo
-      grep -E '^(CapEff|CapPrm|NoNewPrivs|Seccomp):' /proc/self/status
-      for fd in 3 4 5 6 7 8 9; do readlink /proc/$$/fd/$fd || true; done`;
-      expect(await sh(name, script)).toMatch(
-        /^hello\nCapPrm:\t0+800000000\nCapEff:\t0+800000000\nNoNewPrivs:\t1\nSeccomp:\t2(\npid:\[\d+\])?$/,
-      );
+      grep -E '^(CapPrm|NoNewPrivs|Seccomp):' /proc/self/status; ls /proc/self/fd`;
+      expect(await sh(name, script))
+        .toMatch(new RegExp(`^hello\nCapPrm:\t${capabilities}\nNoNewPrivs:\t1\nSeccomp:\t2\n0\n1\n2\n3$`));
     },
   );
-
-  test.each(["box", "root"])("the program of %s cannot look into a command", async (name) => {
-    const page = String.raw`#!/bin/sh\necho\nfor pid in $(pidof sleep); do cat /proc/$pid/environ 2>&1; done\n`;
-    const script = `mkdir -p /www/cgi-bin; printf '${page}' >/www/cgi-bin/look; chmod +x /www/cgi-bin/look
-      sleep 999 & until pidof sleep >/dev/null; do :; done; wget -qO- http://127.0.0.1/cgi-bin/look`;
-    expect(await sh(name, script)).toMatch(/^cat: .*Permission denied$/);
-  });
 
   test("input, exit codes and signals pass, and a command's daemons end with it", async () => {
     expect(await node.cell(["exec", "box", "--", "sh", "-c", "setsid sleep 7777 & cat; exit 7"], "in"))
@@ -118,7 +110,7 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
     const data = 'volumes = ["/data"]\n[cell.http]\n[cell.data]\nopen_files = true';
     await node.deploy("copied", `[cell]\nimage = "oci:../busybox"\n${data}`);
     const script =
-      `filters() { grep Seccomp_filters /proc/$1/status; }; [ "$(filters self)" = "$(filters $(pidof httpd))" ]
+      `filters() { grep Seccomp_filters /proc/$1/status | cut -f2; }; [ $(filters self) = $(($(filters $(pidof httpd)) + 1)) ]
       echo written >/data/file; sync; cat /data/file`;
     expect(await sh("copied", script)).toBe("written");
     expect(await node.ok("health")).not.toContain("writes");

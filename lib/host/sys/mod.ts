@@ -141,7 +141,7 @@ export { type Capability, closeToOtherProcesses, dropPrivileges } from "./confin
 export { passesOnLowPorts, withholdLowPorts, withLowPorts } from "./confinement/low_port_capability.ts";
 export { type FolderMount, mountPrivately } from "./confinement/private_mounts.ts";
 export { canMount, makeDevicesReadOnly, ownsDevices } from "./confinement/read_only_devices.ts";
-export { restrictBySeccomp, seccompFilter } from "./confinement/seccomp.ts";
+export { refuseAmbientCapabilities, restrictBySeccomp, seccompFilter } from "./confinement/seccomp.ts";
 export { hasMarkOf, markStart } from "./process/child_rlimit_mark.ts";
 export { displayPath } from "./files/display_path.ts";
 export { whyUnloadable } from "./files/unloadable_module_path.ts";

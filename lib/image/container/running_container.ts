@@ -7,8 +7,15 @@ import { existsSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import { FIRST_FILE, type Launch, type SandboxPlan, temporaryFolderOf } from "../../host/sandbox/mod.ts";
-import { allPids, jsonIfReadable, type ProcessEntry, processEntry, textIfReadable } from "../../host/sys/mod.ts";
-import { namespaceAt, namespaceOf, openNamespace, openOwnerOfNamespace } from "../../host/sys/namespaces/mod.ts";
+import {
+  allPids,
+  jsonIfReadable,
+  type ProcessEntry,
+  processEntry,
+  refuseAmbientCapabilities,
+  textIfReadable,
+} from "../../host/sys/mod.ts";
+import { namespaceAt, namespaceOf, openAllNamespaces, openOwnerOfNamespace } from "../../host/sys/namespaces/mod.ts";
 import { resolveInRoot } from "../store/mod.ts";
 import type { RootView } from "./container_root.ts";
 
@@ -48,7 +55,7 @@ export function findRunningContainer(
 
 /**
  * Returns the start of a launch that runs a command among the processes of a running container. `bubblewrap` is that
- * program with its options, and `files` are those that it reads. The command's words follow.
+ * program with its options, and `files` are those that it reads. The command's words follow. It restricts this thread, which has to start the launch.
  */
 export function joinProcesses(
   view: RootView,
@@ -62,20 +69,20 @@ export function joinProcesses(
   const owner = openOwnerOfNamespace(pid, "pid");
   const hasOwnIpc = namespaceOf(pid, "ipc") !== namespaceOf("self", "ipc");
   const hasOwnUsers = namespaceOf(pid, "user") !== namespaceAt(owner);
-  const pids = String(FIRST_FILE + files.length);
-  const users = String(FIRST_FILE + files.length + 1);
+  const namespaces = String(FIRST_FILE + files.length);
+  // The command needs no `SHIELD`, and loses it when bubblewrap executes it. A command of root keeps it.
+  refuseAmbientCapabilities();
   return {
     command: [
       ...["nsenter", `--target=${pid}`, `--user=/proc/${process.pid}/fd/${owner}`, "--preserve-credentials", "--uts"],
       ...hasOwnIpc ? ["--ipc"] : [],
-      ...["--", ...bubblewrap, ...SHIELD, "--new-session", "--pidns", pids],
-      ...hasOwnUsers ? ["--userns2", users] : [],
-      // bubblewrap leaves the descriptors of namespaces open in the command, but closes that of `--block-fd`. The one
-      // that stays leads to the command's own namespace. `--sync-fd` would close it, in a process without the shield.
-      ...["--block-fd", hasOwnUsers ? users : pids, "--"],
+      ...["--", ...bubblewrap, ...SHIELD, "--new-session", "--pidns", namespaces],
+      ...hasOwnUsers ? ["--userns2", namespaces] : [],
+      // bubblewrap leaves the descriptors of namespaces open in the command, but closes that of `--block-fd`.
+      ...["--block-fd", namespaces, "--"],
       ...hasTerminal && canTakeTerminal(view) ? TAKE_TERMINAL : [],
     ],
-    files: [...files, openNamespace(pid, "pid"), ...hasOwnUsers ? [openNamespace(pid, "user")] : []],
+    files: [...files, openAllNamespaces(pid)],
   };
 }
 

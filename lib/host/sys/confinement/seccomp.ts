@@ -97,6 +97,9 @@ const CLONE3 = 435;
 const { LOAD, IF_EQUAL, IF_ANY_BIT, RETURN } = BPF;
 const { NUMBER_AT, ARCHITECTURE_AT, FIRST_ARGUMENT_AT } = CALL_DATA;
 const { ALLOW, SKIP, EPERM, ENOSYS } = VERDICT;
+/** The number of `prctl` on x64 and on arm64. */
+const PRCTL = [157, 167] as const;
+const PR_CAP_AMBIENT = 47;
 const PR_SET_SECCOMP = 22;
 const SECCOMP_MODE_FILTER = 2;
 
@@ -120,7 +123,21 @@ export function seccompFilter(options: FilterOptions = {}): Uint8Array {
 
 /** Puts this thread, and all that it executes or starts, under `seccompFilter`. Call `dropPrivileges` first. */
 export function restrictBySeccomp(options: FilterOptions = { sharesPids: true }): void {
-  const filter = seccompFilter(options);
+  applyFilter(seccompFilter(options));
+}
+
+/**
+ * Keeps this thread and its future children from making a capability ambient, so that a program which is not root starts
+ * without any. Calls of other architectures pass, because this is no barrier. Throws on failure.
+ */
+export function refuseAmbientCapabilities(): void {
+  const abi = process.arch === "arm64" ? 1 : 0;
+  const ifAmbient: Instruction[] = [[LOAD, FIRST_ARGUMENT_AT], ...when(IF_EQUAL, PR_CAP_AMBIENT, [[RETURN, EPERM]])];
+  const ifPrctl: Instruction[] = [[LOAD, NUMBER_AT], ...when(IF_EQUAL, PRCTL[abi], ifAmbient)];
+  applyFilter(assemble([[LOAD, ARCHITECTURE_AT], ...when(IF_EQUAL, ARCHITECTURES[abi], ifPrctl), [RETURN, ALLOW]]));
+}
+
+function applyFilter(filter: Uint8Array): void {
   // struct sock_fprog { u16 len; struct sock_filter *filter; }
   const program = BigUint64Array.of(BigInt(filter.length / INSTRUCTION_BYTES), libc().addressOf(filter));
   systemCall("applying a seccomp filter", "prctl", PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program);

@@ -19,6 +19,7 @@ const NUMBERS = {
   mount_setattr: [442, 442],
   move_mount: [429, 429],
   unshare: [272, 97],
+  pidfd_open: [434, 434],
   pipe2: [293, 59],
   prctl: [157, 167],
   prlimit64: [302, 261],

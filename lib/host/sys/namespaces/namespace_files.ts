@@ -34,3 +34,8 @@ export function openOwnerOfNamespace(pid: number, kind: NamespaceKind): number {
     closeSync(fd);
   }
 }
+
+/** Opens a process as a descriptor through which each of its namespaces can be entered. Throws if it has ended. */
+export function openAllNamespaces(pid: number): number {
+  return systemCall("opening a process", "pidfd_open", pid, 0);
+}
