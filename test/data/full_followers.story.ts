@@ -7,7 +7,7 @@ import { MIB, MINUTE } from "../../lib/base/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until, whyNoHomeStage } from "../harness/mod.ts";
 
-/** A file appears whole. A part of it could fit into a follower's journal, which then needs room until it is applied. */
+/** A file appears whole, because a part of it could fit into a follower's journal. */
 const FILES = `import { randomBytes } from "node:crypto";
 import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 export function put(name: string, bytes: number): void {
@@ -17,6 +17,11 @@ export function put(name: string, bytes: number): void {
 }
 export function remove(name: string): void { rmSync(name); }
 export const list = (): string[] => readdirSync(".").filter((name) => !name.startsWith(".")).sort();`;
+
+function freeBytes(path: string): number {
+  const { bavail, bsize } = statfsSync(path);
+  return bavail * bsize;
+}
 
 /** Gives a node's home a small disk until the result is disposed of. */
 async function onSmallDisk(node: ClusterNode): Promise<AsyncDisposable> {
@@ -46,10 +51,7 @@ test.skipIf(whyNoHomeStage() !== undefined)(
     await untilInSync();
     await ann.call("files", "put", "small", "10");
 
-    for (const { home } of followers) {
-      const { bavail, bsize } = statfsSync(home);
-      await $`fallocate --length ${bavail * bsize - 12 * MIB} ${home}/filler`;
-    }
+    for (const { home } of followers) await $`fallocate --length ${freeBytes(home) - 12 * MIB} ${home}/filler`;
     expect((await ann.cell(["call", "files", "put", "large", String(20 * MIB)])).exit).not.toBe(0);
     let printed = "";
     await until(async () => {
@@ -57,12 +59,16 @@ test.skipIf(whyNoHomeStage() !== undefined)(
       printed = stdout + stderr;
       return exit === 1 && /writes fail, .*Make room on bob and cid.*: cell data takeover files/.test(printed);
     }, () => `health to name the full disks:\n${printed}`);
+    for (const { home } of followers) {
+      await until(() => freeBytes(home) > 8 * MIB, "a follower to drop the batch that does not fit");
+    }
 
     await ann.ok(["data", "takeover", "files", "--yes"]);
     await until(async () => (await ann.cell(["call", "files", "remove", "large"])).exit === 0, "a deletion");
-    await untilInSync();
     expect(await ann.call<string[]>("files", "list")).toEqual(["small"]);
+    // The deletion may have cut a batch short, so that it fits into a follower's journal but not beside it.
     for (const { home } of followers) rmSync(join(home, "filler"));
+    await untilInSync();
     await until(async () => (await ann.cell(["health", "--all"])).exit === 0, "a healthy cluster");
   },
   5 * MINUTE,
