@@ -1,4 +1,5 @@
-import { type CopySettings, isReserved, type Owner, type ReservationCause } from "../../data/replication/mod.ts";
+import type { ReservationCause } from "../../cluster/fleet/core/mod.ts";
+import { type CopySettings, isReserved, type Owner } from "../../data/replication/mod.ts";
 import type { FailoverStatus } from "../../service/agent_api/mod.ts";
 
 const REASONS: Record<ReservationCause, (owner: string) => string> = {

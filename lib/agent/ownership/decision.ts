@@ -1,5 +1,4 @@
-import type { DesiredState, Exemption, FutileFailover } from "../../cluster/fleet/core/mod.ts";
-import type { CopySettings, ReservationCause } from "../../data/replication/mod.ts";
+import type { DesiredState, Exemption, FutileFailover, ReservationCause } from "../../cluster/fleet/core/mod.ts";
 import type { Copy, Placement } from "./ports.ts";
 
 /**
@@ -41,6 +40,13 @@ export function modeOf(desired: DesiredState | undefined): Mode {
   return desired?.code.phase === "rolling" ? "uncopied on trial" : "uncopied";
 }
 
+/** The keys of `[cell.data]` that decide about a reservation. */
+export interface ReservationSettings {
+  readonly copies: number;
+  readonly failover?: "automatic" | "manual" | undefined;
+  readonly stayUp?: boolean | undefined;
+}
+
 /** The facts by which an owner decides about a reservation. */
 export interface ReservationFacts {
   /** Whether no follower is in sync, and none is about to be. */
@@ -53,7 +59,7 @@ export interface ReservationFacts {
 }
 
 /** Returns why no other node is to take the data over by itself, so that its owner needs no lease; or else undefined. */
-export function reservationCause(settings: CopySettings, facts: ReservationFacts): ReservationCause | undefined {
+export function reservationCause(settings: ReservationSettings, facts: ReservationFacts): ReservationCause | undefined {
   if (settings.failover === "manual") return "manual";
   if (settings.copies === 1 || facts.isOnlyCopy) return "only copy";
   if (!settings.stayUp || settings.failover !== undefined) return undefined;

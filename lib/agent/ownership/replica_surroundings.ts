@@ -1,6 +1,5 @@
-import type { CopyHint, LeaseState, PlacementView } from "../../cluster/fleet/core/mod.ts";
-import type { CopySettings, ReservationCause } from "../../data/replication/mod.ts";
-import { reservationCause } from "./decision.ts";
+import type { CopyHint, LeaseState, PlacementView, ReservationCause } from "../../cluster/fleet/core/mod.ts";
+import { reservationCause, type ReservationSettings } from "./decision.ts";
 import type { OwnershipPorts } from "./ports.ts";
 
 /** The part of `ReplicaPorts` through which a replica sees the placement and the lease. */
@@ -10,7 +9,7 @@ export interface ReplicaSurroundings {
   wantedNodes(count: number, current: readonly string[]): readonly string[];
   hasLiveCopy(node: string): boolean;
   mayRunOn(node: string): boolean;
-  reservationCause(settings: CopySettings, isOnlyCopy: boolean): ReservationCause | undefined;
+  reservationCause(settings: ReservationSettings, isOnlyCopy: boolean): ReservationCause | undefined;
   successor(): string | undefined;
   hasLaterOwner(epoch: number): boolean;
   hasCopyElsewhere(): boolean;

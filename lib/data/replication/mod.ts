@@ -68,7 +68,6 @@ export type {
   MessageOrder,
   RecordStore,
   ReplicaPorts,
-  ReservationCause,
   SessionHeader,
 } from "./ports.ts";
 export { Replica } from "./replica.ts";

@@ -1,5 +1,5 @@
 import type { Notifier } from "../../base/mod.ts";
-import type { FutileFailover, LeaseState } from "../../cluster/fleet/core/mod.ts";
+import type { LeaseState, ReservationCause } from "../../cluster/fleet/core/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type { CopySettings, CopyState, HistoryPoint, OwnerRecord, Position, StoredRecord } from "./owner_record.ts";
@@ -116,9 +116,6 @@ export interface CopyDisk {
  * Whether placement has chosen this node for the service. "unused" means that no release has `[cell.data]` any more.
  */
 export type Placement = "chosen" | "elsewhere" | "unused";
-
-/** Why data is reserved. "cluster away": it was reserved, and the owner has not reached the other nodes since. */
-export type ReservationCause = "manual" | "only copy" | FutileFailover | "cluster away";
 
 /** The dependencies of a `Replica`. */
 export interface ReplicaPorts {
