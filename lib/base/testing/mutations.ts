@@ -10,7 +10,7 @@ const TEXTS = [
   ...["", " ", "__proto__", "constructor", ".", "..", "../x", "/", "a/b", "\\", "*", "=", ",", "-1", "%", "%2e%2e"],
   ...["\0", "\r\n", "\u001b[2J", "é", "\ud800", "9".repeat(20), ...[63, 115, 128, 300].map((n) => "x".repeat(n))],
 ];
-const OTHER_TYPES = [undefined, null, true, 7, "text", [], [null], {}, { toString: 1 }];
+const OTHER_TYPES: unknown[] = [undefined, null, true, 7, "text", [], [null], {}, { toString: 1 }];
 const HEX_ID = /^(?:[0-9a-f]{8})+$/;
 
 /** Calls `run` for the seeds 1 to `count`, or for the one that CELL_SEED names. An error names its seed. */

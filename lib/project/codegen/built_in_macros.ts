@@ -4,7 +4,7 @@ import { cModels } from "./c/mod.ts";
 import { goModels } from "./go/mod.ts";
 import { javaModels } from "./java/mod.ts";
 import { jsonSchemaModels } from "./json_schema/mod.ts";
-import { type MacroTargetLanguage, refuse } from "./macro_target_language.ts";
+import { type MacroTargetLanguage, refuse } from "./model/mod.ts";
 import { dataclassModels, pydanticModels } from "./python/mod.ts";
 import { rustModels } from "./rust/mod.ts";
 

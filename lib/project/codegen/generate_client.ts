@@ -1,7 +1,6 @@
 import type { Schema } from "../../schema/mod.ts";
 import { header } from "./generated_file_banner.ts";
-import type { Language, ReleasedVersion } from "./language.ts";
-import { modelOf } from "./build_intermediate_model.ts";
+import { type Language, modelOf, type ReleasedVersion } from "./model/mod.ts";
 
 /** A generated client. */
 export interface GeneratedClient {

@@ -3,7 +3,7 @@ import { c } from "./c/mod.ts";
 import { go } from "./go/mod.ts";
 
 import { java } from "./java/mod.ts";
-import type { Language } from "./language.ts";
+import type { Language } from "./model/mod.ts";
 import { python } from "./python/mod.ts";
 
 import { rust } from "./rust/mod.ts";

@@ -5,7 +5,7 @@
  * own language, checked by that language's tools and embedded as text. The generator adds the code that depends on the
  * schema. Turned down: a runtime package per language, because generated code and the installed runtime drift apart.
  *
- * **The hard decisions are made once.** `modelOf` turns a schema into a `Model` (`intermediate_model.ts`). It resolves
+ * **The hard decisions are made once.** `modelOf` turns a schema into a `Model` (`model/`). It resolves
  * references, names anonymous types, finds the cycles that need a pointer, and turns the server's own decoding plan for
  * each union into tables. A language's generator only prints that model; it never works out how to distinguish a
  * union's members.
@@ -14,7 +14,7 @@
  * disagree. A client checks only that a value has the right type.
  *
  * **Schemas are untrusted input.** No name, literal or description can inject code: names pass through
- * `identifiers.ts`, and each language quotes its literals and escapes its comments.
+ * `model/identifiers.ts`, and each language quotes its literals and escapes its comments.
  *
  * **The macros `codegen.*` generate only the types** (`built_in_macros.ts`), with the same model and the same printers.
  * Only the Pydantic models keep constraints, because checking them is the purpose of that library.
@@ -22,6 +22,18 @@
  * **A released client stays up to date** until its service changes (`released_clients.ts`). A generator that changes
  * its output keeps the earlier form under `asVersion`. Turned down: comparing only the species in the header, which
  * misses an edited file, a renamed type or parameter, and a changed description.
+ *
+ * **The parts.** Each imports only parts that stand above it in this list.
+ *
+ *     model/        the model of a schema, and what the printers share
+ *     node_bundle/  bundles the module "cell" for Node
+ *     json_schema/  JSON Schema, which the gateway's OpenAPI document uses too
+ *     typescript/   the TypeScript client
+ *     python/       the Python client, dataclasses and Pydantic models
+ *     go/           the Go client and models
+ *     rust/         the Rust client and models
+ *     java/         the Java client and models
+ *     c/            the C client and models
  *
  * **To add a language**, add a folder that exports a `Language`, a line in `languages.ts`, and a program for the suite
  * in `test/project/clients`, which all languages pass. The suite also runs the language's example in
@@ -31,7 +43,5 @@ export { builtInMacros, loadBuiltInMacro } from "./built_in_macros.ts";
 export { generateClient, type GeneratedClient } from "./generate_client.ts";
 export { isGenerated, packageOf } from "./generated_file_banner.ts";
 export { isReleasedClient } from "./released_clients.ts";
-export type { Language } from "./language.ts";
+export { type Language, type Model, modelOf, type Operation, type Parameter, type Shape } from "./model/mod.ts";
 export { languageNamed, LANGUAGES } from "./languages.ts";
-export type { Model, Operation, Parameter, Shape } from "./intermediate_model.ts";
-export { modelOf } from "./build_intermediate_model.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { finishSchema, type Schema } from "../../schema/mod.ts";
 import * as t from "../../schema/testing/type_builders.ts";
 import { generateClient } from "./generate_client.ts";
-import type { ReleasedVersion } from "./language.ts";
+import type { ReleasedVersion } from "./model/language.ts";
 import { languageNamed } from "./languages.ts";
 
 /** Has every kind of name and type that the released versions write differently. */

@@ -1,6 +1,6 @@
 import type { Schema } from "../../schema/mod.ts";
 import { generateClient } from "./generate_client.ts";
-import type { Language, ReleasedVersion } from "./language.ts";
+import type { Language, ReleasedVersion } from "./model/mod.ts";
 
 /**
  * The SHA-256 of the runtime that each released version of Cell embeds in its clients, by language. Add every release:

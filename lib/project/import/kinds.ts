@@ -1,10 +1,8 @@
 import { CellError } from "../../base/mod.ts";
 import { COMPOSE, DOCKERFILE } from "./compose/mod.ts";
-import { LANGUAGE_KINDS } from "./languages/languages.ts";
-import { PROCFILE } from "./languages/procfile.ts";
+import { LANGUAGE_KINDS, PROCFILE } from "./languages/mod.ts";
 import { otherPlatformTodos } from "./other_platforms.ts";
-import type { ProjectFolder } from "./project_folder.ts";
-import type { ProjectKind, Proposal } from "./proposal.ts";
+import type { ProjectFolder, ProjectKind, Proposal } from "./proposal/mod.ts";
 
 /** The kinds whose file lists several processes. A deploy without settings would run only one of them. */
 const APPLICATION_KINDS: readonly ProjectKind[] = [COMPOSE, PROCFILE];

@@ -1,11 +1,17 @@
 /**
  * `cell import`: reads a project that was not written for Cell, and writes its `cell.toml` files.
  *
- * **A kind of project is a row** of `kinds.ts`. It reads files and returns a proposal (`proposal.ts`): settings, the
+ * **A kind of project is a row** of `kinds.ts`. It reads files and returns a proposal (`proposal/`): settings, the
  * choices behind them, and the work that is left to the user. `write_files.ts` alone changes the disk.
  *
  * **A language gives a recipe for one process** (`languages/`). The recipe for the project's server becomes a single
  * service. A Procfile asks for one recipe for each of its lines, so both share their builds.
+ *
+ * **The parts.** Each imports only parts that stand above it in this list.
+ *
+ *     proposal/   the project's folder, and the settings that are proposed for it
+ *     compose/    Compose files and Dockerfiles
+ *     languages/  the recipes for Node, Python, Go and PHP, and Procfiles
  *
  * **Invariants.** An import runs none of the project's code, overwrites no file, publishes no host, and copies no value of
  * a secret.
@@ -16,6 +22,5 @@
  * - Parsing the sources: that takes a parser for each language. Patterns find the usual forms, and the user reads the result.
  */
 export { type Import, markersIn, processListsIn, proposeImport } from "./kinds.ts";
-export { ProjectFolder } from "./project_folder.ts";
-export type { Todo } from "./proposal.ts";
+export { ProjectFolder, type Todo } from "./proposal/mod.ts";
 export { planFiles, writeFiles } from "./write_files.ts";

@@ -1,6 +1,5 @@
 import { CellError, tolerating } from "../../base/mod.ts";
-import type { ProjectFolder } from "./project_folder.ts";
-import type { Todo } from "./proposal.ts";
+import type { ProjectFolder, Todo } from "./proposal/mod.ts";
 
 const COMMAND = "Cell does not run this command. If it is a migration, check that [cell] before_release has it.";
 const VOLUME = "Cell does not mount this volume. List its path in [cell] volumes, or without an image in writable.";

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
-import { ProjectFolder } from "./project_folder.ts";
+import { ProjectFolder } from "./proposal/project_folder.ts";
 import { writeFiles } from "./write_files.ts";
 
 let folder: string;

@@ -5,29 +5,40 @@ import { assertUserServiceName } from "../../host/home/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
 import { assertRunnable, keyWarnings, readSourceSchema } from "../../service/mod.ts";
-import { PACKAGE_FORMAT, type PackageManifest, PROGRAM_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./format/manifest.ts";
-import type { PinnedImage } from "./format/pinned_image.ts";
-import { type ImageDefaults, withImageDefaults } from "./config/image_defaults.ts";
-import type { StoredPackage } from "./store/package_draft.ts";
-import { packCode, type PackedCode } from "./pack_bundle_or_tree.ts";
+import {
+  PACKAGE_FORMAT,
+  type PackageManifest,
+  type PinnedImage,
+  PROGRAM_FORMAT,
+  SCHEMA_FILE,
+  TREE_FORMAT,
+} from "./format/mod.ts";
+import {
+  type BuildStage,
+  byStagedEvent,
+  commandWarnings,
+  dataSettings,
+  fullAccessList,
+  hasBuildListOrSource,
+  hasFixedPort,
+  type ImageDefaults,
+  needsProgramFormat,
+  ownsDataFolder,
+  programSettings,
+  type ServiceConfig,
+  stagedEvents,
+  withImageDefaults,
+} from "./config/mod.ts";
+import { packageHash, type StoredPackage, writePackage } from "./store/mod.ts";
+import { packCode } from "./pack_bundle_or_tree.ts";
+import type { PackedCode } from "./unbundled/mod.ts";
 import { checkoutWarnings } from "./checkout_warnings.ts";
 import type { NativeCode } from "./native_code.ts";
 import type { ImageRuntime } from "../../image/format/mod.ts";
 import { recordImports } from "./record_imports.ts";
-import { hasBuildListOrSource, type ServiceConfig } from "./config/service_config.ts";
 import { programEvents, programSchema, withProxyMethods } from "../../service/proxy_protocol/mod.ts";
-import {
-  commandWarnings,
-  hasFixedPort,
-  needsProgramFormat,
-  ownsDataFolder,
-  programSettings,
-} from "./config/program_settings.ts";
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
-import { packageHash, writePackage } from "./store/write_package.ts";
-import { type BuildStage, byStagedEvent, fullAccessList, stagedEvents } from "./config/stage_config.ts";
 import { sourceFolder } from "./source_folder.ts";
-import { dataSettings } from "./config/data_settings.ts";
 import { withErrorPage } from "./error_page.ts";
 
 /** The options of `buildPackage`. */

@@ -4,9 +4,8 @@ import { tolerating } from "../../base/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { BuiltPackage } from "./build_package.ts";
-import { CODE_FILE, PACKAGE_FORMAT, SCHEMA_FILE } from "./format/manifest.ts";
-import { packagePath } from "./store/open_package.ts";
-import { writePackage } from "./store/write_package.ts";
+import { CODE_FILE, PACKAGE_FORMAT, SCHEMA_FILE } from "./format/mod.ts";
+import { packagePath, writePackage } from "./store/mod.ts";
 
 /** The file in a role's package that names the role. Packages of users' services do not have it. */
 const ROLE_FILE = "role";

@@ -1,10 +1,10 @@
 /** Finds packed files that a checkout of git has left unusable. Such a release starts, and fails only at the file. */
 import { relative } from "node:path";
 import { abbreviatedList, KIB } from "../../base/mod.ts";
-import { isInstalled } from "./bundler/import_graph.ts";
-import { PROJECT_FOLDER } from "./format/tree_manifest.ts";
-import type { PackedCode } from "./pack_bundle_or_tree.ts";
-import { headOf } from "./store/file_content.ts";
+import { isInstalled } from "./bundler/mod.ts";
+import { PROJECT_FOLDER } from "./format/mod.ts";
+import type { PackedCode } from "./unbundled/mod.ts";
+import { headOf } from "./store/mod.ts";
 
 /** How much of each file is searched. A pointer of Git LFS is shorter. */
 const HEAD_BYTES = 1 * KIB;

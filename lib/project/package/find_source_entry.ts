@@ -4,12 +4,20 @@ import { CellError, orElse } from "../../base/mod.ts";
 import { serviceNameOf } from "../../host/home/mod.ts";
 import { resolveSourceFile } from "../../service/mod.ts";
 import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
-import { programSettings, withStaticRoot } from "./config/program_settings.ts";
-import { CONFIG_FILE, configFile, NO_CONFIG, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
-import { isAppFolder } from "./config/app_folder.ts";
-import { serverFileIn } from "./server_files.ts";
-import { type BuildStage, stagedServiceName } from "./config/stage_config.ts";
-import { beforeReleaseOf } from "./config/before_release.ts";
+import {
+  beforeReleaseOf,
+  type BuildStage,
+  CONFIG_FILE,
+  configFile,
+  isAppFolder,
+  NO_CONFIG,
+  programSettings,
+  readServiceConfig,
+  type ServiceConfig,
+  stagedServiceName,
+  withStaticRoot,
+} from "./config/mod.ts";
+import { serverFileIn } from "./format/mod.ts";
 import { sourceFolder } from "./source_folder.ts";
 
 /** A service's name, configuration and folder, which are known before its `[cell] build` runs. */

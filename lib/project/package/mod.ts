@@ -37,7 +37,7 @@
  * the view of its own release mounted there. Workers change the links, since the agent must not write where a sandboxed
  * service can plant symlinks.
  *
- * **Bun's macros run in a child process** (`bun_macros/spawn_bundler.ts`), because only a process can be killed in an
+ * **Bun's macros run in a child process** (`bundler/bun_macros/spawn_bundler.ts`), because only a process can be killed in an
  * endless loop. The bundler first runs in this process with macros disabled. So a source without macros starts no child
  * and has no time limit.
  *
@@ -66,86 +66,24 @@
  * **A new key of `cell.toml`** is one row in `CELL_KEYS.settings`. The manifest's `settings` hold its value as it was
  * written, and `releaseSettings` parses it where it is needed. An older node ignores the keys that it does not know.
  *
- * **Folders.** `config/` reads `cell.toml`, and `environment/` reads the variables. `bundler/` and `bun_macros/` make a
- * bundle, and `unbundled/` makes a tree. `format/` has the manifest and its limits. `store/` writes, opens, sends and
- * prunes the packages of the home.
+ * **The parts.** Each imports only parts that stand above it in this list.
+ *
+ *     format/             the manifest and its limits
+ *     environment/        reads the variables
+ *     config/             reads `cell.toml`
+ *     store/              writes, opens, sends and prunes the packages of the home
+ *     working_directory/  links the files of the running releases into the data folder
+ *     bundler/            makes a bundle
+ *     npm_trial/          loads npm packages on trial
+ *     unbundled/          makes a tree
  */
-export { CELL_KEYS } from "./config/cell_keys.ts";
-export { isAppFolder } from "./config/app_folder.ts";
-export { SECRET_NAME, SERVICE_NAME } from "./config/cell_value_types.ts";
-export { readArchive, storeArchive } from "./store/archive.ts";
-export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
+export * from "./config/mod.ts";
+export * from "./store/mod.ts";
 export { type BuildOptions, buildPackage, type BuiltPackage, type FoundImage } from "./build_package.ts";
-export {
-  commandWarnings,
-  hasFixedPort,
-  needsProgramFormat,
-  ownsDataFolder,
-  programSettings,
-  publicPortsOf,
-} from "./config/program_settings.ts";
-export { claimedHosts } from "./config/site_settings.ts";
 export { ERROR_PAGE_FILE } from "./error_page.ts";
-export { sha256Of } from "./format/sha256.ts";
-export { portWarnings } from "./config/port_warnings.ts";
-export { parseHosts } from "./config/program_value_types.ts";
-export { beforeReleaseOf, scriptOf } from "./config/before_release.ts";
-export { releaseSettings } from "./config/release_settings.ts";
-export {
-  BACKUP_KEY_SECRET,
-  checkEnvironment,
-  parseEnvironment,
-  REGISTRY_LOGIN_SECRET,
-} from "./environment/parse_environment.ts";
-export { randomSecret } from "./environment/random_secret.ts";
-export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
-export { serveMacroRun } from "./bun_macros/bundler_child.ts";
-export type { PinnedImage } from "./format/pinned_image.ts";
-export { MANIFEST_FILE, type PackageManifest } from "./format/manifest.ts";
-export { assertHasProgram, conditionsOfPackage, hasProgram } from "./format/machine_needs.ts";
-export { assertRunsHere, ownPlatform, platformsOf, runsOn } from "./format/native_platform.ts";
-export {
-  completePackage,
-  isLargeAndFresh,
-  openPackage,
-  type Package,
-  packageManifest,
-  packagePath,
-  packageSchema,
-  serviceFiles,
-  verifiedPackage,
-} from "./store/open_package.ts";
-export {
-  isOffered,
-  offeredPackages,
-  offerPackage,
-  storedSourceFile,
-  storeSource,
-  trimOffered,
-} from "./store/packages_offered_to_peers.ts";
-export { MANIFEST_BYTES_MAX } from "./format/package_limits.ts";
-export { allowsLinks, isStoredWhole } from "./store/package_draft.ts";
-export { packageFiles, storeFiles } from "./store/package_file_contents.ts";
-export { latestPackage } from "./store/earlier_packages.ts";
-export { protectsPackages, unshareFiles } from "./store/unshare_files.ts";
-export {
-  FORGOTTEN_AGE_MS_MIN,
-  hasPackagesBesides,
-  isShortOfRoom,
-  prunePackages,
-  usePackage,
-} from "./store/prune_packages.ts";
-export {
-  assertCapsidPaths,
-  type ClusterConfig,
-  CONFIG_FILE,
-  configFile,
-  type DependencyConfig,
-  readConfigText,
-  readServiceConfig,
-  type ServiceConfig,
-} from "./config/service_config.ts";
-export { missingPassword, missingPasswordAdvice, missingPasswordsIn } from "./missing_password.ts";
+export * from "./format/mod.ts";
+export * from "./environment/mod.ts";
+export * from "./bundler/mod.ts";
 export { packRole, roleOf } from "./built_in_role_package.ts";
 export {
   configIn,
@@ -158,29 +96,8 @@ export {
   sourceEntry,
 } from "./find_source_entry.ts";
 export { sourceFolder } from "./source_folder.ts";
-export { assertStaysWritable } from "./store/writable_paths.ts";
-export { CODE_NAME } from "./server_files.ts";
-export { fillWritable } from "./working_directory/fill_writable.ts";
-export { linkFiles, linkFilesOfTask, seesOwnFiles } from "./working_directory/link_files.ts";
-export { foldersOf, isLinkIntoPackage, LinkedFolder, targetOf } from "./working_directory/linked_folder.ts";
-export {
-  createViewIn,
-  prepareView,
-  shareView,
-  showsFiles,
-  viewedPackage,
-  viewSharedAtMs,
-} from "./working_directory/release_view.ts";
+export * from "./working_directory/mod.ts";
 export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
 export type { NativeCode, NativeFile } from "./native_code.ts";
-export type { PlatformPart } from "./format/platform_parts.ts";
-export { sourceFile } from "./store/file_content.ts";
-export { writePackage } from "./store/write_package.ts";
-export { runTrial, TRIAL_LAUNCHER } from "./npm_trial_start_child.ts";
-export { PLATFORMS_FOLDER, PROJECT_FOLDER, type TreeManifest, withPaths } from "./format/tree_manifest.ts";
-export { settingTexts, type SettingValues } from "./config/setting_texts.ts";
-export { PROGRAM_FORMAT } from "./format/manifest.ts";
-export { type DataSettings, dataSettings, defaultDataSettings } from "./config/data_settings.ts";
-export { type BuildStage, mergeOverrides } from "./config/stage_config.ts";
-export { BUNDLER_VARIABLE } from "./bundler/import_graph.ts";
+export * from "./npm_trial/mod.ts";
 export { hasSqliteHeader } from "./sqlite_header.ts";

@@ -2,10 +2,9 @@
 import { readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { orElse } from "../../base/mod.ts";
-import { hasNativeMagic, MAGIC_BYTES, platformsOf } from "./format/native_platform.ts";
-import { PROJECT_FOLDER } from "./format/tree_manifest.ts";
-import type { PackedCode } from "./pack_bundle_or_tree.ts";
-import { type FileContent, headOf } from "./store/file_content.ts";
+import { hasNativeMagic, MAGIC_BYTES, platformsOf, PROJECT_FOLDER } from "./format/mod.ts";
+import type { PackedCode } from "./unbundled/mod.ts";
+import { type FileContent, headOf } from "./store/mod.ts";
 
 /** Most files of a large package have these endings, and need not be opened. */
 const TEXT_FILE = /\.(?:[cm]?[jt]sx?|json|map|md|py[ci]?|[mp]o|html|css|svg|txt|php|rb|h)$/;

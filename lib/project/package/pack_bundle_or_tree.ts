@@ -1,52 +1,19 @@
 import { readFileSync } from "node:fs";
-import { type BunTsconfigOptions, locate } from "../../schema/typescript/mod.ts";
-import { bundle, bundledFiles } from "./bundler/bundle.ts";
-import { type ImportGraph, isInstalled } from "./bundler/import_graph.ts";
-import { locationDependence } from "./bundler/location_dependence.ts";
-import { renamesOwnCode } from "./bundler/renamed_identifiers.ts";
-import { beforeReleaseOf } from "./config/before_release.ts";
-import { programSettings } from "./config/program_settings.ts";
-import type { ServiceConfig } from "./config/service_config.ts";
-import type { TreeManifest } from "./format/tree_manifest.ts";
-import type { FileContent } from "./store/file_content.ts";
-import { workingPathWarnings } from "./bundler/relative_path_warnings.ts";
+import { locate } from "../../schema/typescript/mod.ts";
+import {
+  bundle,
+  bundledFiles,
+  type ImportGraph,
+  isInstalled,
+  locationDependence,
+  renamesOwnCode,
+  workingPathWarnings,
+} from "./bundler/mod.ts";
+import { beforeReleaseOf, programSettings, type ServiceConfig } from "./config/mod.ts";
+import type { CodeRequest, PackedCode } from "./unbundled/mod.ts";
 
 /** The maximum number of warnings to list. The rest are only counted. */
 const WARNINGS_LISTED_MAX = 10;
-
-/** The input of `packCode`. */
-export interface CodeRequest {
-  /** The service's file, absolute. */
-  readonly file: string;
-  readonly config: ServiceConfig;
-  /** The folder to which the paths of the `cell.toml` are relative, without links in its path. */
-  readonly configFolder: string;
-  /** The options from the service's tsconfig.json. */
-  readonly options: BunTsconfigOptions;
-  /** See `BuildOptions.trialCommand`. */
-  readonly trialCommand: readonly string[] | undefined;
-  /** See `BuildOptions.isPublished`. */
-  readonly isPublished?: boolean | undefined;
-  /** See `BuildOptions.macroCommand`. */
-  readonly macroCommand?: readonly string[] | undefined;
-  /** See `BuildOptions.opened`. */
-  readonly opened?: readonly string[];
-}
-
-/** The code of a service as a package holds it. */
-export interface PackedCode {
-  readonly files: ReadonlyMap<string, FileContent>;
-  /** The other services that the code imports, npm packages included. */
-  readonly services: readonly string[];
-  readonly warnings: readonly string[];
-  readonly notes: readonly string[];
-  /** The layout of an unbundled package. Undefined for a bundle. */
-  readonly tree?: TreeManifest;
-  /**
-   * Test-loads the npm packages from the stored package. Throws FAILED_PRECONDITION with the name of one that fails.
-   */
-  readonly tryStored?: (sha256: string) => Promise<void>;
-}
 
 /** Packs a service as a bundle where that is safe, else as a tree. Throws INVALID_ARGUMENT with the problems of the source. */
 export async function packCode(request: CodeRequest): Promise<PackedCode> {

@@ -1,7 +1,7 @@
 import type { Schema } from "../../schema/mod.ts";
 import type { RemoteImports } from "../../schema/typescript/mod.ts";
 import { findPinnedSchema, liveSchema } from "../../service/mod.ts";
-import type { PackageManifest } from "./format/manifest.ts";
+import type { PackageManifest } from "./format/mod.ts";
 
 /** The manifest's fields about imported services, and a warning for each service that did not answer. */
 export interface RecordedImports extends Pick<PackageManifest, "remoteImports" | "imports"> {

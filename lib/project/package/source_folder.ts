@@ -1,7 +1,7 @@
 import { realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
-import { configFile, type ServiceConfig } from "./config/service_config.ts";
+import { configFile, type ServiceConfig } from "./config/mod.ts";
 
 /** A service's configuration, and the folder of its `cell.toml`. */
 export interface ConfiguredFolder {

@@ -1,5 +1,4 @@
-import type { ListShape, MapShape, Outcome, PlaceTest, Shape, UnionShape } from "../intermediate_model.ts";
-import type { Lines } from "../source_lines.ts";
+import type { Lines, ListShape, MapShape, Outcome, PlaceTest, Shape, UnionShape } from "../model/mod.ts";
 import { kindType, structLayout, variantMembers } from "./c_structs.ts";
 import { block, quoted, stringCode, tokenCode } from "./c_syntax.ts";
 import type { CTypes, Member } from "./c_types.ts";

@@ -1,5 +1,4 @@
-import type { Doc, Model, Operation, Parameter, Shape } from "../intermediate_model.ts";
-import type { Lines } from "../source_lines.ts";
+import type { Doc, Lines, Model, Operation, Parameter, Shape } from "../model/mod.ts";
 import { block, bytesCode, declared, quoted } from "./c_syntax.ts";
 import { arrayOf, type CTables } from "./c_descriptor_tables.ts";
 import { type CTypes, isCopied, isUnit, listOf } from "./c_types.ts";

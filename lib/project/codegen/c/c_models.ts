@@ -1,7 +1,4 @@
-import { snakeCase } from "../identifiers.ts";
-import { type MacroTargetLanguage, unreported } from "../macro_target_language.ts";
-import { typeModelOf } from "../build_intermediate_model.ts";
-import { lines } from "../source_lines.ts";
+import { lines, type MacroTargetLanguage, snakeCase, typeModelOf, unreported } from "../model/mod.ts";
 import { sharedDeclarations } from "./c_runtime.ts";
 import { typeDeclarations } from "./c_structs.ts";
 import { guarded } from "./c_syntax.ts";

@@ -1,14 +1,15 @@
 import {
   type Declaration,
   type Declarations,
+  type Lines,
+  lines,
   type ListShape,
+  literalText,
   type MapShape,
   recordOf,
   type Shape,
   type UnionShape,
-} from "../intermediate_model.ts";
-import { type Lines, lines } from "../source_lines.ts";
-import { literalText } from "../union_decision_table.ts";
+} from "../model/mod.ts";
 import { block, documented } from "./c_syntax.ts";
 import { type CTypes, isUnit, listOf, type Member, nullableSlot } from "./c_types.ts";
 

@@ -1,5 +1,4 @@
-import type { Doc, Literal } from "../intermediate_model.ts";
-import { indented, type Lines, lines } from "../source_lines.ts";
+import { type Doc, indented, type Lines, lines, type Literal } from "../model/mod.ts";
 
 /** The keywords of C and C++, and the macros in lower case that compilers and system headers define. */
 export const KEYWORDS: ReadonlySet<string> = new Set(

@@ -1,5 +1,15 @@
-import { nameWithin, pascalCase, Scope, snakeCase, upperSnakeCase } from "../identifiers.ts";
-import type { Declarations, ListShape, MapShape, Shape, Slot } from "../intermediate_model.ts";
+import {
+  type Declarations,
+  type ListShape,
+  type MapShape,
+  nameWithin,
+  pascalCase,
+  Scope,
+  type Shape,
+  type Slot,
+  snakeCase,
+  upperSnakeCase,
+} from "../model/mod.ts";
 import { sharedDeclarations } from "./c_runtime.ts";
 import { asciiName, KEYWORDS, MEMBER_MACROS } from "./c_syntax.ts";
 

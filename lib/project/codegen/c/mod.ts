@@ -13,9 +13,7 @@
  * are shared.
  */
 import { CellError, jsonText } from "../../../base/mod.ts";
-import type { Language } from "../language.ts";
-import type { Model } from "../intermediate_model.ts";
-import { type Lines, lines } from "../source_lines.ts";
+import { type Language, type Lines, lines, type Model } from "../model/mod.ts";
 import { type CFunction, clientFunctions, methodFunctions, serviceTables } from "./c_functions.ts";
 import { cRuntime, sharedDeclarations } from "./c_runtime.ts";
 import { typeDeclarations } from "./c_structs.ts";

@@ -1,5 +1,4 @@
-import type { Model, Operation, Parameter } from "../intermediate_model.ts";
-import { indented, type Lines } from "../source_lines.ts";
+import { indented, type Lines, type Model, type Operation, type Parameter } from "../model/mod.ts";
 import type { GoNames } from "./go_names.ts";
 import { spell, spellSlot } from "./go_type_expressions.ts";
 import { elementWriter } from "./go_structs.ts";

@@ -1,5 +1,4 @@
-import type { ConstantShape, EnumShape } from "../intermediate_model.ts";
-import { indented, type Lines } from "../source_lines.ts";
+import { type ConstantShape, type EnumShape, indented, type Lines } from "../model/mod.ts";
 import type { GoNames } from "./go_names.ts";
 import { literalType, untypedLiteral, wireLiteral } from "./go_type_expressions.ts";
 import { aligned, block, comment, quoted } from "./go_syntax.ts";

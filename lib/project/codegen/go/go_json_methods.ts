@@ -1,5 +1,4 @@
-import { type Declaration, isDeclaration, type Shape } from "../intermediate_model.ts";
-import type { Lines } from "../source_lines.ts";
+import { type Declaration, isDeclaration, type Lines, type Shape } from "../model/mod.ts";
 import { underlyingType } from "./go_enums.ts";
 import { type GoNames, othersOf } from "./go_names.ts";
 import { block, comment } from "./go_syntax.ts";

@@ -1,9 +1,16 @@
 import { jsonText } from "../../../base/mod.ts";
-import { snakeCase } from "../identifiers.ts";
-import type { Declaration, Slot } from "../intermediate_model.ts";
-import { type MacroTargetLanguage, refuse, unreported } from "../macro_target_language.ts";
-import { typeModelOf } from "../build_intermediate_model.ts";
-import { indented, type Lines, lines } from "../source_lines.ts";
+import {
+  type Declaration,
+  indented,
+  type Lines,
+  lines,
+  type MacroTargetLanguage,
+  refuse,
+  type Slot,
+  snakeCase,
+  typeModelOf,
+  unreported,
+} from "../model/mod.ts";
 import { CONTAINERS } from "./go_containers.ts";
 import { enumJson, enumType } from "./go_enums.ts";
 import { fileNameProblem } from "./go_file_name_check.ts";

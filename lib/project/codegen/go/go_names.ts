@@ -1,17 +1,20 @@
-import { camelCase, nameWithin, pascalCase, Scope } from "../identifiers.ts";
 import {
+  camelCase,
   type ConstantShape,
   type Declaration,
   type Declarations,
   type EnumShape,
   isDeclaration,
+  nameWithin,
   type ObjectShape,
   type Operation,
+  pascalCase,
+  Scope,
   type Shape,
   type Slot,
   type TupleShape,
   type Variant,
-} from "../intermediate_model.ts";
+} from "../model/mod.ts";
 import { CONTAINERS } from "./go_containers.ts";
 import { RUNTIME_NAMES } from "./go_runtime.ts";
 import { exportedName, KEYWORDS, withInitialisms } from "./go_syntax.ts";

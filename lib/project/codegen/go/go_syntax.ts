@@ -1,6 +1,4 @@
-import { pascalCase } from "../identifiers.ts";
-import type { Doc } from "../intermediate_model.ts";
-import { indented, type Lines } from "../source_lines.ts";
+import { type Doc, indented, type Lines, pascalCase } from "../model/mod.ts";
 
 /** Go's keywords. */
 export const KEYWORDS: readonly string[] =

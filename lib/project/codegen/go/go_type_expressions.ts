@@ -1,12 +1,4 @@
-import {
-  isFlat,
-  type Literal,
-  type MapShape,
-  type ScalarKind,
-  type Shape,
-  type Slot,
-  takesNil,
-} from "../intermediate_model.ts";
+import { isFlat, type Literal, type MapShape, type ScalarKind, type Shape, type Slot, takesNil } from "../model/mod.ts";
 import type { GoNames } from "./go_names.ts";
 import { quoted } from "./go_syntax.ts";
 

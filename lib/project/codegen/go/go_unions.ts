@@ -1,13 +1,14 @@
 import {
+  indented,
   isDeclaration,
+  type Lines,
   type Outcome,
+  pascalCase,
   type PlaceTest,
   ROWS,
   type UnionShape,
   type Variant,
-} from "../intermediate_model.ts";
-import { pascalCase } from "../identifiers.ts";
-import { indented, type Lines } from "../source_lines.ts";
+} from "../model/mod.ts";
 import type { GoNames } from "./go_names.ts";
 import { onlyValue, spell, wireLiteral } from "./go_type_expressions.ts";
 import { block, comment, quoted } from "./go_syntax.ts";

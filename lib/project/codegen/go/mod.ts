@@ -8,9 +8,16 @@
  * `runtime/` is a Go package that `go vet` checks. `go_runtime.ts` joins its files. The output is as gofmt writes it.
  */
 import { CellError, jsonText } from "../../../base/mod.ts";
-import type { Language, LanguageOptions } from "../language.ts";
-import type { Declaration, Model, RecursiveShape } from "../intermediate_model.ts";
-import { indented, type Lines, lines } from "../source_lines.ts";
+import {
+  type Declaration,
+  indented,
+  type Language,
+  type LanguageOptions,
+  type Lines,
+  lines,
+  type Model,
+  type RecursiveShape,
+} from "../model/mod.ts";
 import { clientType, methodTables } from "./go_client.ts";
 import { constantCodec, enumCodec, enumString, enumType } from "./go_enums.ts";
 import { fileNameProblem } from "./go_file_name_check.ts";

@@ -1,5 +1,4 @@
-import type { Model, Operation, Parameter } from "../intermediate_model.ts";
-import { indented, type Lines } from "../source_lines.ts";
+import { indented, type Lines, type Model, type Operation, type Parameter } from "../model/mod.ts";
 import type { JavaNames } from "./java_names.ts";
 import { describeSlot } from "./java_records.ts";
 import { type SlotSpelling, spell, spellSlot } from "./java_type_expressions.ts";

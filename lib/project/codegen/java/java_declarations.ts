@@ -1,5 +1,4 @@
-import type { LanguageOptions } from "../language.ts";
-import type { Declaration } from "../intermediate_model.ts";
+import type { Declaration, LanguageOptions } from "../model/mod.ts";
 import { enumType } from "./java_enums.ts";
 import type { JavaNames } from "./java_names.ts";
 import { recordType, wrapperType } from "./java_records.ts";

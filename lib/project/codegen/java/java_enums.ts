@@ -1,5 +1,5 @@
 import { jsonText } from "../../../base/mod.ts";
-import type { EnumShape } from "../intermediate_model.ts";
+import type { EnumShape } from "../model/mod.ts";
 import type { JavaNames } from "./java_names.ts";
 import { wrapperType } from "./java_records.ts";
 import { type JavaType, spellLiteral } from "./java_type_expressions.ts";

@@ -1,8 +1,5 @@
 import { jsonText } from "../../../base/mod.ts";
-import { pascalCase } from "../identifiers.ts";
-import { type MacroTargetLanguage, refuse, unreported } from "../macro_target_language.ts";
-import { typeModelOf } from "../build_intermediate_model.ts";
-import { lines } from "../source_lines.ts";
+import { lines, type MacroTargetLanguage, pascalCase, refuse, typeModelOf, unreported } from "../model/mod.ts";
 import { typesOf } from "./java_declarations.ts";
 import { JavaNames } from "./java_names.ts";
 import { RUNTIME_NAMES } from "./java_runtime.ts";

@@ -1,15 +1,18 @@
-import { camelCase, pascalCase, Scope, upperSnakeCase } from "../identifiers.ts";
 import {
+  camelCase,
   type Declaration,
   type Declarations,
   type EnumShape,
   isDeclaration,
   type Model,
   type Operation,
+  pascalCase,
+  Scope,
   type Slot,
   type UnionShape,
+  upperSnakeCase,
   type Variant,
-} from "../intermediate_model.ts";
+} from "../model/mod.ts";
 import { RUNTIME_NAMES } from "./java_runtime.ts";
 import { fileSafe, KEYWORDS } from "./java_syntax.ts";
 

@@ -1,6 +1,13 @@
 import { jsonText } from "../../../base/mod.ts";
-import type { Doc, ObjectShape, Shape, Slot, TupleShape } from "../intermediate_model.ts";
-import { indented, type Lines } from "../source_lines.ts";
+import {
+  type Doc,
+  indented,
+  type Lines,
+  type ObjectShape,
+  type Shape,
+  type Slot,
+  type TupleShape,
+} from "../model/mod.ts";
 import type { JavaNames } from "./java_names.ts";
 import {
   implementing,

@@ -1,5 +1,4 @@
-import { isFlat, type Literal, type ScalarKind, type Shape, type Slot, takesNil } from "../intermediate_model.ts";
-import type { Lines } from "../source_lines.ts";
+import { isFlat, type Lines, type Literal, type ScalarKind, type Shape, type Slot, takesNil } from "../model/mod.ts";
 import type { JavaNames } from "./java_names.ts";
 import { literalExpression, quoted } from "./java_syntax.ts";
 

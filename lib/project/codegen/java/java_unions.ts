@@ -1,12 +1,12 @@
 import {
   isDeclaration,
+  type Lines,
   type Outcome,
   type PlaceTest,
   ROWS,
   type UnionShape,
   type Variant,
-} from "../intermediate_model.ts";
-import type { Lines } from "../source_lines.ts";
+} from "../model/mod.ts";
 import type { JavaNames } from "./java_names.ts";
 import { wrapperType } from "./java_records.ts";
 import { codecField, type JavaType, spell } from "./java_type_expressions.ts";

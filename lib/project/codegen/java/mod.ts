@@ -9,9 +9,7 @@
  * leaves the common words to the service.
  */
 import { CellError, jsonText } from "../../../base/mod.ts";
-import type { Language, LanguageOptions } from "../language.ts";
-import type { Model } from "../intermediate_model.ts";
-import { indented, type Lines, lines } from "../source_lines.ts";
+import { indented, type Language, type LanguageOptions, type Lines, lines, type Model } from "../model/mod.ts";
 import { clientMembers, methodTable } from "./java_client.ts";
 import { typesOf } from "./java_declarations.ts";
 import { clientName, JavaNames } from "./java_names.ts";

@@ -1,6 +1,4 @@
-import { snakeCase } from "../identifiers.ts";
-import type { MacroTargetLanguage } from "../macro_target_language.ts";
-import { typesWithRoot } from "../build_intermediate_model.ts";
+import { type MacroTargetLanguage, snakeCase, typesWithRoot } from "../model/mod.ts";
 import { JsonSchemas } from "./json_schema.ts";
 
 /** Generates one JSON Schema document, with the type and all types that it references in `$defs`. */

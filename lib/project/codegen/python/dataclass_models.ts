@@ -1,8 +1,14 @@
-import { Scope } from "../identifiers.ts";
-import { type Declaration, recordOf, takesNil } from "../intermediate_model.ts";
-import { type MacroTargetLanguage, unreported } from "../macro_target_language.ts";
-import { typeModelOf } from "../build_intermediate_model.ts";
-import { indented, lines } from "../source_lines.ts";
+import {
+  type Declaration,
+  indented,
+  lines,
+  type MacroTargetLanguage,
+  recordOf,
+  Scope,
+  takesNil,
+  typeModelOf,
+  unreported,
+} from "../model/mod.ts";
 import { attributeNames, MODULE_NAMES, PYTHON_FILES, pythonModule } from "./python_module.ts";
 import { docstring, INDENT, literal } from "./python_syntax.ts";
 import { PythonTypes } from "./python_types.ts";

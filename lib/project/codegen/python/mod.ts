@@ -8,10 +8,7 @@
  * The runtime reads a message in two steps: into plain values, then by its type. The package `msgpack` can replace only
  * the first step, so the results are equal with and without it.
  */
-import { pascalCase, Scope } from "../identifiers.ts";
-import type { Language, LanguageOptions } from "../language.ts";
-import type { Model } from "../intermediate_model.ts";
-import { indented, lines } from "../source_lines.ts";
+import { indented, type Language, type LanguageOptions, lines, type Model, pascalCase, Scope } from "../model/mod.ts";
 import { codecs, methodStatement } from "./python_codecs.ts";
 import { fileNameProblem } from "./python_file_name_check.ts";
 import { PythonMethods } from "./python_methods.ts";

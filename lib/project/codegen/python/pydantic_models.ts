@@ -1,6 +1,4 @@
-import { Scope } from "../identifiers.ts";
-import { type MacroTargetLanguage, unreported } from "../macro_target_language.ts";
-import { typeModelOf } from "../build_intermediate_model.ts";
+import { type MacroTargetLanguage, Scope, typeModelOf, unreported } from "../model/mod.ts";
 import support from "./pydantic_support.py" with { type: "text" };
 import { PydanticTypes } from "./pydantic_types.ts";
 import { MODULE_NAMES, PYTHON_FILES, pythonModule, wordsIn } from "./python_module.ts";

@@ -1,4 +1,4 @@
-import type { Literal, ObjectShape, Shape, UnionShape } from "../intermediate_model.ts";
+import type { Literal, ObjectShape, Shape, UnionShape } from "../model/mod.ts";
 
 /**
  * Maps each object variant of a union to the properties that Pydantic would drop if it chose that variant. These are

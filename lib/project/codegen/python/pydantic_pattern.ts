@@ -1,4 +1,4 @@
-import { refuse } from "../macro_target_language.ts";
+import { refuse } from "../model/mod.ts";
 import { literal } from "./python_syntax.ts";
 
 const SPACES = "\\t-\\r \\xa0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000\\ufeff";

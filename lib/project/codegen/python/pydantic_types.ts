@@ -1,5 +1,8 @@
 import {
   type Declaration,
+  indented,
+  type Lines,
+  lines,
   type Literal,
   type ObjectShape,
   recordOf,
@@ -8,8 +11,7 @@ import {
   takesNil,
   type TupleShape,
   type UnionShape,
-} from "../intermediate_model.ts";
-import { indented, type Lines, lines } from "../source_lines.ts";
+} from "../model/mod.ts";
 import { annotated, constraintsOf } from "./pydantic_constraints.ts";
 import { otherMemberProperties } from "./pydantic_other_member_properties.ts";
 import { attributeNames, MODULE_NAMES } from "./python_module.ts";

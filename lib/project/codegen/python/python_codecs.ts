@@ -8,7 +8,7 @@ import {
   type Shape,
   type Slot,
   type UnionShape,
-} from "../intermediate_model.ts";
+} from "../model/mod.ts";
 import { hexString, listed, literal } from "./python_syntax.ts";
 
 /** The Python runtime's constants for the categories of wire values, in the order of `ROWS`. */

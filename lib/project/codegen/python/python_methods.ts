@@ -1,13 +1,15 @@
-import { Scope, snakeCase } from "../identifiers.ts";
 import {
+  indented,
+  lines,
   type Model,
   type ObjectShape,
   type Operation,
   type Parameter,
+  Scope,
   type Slot,
+  snakeCase,
   takesNil,
-} from "../intermediate_model.ts";
-import { indented, lines } from "../source_lines.ts";
+} from "../model/mod.ts";
 import { methodObject } from "./python_codecs.ts";
 import { docstring, INDENT, isIdentifier, KEYWORDS, listed, literal } from "./python_syntax.ts";
 import type { PythonTypes } from "./python_types.ts";

@@ -1,7 +1,12 @@
-import { Scope, snakeCase } from "../identifiers.ts";
-import type { ObjectShape, Slot } from "../intermediate_model.ts";
-import { type MacroTargetLanguage, unreported } from "../macro_target_language.ts";
-import { lines } from "../source_lines.ts";
+import {
+  lines,
+  type MacroTargetLanguage,
+  type ObjectShape,
+  Scope,
+  type Slot,
+  snakeCase,
+  unreported,
+} from "../model/mod.ts";
 import { fileNameProblem } from "./python_file_name_check.ts";
 import { isIdentifier, KEYWORDS } from "./python_syntax.ts";
 

@@ -1,6 +1,5 @@
 import { jsonText } from "../../../base/mod.ts";
-import type { Doc, Literal } from "../intermediate_model.ts";
-import { indented } from "../source_lines.ts";
+import { type Doc, indented, type Literal } from "../model/mod.ts";
 
 /** One level of indentation. */
 export const INDENT = "    ";

@@ -1,18 +1,20 @@
-import { pascalCase, Scope } from "../identifiers.ts";
 import {
   type Declaration,
   type Declarations,
+  indented,
   isDeclaration,
+  lines,
   type Literal,
   type ObjectShape,
+  pascalCase,
+  type ReleasedVersion,
   type ScalarKind,
+  Scope,
   type Shape,
   takesNil,
   type TupleShape,
-} from "../intermediate_model.ts";
-import { indented, lines } from "../source_lines.ts";
+} from "../model/mod.ts";
 import { wordsIn } from "./python_module.ts";
-import type { ReleasedVersion } from "../language.ts";
 import { docstring, INDENT, isIdentifier, listed, literal } from "./python_syntax.ts";
 
 const SCALARS: { readonly [Kind in ScalarKind]?: string } = { boolean: "bool", string: "str", bytes: "bytes" };

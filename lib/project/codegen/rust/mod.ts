@@ -7,9 +7,7 @@
  * A type implements the runtime's `Codec`, and the codecs of lists, maps and null are generic. So the generator writes
  * code for named types only. Turned down: serde and tokio, which a user would have to add in versions that fit.
  */
-import type { Language } from "../language.ts";
-import type { Model } from "../intermediate_model.ts";
-import { type Lines, lines } from "../source_lines.ts";
+import { type Language, type Lines, lines, type Model } from "../model/mod.ts";
 import { clientCode, serviceTables } from "./rust_client.ts";
 import { declarationOf, type RustDeclaration } from "./rust_declaration.ts";
 import { rustRuntime } from "./rust_runtime.ts";

@@ -1,5 +1,4 @@
-import type { Model, Operation, Parameter, Shape } from "../intermediate_model.ts";
-import { indented, type Lines, lines } from "../source_lines.ts";
+import { indented, type Lines, lines, type Model, type Operation, type Parameter, type Shape } from "../model/mod.ts";
 import { block, byteString, documented, quoted } from "./rust_syntax.ts";
 import { isCopied, type RustTypes } from "./rust_types.ts";
 

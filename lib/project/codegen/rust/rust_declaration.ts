@@ -1,5 +1,12 @@
-import type { ConstantShape, EnumShape, ObjectShape, RecursiveShape, TupleShape } from "../intermediate_model.ts";
-import { type Lines, lines } from "../source_lines.ts";
+import {
+  type ConstantShape,
+  type EnumShape,
+  type Lines,
+  lines,
+  type ObjectShape,
+  type RecursiveShape,
+  type TupleShape,
+} from "../model/mod.ts";
 import { RustObject } from "./rust_object.ts";
 import { block, documented, literalCode, quoted } from "./rust_syntax.ts";
 import type { NamedShape, RustTypes } from "./rust_types.ts";

@@ -1,7 +1,4 @@
-import { snakeCase } from "../identifiers.ts";
-import { type MacroTargetLanguage, unreported } from "../macro_target_language.ts";
-import { typeModelOf } from "../build_intermediate_model.ts";
-import { lines } from "../source_lines.ts";
+import { lines, type MacroTargetLanguage, snakeCase, typeModelOf, unreported } from "../model/mod.ts";
 import value from "./runtime/value.rs" with { type: "text" };
 import { declarationOf } from "./rust_declaration.ts";
 import { ALLOWED, ALLOWED_OF_SCHEMA, block, KEYWORDS } from "./rust_syntax.ts";

@@ -1,5 +1,4 @@
-import type { Literal, ObjectShape, Slot } from "../intermediate_model.ts";
-import { type Lines, lines } from "../source_lines.ts";
+import { type Lines, lines, type Literal, type ObjectShape, type Slot } from "../model/mod.ts";
 import { block, documented, literalCode, quoted } from "./rust_syntax.ts";
 import type { RustTypes } from "./rust_types.ts";
 

@@ -20,7 +20,7 @@ import tuple from "./runtime/tuple.rs" with { type: "text" };
 import value from "./runtime/value.rs" with { type: "text" };
 import variants from "./runtime/variants.rs" with { type: "text" };
 import waiting from "./runtime/waiting.rs" with { type: "text" };
-import { indented, lines } from "../source_lines.ts";
+import { indented, lines } from "../model/mod.ts";
 
 const MODULES: Readonly<Record<string, string>> = {
   absence,

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { lines } from "../source_lines.ts";
+import { lines } from "../model/source_lines.ts";
 import { documented } from "./rust_syntax.ts";
 
 test.each([

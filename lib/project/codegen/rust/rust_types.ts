@@ -1,14 +1,16 @@
-import { pascalCase, Scope, snakeCase } from "../identifiers.ts";
 import {
   type ConstantShape,
   type Declaration,
   type Declarations,
+  literalName,
+  pascalCase,
+  Scope,
   type Shape,
   type Slot,
+  snakeCase,
   takesNil,
   type TupleShape,
-} from "../intermediate_model.ts";
-import { literalName } from "../variant_names.ts";
+} from "../model/mod.ts";
 import { KEYWORDS } from "./rust_syntax.ts";
 
 /** The reserved type names: the runtime's exports, and the prelude names that generated code and its users need. */

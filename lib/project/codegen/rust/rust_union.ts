@@ -1,5 +1,12 @@
-import type { Outcome, PlaceTest, Shape, UnionShape } from "../intermediate_model.ts";
-import { indented, type Lines, lines } from "../source_lines.ts";
+import {
+  indented,
+  type Lines,
+  lines,
+  type Outcome,
+  type PlaceTest,
+  type Shape,
+  type UnionShape,
+} from "../model/mod.ts";
 import type { RustDeclaration } from "./rust_declaration.ts";
 import { RustObject } from "./rust_object.ts";
 import { block, documented, literalCode, quoted } from "./rust_syntax.ts";

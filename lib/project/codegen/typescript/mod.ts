@@ -13,8 +13,7 @@
  */
 import { jsonText } from "../../../base/mod.ts";
 import { numberFormats, type Schema, TypePrinter } from "../../../schema/mod.ts";
-import type { Language } from "../language.ts";
-import { lines } from "../source_lines.ts";
+import { type Language, lines } from "../model/mod.ts";
 import { runtimeText } from "./embed_runtime.ts" with { type: "macro" };
 import { clientClass } from "./typescript_class.ts";
 import { typeNames } from "./typescript_names.ts";

@@ -1,6 +1,6 @@
 import { jsonText } from "../../../base/mod.ts";
 import { comment, type Method, methodDocumentation, type Schema, type TypePrinter } from "../../../schema/mod.ts";
-import { lines } from "../source_lines.ts";
+import { lines } from "../model/mod.ts";
 import { className, methodNames, parameterNames } from "./typescript_names.ts";
 
 const INDENT = "  ";

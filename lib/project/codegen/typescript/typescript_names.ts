@@ -1,5 +1,5 @@
 import { RESERVED_WORDS, type Schema, USED_TYPES } from "../../../schema/mod.ts";
-import { camelCase, pascalCase, Scope } from "../identifiers.ts";
+import { camelCase, pascalCase, Scope } from "../model/mod.ts";
 
 type Warn = (message: string) => void;
 

@@ -1,5 +1,5 @@
 import { dirname, relative, resolve } from "node:path";
-import type { ProjectFolder } from "../project_folder.ts";
+import type { ProjectFolder } from "../proposal/mod.ts";
 import { Entry, malformed, type Origin } from "./entry.ts";
 import type { Passwords } from "./passwords.ts";
 import { readYaml } from "./read_yaml.ts";

@@ -6,9 +6,9 @@ import { eachInFolder } from "../../../base/testing/mod.ts";
 import { parseToml } from "../../../host/toml/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
 import { buildPackage } from "../../package/mod.ts";
-import { ProjectFolder } from "../project_folder.ts";
-import type { Proposal } from "../proposal.ts";
-import { tomlText } from "../toml_text.ts";
+import { ProjectFolder } from "../proposal/project_folder.ts";
+import type { Proposal } from "../proposal/proposal.ts";
+import { tomlText } from "../proposal/toml_text.ts";
 import { planFiles, writeFiles } from "../write_files.ts";
 import { COMPOSE, DOCKERFILE } from "./mod.ts";
 

@@ -1,7 +1,13 @@
 import { nameList } from "../../../base/mod.ts";
 import { missingPassword, missingPasswordAdvice } from "../../package/mod.ts";
-import { type ProjectFolder, validName } from "../project_folder.ts";
-import { type ProjectKind, type Proposal, setting, type SettingsFile } from "../proposal.ts";
+import {
+  type ProjectFolder,
+  type ProjectKind,
+  type Proposal,
+  setting,
+  type SettingsFile,
+  validName,
+} from "../proposal/mod.ts";
 import { COMPOSE_FILES } from "./compose_files.ts";
 import { connect } from "./connections.ts";
 import { type Context, openContext } from "./context.ts";

@@ -1,6 +1,5 @@
 import { dirname } from "node:path";
-import type { ProjectFolder } from "../project_folder.ts";
-import type { OtherFile } from "../proposal.ts";
+import type { OtherFile, ProjectFolder } from "../proposal/mod.ts";
 import { chosenFiles, ComposeFiles } from "./compose_files.ts";
 import { coolifyVariables, templatePort } from "./coolify.ts";
 import type { Entry } from "./entry.ts";

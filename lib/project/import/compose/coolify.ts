@@ -1,5 +1,5 @@
 /** Coolify's templates are Compose files with variables that Coolify fills in. */
-import { validName } from "../project_folder.ts";
+import { validName } from "../proposal/mod.ts";
 import type { Form, Passwords } from "./passwords.ts";
 
 /** Matches a variable with the address of a site. As a key of `environment`, it makes its service that site. */

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { SERVICES_FOLDER } from "../proposal.ts";
+import { SERVICES_FOLDER } from "../proposal/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import { type Dockerfile, readDockerfile } from "./dockerfile.ts";
 import type { Entry } from "./entry.ts";

@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { type Setting, setting } from "../proposal.ts";
+import { type Setting, setting } from "../proposal/mod.ts";
 import { portNumber } from "./short_syntax.ts";
 
 /** The facts about an image that its Dockerfile states. */

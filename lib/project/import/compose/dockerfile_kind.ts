@@ -1,5 +1,4 @@
-import type { ProjectFolder } from "../project_folder.ts";
-import { type ProjectKind, type Proposal, setting } from "../proposal.ts";
+import { type ProjectFolder, type ProjectKind, type Proposal, setting } from "../proposal/mod.ts";
 import { buildSettings, readDockerfile } from "./dockerfile.ts";
 import { malformed } from "./entry.ts";
 import { healthRequest } from "./listeners.ts";

@@ -1,4 +1,4 @@
-import { tomlValue } from "../toml_text.ts";
+import { tomlValue } from "../proposal/mod.ts";
 import type { Context } from "./context.ts";
 import { SITE_VARIABLE } from "./coolify.ts";
 import type { Mention } from "./host_names.ts";

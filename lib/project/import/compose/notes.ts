@@ -1,4 +1,4 @@
-import type { Todo } from "../proposal.ts";
+import type { Todo } from "../proposal/mod.ts";
 import type { Entry } from "./entry.ts";
 
 /** The meaning of the keys that are not carried over. The first matching row counts. */

@@ -1,4 +1,4 @@
-import { type Setting, setting, STAY_UP } from "../proposal.ts";
+import { type Setting, setting, STAY_UP } from "../proposal/mod.ts";
 
 /** A well-known server that other services connect to. */
 export interface Server {

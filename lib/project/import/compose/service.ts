@@ -1,8 +1,7 @@
 import { posix } from "node:path";
 import { CLUSTER_SERVICES } from "../../../base/mod.ts";
 import { SERVICE_NAME } from "../../package/mod.ts";
-import { validName } from "../project_folder.ts";
-import { SERVICES_FOLDER } from "../proposal.ts";
+import { SERVICES_FOLDER, validName } from "../proposal/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import { SITE_VARIABLE } from "./coolify.ts";
 import { type Build, readBuild } from "./docker_build.ts";

@@ -5,7 +5,7 @@
  * Turned down: building with the nodes' packages, since the frameworks' own tools are native. Also turned down: naming
  * the packages in `cell.toml`, which would miss each later dependency.
  */
-import type { OtherFile } from "../proposal.ts";
+import type { OtherFile } from "../proposal/mod.ts";
 import type { Command } from "./recipe.ts";
 
 /** The script. It runs on Node, without dependencies. */

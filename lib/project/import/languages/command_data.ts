@@ -2,7 +2,7 @@
 import { join, normalize } from "node:path";
 import { CODE_NAME, hasSqliteHeader } from "../../package/mod.ts";
 import { hasLinkOnTheWay } from "../../package/unbundled/mod.ts";
-import type { ProjectFolder } from "../project_folder.ts";
+import type { ProjectFolder } from "../proposal/mod.ts";
 import { type Recipe, when } from "./recipe.ts";
 import { isShipped } from "./written_paths.ts";
 

@@ -1,5 +1,5 @@
 import { basename, dirname } from "node:path";
-import type { ProjectFolder } from "../project_folder.ts";
+import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
 import { fixedPortTodos, readSources } from "./sources.ts";

@@ -1,6 +1,5 @@
 import { buildSettings, DOCKERFILE, isHttpPort, readDockerfile, withPasswordVariables } from "../compose/mod.ts";
-import type { ProjectFolder } from "../project_folder.ts";
-import { type Proposal, setting } from "../proposal.ts";
+import { type ProjectFolder, type Proposal, setting } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
 import { type Recipe, when } from "./recipe.ts";
 import { commandSecretTodos } from "./service_proposal.ts";

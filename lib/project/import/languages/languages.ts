@@ -1,5 +1,4 @@
-import type { ProjectFolder } from "../project_folder.ts";
-import type { ProjectKind, Todo } from "../proposal.ts";
+import type { ProjectFolder, ProjectKind, Todo } from "../proposal/mod.ts";
 import { withCommandData } from "./command_data.ts";
 import { GO } from "./go.ts";
 import { NODE } from "./node.ts";

@@ -1,5 +1,4 @@
-import type { ProjectFolder } from "../project_folder.ts";
-import type { Todo } from "../proposal.ts";
+import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
 import { withAssignedAddress } from "./listen_address.ts";
 import { FRAMEWORKS, outputFolder, STOCK_SERVER } from "./node_frameworks.ts";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { Todo } from "../proposal.ts";
+import type { Todo } from "../proposal/mod.ts";
 import { ADDONS_SCRIPT, installAddons } from "./addons_script.ts";
 import type { NpmProject } from "./npm_project.ts";
 import { type Recipe, when } from "./recipe.ts";

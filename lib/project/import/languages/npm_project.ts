@@ -2,7 +2,7 @@ import { join, relative } from "node:path";
 import { CellError, toCellError } from "../../../base/mod.ts";
 import { foldersAbove } from "../../../host/file_trust/mod.ts";
 import { valueAt } from "../../../host/toml/mod.ts";
-import type { ProjectFolder } from "../project_folder.ts";
+import type { ProjectFolder } from "../proposal/mod.ts";
 import { mapSteps } from "./command_line.ts";
 import { type Command, when } from "./recipe.ts";
 

@@ -1,7 +1,7 @@
 import { basename, dirname, join } from "node:path";
 import { orElse } from "../../../base/mod.ts";
 import { hasLinkOnTheWay } from "../../package/unbundled/mod.ts";
-import type { ProjectFolder } from "../project_folder.ts";
+import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
 import { readAccessRules, ROUTER_FILE, routerScript } from "./php_access.ts";
 import { type Language, type Recipe, when } from "./recipe.ts";

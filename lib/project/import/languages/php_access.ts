@@ -5,8 +5,7 @@
 import { lstatSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { textIfReadable } from "../../../host/sys/mod.ts";
-import type { ProjectFolder } from "../project_folder.ts";
-import type { OtherFile } from "../proposal.ts";
+import type { OtherFile, ProjectFolder } from "../proposal/mod.ts";
 
 /** The name of the router script. */
 export const ROUTER_FILE = "cell-router.php";

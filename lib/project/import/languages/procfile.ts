@@ -1,6 +1,13 @@
 import { CellError } from "../../../base/mod.ts";
-import { type ProjectFolder, validName } from "../project_folder.ts";
-import { type ProjectKind, type Proposal, SERVICES_FOLDER, setting, type Todo } from "../proposal.ts";
+import {
+  type ProjectFolder,
+  type ProjectKind,
+  type Proposal,
+  SERVICES_FOLDER,
+  setting,
+  type Todo,
+  validName,
+} from "../proposal/mod.ts";
 import { withCommandData } from "./command_data.ts";
 import { commandOf, withoutComment } from "./command_line.ts";
 import { imageRecipes, imageWithRelease } from "./image_recipes.ts";

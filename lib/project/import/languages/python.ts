@@ -1,4 +1,4 @@
-import type { ProjectFolder } from "../project_folder.ts";
+import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
 import { PACKAGES_FOLDER, PythonPackages, REQUIREMENTS_FILES } from "./python_packages.ts";
 import { findServer } from "./python_servers.ts";

@@ -1,8 +1,7 @@
 import { dirname, join } from "node:path";
 import { CellError, toCellError } from "../../../base/mod.ts";
 import { isTable, parseToml, valueAt } from "../../../host/toml/mod.ts";
-import type { ProjectFolder } from "../project_folder.ts";
-import type { Todo } from "../proposal.ts";
+import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 import { BUILD_FOLDER, type Command, when } from "./recipe.ts";
 import { versionTodos } from "./wanted_version.ts";
 

@@ -1,6 +1,5 @@
 import { basename, dirname, join } from "node:path";
-import type { ProjectFolder } from "../project_folder.ts";
-import type { Todo } from "../proposal.ts";
+import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 import { when } from "./recipe.ts";
 import { type Source, todoAt } from "./sources.ts";
 import { pathBesideCode } from "./written_paths.ts";

@@ -1,5 +1,4 @@
-import type { ProjectFolder } from "../project_folder.ts";
-import type { OtherFile, Setting, Todo } from "../proposal.ts";
+import type { OtherFile, ProjectFolder, Setting, Todo } from "../proposal/mod.ts";
 
 /** The folder into which builds put Python's packages and Go's binaries. */
 export const BUILD_FOLDER = ".cell-build";

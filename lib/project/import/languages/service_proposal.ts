@@ -2,8 +2,7 @@ import { join } from "node:path";
 import { buildVariables } from "../../build/mod.ts";
 import { parseEnvironment } from "../../package/mod.ts";
 import { withPasswordVariables } from "../compose/mod.ts";
-import type { ProjectFolder } from "../project_folder.ts";
-import { type Proposal, type Setting, setting, STAY_UP_LINE, type Todo } from "../proposal.ts";
+import { type ProjectFolder, type Proposal, type Setting, setting, STAY_UP_LINE, type Todo } from "../proposal/mod.ts";
 import { BUILD_FOLDER, type Command, type Recipe, when } from "./recipe.ts";
 
 /** The service that runs a recipe. */

@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { CellError, tolerating } from "../../../base/mod.ts";
-import type { ProjectFolder } from "../project_folder.ts";
-import type { Todo } from "../proposal.ts";
+import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 
 /** A search ends after this many files and folders. The code that starts a project lies near its top. */
 const PATHS_MAX = 5000;

@@ -1,5 +1,4 @@
-import type { ProjectFolder } from "../project_folder.ts";
-import type { Todo } from "../proposal.ts";
+import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 
 const VERSION_FILES = { node: [".nvmrc", ".node-version"], python3: [".python-version", "runtime.txt"] };
 

@@ -1,6 +1,6 @@
 import { dirname, extname, join } from "node:path";
 import { databasesNamedIn } from "../../package/unbundled/mod.ts";
-import type { ProjectFolder } from "../project_folder.ts";
+import type { ProjectFolder } from "../proposal/mod.ts";
 import type { Source } from "./sources.ts";
 
 /** Matches an expression for the code's folder, the steps up from it, and the strings that are appended to it. */

@@ -2,7 +2,7 @@ import { basename } from "node:path";
 import { CellError } from "../../../base/mod.ts";
 import type { BunTsconfigOptions } from "../../../schema/typescript/mod.ts";
 import { type ImportGraph, importGraph, isInstalled } from "./import_graph.ts";
-import { CODE_FILE, isFileName } from "../format/manifest.ts";
+import { CODE_FILE, isFileName } from "../format/mod.ts";
 import { inlineSourceMap } from "./source_map.ts";
 
 /** Matches the `#!` line of a script. */

@@ -1,7 +1,7 @@
 import { isBuiltin } from "node:module";
 import { resolve } from "node:path";
 import { bundleError } from "./bundle_errors.ts";
-import { type MacroUse, runWithMacros } from "../bun_macros/spawn_bundler.ts";
+import { type MacroUse, runWithMacros } from "./bun_macros/spawn_bundler.ts";
 import {
   type BundlerOutput,
   type BundlerResult,

@@ -25,7 +25,7 @@ import {
 import { ROUTING_RULES, type RoutingOptions } from "../../../rpc/routing/mod.ts";
 import { parseAccessList } from "../../../service/mod.ts";
 import { RULES, type ScalingRules } from "../../../service/scaling_rules/mod.ts";
-import { checkEnvironment } from "../environment/parse_environment.ts";
+import { checkEnvironment } from "../environment/mod.ts";
 
 const KEEP_MODES = ["every-node", "exactly-one"] as const;
 

@@ -1,5 +1,5 @@
 import { type KeyReader, type Values, valuesOrDefaults } from "../../../host/toml/mod.ts";
-import { DATA_TABLE } from "../format/manifest.ts";
+import { DATA_TABLE } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import type { WrittenSettings } from "./release_settings.ts";
 

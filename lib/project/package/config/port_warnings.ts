@@ -1,6 +1,6 @@
 import { nameList } from "../../../base/mod.ts";
 import { isAllowed, parseAccessList } from "../../../service/mod.ts";
-import type { PackageManifest } from "../format/manifest.ts";
+import type { PackageManifest } from "../format/mod.ts";
 import { programSettings } from "./program_settings.ts";
 
 /** The warnings for a release that opens the ports `opened` of its `[cell.ports]`. */

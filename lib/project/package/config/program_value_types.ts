@@ -10,7 +10,7 @@ import {
   wholeNumber,
 } from "../../../host/toml/mod.ts";
 import type { PortTable } from "../../../service/proxy_protocol/mod.ts";
-import { isInnerName } from "../format/tree_manifest.ts";
+import { isInnerName } from "../format/mod.ts";
 
 /** The maximum number of hosts of a service. Each is part of a record that all nodes store. */
 const HOSTS_MAX = 16;

@@ -2,7 +2,7 @@ import { CellError, shortened } from "../../../base/mod.ts";
 import { TRANSPORT_VARIABLE } from "../../../rpc/routing/mod.ts";
 import { curlyQuotesTaken, inCurlyQuotes } from "./curly_quotes.ts";
 import { parseEnvFile } from "./env_file.ts";
-import { ENVIRONMENT_BYTES_MAX, VARIABLES_MAX } from "../format/package_limits.ts";
+import { ENVIRONMENT_BYTES_MAX, VARIABLES_MAX } from "../format/mod.ts";
 
 const NAME_PATTERN = /^[A-Za-z_][A-Za-z0-9_.-]*$/;
 const NAME_RULE = "letters, digits, underscores, dots and hyphens, and no digit first";

@@ -148,3 +148,10 @@ function isTable<T>(value: T): value is NonNullable<T> {
 function wrong(field: string, expected: string): CellError {
   return new CellError("INVALID_ARGUMENT", `tree.${field}: expected ${expected}`);
 }
+
+/** The folders above these relative names, including ".", each before the folders in it. */
+export function foldersOf(names: readonly string[]): Set<string> {
+  const folders = new Set(["."]);
+  for (let name of names) while (!folders.has(name = dirname(name))) folders.add(name);
+  return new Set([".", ...[...folders].sort()]);
+}

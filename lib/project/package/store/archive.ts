@@ -2,10 +2,15 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KIB, periodicYield, toCellError } from "../../../base/mod.ts";
 import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
-import { sha256Of } from "../format/sha256.ts";
-import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
-import { MANIFEST_FILE, type PackageManifest, parseManifest } from "../format/manifest.ts";
-import { duplicatesIn } from "../format/platform_parts.ts";
+import {
+  duplicatesIn,
+  MANIFEST_BYTES_MAX,
+  MANIFEST_FILE,
+  PACKAGE_BYTES_MAX,
+  type PackageManifest,
+  parseManifest,
+  sha256Of,
+} from "../format/mod.ts";
 import { type DiskSteps, inTurns } from "./disk_steps.ts";
 import { BasePackage, EarlierPackages } from "./earlier_packages.ts";
 import { packageManifest, packagePath, verification } from "./open_package.ts";

@@ -3,7 +3,7 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { KIB, MIB, orElse, plainName, stageSuffix } from "../../../base/mod.ts";
 import { packagesDirectory } from "../../../host/home/mod.ts";
-import { MANIFEST_FILE, type PackageManifest } from "../format/manifest.ts";
+import { MANIFEST_FILE, type PackageManifest } from "../format/mod.ts";
 import { type DiskSteps, inTurns } from "./disk_steps.ts";
 import { headOf } from "./file_content.ts";
 import { mayLeaveToWorkers, packageManifest, packagePath } from "./open_package.ts";

@@ -3,10 +3,18 @@ import { dirname, join, relative } from "node:path";
 import { CellError, MINUTE, orElse } from "../../../base/mod.ts";
 import { home } from "../../../host/home/mod.ts";
 import { parseSchema, type Schema } from "../../../schema/mod.ts";
-import { sha256Of } from "../format/sha256.ts";
-import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
-import { CODE_FILE, MANIFEST_FILE, type PackageManifest, parseManifest, SCHEMA_FILE } from "../format/manifest.ts";
-import { isBehindLink, PROJECT_FOLDER } from "../format/tree_manifest.ts";
+import {
+  CODE_FILE,
+  isBehindLink,
+  MANIFEST_BYTES_MAX,
+  MANIFEST_FILE,
+  PACKAGE_BYTES_MAX,
+  type PackageManifest,
+  parseManifest,
+  PROJECT_FOLDER,
+  SCHEMA_FILE,
+  sha256Of,
+} from "../format/mod.ts";
 import { atOnce, type DiskSteps, inTurns } from "./disk_steps.ts";
 import { hashing } from "./file_content.ts";
 import { isUntouchedSince, RecentChecks } from "./recent_checks.ts";

@@ -16,7 +16,7 @@ import {
 import { dirname, join } from "node:path";
 import { CellError, isDiskFull, orElse, succeeds, tolerating } from "../../../base/mod.ts";
 import { packagesDirectory } from "../../../host/home/mod.ts";
-import { MANIFEST_FILE, SCHEMA_FILE } from "../format/manifest.ts";
+import { MANIFEST_FILE, SCHEMA_FILE } from "../format/mod.ts";
 import { type DiskSteps, flush, flushFileSystem, inTurns, removal } from "./disk_steps.ts";
 import { hashing } from "./file_content.ts";
 import { noteVerified, packagePath, verification } from "./open_package.ts";

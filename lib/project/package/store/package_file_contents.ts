@@ -1,8 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../../base/mod.ts";
-import { sha256Of } from "../format/sha256.ts";
-import { MANIFEST_FILE, parseManifest } from "../format/manifest.ts";
+import { MANIFEST_FILE, parseManifest, sha256Of } from "../format/mod.ts";
 import { atOnce } from "./disk_steps.ts";
 import { packagePath, verifiedPackage } from "./open_package.ts";
 import { PackageDraft, type StoredPackage, storedState } from "./package_draft.ts";

@@ -3,8 +3,7 @@ import { join } from "node:path";
 import { MINUTE, orElse } from "../../../base/mod.ts";
 import { packagesDirectory } from "../../../host/home/mod.ts";
 import { tryLockExclusive, tryLockShared } from "../../../host/sys/mod.ts";
-import { MANIFEST_FILE } from "../format/manifest.ts";
-import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/package_limits.ts";
+import { MANIFEST_FILE, PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/mod.ts";
 import { removal } from "./disk_steps.ts";
 import { isTemporaryName, temporaryName } from "./temporary_name.ts";
 

@@ -3,9 +3,7 @@ import { type Dirent, lstatSync, readdirSync, symlinkSync } from "node:fs";
 import { join, relative } from "node:path";
 import { CellError, orElse, succeeds } from "../../../base/mod.ts";
 import { HERE_SUFFIX } from "../../../host/home/mod.ts";
-import type { PackageManifest } from "../format/manifest.ts";
-import { isBehindLink } from "../format/tree_manifest.ts";
-import { foldersOf } from "../working_directory/linked_folder.ts";
+import { foldersOf, isBehindLink, type PackageManifest } from "../format/mod.ts";
 import type { DiskSteps } from "./disk_steps.ts";
 
 /**

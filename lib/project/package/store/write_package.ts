@@ -1,8 +1,13 @@
 import { CellError, MIB } from "../../../base/mod.ts";
-import { sha256Of } from "../format/sha256.ts";
-import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/package_limits.ts";
-import { MANIFEST_FILE, manifestText, type PackageManifest } from "../format/manifest.ts";
-import { duplicatesIn } from "../format/platform_parts.ts";
+import {
+  duplicatesIn,
+  MANIFEST_FILE,
+  manifestText,
+  PACKAGE_BYTES_MAX,
+  PACKAGE_FILES_MAX,
+  type PackageManifest,
+  sha256Of,
+} from "../format/mod.ts";
 import { atOnce } from "./disk_steps.ts";
 import { EarlierPackages } from "./earlier_packages.ts";
 import { type FileContent, hashing } from "./file_content.ts";

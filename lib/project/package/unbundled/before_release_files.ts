@@ -1,7 +1,6 @@
 import { resolve } from "node:path";
 import { CellError } from "../../../base/mod.ts";
-import { beforeReleaseOf } from "../config/before_release.ts";
-import type { ServiceConfig } from "../config/service_config.ts";
+import { beforeReleaseOf, type ServiceConfig } from "../config/mod.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
 
 /**

@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { isAbsolute, relative, resolve } from "node:path";
 import { orElse } from "../../../base/mod.ts";
-import { CODE_NAME } from "../server_files.ts";
+import { CODE_NAME } from "../format/mod.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
 import { npmManifestOf } from "./npm_packages.ts";
 import type { TreeContent } from "./tree_layout.ts";

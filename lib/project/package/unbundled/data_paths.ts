@@ -2,9 +2,8 @@
 import { lstatSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { orElse } from "../../../base/mod.ts";
-import { isInstalled } from "../bundler/import_graph.ts";
-import { isBehindLink, type TreeManifest } from "../format/tree_manifest.ts";
-import { CODE_NAME } from "../server_files.ts";
+import { isInstalled } from "../bundler/mod.ts";
+import { CODE_NAME, isBehindLink, type TreeManifest } from "../format/mod.ts";
 import { databasesBeside, databasesNamedIn, isDatabase } from "./database_files.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
 import type { FolderListing } from "./folder_files.ts";

@@ -1,6 +1,6 @@
 import { dirname, join, relative } from "node:path";
 import { CellError } from "../../../base/mod.ts";
-import { LINKED_FOLDER, type TreeManifest } from "../format/tree_manifest.ts";
+import { LINKED_FOLDER, type TreeManifest } from "../format/mod.ts";
 import { hasLinkOnTheWay } from "./data_paths.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
 import { gitignoreFilter, listFolder } from "./folder_files.ts";

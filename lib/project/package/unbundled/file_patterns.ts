@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { CellError, orElse } from "../../../base/mod.ts";
-import { PACKAGE_FILES_MAX } from "../format/package_limits.ts";
+import { PACKAGE_FILES_MAX } from "../format/mod.ts";
 
 /** Matches a glob's wildcard characters. */
 const WILDCARD = /[*{?[]/;

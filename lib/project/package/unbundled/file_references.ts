@@ -1,8 +1,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type ts from "typescript";
-import { type Edge, isInstalled, isPackageName } from "../bundler/import_graph.ts";
-import { CODE_NAME } from "../bundler/location_dependence.ts";
+import { CODE_NAME, type Edge, isInstalled, isPackageName } from "../bundler/mod.ts";
 import { isInside } from "./file_patterns.ts";
 import { OWN, PathEvaluator, UNKNOWN } from "./path_evaluator.ts";
 

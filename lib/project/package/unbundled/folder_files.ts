@@ -4,7 +4,7 @@ import ignore, { type Ignore } from "ignore";
 import { CellError } from "../../../base/mod.ts";
 import { foldersAbove } from "../../../host/file_trust/mod.ts";
 import { textIfReadable } from "../../../host/sys/mod.ts";
-import { PACKAGE_FILES_MAX } from "../format/package_limits.ts";
+import { PACKAGE_FILES_MAX } from "../format/mod.ts";
 import { isDatabase, isJournal } from "./database_files.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
 import { largestParts } from "./tree_size.ts";

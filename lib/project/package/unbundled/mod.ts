@@ -33,3 +33,4 @@ export { filesMatching } from "./file_patterns.ts";
 export { gitignoreFilter } from "./folder_files.ts";
 export { databasesNamedIn } from "./database_files.ts";
 export { hasLinkOnTheWay } from "./data_paths.ts";
+export type { CodeRequest, PackedCode } from "./packed_code.ts";

@@ -4,9 +4,15 @@ import { basename, dirname, extname, join, relative, resolve } from "node:path";
 import { CellError, didYouMean, orElse } from "../../../base/mod.ts";
 import { loadCompiler } from "../../../schema/typescript/mod.ts";
 import { findAbove, UntrustedImports, UntrustedPackageFilter } from "../../../host/file_trust/mod.ts";
-import { type Edge, type ImportGraph, importGraph, isInstalled } from "../bundler/import_graph.ts";
-import type { CodeRequest } from "../pack_bundle_or_tree.ts";
-import { CODE_NAME, locationDependence } from "../bundler/location_dependence.ts";
+import {
+  CODE_NAME,
+  type Edge,
+  type ImportGraph,
+  importGraph,
+  isInstalled,
+  locationDependence,
+} from "../bundler/mod.ts";
+import type { CodeRequest } from "./packed_code.ts";
 import { baseOf, exclusionsOf, filesMatching, hasDotName, isInside, kindOf, matcherOf } from "./file_patterns.ts";
 import {
   dependenciesOf,
@@ -19,7 +25,7 @@ import {
   packageInSpecifier,
 } from "./npm_packages.ts";
 import { type Reference, referenceReader, type Requirement } from "./file_references.ts";
-import { programSettings } from "../config/program_settings.ts";
+import { programSettings } from "../config/mod.ts";
 import { listStaticFolder } from "./folder_files.ts";
 import { DeclaredPaths } from "./declared_paths.ts";
 import { TreeContent } from "./tree_layout.ts";

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { orElse } from "../../../base/mod.ts";
 import { foldersAbove, type UntrustedPackageFilter } from "../../../host/file_trust/mod.ts";
-import { CODE_NAME } from "../bundler/location_dependence.ts";
+import { CODE_NAME } from "../bundler/mod.ts";
 import { exclusionsOf, hasDotName, kindOf, matcherOf } from "./file_patterns.ts";
 
 /** The fields of a package.json that Cell uses. */

@@ -5,16 +5,16 @@ import { MINUTE } from "../../../base/mod.ts";
 import { refusalsAround } from "../../../host/file_trust/mod.ts";
 import { type Launch, removeSandboxFiles, TrialSandbox } from "../../../host/sandbox/mod.ts";
 import { jsonIfReadable, makeTemporaryFolder, textIfReadable } from "../../../host/sys/mod.ts";
-import { releaseSettings } from "../config/release_settings.ts";
-import { killProcessGroup } from "../kill_process_group.ts";
+import { releaseSettings } from "../config/mod.ts";
+import { killProcessGroup } from "../bundler/mod.ts";
 import {
   TRIAL_LAUNCHER,
   type TrialFailure,
   type TrialOrders,
   type TrialReport,
   type TrialRequest,
-} from "../npm_trial_start_child.ts";
-import type { CodeRequest } from "../pack_bundle_or_tree.ts";
+} from "../npm_trial/mod.ts";
+import type { CodeRequest } from "./packed_code.ts";
 
 /**
  * The timeout for test-loading a service's npm packages, enough for the largest packages on a small board. A service

@@ -1,12 +1,10 @@
 import { existsSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { CellError, counted, formatSize } from "../../../base/mod.ts";
-import { programSettings } from "../config/program_settings.ts";
-import { CONFIG_FILE, configFile, hasBuildListOrSource, type ServiceConfig } from "../config/service_config.ts";
-import { platformsOf } from "../format/native_platform.ts";
-import type { TreeManifest } from "../format/tree_manifest.ts";
-import type { PackedCode } from "../pack_bundle_or_tree.ts";
-import { sourceFile } from "../store/file_content.ts";
+import { CONFIG_FILE, configFile, hasBuildListOrSource, programSettings, type ServiceConfig } from "../config/mod.ts";
+import { platformsOf, type TreeManifest } from "../format/mod.ts";
+import type { PackedCode } from "./packed_code.ts";
+import { sourceFile } from "../store/mod.ts";
 import { beforeReleaseFiles } from "./before_release_files.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { databaseWarnings, type DataPaths, dataPaths } from "./data_paths.ts";

@@ -1,11 +1,9 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, counted, formatSize, isSecretPlaceholder, MIB, orElse } from "../../../base/mod.ts";
-import { programSettings } from "../config/program_settings.ts";
-import { CONFIG_FILE, type ServiceConfig } from "../config/service_config.ts";
-import { missingPasswordAdvice } from "../missing_password.ts";
-import type { PackedCode } from "../pack_bundle_or_tree.ts";
-import { sourceFile } from "../store/file_content.ts";
+import { CONFIG_FILE, missingPasswordAdvice, programSettings, type ServiceConfig } from "../config/mod.ts";
+import type { PackedCode } from "./packed_code.ts";
+import { sourceFile } from "../store/mod.ts";
 import { exclusionsOf, isInside, kindOf, matcherOf } from "./file_patterns.ts";
 import { listStaticFolder } from "./folder_files.ts";
 import { addLinks, addNpmPackages, configuredFiles, listOwnFiles } from "./pack_folder.ts";

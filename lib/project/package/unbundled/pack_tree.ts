@@ -1,18 +1,29 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { CellError, counted, formatSize } from "../../../base/mod.ts";
-import { isInstalled } from "../bundler/import_graph.ts";
-import { beforeReleaseOf } from "../config/before_release.ts";
-import { needsProgramFormat, programSettings } from "../config/program_settings.ts";
-import { configFile } from "../config/service_config.ts";
-import { hasNativeMagic, MAGIC_BYTES, ownPlatform, platformsOf, runsOn } from "../format/native_platform.ts";
-import { atOnce } from "../store/disk_steps.ts";
-import { hashing, headOf, type SourceFile, sourceFile } from "../store/file_content.ts";
-import { openPackage } from "../store/open_package.ts";
-import { protectsPackages, unshareFiles } from "../store/unshare_files.ts";
-import type { CodeRequest, PackedCode } from "../pack_bundle_or_tree.ts";
-import { type TreeManifest, withPaths } from "../format/tree_manifest.ts";
-import type { TrialImport } from "../npm_trial_start_child.ts";
+import { isInstalled } from "../bundler/mod.ts";
+import { beforeReleaseOf, configFile, needsProgramFormat, programSettings } from "../config/mod.ts";
+import {
+  hasNativeMagic,
+  MAGIC_BYTES,
+  ownPlatform,
+  platformsOf,
+  runsOn,
+  type TreeManifest,
+  withPaths,
+} from "../format/mod.ts";
+import {
+  atOnce,
+  hashing,
+  headOf,
+  openPackage,
+  protectsPackages,
+  type SourceFile,
+  sourceFile,
+  unshareFiles,
+} from "../store/mod.ts";
+import type { CodeRequest, PackedCode } from "./packed_code.ts";
+import type { TrialImport } from "../npm_trial/mod.ts";
 import { consistentCopy, isDatabase } from "./database_files.ts";
 import { SEEDS_FOLDER } from "./declared_paths.ts";
 import { NeededFiles } from "./needed_files.ts";

@@ -1,9 +1,8 @@
 import { lstatSync, realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { orElse } from "../../../base/mod.ts";
-import { isInstalled } from "../bundler/import_graph.ts";
-import { commonFolder } from "../bundler/source_map.ts";
-import { LINKED_FOLDER, PROJECT_FOLDER } from "../format/tree_manifest.ts";
+import { commonFolder, isInstalled } from "../bundler/mod.ts";
+import { LINKED_FOLDER, PROJECT_FOLDER } from "../format/mod.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
 
 /** The files and symbolic links that an unbundled package will contain, by their paths on this machine. */

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { relative } from "node:path";
 import { CellError, counted, formatSize } from "../../../base/mod.ts";
-import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/package_limits.ts";
+import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/mod.ts";
 import type { TreeContent } from "./tree_layout.ts";
 
 /** The maximum number of names that a message lists. */

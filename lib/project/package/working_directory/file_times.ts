@@ -1,7 +1,7 @@
 /** Keeps the times of a service's files from going back, because a program would answer If-Modified-Since with 304. */
 import { lstatSync, lutimesSync } from "node:fs";
 import { orElse, SECOND, succeeds } from "../../../base/mod.ts";
-import { hasManyFiles, packageManifest, packagePath } from "../store/open_package.ts";
+import { hasManyFiles, packageManifest, packagePath } from "../store/mod.ts";
 
 /**
  * Makes the changed files of a package newer than those of the package that it replaces, in the whole seconds of HTTP.

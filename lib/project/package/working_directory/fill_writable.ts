@@ -1,6 +1,6 @@
 import { dirname, join } from "node:path";
 import { jsonIfReadable } from "../../../host/sys/mod.ts";
-import type { Package } from "../store/open_package.ts";
+import type { Package } from "../store/mod.ts";
 import type { LinkedFolder } from "./linked_folder.ts";
 
 /**

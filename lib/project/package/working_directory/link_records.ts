@@ -14,8 +14,8 @@ import {
   tryLockExclusive,
   tryLockShared,
 } from "../../../host/sys/mod.ts";
-import { isInnerName } from "../format/tree_manifest.ts";
-import type { Package } from "../store/open_package.ts";
+import { isInnerName } from "../format/mod.ts";
+import type { Package } from "../store/mod.ts";
 import { LinkedFolder } from "./linked_folder.ts";
 
 /** The folder of the records, each named after its package. */

@@ -15,6 +15,7 @@ import {
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { orElse, succeeds, tolerating } from "../../../base/mod.ts";
+import { foldersOf } from "../format/mod.ts";
 
 /** Matches the target of a link that Cell made from a working directory into a view, or directly into a package. */
 const INTO_PACKAGE = /^(?:\.\.\/)+packages\/(?:\.shown|[0-9a-f]{64})\//;
@@ -27,13 +28,6 @@ export function isLinkIntoPackage(path: string | Buffer): boolean {
 /** The text of a symlink; undefined for any other path. */
 export function targetOf(link: string | Buffer): string | undefined {
   return orElse(() => readlinkSync(link), undefined);
-}
-
-/** The folders above these relative names, including ".", each before the folders in it. */
-export function foldersOf(names: readonly string[]): Set<string> {
-  const folders = new Set(["."]);
-  for (let name of names) while (!folders.has(name = dirname(name))) folders.add(name);
-  return new Set([".", ...[...folders].sort()]);
 }
 
 /** One pass of changes to Cell's links in a working directory. Only `write` replaces a file of the service. */

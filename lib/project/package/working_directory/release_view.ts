@@ -13,8 +13,8 @@ import { dirname, join, relative } from "node:path";
 import { orElse } from "../../../base/mod.ts";
 import { home } from "../../../host/home/mod.ts";
 import { type FolderMount, namesIfReadable } from "../../../host/sys/mod.ts";
-import type { PackageManifest } from "../format/manifest.ts";
-import { packageManifest } from "../store/open_package.ts";
+import type { PackageManifest } from "../format/mod.ts";
+import { packageManifest } from "../store/mod.ts";
 import { advanceFileTimes } from "./file_times.ts";
 
 const VIEWS_FOLDER = ".shown";

@@ -1,5 +1,5 @@
-import { CONTROLS } from "../../base/mod.ts";
-import { type Annotations, documentation, type Type } from "../../schema/mod.ts";
+import { CONTROLS } from "../../../base/mod.ts";
+import { type Annotations, documentation, type Type } from "../../../schema/mod.ts";
 import type { Doc } from "./intermediate_model.ts";
 import type { ReleasedVersion } from "./language.ts";
 

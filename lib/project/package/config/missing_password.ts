@@ -1,5 +1,5 @@
 /** The placeholder that an import leaves in a file instead of a password. Packing refuses it, since anyone can guess it. */
-import { nameList } from "../../base/mod.ts";
+import { nameList } from "../../../base/mod.ts";
 
 const PLACEHOLDER = /CELL_NEEDS_\w+_HERE/g;
 

@@ -1,8 +1,8 @@
 import { rmSync } from "node:fs";
-import { CellError, KIB, SECOND } from "../../../base/mod.ts";
-import { makeTemporaryFolder } from "../../../host/sys/mod.ts";
+import { CellError, KIB, SECOND } from "../../../../base/mod.ts";
+import { makeTemporaryFolder } from "../../../../host/sys/mod.ts";
 import { killProcessGroup } from "../kill_process_group.ts";
-import type { BundlerResult, BundlerRun } from "../bundler/run_bundler.ts";
+import type { BundlerResult, BundlerRun } from "../run_bundler.ts";
 
 /**
  * The timeout for macros. It restarts with each file that the bundler loads, so the size of a build does not matter.

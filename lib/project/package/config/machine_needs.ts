@@ -19,8 +19,14 @@ import {
 import { beforeReleaseOf } from "../config/before_release.ts";
 import { dataSettings } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
-import { hasSchedule, needsFormat8, needsFormat9, type PackageManifest, PROGRAM_FORMAT } from "./manifest.ts";
-import { runsOn } from "./native_platform.ts";
+import {
+  hasSchedule,
+  needsFormat8,
+  needsFormat9,
+  type PackageManifest,
+  PROGRAM_FORMAT,
+  runsOn,
+} from "../format/mod.ts";
 
 /** The variables of a service. */
 type Variables = { readonly [name: string]: string } | undefined;

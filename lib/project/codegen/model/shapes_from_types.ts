@@ -8,7 +8,7 @@ import {
   typeText,
   unionMembers,
   unionPlan,
-} from "../../schema/mod.ts";
+} from "../../../schema/mod.ts";
 import { docOf } from "./doc_comments.ts";
 import type { ReleasedVersion } from "./language.ts";
 import type { Declaration, ListShape, MapShape, ObjectShape, ScalarKind, Shape, Slot } from "./intermediate_model.ts";

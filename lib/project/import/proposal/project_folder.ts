@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, type Stats, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { CellError, COMMAND_SERVICE, decodeText, MIB, orElse, toCellError, tolerating } from "../../base/mod.ts";
-import { isServiceName, NUCLEUS, serviceNameOf } from "../../host/home/mod.ts";
+import { CellError, COMMAND_SERVICE, decodeText, MIB, orElse, toCellError, tolerating } from "../../../base/mod.ts";
+import { isServiceName, NUCLEUS, serviceNameOf } from "../../../host/home/mod.ts";
 
 /** The size of the largest file that an import reads. */
 const FILE_BYTES_MAX = 4 * MIB;

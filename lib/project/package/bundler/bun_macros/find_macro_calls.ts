@@ -1,8 +1,8 @@
 import { dirname } from "node:path";
 import type ts from "typescript";
-import { macroImports } from "../../../schema/typescript/mod.ts";
-import { displayPath } from "../../../host/sys/mod.ts";
-import { isRefusedMacro } from "../bundler/run_bundler.ts";
+import { macroImports } from "../../../../schema/typescript/mod.ts";
+import { displayPath } from "../../../../host/sys/mod.ts";
+import { isRefusedMacro } from "../run_bundler.ts";
 
 /** A source file that calls Bun's macros. */
 export interface MacroFile {

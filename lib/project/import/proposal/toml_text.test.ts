@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { parseToml } from "../../host/toml/mod.ts";
+import { parseToml } from "../../../host/toml/mod.ts";
 import { setting } from "./proposal.ts";
 import { tomlText } from "./toml_text.ts";
 

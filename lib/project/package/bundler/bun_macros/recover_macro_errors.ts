@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { BunPlugin } from "bun";
 import type { MacroFile } from "./find_macro_calls.ts";
-import { type BundlerError, type BundlerRun, isMacroFailure, runBundler } from "../bundler/run_bundler.ts";
+import { type BundlerError, type BundlerRun, isMacroFailure, runBundler } from "../run_bundler.ts";
 
 const IDENTIFIER = /[\p{ID_Start}_$][\p{ID_Continue}$]*/gu;
 

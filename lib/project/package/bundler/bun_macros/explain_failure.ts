@@ -1,12 +1,11 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { CellError, errorCode } from "../../../base/mod.ts";
-import type { BunTsconfigOptions } from "../../../schema/typescript/mod.ts";
-import { readSourceSchema, scanImports } from "../../../service/mod.ts";
-import type { BuildOptions } from "../build_package.ts";
-import { bundle } from "../bundler/bundle.ts";
+import { CellError, errorCode } from "../../../../base/mod.ts";
+import type { BunTsconfigOptions } from "../../../../schema/typescript/mod.ts";
+import { readSourceSchema, scanImports } from "../../../../service/mod.ts";
+import { bundle } from "../bundle.ts";
 import { macroCalls } from "./find_macro_calls.ts";
-import { isMacroFailure } from "../bundler/run_bundler.ts";
+import { isMacroFailure } from "../run_bundler.ts";
 
 const TEST_FILE = /[._](?:test|spec)\.[cm]?[jt]sx?$/;
 const THROWN = /: the macro \S+ (?:threw|cannot be loaded): /;
@@ -18,7 +17,7 @@ const THROWN = /: the macro \S+ (?:threw|cannot be loaded): /;
 export async function throwMacroFailure(
   file: string,
   error: Error,
-  { schemaCommand, macroCommand }: Required<Pick<BuildOptions, "schemaCommand" | "macroCommand">>,
+  { schemaCommand, macroCommand }: { schemaCommand: readonly string[]; macroCommand: readonly string[] },
 ): Promise<void> {
   if (!isMacroFailure(error.message)) return;
   const { runtimeOptions = {} } = await readSourceSchema(file, "script", schemaCommand);

@@ -1,4 +1,4 @@
-import type { ResolvedType, Schema } from "../../schema/mod.ts";
+import type { ResolvedType, Schema } from "../../../schema/mod.ts";
 
 /**
  * The generators' view of a schema: references are resolved, constraints are dropped, types have names where needed,

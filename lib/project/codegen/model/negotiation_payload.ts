@@ -1,5 +1,5 @@
-import { GrowableBuffer } from "../../base/mod.ts";
-import { type Definitions, type Method, type Type, unknownCodec } from "../../schema/mod.ts";
+import { GrowableBuffer } from "../../../base/mod.ts";
+import { type Definitions, type Method, type Type, unknownCodec } from "../../../schema/mod.ts";
 
 /**
  * Encodes the payload of `negotiate`, `[{name, method, types}]`, up to the types. The types are the same for all

@@ -1,4 +1,4 @@
-import { jsonText } from "../../base/mod.ts";
+import { jsonText } from "../../../base/mod.ts";
 
 /**
  * The words that replace punctuation in identifiers. Without them, adding the literal `"-name"` would take the

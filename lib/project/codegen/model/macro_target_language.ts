@@ -1,5 +1,5 @@
-import { CellError } from "../../base/mod.ts";
-import type { MacroInput } from "../../schema/mod.ts";
+import { CellError } from "../../../base/mod.ts";
+import type { MacroInput } from "../../../schema/mod.ts";
 
 /** The generator with which a built-in macro writes a type in one language. */
 export interface MacroTargetLanguage {

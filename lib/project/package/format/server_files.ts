@@ -1,8 +1,8 @@
 /** Distinguishes server-side files from files meant for browsers. */
 import { readFileSync } from "node:fs";
 import { basename, extname, join } from "node:path";
-import { orElse } from "../../base/mod.ts";
-import { platformsOf } from "./format/native_platform.ts";
+import { orElse } from "../../../base/mod.ts";
+import { platformsOf } from "./native_platform.ts";
 
 /** The name of a source file in one of the usual languages. */
 export const CODE_NAME: RegExp = /\.(?:[cm]?[jt]sx?|py|php|rb|go|rs|java|jar|kt|cs|exs?|pl|cgi|lua|sh)$/;

@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { setRuntimeOptions } from "../../service/mod.ts";
-import { type Refusal, refuseForeignCode } from "../../host/file_trust/mod.ts";
-import { markSandboxed, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
-import { scopeOwnSignals } from "../../host/sys/mod.ts";
+import { setRuntimeOptions } from "../../../service/mod.ts";
+import { type Refusal, refuseForeignCode } from "../../../host/file_trust/mod.ts";
+import { markSandboxed, SANDBOX_VARIABLE } from "../../../host/home/mod.ts";
+import { scopeOwnSignals } from "../../../host/sys/mod.ts";
 
 /**
  * The argument of `cell __trial`, the command that test-loads npm packages, that makes it start a sandbox: it calls

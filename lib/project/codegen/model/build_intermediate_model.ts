@@ -1,4 +1,4 @@
-import type { MacroInput, Method, Schema, Type } from "../../schema/mod.ts";
+import type { MacroInput, Method, Schema, Type } from "../../../schema/mod.ts";
 import { docOf } from "./doc_comments.ts";
 import type { Model, Operation, Parameter, TypeModel } from "./intermediate_model.ts";
 import type { ReleasedVersion } from "./language.ts";

@@ -1,5 +1,5 @@
-import { jsonText } from "../../base/mod.ts";
-import { type Decision, type ResolvedType, Row, type Test, type UnionPlan } from "../../schema/mod.ts";
+import { jsonText } from "../../../base/mod.ts";
+import { type Decision, type ResolvedType, Row, type Test, type UnionPlan } from "../../../schema/mod.ts";
 import { type Literal, type Outcome, type PlaceTest, ROWS, type UnionShape } from "./intermediate_model.ts";
 
 /** A member of a union: its type, and the tag by which a decoder recognizes it. */

@@ -1,14 +1,14 @@
 import { readFileSync, rmSync } from "node:fs";
 import type { BunPlugin } from "bun";
-import { loadCompiler } from "../../../schema/typescript/mod.ts";
-import { setRuntimeOptions } from "../../../service/mod.ts";
+import { loadCompiler } from "../../../../schema/typescript/mod.ts";
+import { setRuntimeOptions } from "../../../../service/mod.ts";
 import { killProcessGroup } from "../kill_process_group.ts";
-import { isInstalled } from "../bundler/import_graph.ts";
+import { isInstalled } from "../import_graph.ts";
 import { macroCalls, type MacroFile, readMacroFile } from "./find_macro_calls.ts";
 import { withThrownMessages } from "./recover_macro_errors.ts";
 import type { MacroReport, MacroRequest } from "./spawn_bundler.ts";
-import { CODE_NAME } from "../bundler/location_dependence.ts";
-import { runBundler } from "../bundler/run_bundler.ts";
+import { CODE_NAME } from "../location_dependence.ts";
+import { runBundler } from "../run_bundler.ts";
 
 /** The child process's side of `runWithMacros`. It never resolves, because the parent kills this process. */
 export async function serveMacroRun(): Promise<void> {

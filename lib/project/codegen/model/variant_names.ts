@@ -1,4 +1,4 @@
-import type { ResolvedType } from "../../schema/mod.ts";
+import type { ResolvedType } from "../../../schema/mod.ts";
 import type { Literal } from "./intermediate_model.ts";
 import type { Member } from "./union_decision_table.ts";
 

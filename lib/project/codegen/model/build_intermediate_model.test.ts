@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import { canonicalMethod, parseMethod, type Type, unknownCodec } from "../../schema/mod.ts";
-import * as t from "../../schema/testing/type_builders.ts";
-import { generateClient, LANGUAGES } from "./mod.ts";
+import { canonicalMethod, parseMethod, type Type, unknownCodec } from "../../../schema/mod.ts";
+import * as t from "../../../schema/testing/type_builders.ts";
+import { generateClient, LANGUAGES } from "../mod.ts";
 import { type ObjectShape, ROWS, type Shape, type UnionShape } from "./intermediate_model.ts";
 import { modelOf } from "./build_intermediate_model.ts";
 

@@ -1,0 +1,20 @@
+/**
+ * Bundles a service's code, and finds the code that a bundle would break.
+ * `bun_macros/` runs Bun's macros in a child process.
+ */
+export { serveMacroRun } from "./bun_macros/bundler_child.ts";
+export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
+export { bundle, bundledFiles } from "./bundle.ts";
+export {
+  BUNDLER_VARIABLE,
+  type Edge,
+  type ImportGraph,
+  importGraph,
+  isInstalled,
+  isPackageName,
+} from "./import_graph.ts";
+export { killProcessGroup } from "./kill_process_group.ts";
+export { CODE_NAME, locationDependence } from "./location_dependence.ts";
+export { workingPathWarnings } from "./relative_path_warnings.ts";
+export { renamesOwnCode } from "./renamed_identifiers.ts";
+export { commonFolder } from "./source_map.ts";

@@ -1,0 +1,43 @@
+/** Reads `cell.toml`, and the settings that a manifest has kept of it. `cell_keys.ts` is the table of its keys. */
+export { isAppFolder } from "./app_folder.ts";
+export { beforeReleaseOf, scriptOf } from "./before_release.ts";
+export { CELL_KEYS } from "./cell_keys.ts";
+export { SECRET_NAME, SERVICE_NAME } from "./cell_value_types.ts";
+export { type DataSettings, dataSettings, defaultDataSettings } from "./data_settings.ts";
+export { type ImageDefaults, withImageDefaults } from "./image_defaults.ts";
+export { assertHasProgram, conditionsOfPackage, hasProgram } from "./machine_needs.ts";
+export { missingPassword, missingPasswordAdvice, missingPasswordsIn } from "./missing_password.ts";
+export { portWarnings } from "./port_warnings.ts";
+export {
+  commandWarnings,
+  hasFixedPort,
+  needsProgramFormat,
+  ownsDataFolder,
+  programSettings,
+  publicPortsOf,
+  withStaticRoot,
+} from "./program_settings.ts";
+export { parseHosts } from "./program_value_types.ts";
+export { releaseSettings } from "./release_settings.ts";
+export {
+  assertCapsidPaths,
+  type ClusterConfig,
+  CONFIG_FILE,
+  configFile,
+  type DependencyConfig,
+  hasBuildListOrSource,
+  NO_CONFIG,
+  readConfigText,
+  readServiceConfig,
+  type ServiceConfig,
+} from "./service_config.ts";
+export { settingTexts, type SettingValues } from "./setting_texts.ts";
+export { claimedHosts } from "./site_settings.ts";
+export {
+  type BuildStage,
+  byStagedEvent,
+  fullAccessList,
+  mergeOverrides,
+  stagedEvents,
+  stagedServiceName,
+} from "./stage_config.ts";

@@ -1,0 +1,3 @@
+/** Parses the variables of a service: `--env`, `--env-file` and `[cell.env]`. */
+export { BACKUP_KEY_SECRET, checkEnvironment, parseEnvironment, REGISTRY_LOGIN_SECRET } from "./parse_environment.ts";
+export { randomSecret } from "./random_secret.ts";

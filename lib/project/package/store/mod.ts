@@ -1,0 +1,38 @@
+/** Writes, opens, sends and prunes the packages of the home. */
+export { readArchive, storeArchive } from "./archive.ts";
+export { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
+export { atOnce, type DiskSteps } from "./disk_steps.ts";
+export { latestPackage } from "./earlier_packages.ts";
+export { type FileContent, hashing, headOf, type SourceFile, sourceFile } from "./file_content.ts";
+export {
+  completePackage,
+  hasManyFiles,
+  isLargeAndFresh,
+  openPackage,
+  type Package,
+  packageManifest,
+  packagePath,
+  packageSchema,
+  serviceFiles,
+  verifiedPackage,
+} from "./open_package.ts";
+export { allowsLinks, isStoredWhole, type StoredPackage } from "./package_draft.ts";
+export { packageFiles, storeFiles } from "./package_file_contents.ts";
+export {
+  isOffered,
+  offeredPackages,
+  offerPackage,
+  storedSourceFile,
+  storeSource,
+  trimOffered,
+} from "./packages_offered_to_peers.ts";
+export {
+  FORGOTTEN_AGE_MS_MIN,
+  hasPackagesBesides,
+  isShortOfRoom,
+  prunePackages,
+  usePackage,
+} from "./prune_packages.ts";
+export { protectsPackages, unshareFiles } from "./unshare_files.ts";
+export { packageHash, writePackage } from "./write_package.ts";
+export { assertStaysWritable } from "./writable_paths.ts";
