@@ -14,7 +14,7 @@ unexport GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE GIT_COMMON_DIR GIT_OBJECT_DIRECTOR
 
 SOURCES := main.ts $(shell find cmd sdk lib \( -name '*.ts' -o -name '*schema.json' \) -not -name '*.test.ts' -not -name '*.story.ts' 2>/dev/null)
 # The runtimes of generated clients are embedded as text.
-SOURCES += $(shell find lib/project/codegen -type f -not -name '*.ts')
+SOURCES += $(shell find lib/codegen -type f -not -name '*.ts')
 SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/page/*.html)
 # `cell help guide` shows the pages for users.
 SOURCES += $(filter-out docs/README.md docs/internals/%,$(wildcard docs/*.md docs/*/*.md))

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { bundledForNode } from "../../lib/project/codegen/node_bundle/mod.ts";
+import { bundledForNode } from "../../lib/codegen/node_bundle/mod.ts";
 import {
   bundleForNode,
   type Case,

@@ -41,7 +41,7 @@ export function command(): AnyCommand {
  */
 async function withBuiltInMacros(error: unknown): Promise<unknown> {
   if (!(error instanceof CellError) || error.code !== "NOT_FOUND") return error;
-  const { builtInMacros } = await import("../../lib/project/codegen/mod.ts");
+  const { builtInMacros } = await import("../../lib/codegen/mod.ts");
   const tags = builtInMacros().map((name) => `\n  @expand codegen.${name}`).join("");
   return new CellError("NOT_FOUND", `codegen is no service. Its macros come with cell:${tags}`);
 }

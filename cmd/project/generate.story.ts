@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { lstatSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { skipsWithout } from "../../lib/base/testing/mod.ts";
-import { LANGUAGES } from "../../lib/project/codegen/mod.ts";
+import { LANGUAGES } from "../../lib/codegen/mod.ts";
 import * as t from "../../lib/schema/testing/type_builders.ts";
 import { Machine } from "../../test/harness/mod.ts";
 

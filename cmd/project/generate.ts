@@ -8,7 +8,7 @@ import {
   type Language,
   languageNamed,
   LANGUAGES,
-} from "../../lib/project/codegen/mod.ts";
+} from "../../lib/codegen/mod.ts";
 import { isFile } from "../../lib/project/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";

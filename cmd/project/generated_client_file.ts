@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { CellError, errorCode, textEncodingOf } from "../../lib/base/mod.ts";
-import { isGenerated, packageOf } from "../../lib/project/codegen/mod.ts";
+import { isGenerated, packageOf } from "../../lib/codegen/mod.ts";
 import { replaceFile } from "../../lib/host/sys/mod.ts";
 
 /** The file that `cell generate --output` names. Its methods throw FAILED_PRECONDITION. */

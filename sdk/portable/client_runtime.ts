@@ -1,4 +1,4 @@
-/** The part of the npm module that a generated TypeScript client holds. `lib/project/codegen/typescript/runtime` declares it there. */
+/** The part of the npm module that a generated TypeScript client holds. `lib/codegen/typescript/runtime` declares it there. */
 import { CellError } from "../../lib/base/mod.ts";
 import type { RemoteCallOptions, ServiceClient } from "../../lib/rpc/routing/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";

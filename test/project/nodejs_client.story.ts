@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
-import { bundledForNode } from "../../lib/project/codegen/node_bundle/mod.ts";
+import { bundledForNode } from "../../lib/codegen/node_bundle/mod.ts";
 import { Machine } from "../harness/mod.ts";
 
 const node = Bun.which("node");

@@ -122,7 +122,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/project": ["test/project"],
   "lib/project/app": ["test/app", "test/stages"],
   "lib/project/build": ["test/platforms"],
-  "lib/project/codegen": ["test/project/clients", "test/release/previous/generated_clients"],
+  "lib/codegen": ["test/project/clients", "test/release/previous/generated_clients"],
   "lib/project/import": ["test/import"],
   "lib/project/import/compose": ["test/images/compose"],
   "lib/project/macros": ["test/project/macros"],

@@ -1,7 +1,7 @@
 import { basename, join } from "node:path";
 import { MIB } from "../../../lib/base/mod.ts";
 import { type Case, ClusterHome, compare, interleave, LoadClient } from "../../harness/mod.ts";
-import { bundledForNode } from "../../../lib/project/codegen/node_bundle/mod.ts";
+import { bundledForNode } from "../../../lib/codegen/node_bundle/mod.ts";
 import { readOwnCosts } from "../read_process_costs.ts";
 
 const ROUNDS = { warmUps: 5, rounds: 15 };

@@ -1,4 +1,4 @@
-import { type JsonSchema, JsonSchemas } from "../../project/codegen/json_schema/mod.ts";
+import { type JsonSchema, JsonSchemas } from "../../codegen/json_schema/mod.ts";
 import { type Definitions, resolve, type Type, unionMembers, unionPlan } from "../../schema/mod.ts";
 import { withUsableEnums } from "./generator_enums.ts";
 import { listCycleRefs } from "./list_cycles.ts";

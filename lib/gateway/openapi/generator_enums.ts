@@ -1,4 +1,4 @@
-import type { JsonSchema } from "../../project/codegen/json_schema/mod.ts";
+import type { JsonSchema } from "../../codegen/json_schema/mod.ts";
 
 /**
  * Rewrites a union's `enum`s into forms that client generators accept. They support only strings and integers, and fail

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { finishSchema, type Type } from "../../schema/mod.ts";
 import * as t from "../../schema/testing/type_builders.ts";
-import { JsonSchemas } from "../../project/codegen/json_schema/mod.ts";
+import { JsonSchemas } from "../../codegen/json_schema/mod.ts";
 import { openApiDocument } from "./openapi_document.ts";
 
 const TEXT: Type = { kind: "string" };

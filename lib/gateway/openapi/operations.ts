@@ -1,7 +1,7 @@
 import { fieldsParam, wholeType } from "../../schema/json/mod.ts";
 import { type Method, type Param, resolve } from "../../schema/mod.ts";
 import { bodyForms, exampleBody, takesStream } from "../http_mapping/mod.ts";
-import type { JsonSchema, JsonSchemas } from "../../project/codegen/json_schema/mod.ts";
+import type { JsonSchema, JsonSchemas } from "../../codegen/json_schema/mod.ts";
 import { querySchema } from "./query_schema.ts";
 
 /** The operations at the path of one method: POST, and GET if it is idempotent. */

@@ -1,4 +1,4 @@
-import type { JsonSchema, JsonSchemas } from "../../project/codegen/json_schema/mod.ts";
+import type { JsonSchema, JsonSchemas } from "../../codegen/json_schema/mod.ts";
 import { type Definitions, type ResolvedType, type Type, unionMembers } from "../../schema/mod.ts";
 
 const CONTAINERS: ReadonlySet<Type["kind"]> = new Set(["array", "set", "tuple", "map", "object"]);

@@ -3,7 +3,7 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { bundledForNode } from "../codegen/node_bundle/mod.ts";
+import { bundledForNode } from "../../codegen/node_bundle/mod.ts";
 
 const root = join(import.meta.dir, "../../..");
 

@@ -84,7 +84,7 @@ export class MacroCaller implements AsyncDisposable {
 }
 
 async function builtIn(tag: Tag): Promise<FoundMacro> {
-  const { builtInMacros, loadBuiltInMacro } = await import("../codegen/mod.ts");
+  const { builtInMacros, loadBuiltInMacro } = await import("../../codegen/mod.ts");
   const macro = loadBuiltInMacro(tag.method);
   if (macro === undefined) throw noSuchMacro(tag, builtInMacros());
   return { gene: macro.gene, call: macro.expand };

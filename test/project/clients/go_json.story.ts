@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
-import { generateClient } from "../../../lib/project/codegen/generate_client.ts";
-import { go } from "../../../lib/project/codegen/go/mod.ts";
+import { generateClient } from "../../../lib/codegen/generate_client.ts";
+import { go } from "../../../lib/codegen/go/mod.ts";
 import { finishSchema } from "../../../lib/schema/mod.ts";
 import * as t from "../../../lib/schema/testing/type_builders.ts";
 import { run } from "../../harness/install_tool.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { builtInMacros, loadBuiltInMacro } from "../../../lib/project/codegen/mod.ts";
+import { builtInMacros, loadBuiltInMacro } from "../../../lib/codegen/mod.ts";
 import type { MacroInput } from "../../../lib/schema/mod.ts";
 import * as t from "../../../lib/schema/testing/type_builders.ts";
 import { inputOf, sampleFiles } from "./models/samples.ts";

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { lacksTools } from "../../../../lib/base/testing/mod.ts";
-import { cClient, type CTypes, isUnit, passingOf, streamNames } from "../../../../lib/project/codegen/c/mod.ts";
-import type { Model, Operation } from "../../../../lib/project/codegen/mod.ts";
+import { cClient, type CTypes, isUnit, passingOf, streamNames } from "../../../../lib/codegen/c/mod.ts";
+import type { Model, Operation } from "../../../../lib/codegen/mod.ts";
 import { type BuildFolder, CLIENTS, type Driver } from "../suite/driver_interface.ts";
 
 const FORMATTER = "clang-format-14";
@@ -45,7 +45,7 @@ function sourcesIn(folder: string): string[] {
 }
 
 async function checkFormat({ root, run }: BuildFolder): Promise<void> {
-  const own = join(root, "lib/project/codegen/c");
+  const own = join(root, "lib/codegen/c");
   const files = [...sourcesIn(join(own, "runtime")), ...sourcesIn(import.meta.dir)];
   await run([FORMATTER, "--dry-run", "--Werror", `--style=file:${join(own, ".clang-format")}`, ...files]);
 }

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { GoNames } from "../../../../lib/project/codegen/go/go_names.ts";
-import { spell, spellSlot } from "../../../../lib/project/codegen/go/go_type_expressions.ts";
-import type { Model, Parameter } from "../../../../lib/project/codegen/mod.ts";
+import { GoNames } from "../../../../lib/codegen/go/go_names.ts";
+import { spell, spellSlot } from "../../../../lib/codegen/go/go_type_expressions.ts";
+import type { Model, Parameter } from "../../../../lib/codegen/mod.ts";
 import { CLIENTS, type Driver } from "../suite/driver_interface.ts";
 
 const source = (file: string): string => readFileSync(join(import.meta.dir, file), "utf8");
@@ -41,7 +41,7 @@ export const driver: Driver = {
       return generate(client, `${client}/client.go`);
     }));
     await run(["go", "build", "-o", "program", "."]);
-    const runtime = join(root, "lib/project/codegen/go/runtime");
+    const runtime = join(root, "lib/codegen/go/runtime");
     return {
       programs: [{ command: [join(folder, "program")] }],
       checks: {

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PYTHON_VENV } from "../../../../lib/base/testing/mod.ts";
-import { generateClient } from "../../../../lib/project/codegen/generate_client.ts";
-import { python as pythonLanguage } from "../../../../lib/project/codegen/python/mod.ts";
+import { generateClient } from "../../../../lib/codegen/generate_client.ts";
+import { python as pythonLanguage } from "../../../../lib/codegen/python/mod.ts";
 import { finishSchema } from "../../../../lib/schema/mod.ts";
 import * as t from "../../../../lib/schema/testing/type_builders.ts";
 import { type BuildFolder, CLIENTS, type Driver } from "../suite/driver_interface.ts";
@@ -53,7 +53,7 @@ export const driver: Driver = {
     for (const client of CLIENTS) clients.push(await buildFolder.generate(client, `${client}_client.py`));
     clients.push(buildFolder.write("keywords_client.py", generateClient(KEYWORDS_SCHEMA, pythonLanguage).text));
     const sources = SOURCES.map((file) => buildFolder.write(file, readFileSync(join(import.meta.dir, file), "utf8")));
-    const generator = join(root, "lib/project/codegen/python");
+    const generator = join(root, "lib/codegen/python");
     const ruff = (...args: string[]) =>
       run([
         python,

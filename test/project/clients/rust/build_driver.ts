@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Model, Operation, Parameter, Shape } from "../../../../lib/project/codegen/mod.ts";
-import { isCopied, rustMethodNames, rustService, type RustTypes } from "../../../../lib/project/codegen/rust/mod.ts";
+import type { Model, Operation, Parameter, Shape } from "../../../../lib/codegen/mod.ts";
+import { isCopied, rustMethodNames, rustService, type RustTypes } from "../../../../lib/codegen/rust/mod.ts";
 import { CLIENTS, type Driver } from "../suite/driver_interface.ts";
 
 const SOURCES = ["main.rs", "dispatch.rs", "executor.rs", "own_cases.rs"];
@@ -53,7 +53,7 @@ export const driver: Driver = {
       write(`${client}_methods.rs`, dispatcher(models[client]));
     }
     await run(["rustc", ...STRICT, "-C", "debuginfo=0", "-C", "codegen-units=2", "main.rs", "-o", "program"]);
-    const own = join(root, "lib/project/codegen/rust");
+    const own = join(root, "lib/codegen/rust");
     const library = [...STRICT, "--crate-type", "lib", "--emit", "metadata", "--out-dir", folder];
     write("clippy.toml", CLIPPY_CONFIG);
     write(

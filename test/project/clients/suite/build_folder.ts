@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { answerWithin, MINUTE } from "../../../../lib/base/mod.ts";
-import { modelOf } from "../../../../lib/project/codegen/mod.ts";
+import { modelOf } from "../../../../lib/codegen/mod.ts";
 import { Running } from "../../../harness/running_process.ts";
 import { type BuildFolder, CLIENTS } from "./driver_interface.ts";
 import { ROOT, type Services } from "./real_services.ts";

@@ -1,4 +1,4 @@
-import type { Model } from "../../../../lib/project/codegen/mod.ts";
+import type { Model } from "../../../../lib/codegen/mod.ts";
 
 /** What a language gives the suite. `../README.md` has the commands that its program answers. */
 export interface Driver {

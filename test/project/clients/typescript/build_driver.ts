@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { className, methodNames } from "../../../../lib/project/codegen/typescript/typescript_names.ts";
-import { bundledForNode } from "../../../../lib/project/codegen/node_bundle/mod.ts";
+import { className, methodNames } from "../../../../lib/codegen/typescript/typescript_names.ts";
+import { bundledForNode } from "../../../../lib/codegen/node_bundle/mod.ts";
 import { CLIENTS, type Driver } from "../suite/driver_interface.ts";
 import type { Manifest } from "./program.ts";
 

@@ -1,6 +1,6 @@
 /** The types that the built-in macros are tested with, and that their genes are the hashes of. */
 import { join } from "node:path";
-import { loadBuiltInMacro } from "../../../../lib/project/codegen/mod.ts";
+import { loadBuiltInMacro } from "../../../../lib/codegen/mod.ts";
 import type { MacroInput, Schema } from "../../../../lib/schema/mod.ts";
 import * as t from "../../../../lib/schema/testing/type_builders.ts";
 import { readService } from "../../../../lib/schema/typescript/mod.ts";

@@ -1,0 +1,137 @@
+/**
+ * Clients in C11: one header, with its implementation behind the macro `PREFIX_IMPLEMENTATION`.
+ *
+ * **Tables instead of code.** The generator describes each struct by its offsets, and the runtime's one encoder and one
+ * decoder follow these tables. So the code that parses untrusted bytes is the same for every schema, and is checked
+ * once.
+ *
+ * **A result lives in one arena**, which `cell_free` frees as a whole. Arguments are only read, and only during the
+ * call.
+ *
+ * **Several clients fit into one program.** Public names begin with the service's name, or with `--package`. The
+ * runtime is static, and is compiled once in a file that implements several clients. The types that begin with `cell_`
+ * are shared.
+ */
+import { CellError, jsonText } from "../../base/mod.ts";
+import { type Language, type Lines, lines, type Model } from "../model/mod.ts";
+import { type CFunction, clientFunctions, methodFunctions, serviceTables } from "./c_functions.ts";
+import { cRuntime, sharedDeclarations } from "./c_runtime.ts";
+import { typeDeclarations } from "./c_structs.ts";
+import { block, documented, guarded, quoted } from "./c_syntax.ts";
+import { CTables } from "./c_descriptor_tables.ts";
+import { CTypes } from "./c_types.ts";
+
+export { passingOf, streamNames } from "./c_functions.ts";
+export { cModels } from "./c_models.ts";
+export { type CTypes, isUnit } from "./c_types.ts";
+
+const PREFIX = /^[a-z][a-z0-9]*(?:_[a-z0-9]+)*$/;
+
+/** The generator of C clients. */
+export const c: Language = {
+  name: "c",
+  aliases: ["c11", "h"],
+  extension: ".h",
+  lineComment: "//",
+  hasPackages: true,
+  runtimeIn: () => lines(runtimeOnce()),
+  generate(model, { packageName, warn }) {
+    if (packageName !== undefined && (!PREFIX.test(packageName) || packageName === "cell")) {
+      const expected = 'words in lower case such as my_service, other than "cell"';
+      throw new CellError(
+        "INVALID_ARGUMENT",
+        `the prefix of C names: expected ${expected}, found ${jsonText(packageName)}`,
+      );
+    }
+    return cClient(model, packageName ?? model.name.replace(/-+/g, "_"), warn).text;
+  },
+};
+
+/** Generates a C client. Returns its text, and the names of its types and functions. */
+export function cClient(
+  model: Model,
+  prefix: string,
+  warn: (message: string) => void,
+): { text: string; types: CTypes } {
+  const types = new CTypes(model, prefix, warn);
+  const tables = new CTables(types);
+  const functions = [...clientFunctions(types), ...model.methods.flatMap((method) => methodFunctions(method, types))];
+  const service = serviceTables(model, types, tables);
+  const descriptions = tables.code();
+  const macro = prefix.toUpperCase();
+  const text = lines(
+    documented({
+      ...model.doc,
+      lines: [...model.doc.lines, ...model.doc.lines.length > 0 ? [""] : [], ...usage(model, macro)],
+    }),
+    "",
+    guarded("CELL_SHARED_TYPES", sharedDeclarations()),
+    "",
+    guarded(`${macro}_CLIENT_H`, [
+      inCpp('extern "C" {'),
+      "",
+      `typedef struct ${types.clientName} ${types.clientName};`,
+      typeDeclarations(model, types),
+      functions.map((each) => ["", declarationOf(each)]),
+      "",
+      inCpp("}"),
+    ]),
+    "",
+    `#if defined(${macro}_IMPLEMENTATION) && !defined(${macro}_CLIENT_C)`,
+    `#define ${macro}_CLIENT_C`,
+    "",
+    runtimeOnce(),
+    descriptions,
+    service,
+    functions.map(({ signature, body, helper }) => [helper && ["", helper], "", block(signature, body)]),
+    "",
+    "#endif",
+    "",
+  );
+  return { text, types };
+}
+
+function usage({ name }: Model, macro: string): string[] {
+  return [
+    `A client of the service ${name}. Include this file where you call it. In one C file of the program, write`,
+    `\`#define ${macro}_IMPLEMENTATION\` before that; link with -pthread.`,
+    "",
+    "A call returns CELL_OK, or the code of its error. It fills in `result` and `error`; either may be NULL. Give each",
+    "pointer that it has filled in to `cell_free`, which frees all that belongs to it. Arguments stay yours.",
+    "",
+    "A member `x` that may be absent or null counts only if `has_x` is set, or if it is a pointer other than NULL. Where",
+    "it may be both, `x_is_null` tells them apart. The call of a stream begins when you ask for its first item.",
+  ];
+}
+
+function inCpp(line: string): Lines {
+  return ["#ifdef __cplusplus", line, "#endif"];
+}
+
+function declarationOf({ doc, signature, typedef }: CFunction): Lines {
+  return [
+    typedef && [typedef, ""],
+    documented(doc),
+    doc.deprecated !== undefined && `CELL_DEPRECATED(${quoted(doc.deprecated)})`,
+    `${signature};`,
+  ];
+}
+
+/**
+ * Returns the runtime inside a guard that checks its version, since a client's tables fit only the runtime generated
+ * with them.
+ */
+function runtimeOnce(): Lines {
+  const runtime = cRuntime();
+  const version = `0x${Bun.hash.crc32(runtime).toString(16)}`;
+  return [
+    "#ifndef CELL__RUNTIME",
+    `#define CELL__RUNTIME ${version}`,
+    "",
+    runtime,
+    "",
+    `#elif CELL__RUNTIME != ${version}`,
+    '#error "these clients are from different versions of cell: generate them again, or implement each in a file of its own"',
+    "#endif",
+  ];
+}
