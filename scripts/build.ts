@@ -5,7 +5,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { compileProgram, fetchRuntime, type Program, type RuntimePin } from "../lib/host/executable/mod.ts";
-import { ownPlatform } from "../lib/project/package/mod.ts";
+import { ownPlatform } from "../lib/package/mod.ts";
 import { RUNTIME_TSCONFIG } from "../lib/service/loader/runtime_tsconfig.ts";
 import { programSources } from "./program_sources.ts";
 

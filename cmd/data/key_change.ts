@@ -1,5 +1,5 @@
 import { CellError } from "../../lib/base/mod.ts";
-import { BACKUP_KEY_SECRET } from "../../lib/project/package/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../lib/package/mod.ts";
 import type { SecretSetting } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, findKept, surveyData } from "../../lib/service/agent_client/mod.ts";
 import { confirm } from "../terminal/confirm.ts";

@@ -2,7 +2,7 @@ import { Option } from "@commander-js/extra-typings";
 import { UsageError } from "../../lib/base/mod.ts";
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
 import { isAppFolder } from "../../lib/project/app/mod.ts";
-import { CELL_KEYS } from "../../lib/project/package/mod.ts";
+import { CELL_KEYS } from "../../lib/package/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { assertAppOptions } from "../options/app_options.ts";
 import { addKeyOptions } from "../options/key_options.ts";

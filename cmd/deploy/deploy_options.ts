@@ -1,7 +1,7 @@
 import { MINUTE, parsePercentage, UsageError } from "../../lib/base/mod.ts";
 import type { ReleaseOptions } from "../../lib/deploy/model/mod.ts";
 import type { TargetOptions } from "../../lib/deploy/targets/mod.ts";
-import { CELL_KEYS } from "../../lib/project/package/mod.ts";
+import { CELL_KEYS } from "../../lib/package/mod.ts";
 import type { AnyCommand } from "../command/command.ts";
 import { durationWithin } from "../options/duration.ts";
 import type { EnvOptions } from "../options/env_options.ts";

@@ -3,7 +3,7 @@ import { mergedChanges } from "../../lib/deploy/consequences/mod.ts";
 import { execute, plan, withImportAdvice } from "../../lib/deploy/mod.ts";
 import type { Context, DeployOptions, Prepared, PreviewedRelease, Release } from "../../lib/deploy/model/mod.ts";
 import { chooseTarget, connectToTarget, isLocalAgent } from "../../lib/deploy/targets/mod.ts";
-import { programSettings, publicPortsOf } from "../../lib/project/package/mod.ts";
+import { programSettings, publicPortsOf } from "../../lib/package/mod.ts";
 import { firstExample } from "../call/example_call.ts";
 import type { Program } from "../command/command.ts";
 import { sayEvent } from "../deploy_output/print_event.ts";

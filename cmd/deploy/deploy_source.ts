@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { orElse, UsageError } from "../../lib/base/mod.ts";
 import type { DeploySource } from "../../lib/deploy/model/mod.ts";
 import { isServiceName, NUCLEUS } from "../../lib/host/home/mod.ts";
-import { serviceSource } from "../../lib/project/package/mod.ts";
+import { serviceSource } from "../../lib/package/mod.ts";
 import type { RoleEntry } from "../../lib/service/role/mod.ts";
 
 /** Parts of cell that look like roles and cannot be deployed, each with the command to type instead. */

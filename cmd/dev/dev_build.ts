@@ -6,7 +6,7 @@ import {
   type FoundImage,
   type ServiceSource,
   sourceFolder,
-} from "../../lib/project/package/mod.ts";
+} from "../../lib/package/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import type { ReadResult } from "../../lib/schema/typescript/mod.ts";
 import { readSourceSchema } from "../../lib/service/mod.ts";

@@ -1,5 +1,5 @@
 import { CAPSID_DEFAULTS } from "../../lib/host/sandbox/mod.ts";
-import { CELL_KEYS, dataSettings, programSettings, type ServiceConfig } from "../../lib/project/package/mod.ts";
+import { CELL_KEYS, dataSettings, programSettings, type ServiceConfig } from "../../lib/package/mod.ts";
 
 /**
  * Adapts a service's configuration for `cell dev`. Its hosts end in `.localhost`, none redirects, and it is not public.

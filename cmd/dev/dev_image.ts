@@ -1,6 +1,6 @@
 import { CellError } from "../../lib/base/mod.ts";
 import type { Reporter } from "../../lib/deploy/model/mod.ts";
-import type { FoundImage } from "../../lib/project/package/mod.ts";
+import type { FoundImage } from "../../lib/package/mod.ts";
 import type { ImageRequest } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 

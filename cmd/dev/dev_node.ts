@@ -5,7 +5,7 @@ import { CellError, holdsWithin, MS, pollWithin, SECOND } from "../../lib/base/m
 import { home, logsDirectory, nodeFile, NUCLEUS, ownerOf, runDirectory, stateFile } from "../../lib/host/home/mod.ts";
 import { lastLines } from "../../lib/host/logs/mod.ts";
 import { tryLockExclusive } from "../../lib/host/sys/mod.ts";
-import { roleOf } from "../../lib/project/package/mod.ts";
+import { roleOf } from "../../lib/package/mod.ts";
 import { PROCESS_TITLE, waitForAgent } from "../../lib/service/agent_client/mod.ts";
 import { DETACHED, WITH_PARENT } from "../node/nucleus.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";

@@ -1,6 +1,6 @@
 import { CellError, toCellError, tolerating } from "../../lib/base/mod.ts";
 import { appAround, findServiceFolders, readApp } from "../../lib/project/app/mod.ts";
-import { configFile, type ServiceIdentity, serviceIdentity, sourceFolder } from "../../lib/project/package/mod.ts";
+import { configFile, type ServiceIdentity, serviceIdentity, sourceFolder } from "../../lib/package/mod.ts";
 import { assertTrusted } from "./dev_variables.ts";
 
 /** The services of a project whose `cell.toml` can be read, and the errors of the others. */

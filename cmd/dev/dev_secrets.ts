@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { CellError } from "../../lib/base/mod.ts";
 import { home } from "../../lib/host/home/mod.ts";
 import { textIfReadable } from "../../lib/host/sys/mod.ts";
-import { parseEnvironment, randomSecret, type ServiceIdentity } from "../../lib/project/package/mod.ts";
+import { parseEnvironment, randomSecret, type ServiceIdentity } from "../../lib/package/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 
 /** Returns the secrets that were generated so far. */

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { dirname } from "node:path";
 import { holdsWithin } from "../../lib/base/mod.ts";
-import { readServiceConfig } from "../../lib/project/package/mod.ts";
+import { readServiceConfig } from "../../lib/package/mod.ts";
 import { TestHome } from "../../lib/service/testing/mod.ts";
 import { DevService } from "./dev_service.ts";
 

@@ -8,7 +8,7 @@ import {
   type ServiceIdentity,
   serviceSource,
   sourceFolder,
-} from "../../lib/project/package/mod.ts";
+} from "../../lib/package/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { scanImports } from "../../lib/service/loader/mod.ts";

@@ -4,7 +4,7 @@ import { CellError, counted, didYouMean, orElse, UsageError } from "../../lib/ba
 import { home } from "../../lib/host/home/mod.ts";
 import { TreeWatcher } from "../../lib/host/sys/mod.ts";
 import { isAppFolder } from "../../lib/project/app/mod.ts";
-import { serviceSource, sourceEntry } from "../../lib/project/package/mod.ts";
+import { serviceSource, sourceEntry } from "../../lib/package/mod.ts";
 import { TRACES_VARIABLE } from "../../lib/rpc/recording/mod.ts";
 import { shellText } from "../../lib/schema/json/mod.ts";
 import { DEV_VARIABLE } from "../../lib/service/agent_api/mod.ts";

@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../lib/base/mod.ts";
 import { inspectPath, usersThatCount } from "../../lib/host/file_trust/mod.ts";
-import { parseEnvironment, type ServiceIdentity, sourceFolder } from "../../lib/project/package/mod.ts";
+import { parseEnvironment, type ServiceIdentity, sourceFolder } from "../../lib/package/mod.ts";
 import { readEnvironmentFile } from "../options/env_file.ts";
 import { storedSecrets } from "./dev_secrets.ts";
 

@@ -1,6 +1,6 @@
 import { join, relative } from "node:path";
 import { MS } from "../../lib/base/mod.ts";
-import { configFile, sourceFolder } from "../../lib/project/package/mod.ts";
+import { configFile, sourceFolder } from "../../lib/package/mod.ts";
 import { FileWatcher } from "../../lib/service/watch/mod.ts";
 import { warn } from "../terminal/warn.ts";
 import { readDevProject } from "./dev_project.ts";

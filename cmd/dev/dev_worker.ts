@@ -1,4 +1,4 @@
-import type { Package } from "../../lib/project/package/mod.ts";
+import type { Package } from "../../lib/package/mod.ts";
 import { FENCE_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 
 /** The JSON in `DEV_VARIABLE`. */

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { beforeReleaseOf, type ServiceSource, sourceFolder } from "../../lib/project/package/mod.ts";
+import { beforeReleaseOf, type ServiceSource, sourceFolder } from "../../lib/package/mod.ts";
 import { MIGRATION_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 import { scanImports } from "../../lib/service/loader/mod.ts";
 

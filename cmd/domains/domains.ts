@@ -1,5 +1,5 @@
 import { CellError, DAY, didYouMean, MINUTE, SECOND, UsageError, wildcardOf } from "../../lib/base/mod.ts";
-import { parseHosts } from "../../lib/project/package/mod.ts";
+import { parseHosts } from "../../lib/package/mod.ts";
 import type { CertificatePem, Domain } from "../../lib/service/agent_api/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { formatDuration } from "../options/duration.ts";

@@ -1,4 +1,4 @@
-import { serveMacroRun } from "../../lib/project/package/mod.ts";
+import { serveMacroRun } from "../../lib/package/mod.ts";
 
 /**
  * `cell __macros`: bundles a source that calls Bun's macros. It is a separate process so that the parent can kill a

@@ -1,5 +1,5 @@
 import { launchConfined } from "../../lib/host/sandbox/mod.ts";
-import { runTrial, TRIAL_LAUNCHER } from "../../lib/project/package/mod.ts";
+import { runTrial, TRIAL_LAUNCHER } from "../../lib/package/mod.ts";
 
 /**
  * `cell __trial FOLDER`: loads the npm packages of a service that is being packed, and records the files that they

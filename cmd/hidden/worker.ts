@@ -1,5 +1,5 @@
 import { runWorker } from "../../lib/agent/worker/mod.ts";
-import type { Package } from "../../lib/project/package/mod.ts";
+import type { Package } from "../../lib/package/mod.ts";
 import { DEV_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 import type { Program } from "../command/command.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";

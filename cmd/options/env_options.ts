@@ -1,5 +1,5 @@
 import { CellError, UsageError } from "../../lib/base/mod.ts";
-import { parseEnvironment } from "../../lib/project/package/mod.ts";
+import { parseEnvironment } from "../../lib/package/mod.ts";
 import { warn } from "../terminal/warn.ts";
 import { readEnvironmentFile } from "./env_file.ts";
 

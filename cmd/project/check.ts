@@ -1,7 +1,7 @@
 import { counted, orElse, UsageError } from "../../lib/base/mod.ts";
 import { expand, pinsFit, reportLines, verifyPins } from "../../lib/project/macros/mod.ts";
 import { checkFiles } from "../../lib/project/mod.ts";
-import { serviceSource, sourceEntry } from "../../lib/project/package/mod.ts";
+import { serviceSource, sourceEntry } from "../../lib/package/mod.ts";
 import { isAppFolder } from "../../lib/project/app/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
-import { sourceEntry } from "../../lib/project/package/mod.ts";
+import { sourceEntry } from "../../lib/package/mod.ts";
 import { isFile, schemaOf, type SchemaSource } from "../../lib/project/mod.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
 import { warn } from "../terminal/warn.ts";

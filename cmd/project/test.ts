@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { answerWithin, SECOND, TIMER_MS_MAX } from "../../lib/base/mod.ts";
 import { isAppFolder } from "../../lib/project/app/mod.ts";
-import { configIn, macroFailuresOfTests } from "../../lib/project/package/mod.ts";
+import { configIn, macroFailuresOfTests } from "../../lib/package/mod.ts";
 import { testCommand } from "../../lib/project/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";

@@ -1,7 +1,7 @@
 import { UsageError } from "../../lib/base/mod.ts";
 import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { parseHosts } from "../../lib/project/package/mod.ts";
+import { parseHosts } from "../../lib/package/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { collect } from "../options/repeatable.ts";

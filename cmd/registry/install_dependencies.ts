@@ -10,7 +10,7 @@ import {
   type ServiceConfig,
   serviceSource,
   sourceEntry,
-} from "../../lib/project/package/mod.ts";
+} from "../../lib/package/mod.ts";
 import type { DependencyOptions, DeployReleases, InstallOutcome } from "../../lib/registry/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";

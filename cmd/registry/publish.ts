@@ -1,7 +1,7 @@
 import { counted, OutcomeError } from "../../lib/base/mod.ts";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
 import { buildHere, readBuild } from "../../lib/project/build/mod.ts";
-import { sourceEntry } from "../../lib/project/package/mod.ts";
+import { sourceEntry } from "../../lib/package/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { parseDeployedName } from "../options/service_name.ts";

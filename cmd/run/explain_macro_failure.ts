@@ -1,4 +1,4 @@
-import { throwMacroFailure } from "../../lib/project/package/mod.ts";
+import { throwMacroFailure } from "../../lib/package/mod.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
 
 /**

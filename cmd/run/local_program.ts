@@ -9,7 +9,7 @@ import {
   releaseSettings,
   type ServiceConfig,
   sourceFolder,
-} from "../../lib/project/package/mod.ts";
+} from "../../lib/package/mod.ts";
 import type { ProgramOptions } from "../../lib/service/program/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { assertNotDeployed } from "./deployed_name.ts";

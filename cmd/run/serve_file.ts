@@ -2,7 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { orElse, SECOND } from "../../lib/base/mod.ts";
 import { type Claim, currentStage, serviceNameOf } from "../../lib/host/home/mod.ts";
-import type { ServiceConfig } from "../../lib/project/package/mod.ts";
+import type { ServiceConfig } from "../../lib/package/mod.ts";
 import {
   callHandlersAfter,
   drainOnSignals,

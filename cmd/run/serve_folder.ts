@@ -9,7 +9,7 @@ import {
   serviceIdentity,
   type ServiceSource,
   serviceSource,
-} from "../../lib/project/package/mod.ts";
+} from "../../lib/package/mod.ts";
 import { drainOnSignals, registerEvents, setCallerRouting, setOwnService } from "../../lib/service/mod.ts";
 import { serveProgram } from "../../lib/service/program/mod.ts";
 import { programEvents, programSchema } from "../../lib/service/proxy_protocol/mod.ts";

@@ -1,5 +1,5 @@
 import { CellError, decodeText, nameList, UsageError } from "../../lib/base/mod.ts";
-import { missingPasswordsIn, parseEnvironment } from "../../lib/project/package/mod.ts";
+import { missingPasswordsIn, parseEnvironment } from "../../lib/package/mod.ts";
 import type { SecretSetting } from "../../lib/service/agent_api/mod.ts";
 import { ENV_FILE_BYTES_MAX } from "../options/env_file.ts";
 import { readBoundedFile, readStdin } from "../terminal/read_bounded.ts";

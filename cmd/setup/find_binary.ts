@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError, KIB } from "../../lib/base/mod.ts";
-import { ownPlatform, platformsOf } from "../../lib/project/package/mod.ts";
+import { ownPlatform, platformsOf } from "../../lib/package/mod.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
 
 /**

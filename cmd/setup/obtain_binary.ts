@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { CellError, orElse, toCellError } from "../../lib/base/mod.ts";
 import { compileProgram, embeddedProgram, fetchRuntime, unpackProgram } from "../../lib/host/executable/mod.ts";
 import { cacheDirectory } from "../../lib/host/home/mod.ts";
-import { ownPlatform } from "../../lib/project/package/mod.ts";
+import { ownPlatform } from "../../lib/package/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { type Binary, findBinary, releaseAdvice, supportedPlatform } from "./find_binary.ts";
 

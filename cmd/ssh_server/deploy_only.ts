@@ -1,6 +1,6 @@
 import { CellError } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
-import { packageManifest, readArchive, roleOf } from "../../lib/project/package/mod.ts";
+import { packageManifest, readArchive, roleOf } from "../../lib/package/mod.ts";
 import type { AgentMethods, DeployRequest, SecretHolder } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { RunRequest } from "../remote/protocol.ts";

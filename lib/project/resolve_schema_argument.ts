@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { CellError, decodeText, errorCode, SECOND } from "../base/mod.ts";
-import { configOf, sourceEntry } from "./package/mod.ts";
+import { configOf, sourceEntry } from "../package/mod.ts";
 import { parseSchema, type Schema } from "../schema/mod.ts";
 import { connectService, readSchema } from "../service/mod.ts";
 import { withoutProxyMethods } from "../service/proxy_protocol/mod.ts";

@@ -1,6 +1,6 @@
 import { version } from "../../package.json" with { type: "json" };
 import { CellError, toCellError } from "../base/mod.ts";
-import { isOffered, storedSourceFile, storeSource } from "../project/package/mod.ts";
+import { isOffered, storedSourceFile, storeSource } from "../package/mod.ts";
 import {
   buildIsolated,
   earlierRuntime,

@@ -7,7 +7,7 @@ import { until } from "../../test/harness/mod.ts";
 import { MIB, MINUTE, SECOND } from "../base/mod.ts";
 import { rejection } from "../base/testing/mod.ts";
 import { CheckpointLoader } from "./kv/mod.ts";
-import { FullDisk } from "../project/package/testing/full_disk.ts";
+import { FullDisk } from "../package/testing/full_disk.ts";
 import { AUTOMATIC, LeaderPlacement } from "./membership/mod.ts";
 import { LOCK_FILE } from "./storage/mod.ts";
 import { TestMembers } from "./testing/mod.ts";

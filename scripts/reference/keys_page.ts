@@ -3,7 +3,7 @@ import { DAY, GIB, HOUR, MINUTE, orElse, SECOND } from "../../lib/base/mod.ts";
 import { type ListenAddress, NODE_KEYS } from "../../lib/host/home/mod.ts";
 import { type Key, type KeyTable, rowsOf } from "../../lib/host/toml/mod.ts";
 import { APP_KEYS } from "../../lib/project/app/mod.ts";
-import { CELL_KEYS } from "../../lib/project/package/config/cell_keys.ts";
+import { CELL_KEYS } from "../../lib/package/config/cell_keys.ts";
 
 /** One page: its keys, and the prose around them. */
 interface Page {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { packageFiles, storeFiles } from "../../lib/project/package/mod.ts";
+import { packageFiles, storeFiles } from "../../lib/package/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { NodeMachine } from "./harness/mod.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DEFAULT_TIMEOUTS } from "../../lib/agent/core/mod.ts";
 import { longestDrainMs, timeoutsOf } from "../../lib/agent/process/mod.ts";
 import { bindMessageSocket, receiveDescriptors } from "../../lib/host/sys/mod.ts";
-import { releaseSettings } from "../../lib/project/package/mod.ts";
+import { releaseSettings } from "../../lib/package/mod.ts";
 import { until } from "../harness/mod.ts";
 import { NodeMachine } from "./harness/mod.ts";
 

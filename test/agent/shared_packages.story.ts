@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { MIB } from "../../lib/base/mod.ts";
-import { FullDisk } from "../../lib/project/package/testing/full_disk.ts";
+import { FullDisk } from "../../lib/package/testing/full_disk.ts";
 import { TestCluster } from "../harness/mod.ts";
 
 /** A script that overwrites a file of its package. */

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { BACKUP_KEY_SECRET } from "../../lib/project/package/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../lib/package/mod.ts";
 import type { HttpSite } from "../../lib/service/agent_api/mod.ts";
 import { ClusterNode, until } from "../harness/mod.ts";
 import { DEPLOY, wordSource, writeService } from "./app_fixture.ts";

@@ -19,9 +19,9 @@ const ALLOWED: Readonly<Record<string, number>> = {
   "lib/project/check/checker_options.ts": 2,
   "lib/project/check/explain_missing_service.ts": 1,
   "lib/project/check/type_check.ts": 1,
-  "lib/project/package/bundler/bundle_errors.ts": 1,
-  "lib/project/package/bundler/run_bundler.ts": 2,
-  "lib/project/package/unbundled/pack_tree.ts": 2,
+  "lib/package/bundler/bundle_errors.ts": 1,
+  "lib/package/bundler/run_bundler.ts": 2,
+  "lib/package/unbundled/pack_tree.ts": 2,
   "lib/service/loader/import_error.ts": 2,
   // Only the layout of a text depends on it, mostly so that it says nothing twice.
   "cmd/call/invocation.ts": 1,

@@ -173,7 +173,7 @@ test("the TypeScript compiler is loaded on demand only", () => {
 });
 
 test("no import() names a mod.ts of which a worker needs only some exports, as the bundler would then keep them all", () => {
-  const partlyNeeded = ["lib/host/logs/mod.ts", "lib/project/package/mod.ts"];
+  const partlyNeeded = ["lib/host/logs/mod.ts", "lib/package/mod.ts"];
   expect(partlyNeeded.filter((path) => !SOURCES.includes(path))).toEqual([]);
   expect(lines(CODE_IMPORTS.filter(({ target, isLazy }) => isLazy && partlyNeeded.includes(target)))).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
-import { readServiceConfig } from "../../lib/project/package/mod.ts";
+import { readServiceConfig } from "../../lib/package/mod.ts";
 import { Machine } from "../harness/mod.ts";
 
 function block(page: string, language: string): string {

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { COMMANDS } from "../../cmd/cli/commands.ts";
 import { parseNodeFile } from "../../lib/host/home/node_config/node_file.ts";
-import { parseServiceConfig } from "../../lib/project/package/config/service_config.ts";
+import { parseServiceConfig } from "../../lib/package/config/service_config.ts";
 
 const GUIDE = readFileSync(join(import.meta.dir, "../../docs/cluster/kept-services.md"), "utf8");
 const [CELL_TOML = "", NODE_TOML = ""] = [...GUIDE.matchAll(/```toml\n([\s\S]*?)```/g)].map(([, text]) => text);

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
-import { ownPlatform, platformsOf } from "../../lib/project/package/mod.ts";
+import { ownPlatform, platformsOf } from "../../lib/package/mod.ts";
 import type { FleetStatus, KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, CommandMachine, lacksSsh, SshServer, TestCluster, until } from "../harness/mod.ts";
 import { REQUIREMENTS, TOOLS } from "./tools.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { MIB } from "../../lib/base/mod.ts";
-import { FullDisk } from "../../lib/project/package/testing/full_disk.ts";
+import { FullDisk } from "../../lib/package/testing/full_disk.ts";
 import { type ClusterNode, type Running, TestCluster, until } from "../harness/mod.ts";
 import { untilVoters } from "../store/wait_for_voters.ts";
 import { recipe, type } from "./manual.ts";

@@ -126,7 +126,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/project/import": ["test/import"],
   "lib/project/import/compose": ["test/images/compose"],
   "lib/project/macros": ["test/project/macros"],
-  "lib/project/package": [
+  "lib/package": [
     "test/project/service_bundling",
     "test/project/npm_dependencies",
     "test/programs/packing_and_placement",

@@ -1,7 +1,7 @@
 /** The commands that messages advise for an application. Each names the same stage and cluster as this command. */
 import { enterApp, shownPath } from "../../../lib/deploy/app/mod.ts";
 import { isServiceName } from "../../../lib/host/home/mod.ts";
-import { dataSettings } from "../../../lib/project/package/mod.ts";
+import { dataSettings } from "../../../lib/package/mod.ts";
 import { shellText } from "../../../lib/schema/json/mod.ts";
 import { remoteSession } from "../../remote/current_session.ts";
 

@@ -2,7 +2,7 @@ import { counted, nameList, OutcomeError } from "../../../lib/base/mod.ts";
 import { enterApp } from "../../../lib/deploy/app/mod.ts";
 import { mergedChanges } from "../../../lib/deploy/consequences/mod.ts";
 import { type AppOverview, execute, type Plan, plan, releasesIn, UndoneDeploy } from "../../../lib/deploy/mod.ts";
-import { publicPortsOf } from "../../../lib/project/package/mod.ts";
+import { publicPortsOf } from "../../../lib/package/mod.ts";
 import type { DeployContext, DeployOptions } from "../../../lib/deploy/model/mod.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { connectFleet } from "../../../lib/service/agent_client/mod.ts";

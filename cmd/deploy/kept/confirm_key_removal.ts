@@ -1,7 +1,7 @@
 import { nameList } from "../../../lib/base/mod.ts";
 import { losesBackupKey } from "../../../lib/deploy/rollout/mod.ts";
 import { retainSecrets } from "../../../lib/deploy/secrets/mod.ts";
-import { BACKUP_KEY_SECRET } from "../../../lib/project/package/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../../lib/package/mod.ts";
 import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
 import { confirm } from "../../terminal/confirm.ts";
 import { say } from "../../terminal/stderr.ts";

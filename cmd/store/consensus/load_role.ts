@@ -1,4 +1,4 @@
-import { readArchive } from "../../../lib/project/package/mod.ts";
+import { readArchive } from "../../../lib/package/mod.ts";
 import { ConsensusRole } from "../../../lib/store/mod.ts";
 
 /**

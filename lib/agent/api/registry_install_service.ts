@@ -21,7 +21,7 @@ import {
   programSettings,
   publicPortsOf,
   roleOf,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import {
   type Code,

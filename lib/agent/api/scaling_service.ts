@@ -4,7 +4,7 @@ import { CellError } from "../../base/mod.ts";
 import type { DesiredStateEditor, Fleet, RuleCheck } from "../../cluster/fleet/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { assertOwnSandbox } from "../../service/mod.ts";
-import { packageSchema, roleOf } from "../../project/package/mod.ts";
+import { packageSchema, roleOf } from "../../package/mod.ts";
 import { hasSingleRelease, type LocalServices, singleInstanceError } from "../services/mod.ts";
 import { checkBounds, type Settings, settingsAfter, unknownServiceError } from "../deployed/mod.ts";
 import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";

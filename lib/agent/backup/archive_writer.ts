@@ -2,7 +2,7 @@ import { closeSync, fstatSync, openSync, readSync, writeSync } from "node:fs";
 import { KIB, tolerating } from "../../base/mod.ts";
 import { runsOf } from "../../data/changes/mod.ts";
 import { syncFile } from "../../host/sys/mod.ts";
-import { PREFIX_BYTES } from "../../project/package/mod.ts";
+import { PREFIX_BYTES } from "../../package/mod.ts";
 import {
   type BackupHead,
   CONTENT_BYTES_MAX,

@@ -26,7 +26,7 @@ import {
   ownAuthorFile,
 } from "../../host/home/mod.ts";
 import { initIdentity, loadIdentity } from "../../net/identity/mod.ts";
-import { FullDisk } from "../../project/package/testing/full_disk.ts";
+import { FullDisk } from "../../package/testing/full_disk.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { ArchiveWriter } from "./archive_writer.ts";
 import { DATA } from "./contents/service_data.ts";

@@ -2,7 +2,7 @@ import { closeSync, fchmodSync, fsyncSync, ftruncateSync, futimesSync, mkdirSync
 import { basename } from "node:path";
 import { CellError, KIB } from "../../base/mod.ts";
 import { runsOf } from "../../data/changes/mod.ts";
-import { ArchiveReader } from "../../project/package/mod.ts";
+import { ArchiveReader } from "../../package/mod.ts";
 import { unusableBackup } from "./backup_error.ts";
 import {
   type BackupHead,

@@ -2,7 +2,7 @@ import { readdirSync, rmSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import { type Claim, claimName, home, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
-import { type DataSettings, dataSettings, packageManifest } from "../../project/package/mod.ts";
+import { type DataSettings, dataSettings, packageManifest } from "../../package/mod.ts";
 import { noteRevision } from "../../store/identity/mod.ts";
 import type { StoredRelease } from "../state/mod.ts";
 import { failedAttempt } from "./backup_error.ts";

@@ -11,7 +11,7 @@ import type {
   StoredEventsService,
 } from "../../events/mod.ts";
 import { eventsFolder, formatInstanceId, parseInstanceId } from "../../host/home/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ServiceEvents } from "../../schema/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";

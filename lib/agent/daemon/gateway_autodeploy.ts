@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import type { AgentApi } from "../../service/agent_api/mod.ts";
 import { orElse, toCellError } from "../../base/mod.ts";
 import { formatInstanceId, type GatewaySettings, nodeFile, socketFile } from "../../host/home/mod.ts";
-import { packRole } from "../../project/package/mod.ts";
+import { packRole } from "../../package/mod.ts";
 import { roleSchema } from "../../service/role/mod.ts";
 import { restartWhenUp } from "../services/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";

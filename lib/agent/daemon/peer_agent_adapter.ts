@@ -4,7 +4,7 @@ import type { Cluster, Condition, LocalNode } from "../../cluster/mod.ts";
 import type { Health } from "../../cluster/gossip/catalog/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { Link } from "../../net/mod.ts";
-import { packageSchema } from "../../project/package/mod.ts";
+import { packageSchema } from "../../package/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
 import { createServer, type RpcServer } from "../../rpc/mod.ts";
 import { isStopped, stoppedError } from "../supervisor/mod.ts";

@@ -1,7 +1,7 @@
 import { drainMicrotasks } from "bun:jsc";
 import { afterEach, beforeEach, expect, jest, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
-import { packRole } from "../../project/package/mod.ts";
+import { packRole } from "../../package/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { RoleRenewal } from "./role_renewal.ts";
 

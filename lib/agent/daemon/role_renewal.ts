@@ -1,6 +1,6 @@
 import { answerWithin, holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import type { GatewaySettings } from "../../host/home/mod.ts";
-import { roleOf } from "../../project/package/mod.ts";
+import { roleOf } from "../../package/mod.ts";
 import type { AgentService } from "../api/mod.ts";
 import type { FleetWiring } from "../fleet_adapter/mod.ts";
 import { type LocalServices, runsOtherProgram } from "../services/mod.ts";

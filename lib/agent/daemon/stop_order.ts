@@ -1,5 +1,5 @@
 import { fullName, orElse } from "../../base/mod.ts";
-import { packageManifest, programSettings, roleOf } from "../../project/package/mod.ts";
+import { packageManifest, programSettings, roleOf } from "../../package/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 
 /** The facts that decide when a service drains as its node stops. */

@@ -5,7 +5,7 @@ import { MINUTE } from "../../base/mod.ts";
 import { eachAtTime, eachInFolder, eachOnSteadyClock } from "../../base/testing/mod.ts";
 import { openCapture } from "../../data/capture/mod.ts";
 import { CHANGE_FORMAT } from "../../data/changes/mod.ts";
-import { BACKUP_KEY_SECRET, defaultDataSettings } from "../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET, defaultDataSettings } from "../../package/mod.ts";
 import { backupFindings } from "./backup_findings.ts";
 import { OwnedBackup, stoppedBackupStatus } from "./backups.ts";
 

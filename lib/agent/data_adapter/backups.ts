@@ -10,7 +10,7 @@ import {
   type Secrets,
   type Variables,
 } from "../../data/backup/mod.ts";
-import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import type { BackupStatus } from "../../service/agent_api/mod.ts";
 import { BackupLagFile, storedLagSinceMs } from "./backup_lag_file.ts";
 import type { OwnedData } from "./data_node.ts";

@@ -7,7 +7,7 @@ import { FolderCopy, ID_FILE } from "../../data/copy/mod.ts";
 import { type OwnerRecord, Replica, type ReplicaPorts } from "../../data/replication/mod.ts";
 import { checkDataDisk, copiesFolder, dataDirectory, home, isServiceName, PermitFile } from "../../host/home/mod.ts";
 import { namesIfReadable } from "../../host/sys/mod.ts";
-import { type DataSettings, dataSettings, defaultDataSettings, packageManifest } from "../../project/package/mod.ts";
+import { type DataSettings, dataSettings, defaultDataSettings, packageManifest } from "../../package/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import type { DataApi, DataSummary, NodeDataStatus } from "../../service/agent_api/mod.ts";
 import { hasFullDisk } from "../health/mod.ts";

@@ -6,7 +6,7 @@ import { type FolderCopy, isFork, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
 import { PathFilter } from "../../data/watch/mod.ts";
 import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
-import type { DataSettings } from "../../project/package/mod.ts";
+import type { DataSettings } from "../../package/mod.ts";
 import type {
   BackupStatus,
   CopyStatus,

@@ -27,7 +27,7 @@ import {
 import { NOT_UTF8, type UnprotectedFile } from "../../data/capture/mod.ts";
 import { CHANGE_FORMAT, FileTable, FIRST_FORMAT, removeTree, removeTreeSync } from "../../data/changes/mod.ts";
 import { copiesFolder } from "../../host/home/mod.ts";
-import { dataSettings, packageManifest, programSettings } from "../../project/package/mod.ts";
+import { dataSettings, packageManifest, programSettings } from "../../package/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type {
   BackupState,

@@ -1,5 +1,5 @@
 import type { CellError } from "../../base/mod.ts";
-import { roleOf } from "../../project/package/mod.ts";
+import { roleOf } from "../../package/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 
 /** How many cluster release numbers are remembered per service. The instances of earlier releases have long exited. */

@@ -2,7 +2,7 @@ import { IDLE_MS_MIN, type ScaledDeployRequest } from "../../service/agent_api/m
 import { CPU_TARGET_MAX, isScaling, rulesAfterDeploy } from "../../service/scaling_rules/mod.ts";
 import { CellError, MINUTE, SECOND } from "../../base/mod.ts";
 import { INSTANCES_MAX } from "../../host/home/mod.ts";
-import { checkEnvironment } from "../../project/package/mod.ts";
+import { checkEnvironment } from "../../package/mod.ts";
 import type { StoredSettings } from "../state/mod.ts";
 
 /** The settings of a service that apply to all its releases. */

@@ -24,7 +24,7 @@ import { SpeciesMonitor } from "./species/species_monitor.ts";
 import { SpeciesService } from "./species/species_service.ts";
 import { StandInSockets } from "./species/stand_in_sockets.ts";
 import { readBlob } from "../../image/store/mod.ts";
-import { REGISTRY_LOGIN_SECRET } from "../../project/package/mod.ts";
+import { REGISTRY_LOGIN_SECRET } from "../../package/mod.ts";
 import type { NodeImages } from "../images/mod.ts";
 import { ImagesService } from "./images/images_service.ts";
 import { KeptImages } from "./images/kept_images.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { initHome, nodeFile } from "../../host/home/mod.ts";
-import { packRole } from "../../project/package/mod.ts";
+import { packRole } from "../../package/mod.ts";
 import schema from "../../gateway/role_schema.json";
 import { TestHome } from "../../service/testing/mod.ts";
 import type { LocalServices } from "../services/mod.ts";

@@ -3,7 +3,7 @@ import { isIPv4 } from "node:net";
 import { CellError, errorCode, orElse, toCellError } from "../../base/mod.ts";
 import { gatewaySettings, isLoopback, TABLE_VARIABLE, wantedListeners } from "../../gateway/settings/mod.ts";
 import { type GatewaySettings, type ListenAddress, type NetworkSettings, readNodeFile } from "../../host/home/mod.ts";
-import { roleOf } from "../../project/package/mod.ts";
+import { roleOf } from "../../package/mod.ts";
 import type { Finding } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { LocalServices } from "../services/mod.ts";

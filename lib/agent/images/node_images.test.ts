@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { eachInHome } from "../../base/testing/mod.ts";
 import { imagesDirectory } from "../../host/home/mod.ts";
 import { blobPath } from "../../image/store/mod.ts";
-import { packagePath } from "../../project/package/mod.ts";
+import { packagePath } from "../../package/mod.ts";
 import { NodeImages } from "./node_images.ts";
 
 eachInHome(imagesDirectory);

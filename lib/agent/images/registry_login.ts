@@ -1,6 +1,6 @@
 import { CellError, tolerating } from "../../base/mod.ts";
 import { parseImageReference } from "../../image/format/mod.ts";
-import { REGISTRY_LOGIN_SECRET } from "../../project/package/mod.ts";
+import { REGISTRY_LOGIN_SECRET } from "../../package/mod.ts";
 
 /**
  * Returns "USER:PASSWORD" of a login "USER:PASSWORD@REGISTRY", if the image is in that registry. So an edit of `image`

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { orElse, setBounded } from "../../base/mod.ts";
-import { packageManifest, packagePath } from "../../project/package/mod.ts";
+import { packageManifest, packagePath } from "../../package/mod.ts";
 import type { ImageRequest } from "../../service/agent_api/mod.ts";
 
 /** The image that a release has pinned. */

@@ -11,7 +11,7 @@ import {
 } from "../../host/sandbox/mod.ts";
 import { type ContainerOrder, imageProblem, PROCESSORS_FOLDER } from "../../image/container/mod.ts";
 import { unpackedImage } from "../../image/store/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
 import {

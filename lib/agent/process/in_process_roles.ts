@@ -1,6 +1,6 @@
 import { toCellError } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
-import { roleOf } from "../../project/package/mod.ts";
+import { roleOf } from "../../package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { RunningService } from "../../service/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";

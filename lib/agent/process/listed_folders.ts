@@ -15,7 +15,7 @@ import {
   packageManifest,
   packagePath,
   programSettings,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import { type Listing, listingsIn, passedFoldersIn } from "./listings_in_source.ts";
 
 /** The bounds of the sources that are searched, since the agent answers nobody meanwhile. */

@@ -1,6 +1,6 @@
 import { holdsWithin, MS, orElse, SERVICE_STOP_MS_MAX, stopBudget } from "../../base/mod.ts";
 import { commandOf, ProcessTree, reapChild, treeRootOf } from "../../host/sys/mod.ts";
-import { roleOf } from "../../project/package/mod.ts";
+import { roleOf } from "../../package/mod.ts";
 import { timeoutsOf } from "./release_timeouts.ts";
 import { holdsLostLock, type InstanceProcess, instanceProcesses, isRunning } from "./process_scan.ts";
 import { askToEnd, isPidReused, killGroup } from "./signal.ts";

@@ -12,7 +12,7 @@ import {
 } from "../../host/sandbox/mod.ts";
 import { dataDirectory, formatInstanceId, logsDirectory, socketFile } from "../../host/home/mod.ts";
 import { QUIET_ALLOCATOR, withLowPorts } from "../../host/sys/mod.ts";
-import { roleOf } from "../../project/package/mod.ts";
+import { roleOf } from "../../package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import type { ReleaseMarks } from "../state/mod.ts";

@@ -1,6 +1,6 @@
 /** The mounts that give a process the files of its own release. */
 import { aliasFolderOf, storedPlansOf } from "../../host/sandbox/mod.ts";
-import { createViewIn } from "../../project/package/mod.ts";
+import { createViewIn } from "../../package/mod.ts";
 
 /** The warning for a release whose processes cannot mount their own view. */
 export const SHARED_FILES_WARNING: string =

@@ -51,7 +51,7 @@ import {
   programSettings,
   roleOf,
   showsFiles,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import { containerOrder, imageWarnings, unpackedImageOf, withContainer } from "./image_sandbox.ts";
 import type { WorkerCode } from "./process_manager.ts";

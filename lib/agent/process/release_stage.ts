@@ -1,6 +1,6 @@
 import { CellError, orElse, serviceInStage, type Stage } from "../../base/mod.ts";
 import { appVariables, recordPrefix, recordStage, servicesBeforeStages, stageVariables } from "../../host/home/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 
 /**
  * Records the stage and the prefix of a package that is about to run, and returns their environment variables.

@@ -1,6 +1,6 @@
 import { orElse, programStopMs } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { packageManifest, PROGRAM_FORMAT, programSettings, releaseSettings } from "../../project/package/mod.ts";
+import { packageManifest, PROGRAM_FORMAT, programSettings, releaseSettings } from "../../package/mod.ts";
 import { DEFAULT_TIMEOUTS, type ReleaseTimeouts } from "../core/mod.ts";
 import { instanceProcesses } from "./process_scan.ts";
 

@@ -1,7 +1,7 @@
 /** Finds the running sandboxes of a service with which a new one shares namespaces. */
 import { type SandboxPlan, type StoredSandbox, storedSandboxes } from "../../host/sandbox/mod.ts";
 import { type ContainerOrder, findRunningContainer } from "../../image/container/mod.ts";
-import { packagePath } from "../../project/package/mod.ts";
+import { packagePath } from "../../package/mod.ts";
 import { isRunning } from "./process_scan.ts";
 import type { ProcessIdentity } from "./signal.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { dirname } from "node:path";
-import { buildPackage } from "../../project/package/mod.ts";
+import { buildPackage } from "../../package/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { RELEASE } from "../state/testing/sample_state.ts";
 import { previewOf, type ServiceDescription } from "./deploy_changes.ts";

@@ -9,7 +9,7 @@ import {
   roleOf,
   settingTexts,
   type SettingValues,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT, type Settings } from "../deployed/mod.ts";
 import type { ReleaseCode, ReleaseMarks } from "../state/mod.ts";
 

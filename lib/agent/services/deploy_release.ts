@@ -21,7 +21,7 @@ import {
   packageSchema,
   programSettings,
   roleOf,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import { whyUnloadable } from "../../host/sys/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";
 import { type Code, type DeployPlan, planDeploy, type ReleaseRequest } from "./deploy_plan.ts";

@@ -1,5 +1,5 @@
 import { orElse } from "../../base/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import type { DeployRequest } from "../../service/agent_api/mod.ts";
 import { overlapWarnings } from "../process/mod.ts";
 

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { assetFolder } from "../../host/home/mod.ts";
-import { buildPackage, openPackage, packagePath, unshareFiles } from "../../project/package/mod.ts";
+import { buildPackage, openPackage, packagePath, unshareFiles } from "../../package/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { KeptAssets, PAST_PACKAGES_MAX } from "./kept_assets.ts";
 

@@ -3,7 +3,7 @@ import { link, mkdir, readFile, rename, rm, utimes, writeFile } from "node:fs/pr
 import { dirname, join } from "node:path";
 import { KeyedMutex, toCellError, tolerating } from "../../base/mod.ts";
 import { assetFolder, assetFolders } from "../../host/home/mod.ts";
-import { allowsLinks, packageManifest, packagePath, programSettings } from "../../project/package/mod.ts";
+import { allowsLinks, packageManifest, packagePath, programSettings } from "../../package/mod.ts";
 import { HashedAssets, keptPackagesIn } from "../../service/assets/mod.ts";
 
 /**

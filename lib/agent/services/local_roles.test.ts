@@ -5,7 +5,7 @@ import { until } from "../../../test/harness/until.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { MIB } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { packRole } from "../../project/package/mod.ts";
+import { packRole } from "../../package/mod.ts";
 import { type Role, type RoleEntry, type RoleHost, roleSchema } from "../../service/role/mod.ts";
 import { finishSchema, type Param, type Schema } from "../../schema/mod.ts";
 import { connectService } from "../../service/mod.ts";

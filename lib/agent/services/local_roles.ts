@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import type { DeployRequest } from "../../service/agent_api/mod.ts";
 import { CellError, holdsWithin, MIB, orElse, SECOND, toCellError } from "../../base/mod.ts";
-import { packageManifest, packRole, roleOf } from "../../project/package/mod.ts";
+import { packageManifest, packRole, roleOf } from "../../package/mod.ts";
 import { findRole, type RoleEntry, roleSchema } from "../../service/role/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";

@@ -2,7 +2,7 @@ import { expect, jest, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { MINUTE } from "../../base/mod.ts";
 import { stateFile } from "../../host/home/mod.ts";
-import { packagePath } from "../../project/package/mod.ts";
+import { packagePath } from "../../package/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";

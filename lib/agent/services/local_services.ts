@@ -6,7 +6,7 @@ import {
   isShortOfRoom,
   prunePackages,
   trimOffered,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import { KeptAssets } from "./kept_assets.ts";
 import type { LocalRoles } from "./local_roles.ts";
 import { type ClusterSites, LocalSites } from "./local_sites.ts";

@@ -16,7 +16,7 @@ import {
   packagePath,
   programSettings,
   publicPortsOf,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import type { Origin } from "../../service/agent_api/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 

@@ -1,5 +1,5 @@
 import { orElse, plainName, setBounded } from "../../base/mod.ts";
-import { type Package, packageManifest } from "../../project/package/mod.ts";
+import { type Package, packageManifest } from "../../package/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";
 import type { SealedPort } from "./sealed_port.ts";
 

@@ -3,7 +3,7 @@
  * share a data folder.
  */
 import { CellError, ONE_PER_NODE_TEXT, orElse } from "../../base/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import { isScaling } from "../../service/scaling_rules/mod.ts";
 import type { Settings } from "../deployed/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";

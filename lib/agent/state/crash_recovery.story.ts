@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { CellError, seededRandom } from "../../base/mod.ts";
 import { RUN_SEED, soakSize } from "../../base/testing/mod.ts";
 import { fill, RELEASE, SETTINGS, snapshotOf } from "./testing/sample_state.ts";
-import { FullDisk } from "../../project/package/testing/full_disk.ts";
+import { FullDisk } from "../../package/testing/full_disk.ts";
 import { StateFolder } from "./testing/state_folder.ts";
 
 const WRITER = join(import.meta.dir, "testing/writer_process.ts");

@@ -1,5 +1,5 @@
 import { formatInstanceId } from "../../host/home/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import { OPENING_MS } from "../../service/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { mentionsPort } from "../../host/sys/mod.ts";

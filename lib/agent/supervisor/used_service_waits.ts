@@ -1,5 +1,5 @@
 import { fullName, MINUTE, MS, orElse } from "../../base/mod.ts";
-import { packageManifest, programSettings } from "../../project/package/mod.ts";
+import { packageManifest, programSettings } from "../../package/mod.ts";
 
 /** How often the awaited services are looked up. A look-up reads only this agent's memory. */
 export const REVIEW_MS: number = 500 * MS;

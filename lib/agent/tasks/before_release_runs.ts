@@ -1,7 +1,7 @@
 import { orElse, retryWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
-import { beforeReleaseOf, dataSettings, packageManifest, packagePath } from "../../project/package/mod.ts";
+import { beforeReleaseOf, dataSettings, packageManifest, packagePath } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { LINES_SHOWN_MAX } from "../crash_log/mod.ts";
 import { needsOwnFolder } from "../process/mod.ts";

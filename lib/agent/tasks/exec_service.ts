@@ -1,5 +1,5 @@
 import { CellError, counted, holdsWithin, KIB, SECOND } from "../../base/mod.ts";
-import { roleOf } from "../../project/package/mod.ts";
+import { roleOf } from "../../package/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import type { ExecApi, ExecControl, ExecEvent, ExecRequest } from "../../service/agent_api/mod.ts";
 import { type DeployedServices, unknownServiceError } from "../deployed/mod.ts";

@@ -21,7 +21,7 @@ import {
   scriptOf,
   seesOwnFiles,
   serviceFiles,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import { FENCE_VARIABLE } from "../../service/agent_api/mod.ts";
 import { fillTemplates, importFile } from "../../service/mod.ts";
 import { findProgram, localLaunch, openTunnels, spawnProblem, spawnProgram } from "../../service/program/mod.ts";

@@ -11,7 +11,7 @@ import {
   storeSandbox,
 } from "../../host/sandbox/mod.ts";
 import { pauseAfter, PolledPipe } from "../../host/sys/mod.ts";
-import { dataSettings, packageManifest } from "../../project/package/mod.ts";
+import { dataSettings, packageManifest } from "../../package/mod.ts";
 import type { ExecControl } from "../../service/agent_api/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { CellError, isDiskFull, MINUTE, MS, retryWithin, SECOND, succeeds, toCellError } from "../../base/mod.ts";
 import { checkDataDisk, formatInstanceId, home, INSTANCE_NUMBER_MAX } from "../../host/home/mod.ts";
-import { dataSettings, packageManifest } from "../../project/package/mod.ts";
+import { dataSettings, packageManifest } from "../../package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";
 import { Task, type TaskCommand, type TaskLauncher } from "./task.ts";

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { dataDirectory } from "../../host/home/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
-import { buildPackage, openPackage } from "../../project/package/mod.ts";
+import { buildPackage, openPackage } from "../../package/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { TemporaryWorkingFolder } from "./temporary_working_folder.ts";
 

@@ -3,7 +3,7 @@ import { dirname, join, relative } from "node:path";
 import { errorCode } from "../../base/mod.ts";
 import { dataDirectory, HERE_SUFFIX } from "../../host/home/mod.ts";
 import { namesIfReadable } from "../../host/sys/mod.ts";
-import { fillWritable, foldersOf, LinkedFolder, type Package, targetOf } from "../../project/package/mod.ts";
+import { fillWritable, foldersOf, LinkedFolder, type Package, targetOf } from "../../package/mod.ts";
 
 const FOLDER = `.before_release${HERE_SUFFIX}`;
 /** Keeps the last version of each file that a run has replaced, since a copy that the run has made may be a mere link. */

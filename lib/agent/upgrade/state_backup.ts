@@ -8,7 +8,7 @@ import { basename, join } from "node:path";
 import { CellError, orElse, toCellError } from "../../base/mod.ts";
 import { home, stateFile } from "../../host/home/mod.ts";
 import { replaceFile, syncPath } from "../../host/sys/mod.ts";
-import { roleOf } from "../../project/package/mod.ts";
+import { roleOf } from "../../package/mod.ts";
 import { scalingModeOf } from "../deployed/mod.ts";
 import { formatOf, SIDE_FILES, StateStore, type StoredService } from "../state/mod.ts";
 import { upgradeFile } from "./upgrade_files.ts";

@@ -3,7 +3,7 @@ import { open } from "node:fs/promises";
 import { zstdDecompressSync } from "node:zlib";
 import { CellError, holdsWithin, MIB, MINUTE, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { ownPlatform, roleOf } from "../../project/package/mod.ts";
+import { ownPlatform, roleOf } from "../../package/mod.ts";
 import type { AgentApi, Progress, UpgradeApi, UpgradeRequest, UpgradeStatus } from "../../service/agent_api/mod.ts";
 import { restartWhenUp, runsOtherProgram } from "../services/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";

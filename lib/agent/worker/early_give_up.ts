@@ -1,7 +1,7 @@
 import { answerWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { ownersOf } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
-import { dataSettings, type Package, programSettings } from "../../project/package/mod.ts";
+import { dataSettings, type Package, programSettings } from "../../package/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import { programReportIn } from "../../service/proxy_protocol/mod.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";

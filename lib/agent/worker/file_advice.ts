@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { KIB, orElse } from "../../base/mod.ts";
 import { dataDirectory } from "../../host/home/mod.ts";
-import { hasSqliteHeader, isLinkIntoPackage, type Package, serviceFiles } from "../../project/package/mod.ts";
+import { hasSqliteHeader, isLinkIntoPackage, type Package, serviceFiles } from "../../package/mod.ts";
 import { WRITE_TO_PACKAGE } from "./sandbox_error_advice.ts";
 
 /** Matches the messages with which programs report a refused write. */

@@ -1,7 +1,7 @@
 import { shortName } from "../../base/mod.ts";
 import { dataDirectory } from "../../host/home/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
-import { type Package, programSettings, serviceFiles } from "../../project/package/mod.ts";
+import { type Package, programSettings, serviceFiles } from "../../package/mod.ts";
 
 /** Opens the container of a package; undefined if it has no image. Throws like `Container.open`. */
 export async function openContainer(

@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import { rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { MIB } from "../../base/mod.ts";
-import { buildPackage, openPackage, type Package } from "../../project/package/mod.ts";
-import { FullDisk } from "../../project/package/testing/full_disk.ts";
+import { buildPackage, openPackage, type Package } from "../../package/mod.ts";
+import { FullDisk } from "../../package/testing/full_disk.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { protectOtherReleases } from "./run_worker.ts";
 

@@ -1,13 +1,7 @@
 import { join, normalize } from "node:path";
 import type { Interceptor } from "../../data/intercept/mod.ts";
 import { assetFolder, type Claim, dataDirectory, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
-import {
-  type Package,
-  programSettings,
-  releaseSettings,
-  seesOwnFiles,
-  serviceFiles,
-} from "../../project/package/mod.ts";
+import { type Package, programSettings, releaseSettings, seesOwnFiles, serviceFiles } from "../../package/mod.ts";
 import type { SiteAdvice } from "../../rpc/routing/mod.ts";
 import { KEPT_RELEASE_VARIABLE } from "../../service/agent_api/mod.ts";
 import { handlersOf, importFile, type ServeOptions } from "../../service/mod.ts";

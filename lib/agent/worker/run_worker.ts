@@ -30,7 +30,7 @@ import {
   unshareFiles,
   usePackage,
   withPaths,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import {

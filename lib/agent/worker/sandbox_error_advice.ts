@@ -1,7 +1,7 @@
 import { orElse } from "../../base/mod.ts";
 import { INSTALLED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { home, NETWORK_VARIABLE, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
 const REFUSED = /\b(?:EROFS|EPERM|EACCES)\b/;

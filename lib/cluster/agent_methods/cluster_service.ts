@@ -16,7 +16,7 @@ import {
   type RequestLogLine,
 } from "../../service/agent_api/mod.ts";
 import { NO_COORDINATES } from "../coordinates/mod.ts";
-import { latestPackage, packageManifest } from "../../project/package/mod.ts";
+import { latestPackage, packageManifest } from "../../package/mod.ts";
 import { receivePackage } from "./receive_package.ts";
 import { logLines, requestLines } from "./serve_node_logs.ts";
 import type { Cluster } from "../lifecycle/mod.ts";

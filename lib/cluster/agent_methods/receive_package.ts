@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { storeArchive } from "../../project/package/mod.ts";
+import { storeArchive } from "../../package/mod.ts";
 
 /** The maximum number of concurrent uploads. Each can use a package's worth of disk space before it is verified. */
 const RECEIVING_MAX = 8;

@@ -3,7 +3,7 @@ import { IMAGE_SUPPORT, type Labels, machineLabels, OPEN_FILES_SUPPORT, orElse, 
 import type { NodeSettings } from "../../host/home/mod.ts";
 import { canInterceptChildren } from "../../host/sys/file_calls/mod.ts";
 import { imageProblem } from "../../image/container/mod.ts";
-import { hasProgram, ownPlatform } from "../../project/package/mod.ts";
+import { hasProgram, ownPlatform } from "../../package/mod.ts";
 import { type FleetCoreOptions, LAPTOP_LABEL, MANAGERS_BYTES_MAX, ROLLBACK_LABEL } from "./core/mod.ts";
 
 /**

@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { dirname, join } from "node:path";
 import { MIB } from "../../base/mod.ts";
 import { eachInFolder } from "../../base/testing/mod.ts";
-import { FullDisk } from "../../project/package/testing/full_disk.ts";
+import { FullDisk } from "../../package/testing/full_disk.ts";
 import { finishReplacement, replaceFolder } from "./replace_folder.ts";
 
 const STAYING = { ".copy.here": "id", "sub/a.log": "excluded" };

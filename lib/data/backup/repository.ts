@@ -1,5 +1,5 @@
 import { CellError, compareText, MalformedError, orElse } from "../../base/mod.ts";
-import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import { BackupKey, KEY_LENGTH_MIN } from "./backup_key.ts";
 import { FolderStorage } from "./folder_storage.ts";
 import { type LackingFiles, parseLackingFiles } from "./lacking_files.ts";

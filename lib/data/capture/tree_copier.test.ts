@@ -2,7 +2,7 @@ import { Database } from "bun:sqlite";
 import { describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { MIB } from "../../base/mod.ts";
-import { FullDisk } from "../../project/package/testing/full_disk.ts";
+import { FullDisk } from "../../package/testing/full_disk.ts";
 import { FileTable, FIRST_FORMAT, scanFolder } from "../changes/mod.ts";
 import { describeTree, writeSampleTree } from "../changes/testing/mod.ts";
 import { ConfinedFolder } from "./confined_folder.ts";

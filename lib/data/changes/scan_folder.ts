@@ -2,7 +2,7 @@ import { accessSync, closeSync, constants, openSync, readSync, statSync } from "
 import { orElse, periodicYield, succeeds, YIELD_INTERVAL_MS } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
-import { isLinkIntoPackage } from "../../project/package/mod.ts";
+import { isLinkIntoPackage } from "../../package/mod.ts";
 import { type Attributes, CHANGE_FORMAT, isInnerPath, parentOf, WRITE_BYTES_MAX } from "./change.ts";
 import { attributesOf, identityOf, linkTarget, namesIn, statusOf } from "./disk_entries.ts";
 import {

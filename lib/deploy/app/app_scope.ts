@@ -2,7 +2,7 @@ import { relative } from "node:path";
 import { type AppNames, CellError, plainName, prefixedName, type Stage } from "../../base/mod.ts";
 import { appVariables, currentStage, stageVariables } from "../../host/home/mod.ts";
 import { appAround, readApp } from "../../project/app/mod.ts";
-import { type BuildOptions, type ServiceConfig, serviceIdentity } from "../../project/package/mod.ts";
+import { type BuildOptions, type ServiceConfig, serviceIdentity } from "../../package/mod.ts";
 import type { AppMember } from "../../service/agent_api/mod.ts";
 import { type AgentClient, unlessTooOld } from "../../service/agent_client/mod.ts";
 import type { Release } from "../model/mod.ts";

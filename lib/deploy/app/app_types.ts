@@ -2,7 +2,7 @@ import { counted } from "../../base/mod.ts";
 import { recordAppTypes } from "../../project/app/mod.ts";
 import { pinsFit } from "../../project/macros/mod.ts";
 import type { CheckOptions, CheckReport } from "../../project/mod.ts";
-import { serviceSource } from "../../project/package/mod.ts";
+import { serviceSource } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { findPinnedSchema, liveSchema } from "../../service/mod.ts";
 import { type Reporter, TaskProgress } from "../model/mod.ts";

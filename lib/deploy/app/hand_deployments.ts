@@ -3,7 +3,7 @@
  * code a kept release. If the deploy fails, it rolls back to that release.
  */
 import { CellError } from "../../base/mod.ts";
-import type { BuiltPackage } from "../../project/package/mod.ts";
+import type { BuiltPackage } from "../../package/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { type Context, type HandDeployment, report } from "../model/mod.ts";
 import { sizeOf } from "../packages/mod.ts";

@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { CellError, SECOND, tolerating } from "../../base/mod.ts";
 import { runChild } from "../../host/sys/mod.ts";
 import { type App, appFolderAround, readApp } from "../../project/app/mod.ts";
-import { programSettings, serviceIdentity } from "../../project/package/mod.ts";
+import { programSettings, serviceIdentity } from "../../package/mod.ts";
 import {
   type AgentClient,
   nameOwners,

@@ -1,6 +1,6 @@
 /** The settings that a deploy or a rollback changes, and the protections and variables that the service loses. */
 import { CellError, nameList, onNode } from "../../base/mod.ts";
-import type { BuiltPackage } from "../../project/package/mod.ts";
+import type { BuiltPackage } from "../../package/mod.ts";
 import { type DeployPreview, type ServiceGuards, UNKNOWN_VALUE } from "../../service/agent_api/mod.ts";
 import { negatedFlag, type RoleEntry } from "../../service/role/mod.ts";
 import {

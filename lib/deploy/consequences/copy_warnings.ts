@@ -1,6 +1,6 @@
 /** Warnings for commands that leave a service with fewer copies of its data than `[cell.data]` asks for. */
 import { counted } from "../../base/mod.ts";
-import type { DataSettings } from "../../project/package/mod.ts";
+import type { DataSettings } from "../../package/mod.ts";
 import type { FleetNode, KeptService } from "../../service/agent_api/mod.ts";
 
 /** The advice for a service that depends on nodes which could not replace its owner. */

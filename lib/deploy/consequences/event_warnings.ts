@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { CellError } from "../../base/mod.ts";
 import { eventsFolder } from "../../host/home/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import { keyRuleOf, NO_EVENTS } from "../../schema/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { incompatibilitiesOfReleases, type Party, readParties, withoutEvents } from "../../service/mod.ts";

@@ -1,4 +1,4 @@
-import type { BuiltPackage } from "../../project/package/mod.ts";
+import type { BuiltPackage } from "../../package/mod.ts";
 import { type Change, compareSchemas, parseSchema } from "../../schema/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 

@@ -1,4 +1,4 @@
-import { beforeReleaseOf, dataSettings, packageManifest } from "../../project/package/mod.ts";
+import { beforeReleaseOf, dataSettings, packageManifest } from "../../package/mod.ts";
 import { type PreviewedRelease, report, type Reporter } from "../model/mod.ts";
 
 /**

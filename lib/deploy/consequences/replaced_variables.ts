@@ -1,6 +1,6 @@
 /** Warns of variables and secrets that a service never sees, because Cell sets variables of the same names. */
 import { addressPrefix, nameList } from "../../base/mod.ts";
-import { programSettings, type ServiceConfig } from "../../project/package/mod.ts";
+import { programSettings, type ServiceConfig } from "../../package/mod.ts";
 
 const OWN_ADDRESS: readonly string[] = ["HOST", "PORT"];
 

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { defaultDataSettings } from "../../project/package/mod.ts";
+import { defaultDataSettings } from "../../package/mod.ts";
 import { overridingNotes, ownerWarning } from "./stay_up_notes.ts";
 
 test("a deploy names the keys that win over stay_up", () => {

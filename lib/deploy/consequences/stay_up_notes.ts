@@ -1,5 +1,5 @@
 import { nameList, SECOND } from "../../base/mod.ts";
-import type { DataSettings } from "../../project/package/mod.ts";
+import type { DataSettings } from "../../package/mod.ts";
 import type { Member, NodeExposure } from "../../service/agent_api/mod.ts";
 import { answeringMembers, answerOrWarning, askNodes } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";

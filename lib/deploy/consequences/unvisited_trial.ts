@@ -1,4 +1,4 @@
-import { programSettings } from "../../project/package/mod.ts";
+import { programSettings } from "../../package/mod.ts";
 import { askNodes } from "../../service/agent_client/mod.ts";
 import { type Context, type PreviewedRelease, report } from "../model/mod.ts";
 

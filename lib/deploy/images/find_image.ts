@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { CellError, FORMAT_8_CONDITION, TOO_OLD_FOR_IMAGES } from "../../base/mod.ts";
 import { parseImageReference, summaryOf } from "../../image/format/mod.ts";
 import { resolveImage } from "../../image/pull/mod.ts";
-import type { FoundImage } from "../../project/package/mod.ts";
+import type { FoundImage } from "../../package/mod.ts";
 import type { ImageRequest, ImageSummary } from "../../service/agent_api/mod.ts";
 import { type AgentClient, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { onFirstNode } from "./first_node.ts";

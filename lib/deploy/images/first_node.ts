@@ -1,4 +1,4 @@
-import { REGISTRY_LOGIN_SECRET } from "../../project/package/mod.ts";
+import { REGISTRY_LOGIN_SECRET } from "../../package/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 
 /**

@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import { OCI_TYPES, platformOf, summaryOf } from "../../image/format/mod.ts";
 import { storedImage, storeDocument } from "../../image/store/mod.ts";
 import type { TargetPackage } from "../../project/build/mod.ts";
-import { packageManifest, type PinnedImage } from "../../project/package/mod.ts";
+import { packageManifest, type PinnedImage } from "../../package/mod.ts";
 
 /**
  * Returns one image for all targets: an index of the local images that their builds have made. Throws

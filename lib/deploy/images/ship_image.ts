@@ -1,6 +1,6 @@
 import { amended, type CellError, formatSize, machineConditions, mapConcurrent, toCellError } from "../../base/mod.ts";
 import { parseImageReference } from "../../image/format/mod.ts";
-import { conditionsOfPackage, packageManifest } from "../../project/package/mod.ts";
+import { conditionsOfPackage, packageManifest } from "../../package/mod.ts";
 import type { ImageProgress, Member } from "../../service/agent_api/mod.ts";
 import { askNodes, connectToAgent, NODES_AT_ONCE_MAX } from "../../service/agent_client/mod.ts";
 import { type Context, type PreviewedRelease, report, type Reporter, TaskProgress } from "../model/mod.ts";

@@ -1,4 +1,4 @@
-import type { ClusterConfig, ServiceConfig } from "../../project/package/mod.ts";
+import type { ClusterConfig, ServiceConfig } from "../../package/mod.ts";
 
 /** The settings and the manner of a release. They have the names of the options of `cell deploy`. */
 export interface ReleaseOptions extends Pick<ServiceConfig, "minReplicas" | "maxReplicas" | "idleMs"> {

@@ -1,5 +1,5 @@
 import type { AppNames } from "../../base/mod.ts";
-import type { BuildStage, BuiltPackage } from "../../project/package/mod.ts";
+import type { BuildStage, BuiltPackage } from "../../package/mod.ts";
 import type {
   DeployChange,
   DeployPreview,

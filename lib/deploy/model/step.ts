@@ -1,4 +1,4 @@
-import type { BuiltPackage } from "../../project/package/mod.ts";
+import type { BuiltPackage } from "../../package/mod.ts";
 import type { SecretReceiver } from "../../service/agent_api/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { PreviewedRelease } from "./release.ts";

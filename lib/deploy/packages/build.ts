@@ -15,7 +15,7 @@ import {
   serviceIdentity,
   serviceSource,
   sourceFolder,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import { connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { type RoleEntry, roleSchema } from "../../service/role/mod.ts";
 import { replacedVariableWarnings } from "../consequences/mod.ts";

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { foldersAbove, inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
-import { configFile, readServiceConfig } from "../../project/package/mod.ts";
+import { configFile, readServiceConfig } from "../../package/mod.ts";
 
 /**
  * Warns if a source has no `cell.toml` in its `folder`, and one in a parent folder, which is ignored, would sandbox the

@@ -1,5 +1,5 @@
 import { CellError, orElse, toCellError } from "../../base/mod.ts";
-import { type BuiltPackage, packageManifest } from "../../project/package/mod.ts";
+import { type BuiltPackage, packageManifest } from "../../package/mod.ts";
 import type { ServiceGuards } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld, whereaboutsOf } from "../../service/agent_client/mod.ts";
 import { unknownGuardsWarning } from "../consequences/mod.ts";

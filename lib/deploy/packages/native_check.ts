@@ -1,7 +1,7 @@
 import { normalize } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { type BuildTarget, imageTarget, interpretersOf, misfitOf } from "../../project/build/mod.ts";
-import { type BuiltPackage, programSettings, runsOn } from "../../project/package/mod.ts";
+import { type BuiltPackage, programSettings, runsOn } from "../../package/mod.ts";
 import { type Context, type DeployOptions, report, type Reporter } from "../model/mod.ts";
 import { type NodeChoice, nodeMachines } from "./node_machines.ts";
 

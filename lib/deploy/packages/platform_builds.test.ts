@@ -13,7 +13,7 @@ import {
   readArchive,
   serviceFiles,
   storeArchive,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import { findImage, joinImages } from "../images/mod.ts";
 import { FakeCluster } from "../testing/fake_cluster.ts";
 

@@ -12,7 +12,7 @@ import {
   targetCommands,
   type TargetPackage,
 } from "../../project/build/mod.ts";
-import { type BuiltPackage, type FoundImage, runsOn } from "../../project/package/mod.ts";
+import { type BuiltPackage, type FoundImage, runsOn } from "../../package/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { assertFit } from "./native_check.ts";
 import { type NodeChoice, nodeMachines } from "./node_machines.ts";

@@ -1,5 +1,5 @@
 import { MINUTE } from "../../base/mod.ts";
-import type { BuiltPackage, ClusterConfig } from "../../project/package/mod.ts";
+import type { BuiltPackage, ClusterConfig } from "../../package/mod.ts";
 import type { KeepRequest, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
 import type { DeployOptions, Release } from "../model/mod.ts";
 import { requestFields } from "./carry_over.ts";

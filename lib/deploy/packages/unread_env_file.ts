@@ -3,7 +3,7 @@ import { dirname, join, relative } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { findAbove } from "../../host/file_trust/mod.ts";
 import { buildVariables } from "../../project/build/mod.ts";
-import { type BuiltPackage, parseEnvironment, type ServiceConfig, sourceFolder } from "../../project/package/mod.ts";
+import { type BuiltPackage, parseEnvironment, type ServiceConfig, sourceFolder } from "../../package/mod.ts";
 
 /**
  * Returns a warning if there is a `.env` file beside the source or at its project's root. A deploy does not read that

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { buildPackage, packageManifest } from "../../project/package/mod.ts";
+import { buildPackage, packageManifest } from "../../package/mod.ts";
 import type { NodeStatus } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { type BuiltPackage, needsProgramFormat, packageManifest, readArchive } from "../../project/package/mod.ts";
+import { type BuiltPackage, needsProgramFormat, packageManifest, readArchive } from "../../package/mod.ts";
 import { type AgentClient, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { withoutEvents } from "../../service/mod.ts";
 import { deployedPackage } from "./deployed_package.ts";

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { assertCapsidPaths, claimedHosts, programSettings } from "../../project/package/mod.ts";
+import { assertCapsidPaths, claimedHosts, programSettings } from "../../package/mod.ts";
 import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn, membersOf } from "../app/mod.ts";
 import { type Context, report } from "../model/mod.ts";

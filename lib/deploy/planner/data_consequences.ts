@@ -1,6 +1,6 @@
 import { type AppNames, nameList, plainName } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
-import { type BuiltPackage, dataSettings, packageManifest } from "../../project/package/mod.ts";
+import { type BuiltPackage, dataSettings, packageManifest } from "../../package/mod.ts";
 import { unlessTooOld, withoutStage } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";

@@ -1,6 +1,6 @@
 import { CellError, fullName } from "../../base/mod.ts";
 import { reachableFrom } from "../../project/app/mod.ts";
-import { programSettings } from "../../project/package/mod.ts";
+import { programSettings } from "../../package/mod.ts";
 import type { Context } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
 

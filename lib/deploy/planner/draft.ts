@@ -1,6 +1,6 @@
 import type { AppNames } from "../../base/mod.ts";
 import type { AppPlan, ServiceLinks } from "../../project/app/mod.ts";
-import type { BuiltPackage } from "../../project/package/mod.ts";
+import type { BuiltPackage } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { AppMember, KeptService, ServiceImports } from "../../service/agent_api/mod.ts";
 import type { AppScope } from "../app/mod.ts";

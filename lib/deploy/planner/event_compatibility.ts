@@ -1,5 +1,5 @@
 import { CellError, MIB, SECOND } from "../../base/mod.ts";
-import type { BuiltPackage } from "../../project/package/mod.ts";
+import type { BuiltPackage } from "../../package/mod.ts";
 import { type Handling, NO_EVENTS } from "../../schema/mod.ts";
 import { type Problem, problemLines, SchemaErrors } from "../../schema/typescript/mod.ts";
 import type { Capacity, Member } from "../../service/agent_api/mod.ts";

@@ -1,5 +1,5 @@
 import { MIB } from "../../base/mod.ts";
-import type { ServiceConfig } from "../../project/package/mod.ts";
+import type { ServiceConfig } from "../../package/mod.ts";
 import type { Problem } from "../../schema/typescript/mod.ts";
 import type { DeclaredEvents } from "../../service/mod.ts";
 

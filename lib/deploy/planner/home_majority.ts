@@ -1,5 +1,5 @@
 import { nameList } from "../../base/mod.ts";
-import { type DataSettings, dataSettings } from "../../project/package/mod.ts";
+import { type DataSettings, dataSettings } from "../../package/mod.ts";
 import type { NodeExposure } from "../../service/agent_api/mod.ts";
 import { answerOrWarning } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";

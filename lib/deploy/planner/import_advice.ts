@@ -1,7 +1,7 @@
 /** Points the user of a project without settings to `cell import`. */
 import { existsSync } from "node:fs";
 import { CellError, tolerating } from "../../base/mod.ts";
-import { configFile, serviceSource } from "../../project/package/mod.ts";
+import { configFile, serviceSource } from "../../package/mod.ts";
 import { type DeploySource, report, type Reporter } from "../model/mod.ts";
 
 /**

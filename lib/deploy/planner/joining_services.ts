@@ -1,5 +1,5 @@
 import { CellError, nameList } from "../../base/mod.ts";
-import { claimedHosts, dataSettings, programSettings } from "../../project/package/mod.ts";
+import { claimedHosts, dataSettings, programSettings } from "../../package/mod.ts";
 import { serviceOwners } from "../../service/agent_client/mod.ts";
 import { deployedMembers, ownNameAdvice } from "../app/mod.ts";
 import type { Context } from "../model/mod.ts";

@@ -2,7 +2,7 @@ import { CellError, counted, plainName } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
-import { programSettings } from "../../project/package/mod.ts";
+import { programSettings } from "../../package/mod.ts";
 
 /**
  * Throws FAILED_PRECONDITION if secrets listed in `[cell] secrets` are not set, with the command that sets each. An

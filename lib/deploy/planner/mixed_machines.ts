@@ -1,5 +1,5 @@
 import { nameList } from "../../base/mod.ts";
-import { dataSettings, runsOn } from "../../project/package/mod.ts";
+import { dataSettings, runsOn } from "../../package/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { type NodeMachine, nodeMachines, sizeOf } from "../packages/mod.ts";
 import type { Draft } from "./draft.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { conditionsOfPackage, packageManifest } from "../../project/package/mod.ts";
+import { conditionsOfPackage, packageManifest } from "../../package/mod.ts";
 import { FORMAT_8_CONDITION } from "../../base/mod.ts";
 import type { DeployOptions } from "../model/mod.ts";
 import { FakeCluster, SHOP } from "../testing/fake_cluster.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError, withReason } from "../../base/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import { execute } from "../mod.ts";
 import { FakeCluster, SHOP } from "../testing/fake_cluster.ts";
 import { type Plan, plan } from "./plan.ts";

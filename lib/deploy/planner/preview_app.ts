@@ -7,7 +7,7 @@ import {
   packageManifest,
   programSettings,
   publicPortsOf,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import { NO_EVENTS } from "../../schema/mod.ts";
 import type { HttpSite, PortRoute, ServiceImports } from "../../service/agent_api/mod.ts";
 import { deployedMembers, findByHand, membersOf } from "../app/mod.ts";

@@ -1,6 +1,6 @@
 import { type AppNames, CellError, nameList } from "../../base/mod.ts";
 import type { ServiceLinks } from "../../project/app/mod.ts";
-import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import { ignoreOlderServer } from "../../service/agent_client/mod.ts";
 import { deployedMembers } from "../app/mod.ts";
 import { removalWarnings } from "../consequences/mod.ts";

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { packageManifest, portWarnings, publicPortsOf } from "../../project/package/mod.ts";
+import { packageManifest, portWarnings, publicPortsOf } from "../../package/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
 

@@ -6,7 +6,7 @@ import {
   ownsDataFolder,
   packageManifest,
   programSettings,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import type { DeployOptions } from "../model/mod.ts";
 
 /**

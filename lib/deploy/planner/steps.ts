@@ -1,4 +1,4 @@
-import { dataSettings, programSettings } from "../../project/package/mod.ts";
+import { dataSettings, programSettings } from "../../package/mod.ts";
 import { shownPath } from "../app/mod.ts";
 import type { DeployOptions, PreviewedRelease, Step } from "../model/mod.ts";
 import type { Draft, PlannedService } from "./draft.ts";

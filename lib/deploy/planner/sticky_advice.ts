@@ -1,4 +1,4 @@
-import { programSettings } from "../../project/package/mod.ts";
+import { programSettings } from "../../package/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
 

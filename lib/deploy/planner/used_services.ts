@@ -8,7 +8,7 @@ import {
   SECOND,
   templateIn,
 } from "../../base/mod.ts";
-import { programSettings } from "../../project/package/mod.ts";
+import { programSettings } from "../../package/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { openService } from "../../service/mod.ts";
 import { programReportIn, type ProgramSettings } from "../../service/proxy_protocol/mod.ts";

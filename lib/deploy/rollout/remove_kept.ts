@@ -1,5 +1,5 @@
 import { HOUR, nameList } from "../../base/mod.ts";
-import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import { type AgentClient, findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { followRollout, settleKept } from "./follow_rollout.ts";

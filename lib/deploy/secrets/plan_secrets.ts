@@ -1,6 +1,6 @@
 import { CellError, nameList, plainName } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
-import { dataSettings, type ServiceConfig } from "../../project/package/mod.ts";
+import { dataSettings, type ServiceConfig } from "../../package/mod.ts";
 import type { SecretHolder } from "../../service/agent_api/mod.ts";
 import { unlessTooOld } from "../../service/agent_client/mod.ts";
 import { type AppScope, deployedMembers, membersOf } from "../app/mod.ts";

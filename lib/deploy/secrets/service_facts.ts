@@ -1,6 +1,6 @@
 import { isAbsolute } from "node:path";
 import { fullName, SECOND } from "../../base/mod.ts";
-import { programSettings } from "../../project/package/mod.ts";
+import { programSettings } from "../../package/mod.ts";
 import type { AppMember, SecretHolder } from "../../service/agent_api/mod.ts";
 import { type AgentClient, answeringMembers, askNodes, findKept } from "../../service/agent_client/mod.ts";
 import { type AppScope, findByHand, findFiles } from "../app/mod.ts";

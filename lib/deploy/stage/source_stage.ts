@@ -2,7 +2,7 @@ import { dirname, resolve } from "node:path";
 import { prefixedName, UsageError } from "../../base/mod.ts";
 import { currentStage, stageVariables } from "../../host/home/mod.ts";
 import { type App, appFolderAround, overridesOf, readApp } from "../../project/app/mod.ts";
-import type { BuildStage } from "../../project/package/mod.ts";
+import type { BuildStage } from "../../package/mod.ts";
 import type { DeploySource } from "../model/mod.ts";
 
 /**

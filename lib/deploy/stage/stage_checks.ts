@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import type { KeptService } from "../../service/agent_api/mod.ts";
 import { whereaboutsOf } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";

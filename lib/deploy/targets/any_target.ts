@@ -1,4 +1,4 @@
-import { dataSettings } from "../../project/package/mod.ts";
+import { dataSettings } from "../../package/mod.ts";
 import { warnOfBackup } from "../consequences/mod.ts";
 import {
   type DeployContext,

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { CellError } from "../../base/mod.ts";
-import { BACKUP_KEY_SECRET, type BuiltPackage, dataSettings } from "../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET, type BuiltPackage, dataSettings } from "../../package/mod.ts";
 import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
 import { type Context, type DeployContext, report, type SettleOptions } from "../model/mod.ts";
 import { attribute, hasBackupKey, settleSideRelease } from "../rollout/mod.ts";

@@ -1,5 +1,5 @@
 import { COPIES_TEXT, orElse, UsageError } from "../../base/mod.ts";
-import { dataSettings, type ServiceConfig, serviceIdentity } from "../../project/package/mod.ts";
+import { dataSettings, type ServiceConfig, serviceIdentity } from "../../package/mod.ts";
 import { type AgentClient, connectFleet, connectToAgent, isAbsent } from "../../service/agent_client/mod.ts";
 import { type DeployOptions, type Release, report, type Reporter, type Target } from "../model/mod.ts";
 import { meansCluster } from "../rollout/mod.ts";

@@ -1,5 +1,5 @@
 import { CellError, hasReason, toCellError, UsageError } from "../../base/mod.ts";
-import { BACKUP_KEY_SECRET, beforeReleaseOf, dataSettings, packageManifest } from "../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET, beforeReleaseOf, dataSettings, packageManifest } from "../../package/mod.ts";
 import type { DeployPreview, KeepAnswer, KeepRequest, KeptService } from "../../service/agent_api/mod.ts";
 import { findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
 import {

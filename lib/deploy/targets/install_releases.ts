@@ -1,4 +1,4 @@
-import { packageSchema, readArchive } from "../../project/package/mod.ts";
+import { packageSchema, readArchive } from "../../package/mod.ts";
 import type { DeployAnswer, DeployPreview, InstallRequest } from "../../service/agent_api/mod.ts";
 import { unlessTooOld } from "../../service/agent_client/mod.ts";
 import { reportChanges } from "../consequences/mod.ts";

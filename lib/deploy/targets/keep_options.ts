@@ -1,5 +1,5 @@
 import { UsageError } from "../../base/mod.ts";
-import { type ClusterConfig, dataSettings, type ServiceConfig } from "../../project/package/mod.ts";
+import { type ClusterConfig, dataSettings, type ServiceConfig } from "../../package/mod.ts";
 import type { DeployOptions, Release } from "../model/mod.ts";
 import { sizeOf } from "../packages/mod.ts";
 

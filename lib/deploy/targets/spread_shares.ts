@@ -1,5 +1,5 @@
 import { CellError, ONE_PER_NODE_TEXT, pollWithin, SECOND, UsageError } from "../../base/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import type { Member, ScaledDeployRequest, Spread } from "../../service/agent_api/mod.ts";
 import type { Context, Share, Spreading, SpreadPlacement } from "../model/mod.ts";
 import { spread } from "./spread_placement.ts";

@@ -7,7 +7,7 @@ import {
   TOO_OLD_FOR_STAY_UP,
   unmetText,
 } from "../../base/mod.ts";
-import { conditionsOfPackage, packageManifest } from "../../project/package/mod.ts";
+import { conditionsOfPackage, packageManifest } from "../../package/mod.ts";
 import type { DeployRequest, Member } from "../../service/agent_api/mod.ts";
 import { type AgentClient, askNodes, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { report, type Reporter } from "../model/mod.ts";

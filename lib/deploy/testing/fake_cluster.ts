@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { PREFIXED_VARIABLE } from "../../host/home/mod.ts";
-import { dataSettings, packageManifest, programSettings } from "../../project/package/mod.ts";
+import { dataSettings, packageManifest, programSettings } from "../../package/mod.ts";
 import type {
   AppMember,
   DeployPreview,

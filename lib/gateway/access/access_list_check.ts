@@ -1,4 +1,4 @@
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import { isAllowed, parseAccessList, stageRefusal } from "../../service/mod.ts";
 import type { ClusterView } from "../cluster/mod.ts";
 import { refusal } from "../http_mapping/mod.ts";

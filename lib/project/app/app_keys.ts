@@ -1,5 +1,5 @@
 import { BOOLEAN, key, listOf, refined } from "../../host/toml/mod.ts";
-import { SECRET_NAME, SERVICE_NAME } from "../package/mod.ts";
+import { SECRET_NAME, SERVICE_NAME } from "../../package/mod.ts";
 
 const GENERATED_MAX = 64;
 const GENERATED_NAME = refined(SECRET_NAME, (name) => {

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { CellError, orElse, toCellError } from "../../base/mod.ts";
 import { unreadTomlFiles } from "../../host/toml/mod.ts";
-import { CONFIG_FILE, configFile, isAppFolder } from "../package/mod.ts";
+import { CONFIG_FILE, configFile, isAppFolder } from "../../package/mod.ts";
 
 /**
  * The folders below `root` that have a `cell.toml`, without `node_modules`, dot folders and other applications. The search does

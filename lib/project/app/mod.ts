@@ -9,7 +9,7 @@
  */
 export { APP_KEYS } from "./app_keys.ts";
 export { appFolderAround, findServiceFolders } from "./find_services.ts";
-export { isAppFolder } from "../package/mod.ts";
+export { isAppFolder } from "../../package/mod.ts";
 export { type AppPlan, planDeploy, reachableFrom, type ServiceLinks, stepsOf } from "./plan.ts";
 export { recordAppTypes } from "./sibling_types.ts";
 export { type App, appAround, readApp, readAppName } from "./read_app.ts";

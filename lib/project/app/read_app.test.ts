@@ -2,7 +2,7 @@ import { afterAll, expect, test } from "bun:test";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { makeTemporaryFolder } from "../../host/sys/mod.ts";
-import { serviceSource } from "../package/mod.ts";
+import { serviceSource } from "../../package/mod.ts";
 import { appAround, isAppFolder, overridesOf, readApp, readAppName } from "./mod.ts";
 
 const root = makeTemporaryFolder("cell-app-");

@@ -12,7 +12,7 @@ import {
   readConfigText,
   type ServiceConfig,
   serviceIdentity,
-} from "../package/mod.ts";
+} from "../../package/mod.ts";
 import { APP_KEYS } from "./app_keys.ts";
 import { appFolderAround, findServiceFolders } from "./find_services.ts";
 import { readStageTables, type StageTables } from "./stage_tables.ts";

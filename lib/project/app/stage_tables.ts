@@ -1,6 +1,6 @@
 import { assertStageName, CellError, didYouMean, toCellError } from "../../base/mod.ts";
 import { isTable, type KeyReader, rowsOf } from "../../host/toml/mod.ts";
-import { CELL_KEYS, mergeOverrides } from "../package/mod.ts";
+import { CELL_KEYS, mergeOverrides } from "../../package/mod.ts";
 
 /** The table `[stage.STAGE.SERVICE]` as it is written. It has the keys of a service's `[cell]`. */
 export type ServiceOverrides = { readonly [key: string]: unknown };

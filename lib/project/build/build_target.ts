@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { CellError, compareText } from "../../base/mod.ts";
 import type { Interpreter, Machine } from "../../service/agent_api/mod.ts";
-import type { FoundImage } from "../package/mod.ts";
+import type { FoundImage } from "../../package/mod.ts";
 
 /** The environment in which a service's code runs on some nodes: their machine, or the service's image there. */
 export interface BuildTarget {

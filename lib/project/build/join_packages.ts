@@ -11,7 +11,7 @@ import {
   type TreeManifest,
   withPaths,
   writePackage,
-} from "../package/mod.ts";
+} from "../../package/mod.ts";
 import type { BuildTarget } from "./build_target.ts";
 
 /** The package that a build for one target has led to. */

@@ -1,4 +1,4 @@
-import { type NativeCode, type NativeFile, runsOn } from "../package/mod.ts";
+import { type NativeCode, type NativeFile, runsOn } from "../../package/mod.ts";
 import { type BuildTarget, compareVersions } from "./build_target.ts";
 
 /** Says why a target can load none of the files of some native code. Undefined if it can load one. */

@@ -1,7 +1,7 @@
 import { SECOND } from "../../base/mod.ts";
 import { systemProgram } from "../../host/sandbox/mod.ts";
 import type { Interpreter, Machine } from "../../service/agent_api/mod.ts";
-import { ownPlatform } from "../package/mod.ts";
+import { ownPlatform } from "../../package/mod.ts";
 
 /** The programs that may be asked for their version. They run outside of any sandbox, so a caller cannot name others. */
 const INTERPRETER = /^(?:\/usr\/(?:local\/)?bin\/)?(?:python[\d.]*|node)$/;

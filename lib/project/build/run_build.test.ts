@@ -3,7 +3,7 @@ import { on } from "node:events";
 import { chownSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { TestHome } from "../../service/testing/mod.ts";
-import type { BuildStage } from "../package/mod.ts";
+import type { BuildStage } from "../../package/mod.ts";
 import { buildFor, buildHere, buildOnce, readBuild } from "./mod.ts";
 
 const SILENT = { tell: (): void => {} };

@@ -9,7 +9,7 @@ import {
   programSettings,
   serviceIdentity,
   sourceFolder,
-} from "../package/mod.ts";
+} from "../../package/mod.ts";
 import { imageTarget, type Interpreters, interpretersOf, machineTarget } from "./build_target.ts";
 import { installedFolders, isNpmInstall, lockAndRecover, removeSavedImages, setAside } from "./own_folders.ts";
 import { ownMachine } from "./own_machine.ts";

@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { readApp } from "../app/mod.ts";
-import { readServiceConfig } from "../package/mod.ts";
+import { readServiceConfig } from "../../package/mod.ts";
 import { commandOf } from "./languages/command_line.ts";
 import { withAssignedAddress } from "./languages/listen_address.ts";
 import { planFiles, ProjectFolder, proposeImport, writeFiles } from "./mod.ts";

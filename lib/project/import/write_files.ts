@@ -1,7 +1,7 @@
 import { lstatSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { CellError, orElse, toCellError, tolerating } from "../../base/mod.ts";
-import { configFile } from "../package/mod.ts";
+import { configFile } from "../../package/mod.ts";
 import { type ProjectFolder, type Proposal, tomlText } from "./proposal/mod.ts";
 
 /** A proposed file, compared with the project. */

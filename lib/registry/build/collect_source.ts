@@ -2,7 +2,7 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { CellError, decodeText, MIB } from "../../base/mod.ts";
 import { isGitPath } from "../git/mod.ts";
-import { CONFIG_FILE, configFile, listBuildInputs, type SourceEntry, sourceEntry } from "../../project/package/mod.ts";
+import { CONFIG_FILE, configFile, listBuildInputs, type SourceEntry, sourceEntry } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
 import { reproducibleFiles } from "./reproducible_input_files.ts";

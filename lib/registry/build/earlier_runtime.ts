@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { fetchRuntime } from "../../host/executable/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
-import { ownPlatform } from "../../project/package/mod.ts";
+import { ownPlatform } from "../../package/mod.ts";
 
 /** The Bun of Cell 0.1 and 0.2. Its bundler prints some code differently, so only it reproduces all their packages. */
 const VERSION = "1.4.5";

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { runChild } from "../../host/sys/mod.ts";
 import { CellError, type Code, MINUTE, toCellError } from "../../base/mod.ts";
 import type { GitFiles } from "../git/mod.ts";
-import { BUNDLER_VARIABLE, packageFiles } from "../../project/package/mod.ts";
+import { BUNDLER_VARIABLE, packageFiles } from "../../package/mod.ts";
 import { type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
 import { foldersAbove } from "../../host/file_trust/mod.ts";
 import type { WorkingSource } from "./collect_source.ts";

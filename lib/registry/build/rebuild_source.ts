@@ -1,12 +1,6 @@
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import {
-  buildPackage,
-  type BuiltPackage,
-  listBuildInputs,
-  packageManifest,
-  sourceEntry,
-} from "../../project/package/mod.ts";
+import { buildPackage, type BuiltPackage, listBuildInputs, packageManifest, sourceEntry } from "../../package/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
 import { reproducibleFiles } from "./reproducible_input_files.ts";
 import { layOut, type PackageSource } from "./source_archive_format.ts";

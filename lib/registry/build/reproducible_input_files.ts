@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { type BuildInputs, CONFIG_FILE, type SourceEntry } from "../../project/package/mod.ts";
+import { type BuildInputs, CONFIG_FILE, type SourceEntry } from "../../package/mod.ts";
 import { isExpansionFile, locate, type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
 
 /**

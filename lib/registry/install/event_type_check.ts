@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import { NO_EVENTS } from "../../schema/mod.ts";
 import type { InstallRequest } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";

@@ -1,7 +1,7 @@
 import type { NamedRelease, Origin } from "../../service/agent_api/mod.ts";
 import { type AgentClient, isTooOld, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import { isOffered, isShortOfRoom, packageSchema } from "../../project/package/mod.ts";
+import { isOffered, isShortOfRoom, packageSchema } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { type PublishedRelease, releasesOf } from "../core/mod.ts";
 import { storedHistory } from "../authors/mod.ts";

@@ -1,7 +1,7 @@
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../base/mod.ts";
 import { ownerOf } from "../../host/home/mod.ts";
-import { type DependencyConfig, isOffered, packageSchema } from "../../project/package/mod.ts";
+import { type DependencyConfig, isOffered, packageSchema } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
 import {

@@ -1,4 +1,4 @@
-import { packageSchema } from "../../project/package/mod.ts";
+import { packageSchema } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { authorTitle, currentHistory, type HistorySource, knownAuthors } from "../authors/mod.ts";
 import {

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { readArchive } from "../../project/package/mod.ts";
+import { readArchive } from "../../package/mod.ts";
 import type { DeployAnswer, InstallRequest, NamedRelease } from "../../service/agent_api/mod.ts";
 import { type AgentClient, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { isSame } from "./install_plan.ts";

@@ -1,6 +1,6 @@
 import { CellError, toCellError } from "../../base/mod.ts";
 import { type GitFiles, parseGitAddress, RemoteGitRepository } from "../git/mod.ts";
-import { storeFiles } from "../../project/package/mod.ts";
+import { storeFiles } from "../../package/mod.ts";
 import type { HistorySource } from "../authors/mod.ts";
 import { type PackageSource, sourceOfTree } from "../build/mod.ts";
 import { authorPath, type PublicKey } from "../core/mod.ts";

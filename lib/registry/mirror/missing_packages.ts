@@ -1,5 +1,5 @@
 import { CellError, tolerating } from "../../base/mod.ts";
-import { isStoredWhole, packageFiles, storedSourceFile } from "../../project/package/mod.ts";
+import { isStoredWhole, packageFiles, storedSourceFile } from "../../package/mod.ts";
 import { assertSigned, bytesIfThere, signedSources } from "../authors/mod.ts";
 import { type PackageSource, sourceBytes, sourceOfBytes, sourceTree } from "../build/mod.ts";
 import { type History, type PublishedRelease, releasesByService } from "../core/mod.ts";

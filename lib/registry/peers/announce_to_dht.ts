@@ -1,5 +1,5 @@
 import { counted, MINUTE, Notifier, SECOND, toCellError } from "../../base/mod.ts";
-import { offeredPackages } from "../../project/package/mod.ts";
+import { offeredPackages } from "../../package/mod.ts";
 import { storedAuthorities } from "../authors/mod.ts";
 import { callDht } from "./dht_peers.ts";
 

@@ -12,8 +12,8 @@ import {
   storedSourceFile,
   storeSource,
   trimOffered,
-} from "../../project/package/mod.ts";
-import { writePackage } from "../../project/package/store/write_package.ts";
+} from "../../package/mod.ts";
+import { writePackage } from "../../package/store/write_package.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import type { PublishedRelease } from "../core/mod.ts";
 import { sealOf } from "../authors/source_hash_check.ts";

@@ -8,7 +8,7 @@ import {
   storeArchive,
   storedSourceFile,
   storeSource,
-} from "../../project/package/mod.ts";
+} from "../../package/mod.ts";
 import { sourceBytes } from "../build/mod.ts";
 import type { PublishedRelease, SourceSeal } from "../core/mod.ts";
 import type { GitMirror } from "../mirror/mod.ts";

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KIB } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { isOffered, MANIFEST_FILE, packagePath, readArchive, storedSourceFile } from "../../project/package/mod.ts";
+import { isOffered, MANIFEST_FILE, packagePath, readArchive, storedSourceFile } from "../../package/mod.ts";
 import { authorPath } from "../core/mod.ts";
 import { storedAuthorities } from "../authors/mod.ts";
 

@@ -1,7 +1,7 @@
 import { version } from "../../../package.json" with { type: "json" };
 import { type CellError, MIB } from "../../base/mod.ts";
 import { GIT_FILES_BYTES_MAX, type GitFiles } from "../git/mod.ts";
-import { offerPackage, packageSchema, type SourceEntry, storeFiles, storeSource } from "../../project/package/mod.ts";
+import { offerPackage, packageSchema, type SourceEntry, storeFiles, storeSource } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { buildIsolated, type IsolatedBuild, sourceBytes, sourceTree, type WorkingSource } from "../build/mod.ts";
 import { type PublishedRelease, type ReleaseBody, releasesOf } from "../core/mod.ts";

@@ -15,7 +15,7 @@
  * vectors` writes it to a `role_schema.json`, which the table loads. Field names are in snake case, as in `store({ key,
  * value, ttl_secs })`, because clients in six languages see them.
  *
- * **A deployed role is a package** (`lib/project/package/built_in_role_package.ts`) that names the role. So releases,
+ * **A deployed role is a package** (`lib/package/built_in_role_package.ts`) that names the role. So releases,
  * settings, swaps, backups and other nodes need no special case for roles. Rejected: a separate table in `state.db`,
  * which 5e40779 would refuse to open; and a file beside it, which every command would have to read as well.
  *

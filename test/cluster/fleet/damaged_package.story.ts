@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { appendFileSync, chmodSync, readFileSync, utimesSync } from "node:fs";
 import { join } from "node:path";
-import { MANY_FILES } from "../../../lib/project/package/store/open_package.ts";
+import { MANY_FILES } from "../../../lib/package/store/open_package.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { chosenNodes, untilNodeSpecsKnown } from "./hello_fixture.ts";

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { home, recordsFile, stateFile } from "../../../host/home/mod.ts";
-import { MANIFEST_FILE, verifiedPackage } from "../../../project/package/mod.ts";
+import { MANIFEST_FILE, verifiedPackage } from "../../../package/mod.ts";
 import { neededReleases, type ReleaseMarks, SIDE_FILES, StateStore, type StoredService } from "../../state/mod.ts";
 import { unusableBackup } from "../backup_error.ts";
 import type { BackupEntry, BackupStore } from "./store_interface.ts";

@@ -4,7 +4,7 @@ import { succeeds, tolerating } from "../../../base/mod.ts";
 import { databaseOf } from "../../../data/watch/mod.ts";
 import { HERE_SUFFIX, home } from "../../../host/home/mod.ts";
 import { decodeName, systemPath } from "../../../host/sys/file_events/mod.ts";
-import { isLinkIntoPackage } from "../../../project/package/mod.ts";
+import { isLinkIntoPackage } from "../../../package/mod.ts";
 import { unusableBackup } from "../backup_error.ts";
 import { changedFiles, type Cut, doubtOf, doubtText, listFolder, type LiveFolder } from "../moment/mod.ts";
 import type { BackupEntry, BackupStore } from "./store_interface.ts";

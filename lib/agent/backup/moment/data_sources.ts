@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { CellError, nameList, orElse, sum, toCellError } from "../../../base/mod.ts";
 import { copiesFolder, home, isServiceName, readJson } from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
-import { dataSettings, packageManifest, roleOf } from "../../../project/package/mod.ts";
+import { dataSettings, packageManifest, roleOf } from "../../../package/mod.ts";
 import type { NodeDataStatus } from "../../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, isAbsent, surveyData } from "../../../service/agent_client/mod.ts";
 import type { StoredService } from "../../state/mod.ts";

@@ -1,8 +1,8 @@
 import { lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { home, initHome } from "../../../host/home/mod.ts";
-import { PACKAGE_FORMAT, SCHEMA_FILE } from "../../../project/package/format/manifest.ts";
-import { writePackage } from "../../../project/package/store/write_package.ts";
+import { PACKAGE_FORMAT, SCHEMA_FILE } from "../../../package/format/manifest.ts";
+import { writePackage } from "../../../package/store/write_package.ts";
 import { StateStore } from "../../state/mod.ts";
 import { RELEASE, SETTINGS } from "../../state/testing/sample_state.ts";
 

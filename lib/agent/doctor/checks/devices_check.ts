@@ -4,7 +4,7 @@ import { orElse, succeeds } from "../../../base/mod.ts";
 import { stateFile } from "../../../host/home/mod.ts";
 import { isWithin, resolvedPath } from "../../../host/sandbox/mod.ts";
 import { textIfReadable } from "../../../host/sys/mod.ts";
-import { packageManifest } from "../../../project/package/mod.ts";
+import { packageManifest } from "../../../package/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
 
 /** A device in `read` or `write` of a service's `[cell.capsid]`. */

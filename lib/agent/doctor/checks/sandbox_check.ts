@@ -13,7 +13,7 @@ import {
   tryBubblewrap,
 } from "../../../host/sandbox/mod.ts";
 import { isLandlockSwitchedOff, landlockAbi } from "../../../host/sys/mod.ts";
-import { roleOf } from "../../../project/package/mod.ts";
+import { roleOf } from "../../../package/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
 
 /** The facts that decide which sandbox a machine has. */

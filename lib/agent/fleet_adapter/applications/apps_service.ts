@@ -2,7 +2,7 @@ import { CellError, compareText, fullName, orElse } from "../../../base/mod.ts";
 import { type AppJournal, deployedSettings, type Signed } from "../../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
-import { packageManifest, programSettings } from "../../../project/package/mod.ts";
+import { packageManifest, programSettings } from "../../../package/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import type { AppMember, AppsApi, KeepAnswer, PackagedApp, ServiceImports } from "../../../service/agent_api/mod.ts";
 import type { DataLeases } from "../../data_adapter/mod.ts";

@@ -4,7 +4,7 @@ import { MIB, orElse, SECOND, toCellError } from "../../../base/mod.ts";
 import type { SiteStatement } from "../../../cluster/fleet/mod.ts";
 import { errorPageFile } from "../../../host/home/mod.ts";
 import { replaceFile } from "../../../host/sys/mod.ts";
-import { sha256Of } from "../../../project/package/mod.ts";
+import { sha256Of } from "../../../package/mod.ts";
 import type { SiteRules } from "../../../service/agent_api/mod.ts";
 
 /** All pages reach a gateway in one message. The sites beyond this total get the plain text. */

@@ -2,7 +2,7 @@ import { CellError, DAY, IMAGES_CONDITION, Notifier, programsIn, unmetText } fro
 import { imageProblem } from "../../../image/container/mod.ts";
 import { type Fleet, ownMachineLabels, type SiteClaim } from "../../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
-import { hasProgram } from "../../../project/package/mod.ts";
+import { hasProgram } from "../../../package/mod.ts";
 import type { HttpSite, Machine, PortRoute, SiteRules, SitesApi } from "../../../service/agent_api/mod.ts";
 import type { ClusterSites, LocalServices } from "../../services/mod.ts";
 import { GatewayRules } from "./gateway_rules.ts";

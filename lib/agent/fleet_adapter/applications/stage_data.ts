@@ -5,7 +5,7 @@ import { CellError, holdsWithin, MINUTE, MS, stageSuffix } from "../../../base/m
 import type { Fleet } from "../../../cluster/fleet/mod.ts";
 import { assertUserServiceName, copiesFolder, dataDirectory, home, isServiceName } from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
-import { packageManifest } from "../../../project/package/mod.ts";
+import { packageManifest } from "../../../package/mod.ts";
 import type { DataLeases } from "../../data_adapter/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 

@@ -11,7 +11,7 @@ import {
   packagePath,
   packageSchema,
   roleOf,
-} from "../../../project/package/mod.ts";
+} from "../../../package/mod.ts";
 import { parseSchema, type Schema } from "../../../schema/mod.ts";
 import { compareServedSchemas } from "../../../service/proxy_protocol/mod.ts";
 import { assertCanaryRequest, codeOf, type LocalServices, waitForSecretsTrial } from "../../services/mod.ts";

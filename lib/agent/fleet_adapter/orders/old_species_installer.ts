@@ -5,7 +5,7 @@
  */
 import { CellError, toCellError } from "../../../base/mod.ts";
 import type { Order } from "../../../cluster/fleet/mod.ts";
-import { packageManifest } from "../../../project/package/mod.ts";
+import { packageManifest } from "../../../package/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import type { ReleaseCode, StoredRelease } from "../../state/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";

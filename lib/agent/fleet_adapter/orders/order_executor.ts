@@ -18,7 +18,7 @@ import {
   packageManifest,
   packagePath,
   roleOf,
-} from "../../../project/package/mod.ts";
+} from "../../../package/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import { areOldSpeciesInPlace, missingOldSpecies, obtainOldSpecies, storeOldSpecies } from "./old_species_installer.ts";
 import { FirstFileWatcher } from "./first_file_watcher.ts";

@@ -5,7 +5,7 @@ import { SealKey } from "../../../cluster/fleet/artifacts/mod.ts";
 import { DEFAULT_SIZING } from "../../../cluster/fleet/core/service_record_edits.ts";
 import { initHome } from "../../../host/home/mod.ts";
 import { CAPSID_DEFAULTS } from "../../../host/sandbox/mod.ts";
-import { packagePath } from "../../../project/package/mod.ts";
+import { packagePath } from "../../../package/mod.ts";
 import type { DeployChange } from "../../../service/agent_api/mod.ts";
 import { samplePackage } from "../../services/testing/sample_package.ts";
 import { RELEASE } from "../../state/testing/sample_state.ts";

@@ -4,7 +4,7 @@ import { chmodSync, lutimesSync, mkdirSync, rmSync, symlinkSync, writeFileSync }
 import { dirname, join } from "node:path";
 import { inLongRun } from "../../../base/testing/mod.ts";
 import { dataDirectory } from "../../../host/home/mod.ts";
-import { buildPackage, linkFiles, openPackage } from "../../../project/package/mod.ts";
+import { buildPackage, linkFiles, openPackage } from "../../../package/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
 import { FirstFileWatcher } from "./first_file_watcher.ts";
 import { FOLDERS_MAX, hasData } from "./service_files.ts";

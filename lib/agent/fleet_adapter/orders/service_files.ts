@@ -4,7 +4,7 @@ import { join, relative, sep } from "node:path";
 import { CACHE_TAG, isCacheTag } from "../../../data/watch/mod.ts";
 import { errorCode, orElse } from "../../../base/mod.ts";
 import { copiesFolder, HERE_SUFFIX, home, isDataDiskMissing, readJson } from "../../../host/home/mod.ts";
-import { isLinkIntoPackage, packageManifest, viewSharedAtMs } from "../../../project/package/mod.ts";
+import { isLinkIntoPackage, packageManifest, viewSharedAtMs } from "../../../package/mod.ts";
 
 const CACHE_FOLDER = ".cache";
 const PYTHON_CACHE = "__pycache__";

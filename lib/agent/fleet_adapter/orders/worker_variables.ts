@@ -7,7 +7,7 @@ import {
 } from "../../../service/agent_api/mod.ts";
 import { CellError, orElse } from "../../../base/mod.ts";
 import { type Variables, WITHHELD_KEY_MARK } from "../../../cluster/fleet/artifacts/mod.ts";
-import { BACKUP_KEY_SECRET, packageManifest, REGISTRY_LOGIN_SECRET } from "../../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET, packageManifest, REGISTRY_LOGIN_SECRET } from "../../../package/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
 
 /** Supplies the worker variables that are not in `state.db`: decrypted settings, and the lease's fencing token. */

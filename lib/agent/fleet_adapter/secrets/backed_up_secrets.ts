@@ -1,6 +1,6 @@
 import { answerWithin, MINUTE, orElse, SECOND, toCellError } from "../../../base/mod.ts";
 import type { ArtifactSet } from "../../../cluster/fleet/artifacts/mod.ts";
-import { packageManifest } from "../../../project/package/mod.ts";
+import { packageManifest } from "../../../package/mod.ts";
 import type { SecretsSource } from "../../data_adapter/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import type { SecretsParts } from "./secrets_service.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { buildPackage } from "../../../project/package/mod.ts";
+import { buildPackage } from "../../../package/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
 import { FORMAT_8_CONDITION, machineLabels } from "../../../base/mod.ts";

@@ -2,12 +2,7 @@ import { existsSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { answerWithin, CellError, orElse, SECOND, toCellError } from "../../../base/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
-import {
-  BACKUP_KEY_SECRET,
-  type PackageManifest,
-  packageManifest,
-  randomSecret,
-} from "../../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET, type PackageManifest, packageManifest, randomSecret } from "../../../package/mod.ts";
 import type {
   FoundSecrets,
   GeneratedSecretsApi,

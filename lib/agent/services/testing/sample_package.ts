@@ -1,5 +1,5 @@
-import { PACKAGE_FORMAT, type PackageManifest, SCHEMA_FILE } from "../../../project/package/format/manifest.ts";
-import { writePackage } from "../../../project/package/store/write_package.ts";
+import { PACKAGE_FORMAT, type PackageManifest, SCHEMA_FILE } from "../../../package/format/manifest.ts";
+import { writePackage } from "../../../package/store/write_package.ts";
 import { AGENT_SCHEMA } from "../../../service/agent_api/mod.ts";
 
 /** Stores a package with a valid schema in the home, and returns its hash. */

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Machine, type Running, until } from "../../../../test/harness/mod.ts";
-import { buildPackage } from "../../../project/package/mod.ts";
+import { buildPackage } from "../../../package/mod.ts";
 
 /** A machine of its own on which workers of the compiled binary run, without an agent. */
 export class WorkerMachine extends Machine {

@@ -6,7 +6,7 @@ import {
   packagePath,
   readArchive,
   storeArchive,
-} from "../../../project/package/mod.ts";
+} from "../../../package/mod.ts";
 import type { PackageStore } from "./cluster_interface.ts";
 
 /** The packages in `packages/` of the home. `makeRoom` prepares the disk for a new one, and spares `base`. */

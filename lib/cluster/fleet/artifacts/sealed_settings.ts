@@ -1,5 +1,5 @@
 import { CellError, didYouMean, KIB } from "../../../base/mod.ts";
-import { checkEnvironment } from "../../../project/package/mod.ts";
+import { checkEnvironment } from "../../../package/mod.ts";
 import { Envelope, type Reader } from "./secret_envelope.ts";
 import {
   type EnvelopeList,

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SEALED_FILE_BYTES_MAX } from "../../mod.ts";
-import { ENVIRONMENT_BYTES_MAX } from "../../../project/package/format/package_limits.ts";
+import { ENVIRONMENT_BYTES_MAX } from "../../../package/format/package_limits.ts";
 import { Envelope, type Reader, READERS_MAX } from "./secret_envelope.ts";
 import { SealKey, WRAPPED_BYTES } from "./node_seal_key.ts";
 import { asEnvelope } from "./secret_envelope_store.ts";

@@ -1,5 +1,5 @@
 /** Records in a service's settings that its workers do not get the backup's key. Each release inherits that record. */
-import { BACKUP_KEY_SECRET } from "../../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../../package/mod.ts";
 import type { ListedSecret } from "./secret_envelope_list.ts";
 
 /**

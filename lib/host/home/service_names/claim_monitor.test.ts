@@ -8,7 +8,7 @@ import type { Claim, ClaimState } from "./held_claim.ts";
 import { nameOwners } from "./name_owners.ts";
 import { cacheDirectory, home, runDirectory } from "../home_paths.ts";
 import { ClaimMonitor } from "./claim_monitor.ts";
-import { FullDisk } from "../../../project/package/testing/full_disk.ts";
+import { FullDisk } from "../../../package/testing/full_disk.ts";
 import { connectService } from "../../../service/client/connect_service.ts";
 import { serveHandlers, TestHome } from "../../../service/testing/mod.ts";
 

@@ -5,7 +5,7 @@ import { withSecrets } from "../../../base/mod.ts";
 import { eachInFolder } from "../../../base/testing/mod.ts";
 import { parseToml } from "../../../host/toml/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
-import { buildPackage } from "../../package/mod.ts";
+import { buildPackage } from "../../../package/mod.ts";
 import { ProjectFolder } from "../proposal/project_folder.ts";
 import type { Proposal } from "../proposal/proposal.ts";
 import { tomlText } from "../proposal/toml_text.ts";

@@ -1,5 +1,5 @@
 import { nameList } from "../../../base/mod.ts";
-import { missingPassword, missingPasswordAdvice } from "../../package/mod.ts";
+import { missingPassword, missingPasswordAdvice } from "../../../package/mod.ts";
 import {
   type ProjectFolder,
   type ProjectKind,

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { CLUSTER_SERVICES } from "../../../base/mod.ts";
-import { SERVICE_NAME } from "../../package/mod.ts";
+import { SERVICE_NAME } from "../../../package/mod.ts";
 import { SERVICES_FOLDER, validName } from "../proposal/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import { SITE_VARIABLE } from "./coolify.ts";

@@ -1,7 +1,7 @@
 import { addressPrefix, MINUTE, parseDurationMs, toCellError } from "../../../base/mod.ts";
 import type { ValueType } from "../../../host/toml/mod.ts";
 import { parseImageReference } from "../../../image/format/mod.ts";
-import { CELL_KEYS } from "../../package/mod.ts";
+import { CELL_KEYS } from "../../../package/mod.ts";
 import { type Setting, setting, type SettingValue, STAY_UP_LINE } from "../proposal/mod.ts";
 import { commandWithSecrets } from "./command_secrets.ts";
 import type { Connections } from "./connections.ts";

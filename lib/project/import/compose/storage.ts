@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, join, posix, relative } from "node:path";
 import { nameList, orElse } from "../../../base/mod.ts";
-import { CELL_KEYS, CONFIG_FILE } from "../../package/mod.ts";
+import { CELL_KEYS, CONFIG_FILE } from "../../../package/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
 import { hasMark } from "./passwords.ts";

@@ -1,7 +1,7 @@
 /** Finds the data of a prebuilt program. Such a program has no sources in the project, so only its command tells. */
 import { join, normalize } from "node:path";
-import { CODE_NAME, hasSqliteHeader } from "../../package/mod.ts";
-import { hasLinkOnTheWay } from "../../package/unbundled/mod.ts";
+import { CODE_NAME, hasSqliteHeader } from "../../../package/mod.ts";
+import { hasLinkOnTheWay } from "../../../package/unbundled/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { type Recipe, when } from "./recipe.ts";
 import { isShipped } from "./written_paths.ts";

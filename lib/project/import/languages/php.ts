@@ -1,6 +1,6 @@
 import { basename, dirname, join } from "node:path";
 import { orElse } from "../../../base/mod.ts";
-import { hasLinkOnTheWay } from "../../package/unbundled/mod.ts";
+import { hasLinkOnTheWay } from "../../../package/unbundled/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
 import { readAccessRules, ROUTER_FILE, routerScript } from "./php_access.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { buildVariables } from "../../build/mod.ts";
-import { parseEnvironment } from "../../package/mod.ts";
+import { parseEnvironment } from "../../../package/mod.ts";
 import { withPasswordVariables } from "../compose/mod.ts";
 import { type ProjectFolder, type Proposal, type Setting, setting, STAY_UP_LINE, type Todo } from "../proposal/mod.ts";
 import { BUILD_FOLDER, type Command, type Recipe, when } from "./recipe.ts";

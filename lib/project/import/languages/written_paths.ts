@@ -1,5 +1,5 @@
 import { dirname, extname, join } from "node:path";
-import { databasesNamedIn } from "../../package/unbundled/mod.ts";
+import { databasesNamedIn } from "../../../package/unbundled/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import type { Source } from "./sources.ts";
 

@@ -1,0 +1,325 @@
+import { realpathSync } from "node:fs";
+import { basename } from "node:path";
+import { type AppNames, CellError, shortName, templateIn } from "../base/mod.ts";
+import { assertUserServiceName } from "../host/home/mod.ts";
+import type { Schema } from "../schema/mod.ts";
+import { problemLines, type ReadResult } from "../schema/typescript/mod.ts";
+import { assertRunnable, keyWarnings, readSourceSchema } from "../service/mod.ts";
+import {
+  PACKAGE_FORMAT,
+  type PackageManifest,
+  type PinnedImage,
+  PROGRAM_FORMAT,
+  SCHEMA_FILE,
+  TREE_FORMAT,
+} from "./format/mod.ts";
+import {
+  type BuildStage,
+  byStagedEvent,
+  commandWarnings,
+  dataSettings,
+  fullAccessList,
+  hasBuildListOrSource,
+  hasFixedPort,
+  type ImageDefaults,
+  needsProgramFormat,
+  ownsDataFolder,
+  programSettings,
+  type ServiceConfig,
+  stagedEvents,
+  withImageDefaults,
+} from "./config/mod.ts";
+import { packageHash, type StoredPackage, writePackage } from "./store/mod.ts";
+import { packCode } from "./pack_bundle_or_tree.ts";
+import type { PackedCode } from "./unbundled/mod.ts";
+import { checkoutWarnings } from "./checkout_warnings.ts";
+import type { NativeCode } from "./native_code.ts";
+import type { ImageRuntime } from "../image/format/mod.ts";
+import { recordImports } from "./record_imports.ts";
+import { programEvents, programSchema, withProxyMethods } from "../service/proxy_protocol/mod.ts";
+import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
+import { sourceFolder } from "./source_folder.ts";
+import { withErrorPage } from "./error_page.ts";
+
+/** The options of `buildPackage`. */
+export interface BuildOptions {
+  /** The service's name. @default the name in cell.toml, else that of the file or the folder */
+  name?: string;
+  /** The stage to build for. The package's service is then named NAME--STAGE. @default production */
+  stage?: BuildStage | undefined;
+  /** The application that has the source. With a prefix, `name` must have it too. @default none */
+  app?: AppNames | undefined;
+  /** See `RunOptions.schemaCommand`. */
+  schemaCommand?: readonly string[];
+  /**
+   * The command line of the child process that test-loads the service's npm packages. It must call `runTrial` and
+   * support `TRIAL_LAUNCHER`. Without it, npm packages are not test-loaded.
+   */
+  trialCommand?: readonly string[];
+  /**
+   * Whether the package is built for the registry. Its npm packages are then test-loaded in the sandbox of an installed
+   * service. @default false
+   */
+  isPublished?: boolean;
+  /**
+   * The command line of the child process that runs Bun macros. It must call `serveMacroRun`. Without it, calling a Bun
+   * macro is an error. A build runs none of the source's code, except for macros and the test load of npm packages.
+   */
+  macroCommand?: readonly string[];
+  /**
+   * The absolute paths of the files that npm packages opened during an earlier test load. An unbundled package includes
+   * them. @default []
+   */
+  opened?: readonly string[];
+  /** Gives a source without a `cell.toml` the access list and the sandbox of its service's current release. */
+  guardsOf?: (service: string) => Promise<Pick<ServiceConfig, "allow" | "capsid">>;
+  /**
+   * Returns the hash of the package that the service runs now. Only a build with this option lists `[cell] secrets` in
+   * the manifest: a package of the registry must have the hash that Cell 0.2.0 builds too.
+   */
+  deployedPackageOf?: (service: string) => Promise<string | undefined>;
+  /** Changes the configuration that the package gets. */
+  configure?: (config: ServiceConfig) => ServiceConfig;
+  /** Finds the image that `[cell] image` names now. Without this option, a source with an image is refused. */
+  findImage?: (reference: string, source: ServiceIdentity) => Promise<FoundImage>;
+}
+
+/** The image that a reference leads to. */
+export interface FoundImage {
+  readonly pinned: PinnedImage;
+  readonly defaults: ImageDefaults;
+  readonly runtime?: ImageRuntime | undefined;
+  /** The real path of a local image's folder or archive. */
+  readonly path?: string;
+}
+
+/** A package that has been built and stored. */
+export interface BuiltPackage extends StoredPackage, Pick<ReadResult, "events" | "eventPlaces"> {
+  readonly service: string;
+  readonly species: string;
+  readonly schema: Schema;
+  /** The configuration from the cell.toml beside the source. */
+  readonly config: ServiceConfig;
+  /** Whether the source has a cell.toml. */
+  readonly hasConfig?: boolean;
+  /** Warnings, with source positions, about code that works in the source folder but will not work once deployed. */
+  readonly warnings: readonly string[];
+  /** Notes for the user about files that were included, and whether the service runs as a program. */
+  readonly notes: readonly string[];
+  /** The folder that may hold the cell.toml; undefined for a role. */
+  readonly folder?: string;
+  /** The native code that a deploy has yet to compare with the nodes. */
+  readonly nativeCode?: readonly NativeCode[];
+  readonly foundImage?: FoundImage | undefined;
+}
+
+/** The maximum number of build attempts while a file's types keep changing because it is being edited. */
+const ATTEMPTS_MAX = 3;
+
+/**
+ * Makes a package of a file, or of a folder (`serviceSource`), and stores it under the hash of its content. It runs no
+ * `[cell] build`. Throws INVALID_ARGUMENT with the problems of the source and their places, and RESOURCE_EXHAUSTED
+ * when the disk is full; then nothing was stored.
+ */
+export async function buildPackage(fileOrFolder: string, options: BuildOptions = {}): Promise<BuiltPackage> {
+  const { stage } = options;
+  const entry = serviceSource(fileOrFolder, options.name, stage);
+  const { name, hasConfig } = entry;
+  assertUserServiceName(name);
+  const given: ServiceConfig = hasConfig ? entry.config : { ...entry.config, ...await options.guardsOf?.(name) };
+  const config = options.configure?.(given) ?? given;
+  if (entry.kind !== "typescript") return { ...await buildFolder({ ...entry, config }, options), hasConfig };
+  const { file } = entry;
+  // The code refers to its own service without the prefix and the stage.
+  const plain = shortName(name, options);
+  const { source, code } = await consistentSource({ ...entry, name: plain, config }, options);
+  const events = source.events && stagedEvents(source.events, stage?.name);
+  const { origins, defaultClass, eventPlaces: places } = source;
+  const schema = withProxyMethods({ ...source.schema, name }, programSettings(config));
+  const recorded = await recordImports({
+    file,
+    name: plain,
+    remoteImports: source.remoteImports,
+    services: code.services,
+  });
+  const stored = await store(name, options, config, schema, withErrorPage(code, { ...entry, config }), {
+    entry: basename(file),
+    defaultClass,
+    origins,
+    remoteImports: recorded.remoteImports,
+    imports: recorded.imports,
+    ...events && { events },
+  });
+  await code.tryStored?.(stored.sha256);
+  const warnings = [
+    ...problemLines(source.warnings ?? []),
+    ...keyWarnings(config.routing, schema),
+    ...code.warnings,
+    ...checkoutWarnings(code),
+    ...recorded.warnings,
+  ];
+  return {
+    ...stored,
+    service: name,
+    species: schema.species,
+    schema,
+    config,
+    hasConfig,
+    ...events && places &&
+      { events, eventPlaces: { ...places, publishes: byStagedEvent(places.publishes, stage?.name) } },
+    warnings,
+    notes: [...code.notes, ...source.isProgram ? programNotes(file, config) : []],
+    folder: entry.folder,
+  };
+}
+
+/**
+ * Returns the note that an entry file without exported methods will run as a plain program. There is none with
+ * `[cell.http]`.
+ */
+function programNotes(file: string, config: ServiceConfig): string[] {
+  const { http, isTcp, ports } = programSettings(config);
+  if (http !== undefined) return [];
+  const note = `${basename(file)} has no methods, and is kept running as a program`;
+  return [isTcp || ports ? note : `${note}. To get HTTP requests from gateways, it needs [cell.http] in cell.toml`];
+}
+
+/** Builds the package of a foreign program or a site. Its only methods come from `[cell.http]` or `[cell.tcp]`. */
+async function buildFolder(source: ServiceIdentity, options: BuildOptions): Promise<BuiltPackage> {
+  const { name, folder } = source;
+  const { code, config, image } = await packProgram(source, options);
+  const settings = programSettings(config);
+  const schema = programSchema(name, settings);
+  const events = programEvents(settings);
+  const stored = await store(name, options, config, schema, withErrorPage(code, source), {
+    entry: settings.image?.reference ?? settings.command?.[0] ?? "",
+    ...image && { image: image.pinned },
+    defaultClass: false,
+    origins: {},
+    remoteImports: {},
+    imports: {},
+    ...events && { events },
+  });
+  const warnings = [...code.warnings, ...checkoutWarnings(code), ...commandWarnings(config)];
+  const { notes } = code;
+  return {
+    ...stored,
+    service: name,
+    species: schema.species,
+    schema,
+    config,
+    warnings,
+    notes,
+    folder,
+    foundImage: image,
+    ...events && { events },
+  };
+}
+
+/** Packs a folder. With an image, the returned configuration includes the image's defaults. */
+async function packProgram(
+  source: ServiceIdentity,
+  { findImage }: BuildOptions,
+): Promise<{ code: PackedCode; config: ServiceConfig; image?: FoundImage }> {
+  const { packFolder, packMounts } = await import("./unbundled/mod.ts");
+  const folder = realpathSync(sourceFolder(source));
+  const reference = programSettings(source.config).image?.reference;
+  if (reference === undefined) return { code: await packFolder(folder, source.config), config: source.config };
+  if (findImage === undefined) {
+    throw new CellError("INVALID_ARGUMENT", `${source.name} has an image. Only cell deploy and cell dev take one`);
+  }
+  const image = await findImage(reference, source);
+  const { defaults, path } = image;
+  const { config, warnings } = withImageDefaults(source.config, defaults);
+  const code = packMounts(folder, config, path);
+  return { code: { ...code, warnings: [...warnings, ...code.warnings] }, config, image };
+}
+
+async function store(
+  service: string,
+  { stage, app, deployedPackageOf }: BuildOptions,
+  config: ServiceConfig,
+  schema: Schema,
+  code: PackedCode,
+  ofEntry: Pick<
+    PackageManifest,
+    "entry" | "defaultClass" | "origins" | "remoteImports" | "imports" | "events" | "image"
+  >,
+): Promise<StoredPackage & Pick<BuiltPackage, "nativeCode">> {
+  const files = new Map(code.files);
+  files.set(SCHEMA_FILE, new TextEncoder().encode(`${JSON.stringify(schema)}\n`));
+  const isExclusive = ownsDataFolder(config) || hasFixedPort(config);
+  const { swap = isExclusive ? "after" : undefined, minReplicas = 1, maxReplicas = 1 } = config;
+  const hasTemplates = Object.values(config.env ?? {}).some((value) => templateIn(value) !== undefined);
+  const generatedSecrets = (app?.generatedSecrets ?? []).toSorted()
+    .filter((name) => dataSettings(config)?.backup !== undefined || config.secrets?.includes(name));
+  const manifest: Omit<PackageManifest, "files"> = {
+    format: needsProgramFormat(config) ? PROGRAM_FORMAT : code.tree === undefined ? PACKAGE_FORMAT : TREE_FORMAT,
+    service,
+    species: schema.species,
+    ...ofEntry,
+    ...stage && { stage: { name: stage.name, shared: stage.shared.toSorted() } },
+    ...(config.allow === undefined ? {} : { allow: fullAccessList(config.allow, { app, stage }) }),
+    ...(config.isPublic && { isPublic: true }),
+    ...(config.routing === undefined ? {} : { routing: config.routing }),
+    ...(config.capsid === undefined ? {} : { capsid: config.capsid }),
+    ...(swap === undefined ? {} : { swap }),
+    ...(isExclusive && Math.max(minReplicas, maxReplicas) <= 1 && { isSingle: true }),
+    ...(config.settings === undefined ? {} : { settings: config.settings }),
+    ...(deployedPackageOf && hasTemplates && { hasTemplates }),
+    ...(generatedSecrets.length > 0 && { generatedSecrets }),
+    ...(code.tree === undefined ? {} : { tree: code.tree }),
+  };
+  const secrets = deployedPackageOf && config.secrets?.length ? config.secrets.toSorted() : undefined;
+  const found = deployedPackageOf && code.tree
+    ? (await import("./native_code.ts")).nativeCodeOf(code, programSettings(config).http?.static)
+    : [];
+  // Cell 0.2.0 ran a program with a foreign module that it never loads, so its settings lead only to warnings.
+  const isStrict = hasBuildListOrSource(config) || ofEntry.image !== undefined;
+  const nativeCode = isStrict ? found : found.map((one) => ({ ...one, isRequired: false }));
+  const tree = ofEntry.image === undefined ? withNativeModules(code.tree, nativeCode) : undefined;
+  // Cell 0.2.0 recorded none of these three. Adding only them would restart an unchanged service.
+  const deployed = (secrets ?? app ?? tree) && !app?.prefixed.length ? await deployedPackageOf?.(service) : undefined;
+  const isDeployed = deployed !== undefined && deployed === packageHash(manifest, files);
+  const added = !isDeployed && { ...secrets && { secrets }, ...app && { app }, ...tree && { tree } };
+  return { ...writePackage({ ...manifest, ...added }, files), nativeCode };
+}
+
+/** Records the platforms of a foreign program's required modules, for placement. Undefined if there are none. */
+function withNativeModules(tree: PackedCode["tree"], code: readonly NativeCode[]): PackedCode["tree"] {
+  const modules = code.filter(({ isRequired }) => isRequired)
+    .map(({ owner, files }) => [owner, [...new Set(files.flatMap(({ platforms }) => platforms))].sort()]);
+  if (tree === undefined || tree.entry !== undefined || modules.length === 0) return undefined;
+  return { ...tree, native: { ...tree.native, ...Object.fromEntries(modules) } };
+}
+
+/** Returns a schema and code from the same version of the source, even while it is being edited. */
+async function consistentSource(
+  { file, name, config, folder }: SourceEntry,
+  { schemaCommand, trialCommand, isPublished, macroCommand, opened = [] }: BuildOptions,
+) {
+  let source = await readSourceSchema(file, name, schemaCommand);
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    assertRunnable(file, source);
+    const code = await packCode({
+      file,
+      config,
+      configFolder: realpathSync(sourceFolder({ folder, config })),
+      options: source.runtimeOptions ?? {},
+      trialCommand,
+      isPublished,
+      macroCommand,
+      opened,
+    });
+    // Read the schema again to detect an edit during the build. Without an edit, it comes from the cache.
+    const later = await readSourceSchema(file, name, schemaCommand);
+    if (isSame(source, later)) return { source, code };
+    source = later;
+  }
+  throw new CellError("ABORTED", `building ${file}: it changed while it was being built. Try again.`);
+}
+
+function isSame(a: ReadResult, b: ReadResult): boolean {
+  return JSON.stringify([a.schema, a.origins, a.defaultClass, a.remoteImports, a.runtimeOptions, a.events]) ===
+    JSON.stringify([b.schema, b.origins, b.defaultClass, b.remoteImports, b.runtimeOptions, b.events]);
+}

@@ -1,0 +1,140 @@
+import { posix } from "node:path";
+import { PORT_MAX, toCellError } from "../../base/mod.ts";
+import {
+  EntryError,
+  isTable,
+  key,
+  listOf,
+  parseValue,
+  refined,
+  text,
+  type ValueType,
+  wholeNumber,
+} from "../../host/toml/mod.ts";
+import { EXPOSED_PORTS_MAX } from "../../service/proxy_protocol/mod.ts";
+import { SERVICE_NAME } from "./cell_value_types.ts";
+import { COMMAND, INNER_PATH } from "./program_value_types.ts";
+
+/** The maximum number of volumes, and of mounts. Each slows every start. */
+const MOUNTS_MAX = 64;
+const PATH_LENGTH_MAX = 255;
+const SIDECARS_MAX = 16;
+
+/** Matches the path of a container daemon's socket. */
+export const DOCKER_SOCKET: RegExp = /\b(?:docker|podman|containerd)\.sock\b/;
+/** The refusal of a path that matches `DOCKER_SOCKET`. */
+export const NO_DOCKER_SOCKET: string = "the Docker socket is not supported: Cell runs images without a daemon";
+
+/** An absolute path in an image, in its shortest form. */
+const IMAGE_PATH: ValueType<string> = refined(text('an absolute path in the image such as "/data"'), (path) => {
+  if (DOCKER_SOCKET.test(path)) throw new RangeError(NO_DOCKER_SOCKET);
+  if (path.includes(":/")) {
+    throw new RangeError(
+      `expected only the path in the image, found ${JSON.stringify(path)}. A volume lies in the data folder. ` +
+        'For files of this folder, write mounts = { "/etc/app.conf" = "app.conf" }',
+    );
+  }
+  const isPlain = /^\/\P{Cc}*$/u.test(path) && path.length <= PATH_LENGTH_MAX && !path.split("/").includes("..");
+  return isPlain ? posix.resolve(path) : undefined;
+});
+
+const MOUNT_TARGET: ValueType<string> = refined(IMAGE_PATH, (path) => {
+  if (/^\/(?:$|(?:proc|sys|dev)(?:\/|$))/.test(path)) throw new RangeError(`nothing can be mounted at ${path}`);
+  return path;
+});
+
+const VOLUMES: ValueType<string[]> = refined(
+  listOf({ ...MOUNT_TARGET, expected: `a list of at most ${MOUNTS_MAX} absolute paths such as ["/data"]` }, MOUNTS_MAX),
+  (paths) => [...new Set(paths)].sort(),
+);
+
+const MOUNTS: ValueType<Record<string, string>> = {
+  expected: `a table of at most ${MOUNTS_MAX} paths such as { "/etc/app.conf" = "app.conf" }`,
+  read(value) {
+    if (DOCKER_SOCKET.test(JSON.stringify(value))) throw new RangeError(NO_DOCKER_SOCKET);
+    if (!isTable(value) || Object.keys(value).length > MOUNTS_MAX) return undefined;
+    const mounts: Record<string, string> = {};
+    for (const [written, source] of Object.entries(value)) {
+      try {
+        const target = parseValue(MOUNT_TARGET, written);
+        if (target in mounts) throw new RangeError(`${target} is named twice`);
+        mounts[target] = parseValue(INNER_PATH, source);
+      } catch (error) {
+        throw new EntryError(written, toCellError(error).message);
+      }
+    }
+    return mounts;
+  },
+};
+
+const ENTRYPOINT: ValueType<string[]> = {
+  expected: 'a list of words in quotes such as ["/bin/sh", "-c"], or [] for none',
+  read: (value) => String(value) === "" ? [] : COMMAND.read(value),
+};
+
+const USER: ValueType<string> = {
+  expected: 'a user, or a user and a group, such as "root" or "1000:1000"',
+  read: (value) =>
+    typeof value === "string" || Number.isInteger(value)
+      ? /^\w[\w.-]{0,31}(?::\w[\w.-]{0,31})?$/.exec(String(value))?.[0]
+      : undefined,
+};
+
+const EXPOSED_PORTS: ValueType<number[]> = refined(
+  listOf(
+    { ...wholeNumber(1, PORT_MAX), expected: `a list of at most ${EXPOSED_PORTS_MAX} ports such as [9000]` },
+    EXPOSED_PORTS_MAX,
+  ),
+  (ports) => [...new Set(ports)],
+);
+
+const SIDECARS: ValueType<Record<string, string[]>> = {
+  expected: `a table of at most ${SIDECARS_MAX} commands such as { jobs = ["bin/jobs"] }`,
+  read(value) {
+    if (!isTable(value) || Object.keys(value).length > SIDECARS_MAX) return undefined;
+    return Object.fromEntries(
+      Object.entries(value).map(([name, command]) => {
+        try {
+          return [parseValue(SERVICE_NAME, name), parseValue(COMMAND, command)];
+        } catch (error) {
+          throw new EntryError(name, toCellError(error).message);
+        }
+      }),
+    );
+  },
+};
+
+const PORT_NOTES = { unset: "the image's only exposed port, else `$PORT`", doc: "The port at which an image listens." };
+
+/** The keys of `cell.toml` that only a service with an image has. */
+export const IMAGE_KEYS = {
+  reference: key("cell.image", text('an image in quotes such as "nginx:1.27"'), {
+    doc: "The [container image](../services/images.md): a name in a registry, `oci:FOLDER` or `docker-archive:FILE`.",
+  }),
+  entrypoint: key("cell.entrypoint", ENTRYPOINT, {
+    unset: "the image's",
+    doc: "Replaces the image's Entrypoint, and drops its Cmd.",
+  }),
+  user: key("cell.user", USER, { unset: "the image's, else 1000", doc: "The user as whom the image's program runs." }),
+  workdir: key("cell.workdir", IMAGE_PATH, { unset: "the image's", doc: "The working directory in the image." }),
+  volumes: key("cell.volumes", VOLUMES, {
+    unset: "the image's",
+    doc: "Folders to keep in the data folder, besides the image's volumes. `[]` keeps none, not even the image's. " +
+      "All other changes of files are lost at the next start.",
+  }),
+  mounts: key("cell.mounts", MOUNTS, {
+    doc: "Files and folders that a deploy packs, by their path in the image. They are read-only there.",
+  }),
+  sidecars: key("cell.sidecars", SIDECARS, {
+    doc:
+      "Further commands of the image that [share each instance's volumes](../services/containers.md#sidecars), by name.",
+  }),
+  expose: key("cell.expose", EXPOSED_PORTS, {
+    doc: "Further TCP ports of the image that other images reach through `uses`. They are not public.",
+  }),
+  after: key("cell.after", listOf({ ...SERVICE_NAME, expected: 'a list of services such as ["migrate"]' }), {
+    doc: "The services that an application's deploy finishes before it deploys this image, besides those of `uses`.",
+  }),
+  httpPort: key("cell.http.port", wholeNumber(1, 65535), PORT_NOTES),
+  tcpPort: key("cell.tcp.port", wholeNumber(1, 65535), PORT_NOTES),
+};

@@ -1,0 +1,107 @@
+import { isAbsolute, join } from "node:path";
+import {
+  BEFORE_RELEASE_CONDITION,
+  CellError,
+  COPIES_CONDITION,
+  CRON_CONDITION,
+  FORMAT_8_CONDITION,
+  FORMAT_9_CONDITION,
+  IMAGES_CONDITION,
+  machineConditions,
+  MANUAL_FAILOVER_CONDITION,
+  NODE_PLATFORMS,
+  OPEN_FILES_CONDITION,
+  platformConditions,
+  programCondition,
+  STAGE_CONDITION,
+  STAY_UP_CONDITION,
+} from "../../base/mod.ts";
+import { beforeReleaseOf } from "../config/before_release.ts";
+import { dataSettings } from "../config/data_settings.ts";
+import { programSettings } from "../config/program_settings.ts";
+import {
+  hasSchedule,
+  needsFormat8,
+  needsFormat9,
+  type PackageManifest,
+  PROGRAM_FORMAT,
+  runsOn,
+} from "../format/mod.ts";
+
+/** The variables of a service. */
+type Variables = { readonly [name: string]: string } | undefined;
+
+/**
+ * Returns the conditions that a node must meet to run a package. The program of a service with its own `PATH` is
+ * checked only when the service starts, because the agent may not find it.
+ */
+export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
+  const data = dataSettings(manifest);
+  return [
+    ...manifest.image === undefined ? [] : [IMAGES_CONDITION],
+    ...conditionsOfProgram(manifest, env),
+    ...beforeReleaseOf(manifest) === undefined ? [] : [BEFORE_RELEASE_CONDITION],
+    ...data === undefined ? [] : [COPIES_CONDITION],
+    ...data?.failover === "manual" ? [MANUAL_FAILOVER_CONDITION] : [],
+    ...data?.stayUp && data.failover === undefined ? [STAY_UP_CONDITION] : [],
+    ...data?.openFiles ? [OPEN_FILES_CONDITION] : [],
+    ...hasSchedule(manifest) ? [CRON_CONDITION] : [],
+    ...manifest.stage === undefined ? [] : [STAGE_CONDITION],
+    ...needsFormat8(manifest) ? [FORMAT_8_CONDITION] : [],
+    ...needsFormat9(manifest) ? [FORMAT_9_CONDITION] : [],
+    ...conditionsOfNativeCode(manifest),
+  ];
+}
+
+/** Selects the platforms of a package's parts, or else those that can load all native modules of a program. */
+function conditionsOfNativeCode({ parts, tree, entry }: PackageManifest): string[] {
+  const modules = Object.entries(tree?.entry === undefined ? tree?.native ?? {} : {}).filter(([name]) =>
+    name !== entry
+  );
+  const needs = parts === undefined ? modules.map(([, found]) => found) : [parts.map(({ platform }) => platform)];
+  return [
+    ...platformConditions(NODE_PLATFORMS.filter((platform) => needs.every((found) => runsOn(platform, found)))),
+    ...(parts ?? []).flatMap(({ program, platform }) => program ? [programCondition(program, platform)] : []),
+  ];
+}
+
+function conditionsOfProgram(manifest: PackageManifest, env: Variables): string[] {
+  if (manifest.format !== PROGRAM_FORMAT) return [];
+  const { tree, entry, isSingle, image, parts } = manifest;
+  const [platform, ...others] = image?.platforms ?? (tree?.entry === undefined ? tree?.native[entry] ?? [] : []);
+  const program = machineProgramOf(manifest);
+  return machineConditions({
+    platform: others.length === 0 && parts === undefined ? platform?.split("-", 2).join("-") : undefined,
+    program: env?.["PATH"] === undefined || isAbsolute(program ?? "") ? program : undefined,
+    isOnePerNode: isSingle,
+  });
+}
+
+/** Whether this machine has a program, which is a name or an absolute path. */
+export function hasProgram(program: string, env?: Variables): boolean {
+  return Bun.which(program, { PATH: env?.["PATH"] ?? process.env["PATH"] ?? "/usr/bin:/bin" }) !== null;
+}
+
+/** Throws FAILED_PRECONDITION if this machine lacks the program that a package's command names. */
+export function assertHasProgram(manifest: PackageManifest, env: Variables): void {
+  const program = machineProgramOf(manifest);
+  if (program === undefined || hasProgram(program, env)) return;
+  const where = isAbsolute(program) ? "" : ` on the PATH (${env?.["PATH"] ?? process.env["PATH"]})`;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `deploying ${manifest.service}: this node lacks the program ${program}${where}. Install it, or correct [cell] command.`,
+  );
+}
+
+/**
+ * Returns the program that the machine must have: the command's first word, unless that is a file in the package or the
+ * data folder.
+ */
+function machineProgramOf(manifest: PackageManifest): string | undefined {
+  const word = programSettings(manifest).command?.[0];
+  if (word === undefined || manifest.image !== undefined || word.includes("{")) return undefined;
+  if (word.includes("/")) return isAbsolute(word) ? word : undefined;
+  const { folder = "", links = {}, executables = [] } = manifest.tree ?? {};
+  const isPacked = (name: string): boolean => executables.includes(name) || Object.hasOwn(links, name);
+  return [join(folder, word), join(folder, "node_modules/.bin", word)].some(isPacked) ? undefined : word;
+}

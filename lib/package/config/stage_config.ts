@@ -1,0 +1,91 @@
+import {
+  CellError,
+  CLUSTER_SERVICES,
+  COMMAND_SERVICE,
+  fullName,
+  type NameScope,
+  prefixedName,
+  type Stage,
+  stagedName,
+} from "../../base/mod.ts";
+import { assertUserServiceName, isServiceName } from "../../host/home/mod.ts";
+import { isTable, type KeyReader, type TomlTable } from "../../host/toml/mod.ts";
+import { type ServiceEvents, stagedEvent } from "../../schema/mod.ts";
+import type { PortTable } from "../../service/proxy_protocol/mod.ts";
+import { CELL_KEYS } from "./cell_keys.ts";
+import { claimedHosts } from "./site_settings.ts";
+
+/** The stage that a service is built for. */
+export interface BuildStage extends Stage {
+  /** The matching tables `[stage.STAGE.SERVICE]`, merged. Their keys replace those below the service's `[cell]`. */
+  readonly overrides?: TomlTable | undefined;
+}
+
+/** The name of a service that is built for a stage. Throws INVALID_ARGUMENT if the stage cannot have that service. */
+export function stagedServiceName(service: string, stage: Stage): string {
+  assertUserServiceName(service);
+  const name = stagedName(service, stage.name);
+  const refused = (why: string) =>
+    new CellError("INVALID_ARGUMENT", `${service} cannot be in the stage ${stage.name}: ${why}`);
+  if (CLUSTER_SERVICES.includes(service)) throw refused("there that name means Cell's own service");
+  if (stage.shared.includes(service)) throw refused("[app] shared lists it, so every stage uses that of production");
+  if (!isServiceName(name)) throw refused(`its name there would have ${name.length} characters, and the limit is 63`);
+  return name;
+}
+
+/**
+ * Applies a stage's overrides to a service's `cell.toml`. The stage does not inherit the hosts, the ports, the backup
+ * destination or `public`. Throws INVALID_ARGUMENT if the overrides name a host, port or destination of production.
+ */
+export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildStage): void {
+  const ports = (): PortTable => reader.read(CELL_KEYS.program).ports ?? {};
+  const claims = (): string[] =>
+    [...claimedHosts(reader.read(CELL_KEYS.http)), ...[reader.read(CELL_KEYS.data).backup ?? []].flat()]
+      .map((claim) => claim.replace(/\/+$/, "")).concat(Object.keys(ports()).map((port) => `port ${port}`));
+  const ofProduction = claims();
+  // Keep the `[cell.tcp]` that the ports imply, so that the program still gets `$PORT`, and `uses` reaches it.
+  if (Object.values(ports()).includes("{port}") && !reader.table("cell", "http")) reader.table("cell")!["tcp"] ??= {};
+  delete reader.table("cell")?.["ports"];
+  delete reader.table("cell")?.["public"];
+  delete reader.table("cell", "http")?.["hosts"];
+  delete reader.table("cell", "http")?.["redirect_from"];
+  delete reader.table("cell", "data")?.["backup"];
+  mergeOverrides(reader.table()!, { cell: overrides });
+  const taken = claims().find((claim) => ofProduction.includes(claim));
+  if (taken === undefined) return;
+  throw new CellError("INVALID_ARGUMENT", `[stage.${name}]: ${taken} belongs to production. Give the stage its own`);
+}
+
+/** An access list with the full names of the callers. A pattern also admits the prefixed services that it matches. */
+export function fullAccessList(allow: readonly string[], scope: NameScope): string[] {
+  const matchedBy = (pattern: string): string[] =>
+    /.\*$/.test(pattern) ? scope.app?.prefixed.filter((name) => name.startsWith(pattern.slice(0, -1))) ?? [] : [];
+  // A shared service names the callers of stages as NAME--STAGE or NAME--*.
+  const withPrefix = (one: string): string => one.replace(/^.+(?=--)/, (name) => prefixedName(name, scope.app));
+  return allow.flatMap((one) => [withPrefix(one), ...matchedBy(one)])
+    .map((one) => one !== COMMAND_SERVICE && isServiceName(one) ? fullName(one, scope) : one);
+}
+
+/** A service's events with the names that they have in a stage. */
+export function stagedEvents({ handles, publishes }: ServiceEvents, stage: string | undefined): ServiceEvents {
+  return {
+    handles: Object.fromEntries(
+      Object.entries(handles).map(([method, handler]) => [method, { ...handler, on: stagedEvent(handler.on, stage) }]),
+    ),
+    publishes: byStagedEvent(publishes, stage),
+  };
+}
+
+/** Renames the keys of a table of events to their names in a stage. */
+export function byStagedEvent<T>(table: Record<string, T>, stage: string | undefined): Record<string, T> {
+  return Object.fromEntries(Object.entries(table).map(([event, value]) => [stagedEvent(event, stage), value]));
+}
+
+/** Tables merge key by key. Any other value, a list included, replaces the old one. */
+export function mergeOverrides(target: TomlTable, overrides: TomlTable): void {
+  for (const [key, value] of Object.entries(overrides)) {
+    const old = Object.hasOwn(target, key) ? target[key] : undefined;
+    if (isTable(old) && isTable(value)) mergeOverrides(old, value);
+    else target[key] = structuredClone(value);
+  }
+}

@@ -1,0 +1,333 @@
+import { type AppNames, assertStageName, CellError, parseBoolean, type Stage, toCellError } from "../../base/mod.ts";
+import { type CapsidSettings, parseCapsidSettings } from "../../host/sandbox/mod.ts";
+import { assertServiceName } from "../../host/home/mod.ts";
+import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents } from "../../schema/mod.ts";
+import type { MethodOrigin, RemoteImports } from "../../schema/typescript/mod.ts";
+import { type ServiceRouting, usableServiceRouting } from "../../service/mod.ts";
+import { ownPart } from "./native_platform.ts";
+import { PACKAGE_FILES_MAX } from "./package_limits.ts";
+import { parsePinnedImage, type PinnedImage } from "./pinned_image.ts";
+import { parseParts, PARTS_MAX, type PlatformPart } from "./platform_parts.ts";
+import { isTreeName, parseTree, type TreeManifest } from "./tree_manifest.ts";
+
+/** The format number of a package with a bundle. */
+export const PACKAGE_FORMAT = 1;
+/** The format number of a package with a tree of files. A Cell that reads only bundles refuses this number. */
+export const TREE_FORMAT = 2;
+/**
+ * The format number of a bundle or tree with `command`, `uses`, `[cell.http]` or `[cell.tcp]`. A Cell that would ignore
+ * those keys refuses this number.
+ */
+export const PROGRAM_FORMAT = 3;
+/**
+ * The manifest `format` of a package with `[cell.data]`; the manifest's `layout` then has the bundle, tree or program
+ * format number. An older Cell refuses this number; it would otherwise run the service without replicating its data.
+ */
+const DATA_FORMAT = 4;
+/**
+ * The manifest `format` of a package with a cron schedule. An older Cell refuses this number; it would otherwise
+ * restart a scheduled program endlessly.
+ */
+const SCHEDULE_FORMAT = 5;
+/**
+ * The manifest `format` of a package that was built for a stage. An older Cell refuses this number; it would otherwise
+ * let the service call production.
+ */
+const STAGE_FORMAT = 6;
+/**
+ * The manifest `format` of a package with `before_release`. An older Cell refuses this number; it would otherwise start
+ * the release without running that command.
+ */
+const BEFORE_RELEASE_FORMAT = 7;
+/**
+ * The manifest `format` of a package for which `needsFormat8` holds. An older Cell refuses this number; it would
+ * otherwise ignore those settings.
+ */
+const FORMAT_8 = 8;
+/** The same for `needsFormat9`. */
+const FORMAT_9 = 9;
+const GUARD_FORMATS: readonly unknown[] = [
+  DATA_FORMAT,
+  SCHEDULE_FORMAT,
+  STAGE_FORMAT,
+  BEFORE_RELEASE_FORMAT,
+  FORMAT_8,
+  FORMAT_9,
+];
+/** The key among the written settings which records that `[cell.data]` is present, even if it is empty. */
+export const DATA_TABLE = "cell.data";
+/** The name of the file with a package's bundled code. */
+export const CODE_FILE = "service.js";
+/** The name of the file with a package's schema. */
+export const SCHEMA_FILE = "schema.json";
+/** The name of a package's manifest. The SHA-256 of this file identifies the package. */
+export const MANIFEST_FILE = "manifest.json";
+
+/** The contents of `manifest.json`. */
+export interface PackageManifest {
+  format: typeof PACKAGE_FORMAT | typeof TREE_FORMAT | typeof PROGRAM_FORMAT;
+  /** The service's name, which the code was built for. */
+  service: string;
+  /**
+   * The stage that the package was built for; absent in production. `service`, `allow` and `events` then have the
+   * staged names.
+   */
+  stage?: Stage;
+  /** The application whose folder had the source. Absent outside of one, and in packages of Cell 0.2.0. */
+  app?: AppNames;
+  /**
+   * The base name of the source file. For a foreign program it is the command's first word, for an image its reference, and for a
+   * site it is empty.
+   */
+  entry: string;
+  /** The fingerprint of the schema. */
+  species: string;
+  /** Whether the service is an instance of the default-exported class. */
+  defaultClass: boolean;
+  /** Where the runtime finds the function of each method. */
+  origins: { [method: string]: MethodOrigin };
+  /**
+   * The names that the code imports from each other service. A list with `*` also has the methods that the service had
+   * at build time.
+   */
+  remoteImports: RemoteImports;
+  /** The recorded schemas of other services that the code was compiled against. */
+  imports: { [service: string]: Schema };
+  /** The services that may call this one. If absent, all may. */
+  allow?: string[];
+  /** Whether other clusters can discover the service. */
+  isPublic?: true;
+  /** The routing options for calls to the service and from it. */
+  routing?: ServiceRouting;
+  /** The service's sandbox settings. If absent, the agent decides. */
+  capsid?: CapsidSettings;
+  /** The events that the service handles and publishes. Absent if there are none. */
+  events?: ServiceEvents;
+  /** Whether a release starts beside the previous one, or after it has stopped. If absent, the agent decides. */
+  swap?: "beside" | "after";
+  /** Set if a node may run at most one instance, because the service stores its data in its folder. */
+  isSingle?: true;
+  /** The names in `[cell] secrets`. Among `settings`, they would make each worker load the parser of those. */
+  secrets?: string[];
+  /** Set if `[cell.env]` has a template, which Cell 0.2.0 would not fill in. */
+  hasTemplates?: true;
+  /** The generated secrets that the service lists. With a backup, these are all of its application's. */
+  generatedSecrets?: string[];
+  /** The remaining keys of the `cell.toml`, which `releaseSettings` reads. Absent if there are none. */
+  settings?: { readonly [path: string]: unknown };
+  /** The image that `[cell] image` named when the package was built. */
+  image?: PinnedImage;
+  /** The layout of an unbundled package, which holds the original files. With `parts`, it is this machine's. */
+  tree?: TreeManifest;
+  /** The only platforms that the package runs on, if it was built for its nodes. */
+  parts?: PlatformPart[];
+  /** The SHA-256 of every other file of the package, by name. */
+  files: { [name: string]: string };
+}
+
+/** Serializes a manifest deterministically, with its tables sorted by name. */
+export function manifestText(manifest: PackageManifest): string {
+  const { origins, remoteImports, imports, allow, swap, tree, files } = manifest;
+  const ordered: PackageManifest = {
+    format: manifest.format,
+    service: manifest.service,
+    ...manifest.stage && { stage: manifest.stage },
+    ...manifest.app && { app: { name: manifest.app.name, prefixed: manifest.app.prefixed } },
+    entry: manifest.entry,
+    species: manifest.species,
+    defaultClass: manifest.defaultClass,
+    origins: sorted(origins),
+    remoteImports: sorted(remoteImports),
+    imports: sorted(imports),
+    ...(allow === undefined ? {} : { allow }),
+    ...(manifest.isPublic && { isPublic: true }),
+    ...(manifest.routing === undefined ? {} : { routing: manifest.routing }),
+    ...(manifest.events === undefined ? {} : { events: manifest.events }),
+    ...(swap === undefined ? {} : { swap }),
+    ...(manifest.isSingle && { isSingle: true }),
+    ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
+    ...(manifest.secrets === undefined ? {} : { secrets: manifest.secrets }),
+    ...(manifest.hasTemplates && { hasTemplates: true }),
+    ...manifest.generatedSecrets && { generatedSecrets: manifest.generatedSecrets },
+    ...(manifest.settings === undefined ? {} : { settings: sorted(manifest.settings) }),
+    ...manifest.image && { image: manifest.image },
+    ...(tree === undefined
+      ? {}
+      : { tree: { ...tree, links: sorted(tree.links), native: sorted(tree.native), shown: sorted(tree.shown) } }),
+    ...manifest.parts && { parts: manifest.parts },
+    files: sorted(files),
+  };
+  const format = guardFormat(manifest);
+  const guard = format !== undefined && { format, layout: manifest.format };
+  return `${JSON.stringify({ ...ordered, ...guard }, null, 2)}\n`;
+}
+
+/**
+ * Parses a manifest whose hash was verified. Throws FAILED_PRECONDITION if its format is unsupported or its shape is
+ * invalid.
+ */
+export function parseManifest(text: string, path: string): PackageManifest {
+  try {
+    return checked(JSON.parse(text), path);
+  } catch (error) {
+    if (error instanceof CellError && error.code === "FAILED_PRECONDITION") throw error;
+    throw new CellError("FAILED_PRECONDITION", `reading ${path}: it is no manifest: ${toCellError(error).message}`, {
+      cause: error,
+    });
+  }
+}
+
+/** Whether a name is a plain file name, which cannot lead out of the package's folder. */
+export function isFileName(name: string): boolean {
+  return /^[A-Za-z0-9_][A-Za-z0-9._-]{0,200}$/.test(name);
+}
+
+/** Whether a method or the program of a package has `cron`. */
+export function hasSchedule({ events }: PackageManifest): boolean {
+  return Object.values(events?.handles ?? {}).some(({ cron }) => cron !== undefined);
+}
+
+/** Whether a package has a setting that Cell 0.2.0 does not know. */
+export function needsFormat8(
+  { settings, app, tree, image, hasTemplates, generatedSecrets, parts }: PackageManifest,
+): boolean {
+  if (parts !== undefined || hasTemplates) return true;
+  if (generatedSecrets !== undefined && settings?.["cell.data.backup"] !== undefined) return true;
+  if (app?.prefixed.length || tree?.declared !== undefined || image !== undefined) return true;
+  if (/true/i.test(String(settings?.["cell.data.open_files"]))) return true;
+  if (settings?.["cell.ports"] !== undefined) return true;
+  if (["redirect_from", "password", "error_page"].some((key) => settings?.[`cell.http.${key}`])) return true;
+  if (/true/i.test(String(settings?.["cell.http.sticky"]))) return true;
+  // Cell 0.2.0 always behaves as with `wal = true`.
+  if (/false/i.test(String(settings?.["cell.data.wal"]))) return true;
+  return /manual/i.test(String(settings?.["cell.data.failover"]));
+}
+
+/** Whether a package has a setting that Cell 0.3.0 does not know. */
+export function needsFormat9({ settings }: Pick<PackageManifest, "settings">): boolean {
+  return parseBoolean(String(settings?.["cell.data.stay_up"])) === true;
+}
+
+/**
+ * Returns the format number that makes older Cell versions refuse a package that they would run wrongly, if it needs
+ * one.
+ */
+function guardFormat(manifest: PackageManifest): number | undefined {
+  if (needsFormat9(manifest)) return FORMAT_9;
+  if (needsFormat8(manifest)) return FORMAT_8;
+  if (manifest.settings?.["cell.before_release"] !== undefined) return BEFORE_RELEASE_FORMAT;
+  if (manifest.stage !== undefined) return STAGE_FORMAT;
+  if (hasSchedule(manifest)) return SCHEDULE_FORMAT;
+  return manifest.settings?.[DATA_TABLE] === undefined ? undefined : DATA_FORMAT;
+}
+
+function checked(value: unknown, path: string): PackageManifest {
+  const fields = record(value, "manifest");
+  const format = GUARD_FORMATS.includes(fields["format"]) ? fields["layout"] : fields["format"];
+  if (format !== PACKAGE_FORMAT && format !== TREE_FORMAT && format !== PROGRAM_FORMAT) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `reading ${path}: its format is ${JSON.stringify(format)}, and this version of cell reads ` +
+        `${PACKAGE_FORMAT} to ${FORMAT_9}. Use the cell that built it, or deploy it again.`,
+    );
+  }
+  const isTree = format === TREE_FORMAT || (format === PROGRAM_FORMAT && fields["tree"] !== undefined);
+  const service = text(fields, "service");
+  assertServiceName(service);
+  const files: PackageManifest["files"] = {};
+  const names = Object.entries(record(fields["files"], "files"));
+  const filesMax = PACKAGE_FILES_MAX * (fields["parts"] === undefined ? 1 : PARTS_MAX);
+  if (names.length > filesMax) throw wrong("files", `at most ${filesMax}`, names.length);
+  for (const [name, hash] of names) {
+    const isInside = isFileName(name) || (isTree && isTreeName(name));
+    if (!isInside || name === MANIFEST_FILE) throw wrong("files", "names of files in the package", name);
+    if (typeof hash !== "string" || !/^[0-9a-f]{64}$/.test(hash)) throw wrong(`files.${name}`, "a SHA-256", hash);
+    files[name] = hash;
+  }
+  for (const name of isTree ? [SCHEMA_FILE] : [CODE_FILE, SCHEMA_FILE]) {
+    if (!Object.hasOwn(files, name)) throw wrong("files", `${name} among them`, Object.keys(files));
+  }
+  if (typeof fields["defaultClass"] !== "boolean") throw wrong("defaultClass", "true or false", fields["defaultClass"]);
+  const tree = isTree ? parseTree(fields["tree"], Object.keys(files)) : undefined;
+  const parts = fields["parts"] === undefined ? undefined : parseParts(fields["parts"], Object.keys(files));
+  return {
+    format,
+    service,
+    ...(fields["stage"] === undefined ? {} : { stage: stage(fields["stage"]) }),
+    ...(fields["app"] === undefined ? {} : { app: app(fields["app"]) }),
+    entry: text(fields, "entry"),
+    species: text(fields, "species"),
+    defaultClass: fields["defaultClass"],
+    origins: table(fields["origins"], "origins", origin),
+    remoteImports: table(fields["remoteImports"], "remoteImports", nameList),
+    imports: table(fields["imports"], "imports", parseSchema),
+    ...(fields["allow"] === undefined ? {} : { allow: nameList(fields["allow"], "allow") }),
+    ...(fields["isPublic"] === true && { isPublic: true }),
+    ...(fields["routing"] === undefined ? {} : { routing: usableServiceRouting(fields["routing"]) }),
+    ...(fields["capsid"] === undefined ? {} : { capsid: parseCapsidSettings(fields["capsid"]) }),
+    ...(fields["events"] === undefined ? {} : { events: parseServiceEvents(fields["events"]) }),
+    // Ignore a value of `swap` that only a later version knows, so that the agent chooses how to replace the instances.
+    ...(fields["swap"] === "beside" || fields["swap"] === "after" ? { swap: fields["swap"] } : {}),
+    ...(fields["isSingle"] === true && { isSingle: true }),
+    ...(fields["secrets"] === undefined ? {} : { secrets: nameList(fields["secrets"], "secrets") }),
+    ...(fields["hasTemplates"] === true && { hasTemplates: true }),
+    ...(fields["generatedSecrets"] !== undefined &&
+      { generatedSecrets: nameList(fields["generatedSecrets"], "generatedSecrets") }),
+    ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),
+    ...(fields["image"] === undefined ? {} : { image: parsePinnedImage(fields["image"]) }),
+    ...tree && { tree: ownPart(parts ?? [])?.tree ?? tree },
+    ...parts && { parts },
+    files,
+  };
+}
+
+function stage(value: unknown): Stage {
+  const fields = record(value, "stage");
+  const name = text(fields, "name");
+  assertStageName(name);
+  return { name, shared: nameList(fields["shared"], "stage.shared") };
+}
+
+function app(value: unknown): AppNames {
+  const fields = record(value, "app");
+  const [name, prefixed] = [text(fields, "name"), nameList(fields["prefixed"], "app.prefixed")];
+  for (const one of [name, ...prefixed]) assertServiceName(one);
+  return { name, prefixed };
+}
+
+function origin(value: unknown, where: string): MethodOrigin {
+  const fields = record(value, where);
+  return {
+    export: text(fields, "export"),
+    ...(fields["member"] === undefined ? {} : { member: text(fields, "member") }),
+  };
+}
+
+function nameList(value: unknown, where: string): string[] {
+  if (!Array.isArray(value) || value.some((name) => typeof name !== "string")) throw wrong(where, "names", value);
+  return value as string[];
+}
+
+function table<T>(value: unknown, where: string, read: (value: unknown, where: string) => T): { [name: string]: T } {
+  const entries = Object.entries(record(value, where));
+  return Object.fromEntries(entries.map(([name, entry]) => [name, read(entry, `${where}.${name}`)]));
+}
+
+function record(value: unknown, where: string): { [name: string]: unknown } {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) throw wrong(where, "an object", value);
+  return value as { [name: string]: unknown };
+}
+
+function text(fields: { [name: string]: unknown }, name: string): string {
+  const value = fields[name];
+  if (typeof value !== "string") throw wrong(name, "text", value);
+  return value;
+}
+
+function wrong(where: string, expected: string, found: unknown): CellError {
+  return new CellError("INVALID_ARGUMENT", `${where}: expected ${expected}, found ${JSON.stringify(found)}`);
+}
+
+function sorted<T>(table: { [name: string]: T }): { [name: string]: T } {
+  return Object.fromEntries(Object.keys(table).sort().map((name) => [name, table[name]!]));
+}

@@ -1,0 +1,98 @@
+import { closeSync, openSync, readdirSync, renameSync, statfsSync, statSync, utimesSync } from "node:fs";
+import { join } from "node:path";
+import { MINUTE, orElse } from "../../base/mod.ts";
+import { packagesDirectory } from "../../host/home/mod.ts";
+import { tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
+import { MANIFEST_FILE, PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/mod.ts";
+import { removal } from "./disk_steps.ts";
+import { isTemporaryName, temporaryName } from "./temporary_name.ts";
+
+/**
+ * The minimum age of an unused package before it is pruned. A package is built some time before it is deployed, and a
+ * draining instance may still load parts of its package.
+ */
+export const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
+/** A disk is short of room unless this many of the largest packages fit. A deploy builds two at once. */
+const FITTING_PACKAGES_MIN = 3;
+
+/** The timestamp that `prunePackages` last gave each kept package. A later one shows that a deploy is about to use it. */
+const keptAtMs = new Map<string, number>();
+
+/** Whether the next packages may not fit on the disk. */
+export function isShortOfRoom(): boolean {
+  const { bavail, bsize, files, ffree } = statfsSync(packagesDirectory());
+  return bavail * bsize < FITTING_PACKAGES_MIN * PACKAGE_BYTES_MAX ||
+    (files > 0 && ffree < FITTING_PACKAGES_MIN * PACKAGE_FILES_MAX);
+}
+
+/** Keeps the package in `path` from being pruned until this process ends. */
+export function usePackage(path: string): void {
+  tryLockShared(openSync(join(path, MANIFEST_FILE), "r"));
+}
+
+/** Whether a later `prunePackages` would have something to remove. */
+export function hasPackagesBesides(keep: ReadonlySet<string>): boolean {
+  return prunableNames().some((name) => !keep.has(name));
+}
+
+/**
+ * Removes the packages that are not in `keep`, and the remains of interrupted builds, if they are older than
+ * `FORGOTTEN_AGE_MS_MIN`. Refreshes the timestamps of the packages in `keep`. Returns the removed hashes. A folder that
+ * cannot be removed stays. The packages are renamed at once, and the promise resolves when their files are deleted.
+ *
+ * With `isUrgent`, a younger one is removed too, unless it was built or received since this process last kept it.
+ */
+export async function prunePackages(keep: ReadonlySet<string>, { isUrgent = false } = {}): Promise<string[]> {
+  const packages = packagesDirectory();
+  const removed: string[] = [];
+  const trashed: string[] = [];
+  for (const name of prunableNames()) {
+    const [path, trash] = [join(packages, name), join(packages, temporaryName())];
+    const unwantedUntilMs = isUrgent ? keptAtMs.get(path) ?? performance.timeOrigin : 0;
+    if (keep.has(name)) keptAtMs.set(path, renew(path));
+    else if (moveIfForgotten(path, trash, Math.max(unwantedUntilMs, Date.now() - FORGOTTEN_AGE_MS_MIN))) {
+      keptAtMs.delete(path);
+      trashed.push(trash);
+      if (!isTemporaryName(name)) removed.push(name);
+    }
+  }
+  // A folder that is not deleted keeps its temporary name, so the next call tries it again.
+  for (const trash of trashed) await removal(trash).inBackground().catch(() => {});
+  return removed.sort();
+}
+
+/** Refreshes a package's timestamp, and returns it. If that fails, the package may be pruned as soon as it is no longer needed. */
+function renew(path: string): number {
+  const now = new Date();
+  try {
+    utimesSync(path, now, now);
+  } catch {
+    // The package was removed. Opening it will report that.
+  }
+  return now.getTime();
+}
+
+function prunableNames(): string[] {
+  return readdirSync(packagesDirectory()).filter((name) => /^[0-9a-f]{64}$/.test(name) || isTemporaryName(name));
+}
+
+/** Whether a running process has called `usePackage`. Throws if the folder has no manifest. */
+function isInUse(path: string): boolean {
+  const fd = openSync(join(path, MANIFEST_FILE), "r");
+  try {
+    return !tryLockExclusive(fd);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function moveIfForgotten(path: string, trash: string, renewedAtMsMax: number): boolean {
+  try {
+    if (Math.round(statSync(path).mtimeMs) > renewedAtMsMax || orElse(() => isInUse(path), false)) return false;
+    // Rename first, so that a concurrent reader finds the whole package or none of it.
+    renameSync(path, trash);
+    return true;
+  } catch {
+    return false;
+  }
+}
