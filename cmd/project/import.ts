@@ -1,12 +1,5 @@
 import { join } from "node:path";
-import {
-  type Import,
-  planFiles,
-  ProjectFolder,
-  proposeImport,
-  type Todo,
-  writeFiles,
-} from "../../lib/project/import/mod.ts";
+import { type Import, planFiles, ProjectFolder, proposeImport, type Todo, writeFiles } from "../../lib/import/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";

@@ -123,8 +123,8 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/project/app": ["test/app", "test/stages"],
   "lib/project/build": ["test/platforms"],
   "lib/codegen": ["test/project/clients", "test/release/previous/generated_clients"],
-  "lib/project/import": ["test/import"],
-  "lib/project/import/compose": ["test/images/compose"],
+  "lib/import": ["test/import"],
+  "lib/import/compose": ["test/images/compose"],
   "lib/project/macros": ["test/project/macros"],
   "lib/package": [
     "test/project/service_bundling",

@@ -14,7 +14,7 @@ export async function withImportAdvice(
   deploy: () => Promise<void>,
 ): Promise<void> {
   if (typeof source !== "string" || !existsSync(`${source}/`) || existsSync(configFile(source))) return await deploy();
-  const { markersIn, processListsIn, ProjectFolder, proposeImport } = await import("../../project/import/mod.ts");
+  const { markersIn, processListsIn, ProjectFolder, proposeImport } = await import("../../import/mod.ts");
   const project = new ProjectFolder(source);
   const command = source === "." ? "cell import" : `cell import ${Bun.$.escape(source)}`;
   for (const file of processListsIn(project)) {

@@ -1,0 +1,102 @@
+import { nameList } from "../../base/mod.ts";
+import { missingPassword, missingPasswordAdvice } from "../../package/mod.ts";
+import {
+  type ProjectFolder,
+  type ProjectKind,
+  type Proposal,
+  setting,
+  type SettingsFile,
+  validName,
+} from "../proposal/mod.ts";
+import { COMPOSE_FILES } from "./compose_files.ts";
+import { connect } from "./connections.ts";
+import { type Context, openContext } from "./context.ts";
+import { writeDefaultLogins } from "./default_logins.ts";
+import { findHosts } from "./host_names.ts";
+import { orderJobs, withoutJobs } from "./jobs.ts";
+import { chooseSecrets, hidePasswords, hideRepeatedPasswords, nameAll, type Secrets } from "./secrets.ts";
+import { folderOf, readServices, type Service } from "./service.ts";
+import { serviceSettings } from "./service_settings.ts";
+import { withoutSidecars } from "./sidecars.ts";
+import { noteSharedVolumes, readStorage } from "./storage.ts";
+
+/** A Compose file becomes an application of images. */
+export const COMPOSE: ProjectKind = { name: "compose", markers: COMPOSE_FILES, propose };
+
+function propose(project: ProjectFolder, marker: string): Proposal {
+  const context = openContext(project, marker);
+  const { notes, root } = context;
+  const written = readServices(context);
+  writeDefaultLogins(context, written);
+  hidePasswords(context, written);
+  const containers = withoutJobs(context, written);
+  const storage = readStorage(context, containers);
+  hideRepeatedPasswords(context, containers);
+  const { services, mentions } = withoutSidecars(context, storage, findHosts(context, storage));
+  noteSharedVolumes(context, services, storage);
+  const connections = connect(context, services, mentions);
+  const after = orderJobs(context, connections);
+  const secrets = chooseSecrets(context, services);
+  const files = services.map((service): SettingsFile => ({
+    folder: folderOf(service),
+    settings: serviceSettings(context, service, {
+      ...storage.get(service)!,
+      ...connections.get(service)!,
+      after: after.get(service)!,
+      secrets,
+      builder: builderOf(service, services),
+    }),
+  }));
+  notes.otherKeys("the file", root, ["version", "name", "services", "volumes", "secrets", "configs", "include"]);
+  for (const [{ name }, { listener, uses }] of connections) {
+    const port = listener
+      ? `${listener.table === "cell.http" ? "HTTP" : "TCP"} at ${listener.port ?? "the image's port"}`
+      : "no port";
+    notes.choices.push(`${name}: ${port}${uses.length > 0 ? `; uses ${nameList(uses)}` : ""}`);
+  }
+  if (secrets.generated.length > 0) {
+    notes.choices.push(
+      `the first deploy generates ${nameList(secrets.generated)}. To read one: cell exec SERVICE -- printenv NAME`,
+    );
+  }
+  if (storage.values().some(({ volumes }) => volumes.size > 0)) {
+    notes.choices.push("volumes start empty. To bring your data along: cell help guide compose");
+  }
+  const name = validName(root.get("name").text() || root.origin.variables.find("COMPOSE_PROJECT_NAME") || project.name);
+  const settings = [
+    ...setting("app", "name", name, "If another application has services of the same names, add prefix = true."),
+    ...setting("app", "generated_secrets", secrets.generated, "Random values, made once by the first deploy."),
+  ];
+  // A file with only databases usually serves the development of the program beside it.
+  const isFallback = services.every(({ server, image = "" }) => server || /adminer|pgadmin|phpmyadmin/.test(image));
+  return { ...withoutMarks(context, secrets, [{ folder: ".", settings }, ...files]), isFallback };
+}
+
+function builderOf({ build }: Service, services: readonly Service[]): Service | undefined {
+  return build && services.find((other) => Bun.deepEquals(other.build?.options, build.options));
+}
+
+/** Completes the proposal. Outside of the settings, the name of a password stands for it. */
+function withoutMarks(context: Context, secrets: Secrets, files: readonly SettingsFile[]): Proposal {
+  const { notes, passwords, otherFiles } = context;
+  const names = nameAll(context, secrets);
+  const shown = (text: string): string => passwords.replace(text, ({ name }) => `\${${name}}`);
+  const saved = otherFiles.map(({ path, text }) => ({
+    path,
+    text: passwords.replace(text, (password) => missingPassword(names.get(password)!)),
+  }));
+  for (const { path, text } of saved) {
+    const advice = missingPasswordAdvice(text);
+    if (advice !== undefined) notes.demand(path, advice);
+  }
+  return {
+    files,
+    otherFiles: saved,
+    choices: notes.choices,
+    todos: notes.todos.map((todo) => ({
+      ...todo,
+      text: shown(todo.text),
+      ...todo.lines && { lines: todo.lines.map(shown) },
+    })),
+  };
+}

@@ -1,0 +1,239 @@
+import { addressPrefix, MINUTE, parseDurationMs, toCellError } from "../../base/mod.ts";
+import type { ValueType } from "../../host/toml/mod.ts";
+import { parseImageReference } from "../../image/format/mod.ts";
+import { CELL_KEYS } from "../../package/mod.ts";
+import { type Setting, setting, type SettingValue, STAY_UP_LINE } from "../proposal/mod.ts";
+import { commandWithSecrets } from "./command_secrets.ts";
+import type { Connections } from "./connections.ts";
+import type { Context } from "./context.ts";
+import { SITE_VARIABLE, UNCHOSEN_DOMAIN } from "./coolify.ts";
+import { buildSettings } from "./dockerfile.ts";
+import type { Entry } from "./entry.ts";
+import { hasMark } from "./passwords.ts";
+import { chooseUser } from "./root_user.ts";
+import type { Secrets } from "./secrets.ts";
+import { dataSettings } from "./servers.ts";
+import { folderOf, replicasOf, type Service, textsOf } from "./service.ts";
+import type { Storage } from "./storage.ts";
+import { problemOf } from "./value_problem.ts";
+
+/** The keys of a service that the steps of the import carry over, or explain themselves. */
+const HANDLED_KEYS = [
+  ...["image", "build", "entrypoint", "command", "user", "working_dir", "stop_signal", "stop_grace_period", "scale"],
+  ...["environment", "env_file", "secrets", "volumes", "configs", "ports", "expose", "healthcheck", "depends_on"],
+  ...["links", "profiles", "extends", "deploy"],
+];
+/** Compose sets no limit, and many images migrate a database at their first start. */
+const START_MINUTES = { min: 5, max: 60 };
+
+type Row = { readonly path: string; readonly type: ValueType<unknown> };
+
+/** The results of the steps for one service. */
+export interface Translated extends Connections, Storage {
+  /** The first service that builds the same image. */
+  readonly builder: Service | undefined;
+  readonly after: readonly string[];
+  readonly secrets: Secrets;
+}
+
+/** Returns the settings of a service's `cell.toml`, and notes the keys that have no place there. */
+export function serviceSettings(context: Context, service: Service, translated: Translated): Setting[] {
+  const { entry, name, commands } = service;
+  const { builder, volumes, mounts, uses, after, listener, secrets: { names } } = translated;
+  const { passwords, notes } = context;
+  /** A value that `cell.toml` would refuse becomes a note, so that the file always loads. */
+  const checked = (
+    row: Row,
+    key: string,
+    value: SettingValue | undefined = entry.get(key).text() || undefined,
+  ): Setting[] => {
+    if (value === undefined) return [];
+    const problem = hasMark(String(typeof value === "object" ? Object.entries(value) : value))
+      ? "it contains a password"
+      : problemOf(row.type, value);
+    const dot = row.path.lastIndexOf(".");
+    if (problem === undefined) return [{ table: row.path.slice(0, dot), key: row.path.slice(dot + 1), value }];
+    notes.demand(entry.get(key).at, `${name}: ${key} is not carried over: ${problem}`);
+    return [];
+  };
+  const withSecrets = (text: string): string =>
+    passwords.replace(text, (one) => names.has(one) ? `{secret:${names.get(one)}}` : "");
+  const files = [...mounts, ...service.secretFiles].map(([target, source]) => [target, withSecrets(source)]);
+  const { image, program, settings } = CELL_KEYS;
+  const rowOf = (key: string): Row =>
+    key === "entrypoint" ? image.entrypoint : { ...program.command, path: `cell.${key}` };
+  const replicas = Number(replicasOf(entry).text() ?? 1);
+  const canScale = volumes.size === 0 && listener?.table !== "cell.tcp";
+  if (replicas > 1 && !canScale) {
+    notes.mention(
+      replicasOf(entry).at,
+      `${name} has one instance instead of ${replicas} replicas, because it has volumes or [cell.tcp]`,
+    );
+  }
+  noteOtherKeys(context, service);
+  if (volumes.size > 0) noteDataRisks(context, service);
+  else if (service.server?.openFiles !== undefined) {
+    notes.mention(
+      entry.at,
+      `${name} names no volume, so no other node has a copy of its data, and a restart keeps only the image's own volumes. If the data matters, add`,
+      "[cell.data]",
+      "open_files = true",
+      STAY_UP_LINE,
+    );
+  }
+  return [
+    ...setting(
+      "cell",
+      "source",
+      builder || mounts.size > 0 ? "../.." : undefined,
+      "Paths start in the project's folder.",
+    ),
+    ...imageSettings(context, service, builder),
+    ...[...commands].filter(([key, words]) => words.length > 0 || key === "entrypoint").flatMap(([key, words]) =>
+      checked(rowOf(key), key, commandWithSecrets(context, service, key, words, names))
+    ),
+    ...checked(image.user, "user", chooseUser(context, service, translated)),
+    ...checked(image.workdir, "working_dir"),
+    ...checked(program.stopSignal, "stop_signal"),
+    ...checked(settings.drainTimeoutMs, "stop_grace_period"),
+    ...volumes.size > 0 ? checked(image.volumes, "volumes", [...volumes.keys()]) : [],
+    ...files.length > 0 ? checked(image.mounts, "volumes", Object.fromEntries(files)) : [],
+    ...uses.length > 0 ? checked(program.uses, "depends_on", uses) : [],
+    ...setting("cell", "after", after, "A deploy finishes these jobs first."),
+    ...listener?.expose.length ? checked(image.expose, "expose", listener.expose) : [],
+    ...setting("cell", "secrets", passwords.within(textsOf(service).join()).flatMap((one) => names.get(one) ?? [])),
+    ...variableSettings(context, service, translated),
+    ...listenerSettings(service, translated),
+    ...volumes.size > 0 ? dataSettings(service.server) : [],
+    ...setting(
+      "cell.cluster",
+      "where",
+      archOf(entry) && [`arch=${archOf(entry)}`],
+      "From platform. Cell emulates no processor.",
+    ),
+    ...replicas > 1 && canScale ? checked(CELL_KEYS.cluster.keep, "deploy", replicas) : [],
+  ];
+}
+
+function imageSettings(
+  { project, notes }: Context,
+  { name, image = "", entry }: Service,
+  builder: Service | undefined,
+): Setting[] {
+  if (builder) {
+    return buildSettings(`${project.name}-${builder.name}`, `${folderOf(builder)}/image.tar`, builder.build!.options);
+  }
+  const problem = imageProblem(image);
+  if (problem !== undefined) notes.demand(entry.get("image").at, `${name}: write its image into cell.toml: ${problem}`);
+  return setting("cell", "image", problem === undefined ? image : "IMAGE");
+}
+
+function imageProblem(image: string): string | undefined {
+  if (hasMark(image)) return "it has a variable that is named like a password";
+  try {
+    return void parseImageReference(image);
+  } catch (error) {
+    return toCellError(error).message;
+  }
+}
+
+function variableSettings({ passwords, notes }: Context, service: Service, translated: Translated): Setting[] {
+  const { secrets: { names, references }, listener, atOtherPort } = translated;
+  const withHost: string[] = [];
+  const settings = [...service.env].flatMap(([name, { text, at }]) => {
+    const found = passwords.within(text);
+    if (found[0]?.mark === text && (names.get(found[0]) ?? name) === name) return [];
+    if (
+      SITE_VARIABLE.test(name) && text.includes(UNCHOSEN_DOMAIN) && !textsOf(service).some((one) => one.includes(name))
+    ) return [];
+    const escaped = text.split("$").join("$$");
+    const withPorts = escaped.replace(
+      /(?<![\w.-])([\w-]+):(\d+)/g,
+      (all, host: string, port: string) =>
+        atOtherPort.includes(host) && Number(port) === listener?.port ? `${host}:\${${addressPrefix(host)}PORT}` : all,
+    );
+    const value = withPorts !== escaped || found.some((one) => names.has(one))
+      ? { template: passwords.replace(withPorts, (one) => references.get(one) ?? "") }
+      : passwords.replace(text, () => "");
+    const problem = problemOf(CELL_KEYS.service.env.type, { [name]: value });
+    // A malformed name is often `- NAME: VALUE` in quotes, whose value may be a password.
+    if (problem !== undefined) {
+      notes.demand(
+        at,
+        `${service.name}: a variable is left out: ${/^[\w.-]+$/.test(name) ? problem : "expected NAME=VALUE"}`,
+      );
+    } else if (text.includes(UNCHOSEN_DOMAIN)) withHost.push(name);
+    return problem === undefined ? setting("cell.env", name, value) : [];
+  });
+  for (const [key, words] of service.commands) if (words.join().includes(UNCHOSEN_DOMAIN)) withHost.push(key);
+  if (withHost.length > 0) {
+    notes.mention(
+      (service.env.get(withHost[0]!) ?? service.entry.get(withHost[0]!)).at,
+      `${service.name}: write your host name instead of *.${UNCHOSEN_DOMAIN} in ${withHost.join(", ")}`,
+    );
+  }
+  return settings;
+}
+
+function listenerSettings({ entry, server }: Service, { listener, volumes }: Translated): Setting[] {
+  if (listener === undefined) return [];
+  const { table, port, health } = listener;
+  const periodMs = parseDurationMs(entry.get("healthcheck").get("start_period").text() ?? "") ?? 0;
+  const minutes = Math.min(START_MINUTES.min + Math.floor(periodMs / MINUTE), START_MINUTES.max);
+  const hasLongDefault = server?.openFiles !== undefined && volumes.size > 0;
+  return [
+    ...setting("cell", "start_timeout", hasLongDefault ? undefined : `${minutes}m`),
+    {
+      table,
+      comment: table === "cell.http"
+        ? "Not public until it has hosts."
+        : "Not public. Other services connect through uses.",
+    },
+    ...setting(table, "port", port),
+    ...setting(table, "health", health),
+  ];
+}
+
+function noteDataRisks({ notes }: Context, service: Service): void {
+  const { name, server, entry } = service;
+  const { at } = entry.get("volumes");
+  if (server?.openFiles === "untested") {
+    notes.mention(at, `${name}: Cell's tests of open_files do not cover this server. Keep its own backups too`);
+  }
+  if (server?.openFiles === "tested with fsync" && !textsOf(service).join(" ").includes("appendfsync always")) {
+    notes.mention(
+      at,
+      `${name} loses its latest writes in a failover, unless its command has --appendonly yes --appendfsync always`,
+    );
+  }
+}
+
+function archOf(service: Entry): string | undefined {
+  return /^linux\/(amd64|x86_64|arm64)\b/.exec(service.get("platform").text() ?? "")?.[1]?.replace(
+    /amd64|x86_64/,
+    "x64",
+  );
+}
+
+function noteOtherKeys({ notes }: Context, { name, entry, commands }: Service): void {
+  for (const [key, words] of commands) {
+    const [found] = /\{(?:host|port|data|secret:\w+)\}/.exec(words.join(" ")) ?? [];
+    if (found) notes.demand(entry.get(key).at, `${name}: Cell replaces ${found} in ${key}. Write it in another way`);
+  }
+  const isRestarted = /^(?:always|unless-stopped)$/.test(entry.get("restart").text() ?? "");
+  const isNamedSo = entry.get("container_name").text() === name;
+  notes.otherKeys(name, entry, [
+    ...HANDLED_KEYS,
+    ...archOf(entry) ? ["platform"] : [],
+    ...isRestarted ? ["restart"] : [],
+    ...isNamedSo ? ["container_name"] : [],
+  ]);
+  const resources = entry.get("deploy").get("resources");
+  notes.otherKeys(`${name}'s deploy`, entry.get("deploy"), ["replicas", "resources"]);
+  notes.otherKeys(`${name}'s deploy`, resources, ["reservations"]);
+  notes.otherKeys(`${name}'s reservations`, resources.get("reservations"), []);
+  for (const need of entry.get("depends_on").fields().values()) {
+    notes.otherKeys(`${name}'s depends_on`, need, ["condition", "required"]);
+  }
+  for (const item of entry.get("secrets").items()) notes.otherKeys(`${name}'s secrets`, item, ["source", "target"]);
+}

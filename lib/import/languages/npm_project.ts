@@ -1,0 +1,116 @@
+import { join, relative } from "node:path";
+import { CellError, toCellError } from "../../base/mod.ts";
+import { foldersAbove } from "../../host/file_trust/mod.ts";
+import { valueAt } from "../../host/toml/mod.ts";
+import type { ProjectFolder } from "../proposal/mod.ts";
+import { mapSteps } from "./command_line.ts";
+import { type Command, when } from "./recipe.ts";
+
+/** The package manager of each lock file. */
+const LOCK_FILES = {
+  "pnpm-lock.yaml": "pnpm",
+  "yarn.lock": "yarn",
+  "bun.lock": "bun",
+  "bun.lockb": "bun",
+  "package-lock.json": "npm",
+};
+const RUNS_SCRIPT = /^(?:npm|pnpm|yarn|bun) (?:run(?:-script)? )?([\w:-]+)(?: --)?( .*)?$/;
+/** Ends the expansion of scripts that call each other. */
+const SCRIPT_DEPTH_MAX = 4;
+
+/** A `package.json`, with its package manager. */
+export class NpmProject {
+  readonly scripts: ReadonlyMap<string, string>;
+  readonly dependencies: ReadonlyMap<string, string>;
+  readonly main: string | undefined;
+  readonly manager: string;
+  /** Whether the project pins a pnpm that refuses the options for a platform. */
+  readonly hasOldPnpm: boolean;
+  /** The versions of Node that `engines` allows. */
+  readonly nodeVersions: string | undefined;
+  /** The path from the topmost folder with a lock file to the project. It is empty outside a workspace. */
+  readonly pathInWorkspace: string;
+  readonly #devDependencies: ReadonlyMap<string, string>;
+
+  /** Throws INVALID_ARGUMENT if `package.json` is malformed. */
+  constructor(readonly project: ProjectFolder) {
+    const json = parsed(project.text("package.json")!);
+    this.scripts = stringsOf(json["scripts"]);
+    this.dependencies = stringsOf(json["dependencies"]);
+    this.#devDependencies = stringsOf(json["devDependencies"]);
+    this.main = stringsOf(json).get("main") ?? stringsOf(json).get("module");
+    const folders = foldersAbove(project.path);
+    const locks = folders.flatMap((folder) =>
+      Object.entries(LOCK_FILES).filter(([name]) => project.hasFile(join(folder, name)))
+        .map(([, manager]) => ({ folder, manager }))
+    );
+    const [engine] = [valueAt(json, ["devEngines", "packageManager"])].flat();
+    const pinned = stringsOf(json).get("packageManager") ?? stringsOf(engine).get("name") ?? "";
+    const [, declared, version = ""] = /^(npm|pnpm|yarn|bun)(?:@([\d.]*)|$)/.exec(pinned) ?? [];
+    this.hasOldPnpm = declared === "pnpm" && version !== "" && Bun.semver.satisfies(version, "<10.14");
+    this.nodeVersions = stringsOf(json["engines"]).get("node");
+    this.manager = declared ?? locks[0]?.manager ?? "npm";
+    this.pathInWorkspace = relative(locks.at(-1)?.folder ?? folders[0]!, folders[0]!);
+  }
+
+  /** Whether the project depends on a package, at least for its build. */
+  has(name: string): boolean {
+    return this.dependencies.has(name) || this.#devDependencies.has(name);
+  }
+
+  /** The text of a tool's `TOOL.config.*`, without comment lines. */
+  config(tool: string): string {
+    const name = this.project.list(".").find((name) => name.startsWith(`${tool}.config.`));
+    return (name && this.project.text(name))?.replace(/^[ \t]*\/\/.*/gm, "") ?? "";
+  }
+
+  /** Replaces each `npm run NAME` with its script, so that a node needs no package manager. */
+  expanded(line: string, depth = 0): string {
+    return mapSteps(line.replace(/\b(?:cross-env|npx|pnpm exec) +/g, ""), (step) => {
+      const [, name = "", rest = ""] = RUNS_SCRIPT.exec(step) ?? [];
+      if (!this.scripts.has(name) || depth === SCRIPT_DEPTH_MAX) return step;
+      const scripts = [`pre${name}`, name].flatMap((name) => this.scripts.get(name) ?? []);
+      return this.expanded(scripts.join(" && ") + rest, depth + 1);
+    });
+  }
+
+  /** The commands that install all dependencies on this machine, and run the build script. None without that script. */
+  build(): Command[] {
+    const script = ["heroku-postbuild", "build"].find((name) => this.scripts.has(name));
+    return script === undefined ? [] : [[this.manager, "install"], [this.manager, "run", script]];
+  }
+
+  /** The command that installs the dependencies for a node's platform. None without dependencies. */
+  installForNodes(): Command[] {
+    if (this.dependencies.size === 0) return [];
+    // These scripts run after each installation, and usually call development tools.
+    const omitsTools = !["prepare", "postinstall"].some((name) => this.scripts.has(name));
+    switch (this.manager) {
+      case "pnpm":
+        if (this.hasOldPnpm) {
+          return [["env", "npm_config_cpu={arch}", "pnpm", "install", ...when(omitsTools, "--prod")]];
+        }
+        return [["pnpm", "install", ...when(omitsTools, "--prod"), "--os={os}", "--cpu={arch}", "--libc={libc}"]];
+      case "bun":
+        return [["bun", "install", ...when(omitsTools, "--production"), "--os={os}", "--cpu={arch}"]];
+      case "yarn":
+        return [["env", "npm_config_cpu={arch}", "YARN_NODE_LINKER=node-modules", "yarn", "install"]];
+      default:
+        return [["npm", "install", ...when(omitsTools, "--omit=dev"), "--cpu={arch}"]];
+    }
+  }
+}
+
+function parsed(text: string): Record<string, unknown> {
+  try {
+    return Object(JSON.parse(text));
+  } catch (error) {
+    throw new CellError("INVALID_ARGUMENT", `reading package.json: ${toCellError(error).message}`, { cause: error });
+  }
+}
+
+function stringsOf(table: unknown): Map<string, string> {
+  return new Map(
+    Object.entries(table ?? {}).filter((entry): entry is [string, string] => typeof entry[1] === "string"),
+  );
+}

@@ -1,0 +1,122 @@
+import { CellError } from "../../base/mod.ts";
+import {
+  type ProjectFolder,
+  type ProjectKind,
+  type Proposal,
+  SERVICES_FOLDER,
+  setting,
+  type Todo,
+  validName,
+} from "../proposal/mod.ts";
+import { withCommandData } from "./command_data.ts";
+import { commandOf, withoutComment } from "./command_line.ts";
+import { imageRecipes, imageWithRelease } from "./image_recipes.ts";
+import { withAssignedAddress } from "./listen_address.ts";
+import { recipeForLine } from "./languages.ts";
+import { type Recipe, when } from "./recipe.ts";
+import { serviceProposal } from "./service_proposal.ts";
+
+/** An application with a service for each process. Only `web` gets requests, as on Heroku. */
+export const PROCFILE: ProjectKind = { name: "procfile", markers: ["Procfile", "procfile", "Procfile.txt"], propose };
+
+function propose(project: ProjectFolder, marker: string): Proposal | undefined {
+  const lines = parseProcfile(project.text(marker)!);
+  if (lines.size === 1 && lines.has("release")) {
+    const line = lines.get("release")!;
+    const image = recipeForLine(project, line) === undefined ? imageWithRelease(project, line) : undefined;
+    if (image !== undefined) return image;
+    // Heroku runs the start script as `web` unless the Procfile has another.
+    if (project.hasFile("package.json")) lines.set("web", "npm start");
+  }
+  if (lines.has("web")) lines.set("web", withAssignedAddress(lines.get("web")!));
+  const recipes = recipesOf(project, lines);
+  const release = recipes.get("release");
+  // These two are commands for a terminal, and Heroku starts neither.
+  const manual = ["console", "rake"].filter((name) => recipes.has(name));
+  for (const name of ["release", ...manual]) recipes.delete(name);
+  const first = recipes.has("web") ? "web" : [...recipes.keys()][0];
+  if (first === undefined) return undefined;
+  const services = [...recipes].map(([name, recipe]) =>
+    serviceProposal(project, {
+      ...name === first ? withRelease(recipe, release) : { ...recipe, beforeRelease: undefined },
+      http: name === "web" ? recipe.http ?? {} : undefined,
+    }, {
+      name,
+      folder: `${SERVICES_FOLDER}/${name}`,
+      settings: [
+        ...setting("cell", "source", "../..", "All paths below are relative to this folder."),
+        ...setting(
+          "cell",
+          "uses",
+          when(release && first === "web" && name !== first, first),
+          "Starts after the migration.",
+        ),
+      ],
+    })
+  );
+  const { data = [] } = recipes.get(first)!;
+  const todos: Todo[] = [
+    ...when(recipes.size > 1 && data.length > 0, {
+      text: `Each service has its own ${data.join(", ")}. Processes that share data need a database server.`,
+      isEssential: true,
+    }),
+    ...when(first !== "web" && project.text("package.json")?.includes('"start"'), {
+      text: "No process is named web, so none gets requests. If the start script serves a site, import again with:",
+      lines: ["web: npm start"],
+      at: marker,
+      isEssential: false,
+    }),
+    ...release?.todos ?? [],
+    ...services.flatMap(({ todos }) => todos),
+    ...manual.map((name) => ({
+      text: `${name} is no service. Run its command with cell exec ${first}.`,
+      isEssential: false,
+    })),
+  ];
+  return {
+    files: [
+      { folder: ".", settings: setting("app", "name", project.name, `The services are in ${SERVICES_FOLDER}/.`) },
+      ...services.flatMap(({ files }) => files),
+    ],
+    otherFiles: [...new Set(services.flatMap(({ otherFiles = [] }) => otherFiles))],
+    choices: services.flatMap(({ choices }) => choices),
+    todos: [...new Map(todos.map((todo) => [JSON.stringify(todo), todo])).values()],
+  };
+}
+
+/** Returns the recipe of each process. If Cell knows no build for one of them, a Dockerfile builds all. */
+function recipesOf(project: ProjectFolder, lines: ReadonlyMap<string, string>): Map<string, Recipe> {
+  const processes = [...lines].map(([name, line]) => ({ name, line, recipe: recipeForLine(project, line) }));
+  const inImage = processes.some(({ recipe }) => recipe === undefined) ? imageRecipes(project, lines) : undefined;
+  return inImage ??
+    new Map(processes.map(({ name, line, recipe }) => [name, recipe ?? withCommandData(project, withoutBuild(line))]));
+}
+
+/** Returns the command line of each process, by the name of its service. */
+function parseProcfile(text: string): Map<string, string> {
+  const lines = new Map<string, string>();
+  for (const [index, line] of text.split("\n").entries()) {
+    if (/^\s*(?:#|\/\/|$)/.test(line)) continue;
+    const refused = (why: string): CellError => new CellError("INVALID_ARGUMENT", `Procfile:${index + 1}: ${why}`);
+    const [, name, rest = ""] = /^([\w-]+)\s*:([^\0]+)$/.exec(line.trim()) ?? [];
+    const command = withoutComment(rest);
+    if (name === undefined || !commandOf(command)[0]) {
+      throw refused("expected NAME: COMMAND, such as web: node index.js");
+    }
+    if (lines.has(validName(name))) throw refused(`a second process is named ${validName(name)}`);
+    lines.set(validName(name), command);
+  }
+  return lines;
+}
+
+/** Adds the release command to a service, which then has to pack the command's files too. */
+function withRelease(recipe: Recipe, release: Recipe | undefined): Recipe {
+  if (release === undefined) return recipe;
+  const exclude = [...recipe.exclude?.filter((path) => path !== "node_modules") ?? [], ...release.exclude ?? []];
+  return { ...recipe, beforeRelease: release.command, exclude: [...new Set(exclude)] };
+}
+
+function withoutBuild(line: string): Recipe {
+  const text = "Cell knows no build for this project. If it has dependencies, install them with [cell] build.";
+  return { title: "A process of the Procfile", command: commandOf(line), todos: [{ text, isEssential: false }] };
+}

@@ -1,0 +1,134 @@
+import { join } from "node:path";
+import { buildVariables } from "../../project/build/mod.ts";
+import { parseEnvironment } from "../../package/mod.ts";
+import { withPasswordVariables } from "../compose/mod.ts";
+import { type ProjectFolder, type Proposal, type Setting, setting, STAY_UP_LINE, type Todo } from "../proposal/mod.ts";
+import { BUILD_FOLDER, type Command, type Recipe, when } from "./recipe.ts";
+
+/** The service that runs a recipe. */
+export interface Placement {
+  readonly name: string;
+  readonly folder: string;
+  /** Further settings, which follow the name. */
+  readonly settings?: readonly Setting[];
+}
+
+/** Turns a recipe into the `cell.toml` of one service. Throws INVALID_ARGUMENT for a malformed `.env`. */
+export function serviceProposal(project: ProjectFolder, recipe: Recipe, placement: Placement): Proposal {
+  const { name, folder } = placement;
+  const { title, image, build = [], data = [], caches = [], possibleData = [], env = {}, http } = recipe;
+  const { commands: [command, beforeRelease], secrets } = withPasswordVariables([recipe.command, recipe.beforeRelease]);
+  const file = join(folder, "cell.toml");
+  const envFile = [".env.production", ".env", ".env.local"].find((file) =>
+    secretNames(project, recipe, file).length > 0
+  );
+  const settings = [
+    { table: "cell", comment: `${title}. Written by cell import; see cell help guide import.` },
+    ...setting("cell", "name", name),
+    ...placement.settings ?? [],
+    ...setting("cell", "build", build, "Runs on this machine at each deploy."),
+    ...image ?? [],
+    ...recipe.entry === undefined
+      ? setting("cell", "command", command, recipe.commandComment)
+      : setting("cell", "entry", recipe.entry, "Cell has its own Bun."),
+    ...setting(
+      "cell",
+      "before_release",
+      image && beforeRelease ? ["{entrypoint}", ...beforeRelease] : beforeRelease,
+      "Runs on a node before each release starts.",
+    ),
+    ...setting("cell", "start_timeout", recipe.startTimeout),
+    ...setting("cell", "files", recipe.files, "Packed even if git ignores them."),
+    ...setting("cell", "exclude", recipe.exclude),
+    ...setting(
+      "cell",
+      "writable",
+      image ? [] : [...data, ...caches],
+      "Kept on the node. No later deploy changes these paths.",
+    ),
+    ...setting(
+      "cell",
+      "secrets",
+      [...envFile ? secretNames(project, recipe, envFile) : [], ...secrets],
+      envFile && `The variables of ${envFile}.`,
+    ),
+    ...Object.entries(env).flatMap(([key, value]) => setting("cell.env", key, value)),
+    ...when(http !== undefined, { table: "cell.http", comment: 'Not public until you add hosts = ["example.com"].' }),
+    ...setting("cell.http", "port", http?.port),
+    ...setting("cell.http", "static", http?.static),
+    ...setting("cell.http", "spa", http?.spa, "A path without a file gets index.html."),
+  ];
+  const choices = [
+    `${name}: ${title}`,
+    command === undefined ? `${name} serves ${http?.static}` : `${name} runs ${recipe.entry ?? shown(command)}`,
+    ...when(http === undefined, `${name} has no [cell.http], so it gets no requests`),
+    ...beforeRelease === undefined ? [] : [`${name} runs ${shown(beforeRelease)} before each release`],
+    ...when(data.length > 0, `${name} keeps ${data.join(", ")} across deploys`),
+  ];
+  const hasOnlyExample = command !== undefined && envFile === undefined && project.hasFile(".env.example");
+  const isUnignored = build.join().includes(BUILD_FOLDER) && !project.text(".gitignore")?.includes(BUILD_FOLDER);
+  const todos = [
+    ...recipe.todos ?? [],
+    ...commandSecretTodos(file, name, secrets),
+    ...when(envFile !== undefined, {
+      text:
+        `A deploy does not read ${envFile}. Check that its values suit the server, and set them with the deploy's --remote:`,
+      lines: envFile === undefined ? [] : secretCommands(project, recipe, name, envFile),
+      isEssential: true,
+    }),
+    ...when(
+      hasOnlyExample,
+      optional("Set each variable of .env.example that the program needs:", `cell secret set ${name} NAME --new`),
+    ),
+    ...when(
+      http !== undefined,
+      optional(`To publish ${name}, add below [cell.http] in ${file}:`, 'hosts = ["example.com"]'),
+    ),
+    ...when(
+      data.length > 0 || possibleData.length > 0,
+      optional(`The data lies on one node. For copies on others, add to ${file}:`, "[cell.data]", STAY_UP_LINE),
+    ),
+    ...when(image === undefined && project.hasFile("Dockerfile"), {
+      text: "These settings use no image. If this file installs system packages, each node needs them.",
+      at: "Dockerfile",
+      isEssential: false,
+    }),
+    ...when(isUnignored, optional("Add the build's folder to .gitignore:", `${BUILD_FOLDER}/`)),
+  ];
+  return { files: [{ folder, settings }], otherFiles: recipe.otherFiles ?? [], choices, todos };
+}
+
+/** Asks for the secrets that `withPasswordVariables` has put into the commands of a service. */
+export function commandSecretTodos(file: string, service: string, secrets: readonly string[]): Todo[] {
+  return when(secrets.length > 0, {
+    text: `${file} has a variable in place of each password of a command. Set them:`,
+    lines: secrets.map((secret) => `cell secret set ${service} ${secret} --new`),
+    isEssential: true,
+  });
+}
+
+function shown(command: Command): string {
+  return command.map((word) => word.includes(" ") ? JSON.stringify(word) : word).join(" ");
+}
+
+function optional(text: string, ...lines: string[]): Todo {
+  return { text, lines, isEssential: false };
+}
+
+/** The commands that make a file's variables secrets. A secret NODE_ENV would override that of the recipe. */
+function secretCommands(project: ProjectFolder, { env = {} }: Recipe, service: string, file: string): string[] {
+  const variables = parseEnvironment([], project.text(file), file);
+  const isForLaptop = "NODE_ENV" in env && (variables["NODE_ENV"] ?? "production") !== "production";
+  return [
+    `cell secret set ${service} --env-file ${file} --new`,
+    ...when(isForLaptop, `cell secret rm ${service} NODE_ENV`),
+  ];
+}
+
+/** The variables of a file that have a value, and that neither Cell, the recipe nor the build provides. */
+function secretNames(project: ProjectFolder, { command, env }: Recipe, file: string): string[] {
+  if (command === undefined) return [];
+  const variables = parseEnvironment([], project.text(file), file);
+  const provided = ["HOST", "PORT", ...Object.keys({ ...env, ...buildVariables(variables) })];
+  return Object.keys(variables).filter((name) => variables[name] !== "" && !provided.includes(name));
+}

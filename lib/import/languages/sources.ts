@@ -1,0 +1,58 @@
+import { join } from "node:path";
+import { CellError, tolerating } from "../../base/mod.ts";
+import type { ProjectFolder, Todo } from "../proposal/mod.ts";
+
+/** A search ends after this many files and folders. The code that starts a project lies near its top. */
+const PATHS_MAX = 5000;
+/** Longer lines are minified code or data. */
+const LINE_LENGTH_MAX = 500;
+const SKIPPED_NAME =
+  /^(?:\..*|node_modules|vendor|venv|env|site-packages|__\w+__|dist|build|coverage|tests?|examples?|docs|scripts)$|^(?:test_|conftest)|[._](?:test|spec)\./;
+const COMMENT = /^\s*(?:#|\/\/|\/?\*)/;
+const READS_PORT = /env\.PORT\b|["'`]PORT["'`,]|\bPORT\b[^\n]*\} = .*env|\bPORT: /;
+const FIXED_PORT = /(?:\.listen\(\s*|\bport["']?\s*(?::?=|:)\s*["']?|["'](?:localhost|[\d.]*):)(\d{4,5}|80)\b/i;
+
+/** A file of the project's own code. Its comment lines are empty. */
+export interface Source {
+  readonly path: string;
+  readonly text: string;
+}
+
+/** Reads the sources whose names match, the topmost first. Tests, dependencies and unreadable files are left out. */
+export function readSources(project: ProjectFolder, names: RegExp): Source[] {
+  const paths = ["."];
+  for (let index = 0; index < paths.length && paths.length < PATHS_MAX; index++) {
+    const folder = paths[index]!;
+    const inner = project.hasFolder(folder) ? project.list(folder).slice(0, PATHS_MAX) : [];
+    paths.push(...inner.filter((name) => !SKIPPED_NAME.test(name)).map((name) => join(folder, name)));
+  }
+  return paths.filter((path) => names.test(path)).map((path) => {
+    const lines = tolerating(CellError, () => project.text(path))?.split("\n") ?? [];
+    return {
+      path,
+      text: lines.map((line) => line.length > LINE_LENGTH_MAX || COMMENT.test(line) ? "" : line).join("\n"),
+    };
+  });
+}
+
+/** The position of the first match, as `FILE:LINE`. */
+export function positionOf(sources: readonly Source[], pattern: RegExp): string | undefined {
+  const source = sources.find(({ text }) => pattern.test(text));
+  return source && `${source.path}:${source.text.slice(0, source.text.search(pattern)).split("\n").length}`;
+}
+
+/** Returns `todo` with the position of the first match, or nothing without a match. */
+export function todoAt(sources: readonly Source[], pattern: RegExp, todo: Todo): Todo[] {
+  const at = positionOf(sources, pattern);
+  return at === undefined ? [] : [{ ...todo, at }];
+}
+
+/** Asks to write `expression` instead of a fixed port in a source that matches `listens`, if no source reads PORT. */
+export function fixedPortTodos(sources: readonly Source[], listens: RegExp, expression: string): Todo[] {
+  if (sources.some(({ text }) => READS_PORT.test(text))) return [];
+  return todoAt(sources.filter(({ text }) => listens.test(text)), FIXED_PORT, {
+    text: "The port is fixed, and Cell gives each instance its own. Listen at:",
+    lines: [expression],
+    isEssential: true,
+  });
+}

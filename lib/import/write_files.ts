@@ -1,0 +1,70 @@
+import { lstatSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { CellError, orElse, toCellError, tolerating } from "../base/mod.ts";
+import { configFile } from "../package/mod.ts";
+import { type ProjectFolder, type Proposal, tomlText } from "./proposal/mod.ts";
+
+/** A proposed file, compared with the project. */
+export interface PlannedFile {
+  /** Relative to the project. */
+  readonly path: string;
+  readonly text: string;
+  readonly state: "new" | "same" | "differs";
+}
+
+/** Formats the files of a proposal, and compares them with the existing ones. One from an earlier import stays as it is. */
+export function planFiles(project: ProjectFolder, { files, otherFiles = [] }: Proposal): PlannedFile[] {
+  const formatted = files.map(({ folder, settings }) => ({
+    path: relative(project.path, configFile(join(project.path, folder))),
+    text: tomlText(settings),
+    earlierText: tomlText(settings.filter(({ isNewer }) => !isNewer)),
+  }));
+  const others = otherFiles.map((file) => ({ ...file, earlierText: file.text }));
+  return [...formatted, ...others].map(({ path, text, earlierText }) => {
+    const file = join(project.path, path);
+    if (orElse(() => lstatSync(file), undefined) === undefined) return { path, text, state: "new" };
+    const found = tolerating(CellError, () => project.text(path));
+    return found === text || found === earlierText
+      ? { path, text: found, state: "same" }
+      : { path, text, state: "differs" };
+  });
+}
+
+/** Writes all new files or none. Throws ALREADY_EXISTS if a file differs, and FAILED_PRECONDITION if a write fails. */
+export function writeFiles(project: ProjectFolder, files: readonly PlannedFile[]): void {
+  const differing = files.filter(({ state }) => state === "differs").map(({ path }) => path);
+  if (differing.length > 0) {
+    throw new CellError(
+      "ALREADY_EXISTS",
+      `importing ${project.path}: other settings already exist in ${differing.join(", ")}, so nothing was written. ` +
+        "To replace them, remove those files and import again. To compare them: cell import --dry-run",
+    );
+  }
+  const created: string[] = [];
+  try {
+    for (const { path, text } of files.filter(({ state }) => state === "new")) {
+      const file = join(project.path, path);
+      assertNoLink(project, dirname(path));
+      // A deploy ignores settings that other users can change, so the modes do not rely on the umask.
+      const folder = mkdirSync(dirname(file), { recursive: true, mode: 0o755 });
+      if (folder !== undefined) created.push(folder);
+      writeFileSync(file, text, { flag: "wx", mode: text.startsWith("#!") ? 0o755 : 0o644 });
+      created.push(file);
+    }
+  } catch (error) {
+    for (const path of created) rmSync(path, { recursive: true, force: true });
+    throw new CellError("FAILED_PRECONDITION", `importing ${project.path}: ${toCellError(error).message}`, {
+      cause: error,
+    });
+  }
+}
+
+function assertNoLink(project: ProjectFolder, folder: string): void {
+  for (let path = folder; path !== dirname(path); path = dirname(path)) {
+    if (!lstatSync(join(project.path, path), { throwIfNoEntry: false })?.isSymbolicLink()) continue;
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `${path} is a link, which may lead out of the project. Make it a folder`,
+    );
+  }
+}
