@@ -15,7 +15,7 @@ exec scripts/deno.sh check \
   lib/store/kv/mod.ts \
   lib/cluster/gossip/membership/mod.ts \
   lib/cluster/gossip/catalog/mod.ts \
-  lib/cluster/fleet/core/mod.ts \
+  lib/fleet/core/mod.ts \
   lib/events/core/mod.ts lib/events/schedule_core/mod.ts \
   lib/dht/core/mod.ts lib/gateway/notify/core/mod.ts \
   lib/agent/core/mod.ts \

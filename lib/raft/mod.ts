@@ -18,7 +18,7 @@
  *
  * **Only the store uses Raft.** `exactly-one`, the owners of replicated data, and schedules use it through the store.
  * Raft stops without a majority, so two machines would stop when one dies. Membership (`lib/cluster/gossip`), kept
- * services (`lib/cluster/fleet`) and events (`lib/events`) therefore do without it.
+ * services (`lib/fleet`) and events (`lib/events`) therefore do without it.
  */
 export * from "./core/mod.ts";
 export {

@@ -1,6 +1,6 @@
 /** Writes docs/vectors/fleet.json: placements and records of kept services, for nodes in any language. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fleetDocument } from "../../lib/cluster/fleet/core/testing/fleet_vectors.ts";
+import { fleetDocument } from "../../lib/fleet/core/testing/fleet_vectors.ts";
 
 writeFileSync(join(import.meta.dir, "../../docs/vectors/fleet.json"), await fleetDocument());

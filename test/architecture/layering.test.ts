@@ -39,7 +39,7 @@ const PURE = [
   "lib/store/kv",
   "lib/cluster/gossip/membership",
   "lib/cluster/gossip/catalog",
-  "lib/cluster/fleet/core",
+  "lib/fleet/core",
   "lib/events/core",
   "lib/events/schedule_core",
   "lib/dht/core",

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
-import { LEASE_MS } from "../../lib/cluster/fleet/exactly_one/lease_renewer.ts";
+import { LEASE_MS } from "../../lib/fleet/exactly_one/lease_renewer.ts";
 import type { InstanceStatus, OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { BROKEN_AFTER_MS } from "../../lib/service/program/health_checks.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";

@@ -88,7 +88,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
     "test/cluster/dead_tls_connections",
     "test/home_stage",
   ],
-  "lib/cluster/fleet": [
+  "lib/fleet": [
     "test/cluster/fleet",
     "test/app",
     "test/data/placement",

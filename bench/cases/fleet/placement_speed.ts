@@ -1,4 +1,4 @@
-import { type Candidate, place, sha256OfText } from "../../../lib/cluster/fleet/mod.ts";
+import { type Candidate, place, sha256OfText } from "../../../lib/fleet/mod.ts";
 import { type Case, compare, interleave } from "../../harness/mod.ts";
 
 const ROUNDS = { warmUps: 1, rounds: 9 };

@@ -1,7 +1,7 @@
 import type { CallsByNode, LoadSample, ScalingApi, ScalingChange, ScalingReport } from "../../service/agent_api/mod.ts";
 import { isScaling, rulesAfter, type ScalingRules } from "../../service/scaling_rules/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import type { DesiredStateEditor, Fleet, RuleCheck } from "../../cluster/fleet/mod.ts";
+import type { DesiredStateEditor, Fleet, RuleCheck } from "../../fleet/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { assertOwnSandbox } from "../../service/mod.ts";
 import { packageSchema, roleOf } from "../../package/mod.ts";

@@ -10,7 +10,7 @@ import {
 import type { CallsByNode, Coordinates } from "../../service/agent_api/mod.ts";
 import { decodeRules, hasLoadRule } from "../../service/scaling_rules/mod.ts";
 import { MINUTE, sum } from "../../base/mod.ts";
-import { type Fleet, type Plan, scoreOf, sha256OfText } from "../../cluster/fleet/mod.ts";
+import { type Fleet, type Plan, scoreOf, sha256OfText } from "../../fleet/mod.ts";
 import { type DeployedServices, scalingModeOf } from "../deployed/mod.ts";
 import { effectivePolicy, type ScalingSettings } from "./effective_policy.ts";
 import { nearNotesOf, nearReasonOf, NearReplicas } from "./near_replicas.ts";

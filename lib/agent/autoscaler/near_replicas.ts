@@ -1,5 +1,5 @@
 import { orElse, SECOND, sum } from "../../base/mod.ts";
-import { nodesWithWantedData, type Plan } from "../../cluster/fleet/mod.ts";
+import { nodesWithWantedData, type Plan } from "../../fleet/mod.ts";
 import { nodeFile, readNodeWeight } from "../../host/home/mod.ts";
 import type { CallsByNode } from "../../service/agent_api/mod.ts";
 import { IDLE_MS_DEFAULT } from "../deployed/mod.ts";

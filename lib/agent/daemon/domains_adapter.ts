@@ -1,5 +1,5 @@
 import { CellError, Notifier, repeatAligned, SECOND } from "../../base/mod.ts";
-import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
+import { type Fleet, obeys } from "../../fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import type { PeerGateway, PublicNode } from "../../gateway/certificates/mod.ts";
 import { keysDirectory, type NodeSettings } from "../../host/home/mod.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { SECOND, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
+import { type Fleet, obeys } from "../../fleet/mod.ts";
 import type {
   DeadLetterFindings,
   EventCluster,

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { CellError, NOT_REACHABLE, toCellError } from "../../base/mod.ts";
-import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
+import { type Fleet, obeys } from "../../fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import type { NotifyNode, NotifyPeer } from "../../gateway/notify/mod.ts";
 import { notifyFile } from "../../host/home/mod.ts";

@@ -1,4 +1,4 @@
-import type { Fleet, Plan } from "../../cluster/fleet/mod.ts";
+import type { Fleet, Plan } from "../../fleet/mod.ts";
 
 /** Returns the plans of the cluster's `exactly-one` services that should be running. */
 export function leasedPlans({ view }: Fleet): Plan[] {

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { CellError, holdsWithin, pollWithin, SECOND } from "../../base/mod.ts";
-import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
-import type { CopyHint, Fleet } from "../../cluster/fleet/mod.ts";
+import { LeaseManager } from "../../fleet/exactly_one/mod.ts";
+import type { CopyHint, Fleet } from "../../fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { copiesFolder, formatInstanceId, socketFile } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";

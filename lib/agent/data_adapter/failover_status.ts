@@ -1,4 +1,4 @@
-import type { ReservationCause } from "../../cluster/fleet/core/mod.ts";
+import type { ReservationCause } from "../../fleet/core/mod.ts";
 import { type CopySettings, isReserved, type Owner } from "../../data/replication/mod.ts";
 import type { FailoverStatus } from "../../service/agent_api/mod.ts";
 

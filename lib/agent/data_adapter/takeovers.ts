@@ -3,7 +3,7 @@
  * can then find out whether the new one has all its writes.
  */
 import { ByteReader, ByteWriter, ifWellFormed } from "../../base/mod.ts";
-import type { ExtensionType, Fleet } from "../../cluster/fleet/mod.ts";
+import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
 import type { Takeover } from "../../data/copy/mod.ts";
 
 const TAKEOVER: ExtensionType = { name: "data-takeover", version: 1, signers: "managers" };

@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
-import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
+import type { Variables } from "../../fleet/artifacts/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { DesiredStateEditor, type Fleet, FleetDriver, FleetService, SecretMerger } from "../../cluster/fleet/mod.ts";
+import { DesiredStateEditor, type Fleet, FleetDriver, FleetService, SecretMerger } from "../../fleet/mod.ts";
 import { type NodeSettings, recordsFile } from "../../host/home/mod.ts";
 import { DataLeases } from "../data_adapter/mod.ts";
 import { neededReleases, type ReleaseCode, type StoredService } from "../state/mod.ts";

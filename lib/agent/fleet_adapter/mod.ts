@@ -1,5 +1,5 @@
 /**
- * Ties the fleet (`lib/cluster/fleet`), which places kept services on nodes, to this node's supervisor. `FleetWiring`
+ * Ties the fleet (`lib/fleet`), which places kept services on nodes, to this node's supervisor. `FleetWiring`
  * puts the pieces of five folders together.
  *
  * - `orders/`: `OrderExecutor` carries the fleet's orders out as local deploys, with packages and sealed settings from

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { answerWithin, MINUTE, MS, periodicYield, repeatAligned, SECOND, toCellError } from "../../base/mod.ts";
-import type { Fleet } from "../../cluster/fleet/mod.ts";
+import type { Fleet } from "../../fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { bootId } from "../../host/sandbox/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";

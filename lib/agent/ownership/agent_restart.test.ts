@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
-import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
+import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { SERVICE } from "./testing/releases.ts";
 import { World } from "./testing/world.ts";
 

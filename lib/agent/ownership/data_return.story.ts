@@ -1,9 +1,9 @@
 /** The first node of a service's data, and its return after a failover, in the joint simulation. */
 import { expect, test } from "bun:test";
 import { COPIES_CONDITION, MANUAL_FAILOVER_CONDITION, MINUTE, SECOND } from "../../base/mod.ts";
-import { RETURN_AFTER_MS } from "../../cluster/fleet/core/data_return.ts";
-import { LAPTOP_LABEL } from "../../cluster/fleet/core/mod.ts";
-import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
+import { RETURN_AFTER_MS } from "../../fleet/core/data_return.ts";
+import { LAPTOP_LABEL } from "../../fleet/core/mod.ts";
+import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World } from "./testing/world.ts";

@@ -1,4 +1,4 @@
-import type { DesiredState, Exemption, FutileFailover, ReservationCause } from "../../cluster/fleet/core/mod.ts";
+import type { DesiredState, Exemption, FutileFailover, ReservationCause } from "../../fleet/core/mod.ts";
 import type { Copy, Placement } from "./ports.ts";
 
 /**

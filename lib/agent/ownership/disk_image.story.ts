@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MS, SECOND } from "../../base/mod.ts";
-import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
-import { LEASE_MS } from "../../cluster/fleet/exactly_one/lease_renewer.ts";
+import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
+import { LEASE_MS } from "../../fleet/exactly_one/lease_renewer.ts";
 import { type CopySettings, counterOfOwner } from "../../data/replication/mod.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World } from "./testing/world.ts";

@@ -1,8 +1,8 @@
 /** A service loses `[cell.data]` while its data is not where placement would put a service without that table. */
 import { expect, test } from "bun:test";
 import { MINUTE, MS, SECOND } from "../../base/mod.ts";
-import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
-import { LEASE_MS } from "../../cluster/fleet/exactly_one/lease_renewer.ts";
+import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
+import { LEASE_MS } from "../../fleet/exactly_one/lease_renewer.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World, type WorldOptions } from "./testing/world.ts";

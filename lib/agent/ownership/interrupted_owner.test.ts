@@ -1,9 +1,9 @@
 /** An owner loses power while a rollback, which has no trial to undo, takes `[cell.data]` from its service. */
 import { expect, spyOn, test } from "bun:test";
 import { COPIES_CONDITION, MINUTE, SECOND } from "../../base/mod.ts";
-import { changedSizing } from "../../cluster/fleet/core/service_record_edits.ts";
-import { derivedLineage } from "../../cluster/fleet/core/size_trial.ts";
-import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
+import { changedSizing } from "../../fleet/core/service_record_edits.ts";
+import { derivedLineage } from "../../fleet/core/size_trial.ts";
+import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World } from "./testing/world.ts";

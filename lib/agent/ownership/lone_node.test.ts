@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
 import { seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
-import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
-import { LEASE_MS } from "../../cluster/fleet/exactly_one/lease_renewer.ts";
+import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
+import { LEASE_MS } from "../../fleet/exactly_one/lease_renewer.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World, type WorldOptions } from "./testing/world.ts";
 

@@ -1,4 +1,4 @@
-import type { Exemption } from "../../cluster/fleet/core/mod.ts";
+import type { Exemption } from "../../fleet/core/mod.ts";
 import type { OwnershipPorts } from "./ports.ts";
 
 /** A join, from before the new node gets its certificate until `OwnershipPorts.isAlone` counts that node. */

@@ -1,8 +1,8 @@
 /** After a partition, the release is from one side and the settings are from the other. They differ in `[cell.data]`. */
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
-import type { Plan } from "../../cluster/fleet/core/mod.ts";
-import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
+import type { Plan } from "../../fleet/core/mod.ts";
+import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { type ReleaseKind, SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World } from "./testing/world.ts";

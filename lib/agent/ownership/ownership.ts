@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import type { CopyHint, FleetLeases } from "../../cluster/fleet/core/mod.ts";
+import type { CopyHint, FleetLeases } from "../../fleet/core/mod.ts";
 import { decide, type Decision, type Mode, modeOf } from "./decision.ts";
 import { LoneNode, type PendingJoin } from "./lone_node.ts";
 import type { Copy, OwnershipPorts } from "./ports.ts";

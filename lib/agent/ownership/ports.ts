@@ -1,5 +1,5 @@
 /** The parts that `Ownership` joins. They are declared by their shape, so that this folder imports no code with I/O. */
-import type { CopyHint, Exemption, LeaseState, PlacementView } from "../../cluster/fleet/core/mod.ts";
+import type { CopyHint, Exemption, LeaseState, PlacementView } from "../../fleet/core/mod.ts";
 
 /** The argument of `Replica.place`. */
 export type Placement = "chosen" | "elsewhere" | "unused";

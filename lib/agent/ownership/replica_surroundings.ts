@@ -1,4 +1,4 @@
-import type { CopyHint, LeaseState, PlacementView, ReservationCause } from "../../cluster/fleet/core/mod.ts";
+import type { CopyHint, LeaseState, PlacementView, ReservationCause } from "../../fleet/core/mod.ts";
 import { reservationCause, type ReservationSettings } from "./decision.ts";
 import type { OwnershipPorts } from "./ports.ts";
 

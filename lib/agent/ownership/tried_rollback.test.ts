@@ -1,7 +1,7 @@
 /** A rollback on trial takes `[cell.data]` from its service. The world's invariants check that no answered write is lost. */
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
-import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
+import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { SERVICE } from "./testing/releases.ts";
 import { World } from "./testing/world.ts";
 

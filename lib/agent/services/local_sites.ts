@@ -1,14 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
-import {
-  portClaim,
-  portOf,
-  type SiteClaim,
-  SiteOwners,
-  type SiteStatement,
-  siteText,
-} from "../../cluster/fleet/mod.ts";
+import { portClaim, portOf, type SiteClaim, SiteOwners, type SiteStatement, siteText } from "../../fleet/mod.ts";
 import {
   claimedHosts,
   ERROR_PAGE_FILE,

@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { DEV_VARIABLE, type IdleLoad, type InstanceLoad } from "../../service/agent_api/mod.ts";
 import { answerWithin, type CellError, SECOND, toCellError } from "../../base/mod.ts";
 import type { StoredSandbox } from "../../host/sandbox/mod.ts";
-import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
+import type { Variables } from "../../fleet/artifacts/mod.ts";
 import { checkDataDisk, formatInstanceId, recordPrefix, recordStage, socketFile } from "../../host/home/mod.ts";
 import { appendSystemLine, removeLogs } from "../../host/logs/mod.ts";
 import { bootMs, commandOf, isWorking, treeCpuMs } from "../../host/sys/mod.ts";

@@ -11,7 +11,7 @@ export type BroadcastPayload =
   | { readonly kind: "sample"; readonly bytes: Uint8Array }
   /** A node's published coordinate, signed. */
   | { readonly kind: "coordinate"; readonly bytes: Uint8Array }
-  /** A signed record of the cluster's service scheduler (`lib/cluster/fleet`). */
+  /** A signed record of the cluster's service scheduler (`lib/fleet`). */
   | { readonly kind: "record"; readonly bytes: Uint8Array }
   /** Announces a new cluster key by its id and creation time. Never contains the key itself. */
   | { readonly kind: "key"; readonly id: number; readonly createdAtMs: number };

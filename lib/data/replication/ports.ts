@@ -1,5 +1,5 @@
 import type { Notifier } from "../../base/mod.ts";
-import type { LeaseState, ReservationCause } from "../../cluster/fleet/core/mod.ts";
+import type { LeaseState, ReservationCause } from "../../fleet/core/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type { CopySettings, CopyState, HistoryPoint, OwnerRecord, Position, StoredRecord } from "./owner_record.ts";

@@ -1,5 +1,5 @@
 import { CellError, HOUR, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
-import type { Exemption } from "../../cluster/fleet/core/mod.ts";
+import type { Exemption } from "../../fleet/core/mod.ts";
 import {
   type Claim,
   claim,

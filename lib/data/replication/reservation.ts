@@ -1,5 +1,5 @@
 /** The rules for data that is reserved for its owner. `mod.ts` has the order of the transitions. */
-import type { Exemption } from "../../cluster/fleet/core/mod.ts";
+import type { Exemption } from "../../fleet/core/mod.ts";
 import { isReserved, type OwnerRecord, type Reservation, type StoredRecord } from "./owner_record.ts";
 import type { CopyDisk, ReplicaPorts } from "./ports.ts";
 

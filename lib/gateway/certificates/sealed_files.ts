@@ -1,7 +1,7 @@
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { MIB, toCellError } from "../../base/mod.ts";
-import { Envelope, SealKey } from "../../cluster/fleet/artifacts/mod.ts";
+import { Envelope, SealKey } from "../../fleet/artifacts/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { readKeyFile } from "../../net/identity/mod.ts";
 import type { RecordFiles } from "./record_store.ts";

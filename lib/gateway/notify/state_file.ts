@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { KeyedMutex, MIB, toCellError } from "../../base/mod.ts";
-import { Envelope, SealKey } from "../../cluster/fleet/artifacts/mod.ts";
+import { Envelope, SealKey } from "../../fleet/artifacts/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { readKeyFile } from "../../net/identity/mod.ts";
 import { mergeStates, NO_STATE, type SharedState } from "./core/mod.ts";

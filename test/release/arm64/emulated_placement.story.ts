@@ -15,7 +15,7 @@ testEmulated("arm64 computes the scores and placements of the vectors to the las
       "build",
       "--compile",
       "--target=bun-linux-arm64",
-      "lib/cluster/fleet/core/testing/placement_cases.ts",
+      "lib/fleet/core/testing/placement_cases.ts",
     ];
     const compiled = Bun.spawnSync([process.execPath, ...build, "--outfile", program], { cwd: ROOT });
     expect(compiled.success, compiled.stderr.toString()).toBe(true);

@@ -7,9 +7,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MINUTE, SECOND } from "../../../lib/base/mod.ts";
-import { EXTENSION_SLOTS } from "../../../lib/cluster/fleet/core/signed_record.ts";
-import type { SimulatedFleet } from "../../../lib/cluster/fleet/core/testing/simulated_fleet.ts";
-import { VisitingNode } from "../../../lib/cluster/fleet/core/testing/visiting_node.ts";
+import { EXTENSION_SLOTS } from "../../../lib/fleet/core/signed_record.ts";
+import type { SimulatedFleet } from "../../../lib/fleet/core/testing/simulated_fleet.ts";
+import { VisitingNode } from "../../../lib/fleet/core/testing/visiting_node.ts";
 import { unpackRelease, whyNoReleasedBinary } from "./released_binary.ts";
 
 const TYPE = { name: "example", version: 1, signers: "members" } as const;

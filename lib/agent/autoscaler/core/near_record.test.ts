@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { seededRandom, sum } from "../../../base/mod.ts";
-import { NOTE_BYTES_MAX } from "../../../cluster/fleet/core/mod.ts";
+import { NOTE_BYTES_MAX } from "../../../fleet/core/mod.ts";
 import { groupedCallers } from "./caller_groups.ts";
 import { decodeDemand, DEMAND_BYTES, encodeDemand } from "./demand_record.ts";
 import { CALLERS_MAX, decodeNear, encodeNear, type NearRecord } from "./near_record.ts";

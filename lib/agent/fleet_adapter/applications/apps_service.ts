@@ -1,5 +1,5 @@
 import { CellError, compareText, fullName, orElse } from "../../../base/mod.ts";
-import { type AppJournal, deployedSettings, type Signed } from "../../../cluster/fleet/mod.ts";
+import { type AppJournal, deployedSettings, type Signed } from "../../../fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
 import { packageManifest, programSettings } from "../../../package/mod.ts";

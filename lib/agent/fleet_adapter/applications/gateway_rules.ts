@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { MIB, orElse, SECOND, toCellError } from "../../../base/mod.ts";
-import type { SiteStatement } from "../../../cluster/fleet/mod.ts";
+import type { SiteStatement } from "../../../fleet/mod.ts";
 import { errorPageFile } from "../../../host/home/mod.ts";
 import { replaceFile } from "../../../host/sys/mod.ts";
 import { sha256Of } from "../../../package/mod.ts";

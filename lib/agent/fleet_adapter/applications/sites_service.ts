@@ -1,6 +1,6 @@
 import { CellError, DAY, IMAGES_CONDITION, Notifier, programsIn, unmetText } from "../../../base/mod.ts";
 import { imageProblem } from "../../../image/container/mod.ts";
-import { type Fleet, ownMachineLabels, type SiteClaim } from "../../../cluster/fleet/mod.ts";
+import { type Fleet, ownMachineLabels, type SiteClaim } from "../../../fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { hasProgram } from "../../../package/mod.ts";
 import type { HttpSite, Machine, PortRoute, SiteRules, SitesApi } from "../../../service/agent_api/mod.ts";

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, holdsWithin, MINUTE, MS, stageSuffix } from "../../../base/mod.ts";
-import type { Fleet } from "../../../cluster/fleet/mod.ts";
+import type { Fleet } from "../../../fleet/mod.ts";
 import { assertUserServiceName, copiesFolder, dataDirectory, home, isServiceName } from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
 import { packageManifest } from "../../../package/mod.ts";

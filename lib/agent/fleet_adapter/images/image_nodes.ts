@@ -1,5 +1,5 @@
-import { rankSources, SOURCE_COUNT } from "../../../cluster/fleet/artifacts/mod.ts";
-import { sha256OfText } from "../../../cluster/fleet/mod.ts";
+import { rankSources, SOURCE_COUNT } from "../../../fleet/artifacts/mod.ts";
+import { sha256OfText } from "../../../fleet/mod.ts";
 
 /** A live node that can run a service. */
 export interface FittingNode {

@@ -1,5 +1,5 @@
 import { answerWithin, CellError, isMachineTerm, MS } from "../../../base/mod.ts";
-import type { Fleet } from "../../../cluster/fleet/mod.ts";
+import type { Fleet } from "../../../fleet/mod.ts";
 import { hasBlob, receivedBytes, renewBlob } from "../../../image/store/mod.ts";
 import type {
   ImageBlob,

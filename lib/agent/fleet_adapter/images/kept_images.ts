@@ -1,5 +1,5 @@
 import { IMAGES_CONDITION, SECOND, toCellError } from "../../../base/mod.ts";
-import { type Fleet, type ReleaseArtifacts, unfitness } from "../../../cluster/fleet/mod.ts";
+import { type Fleet, type ReleaseArtifacts, unfitness } from "../../../fleet/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import type { KnownFinding } from "../../../service/findings/mod.ts";
 import { imageOf, type NodeImages, pullRetryMs } from "../../images/mod.ts";

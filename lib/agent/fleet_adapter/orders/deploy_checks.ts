@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import type { KeepRequest } from "../../../service/agent_api/mod.ts";
 import { CellError, counted, programsIn, STAGE_CONDITION, unmetText } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
-import type { DeployPort, Fleet, Release, ReleaseArtifacts, RuleCheck } from "../../../cluster/fleet/mod.ts";
+import type { DeployPort, Fleet, Release, ReleaseArtifacts, RuleCheck } from "../../../fleet/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
 import {
   assertStaysWritable,

@@ -1,6 +1,6 @@
 /** A backup outlives its key, its service and its cluster. So only the backup knows whether it has generated secrets. */
 import { answerWithin, CellError, orElse, SECOND } from "../../../base/mod.ts";
-import type { ArtifactManager, ArtifactSet } from "../../../cluster/fleet/artifacts/mod.ts";
+import type { ArtifactManager, ArtifactSet } from "../../../fleet/artifacts/mod.ts";
 import { BACKUP_KEY_SECRET, dataSettings, packageManifest } from "../../../package/mod.ts";
 import { backsUpSecrets } from "./worker_variables.ts";
 

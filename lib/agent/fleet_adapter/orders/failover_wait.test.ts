@@ -1,6 +1,6 @@
 import { expect, mock, spyOn, test } from "bun:test";
 import { SECOND } from "../../../base/mod.ts";
-import type { Fleet } from "../../../cluster/fleet/mod.ts";
+import type { Fleet } from "../../../fleet/mod.ts";
 import { FailoverWait } from "./failover_wait.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { CellError, holdsWithin, MS, SECOND } from "../../../base/mod.ts";
-import type { Fleet, Plan } from "../../../cluster/fleet/mod.ts";
+import type { Fleet, Plan } from "../../../fleet/mod.ts";
 
 /** The maximum wait for another node to get the lease: enough for the old lease to expire, and for an election. */
 const FAILOVER_MS_MAX = 20 * SECOND;

@@ -19,7 +19,7 @@ import {
   type SettingsChange,
   SOURCE_COUNT,
   type Spread,
-} from "../../../cluster/fleet/artifacts/mod.ts";
+} from "../../../fleet/artifacts/mod.ts";
 import type {
   ArtifactsPort,
   ListedName,
@@ -27,7 +27,7 @@ import type {
   Release,
   ReleaseArtifacts,
   SecretChange,
-} from "../../../cluster/fleet/mod.ts";
+} from "../../../fleet/mod.ts";
 import { keysDirectory, sealedFolder } from "../../../host/home/mod.ts";
 import type { TakenSettings } from "../secrets/takeover_settings.ts";
 import { appHadSecrets, opensEarlierSecrets } from "./earlier_secrets.ts";
@@ -66,7 +66,7 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
 }
 
 /**
- * Connects the fleet, which knows releases and conditions, with `lib/cluster/fleet/artifacts`, which transfers packages
+ * Connects the fleet, which knows releases and conditions, with `lib/fleet/artifacts`, which transfers packages
  * and seals settings. The key is created on first use, so a single machine without secrets or kept services has none.
  */
 export class FleetArtifacts implements ArtifactsPort {

@@ -10,7 +10,7 @@ import type {
 } from "../../../service/agent_api/mod.ts";
 import { CellError, toCellError } from "../../../base/mod.ts";
 import { serviceAway } from "../../../rpc/routing/mod.ts";
-import { type Absence, type DesiredStateEditor, type Fleet, type FleetService } from "../../../cluster/fleet/mod.ts";
+import { type Absence, type DesiredStateEditor, type Fleet, type FleetService } from "../../../fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { stoppedError } from "../../supervisor/mod.ts";
 import type { FailoverWait } from "./failover_wait.ts";

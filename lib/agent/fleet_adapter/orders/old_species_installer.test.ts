@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { SAMPLE_CODE } from "../../../cluster/fleet/core/testing/sample_records.ts";
+import { SAMPLE_CODE } from "../../../fleet/core/testing/sample_records.ts";
 import type { StoredRelease } from "../../state/mod.ts";
 import { obtainOldSpecies } from "./old_species_installer.ts";
 

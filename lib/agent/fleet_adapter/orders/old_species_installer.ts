@@ -4,7 +4,7 @@
  * and the agent treat the highest number as the newest.
  */
 import { CellError, toCellError } from "../../../base/mod.ts";
-import type { Order } from "../../../cluster/fleet/mod.ts";
+import type { Order } from "../../../fleet/mod.ts";
 import { packageManifest } from "../../../package/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import type { ReleaseCode, StoredRelease } from "../../state/mod.ts";

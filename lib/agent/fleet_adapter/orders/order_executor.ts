@@ -9,7 +9,7 @@ import {
   type Release,
   type ReleaseArtifacts,
   type SupervisorPort,
-} from "../../../cluster/fleet/mod.ts";
+} from "../../../fleet/mod.ts";
 import { home } from "../../../host/home/mod.ts";
 import {
   beforeReleaseOf,

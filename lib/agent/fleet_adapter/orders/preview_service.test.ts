@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { eachInHome } from "../../../base/testing/mod.ts";
-import { SealKey } from "../../../cluster/fleet/artifacts/mod.ts";
-import { DEFAULT_SIZING } from "../../../cluster/fleet/core/service_record_edits.ts";
+import { SealKey } from "../../../fleet/artifacts/mod.ts";
+import { DEFAULT_SIZING } from "../../../fleet/core/service_record_edits.ts";
 import { initHome } from "../../../host/home/mod.ts";
 import { CAPSID_DEFAULTS } from "../../../host/sandbox/mod.ts";
 import { packagePath } from "../../../package/mod.ts";

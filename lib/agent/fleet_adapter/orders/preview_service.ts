@@ -7,8 +7,8 @@ import type {
 } from "../../../service/agent_api/mod.ts";
 import { decodeRules } from "../../../service/scaling_rules/mod.ts";
 import { CellError, isMachineTerm, orElse } from "../../../base/mod.ts";
-import type { Variables } from "../../../cluster/fleet/artifacts/mod.ts";
-import type { DesiredStateEditor, Fleet, ReleaseArtifacts, Sizing } from "../../../cluster/fleet/mod.ts";
+import type { Variables } from "../../../fleet/artifacts/mod.ts";
+import type { DesiredStateEditor, Fleet, ReleaseArtifacts, Sizing } from "../../../fleet/mod.ts";
 import { packageManifest } from "../../../package/mod.ts";
 import type { AgentService } from "../../api/mod.ts";
 import {

@@ -1,6 +1,6 @@
 /** A backup's key opens the generated secrets in that backup, whichever service has it, and under whichever name. */
 import { answerWithin, nameList, SECOND } from "../../../base/mod.ts";
-import type { ArtifactManager, ArtifactSet } from "../../../cluster/fleet/artifacts/mod.ts";
+import type { ArtifactManager, ArtifactSet } from "../../../fleet/artifacts/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../../package/mod.ts";
 
 const ANSWER_MS_MAX = 3 * SECOND;

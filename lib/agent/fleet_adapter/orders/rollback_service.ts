@@ -1,5 +1,5 @@
 import type { FleetApi, KeepAnswer, KeptRelease } from "../../../service/agent_api/mod.ts";
-import type { Fleet } from "../../../cluster/fleet/mod.ts";
+import type { Fleet } from "../../../fleet/mod.ts";
 import { historyOf, type LocalServices, rollBack } from "../../services/mod.ts";
 import { deployedByHand } from "./takeover.ts";
 

@@ -3,7 +3,7 @@
  * fail on another node, so the deployment is remembered until the roll-out has ended. The functions throw like
  * `StateStore`.
  */
-import type { Fleet } from "../../../cluster/fleet/mod.ts";
+import type { Fleet } from "../../../fleet/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import { settingsOf, type StateStore, type StoredService } from "../../state/mod.ts";
 

@@ -6,7 +6,7 @@ import {
   KEPT_RELEASE_VARIABLE,
 } from "../../../service/agent_api/mod.ts";
 import { CellError, orElse } from "../../../base/mod.ts";
-import { type Variables, WITHHELD_KEY_MARK } from "../../../cluster/fleet/artifacts/mod.ts";
+import { type Variables, WITHHELD_KEY_MARK } from "../../../fleet/artifacts/mod.ts";
 import { BACKUP_KEY_SECRET, packageManifest, REGISTRY_LOGIN_SECRET } from "../../../package/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
 

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
-import type { SettingsChange, Variables } from "../../../cluster/fleet/artifacts/mod.ts";
-import type { Fleet } from "../../../cluster/fleet/mod.ts";
+import type { SettingsChange, Variables } from "../../../fleet/artifacts/mod.ts";
+import type { Fleet } from "../../../fleet/mod.ts";
 import { recordsFile, sealedFolder } from "../../../host/home/mod.ts";
 import type { SealedPort, SecretValues } from "../../services/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";

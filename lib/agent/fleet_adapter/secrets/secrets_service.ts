@@ -1,7 +1,7 @@
 import type { KeepAnswer, SecretsApi, SecretSetting, SecretStatus } from "../../../service/agent_api/mod.ts";
 import { answerWithin, CellError, SECOND, stageSuffix } from "../../../base/mod.ts";
-import type { Reader } from "../../../cluster/fleet/artifacts/mod.ts";
-import type { DesiredStateEditor, Fleet } from "../../../cluster/fleet/mod.ts";
+import type { Reader } from "../../../fleet/artifacts/mod.ts";
+import type { DesiredStateEditor, Fleet } from "../../../fleet/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
 import { changeSecrets, type LocalServices, missingSecrets, type SecretValues } from "../../services/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";

@@ -3,8 +3,8 @@
  * node does not have the service, it fetches them from the nodes that do.
  */
 import { CellError, NOT_REACHABLE, toCellError } from "../../../base/mod.ts";
-import { Envelope, type Variables } from "../../../cluster/fleet/artifacts/mod.ts";
-import { type Fleet, obeys } from "../../../cluster/fleet/mod.ts";
+import { Envelope, type Variables } from "../../../fleet/artifacts/mod.ts";
+import { type Fleet, obeys } from "../../../fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { type ComparedManifest, comparedManifest, type LocalServices } from "../../services/mod.ts";
 import type { ReleaseMarks } from "../../state/mod.ts";

@@ -2,7 +2,7 @@ import { lstatSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { MS, orElse, toCellError } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
-import { canaryOf, type CodeRecord, type Fleet, type Plan, runningSpeciesOf } from "../../../cluster/fleet/mod.ts";
+import { canaryOf, type CodeRecord, type Fleet, type Plan, runningSpeciesOf } from "../../../fleet/mod.ts";
 import { formatInstanceId, home, NUCLEUS, runDirectory, socketFile } from "../../../host/home/mod.ts";
 import { replaceFile } from "../../../host/sys/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";

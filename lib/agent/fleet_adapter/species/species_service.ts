@@ -1,7 +1,7 @@
 import type { SpeciesApi, SpeciesUse } from "../../../service/agent_api/mod.ts";
 import { CellError, SECOND, sum } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
-import { type Fleet, type Plan, runningSpeciesOf } from "../../../cluster/fleet/mod.ts";
+import { type Fleet, type Plan, runningSpeciesOf } from "../../../fleet/mod.ts";
 import { assertStageReaches } from "../../../service/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import type { SpeciesMonitor } from "./species_monitor.ts";

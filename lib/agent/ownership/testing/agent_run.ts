@@ -1,6 +1,6 @@
 import { CellError, MS, SECOND } from "../../../base/mod.ts";
-import type { FleetCore } from "../../../cluster/fleet/core/mod.ts";
-import { REQUEST_MS_MAX } from "../../../cluster/fleet/exactly_one/lease_renewer.ts";
+import type { FleetCore } from "../../../fleet/core/mod.ts";
+import { REQUEST_MS_MAX } from "../../../fleet/exactly_one/lease_renewer.ts";
 import { type CopyPeer, type CopySettings, Replica, type ReplicaPorts } from "../../../data/replication/mod.ts";
 import { SimulatedDisk } from "../../../data/replication/testing/simulated_disk.ts";
 import { type Copy, Ownership } from "../mod.ts";

@@ -1,6 +1,6 @@
 import { MS, SECOND, tolerating } from "../../../base/mod.ts";
 import { Random } from "../../../base/sim/mod.ts";
-import { CURRENT } from "../../../cluster/fleet/core/testing/hello_service_fixture.ts";
+import { CURRENT } from "../../../fleet/core/testing/hello_service_fixture.ts";
 import { isReserved, minCopiesOf } from "../../../data/replication/mod.ts";
 import { isOfKind, SERVICE } from "./releases.ts";
 import type { SimulatedNode } from "./simulated_node.ts";

@@ -1,5 +1,5 @@
-import type { Release } from "../../../cluster/fleet/core/mod.ts";
-import { wordOf } from "../../../cluster/fleet/core/testing/simulated_agent.ts";
+import type { Release } from "../../../fleet/core/mod.ts";
+import { wordOf } from "../../../fleet/core/testing/simulated_agent.ts";
 
 /** The simulation's only service. */
 export const SERVICE = "orders";

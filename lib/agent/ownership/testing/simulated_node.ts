@@ -1,6 +1,6 @@
 import type { SimulatedClock } from "../../../base/sim/mod.ts";
-import type { SimulatedAgent } from "../../../cluster/fleet/core/testing/simulated_agent.ts";
-import type { PermitSlot } from "../../../cluster/fleet/exactly_one/lease_renewer.ts";
+import type { SimulatedAgent } from "../../../fleet/core/testing/simulated_agent.ts";
+import type { PermitSlot } from "../../../fleet/exactly_one/lease_renewer.ts";
 import { Platter } from "../../../data/replication/testing/simulated_disk.ts";
 import type { Permit } from "../../../host/home/mod.ts";
 import { AgentRun } from "./agent_run.ts";

@@ -4,7 +4,7 @@ import {
   type OwnerKey,
   type StoreReply,
   type StoreRequest,
-} from "../../../cluster/fleet/exactly_one/lease_renewer.ts";
+} from "../../../fleet/exactly_one/lease_renewer.ts";
 import type { OwnerRecord, StoredRecord } from "../../../data/replication/mod.ts";
 
 /** The service's two keys in a linearizable store. The simulation of `exactly_one` runs the lease on the real Raft. */

@@ -1,5 +1,5 @@
 import { backoffMs, CellError, MS, SECOND } from "../../../base/mod.ts";
-import type { Ending, LocalState, Order, Release, SupervisorPort } from "../../../cluster/fleet/core/mod.ts";
+import type { Ending, LocalState, Order, Release, SupervisorPort } from "../../../fleet/core/mod.ts";
 import type { AgentRun } from "./agent_run.ts";
 import { isOfKind, SERVICE } from "./releases.ts";
 import { SimulatedWorker } from "./simulated_worker.ts";

@@ -1,5 +1,5 @@
 import { MS, SECOND } from "../../../base/mod.ts";
-import type { Release } from "../../../cluster/fleet/core/mod.ts";
+import type { Release } from "../../../fleet/core/mod.ts";
 import { ENDLESS_MS } from "../../../host/home/mod.ts";
 import type { AgentRun } from "./agent_run.ts";
 import { isOfKind, SERVICE } from "./releases.ts";

@@ -8,9 +8,9 @@ import {
   STAY_UP_CONDITION,
 } from "../../../base/mod.ts";
 import { Random, type Timeline } from "../../../base/sim/mod.ts";
-import type { Release } from "../../../cluster/fleet/core/mod.ts";
-import { type NodeTraits, wordOf } from "../../../cluster/fleet/core/testing/simulated_agent.ts";
-import { SimulatedFleet } from "../../../cluster/fleet/core/testing/simulated_fleet.ts";
+import type { Release } from "../../../fleet/core/mod.ts";
+import { type NodeTraits, wordOf } from "../../../fleet/core/testing/simulated_agent.ts";
+import { SimulatedFleet } from "../../../fleet/core/testing/simulated_fleet.ts";
 import type { CopySettings } from "../../../data/replication/mod.ts";
 import { Invariants } from "./invariants.ts";
 import type { Mistake } from "./mistakes.ts";

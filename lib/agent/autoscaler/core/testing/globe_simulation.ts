@@ -1,5 +1,5 @@
 import { assert, DAY, MINUTE, SECOND, seededRandom, sum } from "../../../../base/mod.ts";
-import { place, sha256OfText } from "../../../../cluster/fleet/mod.ts";
+import { place, sha256OfText } from "../../../../fleet/mod.ts";
 import { distanceMs, pcaProjection } from "../../../../vivaldi/mod.ts";
 import { SimulatedSwarm } from "../../../../vivaldi/testing/simulated_swarm.ts";
 import type { Matrix } from "../../../../vivaldi/testing/topologies.ts";

@@ -1,0 +1,72 @@
+import { unmetCondition } from "../../base/mod.ts";
+import { copyNodesOf, moveTargetOf } from "./copy_placement.ts";
+import type { FleetCore } from "./fleet_core.ts";
+import { type MemberNode, obeysAll, unfitness } from "./fleet_membership.ts";
+import { type FutileFailover, futileFailover } from "./futile_failover.ts";
+import { preferredOwnerOf } from "./preferred_owner.ts";
+import { type DesiredState, desiredStateOf, type Plan } from "./service_plan.ts";
+
+/** Tells where kept services and their data belong, by the records that this node accepts. */
+export class PlacementView {
+  constructor(private readonly core: FleetCore) {}
+
+  get selfId(): string {
+    return this.core.self.id;
+  }
+
+  nameOf(id: string): string | undefined {
+    return this.core.membership.get(id)?.name;
+  }
+
+  /** The records of a kept service, without the cost of placing it; undefined for any other name. */
+  desiredState(service: string): DesiredState | undefined {
+    const desired = desiredStateOf(service, this.core.records);
+    return desired?.code.releases.length && obeysAll(this.core.self, desired.authors) ? desired : undefined;
+  }
+
+  /** The plan of a kept service. Undefined for any other service, including one whose first release failed. */
+  plan(service: string): Plan | undefined {
+    const plan = this.core.plan(service);
+    return plan?.releases.length && obeysAll(this.core.self, plan.authors) ? plan : undefined;
+  }
+
+  /** Whether placement may choose node `id` for a kept service. */
+  mayRunOn(service: string, id: string): boolean {
+    const [node, desired] = [this.core.membership.get(id), this.desiredState(service)];
+    return node !== undefined && desired !== undefined &&
+      unfitness(node, desired.size.where, desired.authors) === undefined;
+  }
+
+  /** Whether all nodes that placement may choose for a kept service meet a further condition. */
+  runsOnlyWhere(service: string, condition: string): boolean {
+    return this.core.membership.values()
+      .every(({ id, labels }) => unmetCondition([condition], labels) === undefined || !this.mayRunOn(service, id));
+  }
+
+  /** See `futileFailover`, for this node. "unknown" before the other nodes' records have arrived. */
+  futileFailover(): FutileFailover | "unknown" | undefined {
+    const { spreader, membership, self } = this.core;
+    return spreader.isListening ? "unknown" : futileFailover(membership, self.id);
+  }
+
+  /**
+   * Returns the ids of the `count` nodes that should have a copy of a service's data, starting with this node, the
+   * owner. The choice follows `spread`, then prefers the nodes that stay up, and then those in `current`. A missing node
+   * stays listed for `replace_after`, and a drained node until another can replace it. The target of a move is added
+   * beyond `count`, and so is a node that comes and goes until its replacement is ready.
+   *
+   * Without a plan, or before the other nodes' records have arrived, the current nodes stay.
+   */
+  copyNodes(service: string, count: number, current: readonly string[]): readonly string[] {
+    const { core } = this;
+    const plan = core.spreader.isListening ? undefined : this.plan(service);
+    if (plan === undefined) return current;
+    const { context } = core;
+    // A node keeps its copy if a user has moved the data there, or if the data is going to return there.
+    const isPinned = (id: string): boolean =>
+      id === moveTargetOf(plan.size) || id === preferredOwnerOf(plan, core.extensions, context)?.node;
+    const staysUp = (node: MemberNode): boolean =>
+      context.staysUp(node) || (current.includes(node.id) && isPinned(node.id));
+    return copyNodesOf(plan, core.self, count, current, { ...context, staysUp });
+  }
+}

@@ -1,0 +1,69 @@
+import { NOT_REACHABLE } from "../../base/mod.ts";
+import { areMutualManagers, copyWaitText, hasUsableCopy, reachOf } from "./copy_placement.ts";
+import type { FleetCore } from "./fleet_core.ts";
+import { dataReportsOf, isSingle, leftCopiesOf } from "./data_placement.ts";
+import type { SizeRecord, Sizing, VersionId } from "./record_types.ts";
+import { filesAtTargetText } from "./service_status_report.ts";
+import { MOVES_MAX } from "./size_codec.ts";
+import { unfitness } from "./fleet_membership.ts";
+import { movesAfter } from "./service_record_edits.ts";
+import { type Plan, planOf } from "./service_plan.ts";
+import { trialAfterMove } from "./size_trial.ts";
+import { DATA_STAYS, refusal, stoppedText } from "./change_refusals.ts";
+
+/** A `cell move` between two nodes, given by id. */
+export interface MoveRequest {
+  readonly from: string;
+  readonly to: string;
+  readonly leavesData: boolean;
+}
+
+/** Returns a service's settings after a move. Throws like `ServiceChanges.move`. */
+export function movedSizing(
+  core: FleetCore,
+  plan: Plan,
+  { from, to, leavesData }: MoveRequest,
+  newId: () => VersionId,
+): Sizing {
+  const { service } = plan;
+  const { context, self } = core;
+  const [source, target] = [context.membership.get(from), context.membership.get(to)];
+  const refuse = (why: string): never => {
+    throw refusal(`moving ${service} from ${source?.name ?? from} to ${target?.name ?? to}: ${why}`);
+  };
+  if (plan.size.keep === "every-node") refuse("it runs on every node. cell drain takes it off one");
+  if (from === to) refuse("these are the same node");
+  if (plan.copies?.candidates.length === 0) refuse(copyWaitText(plan, reachOf(context))!);
+  if (!plan.ownShares.has(from)) {
+    const names = [...plan.ownShares.keys()].map((id) => context.membership.get(id)!.name).sort();
+    refuse(`it has no replica there. ${names.length === 0 ? "It runs nowhere" : `It runs on ${names.join(", ")}`}`);
+  }
+  const where = [...plan.size.where, ...plan.before?.size.where ?? []];
+  const reason = target?.isLive ? unfitness(target, where, [...plan.authors, self]) : `is ${NOT_REACHABLE}`;
+  if (reason !== undefined) refuse(`${target?.name ?? to} ${reason}`);
+  if (plan.copies !== undefined) {
+    if (!areMutualManagers(source!, target!)) {
+      refuse("its data is copied only between nodes that are managers of each other");
+    }
+    if (plan.size.isStopped && !hasUsableCopy(plan.reports.get(to))) refuse(stoppedText(service));
+  } else if (!leavesData && (plan.dataNode === source || plan.reports.get(from)?.status.hasData)) {
+    refuse(`${DATA_STAYS}. --leave-data starts it ${filesAtTargetText(plan, to)}`);
+  }
+  const movesId = newId();
+  const sharesWith = (moves: SizeRecord["moves"]) =>
+    planOf({ ...plan, size: { ...plan.size, id: movesId, moves, movesId } }, context).ownShares;
+  // For a service with a single replica, also exclude the other nodes that have its files. The placement would
+  // otherwise prefer them to the move's target.
+  const reports = isSingle(plan.size) ? [...plan.reports.values()] : [];
+  const others = [...dataReportsOf(plan.size, reports), ...leftCopiesOf(plan.size, reports)];
+  const left = others.map(({ node }) => node.id).filter((id) => id !== from && id !== to);
+  const moves = plan.copies !== undefined
+    ? [{ node: to, replicas: 1 }, { node: from, replicas: 0 }]
+    : movesAfter(plan, from, to, leavesData ? left : [], sharesWith) ??
+      refuse(`its record has room for the places of ${MOVES_MAX} nodes. Choose nodes with --where instead`);
+  // In settings without `[cell.data]`, a move source means that its files are given up. A move of copies gives none up.
+  const keepsSource = plan.copies !== undefined && plan.before?.size.hasCopies === false;
+  const made = moves.filter((move) => !plan.size.moves.includes(move) && !(keepsSource && move.node === from));
+  const trial = plan.size.trial && trialAfterMove(plan.size.trial, from, to, made, movesId);
+  return { ...plan.size, moves, movesId, trial };
+}

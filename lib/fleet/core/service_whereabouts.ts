@@ -1,0 +1,86 @@
+/**
+ * Looks up any service, kept or not, in the records: where it is deployed, where its files are, and why no instance
+ * answers.
+ */
+import { abbreviatedList, isMinority, NOT_REACHABLE, stageSuffix } from "../../base/mod.ts";
+import type { Whereabouts } from "../../service/agent_api/mod.ts";
+import type { FleetCore } from "./fleet_core.ts";
+import { type Report, reportsOf } from "./service_plan.ts";
+import { waitText } from "./service_status_report.ts";
+import { reachOf } from "./copy_placement.ts";
+
+/** The maximum number of nodes listed in a message. */
+const NAMED_MAX = 3;
+
+/** The reason why a deployed service cannot be called now. */
+export interface Absence {
+  readonly message: string;
+  /** True if the service is waiting for an absent node; false if an instance is about to start. */
+  readonly isAway: boolean;
+}
+
+/** See `FleetApi.whereabouts`. */
+export function whereaboutsOf(service: string, core: FleetCore): Whereabouts {
+  const others = [...reportsOf(service, core.context).values()].filter(({ node }) => node.id !== core.self.id);
+  const here = core.records.table.get("holding", service, core.self.id)?.body;
+  const absence = absenceOf(service, core);
+  const isByHand = here?.isByHand || others.some(({ status }) => status.isByHand);
+  const isStaged = !isByHand && core.plan(service)?.size.isStaged;
+  return {
+    ...isStaged && { stage: stageSuffix(service) ?? "" },
+    absence: absence?.isAway ? absence.message : null,
+    deployedOn: namesOf(others.filter(({ node, status }) => node.isLive && (status.isHeld || status.isByHand))),
+    filesOn: here?.hasData && here.isDataWanted ? [] : namesOf(
+      others.filter(({ status }) => status.isDataWanted && status.hasData && !status.isHeld)
+        .filter(({ status }) => !(status.isByHand && here?.isByHand)),
+    ),
+  };
+}
+
+/** Reports whether any node has the service as a single-node deployment instead of a kept service. */
+export function isDeployedByHand(service: string, core: FleetCore): boolean {
+  return reportsOf(service, core.context).values().some(({ status }) => status.isByHand);
+}
+
+/**
+ * Explains why no instance of a service answers. Returns undefined if no other node has the service, or if it is
+ * stopped.
+ */
+export function absenceOf(service: string, core: FleetCore): Absence | undefined {
+  const { context, self } = core;
+  const plan = core.plan(service);
+  if (plan === undefined || plan.releases.length === 0) {
+    const deployed = [...reportsOf(service, context).values()]
+      .filter(({ node, status }) => status.isByHand && node.id !== self.id);
+    const live = deployed.filter(({ node }) => node.isLive);
+    if (live.length > 0) {
+      return { message: `${service} is starting on ${abbreviatedList(namesOf(live))}`, isAway: false };
+    }
+    if (deployed.length === 0) return undefined;
+    return { message: `${service} is deployed on ${awayText(namesOf(deployed))}`, isAway: true };
+  }
+  if (plan.size.isStopped) return undefined;
+  const absent = isMinority(reachOf(context)) ? `is ${NOT_REACHABLE}` : "does not run";
+  const wait = waitText(plan, context);
+  if (wait !== undefined) return { message: `${service} ${absent}: ${wait}`, isAway: true };
+  const namesOfIds = (ids: Iterable<string>) => [...ids].map((id) => context.membership.get(id)!.name).sort();
+  if (plan.live.length > 0) {
+    const reasons = core.report(plan).service.holders.flatMap(({ node, reason }) =>
+      reason === null ? [] : [`; ${node}: ${reason.split("\n")[0]}`]
+    );
+    const nodes = abbreviatedList(namesOfIds(plan.live));
+    return { message: `${service} is starting on ${nodes}${reasons.slice(0, NAMED_MAX).join("")}`, isAway: false };
+  }
+  const held = [...plan.reports.values()].filter(({ node, status }) => status.isHeld && !node.isLive);
+  const awaited = plan.shares.size > 0 ? namesOfIds(plan.shares.keys()) : namesOf(held);
+  const why = awaited.length > 0 ? `it waits for ${awayText(awaited)}` : core.report(plan).service.problems.join("; ");
+  return { message: `${service} ${absent}: ${why}`, isAway: true };
+}
+
+function awayText(names: readonly string[]): string {
+  return `${abbreviatedList(names)}, which ${names.length === 1 ? "is" : "are"} away`;
+}
+
+function namesOf(reports: readonly Report[]): string[] {
+  return reports.map(({ node }) => node.name).sort();
+}

@@ -1,0 +1,452 @@
+import type { KeepAnswer, KeepRequest, ScalingChange } from "../service/agent_api/mod.ts";
+import { CellError, decodeConditions, isMachineTerm, KeyedMutex, nameList } from "../base/mod.ts";
+import {
+  canaryOf,
+  type Change,
+  isDeployedByHand,
+  nodesRepeatingHook,
+  nodesWithWantedData,
+  OBSERVE_MS_DEFAULT,
+  type Release,
+  reportsOf,
+  runningSpeciesOf,
+  type SecretChange,
+  type Sizing,
+} from "./core/mod.ts";
+import type { FleetDriver } from "./fleet_driver.ts";
+import type { FleetSession } from "./core_io_session.ts";
+import { asExactlyOne, assertReplicas, sizingOf, withinBounds } from "./sizing_validation.ts";
+import {
+  assertMayFollowCallers,
+  type RuleCheck,
+  withFixedNumber,
+  withFreeNumber,
+  withRules,
+} from "./deploy_scaling_rules.ts";
+import { readRepair } from "./read_repair.ts";
+import type { ArtifactsPort, DeployPort, LeasePort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
+import { inheritedSettings, TRIAL_WAIT_MS_MAX, waitForSecretsRollout } from "./secret_safety_checks.ts";
+import {
+  assertCanary,
+  assertMayOverlap,
+  assertParallel,
+  assertPlainTakeover,
+  conditionsBeside,
+} from "./species_checks.ts";
+
+/** The dependencies of a `DesiredStateEditor`. */
+export interface EditorOptions {
+  readonly fleet: FleetDriver;
+  readonly deploys: DeployPort;
+  readonly artifacts: ArtifactsPort;
+  readonly leases: LeasePort;
+}
+
+/**
+ * Applies the changes that commands request, one at a time per service. Each change is validated, its package is copied
+ * to other nodes, and its records are on disk before the caller or any other node sees it.
+ */
+export class DesiredStateEditor {
+  readonly #changes = new KeyedMutex();
+
+  constructor(private readonly options: EditorOptions) {}
+
+  /** See `FleetApi.keep`. */
+  async keep(request: KeepRequest): Promise<KeepAnswer> {
+    const { service, package: sha256 } = request;
+    const { fleet, deploys, artifacts } = this.options;
+    const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
+    const species = await deploys.inspect(request);
+    const check = await deploys.ruleCheck(service, sha256);
+    return await this.#serialized(service, async (session) => {
+      const { changes, core } = session;
+      await this.#mergeIfPossible(session, service);
+      const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
+      const { current, sizing, sizingNow, canary } = await this.#checked(session, request, species, check);
+      const wasCopied = fleet.plan(service)?.size.hasCopies === true;
+      if (sizing.hasCopies && !wasCopied) await this.options.leases.assertPossible(service);
+      const env = request.env ?? (current === undefined ? deploys.environmentOf(service) : undefined);
+      const continued = current === undefined
+        ? inheritedSettings(session, deploys, request)
+        : changes.tried(service, sha256)!.settings;
+      const release = { service, package: sha256, settings: continued, where: sizing.where };
+      const { settings, warnings: ofArtifacts } = await artifacts.prepare(release, { env, current });
+      warnings.push(...ofArtifacts);
+      this.#assertStill(session, service, current);
+      const code = core.records.table.get("code", service);
+      const isSame = current?.package === sha256 && current.settings === settings && core.records.canTravel(code!);
+      const share = isSame ? canaryOf(changes.require(service))?.share : undefined;
+      // Redeploying a canary's code with a different share restarts the canary. Redeploying it without a share rolls it
+      // out.
+      if (isSame && (share === undefined || share === canary)) {
+        // No canary starts, so drop the placement conditions that a canary would need.
+        const configured = share === canary
+          ? sizingNow
+          : (await this.#checked(session, { ...request, canary: undefined }, species, check)).sizingNow;
+        this.#assertStill(session, service, current);
+        const resized = changes.configure(service, configured());
+        await session.commit(service, resized);
+        return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured", warnings);
+      }
+      const next = changes.release(
+        service,
+        { package: sha256, species, settings },
+        request.observeMs ?? OBSERVE_MS_DEFAULT,
+        0,
+        { ...request, canary },
+      );
+      await session.commit(service, changes.publish(service, sizingNow(), next));
+      if (current === undefined) artifacts.endWaiting(service, next.id);
+      return answerOf(service, next.releases[0]!, current === undefined ? "created" : "swapping", warnings);
+    });
+  }
+
+  /**
+   * Validates a deploy request like `keep`, without applying it. Returns the service's settings before (`size`) and
+   * after (`sizing`), and the release whose variables are inherited.
+   */
+  async check(request: KeepRequest): Promise<{ size: Sizing | undefined; sizing: Sizing; tried: Release | undefined }> {
+    const { service } = request;
+    const species = await this.options.deploys.inspect(request);
+    const check = await this.options.deploys.ruleCheck(service, request.package);
+    return await this.#serialized(service, async (session) => {
+      const { sizing } = await this.#checked(session, request, species, check);
+      return {
+        size: session.changes.current(service)?.size,
+        sizing,
+        tried: session.changes.tried(service, request.package),
+      };
+    });
+  }
+
+  /**
+   * See `FleetApi.rollback`. If `restored` is given, the rollback also applies those settings, and creates no new
+   * release if the target's code is already running.
+   */
+  rollback(service: string, to: number | undefined, restored?: Partial<Sizing>): Promise<KeepAnswer> {
+    return this.#serialized(service, async (session) => {
+      const { changes } = session;
+      await this.#mergeIfPossible(session, service);
+      const { releases: [current], trial } = changes.require(service);
+      const earlier = changes.earlier(service, to);
+      if (earlier.id === current?.id && trial === undefined && !restored) {
+        return answerOf(service, earlier, "unchanged", []);
+      }
+      return await this.#repeat(
+        session,
+        service,
+        [earlier, ...changes.survivors(service, earlier.species, "rollback")],
+        restored,
+      );
+    });
+  }
+
+  /**
+   * Removes one API version (species) of a service, by republishing the newest remaining release without it. Throws
+   * NOT_FOUND or FAILED_PRECONDITION.
+   */
+  removeSpecies(service: string, species: string): Promise<KeepAnswer> {
+    return this.#serialized(service, async (session) => {
+      await this.#mergeIfPossible(session, service);
+      return await this.#repeat(session, service, session.changes.withoutSpecies(service, species), undefined);
+    });
+  }
+
+  /** Republishes the earlier release `first` under a new release number. The releases in `beside` run alongside it. */
+  async #repeat(
+    session: FleetSession,
+    service: string,
+    [first, ...beside]: readonly Release[],
+    restored: Partial<Sizing> | undefined,
+  ): Promise<KeepAnswer> {
+    const [{ changes }, { deploys }, earlier] = [session, this.options, first!];
+    const { releases: [current], size, before, trial } = changes.require(service);
+    const asked = before?.size ?? size;
+    const where = withConditions(
+      restored?.where ?? asked.where,
+      await conditionsBeside(service, await deploys.conditionsOf({ ...earlier, service }), beside, deploys),
+    );
+    const conditions = decodeConditions(where);
+    if (beside.length > 0) {
+      assertMayOverlap(`rolling ${service} back beside its other species`, {
+        keep: restored?.keep ?? size.keep,
+        ...conditions,
+      });
+    }
+    if (conditions.hasCopies && size.keep !== "exactly-one") await this.options.leases.assertPossible(service);
+    // While a release is on trial, refuse a rollback that adds or removes `[cell.data]`. Such a rollback restores the
+    // settings from before the trial, which would not fit the restored release.
+    if (before !== undefined && earlier.id !== trial?.id && conditions.hasCopies !== asked.hasCopies) {
+      const why = `release ${earlier.number} differs in [cell.data], and a roll-out is under way. Roll that back first`;
+      throw new CellError("FAILED_PRECONDITION", `rolling ${service} back: ${why}`, { data: { started: false } });
+    }
+    const release = { service, package: earlier.package, settings: earlier.settings, where };
+    const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });
+    await this.options.deploys.assertHostsFree(service, earlier.package, restored ? "siblings" : []);
+    this.#assertStill(session, service, current);
+    const code = changes.rollback(service, earlier, settings, beside, conditions);
+    const [proved] = changes.proved(service);
+    const runsAlready = proved?.id === current?.id && current?.package === earlier.package &&
+      current.settings === settings;
+    // Keep `exactly-one` during the rollback: the code that is being replaced has never run beside another instance.
+    const isExactlyOne = conditions.hasCopies || (size.keep === "exactly-one" && !runsAlready);
+    const sizing = {
+      ...restored ? changes.sizing(service, { ...restored, where }) : changes.require(service).size,
+      ...conditions,
+      ...isExactlyOne && { keep: "exactly-one" as const },
+    };
+    if (where.join() !== asked.where.join()) {
+      changes.assertPlaceable(service, sizing);
+      changes.assertDataStays(service, sizing);
+      changes.assertOneSetOfFiles(service, sizing);
+    }
+    changes.assertOnePerNode(service, sizing);
+    if (restored && runsAlready) {
+      const resized = changes.resize(service, sizing);
+      await session.commit(service, resized);
+      return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured", warnings);
+    }
+    const older = proved?.id === earlier.id ? [] : nodesRepeatingHook(conditions, session.core.membership.values());
+    const ofOlder = older.length === 0 ? [] : [
+      `${service}: this rollback is not undone if it fails, because cell on ${nameList(older)} is too old for that. ` +
+      "If it fails, roll back once more",
+    ];
+    await session.commit(service, changes.publish(service, sizing, code));
+    return answerOf(service, code.releases[0]!, "swapping", [...warnings, ...ofOlder]);
+  }
+
+  /**
+   * Rolls out the current code with the secrets `names` set or removed. `seal` derives the new settings from the
+   * current ones. If the service has no release, calls `setAside` instead and returns null. Throws NOT_FOUND if the
+   * service's records were not written by a manager of this node.
+   */
+  amend(
+    service: string,
+    names: readonly string[],
+    seal: (current: ReleaseArtifacts, atMs: number) => Promise<PreparedSettings>,
+    setAside: () => Promise<void>,
+  ): Promise<KeepAnswer | null> {
+    const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
+    return this.#serialized(service, async (session) => {
+      const { changes, core, secrets } = session;
+      secrets.assertNoCanary(service);
+      await this.#mergeIfPossible(session, service);
+      const warnings = await waitForSecretsRollout(this.options.fleet, this.options.artifacts, service, untilMs);
+      if (core.plan(service)?.releases[0] === undefined) return await setAside().then(() => null);
+      const { releases, size } = changes.require(service);
+      const current = releases[0]!;
+      changes.assertPlaceable(service, size);
+      const release = { ...current, service, where: size.where };
+      const listed = await this.options.artifacts.listedSecrets(release);
+      const atMs = Math.max(...names.map((name) => secrets.nextAtMs(service, name, listed, Date.now())));
+      const { settings, warnings: ofArtifacts } = await seal(release, atMs);
+      warnings.push(...ofArtifacts);
+      const after = await this.options.artifacts.listedSecrets({ ...release, settings });
+      // Record a change only for the secrets that really changed. An unchanged secret keeps its old `setAtMs`, so
+      // recording a later change would make every release seem to have an outdated value.
+      const changed = names.flatMap((name) => {
+        const secret = after.find((one) => one.name === name);
+        return secret === undefined || secret.setAtMs === atMs ? [{ name, atMs, isRemoved: secret === undefined }] : [];
+      });
+      this.#assertStill(session, service, current);
+      if (settings === current.settings) return answerOf(service, current, "unchanged", warnings);
+      const drafts = secrets.change(service, changed, settings, OBSERVE_MS_DEFAULT);
+      await session.commitDrafts(drafts);
+      const [next] = drafts.flatMap(({ body }) => body.kind === "code" ? body.releases : []);
+      return answerOf(service, next!, "swapping", warnings);
+    });
+  }
+
+  /** The changes of secrets that a release lacks, by default the current one. Throws UNAVAILABLE. */
+  async missedSecrets(service: string, release?: Release): Promise<SecretChange[]> {
+    const { fleet, artifacts } = this.options;
+    if (!fleet.session?.secrets.latest(service).length) return [];
+    const judged = release ?? fleet.plan(service)!.releases[0]!;
+    const listed = await artifacts.listedSecrets({ ...judged, service, where: [] });
+    return fleet.session?.secrets.missed(service, judged.id, listed) ?? [];
+  }
+
+  /**
+   * Republishes the current release with the secret changes that it lacks. `writer` is a node that made such a change.
+   */
+  mergeSecrets(service: string, writer: string): Promise<void> {
+    return this.#serialized(service, (session) => this.#merge(session, service), writer);
+  }
+
+  /** Changes a kept service's replica count, placement or scaling settings. Throws NOT_FOUND. */
+  resize(service: string, change: (before: Sizing) => Partial<Sizing>): Promise<void> {
+    return this.#edit(service, ({ changes }) => {
+      const sizing = changes.adjusted(service, change);
+      changes.assertDataStays(service, sizing);
+      changes.assertOnePerNode(service, sizing);
+      return changes.resize(service, sizing);
+    });
+  }
+
+  /** Sets a fixed number of replicas, and starts the service if it is stopped. */
+  scale(service: string, count: number): Promise<void> {
+    assertReplicas(service, count, 0);
+    return this.resize(service, (before) => {
+      if (before.keep !== "exactly-one") {
+        return withinBounds(service, { ...withFixedNumber(before, count), isStopped: false }, true);
+      }
+      if (count === 1) return { isStopped: false };
+      const other = before.hasCopies
+        ? "[cell.data] allows one instance"
+        : "cell deploy FILE --keep COUNT ends the exactly-one guarantee";
+      const advice = `cell stop ${service} ends it; ${other}`;
+      throw new CellError("FAILED_PRECONDITION", `scaling ${service}: it is kept as exactly-one. ${advice}`);
+    });
+  }
+
+  /** Turns autoscaling back on, with the given bounds and rules. */
+  free(service: string, change: ScalingChange, check: RuleCheck): Promise<void> {
+    return this.resize(service, (before) => {
+      if (typeof before.keep === "number") return withinBounds(service, withFreeNumber(before, change, check), false);
+      throw new CellError("FAILED_PRECONDITION", `scaling ${service} by its load: it is kept as ${before.keep}`);
+    });
+  }
+
+  remove(service: string): Promise<void> {
+    return this.#serialized(service, async (session) => {
+      await session.commit(service, session.changes.remove(service));
+      this.options.artifacts.endWaiting(service);
+    });
+  }
+
+  /** Removes a service whose first deploy is being undone. `saveSecrets` runs first. */
+  withdraw(service: string, saveSecrets: () => Promise<void>): Promise<void> {
+    return this.#serialized(service, async (session) => {
+      await saveSecrets();
+      await session.commit(service, session.changes.remove(service));
+    });
+  }
+
+  /** Moves a service's replicas between two nodes. `from` and `to` are node ids. */
+  move(service: string, from: string, to: string, leavesData: boolean): Promise<void> {
+    const move = (session: FleetSession) =>
+      session.commit(service, session.changes.move(service, from, to, leavesData));
+    return this.#serialized(service, move, from);
+  }
+
+  /**
+   * Throws if the cluster cannot run a deploy. The returned `sizingNow` applies the request to the service's settings
+   * as they are when it is called.
+   */
+  async #checked(
+    { changes, core }: FleetSession,
+    request: KeepRequest,
+    species: string,
+    check: RuleCheck,
+  ): Promise<{ current: Release | undefined; canary: number | undefined; sizing: Sizing; sizingNow(): Sizing }> {
+    const { service } = request;
+    const { deploys, leases } = this.options;
+    const tried = changes.tried(service, request.package);
+    const ofPackage = await deploys.conditionsOf(
+      { service, package: request.package, settings: tried?.settings },
+      request.env ?? (tried === undefined ? deploys.environmentOf(service) : undefined),
+    );
+    const before = changes.current(service);
+    const proved = changes.proved(service);
+    const beside = changes.survivors(service, species, request.parallel ? "parallel" : "deploy");
+    // A first release cannot be a canary, because there is no release to compare it with.
+    const canary = proved.length === 0 ? undefined : request.canary;
+    const conditions = await conditionsBeside(
+      service,
+      ofPackage,
+      [...beside, ...proved.slice(0, Number(canary !== undefined))],
+      deploys,
+    );
+    const given = sizingOf(decodeConditions(ofPackage).hasCopies ? asExactlyOne(request) : request, before?.size.keep);
+    const asked = { ...given, where: withConditions(given.where ?? before?.size.where ?? [], conditions) };
+    const sizingNow = () =>
+      withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
+    const sizing = sizingNow();
+    const [filesOn] = deploys.hasData(service) ? [core.self] : nodesWithWantedData(reportsOf(service, core.context));
+    assertMayFollowCallers(service, sizing, before?.size, filesOn?.name);
+    if (proved.length === 0 && isDeployedByHand(service, core)) assertPlainTakeover(request);
+    if (beside.length > 0) assertMayOverlap(`deploying ${service} beside its other species`, before!.size, sizing);
+    if (request.parallel) assertParallel(service, species, proved);
+    if (canary !== undefined) {
+      assertMayOverlap(`deploying a canary of ${service}`, before!.size, sizing);
+      assertCanary(service, species, proved, before!.size, sizing);
+    }
+    changes.assertPlaceable(service, sizing);
+    changes.assertOnePerNode(service, sizing);
+    changes.assertOneSetOfFiles(service, sizing);
+    if (!request.leaveData) changes.assertDataStays(service, sizing);
+    // An exactly-one service needs the Raft store for its lease. Do not check for the store if the service has
+    // `[cell.data]`, because the deploy command then creates it after its preview.
+    if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep && !sizing.hasCopies) {
+      await leases.assertPossible(service);
+    }
+    const [current] = before?.releases ?? [];
+    // Skip the compatibility check if the current release fails on all nodes, since it has no callers to break.
+    const holders = before && core.report(before).service.holders;
+    const isDown = holders?.every(({ state, up }) => state === "failed" && up === 0) && holders.length > 0;
+    // Still check compatibility if earlier API versions are running, since they may have callers.
+    const running = runningSpeciesOf(before?.releases ?? []);
+    const isReplacing = !request.parallel && (!isDown || running.length > 1);
+    if (!request.force && isReplacing) await deploys.assertCompatible(request, running);
+    return { current, canary, sizing, sizingNow };
+  }
+
+  async #merge(session: FleetSession, service: string): Promise<void> {
+    const { releases: [current] = [], size } = session.changes.current(service) ?? {};
+    const missed = await this.missedSecrets(service, current);
+    if (missed.length === 0 || current === undefined) return;
+    const { settings } = await this.options.artifacts.merge({ ...current, service, where: size!.where }, missed);
+    this.#assertStill(session, service, current);
+    await session.commitDrafts(session.secrets.merge(service, settings));
+  }
+
+  /**
+   * Merges missed secret changes before an edit. Ignores a failure, because if no node has the secrets, the user must
+   * be able to set them again.
+   */
+  async #mergeIfPossible(session: FleetSession, service: string): Promise<void> {
+    await this.#merge(session, service).catch(() => {});
+  }
+
+  #edit(service: string, change: (session: FleetSession) => Change): Promise<void> {
+    return this.#serialized(service, (session) => session.commit(service, change(session)));
+  }
+
+  #serialized<T>(service: string, work: (session: FleetSession) => Promise<T>, source?: string): Promise<T> {
+    const open = () => this.options.fleet.opened(`changing ${service}`);
+    return this.#changes.run(service, async () => {
+      await readRepair((await open()).core, service, source);
+      return await work(await open());
+    });
+  }
+
+  /**
+   * Throws ABORTED if another release has replaced `current`. The change in progress is based on `current`, and could
+   * lack a secret of the newer release.
+   */
+  #assertStill(session: FleetSession, service: string, current: Release | undefined): void {
+    const isSame = session.changes.current(service)?.releases[0]?.id === current?.id;
+    if (isSame && session === this.options.fleet.session) return;
+    throw new CellError(
+      "ABORTED",
+      `changing ${service}: it was changed elsewhere meanwhile. Nothing was done; try again`,
+      {
+        retryable: true,
+      },
+    );
+  }
+}
+
+/** Returns `where` with the previous package's conditions replaced by `ofPackage`. The user's conditions stay. */
+function withConditions(where: readonly string[], ofPackage: readonly string[]): string[] {
+  return [...where.filter((condition) => !isMachineTerm(condition)), ...ofPackage];
+}
+
+function answerOf(
+  service: string,
+  { id, number, species, again }: Release,
+  action: KeepAnswer["action"],
+  warnings: readonly string[],
+): KeepAnswer {
+  return { service, release: number, id, species, action, again: again === 0 ? null : again, warnings: [...warnings] };
+}

@@ -1,0 +1,52 @@
+import { SECOND, toCellError } from "../../base/mod.ts";
+import { AGENT_KEY_PREFIX, isSilence, type Item, type StoreClient } from "../../store/client/mod.ts";
+import { LEASE_MS, type OwnerKey, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
+
+/**
+ * Sends a `LeaseRenewer` request to the store. Every call is safe to repeat. A lease counts as this node's only if the
+ * key also has this node's name, because a recreated store reuses lease ids. Throws like `StoreClient.ask`.
+ */
+export async function askStore(
+  client: StoreClient,
+  request: StoreRequest,
+  { service, node }: { readonly service: string; readonly node: string },
+): Promise<StoreReply> {
+  const key = AGENT_KEY_PREFIX + service;
+  const readKey = async () => ownerKeyOf(await client.ask("read", { key }, REQUEST_MS_MAX));
+  switch (request.kind) {
+    case "look":
+      return { key: await readKey() };
+    case "claim": {
+      const { lease } = await client.ask("lease", { ttl_secs: LEASE_MS / SECOND }, REQUEST_MS_MAX);
+      const range = { op: "range", key } as const;
+      const { results } = await client.ask("txn", {
+        if: [{ key, exists: false }],
+        then: [{ op: "write", key, value: node, lease }, range],
+        else: [range],
+      }, REQUEST_MS_MAX);
+      return { key: ownerKeyOf(results.at(-1)?.items?.[0]), lease };
+    }
+    case "renew": {
+      const kept = await client.ask("keep_alive", { lease: request.lease }, REQUEST_MS_MAX).catch(unlessEnded);
+      const found = await readKey();
+      return { key: found, lease: found?.owner === node ? kept?.lease : undefined };
+    }
+    case "revoke": {
+      const found = await readKey();
+      if (found?.lease !== request.lease || found.owner !== node) return { key: found };
+      await client.ask("revoke", { lease: request.lease }, REQUEST_MS_MAX).catch(unlessEnded);
+      return { key: undefined };
+    }
+  }
+}
+
+function ownerKeyOf(item: Item | null | undefined): OwnerKey | undefined {
+  return item == null ? undefined : { lease: item.lease ?? 0, fence: item.create_revision, owner: String(item.value) };
+}
+
+/** Rethrows everything but the store's answer that a lease has ended. */
+function unlessEnded(thrown: unknown): undefined {
+  const error = toCellError(thrown);
+  if (error.code !== "NOT_FOUND" || isSilence(error)) throw error;
+  return undefined;
+}

@@ -1,0 +1,86 @@
+import { MS } from "../../../base/mod.ts";
+import { type Action, type Answer, encodeCommand, type KeyValueStore } from "../../../store/kv/mod.ts";
+import { RetryingClient, type StoreGroup } from "../../../store/kv/testing/retrying_client.ts";
+import { SimulatedLeaseExpirers } from "../../../store/kv/testing/simulated_lease_expirers.ts";
+import { LEASE_MS, type OwnerKey, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "../lease_renewer.ts";
+
+const KEY = "holder";
+const EXPIRY_TICK_MS = 200 * MS;
+const WAY_MS = 3 * MS;
+
+/** Carries the requests of agents to the real Raft and key-value store in the simulator, step by step as `askStore` does. */
+export class SimulatedStore {
+  readonly #asker: RetryingClient;
+  readonly #expirers: SimulatedLeaseExpirers;
+
+  /** `passes` says whether a message gets from one machine to another now. */
+  constructor(private readonly group: StoreGroup, private readonly passes: (from: string, to: string) => boolean) {
+    this.#asker = new RetryingClient(group);
+    this.#expirers = new SimulatedLeaseExpirers(this.#asker, EXPIRY_TICK_MS);
+  }
+
+  /** Asks a member that takes itself for the leader, also a deposed one. `done` is called once. */
+  ask(node: string, request: StoreRequest, done: (reply: StoreReply) => void): void {
+    const { timeline, chance, up } = this.group;
+    let isDone = false;
+    const finish = (reply: StoreReply): void => {
+      if (!isDone) done(reply);
+      isDone = true;
+    };
+    timeline.after(REQUEST_MS_MAX, () => finish({ failure: "silence" }));
+    const leader = chance.pick(up.filter(({ id, raft }) => raft.isLeader && this.passes(node, id)))?.id;
+    if (leader === undefined) return;
+    const reply = (store: KeyValueStore, lease?: number): void => {
+      const key = keyIn(store);
+      // Some answers are held up on their way.
+      const wayMs = chance.withProbability(0.02) ? chance.next() * REQUEST_MS_MAX : WAY_MS;
+      timeline.after(wayMs, () => this.passes(leader, node) && finish({ key, lease }));
+    };
+    this.#serve(leader, node, request, reply);
+  }
+
+  #serve(
+    leader: string,
+    node: string,
+    request: StoreRequest,
+    reply: (store: KeyValueStore, lease?: number) => void,
+  ): void {
+    const read = (done: (store: KeyValueStore) => void): void =>
+      this.#asker.on(leader, (member) => member.read((machine) => machine && done(machine.store)));
+    const command = (action: Action, done: (store: KeyValueStore, answer: Answer) => void): void =>
+      this.#asker.on(leader, (member) =>
+        member.propose(encodeCommand({ caller: "nucleus", action }), (index) => {
+          if (index !== undefined) done(member.machine.store, member.machine.answer!);
+        }));
+    switch (request.kind) {
+      case "look":
+        return read(reply);
+      case "claim":
+        return command({ kind: "grant_lease", ttlMs: LEASE_MS }, (_, answer) => {
+          if (answer.kind === "lease") command(claim(node, answer.lease), (store) => reply(store, answer.lease));
+        });
+      case "renew":
+        return read((store) => {
+          if (store.lease(request.lease) === undefined) reply(store);
+          else this.#expirers.keepAlive(leader, request.lease, (kept) => reply(kept, request.lease));
+        });
+      case "revoke":
+        return command({ kind: "end_leases", leases: [request.lease] }, (store) => reply(store));
+    }
+  }
+}
+
+function claim(node: string, lease: number): Action {
+  const put = { kind: "put", key: KEY, value: new TextEncoder().encode(node), isText: true, lease } as const;
+  return {
+    kind: "transaction",
+    conditions: [{ kind: "exists", key: KEY, expected: false }],
+    success: [put],
+    failure: [],
+  };
+}
+
+function keyIn(store: KeyValueStore): OwnerKey | undefined {
+  const [item] = store.range("nucleus", { key: KEY }).items;
+  return item && { lease: item.lease, fence: item.createRevision, owner: new TextDecoder().decode(item.value) };
+}

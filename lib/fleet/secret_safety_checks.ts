@@ -1,0 +1,66 @@
+/** The checks that keep a deploy from losing secrets, or from giving them to more nodes than anybody has asked for. */
+import type { KeepRequest } from "../service/agent_api/mod.ts";
+import { CellError, MS, SECOND } from "../base/mod.ts";
+import { obeys } from "./core/mod.ts";
+import type { FleetDriver } from "./fleet_driver.ts";
+import type { FleetSession } from "./core_io_session.ts";
+import type { ArtifactsPort, DeployPort } from "./agent_interfaces.ts";
+
+/**
+ * How long a new release waits for a roll-out of secrets, counted from the start of its call, which times out after 30
+ * s.
+ */
+export const TRIAL_WAIT_MS_MAX = 20 * SECOND;
+/** The maximum poll interval. A trial can also end by a timeout, without an event. */
+const POLL_MS_MAX = 500 * MS;
+
+/**
+ * Waits while a change of secrets is on trial. A new release would replace that trial, and would restore the old
+ * secrets if it failed. Does not wait for a trial that every node has skipped, since the new release may be the fix.
+ * Returns warnings. Throws ABORTED at `untilMs`, by the monotonic clock.
+ */
+export async function waitForSecretsRollout(
+  fleet: FleetDriver,
+  artifacts: ArtifactsPort,
+  service: string,
+  untilMs: number,
+): Promise<string[]> {
+  const { trial, releases: [, fallback] = [] } = fleet.plan(service) ?? {};
+  if (trial === undefined || !await artifacts.changesSecrets(service, trial, fallback)) return [];
+  const change = `release ${trial.number}, which changes its secrets,`;
+  for (;;) {
+    const plan = fleet.session?.changes.current(service);
+    if (plan === undefined) return [];
+    const { isSettled, service: { isRollingOut, undone } } = fleet.session!.core.report(plan);
+    if (undone?.release === trial.number) return [`${service}: ${change} has failed on ${undone.node} and was undone`];
+    if (!isRollingOut || isSettled) return [];
+    if (performance.now() >= untilMs || fleet.ended.aborted) break;
+    await fleet.stepped.after(fleet.stepped.count, fleet.ended, POLL_MS_MAX);
+  }
+  const advice = "Nothing was done; try again when cell status --all shows its end";
+  throw new CellError("ABORTED", `changing ${service}: ${change} still rolls out. ${advice}`, { retryable: true });
+}
+
+/**
+ * Returns the encrypted settings that a service's first release inherits from the release that runs here. That happens
+ * if the running release is from another cluster, or if a node that is not a manager has replaced its records. The
+ * latter loses the placement conditions, so this throws FAILED_PRECONDITION unless the request repeats them.
+ */
+export function inheritedSettings(
+  { core }: FleetSession,
+  deploys: DeployPort,
+  { service, where }: KeepRequest,
+): string | undefined {
+  const sealed = deploys.sealedOf(service);
+  const plan = core.plan(service);
+  if (sealed === undefined || !sealed.isMarked || plan === undefined) return sealed?.settings;
+  // Inherit nothing if the service was removed or its first release failed: this node is about to remove it.
+  if (plan.authors.every((author) => obeys(core.self, author))) return undefined;
+  if (where !== undefined) return sealed.settings;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `keeping ${service}: a node that is not among this node's managers has replaced its records. Say again which nodes ` +
+      "may read its variables and secrets: --where LABEL=VALUE, or --where any",
+    { data: { started: false } },
+  );
+}
