@@ -16,7 +16,7 @@
  * call it, `connections/` carries the calls, and the module that implements a method registers its handler with
  * `Cluster.answer`.
  *
- * **Kept services** (`fleet/`) build on all this: the cluster places their replicas, replaces lost replicas and rolls
+ * **Kept services** (`lib/fleet`) build on all this: the cluster places their replicas, replaces lost replicas and rolls
  * out their releases.
  *
  * **The network is off until a user turns it on.** A standalone machine opens no port and creates no certificate.
@@ -37,7 +37,6 @@
  *     lifecycle/          `Cluster`: turns the network on and off, joins and leaves
  *     agent_methods/      the agent's methods about the cluster, for commands and processes
  *     vivaldi_role/       estimated round trips as a service
- *     fleet/              the scheduler: places kept services and rolls their releases out
  *
  * **Invariants.** An instance is certified only while its process holds the instance's lock. An instance's published
  * entry is withdrawn when its process ends. No call to a service passes through this module, unless it is relayed.

@@ -54,7 +54,13 @@
  * - A change is on the writer's disk before the caller or any other node sees it.
  * - Nodes that can reach each other converge on the same records, and then on exactly the planned instances.
  *
- * **The parts.** `core/` decides, without I/O. `FleetDriver` connects it to the network and the disk, `DesiredStateEditor`
+ * **The parts.** Each imports only parts that stand above it in this list.
+ *
+ *     core/         decides, without I/O
+ *     artifacts/    brings packages and sealed secrets to the nodes that need them
+ *     exactly_one/  holds the lease of a service that must never run twice
+ *
+ * `FleetDriver` connects the core to the network and the disk, `DesiredStateEditor`
  * makes changes, and `FleetService` implements the agent's methods. Packages, secrets, leases and processes are
  * accessed through `agent_interfaces.ts`. The rest of the agent knows the driver as `Fleet`: it subscribes to changes,
  * and reads the records through a `FleetView`.

@@ -1,14 +1,11 @@
 /**
- * A user's sources: everything that Cell does with a folder of services before they run.
+ * A user's sources: the commands that work in a folder of services before `lib/package` packs them.
  *
  * **The parts.** Each imports only parts that stand above it in this list.
  *
- *     codegen/       `cell generate`: clients and models in other languages
- *     package/       `cell deploy`: packs sources into a package that is named by its hash
  *     build/         runs `[cell] build`, once or for each platform of the nodes
  *     editor_setup/  writes the files that editors, type checkers and Node need in the project
  *     app/           an application: a folder of services that are deployed together
- *     import/        `cell import`: writes the settings of a project that was not made for Cell
  *     check/         `cell check`: reads the schemas and checks the types
  *     macros/        `cell expand`: runs the macros that tags in the sources name
  *
@@ -17,8 +14,8 @@
  * `resolve_schema_argument.ts` gets the schema of whatever a user names: a file, a schema document or a running
  * service.
  *
- * This file exports only what the commands new, check and test need, and `schemaOf`. Import `package/`, `app/`,
- * `macros/` and `codegen/` through their own `mod.ts`, so that a worker, which opens a package, does not load the rest.
+ * This file exports only what the commands new, check and test need, and `schemaOf`. Import `build/`, `app/` and
+ * `macros/` through their own `mod.ts`, so that a deploy does not load the rest.
  *
  * **Invariants.** `cell new`, `cell check` and `cell test` never overwrite what a user wrote; `macros/` states its own rule.
  * A file whose content would not change is not touched, so that editors do not check again for nothing.
