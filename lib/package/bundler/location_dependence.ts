@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 
 /** Matches the names of JavaScript and TypeScript files. */
-export const CODE_NAME = /\.[cm]?[jt]sx?$/;
+export const SCRIPT_NAME = /\.[cm]?[jt]sx?$/;
 
 /** Patterns of code that depends on the files around it, each with the reason. */
 const SIGNS: readonly (readonly [sign: RegExp, reason: string])[] = [
@@ -25,7 +25,7 @@ const CODE_AS_FILE = /\.[cm]?[jt]sx?["']\s*with\s*\{\s*type\s*:\s*["']file["']/;
  */
 export function locationDependence(file: string): string | undefined {
   if (file.endsWith(".node")) return "is native code";
-  if (!CODE_NAME.test(file)) return undefined;
+  if (!SCRIPT_NAME.test(file)) return undefined;
   const text = readFileSync(file, "utf8");
   if (CODE_AS_FILE.test(text)) return "imports code as a file";
   if (!SIGNS.some(([sign]) => sign.test(text))) return undefined;

@@ -14,7 +14,7 @@ export {
   isPackageName,
 } from "./import_graph.ts";
 export { killProcessGroup } from "./kill_process_group.ts";
-export { CODE_NAME, locationDependence } from "./location_dependence.ts";
+export { locationDependence, SCRIPT_NAME } from "./location_dependence.ts";
 export { workingPathWarnings } from "./relative_path_warnings.ts";
 export { renamesOwnCode } from "./renamed_identifiers.ts";
 export { commonFolder } from "./source_map.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize, relative } from "node:path";
-import { CODE_NAME } from "./location_dependence.ts";
+import { SCRIPT_NAME } from "./location_dependence.ts";
 
 /**
  * Patterns of code that reads a path relative to the working directory. The first group captures the path or its
@@ -22,7 +22,9 @@ const SETS_VIEWS = /\.set\(\s*["']views["']/;
  * directory. `shown` lists the files that will be available there. This is a text scan only.
  */
 export function workingPathWarnings(source: string, files: readonly string[], shown: readonly string[]): string[] {
-  const texts = files.filter((file) => CODE_NAME.test(file)).map((file) => [file, readFileSync(file, "utf8")] as const);
+  const texts = files.filter((file) => SCRIPT_NAME.test(file)).map((file) =>
+    [file, readFileSync(file, "utf8")] as const
+  );
   const setsViews = texts.some(([, text]) => SETS_VIEWS.test(text));
   return texts.flatMap(([file, text]) => {
     const reads = READS.flatMap((read) => [...text.matchAll(read)]).map((match) => [match.index, match[1]!] as const);

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { type ImportGraph, isInstalled } from "./import_graph.ts";
-import { CODE_NAME } from "./location_dependence.ts";
+import { SCRIPT_NAME } from "./location_dependence.ts";
 
 /** Patterns that match a source's classes and top-level functions. */
 const DECLARED = [
@@ -20,7 +20,7 @@ const NUMBERED = [
  * makes the package larger.
  */
 export function renamesOwnCode({ files, outputs }: ImportGraph): boolean {
-  const own = files.filter((file) => !isInstalled(file) && CODE_NAME.test(file));
+  const own = files.filter((file) => !isInstalled(file) && SCRIPT_NAME.test(file));
   const declared = new Set(own.flatMap((file) => namesIn(readFileSync(file, "utf8"), DECLARED)));
   const code = new TextDecoder().decode(outputs.find(({ kind }) => kind === "entry-point")!.bytes);
   return namesIn(code, NUMBERED).some((name) =>

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type ts from "typescript";
-import { CODE_NAME, type Edge, isInstalled, isPackageName } from "../bundler/mod.ts";
+import { type Edge, isInstalled, isPackageName, SCRIPT_NAME } from "../bundler/mod.ts";
 import { isInside } from "./file_patterns.ts";
 import { OWN, PathEvaluator, UNKNOWN } from "./path_evaluator.ts";
 
@@ -52,7 +52,7 @@ export function referenceReader(compiler: typeof ts, edges: readonly Edge[]): (f
     const source = compiler.createSourceFile(file, readFileSync(file, "utf8"), compiler.ScriptTarget.ESNext, true);
     const values = new PathEvaluator(compiler, source, (specifier) => {
       const other = imports.get(file)?.find((edge) => edge.specifier === specifier)?.file;
-      return other === undefined || isInstalled(other) || !CODE_NAME.test(other) ? undefined : valuesOf(other);
+      return other === undefined || isInstalled(other) || !SCRIPT_NAME.test(other) ? undefined : valuesOf(other);
     });
     parsed.set(file, values);
     return values;
@@ -119,7 +119,8 @@ function ownReferences(compiler: typeof ts, file: string, values: PathEvaluator)
 function isWritten(compiler: typeof ts, node: ts.Node): boolean {
   const call = node.parent;
   if (!compiler.isCallExpression(call) && !compiler.isNewExpression(call)) return false;
-  const [callee, second = ""] = [call.expression.getText(), call.arguments?.[1]?.getText()];
+  const callee = call.expression.getText();
+  const second = call.arguments?.[1]?.getText() ?? "";
   if (call.arguments?.[0] !== node) return false;
   if (/\bDatabase(?:Sync)?(?:\.open)?$/.test(callee)) return !/readonly/i.test(second);
   return WRITER.test(callee) || (/\bopen(?:Sync)?$/.test(callee) && /^["'`](?:[wa]|r\+)/.test(second));

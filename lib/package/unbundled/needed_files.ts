@@ -5,12 +5,12 @@ import { CellError, didYouMean, orElse } from "../../base/mod.ts";
 import { loadCompiler } from "../../schema/typescript/mod.ts";
 import { findAbove, UntrustedImports, UntrustedPackageFilter } from "../../host/file_trust/mod.ts";
 import {
-  CODE_NAME,
   type Edge,
   type ImportGraph,
   importGraph,
   isInstalled,
   locationDependence,
+  SCRIPT_NAME,
 } from "../bundler/mod.ts";
 import type { CodeRequest } from "./packed_code.ts";
 import { baseOf, exclusionsOf, filesMatching, hasDotName, isInside, kindOf, matcherOf } from "./file_patterns.ts";
@@ -170,7 +170,7 @@ export class NeededFiles {
     }
     for (const edge of edges) this.#followImport(edge);
     for (const file of own) this.#visitOwn(file, unreadable.get(file));
-    await this.#followReferences(own.filter((file) => CODE_NAME.test(file) && !unreadable.has(file)), edges);
+    await this.#followReferences(own.filter((file) => SCRIPT_NAME.test(file) && !unreadable.has(file)), edges);
   }
 
   /** Includes the symbolic links that an import resolves through. */
@@ -186,14 +186,14 @@ export class NeededFiles {
     if (found === undefined) return;
     const manifest = join(this.content.follow(found), "package.json");
     if (existsSync(manifest)) this.content.add(manifest);
-    if (!isInstalled(importer) && isInstalled(file) && CODE_NAME.test(file)) this.packageImports.push(edge);
+    if (!isInstalled(importer) && isInstalled(file) && SCRIPT_NAME.test(file)) this.packageImports.push(edge);
   }
 
   #visitOwn(file: string, problem: string | undefined): void {
     if (problem !== undefined && this.named.has(file)) {
       this.warnings.push(`${file}: it is packed without its imports: ${problem}`);
     }
-    if (basename(file) !== "package.json" && (CODE_NAME.test(file) || file.endsWith(".json"))) {
+    if (basename(file) !== "package.json" && (SCRIPT_NAME.test(file) || file.endsWith(".json"))) {
       this.#addNamedPackages(file);
     }
   }
@@ -371,7 +371,7 @@ export class NeededFiles {
 
   #addByPath(path: string): void {
     const file = this.addFile(path);
-    if (CODE_NAME.test(file) && !NO_MODULE.test(file)) this.#scripts.add(file);
+    if (SCRIPT_NAME.test(file) && !NO_MODULE.test(file)) this.#scripts.add(file);
     // Express loads the view engine that the extension of a view names.
     else if (!this.#extensions.has(extname(file))) {
       this.#extensions.add(extname(file));

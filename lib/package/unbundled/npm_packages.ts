@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { foldersAbove, type UntrustedPackageFilter } from "../../host/file_trust/mod.ts";
-import { CODE_NAME } from "../bundler/mod.ts";
+import { SCRIPT_NAME } from "../bundler/mod.ts";
 import { exclusionsOf, hasDotName, kindOf, matcherOf } from "./file_patterns.ts";
 
 /** The fields of a package.json that Cell uses. */
@@ -97,7 +97,7 @@ function publishedOf(folder: string, files: readonly string[]): string[] {
   const isListed = matcherOf(folder, ["package.json", ...patterns.filter((pattern) => !pattern.startsWith("!"))]);
   const isLeftOut = matcherOf(folder, exclusionsOf(patterns));
   return files.filter((file) =>
-    !hasDotName(folder, file) && (CODE_NAME.test(file) || (isListed(file) && !isLeftOut(file)))
+    !hasDotName(folder, file) && (SCRIPT_NAME.test(file) || (isListed(file) && !isLeftOut(file)))
   );
 }
 

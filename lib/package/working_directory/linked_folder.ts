@@ -15,7 +15,6 @@ import {
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { orElse, succeeds, tolerating } from "../../base/mod.ts";
-import { foldersOf } from "../format/mod.ts";
 
 /** Matches the target of a link that Cell made from a working directory into a view, or directly into a package. */
 const INTO_PACKAGE = /^(?:\.\.\/)+packages\/(?:\.shown|[0-9a-f]{64})\//;
@@ -83,7 +82,8 @@ export class LinkedFolder {
   /** Puts a writable copy of `file` at `name`, if that name is free or one of Cell's links. */
   copy(name: string, file: string): void {
     if (!this.makeFolder(dirname(name)) || (this.entry(name) !== undefined && !this.isLink(name))) return;
-    const [draft, path] = [this.#draftBeside(name), join(this.path, name)];
+    const draft = this.#draftBeside(name);
+    const path = join(this.path, name);
     writeFileSync(draft, readFileSync(file), { flush: true, mode: statSync(file).mode & 0o100 ? 0o777 : 0o666 });
     if (this.isLink(name)) return renameSync(draft, path);
     // A running instance may have created the file meanwhile, and a hard link never overwrites.

@@ -7,7 +7,7 @@ import { isInstalled } from "../import_graph.ts";
 import { macroCalls, type MacroFile, readMacroFile } from "./find_macro_calls.ts";
 import { withThrownMessages } from "./recover_macro_errors.ts";
 import type { MacroReport, MacroRequest } from "./spawn_bundler.ts";
-import { CODE_NAME } from "../location_dependence.ts";
+import { SCRIPT_NAME } from "../location_dependence.ts";
 import { runBundler } from "../run_bundler.ts";
 
 /** The child process's side of `runWithMacros`. It never resolves, because the parent kills this process. */
@@ -25,7 +25,7 @@ export async function serveMacroRun(): Promise<void> {
   const reporting: BunPlugin = {
     name: "cell: calls of macros",
     setup(build) {
-      build.onLoad({ filter: CODE_NAME }, ({ path }) => {
+      build.onLoad({ filter: SCRIPT_NAME }, ({ path }) => {
         const text = isInstalled(path) ? "" : readFileSync(path, "utf8");
         const calls = macroCalls(path, text);
         if (calls.length > 0) files.set(path, readMacroFile(compiler, path, text));
