@@ -23,7 +23,8 @@ export const deployLarge: Case = {
   async measure(context) {
     const { resources, binary } = context;
     const rsync = Bun.which("rsync") ?? await condaProgram("rsync");
-    const [source, copies] = [join(resources.temporaryDirectory(), "large"), resources.temporaryDirectory()];
+    const source = join(resources.temporaryDirectory(), "large");
+    const copies = resources.temporaryDirectory();
     writeProgram(source);
     const cluster = await KeptCluster.start(context, 2);
     const homes = [...cluster.homes.values()];

@@ -18,7 +18,8 @@ export const discovery: Case = {
   needsBinary: true,
   async measure(context) {
     const { resources, binary } = context;
-    const [here, there] = [await ClusterHome.up(context), await ClusterHome.up(context)];
+    const here = await ClusterHome.up(context);
+    const there = await ClusterHome.up(context);
     resources.start([binary, "gateway", "--http", ANY_PORT, "--consul", ANY_PORT, "--dns", ANY_PORT], {
       env: { CELL_HOME: here.home },
     });

@@ -78,7 +78,8 @@ export const events: Case = {
 
 /** Starts a server on loopback with one more setting of JetStream, and its client. */
 async function startNats({ resources }: CaseContext, path: string, setting: string): Promise<Side> {
-  const [folder, port] = [resources.temporaryDirectory(), freePort()];
+  const folder = resources.temporaryDirectory();
+  const port = freePort();
   const config = join(folder, "nats.conf");
   writeFileSync(
     config,

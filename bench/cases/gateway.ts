@@ -48,7 +48,9 @@ export const gateway: Case = {
     await resources.start([compileBaseline("echo_server.ts", resources), socket, "1", "1"]).answer();
     const relayPort = freePort();
     await resources.start([compileBaseline("hono_relay.ts", resources), String(relayPort), socket]).answer();
-    const [ours, echo, relay] = [await clientOf(port), await clientOf(echoPort), await clientOf(relayPort)];
+    const ours = await clientOf(port);
+    const echo = await clientOf(echoPort);
+    const relay = await clientOf(relayPort);
 
     const rate = (client: LoadClient) => () => client.callsPerSecond(IN_FLIGHT, ROUND_MS);
     const p50 = (client: LoadClient) => async () => (await client.latency(CALLS_PER_ROUND)).p50Micros;

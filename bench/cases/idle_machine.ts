@@ -46,7 +46,8 @@ export const idleMachine: Case = {
 async function startMachine(context: CaseContext, settings: string): Promise<AgentHome> {
   const folder = context.resources.temporaryDirectory();
   // PSS divides a page among all processes that map it, so each node needs its own copy of the binary.
-  const [binary, shop] = [join(folder, "cell"), join(folder, "shop")];
+  const binary = join(folder, "cell");
+  const shop = join(folder, "shop");
   copyFileSync(context.binary, binary);
   const node = await AgentHome.up({ ...context, binary });
   const http = `127.0.0.1:${freePort()}`;

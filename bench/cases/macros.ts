@@ -41,7 +41,8 @@ export const macros: Case = {
       peer: () => elapsedMs([peer, ...input, ...output], withSchema, agent.home),
     });
 
-    const [tagged, plain] = [shopWith(context, "@expand audit.stamped @expand audit.pydantic"), shopWith(context, "")];
+    const tagged = shopWith(context, "@expand audit.stamped @expand audit.pydantic");
+    const plain = shopWith(context, "");
     await cellMs(tagged, "expand");
     const checks = await interleave(CHECK_ROUNDS, () => cellMs(tagged, "check"), () => cellMs(plain, "check"));
 

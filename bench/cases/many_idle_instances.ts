@@ -93,11 +93,9 @@ export const crowd: Case = {
 type Shares = Record<"agent" | "instance" | "moleculer", number>;
 
 async function measureWindow(clocks: Record<keyof Shares, () => number>, windowMs: number): Promise<Shares> {
-  const [agent, instance, moleculer] = [
-    coreShare(clocks.agent),
-    coreShare(clocks.instance),
-    coreShare(clocks.moleculer),
-  ];
+  const agent = coreShare(clocks.agent);
+  const instance = coreShare(clocks.instance);
+  const moleculer = coreShare(clocks.moleculer);
   await Bun.sleep(windowMs);
   return { agent: agent(), moleculer: moleculer(), instance: instance() };
 }

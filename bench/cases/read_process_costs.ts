@@ -61,7 +61,8 @@ export function cpuClockOf(pid: number): () => number {
     clock_getcpuclockid: { args: ["int", "ptr"], returns: "int" },
     clock_gettime: { args: ["int", "ptr"], returns: "int" },
   }).symbols;
-  const [clock, time] = [new Int32Array(1), new BigInt64Array(2)];
+  const clock = new Int32Array(1);
+  const time = new BigInt64Array(2);
   return () => {
     if (clock_getcpuclockid(pid, clock) !== 0 || clock_gettime(clock[0]!, time) !== 0) {
       throw new Error(`reading the CPU time of process ${pid}: it has ended`);

@@ -29,11 +29,9 @@ export const registryInstall: Case = {
     const code = bulkyCode(SIZE_BYTES);
     await using server = new GitServer();
     const { url } = server.create("mirror.git");
-    const [author, member, alone] = [
-      await ClusterHome.up(context),
-      await ClusterHome.up(context),
-      await AgentHome.up(context),
-    ];
+    const author = await ClusterHome.up(context);
+    const member = await ClusterHome.up(context);
+    const alone = await AgentHome.up(context);
     const { authority } = await publishCode(author, code, "--mirror", url);
     await member.cell("join", await author.token());
     await member.cell("registry", "trust", "alice", authority);

@@ -58,7 +58,8 @@ function fillMirror(folder: string, repository: string, count: number): string[]
   const files = authors.map(({ text }) => [text]);
   for (let index = 0; index < RELEASES; index++) {
     const serviceIndex = Math.floor(index / RELEASES_OF_A_SERVICE);
-    const [author, lines] = [authors[serviceIndex % count]!, files[serviceIndex % count]!];
+    const author = authors[serviceIndex % count]!;
+    const lines = files[serviceIndex % count]!;
     const record = {
       number: lines.length + 1,
       previous: Bun.SHA256.hash(lines.at(-1)!.trimEnd(), "hex"),

@@ -40,7 +40,8 @@ function startEditing(
   table: string,
   rest: string,
 ): () => Promise<number> {
-  const [folder, port] = [join(resources.temporaryDirectory(), "hello"), freePort()];
+  const folder = join(resources.temporaryDirectory(), "hello");
+  const port = freePort();
   let edit = 0;
   const write = (): void =>
     writeFileSync(join(folder, "index.ts"), `export function edit(): number { return ${++edit}; }\n${rest}`);

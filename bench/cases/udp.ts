@@ -34,7 +34,9 @@ export const udp: Case = {
       };
     };
     progress("receiving");
-    const [runtime, uring, c] = [await receiver(OURS, "runtime"), await receiver(OURS, "uring"), await receiver(floor)];
+    const runtime = await receiver(OURS, "runtime");
+    const uring = await receiver(OURS, "uring");
+    const c = await receiver(floor);
     const received = await takeTurns(ROUNDS, { runtime, uring, c });
     progress("sending");
     const { port } = await resources.start([...floor, "receive"]).answer() as { port: number };

@@ -45,7 +45,8 @@ export function handleFound({ amountUsd, sentAtMs }: Found): void {
 
 /** `publish` resolves when the event is acknowledged. */
 export async function runRound(publish: (found: Found) => Promise<unknown>, round: EventRound): Promise<EventFigures> {
-  const [first, startMs] = [published, performance.now()];
+  const first = published;
+  const startMs = performance.now();
   micros = [];
   await Promise.all(Array.from({ length: round.inFlight }, async () => {
     while (performance.now() - startMs < round.durationMs) {

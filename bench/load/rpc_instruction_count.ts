@@ -20,7 +20,10 @@ const ONCE_A_CALL_MIN = 1_000;
 const SHOWN_INSTRUCTIONS_MIN = 20;
 
 // From sys/ptrace.h, and the offset of `rip` in sys/user.h.
-const [PEEKUSER, SINGLESTEP, SEIZE, INTERRUPT] = [3, 9, 0x4206, 0x4207];
+const PEEKUSER = 3;
+const SINGLESTEP = 9;
+const SEIZE = 0x4206;
+const INTERRUPT = 0x4207;
 const RIP_AT = 128;
 
 /** A piece of machine code that the compiler has made. */

@@ -83,7 +83,8 @@ const ACTIONS = {
       one(ENDLESS_BYTES, stop.signal).catch((error) => stop.signal.aborted || Promise.reject(error))
     );
     await Bun.sleep(SETTLE_MS);
-    const [startMs, startBytes] = [performance.now(), movedBytes];
+    const startMs = performance.now();
+    const startBytes = movedBytes;
     const timesMs: number[] = [];
     while (performance.now() - startMs < durationMs) {
       timesMs.push(await ACTIONS.once());

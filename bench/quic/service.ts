@@ -35,7 +35,8 @@ async function echo(stream: QuicStream): Promise<void> {
 }
 
 const listening = { host, port: 0, credentials: () => credentials, trust, onLink: (link: Link) => server.accept(link) };
-const [quic, tls] = [await listenQuic(listening), await listenTls(listening)];
+const quic = await listenQuic(listening);
+const tls = await listenTls(listening);
 await listenUnix(join(folder, "hello.sock"), { onLink: (link) => server.accept(link) });
 const bare = await (await loadQuic()).listen((session) => {
   session.onerror = () => {};

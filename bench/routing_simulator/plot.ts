@@ -39,10 +39,12 @@ export function plotOf(ramp: ReadonlyMap<Scenario, Column>): string {
     `<path d="M50 ${26 + 15 * index}h30" ${strokeOf(index)}/><text x="88" y="${30 + 15 * index}">${name}</text>`
   );
   const cells = [...PANELS.map((panel) => panelOf(panel, ramp, names, strokeOf)), legend].map((parts, index) => {
-    const [x, y] = [index % PER_ROW * CELL.width, Math.floor(index / PER_ROW) * CELL.height];
+    const x = index % PER_ROW * CELL.width;
+    const y = Math.floor(index / PER_ROW) * CELL.height;
     return `<g transform="translate(${x} ${y})">\n${parts.join("\n")}\n</g>`;
   });
-  const [width, height] = [PER_ROW * CELL.width, 2 * CELL.height];
+  const width = PER_ROW * CELL.width;
+  const height = 2 * CELL.height;
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" font-family="sans-serif" font-size="11">
 <rect width="${width}" height="${height}" fill="#fff"/>\n${cells.join("\n")}\n</svg>\n`;
 }
@@ -53,9 +55,11 @@ function panelOf(
   names: readonly string[],
   strokeOf: (index: number) => string,
 ): string[] {
-  const [width, height] = [CELL.width - CELL.left - CELL.right, CELL.height - CELL.top - CELL.bottom];
+  const width = CELL.width - CELL.left - CELL.right;
+  const height = CELL.height - CELL.top - CELL.bottom;
   const scale = isLogarithmic ? Math.log : (figure: number): number => figure;
-  const [low, high] = [scale(ticks[0]!), scale(ticks.at(-1)!)];
+  const low = scale(ticks[0]!);
+  const high = scale(ticks.at(-1)!);
   const xOf = (step: number): string => (CELL.left + width * step / (ramp.size - 1)).toFixed(1);
   const yOf = (figure: number): string => (CELL.top + height * (1 - (scale(figure) - low) / (high - low))).toFixed(1);
   const below = CELL.top + height;

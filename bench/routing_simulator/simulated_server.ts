@@ -50,7 +50,10 @@ export class SimulatedServer {
 
   /** Changes what the machine leaves to this server. */
   allow(cores: number, speed: number): void {
-    this.change(() => [this.#cores, this.#speed] = [cores, speed]);
+    this.change(() => {
+      this.#cores = cores;
+      this.#speed = speed;
+    });
   }
 
   /** Changes anything that the pace of its calls depends on. */

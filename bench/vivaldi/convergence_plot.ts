@@ -36,7 +36,8 @@ export function convergencePlot(stops: readonly number[], figures: Record<Preset
       "</g>",
     ];
   });
-  const [width, height] = [PANELS.length * PANEL.width, PANEL.height];
+  const width = PANELS.length * PANEL.width;
+  const height = PANEL.height;
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" font-family="sans-serif" font-size="11">
 <rect width="${width}" height="${height}" fill="#fff"/>\n${panels.join("\n")}\n</svg>\n`;
 }

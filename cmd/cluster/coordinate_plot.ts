@@ -91,9 +91,12 @@ export function mapSvg(map: NodeMap): string {
 
 /** Scales the nodes' positions to fit a box, with the same scale for both axes. */
 function fitted({ nodes }: NodeMap, width: number, heightMax: number, msPerUnitMin = 0) {
-  const [xs, ys] = [nodes.map(({ xMs }) => xMs), nodes.map(({ yMs }) => yMs)];
-  const [left, top] = [Math.min(...xs), Math.min(...ys)];
-  const [widthMs, heightMs] = [Math.max(...xs) - left, Math.max(...ys) - top];
+  const xs = nodes.map(({ xMs }) => xMs);
+  const ys = nodes.map(({ yMs }) => yMs);
+  const left = Math.min(...xs);
+  const top = Math.min(...ys);
+  const widthMs = Math.max(...xs) - left;
+  const heightMs = Math.max(...ys) - top;
   const msPerUnit = Math.max(Math.max(widthMs, SPAN_MS_MIN) / width, heightMs / heightMax, msPerUnitMin);
   const points = nodes.map((node) => ({ node, x: (node.xMs - left) / msPerUnit, y: (node.yMs - top) / msPerUnit }));
   return { msPerUnit, height: heightMs / msPerUnit, points };

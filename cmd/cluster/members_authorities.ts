@@ -47,7 +47,8 @@ export async function listAuthorities(json: boolean): Promise<void> {
   await using agent = await connectToAgent();
   const authorities = await agent.holders();
   if (json) return await printJson(authorities);
-  const [members, style] = [await agent.members(), stdoutStyle()];
+  const members = await agent.members();
+  const style = stdoutStyle();
   await printLines(titledTable(COLUMNS, authorities.map((authority) => row(authority, members, style)), style));
   if (members.length > 1) adviseOn(authorities);
 }

@@ -53,10 +53,8 @@ export function command(): AnyCommand {
       await using agent = await connectToAgent();
       const coordinates = await CoordinateSnapshot.of(agent);
       if (node === undefined) return await printAll(coordinates, json === true);
-      const [from, to] = [
-        coordinates.member(other === undefined ? undefined : node),
-        coordinates.member(other ?? node),
-      ];
+      const from = coordinates.member(other === undefined ? undefined : node);
+      const to = coordinates.member(other ?? node);
       const trip = probe
         ? { ...tripOf(from, to, coordinates.between(from, to)), measuredMs: await measure(agent, from, to) }
         : tripOf(from, to, coordinates.estimate(from, to));

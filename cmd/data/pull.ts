@@ -45,7 +45,8 @@ export function pullCommand(): AnyCommand {
     .option("--at <time>", TIME_FORMS)
     .option("--json", "print { service, folder, time, fileCount, bytes }")
     .action(async (source, given, options, command) => {
-      const [folder, at] = [resolve(given), options.at === undefined ? undefined : parsePastTime(options.at)];
+      const folder = resolve(given);
+      const at = options.at === undefined ? undefined : parsePastTime(options.at);
       const [pull, origin] = isBackupPlace(source)
         ? [pullFromPlace, { service: null, place: source }]
         : [pullFromOwner, { service: source }];

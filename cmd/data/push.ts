@@ -26,7 +26,8 @@ export function pushCommand(): AnyCommand {
         throw new CellError("NOT_FOUND", `${folder} is not a readable folder. Name the folder that has the files`);
       }
       await using agent = await connectToOwner(service);
-      const [truncated, links] = [truncatedDatabases(folder), outwardLinks(folder)];
+      const truncated = truncatedDatabases(folder);
+      const links = outwardLinks(folder);
       if (truncated.length > 0) warn([`truncated, so SQLite will report damage: ${nameList(truncated)}. Copy again`]);
       if (links.length > 0) {
         warn([`links whose targets are neither copied nor backed up: ${nameList(links)}. To copy the targets: cp -rL`]);

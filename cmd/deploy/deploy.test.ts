@@ -4,7 +4,8 @@ import { command } from "./deploy.ts";
 
 const BACKUP = '[cell.data]\nbackup = "/mnt/backup"';
 
-const [startFolder, startEnv] = [process.cwd(), { ...process.env }];
+const startFolder = process.cwd();
+const startEnv = { ...process.env };
 eachInHome((folder) => process.chdir(folder));
 afterEach(() => {
   process.chdir(startFolder);

@@ -30,7 +30,8 @@ export class DevLog {
 
   /** Prints the services' logs until `signal` aborts. For `roles` it prints only errors. */
   async follow(roles: readonly string[], signal: AbortSignal): Promise<void> {
-    const [output, style] = [new StreamOutput(), stdoutStyle()];
+    const output = new StreamOutput();
+    const style = stdoutStyle();
     for await (const { instance, stream, text: raw } of followLogs(ALL_SERVICES, { signal })) {
       const name = instance.split("@")[0]!;
       const text = withoutColors(raw);

@@ -11,7 +11,8 @@ test("a service starts only when the job in its after has succeeded", async () =
     dirname(place.write(`${name}/cell.toml`, `[cell]\n${text}`));
   // The packed folder has no image, which would have to be downloaded.
   const folder = folderWith("packed", 'command = ["true"]');
-  const [services, deployed] = [new Map<string, DevService>(), [] as string[]];
+  const services = new Map<string, DevService>();
+  const deployed = [] as string[];
   const context = {
     root: folder,
     services,

@@ -103,7 +103,8 @@ export class DevService {
     this.#migration.onChanged(changed);
     const now = { variables: orElse(() => this.#variables(), undefined), callees: this.#callees() };
     if (changed.length === 0 && !this.#isStale && Bun.deepEquals(now, this.#used)) return false;
-    [this.#used, this.#isStale] = [now, false];
+    this.#used = now;
+    this.#isStale = false;
     return true;
   }
 
@@ -126,7 +127,8 @@ export class DevService {
   async #release(attempt: number, building: Promise<void>): Promise<void> {
     const { agent, log, services } = this.context;
     const { name } = this.identity;
-    const [startedAtMs, wasUp] = [performance.now(), this.phase === "up"];
+    const startedAtMs = performance.now();
+    const wasUp = this.phase === "up";
     const enter = (phase: DevService["phase"]): boolean => {
       if (attempt !== this.#attempts) return false;
       this.phase = phase;
@@ -212,7 +214,8 @@ export class DevService {
   }
 
   async #obtainImage(reference: string): Promise<FoundImage> {
-    const [service, folder] = [this.identity.name, sourceFolder(this.identity)];
+    const service = this.identity.name;
+    const folder = sourceFolder(this.identity);
     const login = this.#variables().values[REGISTRY_LOGIN_SECRET];
     await this.context.ready();
     return await this.#image.obtain({ service, reference, ...login !== undefined && { login } }, folder);

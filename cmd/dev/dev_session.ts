@@ -45,7 +45,8 @@ export async function runDev(
   const interrupted = firstSignal();
 
   await using stack = new AsyncDisposableStack();
-  const [log, ended] = [new DevLog(), new AbortController()];
+  const log = new DevLog();
+  const ended = new AbortController();
   const printing = log.follow(roles.map(({ name }) => name), ended.signal);
   stack.defer(() => (ended.abort(), printing));
   const node = stack.use(new DevAgent({ [DEV_VARIABLE]: JSON.stringify(settings), [TRACES_VARIABLE]: "all" }));

@@ -22,7 +22,8 @@ const FILES_MAX = 20_000;
 /** The files and folders in `root` that a developer may edit. `root` is the first folder. */
 export function listSources(root: string, skipped: readonly string[]): { files: string[]; folders: string[] } {
   const isIgnored = gitignoreFilter(root);
-  const [files, folders]: [string[], string[]] = [[], [root]];
+  const files: string[] = [];
+  const folders: string[] = [root];
   for (const folder of folders) {
     if (files.length >= FILES_MAX) break;
     // The folder may have been removed a moment ago.
@@ -68,7 +69,8 @@ export class ServiceInputs {
   }
 
   #ownFiles(service: ServiceIdentity): string[] {
-    const [folder, { config }] = [sourceFolder(service), service];
+    const folder = sourceFolder(service);
+    const { config } = service;
     const { command = [], http, image } = programSettings(config);
     const site = http?.static === undefined ? [] : [join(folder, http.static)];
     const isBuilt = config.build !== undefined;

@@ -55,7 +55,8 @@ function examinePresets(nodes: readonly FleetNode[]): Finding {
 function examineKept(fleet: FleetStatus): Finding {
   const troubled = fleet.services.filter(({ problems }) => problems.length > 0).map(({ name }) => name);
   if (troubled.length > 0) return warn(`not as asked for: ${nameList(troubled)}`, "`cell health --all` says why");
-  const [tooOld, refused] = [tooOldText(fleet), refusedText(fleet)];
+  const tooOld = tooOldText(fleet);
+  const refused = refusedText(fleet);
   if (tooOld !== undefined) return warn(tooOld, "install this binary there, then `cell restart nucleus --on NODE`");
   if (refused !== undefined) return warn(refused, "compare the clocks and versions of the nodes");
   return ok(fleet.services.length === 0 ? "none" : `${fleet.services.length}, as asked for`);

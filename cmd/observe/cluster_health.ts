@@ -76,7 +76,8 @@ export function clusterReport(
     ...ofFleet("records-refused", refusedText(fleet)),
   ];
   const linesOf = (list: Entry["list"]): string[] => entries.filter((one) => one.list === list).map(({ line }) => line);
-  const [problems, warnings] = [linesOf("problems"), linesOf("warnings")];
+  const problems = linesOf("problems");
+  const warnings = linesOf("warnings");
   return { healthy: problems.length === 0, problems, warnings, findings: entries.map(({ finding }) => finding) };
 }
 

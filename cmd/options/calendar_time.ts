@@ -73,7 +73,8 @@ function parseDay(text: string, today: Temporal.PlainDate): Temporal.PlainDate {
   if (text === "yesterday") return today.subtract({ days: 1 });
   const [digits, name, yearText] = text.split(" ");
   if (name === undefined) return Temporal.PlainDate.from(text);
-  const [day, month] = [Number(digits), MONTHS.findIndex((month) => month.startsWith(name)) + 1];
+  const day = Number(digits);
+  const month = MONTHS.findIndex((month) => month.startsWith(name)) + 1;
   const isAhead = (month - today.month || day - today.day) > 0;
   return new Temporal.PlainDate(Number(yearText ?? today.year - (isAhead ? 1 : 0)), month, day);
 }

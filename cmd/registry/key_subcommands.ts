@@ -23,7 +23,8 @@ interface AuthorityOptions extends AmendOptions {
 export async function showKeys(json: true | undefined): Promise<void> {
   const signer = await registry.existingSigner("showing the keys");
   const { authority, mirrors } = signer;
-  const [releaseKey, hasAuthorityKey] = [signer.releaseKey.publicKey, signer.authorityKey !== undefined];
+  const releaseKey = signer.releaseKey.publicKey;
+  const hasAuthorityKey = signer.authorityKey !== undefined;
   const { keys, threshold } = registry.keysInForce(registry.requireHistory(registry.storedHistory(authority), signer));
   if (json) return await printJson({ authority, hasAuthorityKey, releaseKey, keys, threshold, mirrors });
   await printLines([

@@ -13,7 +13,10 @@ export class LineQuota {
    * Counts a line. Returns undefined if it must be suppressed, or else the number of lines suppressed just before it.
    */
   take(nowMs: number): number | undefined {
-    if (nowMs - this.#beganMs >= this.windowMs) [this.#beganMs, this.#lines] = [nowMs, 0];
+    if (nowMs - this.#beganMs >= this.windowMs) {
+      this.#beganMs = nowMs;
+      this.#lines = 0;
+    }
     if (++this.#lines > this.linesMax) return void this.#leftOut++;
     const leftOut = this.#leftOut;
     this.#leftOut = 0;

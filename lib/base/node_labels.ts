@@ -63,7 +63,8 @@ export function withBuiltInLabels(labels: Labels, place: { node: string; region:
 
 function parseCondition(text: string): string {
   const [, writtenKey = "", operator, , writtenValue = ""] = CONDITION_PATTERN.exec(text.trim()) ?? [];
-  const [key, value] = [labelWord(writtenKey), labelWord(writtenValue)];
+  const key = labelWord(writtenKey);
+  const value = labelWord(writtenValue);
   if (key !== undefined && value !== undefined) return `${key}${operator === "!=" ? "!=" : "="}${value}`;
   const rule = operator === undefined ? "" : `: both sides have ${LABEL_RULE}`;
   const found = JSON.stringify(text.slice(0, SHOWN_LENGTH_MAX));

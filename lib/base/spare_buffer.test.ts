@@ -3,7 +3,8 @@ import { SpareBuffer } from "./mod.ts";
 
 test("the largest buffer that was given back is the next one taken, once", () => {
   const spare = new SpareBuffer(100, 1000);
-  const [small, large] = [new Uint8Array(200), new Uint8Array(1000)];
+  const small = new Uint8Array(200);
+  const large = new Uint8Array(1000);
   spare.give(small);
   spare.give(large);
   spare.give(small);

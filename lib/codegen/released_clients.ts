@@ -39,7 +39,8 @@ export function isReleasedClient(text: string, schema: Schema, language: Languag
     const expected = generateClient(schema, language, packageName, version).text;
     const runtime = language.runtimeIn(expected);
     const at = expected.lastIndexOf(runtime);
-    const [before, after] = [expected.slice(0, at), expected.slice(at + runtime.length)];
+    const before = expected.slice(0, at);
+    const after = expected.slice(at + runtime.length);
     const start = text.startsWith(before) ? at : text.lastIndexOf(language.runtimeIn(text));
     if (start < 0) return false;
     const { comparable = (part: string): string => part } = language;

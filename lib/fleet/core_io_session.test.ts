@@ -12,7 +12,9 @@ eachInFolder((made) => folder = made);
 
 test("a tick that keeps failing is logged once, and is repeated after pauses until it passes", async () => {
   const world = new SimulatedFleet({ nodes: 1 });
-  const [node, log, attemptsAtMs] = [world.nodes[0]!, [] as string[], [] as number[]];
+  const node = world.nodes[0]!;
+  const log = [] as string[];
+  const attemptsAtMs = [] as number[];
   node.host.names = () => {
     if (attemptsAtMs.push(performance.now()) <= 2) throw new Error("no names");
     return [];

@@ -159,7 +159,9 @@ export class DesiredStateEditor {
     [first, ...beside]: readonly Release[],
     restored: Partial<Sizing> | undefined,
   ): Promise<KeepAnswer> {
-    const [{ changes }, { deploys }, earlier] = [session, this.options, first!];
+    const { changes } = session;
+    const { deploys } = this.options;
+    const earlier = first!;
     const { releases: [current], size, before, trial } = changes.require(service);
     const asked = before?.size ?? size;
     const where = withConditions(

@@ -314,7 +314,9 @@ export class FleetDriver {
       // pass.
       const link = cluster.network?.fleet;
       this.#session = new FleetSession({ ...this.#sessionOptions(), identity, link });
-      [this.#isUsed, this.#isRetained, this.#failure] = [true, false, undefined];
+      this.#isUsed = true;
+      this.#isRetained = false;
+      this.#failure = undefined;
       this.#tellSites();
     } else if (!this.ended.aborted) this.#resumeAll();
     this.stepped.notify();
@@ -367,7 +369,8 @@ export class FleetDriver {
     if (
       core !== undefined && !core.spreader.isListening && (!this.#isRetained || this.#membership !== core.membership)
     ) {
-      [this.#isRetained, this.#membership] = [true, core.membership];
+      this.#isRetained = true;
+      this.#membership = core.membership;
       this.options.artifacts.retain(this.releaseArtifacts()!);
     }
     if (core?.spreader.isListening === false) {

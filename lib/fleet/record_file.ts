@@ -41,7 +41,8 @@ export function readRecordFile(path: string): StoredRecords | undefined {
   }
   const entries: StoredEntry[] = [];
   for (let at = reader.offset; at + ENTRY_HEAD_BYTES <= bytes.length;) {
-    const [kind, end] = [KINDS[bytes[at + 4]!], at + ENTRY_HEAD_BYTES + bytes.readUint16LE(at + 5)];
+    const kind = KINDS[bytes[at + 4]!];
+    const end = at + ENTRY_HEAD_BYTES + bytes.readUint16LE(at + 5);
     const isWhole = kind !== undefined && end <= bytes.length && end > at + ENTRY_HEAD_BYTES &&
       Bun.hash.crc32(bytes.subarray(at + 4, end)) === bytes.readUint32LE(at);
     if (isWhole) entries.push({ kind, bytes: Uint8Array.from(bytes.subarray(at + ENTRY_HEAD_BYTES, end)) });

@@ -46,7 +46,8 @@ describe.each(TRANSPORTS)("%s", (_, listen, dial) => {
   }
 
   test("a listener takes nodes of roots that were promoted after it began, down to the deepest", async () => {
-    const [own, trust] = [await instanceOf(founder), trustOf()];
+    const own = await instanceOf(founder);
+    const trust = trustOf();
     await using server = await serve(own, trust);
     trust.roots.merge(roots.encode());
     for (const authority of [first, deepest]) {
@@ -62,8 +63,10 @@ describe.each(TRANSPORTS)("%s", (_, listen, dial) => {
 
   test("after a demotion both sides take the members that it keeps, and no other node of that root", async () => {
     const kept = await admit(first, "kept", nowMs);
-    const [member, uncited] = [await instanceOn(kept, "hello", nowMs), await instanceOf(first)];
-    const [trust, outdated] = [trustOf(roots.encode()), trustOf(roots.encode())];
+    const member = await instanceOn(kept, "hello", nowMs);
+    const uncited = await instanceOf(first);
+    const trust = trustOf(roots.encode());
+    const outdated = trustOf(roots.encode());
     await using server = await serve(await instanceOf(founder), trust);
     await using thief = await serve(uncited, outdated);
     demote(trust.roots, founder, first, [kept], nowMs);
@@ -83,8 +86,10 @@ describe.each(TRANSPORTS)("%s", (_, listen, dial) => {
 
 test("over TLS both sides learn of each other's roots, and a machine with a fingerprint alone finds the founder", async () => {
   const other = await promote(trustOf().roots, founder);
-  const [own, client] = [await instanceOf(deepest), await instanceOf(other)];
-  const [serverTrust, clientTrust] = [trustOf(), trustOf()];
+  const own = await instanceOf(deepest);
+  const client = await instanceOf(other);
+  const serverTrust = trustOf();
+  const clientTrust = trustOf();
   const onLink = () => {};
   const options = { host, credentials: () => own, trust: serverTrust, onLink, onAnonymous: onLink };
   const listener = await listenTls({ ...options, port: 0, admitsCluster: () => false });
@@ -105,7 +110,8 @@ test("over TLS both sides learn of each other's roots, and a machine with a fing
 
 test("a node of a promoted authority is a foreign caller in another cluster under its founder's key", async () => {
   const foreign = await createAuthority(nowMs);
-  const [own, foreignCaller] = [await instanceOf(foreign), await instanceOf(deepest)];
+  const own = await instanceOf(foreign);
+  const foreignCaller = await instanceOf(deepest);
   const arrived = Promise.withResolvers<Link>();
   const trust = createTrust(foreign.certificatePem);
   const options = { host, port: 0, credentials: () => own, trust, onLink: arrived.resolve };

@@ -94,7 +94,8 @@ function numbersAfter(prefix: string, bytes: Buffer): number[] {
 
 /** Maps each npm package that is only ever optional to its dependent, which is "" for the project itself. */
 function optionalPackages(files: PackedCode["files"]): Map<string, string> {
-  const [optional, required] = [new Map<string, string>(), new Set<string>()];
+  const optional = new Map<string, string>();
+  const required = new Set<string>();
   for (const [name, content] of files) {
     if (basename(name) !== "package.json") continue;
     const { dependencies, optionalDependencies } = orElse(() => Object(JSON.parse(String(bytesOf(content)))), {});

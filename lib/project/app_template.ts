@@ -124,7 +124,8 @@ export const APP_MAIN_FILE = "web/web.ts";
 export function appFiles(name: string): Record<string, string> {
   // Service names are unique in a cluster, even across applications.
   const prefix = name.slice(0, PREFIX_LENGTH_MAX).replace(/-+$/, "");
-  const [notes, web] = [`${prefix}-notes`, `${prefix}-web`];
+  const notes = `${prefix}-notes`;
+  const web = `${prefix}-web`;
   return {
     "cell.toml": `# Each folder below with a cell.toml is a service of this application.\n[app]\nname = "${name}"\n`,
     "notes/cell.toml": notesConfig(notes),

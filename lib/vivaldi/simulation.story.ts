@@ -52,9 +52,11 @@ for (
   const [name, matrix] of [["generated", WORLD], ["measured (skipped without CELL_BENCH_TRACE)", measured]] as const
 ) {
   test.skipIf(matrix === undefined)(`on equal samples Cell errs and moves less than the serf preset: ${name}`, () => {
-    const [ours, serf] = [after(80, { matrix: matrix! }), after(80, { matrix: matrix!, ...serfIn(8) })];
+    const ours = after(80, { matrix: matrix! });
+    const serf = after(80, { matrix: matrix!, ...serfIn(8) });
     expect(ours.run(20)).toBeLessThan(serf.run(20) / 2);
-    const [errors, serfErrors] = [ours.errors(), serf.errors()];
+    const errors = ours.errors();
+    const serfErrors = serf.errors();
     expect(errors.median).toBeLessThan(0.85 * serfErrors.median);
     expect(errors.p90).toBeLessThan(0.75 * serfErrors.p90);
   });

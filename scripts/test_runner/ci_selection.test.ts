@@ -7,7 +7,9 @@ import type { Job } from "./jobs.ts";
 const storiesIn = (folder: string, length: number): Job[] =>
   Array.from({ length }, (_, index) => job(`${folder}/${index}.story.ts`));
 const CORE = job("test/upgrade/under_load.story.ts");
-const [HTTPS, GATEWAY, SHM] = [storiesIn("test/https", 3), storiesIn("test/gateway", 40), storiesIn("test/shm", 3)];
+const HTTPS = storiesIn("test/https", 3);
+const GATEWAY = storiesIn("test/gateway", 40);
+const SHM = storiesIn("test/shm", 3);
 const STORIES = [CORE, ...HTTPS, ...GATEWAY, ...SHM];
 
 const select = (changes: string[][], commit = "1"): Selection => selectForCi(STORIES, changes, commit);

@@ -29,7 +29,8 @@ export async function checkOutRelease({ commit }: Release): Promise<string> {
   // Its stories would build the earlier releases themselves, but they have no network for npm.
   await buildReleasedBinaries(...RELEASED_COMMITS.slice(0, -1));
   const folder = checkOut(commit, commit, "node_modules/.installed");
-  const [manifest, binary] = [join(folder, "package.json"), join(folder, "dist/cell")];
+  const manifest = join(folder, "package.json");
+  const binary = join(folder, "dist/cell");
   // Tests compare the binary's version with that of package.json.
   const { version } = JSON.parse(readFileSync("package.json", "utf8"));
   writeFileSync(manifest, readFileSync(manifest, "utf8").replace(/"version": ".*"/, `"version": "${version}"`));

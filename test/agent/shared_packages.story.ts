@@ -13,7 +13,8 @@ const PHOTO_BYTES = 2 * MIB;
 
 test.skipIf(process.platform !== "linux")("packages on the disks of two nodes", async () => {
   await using cluster = await TestCluster.start({ ann: {}, bob: {} });
-  const [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+  const ann = cluster.node("ann");
+  const bob = cluster.node("bob");
   const newPhoto = (): string => randomBytes(PHOTO_BYTES / 2).toString("hex");
   /** Deploys from ann to bob, and returns the path of the photo there. */
   const deploy = async (folder: string): Promise<string> => {

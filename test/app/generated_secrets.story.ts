@@ -6,7 +6,8 @@ import { ClusterNode, until } from "../harness/mod.ts";
 import { DEPLOY, releasesOf } from "./app_fixture.ts";
 
 const test = anyTest.skipIf(process.platform !== "linux");
-const [ann, bob] = [new ClusterNode("ann"), new ClusterNode("bob")];
+const ann = new ClusterNode("ann");
+const bob = new ClusterNode("bob");
 const BACKUP = join(ann.folder, "backup");
 const SET_KEY = ["secret", "set", "db", "CELL_BACKUP_KEY", "--new"];
 const KEY = { stdin: "the key of this story" };
@@ -51,7 +52,8 @@ test("two deploys at once make one value, only for the services that list it, an
   expect(await ann.ask<unknown[]>("secrets", "web")).toEqual([]);
   const output = JSON.stringify(await Promise.all([ann.ok(DEPLOY), ann.ok(DEPLOY)]));
   expect(output.match(/PASSWORD is generated/g)).toHaveLength(1);
-  [password, session] = [await echo(ann, "db", "$PASSWORD$SESSION"), await echo(ann, "web", "$SESSION")];
+  password = await echo(ann, "db", "$PASSWORD$SESSION");
+  session = await echo(ann, "web", "$SESSION");
   expect(`${password} ${session}`).toMatch(/^[0-9a-f]{64} [0-9a-f]{64}$/);
   expect(output).not.toMatch(new RegExp(`${password}|${session}|pg://`));
   await untilLogged("web", `started with pg://app:${password}@127.0.0.1:`);

@@ -59,7 +59,8 @@ test.skipIf(process.platform !== "linux")(
       for (const lines of [AS_IT_IS, WITHOUT_ENVIRONMENT]) {
         expect(await node.call<string>("clerk", "run", lines)).toBe('"clerk"\n');
       }
-      const [first, second] = [new Daemon(node, "first"), new Daemon(node, "second")];
+      const first = new Daemon(node, "first");
+      const second = new Daemon(node, "second");
       await first.start();
       await second.start();
       expect(await first.call()).toBe('"clerk"\n');

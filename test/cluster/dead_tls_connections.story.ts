@@ -47,7 +47,8 @@ const why = whyNoRouter();
 async function onTwoNodes(story: (lan: Lan, server: ClusterNode, caller: ClusterNode) => Promise<void>): Promise<void> {
   using lan = new Lan(2);
   await using cluster = await TestCluster.start({ server: { host: lan.hosts[0]! }, caller: { host: lan.hosts[1]! } });
-  const [server, caller] = [cluster.node("server"), cluster.node("caller")];
+  const server = cluster.node("server");
+  const caller = cluster.node("caller");
   await server.deploy("service", SERVICE);
   await until(async () => (await caller.discover("service")).length > 0, "the caller to know the service");
   await story(lan, server, caller);

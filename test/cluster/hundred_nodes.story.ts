@@ -74,9 +74,11 @@ describe.skipIf(whyNoLan() !== undefined)(`${NODES} nodes`, () => {
     const pids = await Promise.all(nodes.map((node) => node.agentPid()));
     const sent = (): number => sum(pids.map((pid) => interfaceBytes(pid).sent));
     const measure = async <T>(what: string, action: () => Promise<T>): Promise<T> => {
-      const [before, startMs] = [sent(), performance.now()];
+      const before = sent();
+      const startMs = performance.now();
       const result = await action();
-      const [seconds, kilobytes] = [(performance.now() - startMs) / SECOND, (sent() - before) / NODES / 1000];
+      const seconds = (performance.now() - startMs) / SECOND;
+      const kilobytes = (sent() - before) / NODES / 1000;
       report(`${what} took ${seconds.toFixed(1)} s and ${kilobytes.toFixed(1)} KB a node`);
       return result;
     };

@@ -23,7 +23,8 @@ let member: ClusterNode;
 
 beforeAll(async () => {
   cluster = await TestCluster.start({ owner: { network: ["managers = []"] }, member: {} });
-  [owner, member] = [cluster.node("owner"), cluster.node("member")];
+  owner = cluster.node("owner");
+  member = cluster.node("member");
   await owner.deploy("bank", bank("owner", true), ["--on", "owner"]);
 });
 afterAll(() => cluster[Symbol.asyncDispose]());

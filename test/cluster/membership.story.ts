@@ -104,7 +104,8 @@ test(
 
 test("a node that is removed while it is off is not kept among the addresses to dial", async () => {
   await using pair = await TestCluster.start({ one: {}, two: {} });
-  const [one, two] = [pair.node("one"), pair.node("two")];
+  const one = pair.node("one");
+  const two = pair.node("two");
   const { address } = (await two.members()).find(({ isSelf }) => isSelf)!;
   const isKept = () => readFileSync(`${one.home}/keys/cluster.json`, "utf8").includes(`/${address.split(":")[1]}"`);
   await until(isKept, "one to remember two");

@@ -7,7 +7,8 @@ const TALKER = "export function say(text: string): void { console.log(text); }\n
 
 test("cell logs merges the nodes, and follows services and nodes that come or return", async () => {
   await using cluster = await TestCluster.start({ ann: {}, bob: {} });
-  const [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+  const ann = cluster.node("ann");
+  const bob = cluster.node("bob");
   await untilNodeSpecsKnown(cluster.nodes);
   await ann.deploy("kept", TALKER, ["--keep", "2"]);
   const lines = (await ann.ok(["logs", "kept", "--json"])).stdout.trim().split("\n").map((line) => JSON.parse(line));

@@ -16,16 +16,17 @@ beforeAll(() => isSkipped ? undefined : (s3 = new Seaweed()).ready());
 afterAll(() => s3?.[Symbol.asyncDispose]());
 
 story("S3 is a storage, also with errors, slow answers and listings of several pages", async () => {
-  let [requests, laterPages] = [0, 0];
+  let requests = 0;
+  let laterPages = 0;
   await using front = Bun.serve({
     hostname: "127.0.0.1",
     port: 0,
     async fetch(request) {
-      const [{ pathname, search }, { method, headers }, turn] = [new URL(request.url), request, requests++ % 7];
-      const [url, body] = [
-        s3.variables.S3_ENDPOINT + pathname + search,
-        method === "PUT" ? await request.bytes() : null,
-      ];
+      const { pathname, search } = new URL(request.url);
+      const { method, headers } = request;
+      const turn = requests++ % 7;
+      const url = s3.variables.S3_ENDPOINT + pathname + search;
+      const body = method === "PUT" ? await request.bytes() : null;
       if (turn === 0) return new Response("<Error><Code>SlowDown</Code></Error>", { status: 503 });
       if (search.includes("continuation-token")) laterPages++;
       const answer =

@@ -76,7 +76,8 @@ story.each<[string, (owner: ClusterNode) => Promise<unknown>]>([
   ["move", (owner) => other.ok(["move", "orders", owner.name, other.name])],
   ["failover", (owner) => owner.kill()],
 ])("after a %s, the backup goes on before its next snapshot", async (name, change) => {
-  const [owner, bridges] = [await settledOwner(), bridgeCount()];
+  const owner = await settledOwner();
+  const bridges = bridgeCount();
   await change(owner);
   const update = () => sql(`UPDATE orders SET item = '${name}'`).then(() => true, () => false);
   await until(update, "the next owner", 2 * MINUTE);

@@ -30,7 +30,8 @@ test.skipIf(process.platform !== "linux")(
     await untilPrinted(["data", "orders"], /ann +owner.*\nbob +in sync/);
     await ann.ok(["call", "orders", "place", "earlier"]);
 
-    const [image, folders] = [join(ann.folder, "image.tar"), ["data/orders", "copies/orders"]];
+    const image = join(ann.folder, "image.tar");
+    const folders = ["data/orders", "copies/orders"];
     await ann.ok(["down"]);
     await Bun.$`tar -cf ${image} ${folders}`.cwd(ann.home);
     await ann.up();

@@ -24,7 +24,8 @@ test.skipIf(lacksLoopDisk).each(["manual", "automatic"])(
   "an owner with a full disk and %s failover goes on without its only follower, and takes it back",
   async (failover) => {
     await using cluster = await TestCluster.start({ ann: {}, bob: {} });
-    const [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+    const ann = cluster.node("ann");
+    const bob = cluster.node("bob");
     await using disk = new LoopDisk(ann.home);
     await using _running = { [Symbol.asyncDispose]: () => ann.kill() };
     await ann.ok(["down"]);

@@ -114,7 +114,8 @@ describe.skipIf(process.platform !== "linux")("on one node", () => {
   }, LIMIT_MS);
 
   test("a join waits until exactly-one is under its lease, and then writes wait for the new copy", async () => {
-    const [pids, fence] = [await visit(), await ann.call<number>("billing", "fence")];
+    const pids = await visit();
+    const fence = await ann.call<number>("billing", "fence");
     await bob.up();
     const token = await ann.token();
     {

@@ -40,7 +40,8 @@ async function untilInSync(owner: ClusterNode): Promise<void> {
 describe.skipIf(whyNoHomeStage() !== undefined)("data on a VPS, with copies at home", () => {
   beforeAll(async () => {
     stage = await HomeStage.start();
-    [vps, ann] = [stage.node("vps"), stage.node("ann")];
+    vps = stage.node("vps");
+    ann = stage.node("ann");
     await vps.ok(["deploy", "gateway", ...PUBLIC_OPTIONS]);
     await untilNodeSpecsKnown(stage.cluster.nodes);
   }, LIMIT_MS);

@@ -48,7 +48,8 @@ async function untilInSync(): Promise<[ClusterNode, ClusterNode]> {
 describe.skipIf(process.platform !== "linux")("a service with copies on two nodes", () => {
   beforeAll(async () => {
     cluster = await TestCluster.start({ ann: {}, bob: {} });
-    [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+    ann = cluster.node("ann");
+    bob = cluster.node("bob");
   }, LIMIT_MS);
   afterAll(() => cluster[Symbol.asyncDispose](), LIMIT_MS);
 
@@ -69,7 +70,8 @@ describe.skipIf(process.platform !== "linux")("a service with copies on two node
         service === "orders" ? [pid] : []
       );
     const restart = async () => {
-      const [before, logStart] = [await pids(), (await agentLog(ann)).length];
+      const before = await pids();
+      const logStart = (await agentLog(ann)).length;
       await ann.ok(["restart", "nucleus"]);
       await placeAndCheck(ann, "after a restart");
       return { before, after: await pids(), log: (await agentLog(ann)).slice(logStart) };
@@ -81,7 +83,8 @@ describe.skipIf(process.platform !== "linux")("a service with copies on two node
   }, LIMIT_MS);
 
   test("an agent that stalls until its lease expires logs why the instance ends", async () => {
-    const [pid, logStart] = [await ann.agentPid(), (await agentLog(ann)).length];
+    const pid = await ann.agentPid();
+    const logStart = (await agentLog(ann)).length;
     const processes = ann.pids().length;
     process.kill(pid, "SIGSTOP");
     await until(() => ann.pids().length < processes, "the instance to end", MINUTE);
@@ -141,7 +144,8 @@ describe.skipIf(process.platform !== "linux")("a service with copies on two node
     await deploy(ann, '[cell]\ndrain_timeout = "1s"\n[cell.data]\ncopies = 2');
     const [owner, follower] = await untilInSync();
     await placeAndCheck(owner, "with a short drain");
-    const [pid, folder] = [await follower.agentPid(), join(owner.home, "data/orders")];
+    const pid = await follower.agentPid();
+    const folder = join(owner.home, "data/orders");
     const isWritten = (): boolean =>
       readdirSync(folder).some((name) =>
         name.startsWith("orders.db") && readFileSync(join(folder, name)).includes("held back")

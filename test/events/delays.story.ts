@@ -40,7 +40,8 @@ test("a delayed event outlives the agent, is not early, holds up no key, and can
 
 test("an event replaces the one of its key on another node", async () => {
   await using cluster = await TestCluster.start({ ann: {}, bob: {} });
-  const [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+  const ann = cluster.node("ann");
+  const bob = cluster.node("bob");
   await ann.deploy("first", REMINDERS);
   await bob.deploy("second", REMINDERS);
   await ann.call("first", "plan", "replaced", "1h");

@@ -89,7 +89,8 @@ test.concurrent("a program that exits with 3 is a dead letter and a problem, unt
 
 test.concurrent("a run from a node without the service fails once, and a drop clears its warning", async () => {
   await using cluster = await TestCluster.start({ ann: {}, bob: {} });
-  const [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+  const ann = cluster.node("ann");
+  const bob = cluster.node("bob");
   mkdirSync(join(bob.folder, "slow"));
   bob.write(
     "slow/cell.toml",

@@ -116,7 +116,8 @@ story("a program's command sees the new files in its sandbox, and is ended at it
 
 story("a command of a stopped service passes bytes, secrets and its exit code", async () => {
   await ok("stop", "app");
-  const [bytes, child] = [randomBytes(8_000_000), shell("cat /dev/stdin; echo $KEY > /dev/stderr; exit 7")];
+  const bytes = randomBytes(8_000_000);
+  const child = shell("cat /dev/stdin; echo $KEY > /dev/stderr; exit 7");
   void child.stdin.write(bytes);
   void child.stdin.end();
   expect(bytes.equals(await new Response(child.stdout).bytes())).toBe(true);

@@ -13,7 +13,8 @@ export async function sum(values: AsyncIterable<number>) { let total = 0; for aw
 export function count() { return runs; }`;
 
 const node = new ClusterNode("pi");
-const [listed, foreign] = [emptySite(), emptySite()];
+const listed = emptySite();
+const foreign = emptySite();
 let gateway: TestGateway;
 
 function emptySite(): Bun.Server<undefined> {

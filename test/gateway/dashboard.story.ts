@@ -186,11 +186,9 @@ testInBrowser("a gateway that goes is told, and one with tokens shows each token
   await tab.shows("h1", /No connection/);
 
   gateway = await TestGateway.start(gateway.node, ["--tokens"]);
-  const [forCalls, forGateway, forAll] = [
-    await gateway.token("--service", "shop"),
-    await gateway.token("--observe", "--service", "gateway"),
-    await gateway.token("--observe"),
-  ];
+  const forCalls = await gateway.token("--service", "shop");
+  const forGateway = await gateway.token("--observe", "--service", "gateway");
+  const forAll = await gateway.token("--observe");
   const answer = async (path: string, token?: string) =>
     await gateway.fetch(path, { headers: token === undefined ? {} : { Authorization: `Bearer ${token}` } });
   for (const path of ["/metrics", "/_cell/live", "/_cell/logs"]) {

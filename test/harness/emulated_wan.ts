@@ -43,7 +43,9 @@ export class Wan implements AsyncDisposable {
     const hub = this.#add("hub");
     this.#relay = await startDelayRelay(hub, rttsMs, quality);
     for (const site of rttsMs.keys()) {
-      const [namespace, device, address] = [this.#add(`${site}`), `site${site}`, `10.43.0.${site + 1}`];
+      const namespace = this.#add(`${site}`);
+      const device = `site${site}`;
+      const address = `10.43.0.${site + 1}`;
       ip("-n", hub, "link", "set", device, "netns", namespace);
       ipBatch(namespace, [
         `addr add ${address}/24 dev ${device} noprefixroute`,

@@ -162,7 +162,8 @@ export class HomeNetwork implements AsyncDisposable {
       this.#add(part);
       ipBatch(this.#name(part), ["link add br0 type bridge mcast_snooping 0", "link set br0 up"]);
     }
-    const [datacenter, provider] = [this.#name("datacenter"), this.#name("provider")];
+    const datacenter = this.#name("datacenter");
+    const provider = this.#name("provider");
     if (rttMs === 0) ip("-n", datacenter, "link", "add", "site0", "type", "veth", "peer", "name", "site1");
     else this.#relay = await startDelayRelay(datacenter, [[0, rttMs], [rttMs, 0]], quality);
     ip("-n", datacenter, "link", "set", "site1", "netns", provider);

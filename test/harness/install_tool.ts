@@ -21,7 +21,8 @@ export async function installTool(
   mkdirSync(dirname(path), { recursive: true });
   // Python's environment has its own path in its scripts.
   const folder = join(realpathSync(dirname(path)), basename(path));
-  const [stamp, wanted] = [join(folder, "installed"), String(Bun.hash([folder, ...inputs].join("\n")))];
+  const stamp = join(folder, "installed");
+  const wanted = String(Bun.hash([folder, ...inputs].join("\n")));
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === wanted) return;
   console.error(`installing tools for the tests with ${program}; the first time may take minutes`);
   rmSync(folder, { recursive: true, force: true });

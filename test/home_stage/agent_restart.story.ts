@@ -53,7 +53,8 @@ test.skipIf(whyNoHomeStage() !== undefined)(
   async () => {
     const options = { network: ['preset = "wan"'] };
     await using stage = await HomeStage.start({ rttMs: 30, nodes: { vps: options, ann: options, bob: options } });
-    const [vps, ann] = [stage.node("vps"), stage.node("ann")];
+    const vps = stage.node("vps");
+    const ann = stage.node("ann");
     ann.write("cell.toml", '[cell]\ndrain_timeout = "1m"\n[cell.http]\n');
     await Promise.all([ann.deploy("shop", SHOP), vps.deploy("visitor", VISITOR), vps.ok(["deploy", "gateway"])]);
     await until(async () => await vps.call("visitor", "post", "/") === "done", "the site");

@@ -15,7 +15,9 @@ test.skipIf(whyNoHomeStage() !== undefined)(
   "a board reaches the VPS after the other board's agent, which it calls through the VPS, has restarted",
   async () => {
     await using stage = await HomeStage.start({ rttMs: 30 });
-    const [vps, ann, bob] = [stage.node("vps"), stage.node("ann"), stage.node("bob")];
+    const vps = stage.node("vps");
+    const ann = stage.node("ann");
+    const bob = stage.node("bob");
     // Only a connection that is made after the reverse tunnels goes through the VPS.
     for (const [restarted, other] of [[ann, bob], [bob, ann], [ann, bob]] as const) {
       await restarted.ok(["restart", "nucleus"]);

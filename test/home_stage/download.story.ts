@@ -10,7 +10,8 @@ test.skipIf(whyNoHomeStage() !== undefined)(
   "a download from a board goes on when the router gets a new address",
   async () => {
     await using stage = await HomeStage.start({ rttMs: 20, nodes: { vps: { network: [] }, ann: { network: [] } } });
-    const [vps, ann] = [stage.node("vps"), stage.node("ann")];
+    const vps = stage.node("vps");
+    const ann = stage.node("ann");
     await vps.ok(["deploy", "gateway"]);
     ann.write("site/index.ts", SITE);
     ann.write("site/cell.toml", "[cell.http]");

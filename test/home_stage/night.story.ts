@@ -38,7 +38,8 @@ const A_LENGTH: unknown = expect.any(Number);
 
 function git(node: ClusterNode, ...args: string[]): void {
   const command = ["git", "-c", "user.name=T", "-c", "user.email=t@example.com", ...args];
-  const [cwd, owner] = [join(node.folder, "web"), statSync(node.home).uid];
+  const cwd = join(node.folder, "web");
+  const owner = statSync(node.home).uid;
   // Git refuses the repository of another user.
   chownSync(cwd, owner, owner);
   const asOwner = ["nsenter", `--setuid=${owner}`, `--setgid=${owner}`, ...command];
@@ -125,7 +126,8 @@ async function routerOutage({ stage, vps }: Night): Promise<Outcome> {
 }
 
 async function crashLoop({ mailHost }: Night): Promise<Outcome> {
-  const [marker, code] = [mailHost.write("home/data/mailer/damaged", ""), "instance-crash-looping"];
+  const marker = mailHost.write("home/data/mailer/damaged", "");
+  const code = "instance-crash-looping";
   const pid = await until(async () => {
     const instances = await mailHost.ask<InstanceStatus[]>("instances");
     return instances.find(({ service, state }) => service === "mailer" && state === "up")?.pid ?? undefined;

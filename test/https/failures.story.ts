@@ -56,7 +56,8 @@ describe.skipIf(lacksPublicStage())("certificates that fail", () => {
 
   beforeAll(async () => {
     stage = await PublicStage.start();
-    [vps, ann] = [stage.home.node("vps"), stage.home.node("ann")];
+    vps = stage.home.node("vps");
+    ann = stage.home.node("ann");
     await stage.makePublic("vps");
   });
 
@@ -97,7 +98,8 @@ describe.skipIf(lacksPublicStage())("certificates that fail", () => {
   });
 
   test("a rate limit is waited out for its Retry-After, across a restart", async () => {
-    const [{ front }, startedAtMs] = [stage.pebble, Date.now()];
+    const { front } = stage.pebble;
+    const startedAtMs = Date.now();
     front.rateLimitSeconds = 30 * HOUR / SECOND;
     const domain = await expectExplanation(await publish("many", ADDRESSES.vps), /^a limit of the authority is reached/)
       .finally(() => front.rateLimitSeconds = undefined);

@@ -48,7 +48,8 @@ describe.skipIf(lacksPublicStage() || lacksTools("openssl"))("the first domain",
 
   /** Expects the VPS to serve the same certificate after `disaster`, without a new order. */
   async function expectCertificateToSurvive(disaster: () => Promise<void>): Promise<void> {
-    const [before, orders] = [await stage.untilServed(HOST), stage.pebble.front.orders()];
+    const before = await stage.untilServed(HOST);
+    const orders = stage.pebble.front.orders();
     await disaster();
     expect((await stage.untilServed(HOST)).serial).toBe(before.serial!);
     expect(stage.pebble.front.orders()).toBe(orders);
@@ -56,7 +57,8 @@ describe.skipIf(lacksPublicStage() || lacksTools("openssl"))("the first domain",
 
   beforeAll(async () => {
     stage = await PublicStage.start({ nodes: { vps: {}, ann: {}, bob: {} }, rttMs: 30, hasIpv6: true });
-    [vps, ann] = [stage.home.node("vps"), stage.home.node("ann")];
+    vps = stage.home.node("vps");
+    ann = stage.home.node("ann");
     await stage.pebble.setAddresses(HOST, ADDRESSES.vps);
   });
 
@@ -110,7 +112,8 @@ describe.skipIf(lacksPublicStage() || lacksTools("openssl"))("the first domain",
   });
 
   test("an unknown name gets no certificate, and causes no order", async () => {
-    const [unknown, later] = ["unknown.example.com", "ipv6.example.com"];
+    const unknown = "unknown.example.com";
+    const later = "ipv6.example.com";
     await stage.pebble.setAddresses(unknown, ADDRESSES.vps);
     expect((await shownCertificate(unknown))?.subjectAltName ?? "").not.toContain("example.com");
     expect((await stage.curl(["--insecure", "--fail", `https://${unknown}/`])).exit).not.toBe(0);
@@ -144,11 +147,9 @@ describe.skipIf(lacksPublicStage() || lacksTools("openssl"))("the first domain",
   });
 
   test("a user's own wildcard certificate is served without an order", async () => {
-    const [wildcard, authority, orders] = [
-      "*.own.example.com",
-      await OwnAuthority.create(),
-      stage.pebble.front.orders(),
-    ];
+    const wildcard = "*.own.example.com";
+    const authority = await OwnAuthority.create();
+    const orders = stage.pebble.front.orders();
     const { cert, key } = await authority.issue(wildcard);
     await vps.ok(["domains", "cert", wildcard, vps.write("chain.pem", cert), vps.write("key.pem", key)]);
     await stage.deploySite("tenants", wildcard, "www.own.example.com");

@@ -164,7 +164,8 @@ describe.skipIf(lacksPublicStage() || lacksTools("faketime", "ss"))("renewals on
 
     // Either error is several lives long. Nodes whose clocks are over ten minutes apart do not talk.
     test.each([8, -8])("an orderer whose clock is off by %d minutes renews on time", async (minutes) => {
-      const [node, orders] = [stage.home.node(orderer), front.orders()];
+      const node = stage.home.node(orderer);
+      const orders = front.orders();
       await using _agent = await restartWithWrongClock(node, minutes * MINUTE);
       const dueMs = Date.now() + LIFE_MS / 10;
       front.suggestRenewal(dueMs);

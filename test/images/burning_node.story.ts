@@ -96,7 +96,8 @@ test.skipIf(isSkipped)(
       fetch(`http://127.0.0.1:${gateway.port}${path}`, { method, headers: { host: "notes.localhost" } });
 
     const answered: string[] = [];
-    let [sent, wanted] = [0, Infinity];
+    let sent = 0;
+    let wanted = Infinity;
     const writing = until(
       async () => {
         const path = `/${sent++}`;

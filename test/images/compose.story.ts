@@ -157,7 +157,8 @@ test.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox") || la
       layers: [[{ path: "work.sh", content: SIDECAR }]],
       config: { Entrypoint: ["env", "ENTERED=yes"] },
     });
-    const [app, tools] = [await registry.push(image, "public/app:1"), await registry.push(image, "public/tools:1")];
+    const app = await registry.push(image, "public/app:1");
+    const tools = await registry.push(image, "public/tools:1");
     machine.write("shop/compose.yaml", SHARING_FILE.replaceAll("$APP_IMAGE", app).replaceAll("$TOOLS_IMAGE", tools));
     const cwd = join(machine.folder, "shop");
     await machine.ok(["up"]);

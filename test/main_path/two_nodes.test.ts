@@ -16,7 +16,8 @@ async function sql(node: ClusterNode, statement: string): Promise<string> {
 
 test.skipIf(process.platform !== "linux")("data is copied to a second node, which serves it after a move", async () => {
   await using cluster = await TestCluster.start({ ann: {}, bob: {} });
-  const [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+  const ann = cluster.node("ann");
+  const bob = cluster.node("bob");
   await untilNodeSpecsKnown(cluster.nodes);
   ann.write("hello/hello.ts", SQL_SERVICE);
   ann.write("hello/cell.toml", "[cell.data]\ncopies = 2\n");

@@ -59,7 +59,8 @@ test.concurrent("a single machine adds, keeps, tries and removes URLs, and never
     expect(stdout + stderr).not.toContain(SECRET);
     return `${exit === 0 ? "done" : "failed"}: ${stdout}${stderr}`;
   };
-  const [url, file] = [receiver.url(SECRET), join(pi.home, "keys/notify.sealed")];
+  const url = receiver.url(SECRET);
+  const file = join(pi.home, "keys/notify.sealed");
   await pi.up();
   for (const args of [["test"], [url], ["add"], ["add", SECRET], ["add", url, url], ["rm", url], ["test", url]]) {
     expect(await run(["notify", ...args])).toStartWith("failed");

@@ -25,7 +25,8 @@ describe.skipIf(ownPlatform() !== "linux-x64-glibc" || lacksTools(UV) || lacksSs
     // The cluster knows only the label of a node that is down, so this one passes for a board.
     const board = { node: ['labels = { arch = "arm64" }'] };
     const cluster = cleanup.use(await TestCluster.start({ ann: {}, bob: {}, board }));
-    [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+    ann = cluster.node("ann");
+    bob = cluster.node("bob");
     const nodes = async (): Promise<FleetStatus["nodes"]> => (await ann.call<FleetStatus>("nucleus", "fleet")).nodes;
     await until(async () => (await nodes()).filter(({ canKeep }) => canKeep).length === 3, "ann to know the labels");
     await cluster.node("board").ok(["down"]);

@@ -85,7 +85,8 @@ test.skipIf(whyNoHomeStage() !== undefined || lacksTools("git", "ssh", "curl") |
   "mosquitto and Gitea on a board are reached at the VPS, also after a second deploy and a failover",
   async () => {
     await using stage = await HomeStage.start({ rttMs: 30 });
-    const [vps, visitor] = [stage.node("vps"), new Visitor(stage)];
+    const vps = stage.node("vps");
+    const visitor = new Visitor(stage);
     await prepare(vps);
     await untilNodeSpecsKnown(stage.cluster.nodes);
     await vps.ok(["deploy", "consensus", "--instances", "3"]);

@@ -9,7 +9,8 @@ import type { ServiceProcess } from "../../lib/service/inspect/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
 const machines = TestCluster.ofHomes({ one: {}, two: {} });
-const [one, two] = [machines.node("one"), machines.node("two")];
+const one = machines.node("one");
+const two = machines.node("two");
 
 /** Greets, holds 100 MiB, and takes its time to stop. */
 const DATABASE = `

@@ -25,7 +25,8 @@ const FAILURES_BEYOND_RESTART = OUT_MS_MAX / SECOND + 5;
 
 const story = test.skipIf(lacksTools("node"));
 const machines = TestCluster.ofHomes({ one: {}, two: {} });
-const [one, two] = [machines.node("one"), machines.node("two")];
+const one = machines.node("one");
+const two = machines.node("two");
 let gateway: TestGateway;
 
 beforeAll(async () => {

@@ -18,7 +18,8 @@ const tool = tools.node("tools").write("bin/only-here", "#!/bin/sh\nexec sleep 1
 beforeAll(async () => {
   chmodSync(tool, 0o755);
   cluster = await TestCluster.start({ ann: { env: { PATH: `${dirname(tool)}:${process.env["PATH"]}` } }, bob: {} });
-  [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+  ann = cluster.node("ann");
+  bob = cluster.node("bob");
 });
 afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();

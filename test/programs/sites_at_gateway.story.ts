@@ -39,7 +39,8 @@ export default {
 const SHOP_CONFIG = '[cell]\ndrain_timeout = "2s"\n[cell.http]\nhosts = ["shop.example.com"]\nmethods = "/rpc"';
 
 const machines = TestCluster.ofHomes({ node: {}, guarded: {} });
-const [node, guarded] = [machines.node("node"), machines.node("guarded")];
+const node = machines.node("node");
+const guarded = machines.node("guarded");
 let gateway: TestGateway;
 let guardedGateway: TestGateway;
 

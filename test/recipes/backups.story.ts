@@ -116,7 +116,8 @@ test.concurrent(
   async () => {
     await using cluster = await clusterWithStore(3);
     const [one, two, three] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
-    const [data, image] = [join(two.home, "data"), join(two.folder, "image")];
+    const data = join(two.home, "data");
+    const image = join(two.folder, "image");
     two.freeze();
     cpSync(data, image, { recursive: true });
     two.thaw();

@@ -75,8 +75,11 @@ test("a hook that refuses a push is quoted", async () => {
 });
 
 test("a stranger's address waits while the most such reads run, and the user's own does not", async () => {
-  const [silent, waiting, own] = [create(), create(), create()];
-  const [abort, full] = [new AbortController(), Promise.withResolvers<void>()];
+  const silent = create();
+  const waiting = create();
+  const own = create();
+  const abort = new AbortController();
+  const full = Promise.withResolvers<void>();
   const asked: string[] = [];
   server.interfere = (request, serve) => {
     if (request.url.startsWith(own.url)) return serve();

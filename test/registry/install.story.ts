@@ -157,7 +157,8 @@ test("check keeps a later release, and install goes back to cell.lock, and empti
   const { stdout } = await node.ok(["registry", "install"], { cwd: join(node.folder, "tally") });
   expect(stdout).toBe("scanner 1 of alice, from this node's copy, instead of release 2\n");
   writeService(node, { name: "tally", source: TALLY });
-  const [project, lock] = [{ cwd: join(node.folder, "tally") }, join(node.folder, "tally/cell.lock")];
+  const project = { cwd: join(node.folder, "tally") };
+  const lock = join(node.folder, "tally/cell.lock");
   expect(await node.ok(["registry", "install", "--dry-run"], project)).toMatchObject({
     stdout: "",
     stderr: "cell.toml has no dependencies, so cell.lock would be emptied\n",

@@ -37,7 +37,8 @@ async function releaseForUser(mirror: string, authority: string): Promise<number
 test("publish remembers a mirror with its user, and shows that user to nobody else", async () => {
   await using alice = new AuthorMachine();
   const { path, url } = server.create("remembered.git");
-  const [mirror, options] = [url.replace("//", "//deploy@"), { env: { CELL_GIT_TOKEN: "token" } }];
+  const mirror = url.replace("//", "//deploy@");
+  const options = { env: { CELL_GIT_TOKEN: "token" } };
   server.interfere = (request, serve) =>
     request.headers.get("authorization") === `Basic ${btoa("deploy:token")}`
       ? serve()
@@ -91,7 +92,8 @@ test.each(["open", "secret"])("a mirror gets only the services that were publish
 
 test("a machine without notes takes a signed source as proof that a mirror has a service", async () => {
   await using alice = new AuthorMachine();
-  const [open, closed] = [server.create("proof-open.git"), server.create("proof-closed.git")];
+  const open = server.create("proof-open.git");
+  const closed = server.create("proof-closed.git");
   const exchange = await alice.publish(alice.service("exchange", 1), [open.url]);
   const secret = await alice.publish(alice.service("secret", 2), [closed.url]);
   const { authority } = secret;
@@ -112,7 +114,8 @@ test("a machine without notes takes a signed source as proof that a mirror has a
 
 test("every push of a history brings the missing packages of a mirror's services, from this machine or another mirror", async () => {
   await using alice = new AuthorMachine();
-  const [first, second] = [server.create("first.git"), server.create("second.git")];
+  const first = server.create("first.git");
+  const second = server.create("second.git");
   const releases = [
     await alice.publish(alice.service("exchange", 1)),
     await alice.publish(alice.service("exchange", 2), [first.url]),
@@ -134,11 +137,9 @@ test("every push of a history brings the missing packages of a mirror's services
 
 test("only a publish of the same service completes a first push that failed", async () => {
   await using alice = new AuthorMachine();
-  const [open, copy, closed] = [
-    server.create("late-open.git"),
-    server.create("late-copy.git"),
-    server.create("late-closed.git"),
-  ];
+  const open = server.create("late-open.git");
+  const copy = server.create("late-copy.git");
+  const closed = server.create("late-closed.git");
   const fails = async (service: string, ...mirrors: string[]) =>
     expect((await alice.cell(AuthorMachine.words(service, mirrors))).stderr).toContain("HTTP 503");
   takeDown(copy.url);
@@ -158,7 +159,8 @@ test("only a publish of the same service completes a first push that failed", as
 
 test("a refused publish and --no-mirror leave a source off the mirror, and the commands say what it gets", async () => {
   await using alice = new AuthorMachine();
-  const [open, other] = [server.create("kept-open.git"), server.create("kept-other.git")];
+  const open = server.create("kept-open.git");
+  const other = server.create("kept-other.git");
   const run = (...words: string[]) => alice.cell(["registry", ...words]);
   const first = await alice.publish(alice.service("exchange", 1), [open.url]);
   expect(await run("publish", alice.service("secret", 2), "--no-mirror")).toMatchObject({ exit: 0 });
@@ -180,7 +182,8 @@ test("a refused publish and --no-mirror leave a source off the mirror, and the c
 
 test("a release that an earlier version has kept off a mirror stays off it", async () => {
   await using alice = new AuthorMachine();
-  const [open, closed] = [server.create("earlier-open.git"), server.create("earlier-closed.git")];
+  const open = server.create("earlier-open.git");
+  const closed = server.create("earlier-closed.git");
   const first = await alice.publish(alice.service("exchange", 1), [open.url]);
   const withoutNotes = JSON.stringify({ authority: first.authority, mirrors: [open.url] });
   writeFileSync(join(alice.home, "keys/registry-author.json"), withoutNotes);
@@ -208,7 +211,8 @@ test("a mirror that refuses a package gets no history, and a package that nobody
 
 test("an author is told of a mirror that Cell 0.1.0 cannot read", async () => {
   await using alice = new AuthorMachine();
-  const [empty, described] = [server.create("empty.git").path, server.create("described.git").path];
+  const empty = server.create("empty.git").path;
+  const described = server.create("described.git").path;
   const readme = async () => ({ content: Buffer.from("Hello"), message: "Describe" });
   await new RemoteGitRepository(parseGitAddress(described)).change("refs/heads/main", "README.md", readme);
   const { stderr } = await alice.cell(AuthorMachine.words(alice.service("exchange", 1), [empty, described]));

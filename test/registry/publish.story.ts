@@ -111,7 +111,8 @@ test.each([
 
 test("a mirror that fails is named, the others get the release, and the same command completes it", async () => {
   await using alice = new AuthorMachine();
-  const [first, second] = [server.create("a-flaky.git"), server.create("b-good.git")];
+  const first = server.create("a-flaky.git");
+  const second = server.create("b-good.git");
   // The first mirror takes the line, and its answer is lost.
   server.interfere = async (request, serve) => {
     const isLost = request.url.startsWith(first.url) && await isPushOfMain(request);
@@ -128,7 +129,8 @@ test("a mirror that fails is named, the others get the release, and the same com
 
 test("a damaged file of the author is replaced, and a fork is left alone", async () => {
   await using alice = new AuthorMachine();
-  const [damaged, forked] = [server.create("damaged.git"), server.create("forked.git")];
+  const damaged = server.create("damaged.git");
+  const forked = server.create("forked.git");
   const { authority } = await alice.publish(alice.service("exchange", 1));
   await using twin = alice.twin();
   await twin.publish(twin.service("other", 1), [forked.path]);
@@ -168,7 +170,8 @@ test("a damaged file keeps the lines of another machine, and is left alone if th
 test("with a repository for each service, each has the whole history, and a record leads to the other", async () => {
   await using alice = new AuthorMachine();
   await using bob = new AuthorMachine();
-  const [ledger, exchange] = [server.create("ledger.git"), server.create("exchange.git")];
+  const ledger = server.create("ledger.git");
+  const exchange = server.create("exchange.git");
   const { authority } = await alice.publish(alice.service("ledger", 1), [ledger.url]);
   const needing = (name: string, url: string) =>
     `[cell]\n${name} = { authority = "${authority}", mirrors = ["${url}"] }\n`;

@@ -192,7 +192,8 @@ test("a release is built against the published schema of a dependency, never aga
 
 test("a mirror with another source is named, none of its code runs, and the next one is asked", async () => {
   await using alice = new AuthorMachine();
-  const [bad, good] = [server.create("bad.git"), server.create("good.git")];
+  const bad = server.create("bad.git");
+  const good = server.create("good.git");
   const { authority, package: sha256 } = await alice.publish(alice.service("exchange", 42), [bad.path, good.path]);
   await using bob = await verifierOf(authority, bad.path);
   const repository = new RemoteGitRepository(parseGitAddress(bad.path));

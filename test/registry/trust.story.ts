@@ -94,7 +94,8 @@ class Person extends Machine {
 
 test("a mirror that rolls back, forks or damages is refused by name, and a second mirror makes up for it", async () => {
   await using user = new Person();
-  const [bad, good] = [new Mirror(two.text), new Mirror(two.text)];
+  const bad = new Mirror(two.text);
+  const good = new Mirror(two.text);
   await user.trusts(bad);
   expect((await user.does("search", "price")).stdout).toMatch(/^exchange +2 +alice +2026-01-01 +price$/m);
   const faults = [
@@ -238,7 +239,8 @@ test("search covers the cluster, and install heeds its history, min_age and with
   await laptop.join(await pi.token());
   await cluster.untilAgreed([pi, laptop]);
   const fresh = one.withdraw("exchange", 1).release("ticker", { methods: ["price"] }, Date.now());
-  const [mirror, old] = [new Mirror(fresh.text), new Mirror(one.text)];
+  const mirror = new Mirror(fresh.text);
+  const old = new Mirror(one.text);
   await pi.ok(["registry", "trust", "alice", authority, "--mirror", mirror.url]);
   await pi.ok(["registry", "search"]);
   expect((await laptop.ok(["registry", "search", "price"])).stdout).toMatch(

@@ -29,7 +29,8 @@ describe.skipIf(process.platform !== "linux")("on a simulated Mac", () => {
   let mac: ClusterNode;
 
   beforeAll(async () => {
-    const [program, binary] = [await readProgram(), join(cleanup.use(new Machine()).folder, "cell")];
+    const program = await readProgram();
+    const binary = join(cleanup.use(new Machine()).folder, "cell");
     const sources = Object.fromEntries(Object.entries(program.sources).map(asOnMacos));
     const flags = [...program.flags, "--bytecode-depth=0"];
     await compileProgram({ ...program, sources, flags }, binary);

@@ -27,7 +27,8 @@ describe.each(MOVING_TRANSPORTS)("over %s", (transport) => {
     machine = new ShmMachine(transport);
     target = await machine.run("target", "target");
     await machine.run("features", "features");
-    [targetControl, client] = [await machine.control("target"), await machine.control("features")];
+    targetControl = await machine.control("target");
+    client = await machine.control("features");
     await call("begin", "target", transport === "auto" ? 0 : 20);
   });
   afterAll(async () => {

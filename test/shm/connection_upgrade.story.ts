@@ -12,7 +12,8 @@ const testShm = test.skipIf(!TRANSPORTS.includes("shm"));
 
 testShm("a connection moves once it is used, and what both sides need for that is there only then", async () => {
   await using machine = new ShmMachine("auto");
-  const [target, caller] = [await machine.run("target", "target"), await machine.run("caller", "caller")];
+  const target = await machine.run("target", "target");
+  const caller = await machine.run("caller", "caller");
   const control = await machine.control("caller");
   await control.call("open", ["target", 2]);
   await control.call("callEach", [1]);

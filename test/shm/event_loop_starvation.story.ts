@@ -26,7 +26,8 @@ describe.each(TRANSPORTS)("over %s", (transport) => {
   beforeAll(async () => {
     machine = new ShmMachine(transport);
     await Promise.all([machine.run("target", "target"), machine.run("caller", "caller")]);
-    [target, caller] = [await machine.control("target"), await machine.control("caller")];
+    target = await machine.control("target");
+    caller = await machine.control("caller");
     await caller.call("open", ["target", 1]);
   });
   afterAll(async () => {

@@ -17,7 +17,8 @@ test.each(TRANSPORTS)("a client that floods a server does not starve the others,
   await using machine = new ShmMachine(transport);
   await Promise.all(["target", "caller"].map((file) => machine.run(file, file)));
   await machine.run("caller", "modest");
-  const [flooder, modest] = [await machine.control("caller"), await machine.control("modest")];
+  const flooder = await machine.control("caller");
+  const modest = await machine.control("modest");
   await flooder.call("open", ["target", 1]);
   await modest.call("open", ["target", MODEST_CLIENTS]);
   await flooder.call("beginFlood", [FLOOD_IN_FLIGHT]);

@@ -14,7 +14,8 @@ test.each(TRANSPORTS)(
     const target = await machine.run("target", "target");
     const frozen = await machine.run("caller", "frozen");
     await machine.run("caller", "witness");
-    const [control, witness] = [await machine.control("frozen"), await machine.control("witness")];
+    const control = await machine.control("frozen");
+    const witness = await machine.control("witness");
     await witness.call("open", ["target", 2]);
     await control.call("beginLoad", [["target"]]);
     const answered = async () => (await control.call("report", []) as LoadReport).answered["safe target"] ?? 0;

@@ -145,7 +145,8 @@ describe.each(MOVING_TRANSPORTS.filter((transport) => KILLS[transport] > 0))("ov
       await using machine = new ShmMachine(transport);
       const target = await machine.run("target", "target");
       await machine.run("caller", "caller");
-      const [targetControl, control] = [await machine.control("target"), await machine.control("caller")];
+      const targetControl = await machine.control("target");
+      const control = await machine.control("caller");
       await control.call("beginLoad", [["target"]]);
       await control.call("endLoad", []);
       await targetControl.call("collect", []);

@@ -54,6 +54,7 @@ async function microsPerCall(transport: Transport): Promise<number> {
 const testCpuTime = isPossible && TRANSPORTS.length === 2 ? inSoak : test.skip;
 
 testCpuTime("shared memory needs no more CPU time for a call on one core", async () => {
-  const [uds, shm] = [await microsPerCall("uds"), await microsPerCall("shm")];
+  const uds = await microsPerCall("uds");
+  const shm = await microsPerCall("shm");
   expect(shm, `${shm} us of CPU time for a call, ${uds} us over the Unix socket`).toBeLessThan(RATIO_MAX * uds);
 });

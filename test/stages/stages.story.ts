@@ -16,7 +16,8 @@ let bob: ClusterNode;
 
 beforeAll(async () => {
   cluster = await TestCluster.start({ ann: {}, bob: {} });
-  [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+  ann = cluster.node("ann");
+  bob = cluster.node("bob");
   await ann.ok(["deploy", "consensus"]);
   await bob.deploy("billing", 'export const token = (): string => "billing";');
   writeShop(ann);

@@ -162,7 +162,8 @@ test.concurrent("a lock has one holder at a time, in the order of arrival, and i
   expect(await lock("order", "--wait", "1ms", "--", "false")).toMatchObject({ exit: 124 });
   machine.write("go", "");
   expect([await first.exited(), await second.exited()]).toEqual([0, 0]);
-  const [a = "", b = ""] = [order()[0], order()[2]];
+  const a = order()[0] ?? "";
+  const b = order()[2] ?? "";
   expect(order().map((line) => line.split(" ")[0])).toEqual(["a", "a", "b", "b"]);
   expect(Number(b.split(" ")[1])).toBeGreaterThan(Number(a.split(" ")[1]));
 });

@@ -8,7 +8,9 @@ import { untilVoters } from "./wait_for_voters.ts";
 
 test.skipIf(process.platform !== "linux")("Cell replaces a voter whose deployment is gone", async () => {
   await using cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
-  const [ann, bob, cid] = [cluster.node("ann"), cluster.node("bob"), cluster.node("cid")];
+  const ann = cluster.node("ann");
+  const bob = cluster.node("bob");
+  const cid = cluster.node("cid");
   await untilNodeSpecsKnown(cluster.nodes);
   ann.write("hello/hello.ts", 'export const greet = (): string => "hello";');
   ann.write("hello/cell.toml", "[cell.data]\n");

@@ -25,7 +25,8 @@ onLinux("a service that was failing before is named and stops nothing, and so is
   await using node = new ClusterNode("vps");
   const good = otherBuild(node.folder, 1);
   install(node, BINARY);
-  const [file, link] = [node.command[0]!, join(node.folder, "link")];
+  const file = node.command[0]!;
+  const link = join(node.folder, "link");
   symlinkSync(file, link);
   node.command = [link];
   await node.up();
@@ -74,7 +75,8 @@ export const ping = (): string => "pong";`;
   await peer.join(await node.token());
   await node.ok(["deploy", "gateway", "--http", "0", "--consul", "false", "--dns", "false"]);
   const { http } = await node.call<{ http: string }>("gateway", "status");
-  const [slowPid, gatewayPid] = [await pidOf(node, "slow"), await pidOf(node, "gateway")];
+  const slowPid = await pidOf(node, "slow");
+  const gatewayPid = await pidOf(node, "gateway");
   install(node, otherBuild(node.folder, 1));
   return {
     storePid: (await pidOf(node, "consensus"))!,

@@ -13,9 +13,11 @@ describe.skipIf(process.platform !== "linux" || lacksSsh())("cell upgrade", () =
     laptop.cell(["upgrade", "--remote", host, "--from", from], { env: ssh.env });
 
   beforeAll(async () => {
-    [vps, ann] = [cleanup.use(new ClusterNode("vps")), cleanup.use(new ClusterNode("ann"))];
+    vps = cleanup.use(new ClusterNode("vps"));
+    ann = cleanup.use(new ClusterNode("ann"));
     laptop = cleanup.use(new CommandMachine());
-    [good, bad] = [otherBuild(laptop.folder, 1), otherBuild(laptop.folder, 2)];
+    good = otherBuild(laptop.folder, 1);
+    bad = otherBuild(laptop.folder, 2);
     for (const node of [vps, ann]) {
       install(node, BINARY);
       await node.up();

@@ -45,7 +45,8 @@ test.skipIf(whyNoHomeStage() !== undefined)(
   async () => {
     await using stage = await HomeStage.start();
     const { nodes } = stage.cluster;
-    const [vps, ann] = [stage.node("vps"), stage.node("ann")];
+    const vps = stage.node("vps");
+    const ann = stage.node("ann");
     for (const node of nodes) {
       const enter = node.command.slice(0, -1);
       await node.ok(["down"]);
@@ -54,7 +55,8 @@ test.skipIf(whyNoHomeStage() !== undefined)(
       node.command = [...enter, ...node.command];
       await node.up();
     }
-    const [good, bad] = [otherBuild(vps.folder, 1), otherBuild(vps.folder, 2)];
+    const good = otherBuild(vps.folder, 1);
+    const bad = otherBuild(vps.folder, 2);
     await untilHealthy(vps, "--all");
     await untilNodeSpecsKnown(nodes);
     await vps.ok(["deploy", "consensus", "--instances", "3"]);

@@ -96,7 +96,8 @@ test("a visitor of a program stays with its release at every gateway, and gets t
   const visits = await Promise.all(gateways.map((gateway) =>
     until(async () => {
       const page = await gateway.fetch("/", { headers: { host, accept: "text/html" } });
-      const [cookie, word] = [page.headers.get("set-cookie")?.split(";")[0], await page.text()];
+      const cookie = page.headers.get("set-cookie")?.split(";")[0];
+      const word = await page.text();
       return cookie === undefined ? undefined : { cookie, word };
     }, "the gateway to see both releases")
   ));
@@ -113,7 +114,8 @@ test("a visitor of a program stays with its release at every gateway, and gets t
 }, 3 * MINUTE);
 
 test("a node serves the hashed assets of a replaced release that it has never run", async () => {
-  const [early, late] = ["early.3f2a9c1b.js", "late.4e3b8d2c.js"];
+  const early = "early.3f2a9c1b.js";
+  const late = "late.4e3b8d2c.js";
   for (const [script, node] of [[early, "ann"], [late, "bob"]] as const) {
     for (const name of [script, "index.html"]) ann.write(`${node}/docs/dist/${name}`, name);
     ann.write(`${node}/docs/cell.toml`, '[cell.http]\nstatic = "dist"\n');

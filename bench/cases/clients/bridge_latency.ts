@@ -13,7 +13,8 @@ export const bridge: Case = {
   summary: "a call to another node through a bridge, beside the same call over the caller's own QUIC connection",
   needsBinary: true,
   async measure(context) {
-    const [there, here] = [await ClusterHome.up(context), await ClusterHome.up(context)];
+    const there = await ClusterHome.up(context);
+    const here = await ClusterHome.up(context);
     await there.cell("deploy", there.writeHello("hello"));
     await here.cell("join", await there.token());
     const module = join(context.resources.temporaryDirectory(), "core.cjs");

@@ -16,7 +16,8 @@ export const broadcasts: Case = {
     const cluster = new SimulatedCluster({ seed: 1, nodes: NODES }).startTogether();
     cluster.run(SETTLE_MS);
     return Promise.resolve([1, NODES].flatMap((writers): Measurement[] => {
-      const [ours, random] = [runBroadcasts(cluster, writers, true), runBroadcasts(cluster, writers, false)];
+      const ours = runBroadcasts(cluster, writers, true);
+      const random = runBroadcasts(cluster, writers, false);
       const row = (key: keyof typeof ours, metric: string, unit: string, divisor: number): Measurement => ({
         metric: `${writers} of ${NODES} nodes write a record: ${metric}`,
         unit,

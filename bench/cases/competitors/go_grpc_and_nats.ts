@@ -79,7 +79,8 @@ type Sample = Record<typeof FIGURES[number]["key"], number>;
 
 /** Over sockets a single call is fastest when all processes share a core, and the rate is highest on two cores. */
 async function bestPlaced(start: (placement: Placement) => Promise<LoadClient>): Promise<() => Promise<Sample>> {
-  const [forLatency, forRate] = [await start(onOneCore), await start(onTwoCores)];
+  const forLatency = await start(onOneCore);
+  const forRate = await start(onTwoCores);
   await forLatency.callsPerSecond(IN_FLIGHT, WARM_UP_MS);
   return roundOf(forLatency, forRate);
 }

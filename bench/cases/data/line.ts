@@ -57,7 +57,8 @@ async function measureLine(context: CaseContext, hasNat: boolean): Promise<Measu
 async function rsyncShare({ resources }: CaseContext, wan: Wan, folder: string): Promise<number> {
   const rsync = Bun.which("rsync") ?? await condaProgram("rsync");
   const target = resources.temporaryDirectory();
-  const [settings, url] = [join(target, "rsyncd.conf"), `rsync://${wan.hosts[1]!.address}/copy/`];
+  const settings = join(target, "rsyncd.conf");
+  const url = `rsync://${wan.hosts[1]!.address}/copy/`;
   writeFileSync(settings, `reverse lookup = no\n[copy]\npath = ${target}\nread only = no\nuid = 0\ngid = 0\n`);
   // With a socket as its stdin, the daemon would serve that socket.
   const daemon = ["sh", "-c", 'exec "$@" </dev/null', "sh", rsync, "--daemon", "--no-detach", `--config=${settings}`];

@@ -89,7 +89,8 @@ export const newCopy: Case = {
 
 /** Returns the time of the longest call during `work`. Throws if a call fails. */
 export async function longestCallMs(caller: LoadClient, work: () => Promise<void>): Promise<number> {
-  let [isDone, micros] = [false, 0];
+  let isDone = false;
+  let micros = 0;
   const call = async (): Promise<void> => {
     while (!isDone) micros = Math.max(micros, ...await caller.timeEach(20, 5));
   };

@@ -32,7 +32,8 @@ export const nodeAtRest: Case = {
     await Bun.sleep(SETTLE_MS);
     await full.takeLeadership();
     const own = await Promise.all([node.agentPid(), pidOf(node, "consensus"), pidOf(node, "gateway")]);
-    const [otherPid, etcdPids] = [await pidOf(other, "consensus"), await etcd.pids()];
+    const otherPid = await pidOf(other, "consensus");
+    const etcdPids = await etcd.pids();
     const [agent, leader, gateway, together, all, follower, etcdLeader, etcdFollower] = await Promise.all([
       usageOf(own[0]),
       usageOf(own[1]),

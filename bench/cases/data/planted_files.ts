@@ -22,7 +22,8 @@ export async function plantFiles(home: string, service: string, count: number): 
     takeovers: () => Promise.resolve([]),
     log: console.error,
   });
-  const [position, folders] = [await copy.position(), count / FILES_PER_FOLDER];
+  const position = await copy.position();
+  const folders = count / FILES_PER_FOLDER;
   if (position !== undefined) {
     const { checksum } = withFiles(await scanFolder(folder), folders);
     // Another salt empties the journal.

@@ -81,7 +81,8 @@ async function startOurs(
   cluster: DataCluster,
   wan?: Wan,
 ): Promise<{ gated: Endpoint; direct: Endpoint }> {
-  const [folder, files] = [resources.temporaryDirectory(), postgresService()];
+  const folder = resources.temporaryDirectory();
+  const files = postgresService();
   writeFileSync(
     join(folder, "start.sh"),
     files["start.sh"].replace(/(?:initdb|postgres) -D/g, `${AS_USER.join(" ")} $&`),
@@ -89,14 +90,16 @@ async function startOurs(
   writeFileSync(join(folder, "cell.toml"), `${files["cell.toml"]}[cell.capsid]\nsandbox = "off"\n`);
   await cluster.homes[0]!.cell("deploy", folder, "--name", "pg");
   const owner = await cluster.untilInSync("pg");
-  const [launcher, port] = [wan?.on(cluster.homes.indexOf(owner), []) ?? [], freePort()];
+  const launcher = wan?.on(cluster.homes.indexOf(owner), []) ?? [];
+  const port = freePort();
   resources.start([...launcher, binary, "forward", "pg", String(port)], { env: { CELL_HOME: owner.home } });
   const ownPort = Number(readFileSync(join(owner.home, "data/pg/db/postmaster.pid"), "utf8").split("\n")[3]);
   return { gated: { launcher, port }, direct: { launcher, port: ownPort } };
 }
 
 async function startStandbys({ resources }: CaseContext, wan: Wan): Promise<Endpoint> {
-  const [top, primary] = [resources.temporaryDirectory(), { launcher: wan.on(0, []), port: 5432 }];
+  const top = resources.temporaryDirectory();
+  const primary = { launcher: wan.on(0, []), port: 5432 };
   const on = (site: number, program: string, ...args: string[]): string[] =>
     wan.on(site, [...AS_USER, join(postgresFolder(), program), "-D", join(top, String(site)), ...args]);
   const start = (site: number): unknown => resources.start(on(site, "postgres", "-h", "0.0.0.0", "-k", ""));
@@ -173,7 +176,8 @@ const bySize: Case = {
       await pgbench(gated, 1, WARM_UP_SECONDS);
       return (await pgbench(gated, 1)).rate;
     };
-    const [referenceValue, value] = [await rateAt(SCALE.medium), await rateAt(SCALE.large)];
+    const referenceValue = await rateAt(SCALE.medium);
+    const value = await rateAt(SCALE.large);
     return [{
       metric: "commits with 1 GB",
       unit: "1/s",

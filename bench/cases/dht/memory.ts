@@ -16,9 +16,11 @@ export const dhtMemory: Case = {
   async measure(context) {
     if (process.platform !== "linux") return [];
     const small = { ...context, binary: compileBaseline("cell_with_low_memory.ts", context.resources) };
-    const [bare, playing] = [[] as number[], [] as number[]];
+    const bare = [] as number[];
+    const playing = [] as number[];
     for (let pair = 0; pair < PAIRS; pair++) {
-      const [one, other] = [await AgentHome.up(small), await AgentHome.up(small)];
+      const one = await AgentHome.up(small);
+      const other = await AgentHome.up(small);
       await other.cell("deploy", "dht", "--host", "127.0.0.1", "--port", "0");
       const [pid] = await other.pidsUp(1);
       if (pid !== await other.agentPid()) throw new CellError("INTERNAL", "the role has a process of its own");

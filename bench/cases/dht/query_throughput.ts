@@ -46,7 +46,8 @@ export const dhtServe: Case = {
       const target = randomBinary(20, Math.random);
       return (id) => encodeQuery("aa", "find_node", { id, target });
     });
-    const [ourFinds, theirFinds] = [ours.prepare(finds), theirs.prepare(finds)];
+    const ourFinds = ours.prepare(finds);
+    const theirFinds = theirs.prepare(finds);
     context.progress("find_node");
     const found = await takeTurns(ROUNDS, {
       ours: () => round(node.pid, ours, ourFinds),

@@ -12,7 +12,9 @@ export const call: Case = {
   async measure(context) {
     await installPeers(context.progress);
     const sides = await QuicSides.start(context, onTwoCores);
-    const [ours, udp, bare] = [await sides.client("calls"), await sides.floor("udp"), await sides.floor("bare")];
+    const ours = await sides.client("calls");
+    const udp = await sides.floor("udp");
+    const bare = await sides.floor("bare");
     const moleculer = await startMoleculer(context.resources, onTwoCores);
     const samples = await takeTurns(ROUNDS, {
       ours: () => ours.latency(CALLS_PER_ROUND),

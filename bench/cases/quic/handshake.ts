@@ -11,7 +11,8 @@ export const handshake: Case = {
   needsBinary: false,
   async measure(context) {
     const sides = await QuicSides.start(context, anywhere);
-    const [ours, bare] = [await sides.client("handshakes"), await sides.floor("bare-handshakes")];
+    const ours = await sides.client("handshakes");
+    const bare = await sides.floor("bare-handshakes");
     const samples = await takeTurns(ROUNDS, {
       ours: () => ours.latency(HANDSHAKES_PER_ROUND),
       bare: () => bare.latency(HANDSHAKES_PER_ROUND),

@@ -38,7 +38,8 @@ export const items: Case = {
   needsBinary: false,
   async measure(context) {
     const sides = await QuicSides.start(context, anywhere);
-    const [ours, uds] = [await sides.client("items"), await sides.floor("uds-items")];
+    const ours = await sides.client("items");
+    const uds = await sides.floor("uds-items");
     const comparison = await interleave(
       ROUNDS,
       () => ours.callsPerSecond(1, ROUND_MS),

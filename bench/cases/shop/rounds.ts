@@ -34,8 +34,10 @@ export async function registerCustomers({ httpsPort }: RunningShop, { certificat
 
 /** All customers order at once, and then one alone. The rate and the CPU time count until the last receipt is stored. */
 export async function measureRound(shop: RunningShop, customers: readonly Customer[]): Promise<Sample> {
-  const [serving, follower] = [shop.servingPids(), shop.followerPids()];
-  const [servingCpu, followerCpu] = [startCpuTimer(serving), startCpuTimer(follower)];
+  const serving = shop.servingPids();
+  const follower = shop.followerPids();
+  const servingCpu = startCpuTimer(serving);
+  const followerCpu = startCpuTimer(follower);
   const startedMs = performance.now();
   const latenciesMs = await orderUntilBilled(customers);
   const orders = latenciesMs.length;

@@ -64,7 +64,8 @@ async function measureCosts({ resources }: CaseContext, binary: string): Promise
   const pids = await Promise.all(cluster.nodes.map((node) => node.agentPid()));
   const sent = (): number => sum(pids.map((pid) => interfaceBytes(pid).sent));
   const costOf = async (action: () => Promise<unknown>, tailMs = 0): Promise<Cost> => {
-    const [before, startMs] = [sent(), performance.now()];
+    const before = sent();
+    const startMs = performance.now();
     await action();
     const s = (performance.now() - startMs) / SECOND;
     await Bun.sleep(tailMs);

@@ -57,7 +57,8 @@ export const webDownload: Case = {
 
 async function throughCell(context: CaseContext, stage: HomeStage): Promise<Round> {
   const client = await deployOnBoard(context, stage, "fetch");
-  const [vps, board] = [stage.node("vps"), stage.node("ann")];
+  const vps = stage.node("vps");
+  const board = stage.node("ann");
   return roundOf(client, [await vps.agentPid()], [await board.agentPid()], [...vps.pids(), ...board.pids()]);
 }
 

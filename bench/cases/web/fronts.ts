@@ -61,7 +61,8 @@ export async function startApp({ resources }: CaseContext): Promise<Front> {
 /** Starts nginx with a worker for each core. The first pid is that of its master. With `tls` it also writes an access log. */
 export async function startNginx({ resources }: CaseContext, app: Front, tls?: CertificateFiles): Promise<Front> {
   const nginx = Bun.which("nginx") ?? unpackDebian(resources, "nginx", "usr/sbin/nginx");
-  const [folder, port] = [resources.temporaryDirectory(), freePort()];
+  const folder = resources.temporaryDirectory();
+  const port = freePort();
   const temporaryPaths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) =>
     `${kind}_temp_path ${kind};`
   );
@@ -101,7 +102,8 @@ export async function startCaddy(
   app: Front,
   tls?: CertificateFiles,
 ): Promise<Front | undefined> {
-  const [folder, port] = [resources.temporaryDirectory(), freePort()];
+  const folder = resources.temporaryDirectory();
+  const port = freePort();
   let caddy: string;
   try {
     caddy = Bun.which("caddy") ?? await condaProgram("caddy");

@@ -35,7 +35,8 @@ export const webHttps: Case = {
   needsBinary: true,
   async measure(context) {
     if (skipsWithout(context, "h2load") || skipsWithout(context, "openssl")) return [];
-    const [folder, port] = [context.resources.temporaryDirectory(), freePort()];
+    const folder = context.resources.temporaryDirectory();
+    const port = freePort();
     const web = await WebHome.start(context, port);
     const { host, pids } = await web.deploy("program");
     const files = makeCertificate(folder, host);

@@ -42,7 +42,8 @@ async function openSockets(
   const privateBytes = (): number => front.pids.reduce((sum, pid) => sum + readOwnCosts(pid).privateBytes, 0);
   const client = new WebClient(resources, front);
   await client.run("once");
-  const [beforeBytes, startMs] = [privateBytes(), performance.now()];
+  const beforeBytes = privateBytes();
+  const startMs = performance.now();
   const open = await client.run("openSockets", SOCKETS);
   const seconds = (performance.now() - startMs) / 1000;
   const kibibytes = (privateBytes() - beforeBytes) / KIB / open;

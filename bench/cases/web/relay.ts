@@ -111,7 +111,8 @@ export async function deployOnBoard(
   stage: HomeStage,
   name: "program" | "fetch",
 ): Promise<WebClient> {
-  const [vps, board] = [stage.node("vps"), stage.node("ann")];
+  const vps = stage.node("vps");
+  const board = stage.node("ann");
   for (const { home } of [vps, board]) resources.adoptHome(home);
   await untilNodeSpecsKnown(stage.cluster.nodes);
   await vps.ok(["deploy", "gateway"]);

@@ -39,7 +39,8 @@ export const webRate: Case = {
   async measure(context) {
     if (skipsWithout(context, "wrk")) return [];
     const folder = context.resources.temporaryDirectory();
-    const [web, app] = [await WebHome.start(context), await startApp(context)];
+    const web = await WebHome.start(context);
+    const app = await startApp(context);
     const fronts = {
       program: await web.deploy("program"),
       Caddy: await startCaddy(context, app),

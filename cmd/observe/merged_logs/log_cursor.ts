@@ -17,7 +17,8 @@ export class LogCursor {
 
   /** Yields the log lines that have not been read yet, and advances the cursor. `lines` must begin at `sinceMs`. */
   async *unread(lines: AsyncIterable<LogLine> | Iterable<LogLine>): AsyncGenerator<LogLine, void, void> {
-    const [beginMs, repeated] = [this.sinceMs, new Map(this.#counts)];
+    const beginMs = this.sinceMs;
+    const repeated = new Map(this.#counts);
     for await (const line of lines) {
       const count = line.time.getTime() === beginMs ? repeated.get(line.instance) ?? 0 : 0;
       if (count > 0) repeated.set(line.instance, count - 1);

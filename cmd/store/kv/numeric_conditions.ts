@@ -92,7 +92,8 @@ function textOrderWarning(condition: Condition, item: Item | null): string[] {
 
 /** Compares two decimals exactly, with any number of digits. Returns undefined unless both are numbers. */
 function compareDecimals(left: Value, right: Value): number | undefined {
-  const [one, other] = [decimalOf(left), decimalOf(right)];
+  const one = decimalOf(left);
+  const other = decimalOf(right);
   if (one === undefined || other === undefined) return undefined;
   const scaled = ({ whole, fraction }: typeof one): bigint =>
     BigInt(whole + fraction.padEnd(Math.max(one.fraction.length, other.fraction.length), "0"));

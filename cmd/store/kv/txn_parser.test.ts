@@ -78,7 +78,8 @@ test("reading ends at the first operation too many", () => {
 
 test("deep JSON is refused at the chunk that makes it too deep, and brackets in the text form are values", () => {
   const brackets = Buffer.from("[".repeat(300));
-  const [ofJson, ofText] = [depthCheck(), depthCheck()];
+  const ofJson = depthCheck();
+  const ofText = depthCheck();
   for (const chunk of [Buffer.from(' {"if":'), brackets]) ofJson(chunk);
   expect(() => ofJson(brackets)).toThrow("nested deeper than 500");
   for (const chunk of [Buffer.from("put key "), brackets, brackets]) expect(() => ofText(chunk)).not.toThrow();

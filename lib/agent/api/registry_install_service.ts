@@ -167,7 +167,8 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
   }
 
   #portWarnings(request: InstallRequest): string[] {
-    const [manifest, opened] = [packageManifest(request.package), this.#portsOf(request)];
+    const manifest = packageManifest(request.package);
+    const opened = this.#portsOf(request);
     const closed = request.origin.ports ? [] : publicPortsOf(manifest).filter((port) => !opened.includes(port));
     return [
       ...portWarnings(request.name, manifest, opened),

@@ -130,7 +130,8 @@ export class ClusterScope implements Scope {
   }
 
   notesOf(service: string): string[] {
-    const [plan, settings] = [this.fleet.plan(service), this.settingsOf(service)];
+    const plan = this.fleet.plan(service);
+    const settings = this.settingsOf(service);
     if (plan === undefined || settings === undefined || this.#own.get(service)?.near === undefined) return [];
     return nearNotesOf(plan, this.#membersOf(plan), this.#distances(), effectivePolicy(settings, new Date()).max);
   }

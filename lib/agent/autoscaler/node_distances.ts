@@ -28,7 +28,8 @@ export class NodeDistances {
     return {
       hasCoordinate: (node) => this.#nodes.get(node)?.coordinate !== undefined,
       rttMs: (from, to) => {
-        const [caller, node] = [this.#nodes.get(from)!, this.#nodes.get(to)!];
+        const caller = this.#nodes.get(from)!;
+        const node = this.#nodes.get(to)!;
         if (caller === node) return 0;
         // Treat a node outside the caller's zone or region as infinitely far while that zone or region has an instance,
         // because the caller would not use the node.

@@ -17,7 +17,8 @@ export class NodeHeadroom {
 
   /** Samples the free CPU and memory. Call it before each round of ticks. */
   measure(): void {
-    const [before, now] = [this.#times, cpuTimes()];
+    const before = this.#times;
+    const now = cpuTimes();
     this.#times = now;
     this.#freeBytes = Math.max(0, headroomIn(tightestMemory()) - SPARE_BYTES);
     if (now.all <= before.all) return;

@@ -143,7 +143,8 @@ test("an event that is handled during a backup is in it, or its effect on the da
 test("a restore counts the events that it sets aside", async () => {
   await using place = new TestHome();
   fillHome("hello");
-  const [before, file] = [join(place.folder, "before"), join(place.folder, "backup")];
+  const before = join(place.folder, "before");
+  const file = join(place.folder, "backup");
   await writeBackup(before);
   keepEvents(["old", "failing"]);
   await writeBackup(file);
@@ -339,7 +340,8 @@ test("links are left out and named: where they lead may be anywhere", async () =
 test("a link that poses as the log of a database is left out, too", async () => {
   await using place = new TestHome();
   fillHome("hello");
-  const [own, others] = [join(home(), "data/hello/shop.db"), join(place.folder, "others.db")];
+  const own = join(home(), "data/hello/shop.db");
+  const others = join(place.folder, "others.db");
   using database = new Database(others);
   database.run("PRAGMA journal_mode = WAL");
   copyFileSync(others, own);
@@ -354,7 +356,8 @@ test("a link that poses as the log of a database is left out, too", async () => 
 test.skipIf(process.platform !== "linux")("a folder that turns into a link during a backup is left out", async () => {
   await using place = new TestHome();
   fillHome("hello");
-  const [folder, elsewhere] = [join(home(), "data/hello/swapped"), join(place.folder, "elsewhere")];
+  const folder = join(home(), "data/hello/swapped");
+  const elsewhere = join(place.folder, "elsewhere");
   for (const path of [folder, elsewhere]) mkdirSync(path);
   writeFileSync(join(elsewhere, "secret"), "not for hello");
   const file = join(place.folder, "backup");
@@ -374,7 +377,8 @@ test.skipIf(process.platform !== "linux").each(["WAL", "DELETE"])(
   async (mode) => {
     await using place = new TestHome();
     fillHome("hello");
-    const [folder, elsewhere] = [join(home(), "data/hello/swapped"), join(place.folder, "elsewhere")];
+    const folder = join(home(), "data/hello/swapped");
+    const elsewhere = join(place.folder, "elsewhere");
     for (const path of [folder, elsewhere]) mkdirSync(path);
     const databases = ["a.db", "b.db"].map((name) => {
       writeFileSync(join(folder, name), "");
@@ -416,7 +420,8 @@ test.skipIf(process.platform !== "linux")("a path that a restore might not make 
 test.skipIf(process.getuid!() === 0)("files that a service has closed are left out and named", async () => {
   await using place = new TestHome();
   fillHome("hello");
-  const [folder, file] = [join(home(), "data/hello/folder"), join(home(), "data/hello/file")];
+  const folder = join(home(), "data/hello/folder");
+  const file = join(home(), "data/hello/file");
   mkdirSync(folder, { mode: 0 });
   writeFileSync(file, "", { mode: 0 });
   const { warnings } = await writeBackup(join(place.folder, "backup")).finally(() => chmodSync(folder, 0o700));

@@ -43,7 +43,8 @@ test("a path that cannot be converted to text is refused", async () => {
 test("a mutated archive is unpacked within its folder, or is refused with a reason", async () => {
   await forEachFixedSeed(soakSize(20, 3000), async (random) => {
     const folder = mkdtempSync(join(root, "seed-"));
-    const [path, target] = [join(folder, "backup"), join(folder, "home")];
+    const path = join(folder, "backup");
+    const target = join(folder, "home");
     writeFileSync(path, oddArchive(random));
     mkdirSync(target);
     await checkBackup(path);

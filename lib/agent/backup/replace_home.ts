@@ -8,7 +8,9 @@ import { storesIn } from "./contents/store_list.ts";
 /** The folder that exists in the home while a restore replaces files. */
 const PENDING = "restoring";
 /** The subfolders of `PENDING`: the new files before the commit, the same files after it, and the replaced files. */
-const [NEW, DECIDED, OLD] = ["new", "decided", "old"];
+const NEW = "new";
+const DECIDED = "decided";
+const OLD = "old";
 
 /** How a restore that was interrupted ended. */
 export interface RestoreOutcome {

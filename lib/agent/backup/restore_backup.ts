@@ -81,7 +81,8 @@ async function restore(file: string): Promise<RestoredBackup> {
   const stage = stageIn(folder.path);
   const { node, createdAt, marksDoubts, doubts } = await unpackBackup(file, stage);
   for (const store of storesIn(readdirSync(stage))) store.check(stage);
-  const [services, kept] = [servicesIn(stage), keptServicesIn(stage)];
+  const services = servicesIn(stage);
+  const kept = keptServicesIn(stage);
   const hasData = storesIn(readdirSync(stage)).includes(DATA);
   // The Raft store may have been founded after the backup was made. Note that it may have existed, so that a newly
   // founded store issues higher fencing tokens.

@@ -47,7 +47,8 @@ export class StagingFolder implements AsyncDisposable {
 }
 
 function removeAbandoned(file: string): void {
-  const [folder, name] = [dirname(file), basename(file)];
+  const folder = dirname(file);
+  const name = basename(file);
   for (const found of readdirSync(folder)) {
     if (!found.startsWith(name) || !SUFFIX.test(found.slice(name.length))) continue;
     const path = join(folder, found);

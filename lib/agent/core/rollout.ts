@@ -187,7 +187,8 @@ function hanging(before: readonly Slot[], fresh: readonly Slot[]): string | unde
   if ([...before, ...fresh].some((slot) => slot.unanswered() === undefined)) return undefined;
   const countsOf = (slots: readonly Slot[]): CallCounts =>
     sum(slots.map((slot) => ({ calls: slot.observed().calls, errors: slot.unanswered()! })));
-  const [usual, after] = [countsOf(before), countsOf(fresh)];
+  const usual = countsOf(before);
+  const after = countsOf(fresh);
   if (usual.calls === 0 || !errorRateJumped(usual, after)) return undefined;
   return `${after.errors} of its ${after.calls} requests had no answer until their visitors gave up; ` +
     `of the release before, ${usual.errors} of ${usual.calls}`;

@@ -85,7 +85,8 @@ test("the claim that was left open is taken up once, and nothing that is started
 });
 
 test("an agent whose home was moved is not executed anew, and one whose run/ was emptied has its lock back before", async () => {
-  const [home, aside] = [join(folder, "home"), join(folder, "aside")];
+  const home = join(folder, "home");
+  const aside = join(folder, "aside");
   const claim = await claimName("nucleus");
   rmSync(join(home, "run"), { recursive: true });
   assertAtHome("executing", claim);

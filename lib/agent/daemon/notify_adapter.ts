@@ -56,7 +56,8 @@ export class NotifyAdapter {
   }
 
   #peers(): NotifyPeer[] {
-    const [self, network] = [this.fleet.view?.self, this.cluster.network];
+    const self = this.fleet.view?.self;
+    const network = this.cluster.network;
     if (self === undefined || network === undefined) return [];
     const unfit = (why: string) => new CellError("FAILED_PRECONDITION", why);
     return this.fleet.nodes().filter(({ id }) => id !== self.id).map((node) => ({

@@ -171,7 +171,8 @@ test.each(
   ] as const,
 )("%s during %s cancels an upgrade", async (ending, call, resumed) => {
   const world = await World.running();
-  const [pausing, upgraded] = [world.hold(call), world.upgrade()];
+  const pausing = world.hold(call);
+  const upgraded = world.upgrade();
   const release = await pausing;
   await world.lifecycle.end(ending);
   world.take();

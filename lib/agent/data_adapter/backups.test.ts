@@ -10,7 +10,8 @@ import { backupFindings } from "./backup_findings.ts";
 import { OwnedBackup, stoppedBackupStatus } from "./backups.ts";
 
 const test = anyTest.skipIf(process.platform !== "linux");
-const [wall, steady] = [eachAtTime(Date.UTC(2026, 0)), eachOnSteadyClock()];
+const wall = eachAtTime(Date.UTC(2026, 0));
+const steady = eachOnSteadyClock();
 let root: string, opened: AsyncDisposableStack;
 afterEach(() => opened.disposeAsync());
 eachInFolder((folder) => {

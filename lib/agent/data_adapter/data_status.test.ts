@@ -30,7 +30,8 @@ test("health warns only of files that may have acknowledged writes, and cell dat
     nodeName: (id) => id,
     ownName: () => "ann",
   };
-  const [diverged, tail] = [expect.stringContaining("diverged-2"), expect.stringContaining("tail-1")];
+  const diverged = expect.stringContaining("diverged-2");
+  const tail = expect.stringContaining("tail-1");
   expect(dataFindings(copy).map(({ text }) => text)).toEqual([diverged]);
   expect((await nodeDataStatus("ann", copy)).warnings).toEqual([diverged, tail]);
   mkdirSync(join(folder, "work/.cache"), { recursive: true });

@@ -47,7 +47,8 @@ const STAGED = "staged";
 /** The folder for the states of the backup that are being converted for an older command. */
 const CONVERTED = "converted";
 /** How long a deploy waits for the backup to store the present files, and for a probe of its place. */
-const [STORE_MS_MAX, PROBE_MS_MAX] = [3 * SECOND, 7 * SECOND];
+const STORE_MS_MAX = 3 * SECOND;
+const PROBE_MS_MAX = 7 * SECOND;
 /** How long after its pull a command of Cell 0.2.0 may ask which files were left out. */
 const OMITTED_KEPT_MS = 30 * SECOND;
 /** How long a push or a restore waits for a database server to start on its new files. */
@@ -190,7 +191,8 @@ export class Transfers implements DataTransferApi {
   }
 
   async *restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void> {
-    const [entry, signal] = [this.#required(service), currentCall()?.signal];
+    const entry = this.#required(service);
+    const signal = currentCall()?.signal;
     const repository = await entry.backup.flushed();
     await entry.backup.assertSameSecrets(repository);
     const replaced = await this.#replace(service, readBackup(repository, at?.getTime()), signal);
@@ -223,7 +225,8 @@ export class Transfers implements DataTransferApi {
   }
 
   async *#pullBackup(service: string, format: number, at: Date): AsyncGenerator<DataFrame, void, void> {
-    const [{ backup, metaFolder }, signal] = [this.#required(service), currentCall()?.signal];
+    const { backup, metaFolder } = this.#required(service);
+    const signal = currentCall()?.signal;
     const frames = readBackup(await backup.flushed(), at.getTime());
     if (format === CHANGE_FORMAT) return yield* frames;
     this.#conversions++;
@@ -245,7 +248,8 @@ export class Transfers implements DataTransferApi {
     if (this.#replacing.has(service)) throw new CellError("ABORTED", "another command is replacing its data");
     this.#replacing.add(service);
     const node = this.options.cluster.name;
-    let [replaced, outcome] = [null as string | null, "Nothing was changed"];
+    let replaced = null as string | null;
+    let outcome = "Nothing was changed";
     try {
       await removeTree(staged);
       await mkdir(staged, 0o700);

@@ -42,7 +42,8 @@ function lackOf(path: string): string | undefined {
     const { bavail, bsize, blocks, files, ffree } = statfsSync(path);
     // Some network file systems do not tell their size.
     if (blocks === 0) return undefined;
-    const [free, size] = [bavail * bsize, blocks * bsize];
+    const free = bavail * bsize;
+    const size = blocks * bsize;
     if (free < FREE_BYTES_MIN) return `${(free / MIB).toFixed(1)} of ${Math.round(size / MIB)} MiB free`;
     // Some file systems do not count files.
     return files > 0 && ffree === 0 ? `it has used all of its ${files} inodes` : undefined;

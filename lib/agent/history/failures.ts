@@ -13,7 +13,8 @@ export function crashEntry(
   reason: string,
   leases: { fenceOf(service: string): number | undefined },
 ): KnownEntry {
-  const [instance, ending] = [formatInstanceId(id), endingIn(reason)];
+  const instance = formatInstanceId(id);
+  const ending = endingIn(reason);
   const about = { at: new Date(), service: id.service, release: numberOf(release) };
   // The log cannot tell: a stalled worker is killed by the kernel's timer, and writes no line.
   if (release.marks.isLeased && ending === undefined && leases.fenceOf(id.service) === undefined) {

@@ -47,7 +47,9 @@ export class MemberChanges {
   }
 
   #present({ id, name, version }: Seen, nowMs: number): KnownEntry[] {
-    const [absence, before = version, at] = [this.#absences.get(id), this.#versions.get(id), new Date(nowMs)];
+    const absence = this.#absences.get(id);
+    const before = this.#versions.get(id) ?? version;
+    const at = new Date(nowMs);
     this.#absences.delete(id);
     this.#versions.set(id, version);
     const entries: KnownEntry[] = [];

@@ -107,7 +107,9 @@ export class HistoryRecorder implements HistoryApi {
   /** Stops watching. Records a shutdown, unless the workers go on under another agent. */
   async end(isShutdown: boolean): Promise<void> {
     this.#ended.abort();
-    const [state, node, at] = [this.#state, this.options.cluster.name, new Date()];
+    const state = this.#state;
+    const node = this.options.cluster.name;
+    const at = new Date();
     if (!isShutdown || state === undefined) return;
     this.#journal.add([{ at, node, kind: "node-stopped", key: nodeKey("down", node), text: "shut down in order" }]);
     await this.#attempt(() => this.#store({ ...state, run: { ...state.run, stoppedAtMs: at.getTime() } }));
@@ -133,7 +135,8 @@ export class HistoryRecorder implements HistoryApi {
   }
 
   async #followMembers(): Promise<void> {
-    const [{ changed }, { signal }] = [this.options.cluster, this.#ended];
+    const { changed } = this.options.cluster;
+    const { signal } = this.#ended;
     while (!signal.aborted) {
       this.#lookSoon();
       await changed.after(changed.count, signal);
@@ -213,7 +216,8 @@ export class HistoryRecorder implements HistoryApi {
     const own = (await findings()).map((finding) => ({ ...finding, node: cluster.name }));
     await this.#look();
     const kept = await this.#lookAtKept(fleet.view?.names() ?? []);
-    const [state, nowMs] = [this.#state, Date.now()];
+    const state = this.#state;
+    const nowMs = Date.now();
     if (state === undefined || kept === undefined || this.#ended.signal.aborted) return;
     const keptBeforeMs = nowMs - this.#startedAtMs < CHECK_MS / 2 ? this.#startedAtMs : 0;
     const { open, entries } = findingChanges(state.open, [...own, ...kept.flatMap(keptFindings)], nowMs, keptBeforeMs);

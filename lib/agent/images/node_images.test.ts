@@ -10,7 +10,9 @@ import { NodeImages } from "./node_images.ts";
 eachInHome(imagesDirectory);
 
 test("all layers stay while a kept package is unreadable, but not for one that only other nodes have", async () => {
-  const [sha256, layer, lines] = ["a".repeat(64), blobPath(`sha256:${"b".repeat(64)}`), [] as string[]];
+  const sha256 = "a".repeat(64);
+  const layer = blobPath(`sha256:${"b".repeat(64)}`);
+  const lines = [] as string[];
   const images = new NodeImages({
     command: undefined,
     peers: () => [],

@@ -24,7 +24,8 @@ export function imageOf(sha256: string): ReleaseImage | undefined {
 
 /** Returns the digests of the images of these packages, and the folders of the packages that are here but unreadable. */
 export function imagesOf(packages: Iterable<string>): { digests: Set<string>; unreadable: string[] } {
-  const [digests, unreadable] = [new Set<string>(), [] as string[]];
+  const digests = new Set<string>();
+  const unreadable = [] as string[];
   for (const sha256 of packages) {
     const image = imageOf(sha256);
     if (image !== undefined) digests.add(image.digest);

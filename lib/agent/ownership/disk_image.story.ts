@@ -130,7 +130,8 @@ function withImageOfStop(
   const owner = world.serving!;
   const follower = world.nodes.find((node) => node !== owner)!;
   shutDown(world, owner);
-  const [image, stored] = [owner.platter.image(), world.store.stored];
+  const image = owner.platter.image();
+  const stored = world.store.stored;
   owner.startAgent();
   world.untilWritten();
   expect(world.serving!.name).toBe(owner.name);

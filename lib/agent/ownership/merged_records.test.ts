@@ -17,7 +17,8 @@ interface Scene {
 function running(kind: ReleaseKind): Scene {
   const world = new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings: { copies: 2 } });
   world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
-  const [home, spare] = [world.serving!, world.nodes.find(({ platter }) => platter.state === undefined)!];
+  const home = world.serving!;
+  const spare = world.nodes.find(({ platter }) => platter.state === undefined)!;
   world.deploy(home, kind);
   world.until(() => world.isSettled, "the roll-out hangs");
   return { world, home, spare };

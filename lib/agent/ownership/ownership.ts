@@ -282,7 +282,8 @@ export class Ownership implements FleetLeases {
   }
 
   #apply(service: string): void {
-    const [{ placement, wantsLease, exemption }, replica] = [this.#decide(service), this.#replica(service)];
+    const { placement, wantsLease, exemption } = this.#decide(service);
+    const replica = this.#replica(service);
     if (placement === "chosen" && replica === undefined) this.ports.addCopy(service);
     if (placement !== undefined && !this.#isEnding) replica?.place(placement);
     if (wantsLease !== undefined) this.ports.leases.want(service, wantsLease);

@@ -28,7 +28,8 @@ export function otherCopies(service: string, placement: PlacementView | undefine
 /** Returns the surroundings of a service's replica. `onChange` is called when the replica's state has changed. */
 export function surroundingsOf(service: string, ports: OwnershipPorts, onChange: () => void): ReplicaSurroundings {
   const { leases, placement, copies } = ports;
-  let [nodeId, published] = ["", ""];
+  let nodeId = "";
+  let published = "";
   return {
     // Fall back to the last known id, because there is no placement while the agent stops.
     nodeId: () => nodeId = placement()?.selfId ?? nodeId,

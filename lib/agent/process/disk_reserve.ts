@@ -15,7 +15,8 @@ export function makeRoomForStart(): void {
   const path = join(home(), "cache", "reserve");
   succeeds(() => {
     const { bavail, bsize } = statfsSync(home());
-    const [freeBytes, keptBytes] = [bavail * bsize, statSync(path, { throwIfNoEntry: false })?.size ?? 0];
+    const freeBytes = bavail * bsize;
+    const keptBytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
     if (freeBytes < START_BYTES) truncateSync(path, Math.max(0, keptBytes - START_BYTES));
     else if (keptBytes < RESERVE_BYTES && freeBytes > 2 * RESERVE_BYTES) {
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });

@@ -30,7 +30,8 @@ test("releases take turns only for a name that one of them would find in a listi
     place.write("web/main.py", 'glob("posts/*.md"); listdir("migrations"); open("views/home.html")');
     return (await buildPackage(dirname(place.write("web/cell.toml", '[cell]\ncommand = ["true"]')))).sha256;
   };
-  const [plain, withPost] = [await build(), await build("posts/a.md")];
+  const plain = await build();
+  const withPost = await build("posts/a.md");
   const wider = await build("posts/a.png", "migrations/1.sql", "views/home.html", "views/about.html");
   const verdict = (
     running: string,

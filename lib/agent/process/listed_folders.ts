@@ -114,10 +114,12 @@ function isListed(name: string, { folder, suffix }: Listing): boolean {
 function* sourcesOf(sha256: string, user: "instance" | "before_release"): Generator<{ name: string; text: string }> {
   const manifest = packageManifest(sha256);
   const { entry, folder } = manifest.tree ?? {};
-  const [ofInstance, ofTask] = [programSettings(manifest).command ?? [], beforeReleaseOf(manifest)?.command ?? []];
+  const ofInstance = programSettings(manifest).command ?? [];
+  const ofTask = beforeReleaseOf(manifest)?.command ?? [];
   const [command, otherCommand] = user === "instance" ? [ofInstance, ofTask] : [ofTask, ofInstance];
   yield { name: "command.sh", text: command.join(" ") };
-  const [started, startedByOther] = [command.map(normalize), otherCommand.map(normalize)];
+  const started = command.map(normalize);
+  const startedByOther = otherCommand.map(normalize);
   const nameOf = (packed: string): string =>
     packed.startsWith(`${folder}/`) ? packed.slice(folder!.length + 1) : packed;
   const files = Object.keys(manifest.files).filter((packed) =>

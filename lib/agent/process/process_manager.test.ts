@@ -69,7 +69,7 @@ test("a worker gets its arguments, its folder, no input, and only the environmen
 
 test("exit codes and signals are reported, each worker's once", async () => {
   const { processes, exits, spawn } = workers('[ "$CODE" = kill ] && kill -9 $$; exit "$CODE"');
-  const [seven] = [spawn({ CODE: "7" })];
+  const seven = spawn({ CODE: "7" });
   await until(() => exits.length === 1, "the first worker to end");
   const killed = spawn({ CODE: "kill" });
   await until(() => exits.length === 2, "the second worker to end");
@@ -184,7 +184,8 @@ test.skipIf(!HAS_PROC)(
 );
 
 test.skipIf(!HAS_PROC)("a worker that is seen off ends by itself, and then its group", async () => {
-  const [go, ended] = [join(folder, "go"), join(folder, "ended")];
+  const go = join(folder, "go");
+  const ended = join(folder, "ended");
   const worker = await foreign(`sleep 1000 & until [ -e ${go} ]; do sleep 0.01; done; : > ${ended}`);
   const [found] = findOrphans(home, new Set()).workers;
   const seen = awaitDrain(found!);

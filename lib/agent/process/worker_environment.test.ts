@@ -16,7 +16,8 @@ test("a worker's calls take the transport that the agent was started with, unles
 
 test("a worker gets the agent's collector and certificates, and neither its headers nor its name", () => {
   // This file has the first line of a key in it, and the other one has not.
-  const [combined, authorities] = [import.meta.path, join(import.meta.dir, "mod.ts")];
+  const combined = import.meta.path;
+  const authorities = join(import.meta.dir, "mod.ts");
   const passed = {
     OTEL_EXPORTER_OTLP_ENDPOINT: "url",
     OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: authorities,

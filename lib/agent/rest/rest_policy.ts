@@ -42,7 +42,8 @@ export class RestPolicy {
   /** Returns the step that is due. "rest" repeats after each idle window, since a resting process compiles a little. */
   next(sample: CpuSample): "rest" | "work" | undefined {
     const shareSince = ({ atMs, cpuMs }: CpuSample): number => (sample.cpuMs - cpuMs) / (sample.atMs - atMs);
-    const [oldest, last] = [this.#recent[0]!, this.#recent.at(-1)!];
+    const oldest = this.#recent[0]!;
+    const last = this.#recent.at(-1)!;
     // After a late timer, the next sample may follow too soon to give a meaningful share.
     if (sample.atMs - last.atMs < SECOND / 2) return undefined;
     const isBusy = shareSince(last) >= BUSY_SHARE || sample.cpuMs - oldest.cpuMs >= RECENT_CPU_MS_MAX;

@@ -113,10 +113,11 @@ test("what only adds is no break", async () => {
 });
 
 test("beside another species, a release continues its own: its code, its environment and its callers", async () => {
-  const [first, second] = [{ ...release(1, OLD), env: { A: "1" } }, {
+  const first = { ...release(1, OLD), env: { A: "1" } };
+  const second = {
     ...release(2, code("b", NUMBER)),
     env: { A: "2" },
-  }];
+  };
   const both = stored([first, second]);
   expect(await plan(both, OLD)).toMatchObject({ action: "unchanged", release: { number: 1 } });
   expect(await plan(both, code("c", TEXT))).toMatchObject({ action: "swapping", parallel: false, env: { A: "1" } });

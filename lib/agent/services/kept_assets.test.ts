@@ -22,7 +22,8 @@ test("the hashed assets of a release stay until its package or its service is re
     home.write(`${folder}/dist/.vite/manifest.json`, JSON.stringify({ "main.ts": { file: script } }));
     return (await buildPackage(dirname(home.write(`${folder}/cell.toml`, '[cell.http]\nstatic = "dist"\n')))).sha256;
   };
-  const [first, second] = [await build("a/web", "main-aaaaaaaa.js"), await build("b/web", "main-bbbbbbbb.js")];
+  const first = await build("a/web", "main-aaaaaaaa.js");
+  const second = await build("b/web", "main-bbbbbbbb.js");
   const folder = assetFolder("web");
   const lines: string[] = [];
   const update = (needed?: string[]) => new KeptAssets(() => needed, (line) => lines.push(line)).update("web");
@@ -46,7 +47,8 @@ test("the hashed assets of a release stay until its package or its service is re
 
 test("a release without a sandbox changes no kept asset", async () => {
   await using home = new TestHome();
-  const [early, late] = ["early.3f2a9c1b.js", "late.4e3b8d2c.js"];
+  const early = "early.3f2a9c1b.js";
+  const late = "late.4e3b8d2c.js";
   for (const name of [early, late, "index.html"]) home.write(`web/dist/${name}`, "built");
   const { sha256 } = await buildPackage(dirname(home.write("web/cell.toml", '[cell.http]\nstatic = "dist"\n')));
   await unshareFiles(await openPackage(sha256));

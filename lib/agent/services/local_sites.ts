@@ -57,7 +57,8 @@ export class LocalSites {
     if (service === undefined) this.#statements?.delete(name);
     else this.#statements?.set(name, statementsOf(service));
     if (this.#claims === undefined) return true;
-    const [before, after] = [this.#claims.get(name) ?? [], service === undefined ? [] : claimsOfService(service)];
+    const before = this.#claims.get(name) ?? [];
+    const after = service === undefined ? [] : claimsOfService(service);
     if (after.length === 0) this.#claims.delete(name);
     else this.#claims.set(name, after);
     return before.length + after.length > 0;

@@ -40,7 +40,8 @@ test("a canary gets a connection only while the release before is down on all no
 });
 
 test("a client without a species of its own is never connected to an old one", async () => {
-  const [kept, old] = [{ species: ["b", "a"], newest: ["b"] }, endpointOf("cid/s@1", "a", 9)];
+  const kept = { species: ["b", "a"], newest: ["b"] };
+  const old = endpointOf("cid/s@1", "a", 9);
   expect(await idsFor(kept, undefined, [old])).toEqual(["bob/s@2"]);
   expect(await idsFor(kept, "z", [old, RUNNING[0]!])).toEqual(["ann/s@1"]);
 });

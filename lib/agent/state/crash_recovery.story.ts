@@ -69,7 +69,8 @@ test("processes that make the same state at the same instant all find it made", 
 
 test("two that have the state open see each other's changes", () => {
   using folder = new StateFolder();
-  const [one, other] = [folder.open(), folder.open()];
+  const one = folder.open();
+  const other = folder.open();
   one.create("a", SETTINGS, RELEASE);
   other.configure("a", { replicas: 2 });
   expect(one.service("a")!.replicas).toBe(2);
@@ -77,7 +78,8 @@ test("two that have the state open see each other's changes", () => {
 
 test("a state that another process has locked is UNAVAILABLE, and changes nothing", () => {
   using folder = new StateFolder();
-  const [one, other] = [folder.open(), folder.open({ busyMs: 1 })];
+  const one = folder.open();
+  const other = folder.open({ busyMs: 1 });
   one.create("a", SETTINGS, RELEASE);
   let refused: unknown;
   one.atomically(() => {
@@ -94,7 +96,8 @@ test("a state that another process has locked is UNAVAILABLE, and changes nothin
 
 test("a count of restarts waits for nobody who has the state locked: a service would wait with it", () => {
   using folder = new StateFolder();
-  const [one, other] = [folder.open(), folder.open({ busyMs: 60_000 })];
+  const one = folder.open();
+  const other = folder.open({ busyMs: 60_000 });
   one.create("a", SETTINGS, RELEASE);
   one.atomically(() => {
     one.configure("a", { replicas: 2 });

@@ -33,13 +33,7 @@ const FAILURE_LENGTH_MAX = 8192;
  * damaged.
  */
 export class StateStore implements Disposable {
-  readonly path: string;
-  readonly #database: Database;
-
-  private constructor(path: string, database: Database) {
-    this.path = path;
-    this.#database = database;
-  }
+  private constructor(readonly path: string, private readonly database: Database) {}
 
   /**
    * Opens or creates the state at `path`, and migrates an earlier format. Only the agent may call it, because a
@@ -49,7 +43,7 @@ export class StateStore implements Disposable {
   static open(path: string, options: OpenOptions = {}): StateStore {
     const store = new StateStore(path, openDatabase(path, options));
     try {
-      if (formatOf(store.#database) === 1) store.#migrate(options.log ?? (() => {}));
+      if (formatOf(store.database) === 1) store.#migrate(options.log ?? (() => {}));
       // Remove the JSON files that format 1 kept beside the database, even if nothing was migrated now. An earlier
       // agent may have crashed just after it committed the migration.
       for (const name of SIDE_FILES) rmSync(join(dirname(path), name), { force: true });
@@ -63,7 +57,7 @@ export class StateStore implements Disposable {
   /** Reads the services of the state at `path` without migrating it. Throws like `open`. */
   static read(path: string): StoredService[] {
     using store = new StateStore(path, openDatabase(path));
-    return formatOf(store.#database) === 1 ? readFormat1(store.#database, dirname(path), () => {}) : store.services();
+    return formatOf(store.database) === 1 ? readFormat1(store.database, dirname(path), () => {}) : store.services();
   }
 
   /**
@@ -75,20 +69,20 @@ export class StateStore implements Disposable {
     try {
       // Create the file first, because SQLite would make it world-readable.
       closeSync(openSync(target, "wx", 0o600));
-      original.#database.run("VACUUM INTO ?", [target]);
+      original.database.run("VACUUM INTO ?", [target]);
     } catch (error) {
       throw stateError(target, "copying the state", error);
     }
     using copy = new StateStore(target, openDatabase(target));
     copy.atomically(() => {});
-    if (formatOf(copy.#database) !== 1 || !predatesSandbox(original.#database, dirname(path))) return;
-    copy.#database.run(`PRAGMA user_version = ${PREDATES_SANDBOX_MARK}`);
+    if (formatOf(copy.database) !== 1 || !predatesSandbox(original.database, dirname(path))) return;
+    copy.database.run(`PRAGMA user_version = ${PREDATES_SANDBOX_MARK}`);
   }
 
   /** All services, sorted by name. */
   services(): StoredService[] {
     return this.#read("reading the services", () => {
-      const rows = this.#database.query<Checked<ServiceRow>, []>("SELECT * FROM services ORDER BY name").all();
+      const rows = this.database.query<Checked<ServiceRow>, []>("SELECT * FROM services ORDER BY name").all();
       return rows.map((row) => this.#assemble(row));
     });
   }
@@ -173,7 +167,7 @@ export class StateStore implements Disposable {
     return this.#write(`deploying ${name}`, () => {
       const row = this.#known(name);
       const number = Math.max(row.last_release + 1, candidate.numberMin ?? 1);
-      this.#database.run("DELETE FROM releases WHERE service = ? AND role = 'candidate'", [name]);
+      this.database.run("DELETE FROM releases WHERE service = ? AND role = 'candidate'", [name]);
       this.#put("services", { ...row, last_release: number, failure: null });
       this.#putRelease(name, { ...candidate, number, role: "candidate", createdAt: new Date() });
       return number;
@@ -220,7 +214,7 @@ export class StateStore implements Disposable {
         ({ earlier }) => ({ earlier: { ...earlier, replaced: replacedAfter(service, candidate, gone) } }),
       );
       for (const release of gone) {
-        this.#database.run("DELETE FROM releases WHERE service = ? AND number = ?", [name, release.number]);
+        this.database.run("DELETE FROM releases WHERE service = ? AND number = ?", [name, release.number]);
       }
       this.#putRelease(name, { ...candidate, role: "active" });
       this.#endTrial(name, "passed");
@@ -234,7 +228,7 @@ export class StateStore implements Disposable {
   abort(name: string, number: number, reason: string): void {
     this.#write(`giving up release ${number} of ${name}`, () => {
       const sql = "DELETE FROM releases WHERE service = ? AND number = ? AND role = 'candidate'";
-      const { changes } = this.#database.run(sql, [name, number]);
+      const { changes } = this.database.run(sql, [name, number]);
       if (changes === 0) return;
       this.#endTrial(name, "failed");
       this.#change(name, () => ({ failure: reason.slice(0, FAILURE_LENGTH_MAX) }));
@@ -258,7 +252,7 @@ export class StateStore implements Disposable {
         );
       }
       if (rest.length === 0) return this.#remove(name);
-      this.#database.run("DELETE FROM releases WHERE service = ? AND species = ?", [name, species]);
+      this.database.run("DELETE FROM releases WHERE service = ? AND species = ?", [name, species]);
       const [first] = rest;
       if (first !== undefined && rest.every(({ role }) => role === "candidate")) {
         this.#putRelease(name, { ...first, role: "active" });
@@ -293,7 +287,7 @@ export class StateStore implements Disposable {
   restarts(name: string): Map<number, number> {
     return this.#read(`reading the restarts of ${name}`, () => {
       const sql = "SELECT * FROM instances WHERE service = ? ORDER BY number";
-      const rows = this.#database.query<Checked<InstanceRow>, [string]>(sql).all(name);
+      const rows = this.database.query<Checked<InstanceRow>, [string]>(sql).all(name);
       return new Map(rows.map((row) => verified("instances", row)).map(({ number, restarts }) => [number, restarts]));
     });
   }
@@ -303,11 +297,11 @@ export class StateStore implements Disposable {
    * supersede it.
    */
   setRestarts(name: string, number: number, count: number): void {
-    withoutWaiting(this.#database, () =>
+    withoutWaiting(this.database, () =>
       this.#write(`counting the restarts of ${name}`, () => {
         this.#known(name);
         if (count === 0) {
-          this.#database.run("DELETE FROM instances WHERE service = ? AND number = ?", [name, number]);
+          this.database.run("DELETE FROM instances WHERE service = ? AND number = ?", [name, number]);
           return;
         }
         this.#put("instances", { service: name, number, restarts: Math.min(count, RESTARTS_MAX) });
@@ -321,7 +315,7 @@ export class StateStore implements Disposable {
 
   /** Closes the store. It is safe to call twice. */
   close(): void {
-    this.#database.close();
+    this.database.close();
   }
 
   [Symbol.dispose](): void {
@@ -330,16 +324,16 @@ export class StateStore implements Disposable {
 
   /** Migrates format 1 to the current format in one transaction, so a crash leaves one of the two intact. */
   #migrate(log: (line: string) => void): void {
-    const services = readFormat1(this.#database, dirname(this.path), log);
+    const services = readFormat1(this.database, dirname(this.path), log);
     this.#write("migrating the state", () => {
-      const instances = this.#database.query<Checked<InstanceRow>, []>("SELECT * FROM instances").all();
-      for (const table of ["releases", "services"]) this.#database.run(`DROP TABLE ${table}; ${TABLES[table]}`);
+      const instances = this.database.query<Checked<InstanceRow>, []>("SELECT * FROM instances").all();
+      for (const table of ["releases", "services"]) this.database.run(`DROP TABLE ${table}; ${TABLES[table]}`);
       for (const service of services) {
         this.#put("services", serviceRowOf(service, service.lastRelease));
         for (const release of service.releases) this.#putRelease(service.name, release);
       }
       for (const row of instances) this.#put("instances", verified("instances", row));
-      this.#database.run("UPDATE meta SET format = ?", [STATE_FORMAT]);
+      this.database.run("UPDATE meta SET format = ?", [STATE_FORMAT]);
     });
   }
 
@@ -363,25 +357,25 @@ export class StateStore implements Disposable {
 
   #releases(name: string): StoredRelease[] {
     const sql = "SELECT * FROM releases WHERE service = ? ORDER BY number";
-    const rows = this.#database.query<Checked<ReleaseRow>, [string]>(sql).all(name);
+    const rows = this.database.query<Checked<ReleaseRow>, [string]>(sql).all(name);
     return rows.map((row) => releaseOf(verified("releases", row)));
   }
 
   #serviceRow(name: string): Checked<ServiceRow> | undefined {
     const sql = "SELECT * FROM services WHERE name = ?";
-    return this.#database.query<Checked<ServiceRow>, [string]>(sql).get(name) ?? undefined;
+    return this.database.query<Checked<ServiceRow>, [string]>(sql).get(name) ?? undefined;
   }
 
   #known(name: string): ServiceRow {
     const row = this.#serviceRow(name);
     if (row !== undefined) return verified("services", row);
-    const names = this.#database.query<{ name: string }, []>("SELECT name FROM services").all();
+    const names = this.database.query<{ name: string }, []>("SELECT name FROM services").all();
     const near = didYouMean(name, names.map((other) => other.name));
     throw new CellError("NOT_FOUND", `no service named ${name} is deployed here.${near}`, { data: { started: false } });
   }
 
   #remove(name: string): void {
-    this.#database.run("DELETE FROM services WHERE name = ?", [name]);
+    this.database.run("DELETE FROM services WHERE name = ?", [name]);
   }
 
   #putRelease(service: string, release: StoredRelease): void {
@@ -394,7 +388,7 @@ export class StateStore implements Disposable {
     const columns = Object.keys(stored);
     const key = table === "services" ? "name" : "service, number";
     const updates = columns.map((column) => `${column} = excluded.${column}`).join(", ");
-    this.#database.query(
+    this.database.query(
       `INSERT INTO ${table} (${columns.join(", ")}) VALUES (${columns.map((column) => `$${column}`).join(", ")}) ` +
         `ON CONFLICT (${key}) DO UPDATE SET ${updates}`,
     ).run(stored as unknown as Record<string, string | number | null>);
@@ -403,7 +397,7 @@ export class StateStore implements Disposable {
   #read<T>(attempt: string, work: () => T): T {
     try {
       // Read in one transaction, so that concurrent writes cannot give an inconsistent result.
-      return this.#database.inTransaction ? work() : this.#database.transaction(work).deferred();
+      return this.database.inTransaction ? work() : this.database.transaction(work).deferred();
     } catch (error) {
       throw stateError(this.path, attempt, error);
     }
@@ -411,12 +405,12 @@ export class StateStore implements Disposable {
 
   #write<T>(attempt: string, work: () => T): T {
     try {
-      if (this.#database.inTransaction) return work();
-      const result = this.#database.transaction(() => {
-        markChange(this.#database);
+      if (this.database.inTransaction) return work();
+      const result = this.database.transaction(() => {
+        markChange(this.database);
         return work();
       }).immediate();
-      emptyLog(this.#database);
+      emptyLog(this.database);
       return result;
     } catch (error) {
       throw stateError(this.path, attempt, error);

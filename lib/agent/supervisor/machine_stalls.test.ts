@@ -10,7 +10,10 @@ const CPU_MS: Record<string, number> = { i: 0, b: 300, l: 50, s: 10 };
 
 /** Runs attempts that fail, and tells which are excused. A letter is a second of `CPU_MS`, and "z" is a sleep. */
 function run(attempts: string[], pauseMs = SECOND): { verdicts: boolean[]; lostMs: number } {
-  let [nowMs, cpuMs, lostMs, state] = [0, 0, 0, ""];
+  let nowMs = 0;
+  let cpuMs = 0;
+  let lostMs = 0;
+  let state = "";
   const stalls = new MachineStalls({
     bootMs: () => nowMs,
     pidsOf: () => state === "" ? [] : [101],

@@ -11,7 +11,8 @@ test.each([
   ["starves for 2 minutes", 3, { isWorking: true, starvedMs: 2 * MINUTE }],
   ["starves for ever", 5, { isWorking: true, starvedMs: Infinity }],
 ])("for a process that %s, a timeout of a minute takes %d", (_, minutes, { isWorking, starvedMs }) => {
-  let [nowMs, isOver] = [0, false];
+  let nowMs = 0;
+  let isOver = false;
   const machine = { bootMs: () => nowMs, isWorking: () => isWorking, treeCpuMs: () => Math.max(0, nowMs - starvedMs) };
   using _timeout = setRunTimeout(machine, 101, MINUTE, () => isOver = true);
   while (!isOver && nowMs < 10 * MINUTE) {

@@ -502,7 +502,8 @@ export class Supervisor {
   }
 
   #listingConflictOf(id: InstanceId): ResourceConflict | undefined {
-    const [service, failed] = [this.deployed.get(id.service), this.#viewOf(id)];
+    const service = this.deployed.get(id.service);
+    const failed = this.#viewOf(id);
     const conflict = service && failed && this.#listings.conflictOf(service, failed, this.core.instances());
     if (conflict !== undefined) this.apply(this.core.setSpec(this.#specOf(service!), this.now()));
     return conflict;

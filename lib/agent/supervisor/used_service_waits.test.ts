@@ -21,7 +21,8 @@ class Site {
   }
 
   resetsWith(...up: string[]): number {
-    [this.#up, this.#resets] = [up, 0];
+    this.#up = up;
+    this.#resets = 0;
     jest.advanceTimersByTime(REVIEW_MS);
     return this.#resets;
   }

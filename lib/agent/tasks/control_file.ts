@@ -38,7 +38,8 @@ export function createControlFile(path: string): { send(control: ExecControl): v
  * Returns a function that reads the messages since its last call. That function returns SIGKILL once the agent is gone.
  */
 export function followControlFile(path: string): () => ExecControl[] {
-  const [fd, buffer] = [openSync(path, "r"), Buffer.alloc(4 * KIB)];
+  const fd = openSync(path, "r");
+  const buffer = Buffer.alloc(4 * KIB);
   let rest = "";
   return () => {
     if (tryLockExclusive(fd)) return [{ signal: "SIGKILL" }];

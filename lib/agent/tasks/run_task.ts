@@ -137,7 +137,8 @@ function launchOf(
   cwd: string,
   env: Launch["env"],
 ): Launch {
-  const [{ folder }, data] = [serviceFiles(opened), dataDirectory(service)];
+  const { folder } = serviceFiles(opened);
+  const data = dataDirectory(service);
   // Expand `{data}` only for `before_release`. The arguments of `cell exec` may be SQL or code.
   const [word = "", ...args] = isBeforeRelease ? command.map((one) => one.replaceAll("{data}", () => data)) : command;
   const file = resolve(folder, word);

@@ -83,7 +83,9 @@ export class Task implements AsyncDisposable {
    */
   constructor(readonly id: InstanceId, code: ReleaseCode, asked: TaskCommand, launcher: TaskLauncher) {
     const { sandboxes, workerCommand } = launcher;
-    const [{ service }, instance, cwd] = [id, formatInstanceId(id), dataDirectory(id.service)];
+    const { service } = id;
+    const instance = formatInstanceId(id);
+    const cwd = dataDirectory(id.service);
     using undo = new DisposableStack();
     using childFds = new DisposableStack();
     const chosen = sandboxes?.choose(code);
@@ -123,7 +125,9 @@ export class Task implements AsyncDisposable {
     for (const fd of files) childFds.adopt(fd, closeSync);
     const pipe = (direction: "to child" | "from child"): PolledPipe =>
       childFds.adopt(undo.use(new PolledPipe(direction)), ({ childFd }) => closeSync(childFd));
-    const [stdin, stdout, stderr] = [pipe("to child"), pipe("from child"), pipe("from child")];
+    const stdin = pipe("to child");
+    const stdout = pipe("from child");
+    const stderr = pipe("from child");
     const spawn = (limited: { cgroup?: string }): Bun.Subprocess =>
       Bun.spawn([...command], {
         ...limited,
@@ -141,7 +145,8 @@ export class Task implements AsyncDisposable {
     makeExpendable(child.pid);
     if (plan !== undefined) storeSandbox({ plan, launcher: identity, spares: this.spares });
     undo.move();
-    [this.stdin, this.#outputs] = [stdin, { stdout, stderr }];
+    this.stdin = stdin;
+    this.#outputs = { stdout, stderr };
     this.ended = child.exited.then((exitCode) => {
       this.#isOver = true;
       this.#kill();

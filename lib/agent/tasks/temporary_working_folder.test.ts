@@ -16,7 +16,8 @@ test.each(
   await using place = new TestHome();
   place.write("web/sql/1", "packed");
   const source = dirname(place.write("web/cell.toml", '[cell]\ncommand = ["true"]'));
-  const [data, warnings] = [dataDirectory("web"), [] as string[]];
+  const data = dataDirectory("web");
+  const warnings = [] as string[];
   for (const name of "acd") await Bun.write(join(data, name), name);
   const opened = await openPackage((await buildPackage(source)).sha256);
   const folder = new TemporaryWorkingFolder(opened, (line) => warnings.push(line));

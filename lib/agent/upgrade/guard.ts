@@ -41,7 +41,8 @@ export function agentBinary(): { path: string; running: string } | undefined {
  * `keepPrevious`.
  */
 export async function upgradeNode(binary: string): Promise<void> {
-  const [staged, previous] = [stagedPath(binary), previousPath(binary)];
+  const staged = stagedPath(binary);
+  const previous = previousPath(binary);
   const sha256 = await hashOf(staged);
   let isSwapped = false;
   try {

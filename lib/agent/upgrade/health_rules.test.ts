@@ -12,7 +12,8 @@ function newProblems(lines: string[], { failing, problems }: { failing: string[]
 }
 
 test("a further missing copy counts against a binary, and a copy that has returned does not", () => {
-  const [one, two] = [["db: its data has 1 of 3 copies"], ["db: its data has 2 of 3 copies"]];
+  const one = ["db: its data has 1 of 3 copies"];
+  const two = ["db: its data has 2 of 3 copies"];
   expect(newProblems(one, { failing: [], problems: two })).toEqual(one);
   expect(newProblems(two, { failing: [], problems: one })).toEqual([]);
 });

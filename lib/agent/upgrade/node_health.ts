@@ -40,16 +40,15 @@ export function agentPid(): number | undefined {
  */
 export async function readCondition(): Promise<Condition> {
   await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
-  const [failing, seen] = [new Set<string>(), new Map<string, Finding>()];
+  const failing = new Set<string>();
+  const seen = new Map<string, Finding>();
   const store = new StoreMemberCheck();
   let isInStore = false;
   let polls = 0;
   const look = async (): Promise<{ starting: { service: string }[]; problem: string | undefined }> => {
-    const [{ services }, instances, findings] = [
-      await agent.status(),
-      await agent.instances(),
-      await askFindings(agent),
-    ];
+    const { services } = await agent.status();
+    const instances = await agent.instances();
+    const findings = await askFindings(agent);
     for (const service of failingServices(services, instances, findings)) failing.add(service);
     for (const finding of findings) seen.set(lineOf(finding), finding);
     isInStore ||= await store.problem(instances) === undefined;

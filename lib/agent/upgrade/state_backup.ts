@@ -60,7 +60,8 @@ export function restoreState(): string | undefined {
 function changedServices(): string[] {
   const summaries = (path: string) =>
     new Map(StateStore.read(path).filter(isByHand).map((one) => [one.name, summaryOf(one)]));
-  const [before, now] = [summaries(savedState()), summaries(stateFile())];
+  const before = summaries(savedState());
+  const now = summaries(stateFile());
   return [...new Set([...before.keys(), ...now.keys()])].filter((name) =>
     !Bun.deepEquals(before.get(name), now.get(name))
   );

@@ -18,7 +18,8 @@ test("the previous binary is the one that runs, also if another one was installe
 test("the event loop keeps turning while a binary is hashed", async () => {
   const bytes = new Uint8Array(16 * MIB);
   writeFileSync(binary, bytes);
-  let [nowMs, turns] = [0, 0];
+  let nowMs = 0;
+  let turns = 0;
   using _slowMachine = spyOn(performance, "now").mockImplementation(() => nowMs += YIELD_INTERVAL_MS);
   const hashed = hashOf(binary);
   for (; Bun.peek.status(hashed) === "pending"; turns++) await new Promise(setImmediate);

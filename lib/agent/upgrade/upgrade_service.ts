@@ -64,7 +64,8 @@ export class UpgradeService implements UpgradeApi {
     pieces: AsyncIterable<Uint8Array>,
   ): AsyncGenerator<number, void, void> {
     using lock = lockUpgrade();
-    const [staged, previous] = [stagedPath(this.binary), previousPath(this.binary)];
+    const staged = stagedPath(this.binary);
+    const previous = previousPath(this.binary);
     using cleanup = new DisposableStack();
     cleanup.defer(() => rmSync(staged, { force: true }));
     // Check the disk space and the node's health before the binary's transfer, which can take minutes.

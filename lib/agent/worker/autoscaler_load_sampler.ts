@@ -46,7 +46,9 @@ export class LoadSampler {
   /** The load since the last measurement. */
   async measure(): Promise<LoadSample> {
     this.#pollInFlight();
-    const [before, now, polls] = [this.#before, countersOf(this.service), this.#polls];
+    const before = this.#before;
+    const now = countersOf(this.service);
+    const polls = this.#polls;
     this.#before = now;
     this.#polls = { count: 0, inFlight: 0 };
     const spanMs = Math.max(1, now.at - before.at);

@@ -72,7 +72,8 @@ export class WorkerChildren {
     if (this.#outputs !== undefined) return this.#outputs;
     const output = (stream: "stdout" | "stderr") =>
       new ChildOutput(this.log, stream, (text) => this.log.afterLines?.(text));
-    const [stdout, stderr] = [output("stdout"), output("stderr")];
+    const stdout = output("stdout");
+    const stderr = output("stderr");
     this.log.beforeLine = () => (stdout.catchUp(), stderr.catchUp());
     return this.#outputs = { stdout, stderr };
   }

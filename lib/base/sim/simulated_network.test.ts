@@ -33,8 +33,10 @@ class Listener implements Program {
 function world(link: Partial<LinkOptions> = {}, seed = 1) {
   const timeline = new Timeline();
   const network = new SimulatedNetwork(timeline, seededRandom(seed), { latency: () => 10, ...link });
-  const [a, b] = [new Listener(), new Listener()];
-  const [machineA, machineB] = [network.add("a"), network.add("b")];
+  const a = new Listener();
+  const b = new Listener();
+  const machineA = network.add("a");
+  const machineB = network.add("b");
   machineA.start(a);
   machineB.start(b);
   return { timeline, network, a, b, machineA, machineB };

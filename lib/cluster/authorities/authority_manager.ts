@@ -200,7 +200,8 @@ export class AuthorityManager implements Disposable {
 
   #logChanges(): void {
     const { signedRoots: { list }, options: { log } } = this;
-    const [before, now] = [this.#authorityIds, list.authorities()];
+    const before = this.#authorityIds;
+    const now = list.authorities();
     this.#authorityIds = now;
     const about = (root: string) => {
       const node = list.nodeOf(root);

@@ -116,7 +116,8 @@ async function restarted({ name }: Agent, other: Agent): Promise<Agent> {
 /** ann has founded the cluster and promoted bob; cid is a member. */
 async function three(): Promise<[Agent, Agent, Agent]> {
   const ann = agent("ann");
-  const [bob, cid] = [await admitted(ann, agent("bob")), await admitted(ann, agent("cid"))];
+  const bob = await admitted(ann, agent("bob"));
+  const cid = await admitted(ann, agent("cid"));
   await met(ann, bob, cid);
   await ann.promote("bob");
   await agreeOn("ann,bob", bob, cid);
@@ -180,7 +181,9 @@ test("more than half of the authorities demote the founder, each on its own node
 
 test("a node that was off through a promotion, a removal and the founder's demotion catches up", async () => {
   const ann = agent("ann");
-  const [bob, cid, dan] = [agent("bob"), agent("cid"), agent("dan")];
+  const bob = agent("bob");
+  const cid = agent("cid");
+  const dan = agent("dan");
   for (const one of [bob, cid, dan]) await admitted(ann, one);
   await met(ann, bob, cid, dan);
   await cid.cluster.end();
@@ -263,7 +266,8 @@ test("a node that an authority admitted while it was demoted elsewhere is shut o
 
 test("a call is passed on to the authority whose managers allow it, and a node need not let itself be promoted", async () => {
   const ann = agent("ann", []);
-  const [bob, cid] = [await admitted(ann, agent("bob", ["ann", "cid"])), await admitted(ann, agent("cid", []))];
+  const bob = await admitted(ann, agent("bob", ["ann", "cid"]));
+  const cid = await admitted(ann, agent("cid", []));
   await met(ann, bob, cid);
   await expect(cid.createToken({})).rejects.toThrow("Node ann does not have cid among the managers");
   await expect(ann.promote("cid")).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
@@ -306,7 +310,8 @@ test("a promotion that cannot be stored is no refusal: the key is an authority",
 
 test("a token of another cluster is refused, when a member that calls itself an authority answers with one", async () => {
   const ann = agent("ann");
-  const [bob, foreign] = [await admitted(ann, agent("bob")), agent("foreign")];
+  const bob = await admitted(ann, agent("bob"));
+  const foreign = agent("foreign");
   ann.createToken = () => foreign.createToken({});
   await expect(bob.createToken({})).rejects.toThrow("a token of another cluster");
 });
@@ -314,7 +319,8 @@ test("a token of another cluster is refused, when a member that calls itself an 
 test("a token from before the first promotion still admits, and a later one only at the node that made it", async () => {
   const ann = agent("ann");
   const { token } = await ann.createToken({ uses: 2 });
-  const [bob, cid] = [agent("bob"), agent("cid")];
+  const bob = agent("bob");
+  const cid = agent("cid");
   await bob.cluster.join(token, undefined);
   await met(ann, bob);
   await ann.promote("bob");

@@ -47,7 +47,8 @@ test.each([
   const { table } = world();
   const add = (): Disposable => table.add({ peer: USER, instance: "shop@1" });
   const drained = table.drain(25 * SECOND);
-  let [second, slow]: [number, Disposable?] = [0];
+  let second = 0;
+  let slow: Disposable | undefined;
   while (Bun.peek.status(drained) === "pending") {
     jest.advanceTimersByTime(SECOND);
     await settled();

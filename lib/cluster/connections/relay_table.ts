@@ -71,7 +71,8 @@ export class RelayTable {
     /** Returns the connections to wait for. */
     const dismissAll = (): Relay[] => {
       this.#isDraining = true;
-      const [open, nowMs] = [[...this.#relays].filter(isDrained), performance.now()];
+      const open = [...this.#relays].filter(isDrained);
+      const nowMs = performance.now();
       for (const relay of open) {
         if (!dismissedAtMs.has(relay)) dismissedAtMs.set(relay, nowMs);
         this.dismiss(relay.peer, "the agent is restarting");

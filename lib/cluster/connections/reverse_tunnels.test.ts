@@ -120,7 +120,8 @@ test("a board that gets a public address is not behind a router any more", async
 
 test("a laptop has a relay for as long as its firewall is on", async () => {
   using laptop = await boardWithTunnel(false);
-  const [{ world }, now] = [laptop, performance.now.bind(performance)];
+  const { world } = laptop;
+  const now = performance.now.bind(performance);
   using clock = spyOn(performance, "now");
   for (const hours of [1, 2]) {
     world.hasFirewall = !world.hasFirewall;

@@ -31,7 +31,8 @@ export function encodeSample({ version, coordinate }: Sample): Uint8Array {
 export function decodeSample(bytes: Uint8Array): Sample | undefined {
   return ifWellFormed(() => {
     const reader = new ByteReader(bytes);
-    const [version, coordinate] = [reader.uint48("a version"), decodeCoordinate(reader.rest())];
+    const version = reader.uint48("a version");
+    const coordinate = decodeCoordinate(reader.rest());
     return coordinate && { version, coordinate };
   });
 }

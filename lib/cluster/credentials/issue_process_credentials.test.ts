@@ -59,7 +59,8 @@ test("a certificate is made anew after 30 minutes", async () => {
   const waits = spyOn(from.renewed, "after").mockResolvedValue(undefined as never);
   const request = { service: "hello", instance: "hello@2", publicKey: createInstanceKey().publicKey };
   const stream = issueCredentials(request, trusted, from, new AbortController().signal);
-  const [first, second] = [await stream.next(), await stream.next()];
+  const first = await stream.next();
+  const second = await stream.next();
   expect(second.value!.chain).not.toBe(first.value!.chain);
   // A certificate's time is in whole seconds.
   expect(waits.mock.calls[0]![2]).toBeWithin(30 * MINUTE - 1000, 30 * MINUTE + 1);

@@ -49,7 +49,8 @@ export async function* issueCredentials(
     const seen = renewed.count;
     const certified = process.identify(service, instance);
     if (!knowsRoots && identity.lineage.length > 0) throw tooOld(instance);
-    const [nowMs, roots] = [Date.now(), issuer.roots()];
+    const nowMs = Date.now();
+    const roots = issuer.roots();
     const { chainPem, notAfterMs } = await identity.issueInstance({ publicKey, ...certified }, nowMs);
     yield {
       cluster: identity.clusterId,

@@ -28,7 +28,8 @@ beforeAll(async () => {
 
 beforeEach(() => {
   const key = cluster.authority.key.publicKey;
-  [ada, bob] = [new GossipStateHarness(identities[0]!, key, 7001), new GossipStateHarness(identities[1]!, key, 7002)];
+  ada = new GossipStateHarness(identities[0]!, key, 7001);
+  bob = new GossipStateHarness(identities[1]!, key, 7002);
   meet(ada, bob);
   const clock = () => ada.nowMs;
   dispatcher = new DatagramDispatcher(ada.state, { wallMs: clock, steadyMs: clock }, {

@@ -148,7 +148,8 @@ export class DatagramDispatcher {
 
   #onSkewed(header: DatagramHeader, from: string): void {
     const { sender, clockMs } = header;
-    const [wallMs, steadyMs] = [this.clocks.wallMs(), this.clocks.steadyMs()];
+    const wallMs = this.clocks.wallMs();
+    const steadyMs = this.clocks.steadyMs();
     // Do not warn about the clock of a removed member.
     if (this.state.isRevoked(sender)) return;
     this.state.skews.note(sender, from, clockMs, steadyMs);

@@ -40,8 +40,6 @@ export interface GossipStats {
 
 /** Runs the gossip protocol for this node. It drives the rest of this module from one UDP socket and one timer. */
 export class GossipNode {
-  readonly #options: ValidGossipOptions;
-  readonly #socket: UdpSocket;
   readonly #state: GossipState;
   readonly #dispatcher: DatagramDispatcher;
   readonly #exchanger: Exchanger;
@@ -57,9 +55,11 @@ export class GossipNode {
   #left: PromiseWithResolvers<void> | undefined;
   #leaveUntilMs = Infinity;
 
-  private constructor(options: ValidGossipOptions, socket: UdpSocket, resolver: DnsResolver) {
-    this.#options = options;
-    this.#socket = socket;
+  private constructor(
+    private readonly options: ValidGossipOptions,
+    private readonly socket: UdpSocket,
+    resolver: DnsResolver,
+  ) {
     const { clocks, random, seeds, remembered } = options;
     const exchange = (target: StreamTarget) => this.#calls.exchange(target);
     this.#timer = new DeadlineTimer(clocks.steadyMs, () => this.#tick());
@@ -142,7 +142,7 @@ export class GossipNode {
 
   /** The UDP port for gossip. */
   get port(): number {
-    return this.#socket.port;
+    return this.socket.port;
   }
 
   /** A read-only view of the service instances on all live nodes. */
@@ -161,14 +161,14 @@ export class GossipNode {
 
   /** A node whose clock is so skewed that it and this node currently ignore each other; undefined if there is none. */
   get clockSkew(): ClockSkew | undefined {
-    const { wallMs, steadyMs } = this.#options.clocks;
+    const { wallMs, steadyMs } = this.options.clocks;
     return this.#state.skews.current(wallMs(), steadyMs(), this.#isAlone);
   }
 
   /** A node recently heard from two addresses at once, which suggests a copied key; undefined if there is none. */
   get copiedKey(): CopiedNodeKey | undefined {
     const last = this.#state.copiedKey;
-    return last !== undefined && this.#options.clocks.steadyMs() - last.atMs <= COPIED_KEY_TOLD_MS ? last : undefined;
+    return last !== undefined && this.options.clocks.steadyMs() - last.atMs <= COPIED_KEY_TOLD_MS ? last : undefined;
   }
 
   /** Returns up to `max` gossip addresses of live members, this node first, for a joining node. */
@@ -182,7 +182,7 @@ export class GossipNode {
   forgetContact(address: string): void {
     const { contactList } = this.#seedDialer;
     contactList.forget(address);
-    this.#options.events.onContacts?.(contactList.remembered());
+    this.options.events.onContacts?.(contactList.remembered());
   }
 
   /** The cluster's keys, for a node that joins over an authenticated stream. */
@@ -309,7 +309,7 @@ export class GossipNode {
    */
   answerExchange(request: Uint8Array, caller: NodeId): Uint8Array {
     if (this.#isStopped) throw new CellError("UNAVAILABLE", "exchanging gossip state: this node has left the cluster");
-    const answer = this.#exchanger.answer(request, caller, this.#options.clocks.steadyMs());
+    const answer = this.#exchanger.answer(request, caller, this.options.clocks.steadyMs());
     this.#schedule();
     return answer;
   }
@@ -319,7 +319,7 @@ export class GossipNode {
     if (this.#isStopped) return;
     if (this.#left === undefined) {
       this.#left = Promise.withResolvers();
-      this.#leaveUntilMs = this.#options.clocks.steadyMs() + LEAVE_MS_MAX;
+      this.#leaveUntilMs = this.options.clocks.steadyMs() + LEAVE_MS_MAX;
       this.#state.leave();
       this.#tick();
     }
@@ -335,7 +335,7 @@ export class GossipNode {
     this.#state.stop();
     this.#seedDialer.stop();
     this.#lan?.close();
-    this.#socket.close();
+    this.socket.close();
     this.#left?.resolve();
   }
 
@@ -345,7 +345,7 @@ export class GossipNode {
   }
 
   async #openLan(multicast: MulticastOptions): Promise<LanDiscovery> {
-    const { clocks, random, events, joinAddresses, seekKeys } = this.#options;
+    const { clocks, random, events, joinAddresses, seekKeys } = this.options;
     return await LanDiscovery.open({
       multicast,
       seekKeys,
@@ -373,9 +373,9 @@ export class GossipNode {
   #actOnHello({ kind, heard }: HelloAction): void {
     const { record, from, isMulticast } = heard;
     if (kind === "connect") {
-      if (!isChosenToConnect(heard, this.live, this.#options.random())) return;
+      if (!isChosenToConnect(heard, this.live, this.options.random())) return;
       const target = targetOf(record, from.host);
-      this.#options.events.onHello?.(target);
+      this.options.events.onHello?.(target);
       return this.#calls.exchange(target);
     }
     // A multicast hello comes from a send-only socket, so answer to the gossip port from the record.
@@ -391,7 +391,7 @@ export class GossipNode {
 
   /** Runs the gossip work that is due, and sets the timer for the next tick. */
   #tick(): void {
-    const steadyMs = this.#options.clocks.steadyMs();
+    const steadyMs = this.options.clocks.steadyMs();
     this.#state.tick();
     // An event handler may have stopped this node during the tick.
     if (this.#isStopped) return;
@@ -449,9 +449,9 @@ export class GossipNode {
     const { contactList } = this.#seedDialer;
     const isCurrent = contactList.isFullOf((address) => this.#isMemberAt(address));
     if (!isCurrent && contactList.meet(this.#state.liveContacts(REMEMBERED_MAX))) {
-      this.#options.events.onContacts?.(contactList.remembered());
+      this.options.events.onContacts?.(contactList.remembered());
     }
-    this.#absentDialer.onMembersChanged(this.#options.clocks.steadyMs());
+    this.#absentDialer.onMembersChanged(this.options.clocks.steadyMs());
     if (this.#isAlone) {
       this.#seedDialer.hurry();
       this.#lan?.hurry();

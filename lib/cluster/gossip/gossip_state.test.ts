@@ -22,10 +22,8 @@ beforeAll(async () => {
 
 function harnesses(options: Partial<GossipOptions> = {}): [GossipStateHarness, GossipStateHarness] {
   const key = cluster.authority.key.publicKey;
-  const [ada, bob] = [
-    new GossipStateHarness(identities[0]!, key, 7001, options),
-    new GossipStateHarness(identities[1]!, key, 7002, options),
-  ];
+  const ada = new GossipStateHarness(identities[0]!, key, 7001, options);
+  const bob = new GossipStateHarness(identities[1]!, key, 7002, options);
   meet(ada, bob);
   return [ada, bob];
 }
@@ -243,7 +241,8 @@ test("a member that boots without its network has no copied key, and one that is
   const cluster = await TestCluster.create();
   const harness = async (name: string, port: number) =>
     new GossipStateHarness(await cluster.identity(name), cluster.authority.key.publicKey, port);
-  const [observer, board] = [await harness("ann", 7001), await harness("bob", 7002)];
+  const observer = await harness("ann", 7001);
+  const board = await harness("bob", 7002);
   const moveTo = (...hosts: string[]): void => {
     for (const host of hosts) {
       board.state.describe({ addresses: [host] });

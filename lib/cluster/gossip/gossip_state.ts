@@ -323,7 +323,8 @@ export class GossipState implements ExchangeState {
     const record = isSelf ? this.description.at(incarnation) : this.verifier.of(id);
     if (record === undefined) return undefined;
     const isHeardDirectly = isSelf || this.routes.isHeardDirectly(id);
-    const [mappedAddress, forMs] = [this.routes.mappedAddress(id), this.options.clocks.steadyMs() - sinceMs];
+    const mappedAddress = this.routes.mappedAddress(id);
+    const forMs = this.options.clocks.steadyMs() - sinceMs;
     return { id, state, isSelf, isHeardDirectly, mappedAddress, record, forMs };
   }
 

@@ -224,7 +224,8 @@ test.skipIf(!await hasMulticast())("two clusters in one multicast group do not s
   const other = await TestCluster.create();
   try {
     const options = { multicast: TEST_MULTICAST };
-    const [a, b] = [await cluster.start("a", options), await other.start("b", options)];
+    const a = await cluster.start("a", options);
+    const b = await other.start("b", options);
     await waitUntil(
       "each has heard the other",
       () => [a, b].every(({ gossip }) => gossip.stats().refusals.unknown_key > 0),

@@ -21,7 +21,8 @@ import { HELLO_ENTRY } from "./testing/sample_catalog_entry.ts";
 import { TestCluster } from "./testing/test_cluster.ts";
 
 const cluster = await TestCluster.create();
-const [ada, bob] = [await cluster.identity("ada"), await cluster.identity("bob")];
+const ada = await cluster.identity("ada");
+const bob = await cluster.identity("bob");
 const sign = (bytes: Uint8Array): Uint8Array => ada.sign(bytes);
 const KEY = { id: 1, createdAtMs: Date.now(), secret: new Uint8Array(32) };
 const SAMPLE = { version: 1, coordinate: { vector: Array(8).fill(1), heightMs: 1, adjustmentMs: 0, error: 0.5 } };

@@ -57,7 +57,8 @@ test("of two machines that join with one name at the same time one gets it, unti
 });
 
 test("a manager that is meant by its id is nobody who has that id for a name", async () => {
-  const [boss, other] = ["b".repeat(32), "c".repeat(32)];
+  const boss = "b".repeat(32);
+  const other = "c".repeat(32);
   const { admission, state } = await world([boss]);
   state.names.set(boss, "boss").set(other, boss);
   expect([boss, other].map((node) => admission.isManager(node))).toEqual([true, false]);

@@ -110,7 +110,8 @@ test("who reaches nobody is told what became of each address", async () => {
 });
 
 test("a node of another cluster is not believed, and nobody else is asked", async () => {
-  const [mine, other] = [await createAuthority(Date.now()), await createAuthority(Date.now())];
+  const mine = await createAuthority(Date.now());
+  const other = await createAuthority(Date.now());
   const { own, dialed } = dialer(other, ADDRESSES);
   const joining = askToJoin({ token: tokenOf(mine), address: undefined, name: "two", signal }, own);
   await expect(joining).rejects.toThrow("the token belong to different clusters");

@@ -84,7 +84,8 @@ export async function askToJoin(attempt: JoinAttempt, dialer: JoinDialer): Promi
  */
 function nobody(failures: readonly CellError[], isLanAsked: boolean): CellError {
   const isRefusal = ({ code }: CellError) => code === "UNAUTHENTICATED";
-  const [refusals, others] = [failures.filter(isRefusal), failures.filter((error) => !isRefusal(error))];
+  const refusals = failures.filter(isRefusal);
+  const others = failures.filter((error) => !isRefusal(error));
   const asked = [...refusals, ...others].map(({ message }) => withoutStop(message));
   if (refusals.length > 0) return new CellError("UNAUTHENTICATED", `joining: ${asked.join("; ")}.`);
   const lan = isLanAsked ? ["no node of the cluster answers on the LAN"] : [];

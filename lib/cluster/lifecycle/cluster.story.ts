@@ -469,7 +469,8 @@ test("a name that somebody chose is not taken for a number of another one", asyn
 });
 
 test("a first node that lost what it knew of its cluster finds the others again", async () => {
-  const [one, two] = [node("one"), node("two")];
+  const one = node("one");
+  const two = node("two");
   await two.cluster.join((await one.cluster.createToken({})).token, undefined);
   await bothAlive(one, two);
   await one.cluster.pause();

@@ -12,29 +12,26 @@ export function arrayOf(member: string, type: string, items: readonly string[]):
 
 /** Generates the runtime's `cell__type` descriptor for each requested shape. */
 export class CTables {
-  readonly #types: CTypes;
   readonly #indexes = new Map<Shape, number>();
 
-  constructor(types: CTypes) {
-    this.#types = types;
-  }
+  constructor(private readonly types: CTypes) {}
 
   /** Returns a C expression that points to a shape's descriptor. */
   pointer(shape: Shape): string {
     if (!this.#indexes.has(shape)) this.#indexes.set(shape, this.#indexes.size);
-    return `&${this.#types.prefix}__types[${this.#indexes.get(shape)}]`;
+    return `&${this.types.prefix}__types[${this.#indexes.get(shape)}]`;
   }
 
   /** Generates the array of all requested descriptors, and of the descriptors that they point to. */
   code(): Lines {
     const rows: string[] = [];
     for (const [shape, index] of this.#indexes) rows.push(block(`[${index}] =`, this.#describe(shape), "},"));
-    const head = `static const cell__type ${this.#types.prefix}__types[${rows.length}]`;
+    const head = `static const cell__type ${this.types.prefix}__types[${rows.length}]`;
     return rows.length > 0 && ["", `${head};`, block(`${head} =`, rows, "};")];
   }
 
   #describe(shape: Shape): Lines {
-    const type = this.#types.type(shape);
+    const type = this.types.type(shape);
     const begin = (kind: string, size = `sizeof(${type})`): string =>
       `.kind = CELL__OF_${kind}, .size = ${size}, .text = ${quoted(shape.text)},`;
     switch (shape.kind) {
@@ -55,7 +52,7 @@ export class CTables {
       case "object":
       case "tuple":
       case "nullable": {
-        const { members, others } = structLayout(shape, this.#types);
+        const { members, others } = structLayout(shape, this.types);
         return [
           begin(shape.kind.toUpperCase()),
           fields(members.map((member) => this.#member(member, type, shape.kind === "object"))),
@@ -63,9 +60,9 @@ export class CTables {
         ];
       }
       case "union": {
-        const members = variantMembers(shape, this.#types);
+        const members = variantMembers(shape, this.types);
         const variants = shape.variants.map((variant, index) => this.#field(variant.shape, type, members[index]));
-        return [begin("UNION"), fields(variants), choiceCode(shape, kindType(shape, this.#types))];
+        return [begin("UNION"), fields(variants), choiceCode(shape, kindType(shape, this.types))];
       }
       default:
         return begin(/\d/.test(shape.kind) ? NUMBER_KINDS[shape.kind[0]!]! : shape.kind.toUpperCase());
@@ -73,7 +70,7 @@ export class CTables {
   }
 
   #collection(shape: ListShape | MapShape): Lines {
-    const item = shape.kind === "list" ? this.#types.type(shape.items) : this.#types.entryType(shape);
+    const item = shape.kind === "list" ? this.types.type(shape.items) : this.types.entryType(shape);
     const parts = shape.kind === "list"
       ? [this.#field(shape.items, item, undefined)]
       : [this.#field(shape.key, item, "key"), this.#field(shape.value, item, "value")];

@@ -127,7 +127,8 @@ function parametersOf({ params, index: methodIndex }: Operation, types: CTypes) 
   const source = params.find(({ form }) => form === "stream");
   const names = types.localNames(params, ["client", "result", "error", ...source ? ["context"] : []]);
   const parts = params.map((param, index): [declaration: string | undefined, pointer: string] => {
-    const [name, { passing, shape }] = [names[index]!, passingOf(param)];
+    const name = names[index]!;
+    const { passing, shape } = passingOf(param);
     switch (passing) {
       case "omitted":
         return [undefined, '""'];

@@ -54,7 +54,8 @@ export function typeDeclarations(model: Declarations, types: CTypes): Lines {
     shape.kind === "enum" ? [] : [{ name: types.type(shape), shape, body: structBody(shape, types), doc: shape.doc }]
   );
   const maps = named.flatMap(({ shape }) => shape.kind === "recursive" && shape.of.kind === "map" ? [shape.of] : []);
-  const [collections, nullables]: [Struct[], Struct[]] = [[], []];
+  const collections: Struct[] = [];
+  const nullables: Struct[] = [];
   for (const { name, shape } of types.containers.values()) {
     (shape.kind === "nullable" ? nullables : collections).push({ name, body: structBody(shape, types) });
     if (shape.kind === "map") maps.push(shape);

@@ -65,20 +65,16 @@ export interface Member {
  * `HELLO_COLOR_RED`.
  */
 export class CTypes {
-  readonly prefix: string;
   readonly clientName: string;
   /** The requested structs that have no name in the model: lists, maps and nullable values. */
   readonly containers = new Map<string, { readonly name: string; readonly shape: Shape }>();
   /** When generating a single type's file, that type's name. It replaces the prefix in all other names. */
   readonly #root: string | undefined;
-  readonly #warn: (message: string) => void;
   readonly #scope: Scope;
   readonly #globals = new Set<string>();
   readonly #names = new Map<unknown, string>();
 
-  constructor(model: Declarations, prefix: string, warn: (message: string) => void) {
-    this.#warn = warn;
-    this.prefix = prefix;
+  constructor(model: Declarations, readonly prefix: string, private readonly warn: (message: string) => void) {
     this.#root = "root" in model ? pascalCase(model.name) : undefined;
     this.clientName = `${pascalCase(prefix)}Client`;
     const own = [
@@ -120,7 +116,7 @@ export class CTypes {
 
   /** Returns unique identifiers for parameters or members. None shadows a type that a later one needs. */
   localNames(named: readonly { name: string }[], taken: readonly string[]): string[] {
-    const scope = new Scope(new Set([...KEYWORDS, ...taken]), this.#warn);
+    const scope = new Scope(new Set([...KEYWORDS, ...taken]), this.warn);
     return named.map(({ name }) => {
       const wanted = asciiName(snakeCase(name));
       const isTaken = this.#globals.has(wanted) || MEMBER_MACROS.test(wanted) || /^(?:size|u?int\d+)_t$/.test(wanted);
@@ -131,10 +127,11 @@ export class CTypes {
   /** Returns the C struct members for the properties or tuple elements `slots`. Their names avoid those in `taken`. */
   members(slots: readonly Slot[], taken: readonly string[]): Member[] {
     const values = this.localNames(slots, taken);
-    const flags = new Scope(new Set([...values, ...taken]), this.#warn);
+    const flags = new Scope(new Set([...values, ...taken]), this.warn);
     return slots.map((slot, index) => {
       const shape = slot.shape.kind === "nullable" ? slot.shape.of : slot.shape;
-      const [isNullable, stem] = [shape !== slot.shape, values[index]!.replace(/_$/, "")];
+      const isNullable = shape !== slot.shape;
+      const stem = values[index]!.replace(/_$/, "");
       return {
         slot,
         shape,

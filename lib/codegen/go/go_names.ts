@@ -46,16 +46,18 @@ export class GoNames {
   /** The prefix of the names of the generated helper types and constructors (`SUPPORT`). */
   readonly prefix: string;
   readonly isClient: boolean;
-  readonly #warn: (message: string) => void;
   readonly #package: Scope;
   readonly #internalNames: Set<string>;
   readonly #names = new Map<object, string>();
   readonly #internals = new Map<string, string>();
 
-  constructor(model: Declarations, warn: (message: string) => void, runtimeNames: readonly string[] = RUNTIME_NAMES) {
+  constructor(
+    model: Declarations,
+    private readonly warn: (message: string) => void,
+    runtimeNames: readonly string[] = RUNTIME_NAMES,
+  ) {
     this.#internalNames = new Set(runtimeNames.filter((name) => /[A-Z]/.test(name)));
     this.client = `${pascalCase(model.name)}Client`;
-    this.#warn = warn;
     this.isClient = !("root" in model);
     const own = [this.client, `New${this.client}`, "Species", "schemaTypes"];
     const root = "root" in model ? exportedName(model.name) : undefined;
@@ -84,7 +86,7 @@ export class GoNames {
     if (declaration.kind === "enum") declaration.members.forEach(claim);
     if (declaration.kind === "union") declaration.variants.filter(({ shape }) => !isDeclaration(shape)).forEach(claim);
     if (declaration.kind === "object" || declaration.kind === "tuple") {
-      const fields = new Scope(new Set(othersOf(declaration)?.field.split(" ")), this.#warn);
+      const fields = new Scope(new Set(othersOf(declaration)?.field.split(" ")), this.warn);
       for (const slot of this.fieldsOf(declaration)) this.#claim(fields, slot, slot.name);
     }
   }
@@ -124,7 +126,7 @@ export class GoNames {
 
   /** Returns the names of a method's parameters. Call it after requesting the names that the method's body uses. */
   parameters({ params }: Operation): string[] {
-    const scope = new Scope(new Set([...KEYWORDS, ...RESERVED_PARAMETERS, ...this.#internalNames]), this.#warn);
+    const scope = new Scope(new Set([...KEYWORDS, ...RESERVED_PARAMETERS, ...this.#internalNames]), this.warn);
     return params.map(({ name }) => scope.claim(withInitialisms(camelCase(name)), name));
   }
 }

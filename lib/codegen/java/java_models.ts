@@ -22,7 +22,8 @@ export const javaModels: MacroTargetLanguage = {
     if (packageName !== undefined && !isPackageName(packageName)) {
       refuse(`package=${jsonText(packageName)}: expected the name of a Java package, such as com.example.orders`);
     }
-    const [model, outer] = [typeModelOf(input), classOf(path)];
+    const model = typeModelOf(input);
+    const outer = classOf(path);
     if (outer === pascalCase(model.name)) {
       refuse(`out=${jsonText(path)}: Java allows no record ${outer} in a class ${outer}. Try ${outer}Model.java`);
     }

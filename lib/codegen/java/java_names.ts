@@ -30,15 +30,13 @@ export function clientName({ name }: Model): string {
 /** The identifiers of a Java client. */
 export class JavaNames {
   readonly client: string;
-  readonly #warn: (message: string) => void;
   readonly #names = new Map<object, string>();
   readonly #asyncNames = new Map<Operation, string>();
   readonly #unions = new Map<Declaration, Set<UnionShape>>();
 
   /** `outer` is the class of the file. */
-  constructor(model: Declarations, outer: string, warn: (message: string) => void) {
+  constructor(model: Declarations, outer: string, private readonly warn: (message: string) => void) {
     this.client = outer;
-    this.#warn = warn;
     const types = new Scope(new Set([...RUNTIME_NAMES, ...GENERATED_TYPES, this.client]), warn);
     for (const declaration of model.declarations) {
       this.#names.set(declaration, types.claim(fileSafe(pascalCase(declaration.name)), declaration.name));
@@ -93,13 +91,13 @@ export class JavaNames {
   }
 
   #variables(slots: readonly Slot[], reserved: readonly string[]): string[] {
-    const scope = new Scope(new Set([...KEYWORDS, ...reserved]), this.#warn);
+    const scope = new Scope(new Set([...KEYWORDS, ...reserved]), this.warn);
     return slots.map(({ name }) => scope.claim(camelCase(name), name));
   }
 
   /** Returns the names of an enum's constants. */
   constants({ members }: EnumShape): string[] {
-    const scope = new Scope(new Set(), this.#warn);
+    const scope = new Scope(new Set(), this.warn);
     return members.map(({ name }) => scope.claim(upperSnakeCase(name), name));
   }
 }

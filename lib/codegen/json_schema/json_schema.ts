@@ -125,7 +125,8 @@ export class JsonSchemas {
   }
 
   #map(type: Kind<"map">): JsonSchema {
-    const [key, value] = [this.of(type.key), this.of(type.value)];
+    const key = this.of(type.key);
+    const value = this.of(type.value);
     const { minItems, maxItems } = itemBounds(type);
     if (this.#isText(type.key)) {
       return {

@@ -108,16 +108,11 @@ export function nameWithin(root: string, identifier: string): string {
  * a client.
  */
 export class Scope {
-  readonly #reserved: ReadonlySet<string>;
-  readonly #warn: (message: string) => void;
   /** The original name of each allocated identifier. */
   readonly #owners = new Map<string, string>();
 
   /** `reserved` are the language's keywords and the names that the runtime or the client uses in this scope. */
-  constructor(reserved: ReadonlySet<string>, warn: (message: string) => void) {
-    this.#reserved = reserved;
-    this.#warn = warn;
-  }
+  constructor(private readonly reserved: ReadonlySet<string>, private readonly warn: (message: string) => void) {}
 
   /**
    * Allocates a unique identifier: `wanted`, with the suffix `_` if it is reserved, or with `_2`, `_3` and a warning if
@@ -125,13 +120,13 @@ export class Scope {
    */
   claim(wanted: string, original: string = wanted): string {
     let first = wanted;
-    while (this.#reserved.has(first)) first += "_";
+    while (this.reserved.has(first)) first += "_";
     let identifier = first;
-    for (let number = 2; this.#owners.has(identifier) || this.#reserved.has(identifier); number++) {
+    for (let number = 2; this.#owners.has(identifier) || this.reserved.has(identifier); number++) {
       identifier = `${wanted}_${number}`;
     }
     if (identifier !== first) {
-      this.#warn(
+      this.warn(
         `${jsonText(original)} is called ${identifier}, since ${first} is ${jsonText(this.#owners.get(first)!)}`,
       );
     }

@@ -35,7 +35,6 @@ export type Constraints = "dropped" | "kept";
 /** Converts a schema's types to shapes, creating each shape only once. */
 export class ShapeTable {
   readonly shapes: Shape[] = [];
-  readonly #definitions: Definitions;
   readonly #keepsConstraints: boolean;
   readonly #asVersion: ReleasedVersion | undefined;
   readonly #sourceNames = new Map<Type, string>();
@@ -46,10 +45,13 @@ export class ShapeTable {
   readonly #named: Declaration[] = [];
   readonly #unnamed: Declaration[] = [];
 
-  constructor(definitions: Definitions, constraints: Constraints = "dropped", asVersion?: ReleasedVersion) {
+  constructor(
+    private readonly definitions: Definitions,
+    constraints: Constraints = "dropped",
+    asVersion?: ReleasedVersion,
+  ) {
     this.#asVersion = asVersion;
     this.#keepsConstraints = constraints === "kept";
-    this.#definitions = definitions;
     for (const [name, { type }] of Object.entries(definitions)) this.#sourceNames.set(type, name);
   }
 
@@ -67,14 +69,14 @@ export class ShapeTable {
     const isOptional = about.optional === true;
     const shape = this.shapeOf(about.type, place);
     const isOnlyAbsent = isOptional && shape.kind === "nullable" &&
-      nilMeaning(about.type, this.#definitions) !== "null";
-    const doc = docOf(about, resolve(about.type, this.#definitions), this.#asVersion);
+      nilMeaning(about.type, this.definitions) !== "null";
+    const doc = docOf(about, resolve(about.type, this.definitions), this.#asVersion);
     return { name, doc, shape: isOnlyAbsent ? shape.of : shape, isOptional, isIndirect: false };
   }
 
   /** The shape of a type. Its declarations are complete after `finish`. */
   shapeOf(written: Type, place: string): Shape {
-    const type = resolve(written, this.#definitions);
+    const type = resolve(written, this.definitions);
     const name = this.#sourceNames.get(type) ?? place;
     switch (type.kind) {
       case "null":
@@ -129,7 +131,7 @@ export class ShapeTable {
     const known = this.#known.get(type);
     if (known !== undefined) return known;
     const isNamed = this.#sourceNames.has(type);
-    const doc = isNamed ? docOf(this.#definitions[name]!, type, this.#asVersion) : docOf({});
+    const doc = isNamed ? docOf(this.definitions[name]!, type, this.#asVersion) : docOf({});
     const text = (isNamed && kind !== "enum" ? name : typeText(type)).toWellFormed();
     const declaration = this.#intern(type, { kind, name, doc, text } as Declaration, type) as Declaration;
     (isNamed ? this.#named : this.#unnamed).push(declaration);
@@ -163,7 +165,7 @@ export class ShapeTable {
   #containsItself(collection: Collection): boolean {
     const seen = new Set<Type>();
     for (let content = contentOf(collection); content !== undefined;) {
-      const [only, ...others] = unionMembers(content, this.#definitions).filter((member) => !isNil(member));
+      const [only, ...others] = unionMembers(content, this.definitions).filter((member) => !isNil(member));
       if (only === undefined || others.length > 0 || seen.has(only)) return false;
       if (only === collection) return true;
       seen.add(only);
@@ -175,7 +177,7 @@ export class ShapeTable {
   /** The declaration of an object, also of one that has only an index signature. */
   objectOf(type: Of<"object">, name: string): ObjectShape {
     return this.#declare("object", type, name, () => {
-      const kindOf = (part: Type): Type["kind"] => resolve(part, this.#definitions).kind;
+      const kindOf = (part: Type): Type["kind"] => resolve(part, this.definitions).kind;
       const properties = Object.entries(type.properties)
         // Drop properties such as `deleted?: undefined`, which only distinguish the members of a union.
         .filter(([, property]) =>
@@ -198,11 +200,11 @@ export class ShapeTable {
   }
 
   #nullable(type: Of<"union">, name: string): Shape {
-    const written = type.members.filter((member) => !isNil(resolve(member, this.#definitions)));
+    const written = type.members.filter((member) => !isNil(resolve(member, this.definitions)));
     // If only one member is neither null nor undefined, use that member's own shape. So `Color | null` refers to the
     // declared type Color, and not to a new union.
     const of = written.length === 1 ? this.shapeOf(written[0]!, name) : this.#union(type, name);
-    if (nilMeaning(type, this.#definitions) === "none" || of.kind === "nullable" || of.kind === "nil") return of;
+    if (nilMeaning(type, this.definitions) === "none" || of.kind === "nullable" || of.kind === "nil") return of;
     return this.#intern(`nullable ${of.id}`, { kind: "nullable", of, text: alternativesText([of.text, "null"]) });
   }
 
@@ -210,7 +212,7 @@ export class ShapeTable {
   #union(type: Of<"union">, name: string): Shape {
     const known = this.#known.get(type);
     if (known !== undefined) return known;
-    const plan = unionPlan(type, this.#definitions);
+    const plan = unionPlan(type, this.definitions);
     const { members, ...tables } = unionTable(plan, this.#keepsConstraints);
     if (members.length === 0) return this.#scalar("nil");
     if (members.length === 1) return this.shapeOf(members[0]!.type, name);

@@ -29,7 +29,8 @@ export function unionTable(plan: UnionPlan, keepsLiterals: boolean): UnionTable 
   const bigintLiterals = plan.bigints.map((value): ResolvedType => ({ kind: "bigintLiteral", value }));
   const bigints = add(...(holdsAllBigints ? [] : bigintLiterals), plan.bigint);
   const booleans = plan.booleans.length === 2 ? add({ kind: "boolean" }) : add(...plan.booleans.map(literal));
-  const [bytes, dates] = [add(plan.bytes), add(plan.date)];
+  const bytes = add(plan.bytes);
+  const dates = add(plan.date);
   const lists = add(plan.list, ...plan.lists?.members ?? []);
   const tagged = (plan.objects?.members ?? []).map(({ type, values }) => members.push({ type, tag: values[0]! }) - 1);
   const maps = [...tagged, ...add(plan.map, ...plan.maps?.members ?? [])];

@@ -33,16 +33,16 @@ interface Signature {
 
 /** Generates the methods of the blocking client and the asyncio client. */
 export class PythonMethods {
-  readonly #types: PythonTypes;
-  readonly #warn: (message: string) => void;
   readonly #names: ReadonlyMap<Operation, string>;
   /** The methods' names, which shadow builtins such as `list` in the annotations of their class. */
   readonly #hidden: ReadonlySet<string>;
 
-  constructor({ methods }: Model, types: PythonTypes, warn: (message: string) => void) {
+  constructor(
+    { methods }: Model,
+    private readonly types: PythonTypes,
+    private readonly warn: (message: string) => void,
+  ) {
     const scope = new Scope(CLIENT_NAMES, warn);
-    this.#types = types;
-    this.#warn = warn;
     this.#names = new Map(methods.map((method) => [method, scope.claim(snakeCase(method.name), method.name)]));
     this.#hidden = new Set(this.#names.values());
   }
@@ -53,7 +53,7 @@ export class PythonMethods {
     const { params, args, items, described, renamed = [] } = request
       ? this.#keywords(request, method.params[0]!.isOptional)
       : this.#positional(method, isAsync);
-    const result = this.#types.annotation(method.result, this.#hidden);
+    const result = this.types.annotation(method.result, this.#hidden);
     const tuple = args.length === 1 ? `(${args[0]},)` : listed("(", args, ")", 3);
     const stream = isAsync ? "AsyncStream" : "Stream";
     const awaits = isAsync && !method.isResultStream;
@@ -84,7 +84,7 @@ export class PythonMethods {
    * `client.save(**person)` works. An optional object is omitted if no keyword is given.
    */
   #keywords({ fields }: ObjectShape, isOptional: boolean): Signature {
-    const scope = new Scope(PARAMETER_NAMES, this.#warn);
+    const scope = new Scope(PARAMETER_NAMES, this.warn);
     const names = new Map<Slot, string>();
     const isKept = ({ name }: Slot): boolean => isIdentifier(name) && !PARAMETER_NAMES.has(name);
     for (const field of [...fields.filter(isKept), ...fields.filter((field) => !isKept(field))]) {
@@ -111,10 +111,10 @@ export class PythonMethods {
   }
 
   #positional({ params }: Operation, isAsync: boolean): Signature {
-    const scope = new Scope(PARAMETER_NAMES, this.#warn);
+    const scope = new Scope(PARAMETER_NAMES, this.warn);
     const described = params.map((param) => [scope.claim(snakeCase(param.name), param.name), param] as const);
     const declared = ([name, param]: readonly [string, Parameter], index: number): string => {
-      const item = this.#types.annotation(param.shape, this.#hidden);
+      const item = this.types.annotation(param.shape, this.#hidden);
       if (param.form === "single") return this.#parameter(name, param);
       if (param.form === "rest") return `*${name}: ${item}`;
       const hasDefault = params.slice(0, index + 1).some(({ isOptional }) => isOptional);
@@ -129,7 +129,7 @@ export class PythonMethods {
   }
 
   #parameter(name: string, { shape, isOptional }: Slot): string {
-    const type = this.#types.annotation(shape, this.#hidden);
+    const type = this.types.annotation(shape, this.#hidden);
     return `${name}: ${type}${!isOptional ? "" : takesNil(shape) ? " | Missing = MISSING" : " | None = None"}`;
   }
 }

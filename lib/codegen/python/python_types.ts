@@ -22,16 +22,14 @@ const SCALARS: { readonly [Kind in ScalarKind]?: string } = { boolean: "bool", s
 /** The annotations of a model's shapes, and the declarations of those with a name. */
 export class PythonTypes {
   readonly names = new Map<Declaration, string>();
-  readonly #model: Declarations;
   /**
    * The declarations that have not been emitted yet. Annotations that use them are forward references, and need quotes.
    */
   readonly #ahead: Set<Shape>;
   readonly #asVersion: ReleasedVersion | undefined;
 
-  constructor(model: Declarations, scope: Scope, asVersion?: ReleasedVersion) {
+  constructor(private readonly model: Declarations, scope: Scope, asVersion?: ReleasedVersion) {
     this.#asVersion = asVersion;
-    this.#model = model;
     this.#ahead = new Set(model.declarations);
     for (const shape of model.declarations) this.names.set(shape, scope.claim(pascalCase(shape.name), shape.name));
   }
@@ -65,7 +63,7 @@ export class PythonTypes {
 
   /** The source of all declarations. */
   declarations(): string[] {
-    return this.#model.buildOrder.map((shape) => {
+    return this.model.buildOrder.map((shape) => {
       const source = this.declaration(shape, this.names.get(shape)!);
       this.#ahead.delete(shape);
       return source;

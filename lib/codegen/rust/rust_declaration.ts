@@ -50,7 +50,8 @@ function derived(hasDefault: boolean): string {
 
 /** Declares an object as a struct. */
 function objectDeclaration(shape: ObjectShape, types: RustTypes): RustDeclaration {
-  const [name, object] = [types.name(shape), new RustObject(shape, types)];
+  const name = types.name(shape);
+  const object = new RustObject(shape, types);
   return {
     type: lines(
       documented(shape.doc),
@@ -65,7 +66,8 @@ function objectDeclaration(shape: ObjectShape, types: RustTypes): RustDeclaratio
 /** Declares a tuple as a Rust tuple or a tuple struct. Rest elements go into its last field. */
 function tupleDeclaration(shape: TupleShape, types: RustTypes): RustDeclaration {
   const { fields, rest } = shape;
-  const [name, isAlias] = [types.name(shape), types.isAlias(shape)];
+  const name = types.name(shape);
+  const isAlias = types.isAlias(shape);
   const elements = fields.map((slot, index) => {
     const codec = types.codec(slot.shape, slot.isIndirect);
     const reader = types.slotReader(slot);
@@ -107,7 +109,8 @@ function tupleDeclaration(shape: TupleShape, types: RustTypes): RustDeclaration 
 
 /** Declares an enum without fields, whose variants display as their literals. */
 function enumDeclaration(shape: EnumShape, types: RustTypes): RustDeclaration {
-  const [name, variants] = [types.name(shape), types.variantNames(shape.members)];
+  const name = types.name(shape);
+  const variants = types.variantNames(shape.members);
   const literal = (of: string): string => `Self::_MEMBERS[*${of} as usize].1`;
   const members = shape.members.map(({ value }, index) => `(${name}::${variants[index]}, ${literalCode(value)}),`);
   return {

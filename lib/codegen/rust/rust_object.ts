@@ -12,14 +12,10 @@ function fixedValue({ shape, isOptional }: Slot): Literal | null | undefined {
 
 /** The code for an object, as a struct or as a variant of an enum. Its properties are bound to `p0`, `p1` and so on. */
 export class RustObject {
-  readonly #shape: ObjectShape;
-  readonly #types: RustTypes;
   /** The fields, with the variable that each is bound to. `slot` is undefined for the index signature. */
   readonly #fields: { name: string; variable: string; slot: Slot | undefined }[];
 
-  constructor(shape: ObjectShape, types: RustTypes) {
-    this.#shape = shape;
-    this.#types = types;
+  constructor(private readonly shape: ObjectShape, private readonly types: RustTypes) {
     const kept = shape.fields.map((slot, index) => ({ slot, variable: `p${index}` }))
       .filter(({ slot }) => fixedValue(slot) === undefined);
     const names = types.snakeNames(kept.map(({ slot }) => slot), shape.index === undefined ? [] : ["others"]);
@@ -37,9 +33,9 @@ export class RustObject {
       slot === undefined
         ? [
           "/// All further properties.",
-          `${visibility}${name}: BTreeMap<String, ${this.#types.type(this.#shape.index!)}>,`,
+          `${visibility}${name}: BTreeMap<String, ${this.types.type(this.shape.index!)}>,`,
         ]
-        : [documented(slot.doc), `${visibility}${name}: ${this.#types.slotType(slot)},`]
+        : [documented(slot.doc), `${visibility}${name}: ${this.types.slotType(slot)},`]
     );
   }
 
@@ -51,38 +47,39 @@ export class RustObject {
 
   /** Returns an expression that encodes the fields bound by `pattern`. */
   write(): string {
-    const { fields, index } = this.#shape;
+    const { fields, index } = this.shape;
     const statements = fields.map((slot, at) => {
-      const [key, fixed] = [quoted(slot.name), fixedValue(slot)];
+      const key = quoted(slot.name);
+      const fixed = fixedValue(slot);
       if (fixed !== undefined) return `object.literal(${key}, ${literalCode(fixed)})?;`;
-      const codec = this.#types.codec(slot.shape, slot.isIndirect);
+      const codec = this.types.codec(slot.shape, slot.isIndirect);
       return `object.${slot.isOptional ? "optional" : "put"}::<${codec}>(${key}, p${at})?;`;
     });
     if (index !== undefined) {
       const declared = fields.map(({ name }) => quoted(name)).join(", ");
-      statements.push(`object.others::<${this.#types.codec(index)}>(&[${declared}], others)?;`);
+      statements.push(`object.others::<${this.types.codec(index)}>(&[${declared}], others)?;`);
     }
     return block("rt::Properties::write(w, |object|", [statements, "Ok(())"], "})");
   }
 
   /** The body of a function that reads the object. */
   read(path: string): string {
-    const { fields, index, text } = this.#shape;
+    const { fields, index, text } = this.shape;
     const required = (slot: Slot, variable: string): string =>
       `rt::required(${variable}, ${quoted(slot.name)}, ${quoted(slot.shape.text)})?`;
     const arms = fields.map((slot, at) => {
       const fixed = fixedValue(slot);
       const value = fixed === undefined
-        ? `<${this.#types.slotReader(slot).codec}>::read(r)`
+        ? `<${this.types.slotReader(slot).codec}>::read(r)`
         : `${literalCode(fixed)}.read(r, ${quoted(slot.shape.text)})`;
       return `${quoted(slot.name)} => rt::keep(&mut p${at}, ${value}),`;
     });
     const other = index === undefined
       ? "_ => rt::skip_other(r),"
-      : `_ => rt::keep_other::<${this.#types.codec(index)}>(r, &mut others, key),`;
+      : `_ => rt::keep_other::<${this.types.codec(index)}>(r, &mut others, key),`;
     const values = this.#fields.map(({ name, variable, slot }) => {
       if (slot === undefined) return `${name},`;
-      return `${name}: ${slot.isOptional ? variable + this.#types.slotReader(slot).suffix : required(slot, variable)},`;
+      return `${name}: ${slot.isOptional ? variable + this.types.slotReader(slot).suffix : required(slot, variable)},`;
     });
     return lines(
       fields.map((_, at) => `let mut p${at} = None;`),

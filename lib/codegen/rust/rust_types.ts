@@ -47,16 +47,12 @@ export class RustTypes {
    * writing system without capital letters, such as Chinese.
    */
   readonly constructors: string[] = [];
-  readonly #model: Declarations;
-  readonly #warn: (message: string) => void;
   readonly #scope: Scope;
   readonly #names = new Map<NamedShape, string>();
   readonly #aliases = new Map<TupleShape, boolean>();
   readonly #withDefault = new Set<Declaration>();
 
-  constructor(model: Declarations, warn: (message: string) => void) {
-    this.#model = model;
-    this.#warn = warn;
+  constructor(private readonly model: Declarations, private readonly warn: (message: string) => void) {
     this.clientName = `${pascalCase(model.name)}Client`;
     this.#scope = new Scope(new Set([...TAKEN_TYPES, this.clientName]), warn);
     for (const shape of model.declarations.filter((shape) => this.isNamedInSource(shape))) {
@@ -74,7 +70,7 @@ export class RustTypes {
   }
 
   isNamedInSource(shape: Declaration): boolean {
-    return Object.hasOwn(this.#model.schema.types, shape.name);
+    return Object.hasOwn(this.model.schema.types, shape.name);
   }
 
   name(shape: NamedShape): string {
@@ -89,13 +85,13 @@ export class RustTypes {
 
   /** Returns unique identifiers for fields, parameters or methods. */
   snakeNames(named: readonly { name: string }[], taken: readonly string[] = []): string[] {
-    const scope = new Scope(new Set([...KEYWORDS, ...taken]), this.#warn);
+    const scope = new Scope(new Set([...KEYWORDS, ...taken]), this.warn);
     return named.map(({ name }) => scope.claim(snakeCase(name), name));
   }
 
   /** Returns unique identifiers for the variants of an enum. */
   variantNames(named: readonly { name: string }[]): string[] {
-    const scope = new Scope(KEYWORDS, this.#warn);
+    const scope = new Scope(KEYWORDS, this.warn);
     return named.map(({ name }) => scope.claim(pascalCase(name), name));
   }
 

@@ -16,7 +16,8 @@ import { isOrdered, type RustTypes } from "./rust_types.ts";
  * Declares a union as an enum. An anonymous object becomes a variant with fields, and a literal becomes a unit variant.
  */
 export function unionDeclaration(shape: UnionShape, types: RustTypes): RustDeclaration {
-  const [name, names] = [types.name(shape), types.variantNames(shape.variants)];
+  const name = types.name(shape);
+  const names = types.variantNames(shape.variants);
   const variants = shape.variants.map((variant, index) => variantCode(name, names[index]!, variant.shape, types));
   const reads = variants.map(({ read }, index) => `${index === variants.length - 1 ? "_" : index} => ${read},`);
   return {

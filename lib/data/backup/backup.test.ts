@@ -21,12 +21,15 @@ import { MemoryStorage } from "./testing/memory_storage.ts";
 
 const test = anyTest.skipIf(process.platform !== "linux");
 const KEY = await BackupKey.derive("the key of these tests");
-const [wall, steady] = [eachAtTime(Date.UTC(2026, 0)), eachOnSteadyClock()];
+const wall = eachAtTime(Date.UTC(2026, 0));
+const steady = eachOnSteadyClock();
 const away = () => Promise.reject(new Error("away"));
 let root: string, storage: MemoryStorage, repository: Repository, opened: DisposableStack;
 afterEach(() => opened.dispose());
 eachInFolder((folder) => {
-  [root, storage, opened] = [folder, new MemoryStorage(), new DisposableStack()];
+  root = folder;
+  storage = new MemoryStorage();
+  opened = new DisposableStack();
   repository = new Repository("memory", storage, KEY);
 });
 
@@ -75,7 +78,8 @@ async function restored(atMs?: number, name = "word"): Promise<string> {
 }
 
 test("every second comes back, at most 10 s later, and nothing is written at rest", async () => {
-  const [{ backup, write, live }, times] = [owner(), [] as number[]];
+  const { backup, write, live } = owner();
+  const times = [] as number[];
   for (let second = 0; second < 14; second++) {
     times.push(await write(`secret ${second}`, "tick"));
     expect(await restored(backup.completeAtMs)).toBe(`secret ${times.indexOf(backup.completeAtMs!)}`);
@@ -117,7 +121,8 @@ test("the seconds of an outage are stored after it", async () => {
 });
 
 test("a batch that is stored in part does not count", async () => {
-  const [{ backup, write, live }, large] = [owner(), "x".repeat(7 * MIB)];
+  const { backup, write, live } = owner();
+  const large = "x".repeat(7 * MIB);
   await write("one");
   storage.beforePut = () => storage.names("segments").length > 0 && away();
   await write(large);
@@ -128,7 +133,8 @@ test("a batch that is stored in part does not count", async () => {
 });
 
 test("a former owner that goes on writing buries nothing", async () => {
-  const [former, next] = [owner(), owner({ node: "bob", epoch: 2 })];
+  const former = owner();
+  const next = owner({ node: "bob", epoch: 2 });
   await Promise.all([former.write("one"), next.write("two")]);
   await next.write("three");
   await former.write("stale");
@@ -140,7 +146,8 @@ test("a former owner that goes on writing buries nothing", async () => {
 test("other data, or another key, changes nothing until a restore adopts the backup", async () => {
   const time = await owner().write("one");
   const before = new Map(storage.objects);
-  const [other, wrong] = [owner({ node: "bob", dataId: "new" }), owner({ key: await BackupKey.derive("wrong") })];
+  const other = owner({ node: "bob", dataId: "new" });
+  const wrong = owner({ key: await BackupKey.derive("wrong") });
   for (const one of [other, wrong]) await one.live(100 * DAY);
   expect(other.backup.problem).toContain("other data");
   expect(wrong.backup.problem).toContain("another key");
@@ -179,7 +186,8 @@ test("the owner notices that the last segment is missing", async () => {
 });
 
 inLongRun("pruning keeps backup_keep and shared chunks, also when the clock jumps", async () => {
-  const [{ folder, backup, write, live }, times] = [owner(), [] as number[]];
+  const { folder, backup, write, live } = owner();
+  const times = [] as number[];
   writeFileSync(join(folder, "large"), Buffer.alloc(2.5 * MIB));
   for (let day = 0; day < 9; day++) {
     times.push(await write(`day ${day}`));
@@ -359,7 +367,8 @@ test("a probe fails at a place that is taken or read-only", async () => {
 });
 
 test("a backup has the newest generated secrets, and other data does not supersede them", async () => {
-  const [ann, bob] = [owner(), owner({ node: "bob", dataId: "other" })];
+  const ann = owner();
+  const bob = owner({ node: "bob", dataId: "other" });
   const secrets = (values: Record<string, string>) => () => Promise.resolve(new Map(Object.entries(values)));
   ann.source.secrets = secrets({ A: "1", B: "1" });
   await ann.write("one", "tick");
@@ -540,7 +549,8 @@ test("an idle backup is complete only up to the last time at which its place was
   const { backup, write, live } = owner();
   await write("one");
   await live(MINUTE);
-  const [list, vanishedMs] = [storage.list, wall.nowMs];
+  const list = storage.list;
+  const vanishedMs = wall.nowMs;
   storage.list = async function* () {
     yield await Promise.reject(new CellError("FAILED_PRECONDITION", "the folder does not exist"));
   };

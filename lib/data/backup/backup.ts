@@ -273,7 +273,8 @@ export class Backup implements Disposable {
   }
 
   async #read(): Promise<void> {
-    const [writer, startMs] = [this.#writer, Date.now()];
+    const writer = this.#writer;
+    const startMs = Date.now();
     // While the storage is unreachable, stop reading. Further changes are read from the folder later.
     if (writer === undefined || this.source.ended.aborted || (writer.isFull && this.#jobs.upload.error !== undefined)) {
       return;
@@ -287,7 +288,8 @@ export class Backup implements Disposable {
   }
 
   async #upload(): Promise<void> {
-    const [writer, readAtMs] = [this.#writer, this.#readAtMs];
+    const writer = this.#writer;
+    const readAtMs = this.#readAtMs;
     const { upload, check } = this.#jobs;
     if (!writer?.hasUnstored) return;
     // After a failed upload, check the destination first, since another disk may be mounted there by now.
@@ -363,7 +365,9 @@ export class Backup implements Disposable {
         appended,
         this.#closed.signal,
       );
-      [this.verifiedAtMs, this.#verified, this.#jobs.prune.dueMs] = [Date.now(), newest, 0];
+      this.verifiedAtMs = Date.now();
+      this.#verified = newest;
+      this.#jobs.prune.dueMs = 0;
       if (earlierDamage !== undefined && !this.#isDamaged) this.#onDamage(earlierDamage, true);
       if (saveError !== undefined) this.source.warn?.(`its backup's verification is not recorded: ${saveError}`);
     } catch (error) {

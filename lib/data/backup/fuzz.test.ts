@@ -19,7 +19,8 @@ import { MemoryStorage } from "./testing/memory_storage.ts";
 const KEY = await BackupKey.derive("the key of these tests");
 const TIME_MS = Date.UTC(2026, 0);
 const CHUNK = `chunks/1/${"0".repeat(32)}`;
-const [FIRST, SECOND] = [changesOf("one"), changesOf("second")];
+const FIRST = changesOf("one");
+const SECOND = changesOf("second");
 const SNAPSHOT = { chunks: [CHUNK], checksum: checksumOf(FIRST) };
 const FRAME = { changes: encodeChanges(SECOND), mark: { timeMs: TIME_MS + 1, checksum: checksumOf(SECOND) } };
 

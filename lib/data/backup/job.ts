@@ -35,7 +35,8 @@ export class Job {
     this.dueMs = this.startedMs + this.intervalMs;
     try {
       await this.work();
-      [this.error, this.#failures] = [undefined, 0];
+      this.error = undefined;
+      this.#failures = 0;
     } catch (error) {
       this.error = toCellError(error);
       this.dueMs = performance.now() + backoffMs(++this.#failures, SECOND, this.retryMsMax);

@@ -35,7 +35,9 @@ export async function prune(
     ...await Array.fromAsync(storage.list("adoptions"), ({ name }) => name.split("/")[1]),
   ];
   const needed = new Set<string>();
-  let [unreadableNumber, unexpiredNumber, hasComplete] = [0, newest.number, false];
+  let unreadableNumber = 0;
+  let unexpiredNumber = newest.number;
+  let hasComplete = false;
   const expired: Generation[] = [];
   for (const [index, generation] of [...generations.entries()].reverse()) {
     signal.throwIfAborted();

@@ -88,7 +88,8 @@ async function* readGeneration(repository: Repository, generation: Generation, a
   for await (const content of mapAhead(earlier, (name) => repository.read(name))) yield* decodeFrames(content);
   const { segments, intact } = run;
   const needed = intact.slice(0, intact.findLastIndex(({ firstMarkMs }) => firstMarkMs <= atMs) + 1);
-  let [left, seenMs] = [needed.length, generation.timeMs];
+  let left = needed.length;
+  let seenMs = generation.timeMs;
   for await (const content of mapAhead(needed, ({ name }) => repository.read(name))) {
     const frames = decodeFrames(content);
     seenMs = frames.findLast(({ mark }) => mark)?.mark?.timeMs ?? seenMs;

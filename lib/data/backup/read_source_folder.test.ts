@@ -15,7 +15,8 @@ for (const mode of ["wal", "delete"]) {
   test.skipIf(process.platform !== "linux")(
     `a source in a transaction gives its commits, and stays as it is (${mode})`,
     async () => {
-      const [source, target] = [mkdtempSync(join(root, "a")), mkdtempSync(join(root, "b"))];
+      const source = mkdtempSync(join(root, "a"));
+      const target = mkdtempSync(join(root, "b"));
       await using program = new SqlProcess(join(source, "a.db"));
       await program.run(
         `PRAGMA journal_mode=${mode}`,
@@ -38,7 +39,8 @@ for (const mode of ["wal", "delete"]) {
 test.skipIf(process.platform !== "linux")(
   "with Cell 0.2.0, a name that is not UTF-8 fails a push but no pull",
   async () => {
-    const [source, target] = [mkdtempSync(join(root, "a")), mkdtempSync(join(root, "b"))];
+    const source = mkdtempSync(join(root, "a"));
+    const target = mkdtempSync(join(root, "b"));
     for (const name of ["tea", "café"]) writeFileSync(Buffer.from(join(source, name), "latin1"), "");
     await expect(replayFrames(readSourceFolder(source, FIRST_FORMAT))).rejects.toThrow("not UTF-8");
     await replayFrames(convertFrames(readSourceFolder(source), FIRST_FORMAT, join(root, "draft"), undefined), target);

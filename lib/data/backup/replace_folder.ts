@@ -57,7 +57,8 @@ export async function replaceFolder(
   exclude: readonly string[],
 ): Promise<string | null> {
   const { folder, metaFolder } = folders;
-  const [incoming, draft] = [joinPath(folder, INCOMING), joinPath(metaFolder, OUTGOING)];
+  const incoming = joinPath(folder, INCOMING);
+  const draft = joinPath(metaFolder, OUTGOING);
   const keptName = `replaced-${new Date().toISOString().replace(/[-:]/g, "")}`;
   const filter = new PathFilter(exclude);
   const isInTheWay = (path: string): boolean =>
@@ -116,7 +117,8 @@ export function finishReplacement(folders: CopyFolders): void {
 }
 
 function* followPlan({ folder, metaFolder }: CopyFolders): Generator<void> {
-  const [incoming, plan] = [joinPath(folder, INCOMING), joinPath(metaFolder, PLAN_FILE)];
+  const incoming = joinPath(folder, INCOMING);
+  const plan = joinPath(metaFolder, PLAN_FILE);
   const outgoing = joinPath(metaFolder, OUTGOING);
   if (!existsSync(plan)) return [incoming, outgoing].forEach(removeTreeSync);
   const { keptName, deletions } = JSON.parse(readFileSync(plan, "utf8")) as Plan;
@@ -138,7 +140,9 @@ function* followPlan({ folder, metaFolder }: CopyFolders): Generator<void> {
 
 function* moveInto(source: string, target: string): Generator<void> {
   for (const name of namesIn(source)) {
-    const [from, to, entry] = [joinPath(source, name), joinPath(target, name), statusOf(joinPath(source, name))];
+    const from = joinPath(source, name);
+    const to = joinPath(target, name);
+    const entry = statusOf(joinPath(source, name));
     if (entry?.isDirectory() && statusOf(to)?.isDirectory()) {
       for (const path of [from, to]) makeFolderWritable(path);
       yield* moveInto(from, to);
@@ -154,7 +158,8 @@ function* moveInto(source: string, target: string): Generator<void> {
 
 /** Lists the paths below `root`, except Cell's own files. A folder comes before its contents. */
 async function listPaths(root: string, includes: (path: string, isFolder: boolean) => boolean): Promise<string[]> {
-  const [paths, parents] = [[] as string[], [""]];
+  const paths = [] as string[];
+  const parents = [""];
   for (const parent of parents) {
     for (const name of namesIn(joinPath(root, parent))) {
       const path = joinPath(parent, name);

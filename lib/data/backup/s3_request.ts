@@ -30,7 +30,8 @@ export async function askRegion(signer: S3Signer, url: URL, signal: AbortSignal)
 
 /** Signs a request without a query by AWS Signature Version 4. */
 function signedHeaders(signer: S3Signer, method: string, url: URL, body: Uint8Array): Record<string, string> {
-  const [time, bodyHash] = [new Date().toISOString().replace(/[-:]|\.\d+/g, ""), sha256(body)];
+  const time = new Date().toISOString().replace(/[-:]|\.\d+/g, "");
+  const bodyHash = sha256(body);
   // The signature needs the names in sorted order.
   const headers = {
     ...method === "PUT" && { "content-md5": createHash("md5").update(body).digest("base64") },

@@ -19,7 +19,9 @@ const LOG_MS_MAX = 1 * SECOND;
  * The offset of the schema cookie in a database, and the header sizes of a write-ahead log and of its frames. See
  * https://sqlite.org/fileformat.html
  */
-const [COOKIE_AT, LOG_HEADER_BYTES, FRAME_HEADER_BYTES] = [40, 32, 24];
+const COOKIE_AT = 40;
+const LOG_HEADER_BYTES = 32;
+const FRAME_HEADER_BYTES = 24;
 
 interface Schemas {
   readonly cookies: [string, number][];
@@ -88,7 +90,8 @@ function loggedCookie(path: string, pageBytes: number): number | "too long" | un
   const salts = bytesAt(log.fd, 16, 8);
   for (let offset = LOG_HEADER_BYTES, latest, committed;; offset += FRAME_HEADER_BYTES + pageBytes) {
     const frame = bytesAt(log.fd, offset, FRAME_HEADER_BYTES + COOKIE_AT + 4);
-    const [page, isCommit] = [frame.readUInt32BE(0), frame.readUInt32BE(4) !== 0];
+    const page = frame.readUInt32BE(0);
+    const isCommit = frame.readUInt32BE(4) !== 0;
     if (page === 0 || !salts.equals(frame.subarray(8, 16))) return committed;
     if (performance.now() > untilMs) return "too long";
     if (page === 1) latest = frame.readUInt32BE(FRAME_HEADER_BYTES + COOKIE_AT);

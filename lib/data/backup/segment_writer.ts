@@ -188,7 +188,8 @@ export class SegmentWriter implements Disposable {
     const { repository, start: { generationId, prefix } } = this;
     const times = frames.flatMap(({ mark }) => mark?.timeMs ?? []);
     const changes = frames.flatMap(({ lacking }) => lacking ?? []);
-    const [note, segment] = [`${prefix}lacking-${this.#count}`, `${prefix}${this.#count}-${times[0] ?? "part"}`];
+    const note = `${prefix}lacking-${this.#count}`;
+    const segment = `${prefix}${this.#count}-${times[0] ?? "part"}`;
     // The notes come first, so that no state passes for complete after a crash in between.
     if (changes.length > 0) await repository.writeNote(note, { changes });
     for (const { fromMs, toMs } of frames.flatMap(({ gap }) => gap ?? [])) {

@@ -24,7 +24,9 @@ export function truncatedDatabases(folder: string): string[] {
  * absolute target, and those that climb out of it.
  */
 export function outwardLinks(folder: string): string[] {
-  const [links, parents, filter] = [[] as string[], [""], new PathFilter([])];
+  const links = [] as string[];
+  const parents = [""];
+  const filter = new PathFilter([]);
   for (const parent of parents) {
     for (const name of orElse(() => namesIn(joinPath(folder, parent)), [])) {
       const path = joinPath(parent, name);

@@ -12,7 +12,8 @@ const DAILY_SHARE = 0.01;
 /** A request counts like a download of this size. */
 const REQUEST_BYTES = 64 * KIB;
 /** The downloads that are worth a new record, and those that a crash may cause to be repeated. */
-const [UNSAVED_BYTES_MIN, UNSAVED_BYTES_MAX] = [MIB, GIB];
+const UNSAVED_BYTES_MIN = MIB;
+const UNSAVED_BYTES_MAX = GIB;
 
 /** The objects that an owner has appended to the generation `id`. A listing cannot show that the last ones are lost. */
 export interface Appended {
@@ -60,14 +61,17 @@ class Verification {
   ) {}
 
   async run(generations: readonly Generation[]): Promise<Verdict> {
-    const [{ record }, newest, today] = [this, generations.at(-1)!, Math.floor(Date.now() / DAY)];
+    const { record } = this;
+    const newest = generations.at(-1)!;
+    const today = Math.floor(Date.now() / DAY);
     const isNew = record.from !== newest || record.names.size === 0;
     try {
       const names = await this.#objectsOf(newest);
       if (record.sampledDay !== today) await this.#sample(names.filter((name) => record.names.has(name)), today);
       await this.#verifyNew(names);
       for (const earlier of generations.slice(generations.indexOf(record.from), -1)) await this.#verifyEarlier(earlier);
-      [record.from, record.names] = [newest, new Set(names)];
+      record.from = newest;
+      record.names = new Set(names);
     } catch (error) {
       if (this.#unsavedBytes > 0 || toCellError(error).code === "DATA_LOSS") await this.#save();
       throw error;

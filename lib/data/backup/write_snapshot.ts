@@ -55,7 +55,8 @@ export async function writeSnapshot(
   // Replay the chunks as a restore does. A verification then only has to show that the storage returns each of them.
   const replayed = base?.table.clone() ?? new FileTable();
   const reader = openReader(base?.table);
-  let [bytes, timeMs] = [0, 0];
+  let bytes = 0;
+  let timeMs = 0;
   const store = async (content: Uint8Array): Promise<string> => {
     signal.throwIfAborted();
     bytes += content.length;
@@ -73,7 +74,8 @@ export async function writeSnapshot(
     timeMs = Date.now();
   }
   const chunks = [...base?.chunks ?? [], ...await Array.fromAsync(mapAhead(contents(), store))];
-  const [{ checksum }, lacking] = [reader.table, lackingFilesOf(reader.lacking)];
+  const { checksum } = reader.table;
+  const lacking = lackingFilesOf(reader.lacking);
   if (replayed.checksum !== checksum) throw new CellError("DATA_LOSS", "the snapshot does not match its checksum");
   if ((await repository.newestFor(author))?.id !== before?.id) {
     throw new CellError("ABORTED", "another node has written to it meanwhile");
@@ -126,7 +128,8 @@ async function reusableChunks(
  */
 async function* readChunks(reader: ChangeReader): AsyncGenerator<Uint8Array> {
   const pieces: Uint8Array[] = [];
-  let [bytes, lastEntry] = [0, ""];
+  let bytes = 0;
+  let lastEntry = "";
   for await (const group of reader.read()) {
     for (const change of group) {
       if (!("bytes" in change)) {

@@ -5,7 +5,8 @@ import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
 /** The pause between two passes. It doubles from the first bound on, since a new capture has no images yet. */
-const [PAUSE_MS_MIN, PAUSE_MS_MAX] = [SECOND, 10 * MINUTE];
+const PAUSE_MS_MIN = SECOND;
+const PAUSE_MS_MAX = 10 * MINUTE;
 const REPORTED_MS = DAY;
 const REPORTED_MAX = 100;
 
@@ -36,10 +37,8 @@ export class BackgroundCheck {
     if (!writeLogs.isOn || hasProgramEnded || performance.now() < this.#dueAtMs) return;
     for (this.#pass ??= this.#compareAll(); blocks > 0; blocks--, yield) {
       if (!this.#pass.next().done) continue;
-      [this.#pass, this.#dueAtMs] = [
-        undefined,
-        performance.now() + backoffMs(++this.#passes, PAUSE_MS_MIN, PAUSE_MS_MAX),
-      ];
+      this.#pass = undefined;
+      this.#dueAtMs = performance.now() + backoffMs(++this.#passes, PAUSE_MS_MIN, PAUSE_MS_MAX);
       return;
     }
   }

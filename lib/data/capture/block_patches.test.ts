@@ -5,7 +5,8 @@ import { BlockPatches } from "./block_patches.ts";
 
 const OLD = Buffer.alloc(20 * KIB);
 const NEW = Buffer.from(OLD).fill(1, 0, 1).fill(1, 11 * KIB, 13 * KIB);
-const [OLD_HASH, NEW_HASH] = [hashBlock(OLD, 0), hashBlock(NEW, 0)];
+const OLD_HASH = hashBlock(OLD, 0);
+const NEW_HASH = hashBlock(NEW, 0);
 const WRITE = { kind: "write", path: "a", offset: 0, bytes: NEW } as const;
 
 function tableWith(bytes: Uint8Array): FileTable {
@@ -23,7 +24,8 @@ function tableWith(bytes: Uint8Array): FileTable {
 }
 
 test("a known block gets its changed pages, and passes for neither version until it has all", () => {
-  const [patches, table] = [new BlockPatches(), tableWith(OLD)];
+  const patches = new BlockPatches();
+  const table = tableWith(OLD);
   patches.remember(0n, OLD_HASH, OLD);
   patches.remember(OLD_HASH, NEW_HASH, NEW);
   const changes = decodeChanges(encodeChanges(patches.reduce(WRITE, NEW_HASH, OLD_HASH)));

@@ -35,7 +35,8 @@ export class BlockPatches {
 
   /** Returns changes with the effect of `write`, whose one block has `hash`, on a copy whose block has the hash `theirs`. */
   reduce(write: Write, hash: bigint, theirs: bigint): Change[] {
-    const [ours, old] = [this.#pages.get(hash), this.#pages.get(theirs) ?? this.#replaced.get(theirs)];
+    const ours = this.#pages.get(hash);
+    const old = this.#pages.get(theirs) ?? this.#replaced.get(theirs);
     const runs = ours && old ? differingRuns(ours, old) : [];
     if (runs.length === 0) return [{ ...write, bytes: Buffer.from(write.bytes) }];
     return runs.map(([first, end], index) => ({

@@ -51,7 +51,8 @@ export class ChangeQueue implements Disposable {
 
   endGroup(): void {
     if (this.#group.length > 0) this.#groups.push(this.#group);
-    [this.#group, this.#groupBytes] = [[], 0];
+    this.#group = [];
+    this.#groupBytes = 0;
   }
 
   /** Whether the caller should call `spill`. */
@@ -75,7 +76,8 @@ export class ChangeQueue implements Disposable {
 
   take(): Change[] | undefined {
     if (this.isHeld || this.isProgramHeld) return undefined;
-    const [spool, length] = [this.#spool, this.#spool?.lengths.shift()];
+    const spool = this.#spool;
+    const length = this.#spool?.lengths.shift();
     if (spool === undefined || length === undefined) return this.#groups.shift();
     spool.offset += length;
     return decodeChanges(readAt(spool.file.fd, spool.offset - length, length));

@@ -18,7 +18,8 @@ export function* copyMarked(file: TrackedFile, image: MarkedImage, queue: Change
     return found?.kind === "file" ? found : undefined;
   };
   const resize = (): void => {
-    const [{ size, blockBytes }, { mode, mtimeMs }] = [image, fstatSync(file.fd())];
+    const { size, blockBytes } = image;
+    const { mode, mtimeMs } = fstatSync(file.fd());
     const change = { kind: "file", path, size, blockBytes, mode: mode & 0o777, modifiedMs: mtimeMs } as const;
     // A shortened block must lose its hash, so it is cut off first.
     if (size < (entry()?.size ?? 0) && size % blockBytes !== 0) {

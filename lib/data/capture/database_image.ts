@@ -142,9 +142,11 @@ export class DatabaseImage extends FileImage {
         if (yield* this.#finishRemovedWal(file.atWalRemoval)) continue;
         return false;
       }
-      const [{ writes, walWrites }, wal] = [file, this.#wal];
+      const { writes, walWrites } = file;
+      const wal = this.#wal;
       if (wal !== undefined && (walWrites === this.#readWalWrites || (yield* wal.follow(this)))) {
-        [this.#explainedWrites, this.#readWalWrites] = [writes, walWrites];
+        this.#explainedWrites = writes;
+        this.#readWalWrites = walWrites;
         return true;
       }
       if (wal === undefined) file.openWalEarly();
@@ -156,7 +158,8 @@ export class DatabaseImage extends FileImage {
       // Give up if a commit may have been missed. A commit can vanish from the WAL unread only through a checkpoint,
       // which shows as a write to the main file.
       if (restarts === 0 || (!isFinished && file.writes !== this.#explainedWrites)) return false;
-      [this.#wal, this.#readWalWrites] = [next, -1];
+      this.#wal = next;
+      this.#readWalWrites = -1;
       if (next === undefined) return true;
     }
   }
@@ -173,7 +176,9 @@ export class DatabaseImage extends FileImage {
     const wal = this.#wal ?? (isWhole ? this.#openWal() : undefined);
     if (wal !== undefined) {
       if (walWrites !== this.#readWalWrites && !(yield* wal.follow(this))) return false;
-      [this.#wal, this.#explainedWrites, this.#knownBlocks] = [undefined, writes, 0];
+      this.#wal = undefined;
+      this.#explainedWrites = writes;
+      this.#knownBlocks = 0;
       this.resize(fstatSync(this.file.fd()).size);
       for (const index of wal.offsets.keys()) this.setHash(index, UNKNOWN);
     }

@@ -64,7 +64,8 @@ describe.skipIf(process.platform !== "linux")("capturing databases", () => {
     await using program = new SqlProcess(folder.at("a.db"));
     await program.run(WAL, CREATE, rows(1000), "close");
     const known = await folder.takeOver();
-    const [copy, before] = [folder.newCopy(known), bytesRead()];
+    const copy = folder.newCopy(known);
+    const before = bytesRead();
     for (const texts of [[ROW], ["PRAGMA wal_checkpoint"], [ROW], [ROW, "close"]]) {
       await program.run(...texts);
       expect(await copy.pull()).toBe(texts[0] === ROW ? 4096 : 0);
@@ -261,11 +262,9 @@ describe.skipIf(process.platform !== "linux")("capturing databases", () => {
     using folder = new CapturedFolder();
     await using program = new SqlProcess(folder.at("a.db"));
     await program.run(WAL, CREATE, rows(9), "close");
-    const [copy, bytes, fd] = [
-      folder.newCopy(),
-      fs.readFileSync(folder.at("a.db")),
-      fs.openSync(folder.at("b.db"), "w"),
-    ];
+    const copy = folder.newCopy();
+    const bytes = fs.readFileSync(folder.at("a.db"));
+    const fd = fs.openSync(folder.at("b.db"), "w");
     fs.writeSync(fd, bytes.subarray(0, 8192));
     await copy.pull();
     expect([Bun.file(`${copy.path}/b.db`).size, copy.lacking]).toEqual([8192, []]);

@@ -71,7 +71,9 @@ export class DiskSync implements PathListener {
     for (let round = 0; round === 0 || (this.#hasRenamed && round < ROUNDS_MAX); round++) {
       await runSteps(tracked.catchUp());
       this.#running = this.#overflows === tracked.overflows ? this.#unsynced : this.#allButInitial();
-      [this.#unsynced, this.#overflows, this.#hasRenamed] = [new Set(), tracked.overflows, false];
+      this.#unsynced = new Set();
+      this.#overflows = tracked.overflows;
+      this.#hasRenamed = false;
       await syncPaths(tracked.folder.path, this.#running, async (path) => {
         const file = tracked.files.get(path);
         await (file?.isDatabase ? this.#syncDatabase(file) : syncWithin(tracked.folder, path));

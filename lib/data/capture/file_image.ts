@@ -102,13 +102,16 @@ export class FileImage implements Contents {
     const theirs = entry?.kind === "file" && entry.blockBytes === this.blockBytes
       ? entry.hashes
       : new BigUint64Array(0);
-    const [count, from] = [this.blockCount, this.#recent.length - (this.version - equalAt)];
+    const count = this.blockCount;
+    const from = this.#recent.length - (this.version - equalAt);
     if (from >= 0) {
       const changed = [...new Set(this.#recent.slice(from))];
       return changed.filter((index) => index < count && theirs[index] !== this.hashes[index]).sort((a, b) => a - b);
     }
     // Compare the hashes in 32-bit halves, because reading a bigint allocates.
-    const [a, b, blocks] = [halves(this.hashes), halves(theirs), [] as number[]];
+    const a = halves(this.hashes);
+    const b = halves(theirs);
+    const blocks = [] as number[];
     for (let at = 0; at < 2 * count; at += 2) {
       if (at >= b.length || a[at] !== b[at] || a[at + 1] !== b[at + 1]) blocks.push(at >> 1);
     }
@@ -117,7 +120,8 @@ export class FileImage implements Contents {
 
   protected read(first: number, count: number, into: Buffer): Buffer {
     const length = this.#runBytes(first, count);
-    const [bytes, offset] = [into.subarray(0, length), first * this.blockBytes];
+    const bytes = into.subarray(0, length);
+    const offset = first * this.blockBytes;
     // Reading a hole would fill the page cache with zeros, which takes 2 s for each GB.
     if (this.#mayBeInHole && isHole(this.file.fd(), offset, length)) return bytes.fill(0);
     bytes.fill(0, readAt(this.file.fd(), offset, length, into).length);

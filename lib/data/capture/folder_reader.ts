@@ -99,7 +99,8 @@ export class FolderReader implements ChangeReader, PathListener {
     // for a stalled reader.
     if (this.tracked.files.has(path) || this.table.entries.has(path) || this.#round.has(path)) this.#changed.add(path);
     else this.#changed.delete(path);
-    const [file, parent] = [this.tracked.files.get(path), parentOf(path)];
+    const file = this.tracked.files.get(path);
+    const parent = parentOf(path);
     if (file === undefined) this.#copier.unsupported.delete(path);
     // Even a temporary file changes its folder's time. A database's logs do not count, since reading creates them too.
     if (!file?.isDatabase && this.table.entries.has(parent)) this.#queue.changedFolders.add(parent);
@@ -183,7 +184,8 @@ export class FolderReader implements ChangeReader, PathListener {
   }
 
   *#readUntilStill(): Steps {
-    const [{ tracked }, queue] = [this, this.#queue];
+    const { tracked } = this;
+    const queue = this.#queue;
     for (let round = 0, heldRounds = 0, sinceMs = performance.now();; round++) {
       yield* tracked.catchUp();
       if (this.#overflows !== tracked.overflows) yield* this.#suspectAll();
@@ -276,7 +278,8 @@ export class FolderReader implements ChangeReader, PathListener {
 
   /** Returns whether the open files that were read have only grown. Any other one has to be read again. */
   *#verifyOpenFiles(): Steps<boolean> {
-    const [{ tracked }, { unverified }] = [this, this.#copier];
+    const { tracked } = this;
+    const { unverified } = this.#copier;
     tracked.mapped.addNew();
     let isVerified = true;
     for (const [path, growing] of unverified) {

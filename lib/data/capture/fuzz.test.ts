@@ -16,7 +16,8 @@ eachInFolder((folder) => sample = databaseWithWal(join(folder, "sample.db")));
 test("a copy has the commits that SQLite itself recovers from a damaged log", async () => {
   await forEachFixedSeed(SEEDS, async (random) => {
     using folder = new CapturedFolder();
-    const [wal, referencePath] = [mutateBytes(sample.wal, random), join(folder.top, "reference.db")];
+    const wal = mutateBytes(sample.wal, random);
+    const referencePath = join(folder.top, "reference.db");
     for (const path of [folder.at("a.db"), referencePath]) {
       writeFileSync(path, sample.database);
       writeFileSync(`${path}-wal`, wal);

@@ -151,8 +151,12 @@ export class GapControl {
 
   /** Releases the locks that are no longer needed. Returns whether the database has to be polled again soon. */
   tick(): boolean {
-    const [{ walRemovals, createsWal }, nowMs] = [this.file, performance.now()];
-    if (walRemovals !== this.#walRemovals) [this.#walRemovals, this.#walRemovedAtMs] = [walRemovals, nowMs];
+    const { walRemovals, createsWal } = this.file;
+    const nowMs = performance.now();
+    if (walRemovals !== this.#walRemovals) {
+      this.#walRemovals = walRemovals;
+      this.#walRemovedAtMs = nowMs;
+    }
     const isHashed = nowMs - this.#hashedAtMs > HOLD_AFTER_HASH_MS;
     if (isHashed) this.#unlock(BACKFILL_LOCK);
     const isExpired = this.#lease !== undefined && nowMs - this.#leasedAtMs > LEASE_MS_MAX;
@@ -184,7 +188,8 @@ export class GapControl {
       const fd = tryLease();
       if (fd === undefined) continue;
       this.#lease = new ExpiringLease(fd, LEASE_MS_MAX);
-      [this.#leasedAtMs, this.#hashedAtMs] = [performance.now(), Infinity];
+      this.#leasedAtMs = performance.now();
+      this.#hashedAtMs = Infinity;
       this.file.context.announce(this.file.path);
     }
   }
@@ -233,7 +238,8 @@ export class GapControl {
     }
     const isFirst = this.orphanedLog === undefined;
     this.orphanedLog ??= new OrphanedLog(file.context.folder, file.path);
-    const [{ walRemovals }, endMs] = [file, performance.now() + SECOND];
+    const { walRemovals } = file;
+    const endMs = performance.now() + SECOND;
     for (; !this.#guard && performance.now() < endMs && lockOn(file.fd(), DATABASE_LOCK) === "shared"; yield) {
       if (file.context.folder.stat(`${file.path}-shm`) === undefined) continue;
       this.#guard = { walRemovals, untilMs: performance.now() + GUARD_MS };

@@ -67,7 +67,8 @@ export class GrowingFile {
    * from its first change in place on.
    */
   *follow(): Steps<GrowthImage | "again" | "changed"> {
-    const [{ file, file: { events } }, before] = [this, this.#image];
+    const { file, file: { events } } = this;
+    const before = this.#image;
     if (before === undefined) return "changed";
     if (events === this.#followedEvents) return before;
     const { size } = fstatSync(file.fd());
@@ -97,11 +98,13 @@ export class GrowingFile {
 
   /** Returns whether the images so far are still the beginning of the file. Throws FileReplaced. */
   *verify(): Steps<boolean> {
-    const [{ file }, image] = [this, this.#image];
+    const { file } = this;
+    const image = this.#image;
     if (image === undefined) return false;
     file.context.drain();
     if (this.isTooLarge || (image === this.#verified?.image && file.events === this.#verified.events)) return true;
-    const [{ events }, isAppendOnly] = [file, image.size > CHEAP_BYTES && this.isAppendOnly()];
+    const { events } = file;
+    const isAppendOnly = image.size > CHEAP_BYTES && this.isAppendOnly();
     // A writer that the listing has missed has closed the file by now.
     file.context.drain();
     const { unknownWriters } = file.writer;

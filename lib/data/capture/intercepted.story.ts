@@ -94,7 +94,9 @@ describe.skipIf(!canInterceptWrites() || lacksTools("python3"))("an intercepted 
       const names = readdirSync(python.copy.path).sort();
       expect(names).toHaveLength(4);
       for (const [a, b] of [names.slice(0, 2), names.slice(2)]) {
-        const [first, second, third] = [numberAt(a!, 200_000), numberAt(b!, 0), numberAt(a!, 0)];
+        const first = numberAt(a!, 200_000);
+        const second = numberAt(b!, 0);
+        const third = numberAt(a!, 0);
         expect(["0 0", "1 0", "0 1"]).toContain(`${first - second} ${second - third}`);
         expect(third - Number(b!.slice(2))).toBeWithin(0, 9);
         states.add(first);

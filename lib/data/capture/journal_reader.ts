@@ -63,7 +63,8 @@ export class JournalReader {
       for (; this.#records < header.readUInt32BE(HEADER.records); this.#records++, offset += recordBytes) {
         const record = readAt(this.fd(), offset, recordBytes, scratch);
         if (record.length < recordBytes) return;
-        const [index, page] = [record.readUInt32BE(0) - 1, record.subarray(4, -4)];
+        const index = record.readUInt32BE(0) - 1;
+        const page = record.subarray(4, -4);
         let sum = header.readUInt32BE(HEADER.nonce);
         for (let at = page.length - CHECKSUM_STRIDE; at > 0; at -= CHECKSUM_STRIDE) sum += page[at]!;
         if (index < 0 || sum >>> 0 !== record.readUInt32BE(recordBytes - 4)) return;

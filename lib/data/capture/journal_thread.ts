@@ -40,10 +40,12 @@ declare const self: Worker;
 
 async function follow(job: JournalJob): Promise<void> {
   requestShortSlices();
-  let [closing, hasNewJournal] = [0, false];
+  let closing = 0;
+  let hasNewJournal = false;
   using names = new Inotify();
   names.add(job.location, IN.CREATE | IN.DELETE);
-  const [inotify, written] = [new Inotify(job.inotifyFd), new WrittenPages(job.memory)];
+  const inotify = new Inotify(job.inotifyFd);
+  const written = new WrittenPages(job.memory);
   using folder = new ConfinedFolder(job.location);
   using watch = new JournalWatch({
     takeEvents: () => {

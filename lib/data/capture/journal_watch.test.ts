@@ -7,7 +7,9 @@ import { seededRandom } from "../../base/mod.ts";
 import { type JournalEvent, JournalWatch } from "./journal_watch.ts";
 import { WrittenPages } from "./written_pages.ts";
 
-const [PAGE_BYTES, PAGE_COUNT, FREE_PAGE] = [512, 100, 99];
+const PAGE_BYTES = 512;
+const PAGE_COUNT = 100;
+const FREE_PAGE = 99;
 const folder = mkdtempSync(join(tmpdir(), "cell-journal-"));
 const path = join(folder, "a.db-journal");
 const written = new WrittenPages();
@@ -56,7 +58,9 @@ function* program(modes: string[], pages: number[]): Generator<JournalEvent, voi
 function countMisses(modes: string[], lead: () => number): number {
   rmSync(path, { force: true });
   written.take(PAGE_COUNT);
-  const [pages, seenPages, events] = [[] as number[], [] as number[], [] as JournalEvent[]];
+  const pages = [] as number[];
+  const seenPages = [] as number[];
+  const events = [] as JournalEvent[];
   const calls = program(modes, pages);
   const advance = (count: number): void => {
     for (let call; count-- > 0 && !(call = calls.next()).done;) events.push(call.value);
@@ -138,7 +142,8 @@ test.each([["ROLLBACK", "DELETE"], ["ROLLBACK", "PERSIST"], ["COMMIT", "DELETE"]
     run("INSERT INTO u VALUES (randomblob(25000))", "journal written", "database written");
     if (end === "COMMIT") events.push("journal written");
     run(end, "database written", mode === "DELETE" ? "journal removed" : "journal written");
-    const [after, { indexes, from }] = [readFileSync(file), written.take(PAGE_COUNT)];
+    const after = readFileSync(file);
+    const { indexes, from } = written.take(PAGE_COUNT);
     for (const index of indexes) after.copy(before, index * PAGE_BYTES, index * PAGE_BYTES, (index + 1) * PAGE_BYTES);
     expect(before.subarray(0, from * PAGE_BYTES).equals(after.subarray(0, from * PAGE_BYTES))).toBe(true);
     expect(from > 0).toBe(end === "COMMIT");

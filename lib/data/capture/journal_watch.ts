@@ -103,7 +103,8 @@ export class JournalWatch implements Disposable {
     // SQLite may overwrite free pages before it syncs their trunk's record. A rollback neither syncs that record nor
     // restores those pages.
     if (next !== this.#transaction && this.#transaction?.journal.hasUnsyncedSegment) this.ports.written.addFrom(0);
-    [this.#transaction, this.#isCurrent] = [next, next !== undefined];
+    this.#transaction = next;
+    this.#isCurrent = next !== undefined;
   }
 
   #explainWrite(): void {

@@ -93,7 +93,8 @@ export class MappedFiles {
       const file = tracked.files.get(path);
       // A file without a stamp is read anyway.
       if (file?.stamp === undefined || file.isDatabase || this.files.has(file)) continue;
-      const [{ stamp }, found] = [file, orElse(() => statusOf(`${tracked.folder.path}/${path}`), undefined)];
+      const { stamp } = file;
+      const found = orElse(() => statusOf(`${tracked.folder.path}/${path}`), undefined);
       tracked.drain();
       if (found === undefined || file.stamp !== stamp || file.isReplaced) continue;
       const isWritten = found.mtimeNs === stamp.mtimeNs

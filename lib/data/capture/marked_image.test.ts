@@ -19,7 +19,8 @@ describe.skipIf(process.platform !== "linux")("a file with a write log", () => {
     folder = new CapturedFolder();
     log = new WriteLogWriter(folder.path);
     folder.write("table", new Uint8Array(4 * BLOCK));
-    [fd, copy] = [folder.open("table", "r+"), folder.newCopy()];
+    fd = folder.open("table", "r+");
+    copy = folder.newCopy();
     await copy.pull();
   });
   afterEach(() => (log[Symbol.dispose](), folder[Symbol.dispose]()));
@@ -88,7 +89,8 @@ describe.skipIf(process.platform !== "linux")("a file with a write log", () => {
   });
 
   test("an append is copied if the file was emptied just after its size was taken", async () => {
-    const [{ read }, { refresh }] = [WriteLogs.prototype, MarkedImage.prototype];
+    const { read } = WriteLogs.prototype;
+    const { refresh } = MarkedImage.prototype;
     using reads = spyOn(WriteLogs.prototype, "read");
     using refreshes = spyOn(MarkedImage.prototype, "refresh");
     refreshes.mockImplementationOnce(function* (this: MarkedImage) {

@@ -31,7 +31,8 @@ export class MarkedImage extends FileImage {
     super(file, blockBytes);
     this.#outside = new OutsideWrites(file);
     const found = fstatSync(file.fd());
-    [this.#inode, this.#incarnation] = [found.ino, incarnationOf(found)];
+    this.#inode = found.ino;
+    this.#incarnation = incarnationOf(found);
   }
 
   /** Whether a writer has closed the file since all its blocks were last marked. */
@@ -105,7 +106,8 @@ export class MarkedImage extends FileImage {
   }
 
   #collectMarks(): void {
-    const [{ writeLogs }, before] = [this.file.context, this.#seen];
+    const { writeLogs } = this.file.context;
+    const before = this.#seen;
     const { size, isExplained } = this.#outside.check();
     const seen = this.#seen = { losses: writeLogs.losses, unseenWrites: this.writer().unseenWrites };
     if (!isExplained || seen.losses !== before.losses || seen.unseenWrites !== before.unseenWrites) this.#markFrom(0);

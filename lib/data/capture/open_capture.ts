@@ -120,7 +120,8 @@ export class FolderCapture implements Capture, PathListener {
 
   async onProgramEnd({ mayMixStates = true } = {}): Promise<void> {
     const { tracked } = this;
-    [tracked.hasProgramEnded, tracked.mayMixStates] = [true, mayMixStates];
+    tracked.hasProgramEnded = true;
+    tracked.mayMixStates = mayMixStates;
     if (tracked.watch.unwatched.size > 0) tracked.startOver();
     await runSteps(tracked.catchUp());
     for (const file of tracked.files.values()) file.gapControl?.release();
@@ -163,7 +164,8 @@ export class FolderCapture implements Capture, PathListener {
     this.#schedule(isIdle ? 1.5 * this.#pollMs : POLL_MS_MIN);
     this.#events = tracked.events;
     if ((!this.#hasChanged && this.#overflows === tracked.overflows) || !this.#isDue("notify", NOTIFY_MS)) return;
-    [this.#hasChanged, this.#overflows] = [false, tracked.overflows];
+    this.#hasChanged = false;
+    this.#overflows = tracked.overflows;
     this.notify();
   }
 

@@ -117,7 +117,8 @@ describe.skipIf(process.platform !== "linux")("large open files", () => {
     fs.writeSync(folder.open("file", "a"), "a");
     expect([await copy.pull(), copy.lacking]).toEqual([1, []]);
     const fd = folder.open("file", "r+");
-    let [nowMs, stepMs] = [performance.now() - DAY, 0];
+    let nowMs = performance.now() - DAY;
+    let stepMs = 0;
     using clock = spyOn(performance, "now").mockImplementation(() => nowMs += stepMs);
     fs.writeSync(fd, "b", GIB + 1);
     expect([await copy.pull(), copy.lacking]).toEqual([2, []]);

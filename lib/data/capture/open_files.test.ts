@@ -42,7 +42,9 @@ describe.skipIf(process.platform !== "linux")("capturing open files", () => {
     using folder = new CapturedFolder();
     folder.write("old");
     const copy = folder.newCopy();
-    const [middle, end, log] = [folder.open("middle", "w"), folder.open("end", "w"), folder.open("log", "a")];
+    const middle = folder.open("middle", "w");
+    const end = folder.open("end", "w");
+    const log = folder.open("log", "a");
     for (const fd of [middle, end, log]) fs.writeSync(fd, Buffer.alloc(MIB + 9));
     await copy.pull();
     fs.writeSync(folder.open("old", "w"), "half");
@@ -63,7 +65,8 @@ describe.skipIf(process.platform !== "linux")("capturing open files", () => {
   test("a batch names a file that it has left out, although another reader has copied it since", async () => {
     using folder = new CapturedFolder();
     fs.writeSync(folder.open("heap", "w"), "pages");
-    const [slow, quick] = [folder.newCopy(), folder.newCopy()];
+    const slow = folder.newCopy();
+    const quick = folder.newCopy();
     await slow.pull();
     folder.write("other");
     await slow.pull(() => (folder.closeFiles(), quick.pull()));

@@ -36,7 +36,8 @@ export class OrphanedLog {
   moveTo(target: string): void {
     const { folder, path } = this;
     this.#ifOrphaned((log) => {
-      const [database, seen] = [folder.stat(target), this.#seenDatabase];
+      const database = folder.stat(target);
+      const seen = this.#seenDatabase;
       if (seen === undefined || database?.ino !== seen.ino || database.mtimeMs > Math.max(log.mtimeMs, seen.mtimeMs)) {
         throw new Error("it has changed since");
       }
@@ -52,7 +53,8 @@ export class OrphanedLog {
    * that file. A file lease keeps connections out meanwhile.
    */
   #ifOrphaned(work: (log: Stats) => void): void {
-    const [{ folder, path }, seen] = [this, this.#seenLog];
+    const { folder, path } = this;
+    const seen = this.#seenLog;
     const log = folder.stat(`${path}-wal`);
     if (!log?.isFile() || log.size === 0) return;
     const fd = folder.openFile(path);

@@ -62,7 +62,8 @@ describe.skipIf(process.platform !== "linux").each([false, true])("the last batc
   }
 
   test("ends although a mapped file changes after each read", async () => {
-    const [bytes, copies] = [Bun.mmap(folder.at("table")), [copy, folder.newCopy()]];
+    const bytes = Bun.mmap(folder.at("table"));
+    const copies = [copy, folder.newCopy()];
     stack.use(changeAfterEachRead(bytes));
     bytes.set(Buffer.from("x"));
     await folder.capture.onProgramEnd();

@@ -25,19 +25,20 @@ export class OutsideWrites {
    * changes since the last call. Throws FileReplaced.
    */
   check(): { size: number; isExplained: boolean } {
-    const [{ file }, { writeLogs }, before] = [this, this.file.context, this.#seen];
+    const { file } = this;
+    const { writeLogs } = this.file.context;
+    const before = this.#seen;
     const { ino, size, mtimeMs } = fstatSync(file.fd());
-    const [wereRunning, earlierCalls, wasWatched] = [
-      writeLogs.runningOn(ino).length,
-      this.#calls,
-      this.#count?.isWatched,
-    ];
+    const wereRunning = writeLogs.runningOn(ino).length;
+    const earlierCalls = this.#calls;
+    const wasWatched = this.#count?.isWatched;
     // A file without a count is read whole after each write, which costs a file of one block nothing.
     if (!wasWatched && size > PLAIN_BLOCK_BYTES) this.#count = orElse(() => writeLogs.counts.watch(file), undefined);
     file.drain();
     writeLogs.read();
     const isCounted = wasWatched && this.#count!.isWatched;
-    const [calls, counted] = [isCounted ? this.#calls : 0, this.#count?.writes ?? 0];
+    const calls = isCounted ? this.#calls : 0;
+    const counted = this.#count?.writes ?? 0;
     const writes = isCounted ? counted - before.counted : file.writes - before.events;
     // A call that has failed has no write, so the calls that had ended leave nothing behind.
     this.#calls = Math.max(0, Math.min(calls - writes, wereRunning + calls - earlierCalls));

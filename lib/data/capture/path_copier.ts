@@ -64,7 +64,8 @@ export class PathCopier {
       yield;
       yield* this.tracked.catchUp();
       const next = onReplaced();
-      [path, hadFile] = [next, hadFile || next !== path];
+      hadFile ||= next !== path;
+      path = next;
     }
     this.queue.isHeld = false;
     if (!this.#isTorn) return;
@@ -99,7 +100,9 @@ export class PathCopier {
 
   *#copyAnyKind(path: string): Steps {
     const { tracked } = this;
-    const [found, entry, file] = [tracked.folder.stat(path), this.#entry(path), tracked.files.get(path)];
+    const found = tracked.folder.stat(path);
+    const entry = this.#entry(path);
+    const file = tracked.files.get(path);
     if (tracked.watch.filter.ignores(path, found?.isDirectory() ?? entry?.kind === "folder")) return;
     if (found !== undefined && !this.#supports(path, path)) return;
     if (found?.isFile() && !this.#isSideFile(path)) {
@@ -157,9 +160,11 @@ export class PathCopier {
         if (this.tracked.hasProgramEnded && !this.tracked.writeLogs.isOn && file.writes !== writes) continue;
         return this.#complete(file, image);
       }
-      const [before, equal] = [this.#entry(file.path), this.#versions.get(image)];
+      const before = this.#entry(file.path);
+      const equal = this.#versions.get(image);
       const blocks = image.differences(before, equal?.entry === before ? equal?.version : undefined);
-      const [{ version }, activity] = [image, file.writes + file.walWrites];
+      const { version } = image;
+      const activity = file.writes + file.walWrites;
       const stepBlocks = Math.min(pass * STEP_BYTES, STEP_BYTES_MAX) / image.blockBytes;
       this.queue.isHeld = pass > 2;
       let isIntact = this.#copyBlocks(file, image, blocks.slice(0, stepBlocks));
@@ -198,7 +203,8 @@ export class PathCopier {
 
   /** Copies all of these blocks, or none if the program has overwritten one. */
   #copyBlocks(file: TrackedFile, image: FileImage, blocks: readonly number[]): boolean {
-    const [{ path }, { size, blockBytes, blockCount, runBlocks }] = [file, image];
+    const { path } = file;
+    const { size, blockBytes, blockCount, runBlocks } = image;
     const writes: Change[] = [];
     for (let at = 0, count; at < blocks.length && blocks[at]! < blockCount; at += count) {
       const first = blocks[at]!;
@@ -207,7 +213,8 @@ export class PathCopier {
       if (bytes === undefined) return false;
       writes.push({ kind: "write", path, offset: first * blockBytes, bytes });
     }
-    const [found, entry] = [fstatSync(file.fd()), this.#entry(path)];
+    const found = fstatSync(file.fd());
+    const entry = this.#entry(path);
     const change = {
       kind: "file",
       path,

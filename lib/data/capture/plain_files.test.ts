@@ -112,7 +112,8 @@ describe.skipIf(process.platform !== "linux")("capturing plain files", () => {
   test("a read that finds no change still reports its progress", async () => {
     using folder = new CapturedFolder();
     folder.write("a");
-    const [{ reader }, onProgress] = [folder.newCopy(await scanFolder(folder.path)), mock()];
+    const { reader } = folder.newCopy(await scanFolder(folder.path));
+    const onProgress = mock();
     using _shortSlices = spyOn(TimeSlice.prototype, "after").mockReturnValue(Promise.resolve());
     expect(await Array.fromAsync(reader.read(onProgress))).toEqual([]);
     expect(onProgress).toHaveBeenCalled();

@@ -19,7 +19,8 @@ describe.if(process.platform === "linux").each(["before", "after"])("just %s a t
   test.each(Object.keys(CHANGES))("%s reaches a copy, and no unchanged file is opened", async (name) => {
     using former = new CapturedFolder();
     for (const path of PATHS) former.write(path);
-    const [next, other] = [former.newCopy(new FileTable(CHANGE_FORMAT)), former.newCopy(new FileTable(CHANGE_FORMAT))];
+    const next = former.newCopy(new FileTable(CHANGE_FORMAT));
+    const other = former.newCopy(new FileTable(CHANGE_FORMAT));
     for (const copy of [next, other]) await copy.pull();
     using prepared = new PreparedCapture(next.path, next.reader.table, { exclude: () => [] });
     await prepared.list();

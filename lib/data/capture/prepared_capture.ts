@@ -44,7 +44,8 @@ export class PreparedCapture implements Disposable {
     if (tracked.watch.unwatched.size > 0) this.#hasMissedEvents = true;
     await this.list();
     await runSteps(this.#adoptChanged());
-    [tracked.divertedTo, this.#state] = [undefined, "opened"];
+    tracked.divertedTo = undefined;
+    this.#state = "opened";
     return new FolderCapture(tracked, onChange, this.table);
   }
 
@@ -79,7 +80,8 @@ export class PreparedCapture implements Disposable {
 
   #adopt(path: string): void {
     const tracked = this.#tracked;
-    const [before, entry] = [tracked.files.get(path), this.table.entries.get(path)];
+    const before = tracked.files.get(path);
+    const entry = this.table.entries.get(path);
     if (before !== undefined) tracked.forget(before);
     // An unreadable path is tracked, so that a reader reports it.
     const found = orElse(() => statusOf(`${tracked.folder.path}/${path}`), null);

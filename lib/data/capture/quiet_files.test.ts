@@ -23,7 +23,8 @@ describe.skipIf(process.platform !== "linux")("a restarted capture of an interce
   let copy: TestCopy;
 
   beforeEach(async () => {
-    [folder, target] = [new CapturedFolder(), new CapturedFolder()];
+    folder = new CapturedFolder();
+    target = new CapturedFolder();
     log = new WriteLogWriter(folder.path);
     for (const path of ["a", "b"]) await write(path, "old");
     await start(new FileTable());

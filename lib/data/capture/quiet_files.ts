@@ -74,7 +74,8 @@ export class QuietFiles {
   }
 
   #versionAtRest(file: TrackedFile): string | undefined {
-    const [{ tracked, tracked: { writeLogs } }, nowMs] = [this, Date.now()];
+    const { tracked, tracked: { writeLogs } } = this;
+    const nowMs = Date.now();
     const found = file.isReplaced ? undefined : this.#statusOf(file);
     if (found === undefined || Number(found.ino) !== file.inode || found.ctimeMs > nowMs - QUIET_MS) return undefined;
     // The events come after the status, so the readers know of each write that the status shows.

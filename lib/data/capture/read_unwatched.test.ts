@@ -10,7 +10,8 @@ import { readUnwatched } from "./read_unwatched.ts";
 
 let source: string, target: string;
 eachInFolder((folder) => {
-  [source, target] = [join(folder, "source"), join(folder, "target")];
+  source = join(folder, "source");
+  target = join(folder, "target");
   for (const path of [source, target]) mkdirSync(path);
 });
 
@@ -80,7 +81,8 @@ test.skipIf(process.platform !== "linux")("a file is read once another program h
 });
 
 test("a file that becomes a pipe just before it is opened fails the push at once", async () => {
-  const [path, { openSync }] = [join(source, "a"), fs];
+  const path = join(source, "a");
+  const { openSync } = fs;
   writeFileSync(path, "text");
   expect(Bun.spawnSync(["mkfifo", join(target, "pipe")]).success).toBe(true);
   using _swap = spyOn(fs, "openSync").mockImplementation((opened, flags, mode) => {

@@ -83,7 +83,8 @@ async function* readFile(source: string, path: string, found: BigIntStats): Asyn
   if (main === undefined) throw unreadable(source, "it was deleted meanwhile");
   const log = openLog(main, journal, wal);
   if (log !== undefined) await runSteps(writePages(log, main));
-  const [{ size }, blockBytes] = [fstatSync(main), blockBytesOf(readAt(main, 0, HEADER.length))];
+  const { size } = fstatSync(main);
+  const blockBytes = blockBytesOf(readAt(main, 0, HEADER.length));
   yield {
     kind: "file",
     path,

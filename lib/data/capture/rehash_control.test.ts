@@ -4,7 +4,8 @@ import type { FileAccess } from "./file_access.ts";
 import { RehashControl } from "./rehash_control.ts";
 
 test("a reader waits for the end of a burst of commits, but only once for an endless one", () => {
-  let [nowMs, burstEndMs] = [0, 50];
+  let nowMs = 0;
+  let burstEndMs = 50;
   using _clock = spyOn(performance, "now").mockImplementation(() => nowMs);
   const file = { drain: (): void => void (file.journalWrittenAtMs = Math.min(nowMs, burstEndMs)) } as FileAccess;
   const control = new RehashControl(file);

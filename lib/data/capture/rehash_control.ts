@@ -79,7 +79,8 @@ export class RehashControl {
     if (this.#follower?.isStopped || this.#follower?.pageBytes !== image.blockBytes) this.stop();
     const isWorthwhile = this.file.journalWrittenAtMs !== undefined && image.size >= FOLLOWED_BYTES_MIN;
     if (this.#follower === undefined && isWorthwhile && performance.now() - this.#startedAtMs > RESTART_MS) {
-      [this.#follower, this.#startedAtMs] = [JournalFollower.start(this.file, image.blockBytes), performance.now()];
+      this.#follower = JournalFollower.start(this.file, image.blockBytes);
+      this.#startedAtMs = performance.now();
     }
     if (this.#follower === undefined) return;
     const written = yield* this.#follower.takeWritten(image.blockCount, this.stuckMs > URGENT_MS);
@@ -90,13 +91,17 @@ export class RehashControl {
 
   /** Records the end of an attempt to hash a new image. */
   onAttempt({ hashedBytes, knownBytes, size }: DatabaseImage, isComplete: boolean): void {
-    const [cost, furthest, nowMs] = [this.#cost, this.#furthest, performance.now()];
+    const cost = this.#cost;
+    const furthest = this.#furthest;
+    const nowMs = performance.now();
     cost.hashedBytes += hashedBytes;
     if (isComplete) {
       const isSlow = cost.hashedBytes >= SLOW_BYTES || cost.hasDelayedProgram;
       this.#slowShare += LATEST_WEIGHT * (Number(isSlow) - this.#slowShare);
       this.#cost = { hashedBytes: 0, hasDelayedProgram: false };
-      [this.#furthest, this.#updatedAtMs, this.#waitedMs] = [undefined, nowMs, 0];
+      this.#furthest = undefined;
+      this.#updatedAtMs = nowMs;
+      this.#waitedMs = 0;
     } else if (furthest === undefined || Math.min(knownBytes, furthest.size) >= furthest.bytes + PROGRESS_BYTES) {
       this.#furthest = { atMs: nowMs, bytes: knownBytes, size: furthest?.size ?? size };
     }

@@ -124,7 +124,11 @@ export class TrackedFile extends FileAccess {
 
   onEvent(mask: number): void {
     this.events++;
-    if (mask & IN.MODIFY) [this.writes, this.stamp, this.#silentChanges] = [this.writes + 1, undefined, 0];
+    if (mask & IN.MODIFY) {
+      this.writes = this.writes + 1;
+      this.stamp = undefined;
+      this.#silentChanges = 0;
+    }
     this.writer.onEvent(mask);
   }
 
@@ -188,7 +192,8 @@ export class TrackedFile extends FileAccess {
   *#update(): Steps {
     this.#outcome = (yield* this.#makeImage()) ? "image" : "unreadable";
     if (this.#outcome === "image" && !(this.#image instanceof GrowthImage)) {
-      [this.#growing, this.mayHaveCopies] = [undefined, true];
+      this.#growing = undefined;
+      this.mayHaveCopies = true;
     }
     this.gapControl?.onHashed();
   }
@@ -331,7 +336,8 @@ export class TrackedFile extends FileAccess {
       draft.hashRun(first, Math.min(runBlocks, tail - first));
     }
     if (draft.version !== version && !isUnchanged()) return false;
-    [this.#image, this.#hashed] = [draft, hashed];
+    this.#image = draft;
+    this.#hashed = hashed;
     return true;
   }
 

@@ -104,7 +104,8 @@ export class TrackedFolder implements FileContext, Disposable {
   get unprotected(): UnprotectedFile[] {
     const { unsettled, mapped, watch } = this;
     const files = [...unsettled.union(mapped.files)].flatMap((file) => {
-      const [{ path }, reason] = [file, this.problemOf(file)];
+      const { path } = file;
+      const reason = this.problemOf(file);
       return reason === undefined || watch.filter.ignores(path, false) ? [] : [{ path, reason }];
     });
     const folders = [...watch.unwatched].map(([path, reason]) => ({ path: path || ".", reason }));

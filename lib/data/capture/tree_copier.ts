@@ -93,7 +93,9 @@ export class TreeCopier {
   *#copyEntry(path: string, found: BigIntStats | undefined): Steps {
     const { queue } = this;
     if (found?.isFile()) this.#linkIf(path, found, (other) => other.blockBytes === PLAIN_BLOCK_BYTES);
-    const [first, before, wasLinked] = [path, this.#entry(path), queue.table.hardLinks.namesOf(path).size > 0];
+    const first = path;
+    const before = this.#entry(path);
+    const wasLinked = queue.table.hardLinks.namesOf(path).size > 0;
     const identity = found && identityOf(found);
     // A change of contents separates a file from its other names, for which the copy would duplicate the whole file.
     // So these names are removed before the change, and linked again after it.
@@ -124,8 +126,10 @@ export class TreeCopier {
 
   /** Updates a file's hard links and attributes, after its contents. */
   #finishFile(entry: FileEntry, found: BigIntStats, hasChanged: boolean): void {
-    const [{ tracked, queue }, { path, size, sum, mode, blockBytes, modifiedMs }] = [this, entry];
-    const [file, identity] = [tracked.files.get(path), identityOf(found)];
+    const { tracked, queue } = this;
+    const { path, size, sum, mode, blockBytes, modifiedMs } = entry;
+    const file = tracked.files.get(path);
+    const identity = identityOf(found);
     // The copy may keep an earlier version of a file that cannot be copied, and that version keeps its attributes.
     if (!hasChanged && file !== undefined && tracked.unsettled.has(file)) {
       if (this.#identities.get(path) === identity) this.#copyMode(entry, found);
@@ -208,7 +212,8 @@ export class TreeCopier {
 
   /** Removes a path from the copy if it is excluded, or its contents if it is a tagged cache. */
   #removeExcluded(path: string): void {
-    const [{ filter }, entry] = [this.tracked.watch, this.#entry(path)];
+    const { filter } = this.tracked.watch;
+    const entry = this.#entry(path);
     const isFolder = entry?.kind === "folder";
     if (entry === undefined) return;
     if (!filter.ignores(path, isFolder)) {
@@ -221,7 +226,8 @@ export class TreeCopier {
   }
 
   #stateOf(path: string): PathState {
-    const [entry, found] = [this.#file(path), this.#status(path)];
+    const entry = this.#file(path);
+    const found = this.#status(path);
     // An ignored or unreadable file has not left its path.
     const mayHaveLeft = found !== undefined ||
       tolerating(["EACCES"], () => this.tracked.folder.stat(path) === undefined);

@@ -69,7 +69,8 @@ describe.skipIf(process.platform !== "linux")("a hard link that has vanished", (
 
   test.each(["before", "after"])("a log is followed whose first name is reused %s a batch", async (when) => {
     using folder = new CapturedFolder();
-    const [copy, fd] = [folder.newCopy(), folder.open("draft", "a")];
+    const copy = folder.newCopy();
+    const fd = folder.open("draft", "a");
     fs.linkSync(folder.at("draft"), folder.at("log"));
     if (when === "after") await copy.pull();
     fs.rmSync(folder.at("draft"));

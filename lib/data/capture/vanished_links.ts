@@ -125,14 +125,17 @@ export class VanishedLinks implements Disposable {
 
   #begin(): void {
     this.#unchanged.drain();
-    [this.#reasons, this.#owesSearch, this.#remaining] = [0, false, []];
+    this.#reasons = 0;
+    this.#owesSearch = false;
+    this.#remaining = [];
     for (const file of this.tracked.files.values()) {
       if (file.stamp !== undefined && !this.#unchanged.has(file)) this.#remaining.push(file);
     }
   }
 
   #searchNext(): void {
-    const [{ folder, hasProgramEnded }, file] = [this.tracked, this.#remaining.pop()!];
+    const { folder, hasProgramEnded } = this.tracked;
+    const file = this.#remaining.pop()!;
     if (file.isReplaced) return;
     // The watch comes first, so that no change falls between the two.
     if (this.#isLarge && !hasProgramEnded) this.#unchanged.add(file, `${folder.path}/${file.path}`);
@@ -140,7 +143,8 @@ export class VanishedLinks implements Disposable {
   }
 
   #compare(file: TrackedFile): void {
-    const [{ tracked }, { stamp }] = [this, file];
+    const { tracked } = this;
+    const { stamp } = file;
     if (stamp === undefined) return;
     // A reader reports a path that cannot be read.
     const found = orElse(() => statusOf(`${tracked.folder.path}/${file.path}`), undefined);

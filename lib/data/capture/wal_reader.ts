@@ -82,7 +82,9 @@ export class WalReader {
   *#readCommits(listener: PageListener | undefined): Steps<boolean> {
     const frameBytes = this.#frameBytes;
     let pending: { index: number; hash: bigint }[] = [];
-    let [offset, sum, limit] = [this.#end, this.#sum, Infinity];
+    let offset = this.#end;
+    let sum = this.#sum;
+    let limit = Infinity;
     for (let frames = 3; offset < limit; frames *= 4) {
       frames = Math.min(frames, Math.floor(scratch.length / frameBytes));
       const { length } = readAt(this.fd(), offset, frames * frameBytes, scratch);

@@ -46,7 +46,8 @@ export class WriteLogs implements Disposable {
   /** Looks for new logs, and returns `isOn`. */
   discover(): boolean {
     const { folder } = this.tracked;
-    const [nowMs, found] = [Date.now(), this.isOwner ? folder.stat(WRITE_LOGS) : undefined];
+    const nowMs = Date.now();
+    const found = this.isOwner ? folder.stat(WRITE_LOGS) : undefined;
     this.isOn = found?.isDirectory() === true;
     if (!this.isOn || found!.ctimeMs === this.#listedMs) return this.isOn;
     const { fd } = folder.openFolder(WRITE_LOGS);

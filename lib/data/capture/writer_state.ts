@@ -48,7 +48,8 @@ export class WriterState {
   onEvent(mask: number): void {
     if (mask & IN.MODIFY) {
       if (this.#state === "closed" || (this.#state === "unsure" && !this.#hasUnclosedWrite)) {
-        [this.#state, this.#openedAtMs] = ["unsure", performance.now()];
+        this.#state = "unsure";
+        this.#openedAtMs = performance.now();
       }
       this.#hasUnclosedWrite = true;
     } else if (mask & IN.CLOSE_WRITE) {
@@ -56,7 +57,8 @@ export class WriterState {
       // Do not mark a file as closed if it has been open for long. It may have several writers, of which only one has
       // closed it.
       if (!this.isOpenForLong) this.#state = "closed";
-      [this.#hasUnclosedWrite, this.#closedAtMs] = [false, nowMs];
+      this.#hasUnclosedWrite = false;
+      this.#closedAtMs = nowMs;
       this.closes++;
     }
   }

@@ -1,7 +1,10 @@
 import { BLOCKS_MAX } from "../changes/mod.ts";
 
 /** The positions in the shared words. A bitmap with one bit for each page follows the three numbers. */
-const [STATE_AT, FROM_AT, URGENT_AT, BITS_AT] = [0, 1, 2, 3];
+const STATE_AT = 0;
+const FROM_AT = 1;
+const URGENT_AT = 2;
+const BITS_AT = 3;
 const STATES = ["starting", "reading", "waiting", "stopped"] as const;
 
 /** The state of the thread that reads journals. While it is "waiting", it has recorded all writes that it has seen. */
@@ -50,7 +53,8 @@ export class WrittenPages {
 
   /** Removes and returns the pages of a database with `count` pages. */
   take(count: number): PageSet {
-    const [words, indexes] = [this.#words, [] as number[]];
+    const words = this.#words;
+    const indexes = [] as number[];
     const from = Math.min(count, Atomics.exchange(words, FROM_AT, BLOCKS_MAX));
     for (let first = 0, at = BITS_AT; first < count; first += 32, at++) {
       if (words[at] === 0) continue;

@@ -112,7 +112,9 @@ export function writeAttributes(writer: ByteWriter, { mode, modifiedNs }: Attrib
 
 /** Decodes attributes. Throws MalformedError. */
 export function readAttributes(reader: ByteReader): Attributes {
-  const [mode, low, high] = [reader.uint16("a mode") & 0o7777, reader.uint48("a time"), reader.uint48("a time")];
+  const mode = reader.uint16("a mode") & 0o7777;
+  const low = reader.uint48("a time");
+  const high = reader.uint48("a time");
   return { mode, modifiedNs: BigInt.asIntN(96, BigInt(high) << 48n | BigInt(low)) };
 }
 
@@ -143,11 +145,9 @@ function readChange(reader: ByteReader): Change {
     throw new MalformedError(`${JSON.stringify(path)} cannot come from ${JSON.stringify(from)}`);
   }
   if (kind !== "file") return { kind, path };
-  const [size, mode, blockBytes] = [
-    reader.uint48("a size"),
-    reader.uint16("a mode") & 0o777,
-    reader.uint32("a block size"),
-  ];
+  const size = reader.uint48("a size");
+  const mode = reader.uint16("a mode") & 0o777;
+  const blockBytes = reader.uint32("a block size");
   if (blockBytes < BLOCK_BYTES_MIN || WRITE_BYTES_MAX % blockBytes !== 0) {
     throw new MalformedError(`a block has ${blockBytes} bytes`);
   }

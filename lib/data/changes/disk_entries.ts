@@ -60,7 +60,8 @@ export function readableMode(mode: number, isFolder: boolean): number {
 
 /** Lets the owner of a file or folder read and change it. */
 export function makeWritable(path: string, found: BigIntStats): void {
-  const [mode, needed] = [Number(found.mode), found.isDirectory() ? 0o700 : 0o600];
+  const mode = Number(found.mode);
+  const needed = found.isDirectory() ? 0o700 : 0o600;
   if ((mode & needed) !== needed) chmodSync(systemPath(path), mode | needed);
 }
 

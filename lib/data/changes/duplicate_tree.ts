@@ -19,9 +19,12 @@ export async function duplicateTree(
   await removeTree(target);
   mkdirSync(target, 0o700);
   using writer = new FolderWriter(target);
-  const [copies, folders] = [new Map<string, string>(), new Map<string, Attributes>()];
+  const copies = new Map<string, string>();
+  const folders = new Map<string, Attributes>();
   for (const path of paths) {
-    const [from, to, found] = [joinPath(source, path), joinPath(target, path), statusOf(joinPath(source, path))];
+    const from = joinPath(source, path);
+    const to = joinPath(target, path);
+    const found = statusOf(joinPath(source, path));
     if (found?.isDirectory()) {
       await writer.apply({ kind: "folder", path });
       folders.set(path, attributesOf(found));

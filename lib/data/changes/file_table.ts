@@ -27,7 +27,8 @@ export const PLAIN_BLOCK_BYTES = 128 * KIB;
 export const BLOCKS_MAX = 2 ** 25;
 const PIECE_BYTES = 256 * KIB;
 /** The flags of an encoded entry. */
-const [HAS_ATTRIBUTES, IS_FOREIGN] = [1, 2];
+const HAS_ATTRIBUTES = 1;
+const IS_FOREIGN = 2;
 const SQLITE_MAGIC = "SQLite format 3\0";
 
 interface WithAttributes {
@@ -91,7 +92,8 @@ export class FileTable {
 
   /** Decodes the output of `encode`. Throws MalformedError. */
   static decode(pieces: readonly Uint8Array[], format: number = CHANGE_FORMAT): FileTable {
-    const [table, reader] = [new FileTable(format), new ByteReader(Buffer.concat(pieces))];
+    const table = new FileTable(format);
+    const reader = new ByteReader(Buffer.concat(pieces));
     while (reader.left > 0) {
       const [change] = decodeChanges(reader.block(8 * KIB, "an entry"));
       if (change?.kind === "hardlink") {
@@ -176,8 +178,12 @@ export class FileTable {
   /** Returns a table of the entries that `keeps` accepts. The two tables share each entry until one changes it. */
   clone(keeps?: (entry: TableEntry) => boolean): FileTable {
     const table = new FileTable(this.format);
-    [table.#entries, table.#unshared, this.#unshared] = [new Map(this.#entries), new Set(), new Set()];
-    [table.#checksum, table.#nonUtf8Checksum, table.#blocks] = [this.#checksum, this.#nonUtf8Checksum, this.#blocks];
+    table.#entries = new Map(this.#entries);
+    table.#unshared = new Set();
+    this.#unshared = new Set();
+    table.#checksum = this.#checksum;
+    table.#nonUtf8Checksum = this.#nonUtf8Checksum;
+    table.#blocks = this.#blocks;
     table.#digests.set(this.#digests);
     for (const [path, from] of this.hardLinks.pairs()) table.hardLinks.add(path, from);
     if (keeps === undefined) return table;

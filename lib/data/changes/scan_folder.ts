@@ -52,7 +52,8 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
       }
       continue;
     }
-    const [entry, attributes] = [known?.entries.get(path), attributesOf(found)];
+    const entry = known?.entries.get(path);
+    const attributes = attributesOf(found);
     if (found.isSymbolicLink()) table.set({ kind: "link", path, target: linkTarget(absolute), attributes });
     else if (found.isDirectory()) {
       table.set({ kind: "folder", path, isForeign: isForeign(found, device) });
@@ -60,7 +61,8 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
       for (const name of namesIn(absolute)) paths.push(`${path}/${name}`);
     }
     if (!found.isFile()) continue;
-    const [size, from] = [Number(found.size), found.nlink > 1 ? firstNames.get(identityOf(found)) : undefined];
+    const size = Number(found.size);
+    const from = found.nlink > 1 ? firstNames.get(identityOf(found)) : undefined;
     if (from !== undefined) {
       table.apply({ kind: "hardlink", path, from });
       continue;

@@ -12,7 +12,8 @@ function write(table: FileTable, path: string, text: string): void {
 function changeAtRandom(table: FileTable, random: Random, count: number): FileTable {
   while (count-- > 0) {
     const folder = random.pick(["a", "b", "c"]);
-    const [path, from] = [`${folder}/${random.integer(0, 3)}`, `${folder}/${random.integer(0, 3)}`];
+    const path = `${folder}/${random.integer(0, 3)}`;
+    const from = `${folder}/${random.integer(0, 3)}`;
     table.apply({ kind: "folder", path: folder });
     const attributes = { mode: 0o644, modifiedNs: BigInt(random.integer(1, 9)) };
     if (!table.entries.has(from)) write(table, from, "new");
@@ -38,8 +39,10 @@ test("a table arrives whole by its difference, and its clones do not disturb it"
   for (let seed = 1; seed <= 30; seed++) {
     const random = new Random(seed);
     const common = changeAtRandom(new FileTable(CHANGE_FORMAT), random, 20);
-    const [untouched, before] = [common.clone(), described(common)];
-    const [base, table] = [changeAtRandom(common.clone(), random, 4), changeAtRandom(common, random, 4)];
+    const untouched = common.clone();
+    const before = described(common);
+    const base = changeAtRandom(common.clone(), random, 4);
+    const table = changeAtRandom(common, random, 4);
     const arrived = decodeDifference(base, encodeDifference(table, base.digests));
     expect(described(arrived), `seed ${seed}`).toEqual(described(FileTable.decode(table.encode())));
     expect(described(untouched), `seed ${seed}`).toEqual(before);

@@ -42,7 +42,8 @@ export class DamageCheck {
 
   /** Resolves to whether a file differs. For `betweenBatches`, see `findDamage`. */
   async isDamaged(betweenBatches: <T>(work: () => T) => Promise<T>, pace: () => CheckPace): Promise<boolean> {
-    const [beganAtMs, readsAllUntilMs] = [Date.now(), performance.now() + READ_ALL_MS];
+    const beganAtMs = Date.now();
+    const readsAllUntilMs = performance.now() + READ_ALL_MS;
     let isWhole = true;
     const skips = (entry: FileEntry): boolean => {
       const isHurried = pace() === "urgent" && performance.now() > readsAllUntilMs;

@@ -47,7 +47,10 @@ let takeovers: Takeover[];
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "cell-test-"));
-  [folder, counter, exclude, takeovers] = [join(root, "data"), 0, [], []];
+  folder = join(root, "data");
+  counter = 0;
+  exclude = [];
+  takeovers = [];
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
@@ -123,7 +126,8 @@ test("a restart does not repeat a rename onto a later file of the same name", as
 });
 
 test("no rename, hard link or mode reaches a file outside of the folder", async () => {
-  const [copy, outside] = [await following(), join(root, "outside")];
+  const copy = await following();
+  const outside = join(root, "outside");
   writeFileSync(outside, "x", { mode: 0o600 });
   using writer = new FolderWriter(folder);
   const attributes = { mode: 0o777, modifiedNs: 0n };
@@ -336,7 +340,8 @@ test("setting files aside does not wait for one that has become a pipe", async (
 
 test("a follower is not detached in the middle of a batch, but before the next operation", async () => {
   const copy = await following();
-  const [begun, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const begun = Promise.withResolvers<void>();
+  const resumed = Promise.withResolvers<void>();
   using _slowDisk = spyOn(FolderWriter.prototype, "apply").mockImplementation(() => (begun.resolve(), resumed.promise));
   const batch = commit(copy, file("a", "late"));
   await begun.promise;

@@ -355,7 +355,8 @@ export class FolderCopy implements CopyDisk {
 
   #openFiles(): JournaledFiles {
     const { folder, metaFolder } = this.options;
-    const [writer, salt] = [new FolderWriter(folder), this.#stored!.journalSalt!];
+    const writer = new FolderWriter(folder);
+    const salt = this.#stored!.journalSalt!;
     const applier = new JournalApplier(metaFolder, writer, salt);
     return { journal: new Journal(join(metaFolder, "journal"), salt), applier, writer };
   }

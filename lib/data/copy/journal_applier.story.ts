@@ -59,7 +59,8 @@ test.skipIf(process.platform !== "linux").each(SEEDS)(
   "the copy equals the tree after each batch, seed %d",
   async (seed) => {
     using folder = new CapturedFolder();
-    const [random, journal] = [new Random(seed), [] as Change[]];
+    const random = new Random(seed);
+    const journal = [] as Change[];
     const copy = fs.mkdtempSync(join(folder.top, "copy-"));
     let salt = 0;
     let reader = folder.capture.reader(new FileTable());
@@ -70,7 +71,10 @@ test.skipIf(process.platform !== "linux").each(SEEDS)(
       }
       for (let count = random.integer(1, 6); count > 0; count--) changeAtRandom(folder, random);
       // After a checkpoint, the journal cannot rebuild the files that a wrong replay destroys.
-      if (random.integer(0, 2) === 0) [journal.length, salt] = [0, salt + 1];
+      if (random.integer(0, 2) === 0) {
+        journal.length = 0;
+        salt = salt + 1;
+      }
       const first = journal.length;
       for await (const group of reader.read()) journal.push(...decodeChanges(encodeChanges(group)));
       for (let at = first; at <= journal.length; at++) {
@@ -86,13 +90,15 @@ test.skipIf(process.platform !== "linux").each(SEEDS)(
   "no file is missing in a batch during which files are renamed, seed %d",
   async (seed) => {
     using folder = new CapturedFolder();
-    const [random, texts] = [new Random(seed), ["1", "2", "3", "4"]];
+    const random = new Random(seed);
+    const texts = ["1", "2", "3", "4"];
     for (const text of texts) folder.write(`${random.pick(["a", "b"])}/${text}`, text);
     const copy = folder.newCopy();
     await copy.pull();
     const path = (): string => folder.at(random.pick(["a/", "b/", ""]) + random.pick(texts));
     const rename = (): void => {
-      const [from, to] = [path(), path()];
+      const from = path();
+      const to = path();
       if (!fs.existsSync(to)) succeeds(() => fs.renameSync(from, to));
     };
     let renamesLeft = 0;

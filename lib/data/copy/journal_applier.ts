@@ -51,6 +51,9 @@ export class JournalApplier {
 
   /** Call it with `Journal.restart`. */
   restart(salt: number): void {
-    [this.salt, this.#count, this.#skipped, this.#window] = [salt, 0, 0, new ReplayWindow()];
+    this.salt = salt;
+    this.#count = 0;
+    this.#skipped = 0;
+    this.#window = new ReplayWindow();
   }
 }

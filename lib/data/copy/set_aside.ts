@@ -72,7 +72,8 @@ export async function setAsideExcluded(
   metaFolder: string,
 ): Promise<void> {
   if (exclude.length === 0) return;
-  const [filter, paths] = [new PathFilter(exclude), new Set<string>()];
+  const filter = new PathFilter(exclude);
+  const paths = new Set<string>();
   const excluded = files.filter(({ path }) => filter.ignores(path, false) && !isNeverCopied(path, false));
   if (excluded.length === 0) return;
   makeMetaFolder(metaFolder);
@@ -125,7 +126,8 @@ export async function setAside(folder: string, table: FileTable, path: string, t
   for (
     const one of paths.filter((one) => table.entries.get(one)?.kind === "file" && !statusOf(joinPath(target, one)))
   ) {
-    const [source, draft] = [joinPath(folder, one), joinPath(folderOf(target), "draft")];
+    const source = joinPath(folder, one);
+    const draft = joinPath(folderOf(target), "draft");
     const found = statusOf(source);
     // The copy of a pipe would never end.
     if (!found?.isFile()) {

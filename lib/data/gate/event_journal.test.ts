@@ -102,7 +102,8 @@ test.each([
 });
 
 test("later publishers get the refusal of a queued event, and a stopping worker sends it again", async () => {
-  const [write, stored] = [Promise.withResolvers<PublishOutcome[]>(), [] as string[]];
+  const write = Promise.withResolvers<PublishOutcome[]>();
+  const stored = [] as string[];
   let isFull = true;
   const owner = new Owner("full", {
     publishEvents: (events) => {

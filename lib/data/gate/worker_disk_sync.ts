@@ -57,7 +57,8 @@ export class WorkerDiskSync {
   #openChanged(): number[] | undefined {
     const { watch } = this;
     for (let attempt = 0; watch !== undefined && attempt < ATTEMPTS_MAX; attempt++) {
-      const [renames, paths] = [watch.countRenames(), watch.unsynced.list()];
+      const renames = watch.countRenames();
+      const paths = watch.unsynced.list();
       if (paths === undefined || this.#opened.size > OPEN_FILES_MAX) return undefined;
       // A database comes after its log, because a checkpoint moves commits from the log to the database.
       const databases = new Set(paths.flatMap((path) => databaseOf(path) ?? []));

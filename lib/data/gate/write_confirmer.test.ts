@@ -9,7 +9,9 @@ let confirmer: WriteConfirmer;
 
 beforeEach(() => {
   jest.useFakeTimers();
-  [syncs, isSoleCopy, answer] = [[], true, Promise.withResolvers()];
+  syncs = [];
+  isSoleCopy = true;
+  answer = Promise.withResolvers();
   confirmer = new WriteConfirmer({
     agent: {
       sync: () => (syncs.push("agent"), answer.promise),

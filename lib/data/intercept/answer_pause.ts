@@ -8,7 +8,11 @@ const QUIET_SHARE = 1 / 8;
 /** A program without an answer for this long has no clients that wait at the gate. */
 const UNUSED_MS = SECOND;
 /** The indexes of the shared numbers. */
-const [ANSWERED_AT, SYNCED_AT, SYNC_MS, SYNC_THREAD, FIELDS] = [0, 1, 2, 3, 4];
+const ANSWERED_AT = 0;
+const SYNCED_AT = 1;
+const SYNC_MS = 2;
+const SYNC_THREAD = 3;
+const FIELDS = 4;
 
 /**
  * Delays the first write after a sync while the program is answering, for at most as long as that sync took. A busy
@@ -37,7 +41,8 @@ export class AnswerPause {
 
   /** Begins a pause if this write calls for one. */
   onWrite(thread: number, nowMs: number): void {
-    const [shared, syncMs] = [this.#shared, this.#shared[SYNC_MS]!];
+    const shared = this.#shared;
+    const syncMs = this.#shared[SYNC_MS]!;
     shared[SYNC_MS] = 0;
     const isBusy = nowMs - shared[SYNCED_AT]! < syncMs && nowMs - shared[ANSWERED_AT]! < UNUSED_MS;
     if (isBusy && syncMs >= SYNC_MS_MIN && thread !== shared[SYNC_THREAD]) this.#pause ??= { sinceMs: nowMs, syncMs };

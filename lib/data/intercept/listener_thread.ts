@@ -54,7 +54,8 @@ class CallRecorder {
   ) {}
 
   run(): void {
-    const [held, sleeper] = [this.#held, new Int32Array(new SharedArrayBuffer(4))];
+    const held = this.#held;
+    const sleeper = new Int32Array(new SharedArrayBuffer(4));
     for (let reviewAtMs = 0;;) {
       const isPaused = this.pause.isOn(bootMs());
       if (held.length > 0 && !isPaused && !this.log.isHeld) { for (const call of held.splice(0)) this.#handle(call); }
@@ -86,7 +87,8 @@ class CallRecorder {
   }
 
   #recordMapping(notification: Notification): void {
-    const [{ listener, log }, { id, thread }] = [this, notification];
+    const { listener, log } = this;
+    const { id, thread } = notification;
     const files = this.#mappings.madeWritable(notification);
     if (files.length === 0) return listener.answer(id);
     if (files.includes(UNKNOWN_WRITE)) return listener.answer(id, constants.errno.EACCES);
@@ -96,8 +98,10 @@ class CallRecorder {
   }
 
   #recordWrite(notification: Notification): void {
-    const [{ listener, log, pause }, { id, thread, name }] = [this, notification];
-    const [call, nowMs] = [describeCall(notification), bootMs()];
+    const { listener, log, pause } = this;
+    const { id, thread, name } = notification;
+    const call = describeCall(notification);
+    const nowMs = bootMs();
     if (call === undefined) return listener.answer(id);
     pause.onWrite(thread, nowMs);
     if (pause.isOn(nowMs) || log.isHeld) return void this.#held.push(notification);

@@ -10,7 +10,8 @@ const PID_FILE_BYTES_MAX = KIB;
 const NAMES_MAX = 10_000;
 const UNUSABLE = ["ENOENT", "EACCES"];
 /** The index of the line with the status in `postmaster.pid`, and the first version of PostgreSQL that writes it. */
-const [STATUS_LINE, STATUS_VERSION_MIN] = [7, 10];
+const STATUS_LINE = 7;
+const STATUS_VERSION_MIN = 10;
 
 /**
  * Removes the pid files of a data folder whose program does not run, and returns their paths. On another machine or in

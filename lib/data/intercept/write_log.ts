@@ -25,7 +25,8 @@ export const RECORDS = 32_768;
 /** After so many records the running calls are repeated, so that the ring always has all of them. */
 const REPEAT_RECORDS = RECORDS / 4;
 /** A log has 64-bit floats: the end of the hold as `bootMs`, and then the records. The last field of each is its CRC. */
-const [FIELD_BYTES, FIELDS] = [8, 9];
+const FIELD_BYTES = 8;
+const FIELDS = 9;
 const RECORD_BYTES = FIELDS * FIELD_BYTES;
 const LOG_BYTES = FIELD_BYTES + RECORDS * RECORD_BYTES;
 /** A log does not take the last room of a disk. */

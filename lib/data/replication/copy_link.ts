@@ -171,7 +171,10 @@ export class CopyLink {
     });
     if (this.#isClosed) return;
     // Do not reset the lag when a session opens. A follower with a full disk opens every session but finishes no batch.
-    [this.id, this.#owesSinceMs, this.copied, this.stored] = [id, owedSinceMs, undefined, undefined];
+    this.id = id;
+    this.#owesSinceMs = owedSinceMs;
+    this.copied = undefined;
+    this.stored = undefined;
     const before = this.#reader;
     const reader = this.#reader = owner.capture.reader(table);
     before?.[Symbol.dispose]();
@@ -189,7 +192,8 @@ export class CopyLink {
   }
 
   async #sendBatches(session: Session): Promise<void> {
-    const [{ owner }, { pipeline }] = [this, session];
+    const { owner } = this;
+    const { pipeline } = session;
     for (let readTicket = 0;;) {
       const seen = this.#woken.count;
       await pipeline.room();
@@ -219,18 +223,25 @@ export class CopyLink {
 
   /** Reads a batch and sends it. Waits for the follower's answer only to a heartbeat. */
   async #sendBatch(session: Session, isHeartbeatDue: boolean): Promise<void> {
-    const [{ owner }, { reader, pipeline }] = [this, session];
-    const [ticket, beganAtMs, batch] = [owner.ticket, this.#nowMs(), ++session.batches];
+    const { owner } = this;
+    const { reader, pipeline } = session;
+    const ticket = owner.ticket;
+    const beganAtMs = this.#nowMs();
+    const batch = ++session.batches;
     const { counter, log } = owner.counters.next(owner.record, ticket);
     const pieces: Uint8Array[] = [];
-    let [bytes, reads, removals, hasChanges] = [0, 0, 0, batch === 1];
+    let bytes = 0;
+    let reads = 0;
+    let removals = 0;
+    let hasChanges = batch === 1;
     const send = async (checksum: string): Promise<void> => {
       if (hasChanges) await owner.beforeChanges();
       if (checksum !== "" && !this.#isClosed) await log();
       await pipeline.room();
       if (this.#isClosed) throw new CellError("CANCELLED", "the link is closed");
       this.#owesSinceMs ??= this.#nowMs();
-      [bytes, this.#toldInSync] = [0, owner.isInSync(this.id!)];
+      bytes = 0;
+      this.#toldInSync = owner.isInSync(this.id!);
       if (checksum !== "") owner.recentBatches.add(this.node, { epoch: owner.header.epoch, counter, checksum });
       const changes = Buffer.concat(pieces.splice(0));
       pipeline.send({ session: session.id, changes, counter, checksum, isInSync: this.#toldInSync }, () => {
@@ -272,7 +283,8 @@ export class CopyLink {
     const endReading = (): void => {
       // The follower gets back the time that the reading has taken from it.
       const untilMs = this.#nowMs() + Math.min(SYNC_MS_MAX, this.#nowMs() - sinceMs);
-      [this.#readAtMs, this.#progressUntilMs] = [undefined, Math.max(this.#progressUntilMs, untilMs)];
+      this.#readAtMs = undefined;
+      this.#progressUntilMs = Math.max(this.#progressUntilMs, untilMs);
     };
     this.#readAtMs = sinceMs;
     try {

@@ -45,7 +45,8 @@ function whileAllAreInSync(world: World, fault: () => unknown): void {
 }
 
 function repair(world: World): void {
-  [world.lossRate, world.misplaced] = [0, []];
+  world.lossRate = 0;
+  world.misplaced = [];
   for (const node of world.nodes) {
     node.cutFrom.clear();
     node.platter.isFull = false;
@@ -60,10 +61,8 @@ async function storm(seed: number, mistake?: typeof MISTAKES[number]): Promise<W
   world.node("bob").keepsOrder = seed % 4 !== 0;
   for (let round = 0; round < 25; round++) {
     await world.run(random.integer(0, random.pick([300, 3 * SECOND, 20 * SECOND])));
-    const [name, node] = [
-      random.pick(Object.keys(FAULTS)),
-      random.pick([...world.nodes, world.owner ?? world.nodes[0]!]),
-    ];
+    const name = random.pick(Object.keys(FAULTS));
+    const node = random.pick([...world.nodes, world.owner ?? world.nodes[0]!]);
     world.note(`${name} at ${node.id}`);
     FAULTS[name]!(world, node);
   }

@@ -70,12 +70,16 @@ export class Follower implements CopyPeer {
       // A copy that may lack confirmed writes gets a new id, so that it no longer counts as in sync.
       const id = before?.role === "follower" || before?.role === "released" ? before.id : randomId();
       this.#isNew = false;
-      [this.#header, this.#isInSync, this.#heardAtMs] = [undefined, false, clock.steadyMs()];
+      this.#header = undefined;
+      this.#isInSync = false;
+      this.#heardAtMs = clock.steadyMs();
       const table = await disk.follow(
         { id, dataId, history, epoch, fence, role: "follower", isForced: false },
         mayDiverge ? startChecksum : undefined,
       );
-      [this.#header, this.#heardAtMs, this.#next] = [header, clock.steadyMs(), FIRST_MESSAGE];
+      this.#header = header;
+      this.#heardAtMs = clock.steadyMs();
+      this.#next = FIRST_MESSAGE;
       this.onStatus();
       return { id: disk.state!.id, table };
     });
@@ -128,7 +132,10 @@ export class Follower implements CopyPeer {
   pause(): Promise<Disposable> {
     return this.#exclusively(() => {
       this.#isNew = false;
-      [this.#header, this.#heardAtMs, this.#isPaused, this.#isInSync] = [undefined, -Infinity, true, false];
+      this.#header = undefined;
+      this.#heardAtMs = -Infinity;
+      this.#isPaused = true;
+      this.#isInSync = false;
       return Promise.resolve({ [Symbol.dispose]: () => void (this.#isPaused = false) });
     });
   }
@@ -146,7 +153,8 @@ export class Follower implements CopyPeer {
   }
 
   async #store(message: CopyMessage): Promise<void> {
-    const [{ epoch }, { changes, counter, checksum, isInSync }] = [this.#headerOf(message), message];
+    const { epoch } = this.#headerOf(message);
+    const { changes, counter, checksum, isInSync } = message;
     this.#heardAtMs = this.ports.clock.steadyMs();
     try {
       await this.ports.disk.receive(changes, checksum === "" ? undefined : { epoch, counter, checksum });

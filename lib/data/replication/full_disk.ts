@@ -27,7 +27,8 @@ export class FullDiskWatch {
 
   /** Counts anew, so that a new owner's worker has time to start and its followers to report their disks. */
   reset(): void {
-    [this.#fullSinceMs, this.#handsOverUntilMs] = [Infinity, -Infinity];
+    this.#fullSinceMs = Infinity;
+    this.#handsOverUntilMs = -Infinity;
   }
 
   /** Checks the owner's disk, and returns whether a hand-over begins. */

@@ -73,7 +73,8 @@ export class Owner implements LinkOwner {
   ) {
     const { dataId, history, epoch, fence } = ports.disk.state!;
     this.header = { dataId, history, epoch, fence, startChecksum };
-    [this.record, this.#revision] = [record, revision ?? 0];
+    this.record = record;
+    this.#revision = revision ?? 0;
     this.#store = revision === undefined ? undefined : ports.store;
     this.#reservation = new ReservationWriter(ports, record.store, () => this.onLaterEpoch());
     this.silentCopies = new SilentCopies(this, this.#reservation);
@@ -182,7 +183,8 @@ export class Owner implements LinkOwner {
 
   /** Returns the `progress` for the next record. It changes only after a batch, and at most once in `PROGRESS_MS`. */
   async #nextProgress(): Promise<OwnerRecord["progress"]> {
-    const [{ record }, nowMs] = [this, this.ports.clock.steadyMs()];
+    const { record } = this;
+    const nowMs = this.ports.clock.steadyMs();
     if (nowMs < this.#progressDueAtMs || record.inSync.length < 2 || this.#possible.length > 1) return record.progress;
     const progress = followersProgress(record, [...this.links.values()]);
     if (record.inSync.every(({ id }) => isSame(progress?.[id], record.progress?.[id]))) return record.progress;
@@ -268,7 +270,8 @@ export class Owner implements LinkOwner {
   }
 
   #whyUnconfirmed(ticket: number): string {
-    const [{ ports }, behind] = [this, this.#linksBehind(ticket)];
+    const { ports } = this;
+    const behind = this.#linksBehind(ticket);
     if (behind.length === 0) return "too few copies are in sync";
     return behind.some((link) => link.isReadStalled)
       ? `reading the data folder on ${ports.nodeName(ports.nodeId())} makes no progress`
@@ -378,7 +381,9 @@ export class Owner implements LinkOwner {
     if (!isSame(next.inSync, this.record.inSync)) {
       log(`the copies in sync are on ${next.inSync.map(({ node }) => nodeName(node)).sort().join(", ")}`);
     }
-    [this.record, this.#revision, this.#possible] = [next, revision, [next]];
+    this.record = next;
+    this.#revision = revision;
+    this.#possible = [next];
     for (const link of this.links.values()) link.wake();
     this.#progressed.notify();
     this.#confirm();

@@ -14,8 +14,12 @@ async function copy(
   megabits: number,
   keepsOrder: boolean,
 ): Promise<{ share: number; queueMs: number; peakBytes: number }> {
-  const [timeline, bytesPerMs] = [new Timeline(), megabits * 1e6 / 8 / SECOND];
-  let [freeAtMs, queueMs, bytes, peakBytes] = [0, 0, 0, 0];
+  const timeline = new Timeline();
+  const bytesPerMs = megabits * 1e6 / 8 / SECOND;
+  let freeAtMs = 0;
+  let queueMs = 0;
+  let bytes = 0;
+  let peakBytes = 0;
   const send = (): Promise<void> => {
     queueMs = Math.max(queueMs, freeAtMs - timeline.now);
     peakBytes = Math.max(peakBytes, bytes += PIECE_BYTES);
@@ -48,7 +52,8 @@ test("the window is bounded, and is one piece for a follower that keeps no order
 test("batches are durable in order, and none after a failed one", async () => {
   const answers = Array.from({ length: BATCHES_MAX }, () => Promise.withResolvers<void>());
   const peer = { keepsOrder: true, send: (_: unknown, { number } = { number: 0 }) => answers[number]!.promise };
-  const [pipeline, durable] = [new Pipeline(peer, { steadyMs: () => 0 }, new Notifier()), [] as number[]];
+  const pipeline = new Pipeline(peer, { steadyMs: () => 0 }, new Notifier());
+  const durable = [] as number[];
   for (const batch of answers.keys()) {
     await pipeline.room();
     pipeline.send(LAST, () => {});

@@ -54,7 +54,8 @@ export class Pipeline {
 
   /** Numbers a message and sends it. Await `room` first. */
   send(message: CopyMessage, onAnswer: () => void): void {
-    const [bytes, sentAtMs] = [message.changes.length, this.clock.steadyMs()];
+    const bytes = message.changes.length;
+    const sentAtMs = this.clock.steadyMs();
     const isLast = message.checksum !== "";
     const order = { number: this.sent++, base: this.#base };
     if (isLast) this.#base = message.checksum;

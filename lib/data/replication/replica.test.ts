@@ -109,7 +109,8 @@ test.each([[2, 1], [3, 2], [3, 3]])(
 );
 
 test("an owner with a full disk stays if its followers may not run the service, or if it has only one", async () => {
-  const [three, two] = [await started(3), await started(2)];
+  const three = await started(3);
+  const two = await started(2);
   for (const node of three.world.nodes.slice(1)) node.isFit = false;
   two.world.settings.minCopies = 1;
   for (const { world, ann } of [three, two]) {

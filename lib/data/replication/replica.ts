@@ -108,7 +108,8 @@ export class Replica {
 
   /** Whether the store's last answer names this copy as the owner, so that no other copy had taken over by then. */
   get isLastOwner(): boolean {
-    const [record, { state }] = [this.#stored?.record, this.ports.disk];
+    const record = this.#stored?.record;
+    const { state } = this.ports.disk;
     if (record === undefined || state === undefined || record.store !== this.#stored?.store) return false;
     return record.owner === state.id && record.epoch >= state.epoch;
   }
@@ -131,7 +132,9 @@ export class Replica {
         // An unreachable store is not a fault of this copy, and the lease's renewal reports it.
         if (code === "UNAVAILABLE" || code === "ABORTED") this.wantsLease = this.#placement === "chosen";
         else {
-          [this.problem, this.wantsLease, this.mayRun] = [message, false, false];
+          this.problem = message;
+          this.wantsLease = false;
+          this.mayRun = false;
           if (message !== failure) this.ports.log(`error: its copy: ${failure = message}`);
         }
       }
@@ -143,7 +146,8 @@ export class Replica {
 
   place(placement: Placement): void {
     if (placement === this.#placement) return;
-    [this.#placement, this.#isVerified] = [placement, false];
+    this.#placement = placement;
+    this.#isVerified = false;
     if (placement !== "chosen") this.mayRun = false;
     this.wake();
   }
@@ -189,7 +193,8 @@ export class Replica {
     return this.#withoutOwner(async () => {
       await this.#giveLeaseBack();
       await force(this.ports, known);
-      [this.#hasCrashed, this.problem] = [false, undefined];
+      this.#hasCrashed = false;
+      this.problem = undefined;
     });
   }
 
@@ -245,7 +250,9 @@ export class Replica {
     const { disk, store } = this.ports;
     if (disk.state === undefined) return;
     if (this.follower.isInSync) {
-      return void ([this.problem, this.#judgedId] = [undefined, disk.state.id]);
+      this.problem = undefined;
+      this.#judgedId = disk.state.id;
+      return;
     }
     const stored = await store.read();
     this.#mayOwn(stored);
@@ -264,7 +271,8 @@ export class Replica {
     using _paused = await this.follower.pause();
     if (!this.ports.disk.state?.isForced) return;
     const stored = this.mayRun ? undefined : await this.ports.store.read().catch(() => undefined);
-    [this.problem, this.#isVerified] = [undefined, true];
+    this.problem = undefined;
+    this.#isVerified = true;
     if (stored !== undefined) {
       await this.#giveLeaseBack();
       return await recordTakeover(this.ports, stored);
@@ -277,7 +285,8 @@ export class Replica {
   /** Owns reserved data, unless gossip or the store knows of a takeover. A silent store does not keep it from that. */
   async #stepReserved(): Promise<void> {
     const { ports } = this;
-    [this.problem, this.wantsLease] = [undefined, this.#placement === "chosen"];
+    this.problem = undefined;
+    this.wantsLease = this.#placement === "chosen";
     this.#publish();
     // Look for a takeover even if this node cannot own yet, because it would keep the lease from the new owner.
     // Reserved data starts without the store, so an error counts as no answer.
@@ -285,7 +294,8 @@ export class Replica {
     using _paused = await this.follower.pause();
     const reservation = reservationOf(ports.disk);
     if (reservation === undefined) return;
-    const [{ record }, fence] = [reservation, this.#fenceToOwn()];
+    const { record } = reservation;
+    const fence = this.#fenceToOwn();
     if (this.#laterOwner.checkReports(record.epoch)) return;
     if (stored !== undefined && !isStillReserved(stored, record)) return await this.#endExemption();
     if (fence === undefined || (!this.mayRun && await retireIfReset(ports, stored))) return;
@@ -335,7 +345,8 @@ export class Replica {
   /** Acts as the data's owner for as long as this node is chosen to run the service and has the token `fence`. */
   async #own(claimed: Claim, fence: number): Promise<void> {
     const { ports, ports: { disk, clock } } = this;
-    const [{ epoch }, isForced] = [claimed.record, claimed.revision === undefined];
+    const { epoch } = claimed.record;
+    const isForced = claimed.revision === undefined;
     await beginLog(ports, claimed);
     const opened = await disk.own(ownerState(ports, claimed, fence), () => this.owner?.nextTicket());
     using capture = opened.capture;
@@ -345,7 +356,8 @@ export class Replica {
       this.#fullDisk.reset();
       const onEnd = ports.onOwner(capture, claimed.record);
       ports.log(`this node owns its data${isForced ? ", without the store" : ""}`);
-      [this.mayRun, this.#hasCrashed] = [this.#placement === "chosen", false];
+      this.mayRun = this.#placement === "chosen";
+      this.#hasCrashed = false;
       for (;;) {
         if (this.exemption !== undefined && this.#laterOwner.checkReports(epoch)) owner.onLaterEpoch();
         this.#publish();
@@ -366,7 +378,8 @@ export class Replica {
     } finally {
       owner.close();
       if (owner.isSuperseded) this.#laterOwner.note(epoch);
-      [this.owner, this.mayRun] = [undefined, false];
+      this.owner = undefined;
+      this.mayRun = false;
       this.wake();
     }
   }

@@ -70,7 +70,8 @@ export class BatchCounters {
   next(record: OwnerRecord, ticket: number): { counter: number; log(): Promise<void> } {
     if (isReserved(record) !== this.#isReserved) this.#first += SPAN_COUNTERS;
     this.#isReserved = isReserved(record);
-    const [first, counter] = [this.#first, this.#first + ticket];
+    const first = this.#first;
+    const counter = this.#first + ticket;
     const last = this.#isReserved ? counter : first + SPAN_COUNTERS - 1;
     return { counter, log: () => this.#log({ epoch: record.epoch, first, last }) };
   }

@@ -24,7 +24,8 @@ test("an inherited mark stays until the followers have their first batch", () =>
 test("no follower gets a batch that lacks a file before the store has the mark", async () => {
   const world = new World(1, 3);
   await world.run(5 * SECOND);
-  const [ann, bob] = [world.node("ann"), world.node("bob")];
+  const ann = world.node("ann");
+  const bob = world.node("bob");
   const { capture } = ann.replica!.owner!;
   const state = (): boolean[] => [world.stored.record!.hasUnprotected, bob.platter.rows.has("row")];
   ann.cutFrom.add("store");

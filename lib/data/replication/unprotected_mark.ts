@@ -23,7 +23,8 @@ export class UnprotectedMark {
     const { unprotected, incompleteBatches } = this.capture;
     if (unprotected.length > 0) this.#completeFrom = Infinity;
     else if (this.#completeFrom === Infinity || this.#incompleteBatches !== incompleteBatches) {
-      [this.#incompleteBatches, this.#completeFrom] = [incompleteBatches, this.nextTicket()];
+      this.#incompleteBatches = incompleteBatches;
+      this.#completeFrom = this.nextTicket();
     }
     return unprotected.length > 0 || synced < this.#completeFrom;
   }

@@ -111,7 +111,8 @@ export class MappableFiles implements Disposable {
         if (found?.ino === file.ino && found.dev === file.dev) this.#note(path, "mappable");
       }
     }
-    [this.#creditMs, this.#isJustListed] = [performance.now() - beganAtMs, true];
+    this.#creditMs = performance.now() - beganAtMs;
+    this.#isJustListed = true;
   }
 }
 

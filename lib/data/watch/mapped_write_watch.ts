@@ -15,7 +15,8 @@ export class MappedWriteWatch implements Disposable {
 
   /** Returns the open files that may have changed since the last call. A file that was closed has an event instead. */
   takeChanged(): string[] {
-    const [before, sinceMs] = [this.#seen, this.#seenAtMs];
+    const before = this.#seen;
+    const sinceMs = this.#seenAtMs;
     this.#seenAtMs = Date.now();
     const paths = this.files.candidates();
     if (paths.length > 0 || before.size > 0) this.#seen = new Map();

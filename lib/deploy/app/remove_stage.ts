@@ -63,7 +63,8 @@ export async function removeStage(context: Context, stage: string, options: Remo
   const owners = (await serviceOwners(agent, kept)).map((owner) => ({ ...owner, isKept: true }));
   const members = [...owners, ...await appMembers()];
   const isMeant = stageSelection(stage, kept, members, { asked, deletesData: options.deleteData === true });
-  const [services, others] = [kept.filter(isMeant), kept.filter((name) => !isMeant(name))];
+  const services = kept.filter(isMeant);
+  const others = kept.filter((name) => !isMeant(name));
   const isLast = others.length === 0;
   await options.approve(services);
   await Promise.all(
@@ -89,7 +90,8 @@ export async function removeStage(context: Context, stage: string, options: Remo
   const keys = isLast ? await deleteKeys(options, missed) : undefined;
   report(context, "stage-removal-incomplete", undefined, missed.map((what) => `${what}. Later, repeat this command`));
 
-  const [secrets, folders] = [sum(answers.map((one) => one.secrets)), sum(answers.map((one) => one.folders))];
+  const secrets = sum(answers.map((one) => one.secrets));
+  const folders = sum(answers.map((one) => one.folders));
   return { services: services.length, events: count, keys, secrets, folders, others, isComplete: missed.length === 0 };
 }
 

@@ -146,8 +146,10 @@ function backupWarnings(service: string, changes: readonly SettingChange[]): str
 /** Returns warnings for the lines of `[cell.ports]` that a rollback adds or removes. */
 function portWarnings(service: string, changes: readonly SettingChange[]): string[] {
   const change = changes.find(({ key }) => key === "ports");
-  const [before, after] = [new Set(change?.before?.split(", ")), new Set(change?.after?.split(", "))];
-  const [opened, closed] = [[...after.difference(before)], [...before.difference(after)]];
+  const before = new Set(change?.before?.split(", "));
+  const after = new Set(change?.after?.split(", "));
+  const opened = [...after.difference(before)];
+  const closed = [...before.difference(after)];
   return [
     opened.length > 0 && `${service} opens these TCP ports to the internet again: ${opened.join(", ")}`,
     closed.length > 0 && !hasUnknown(changes) &&

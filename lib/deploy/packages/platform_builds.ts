@@ -99,7 +99,8 @@ async function targetsOf(
   { build, choice }: PlatformBuild,
   image: FoundImage | undefined,
 ): Promise<BuildTarget[]> {
-  const [{ service }, hasImage] = [choice, build.image !== undefined];
+  const { service } = choice;
+  const hasImage = build.image !== undefined;
   const all = await nodeMachines(context.agent, choice, hasImage ? {} : build.interpreters);
   const able = all.filter(({ platform }) => !hasImage || runsOn(platform, image?.pinned.platforms ?? ["linux"]));
   const answered = able.filter(({ source }) => source === "node");

@@ -15,7 +15,8 @@ async function said(cluster: FakeCluster, subject: Subject, options: DeployOptio
 
 test.each(["whole", "alone"])("no other application replaces a service that was deployed %s", async (manner) => {
   await using cluster = new FakeCluster();
-  const [outside, shop] = [cluster.service("web"), cluster.app({ web: "" })];
+  const outside = cluster.service("web");
+  const shop = cluster.app({ web: "" });
   await cluster.deploy(manner === "whole" ? shop : cluster.service("web"));
   cluster.appTable = 'name = "blog"';
   for (const subject of [cluster.app({ web: "" }), cluster.service("web")]) {

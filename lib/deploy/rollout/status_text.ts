@@ -81,7 +81,8 @@ export function survivorText(kept: KeptService): string {
  */
 export function resizedText(before: KeptService | null, kept: KeptService): string {
   if (before === null || before.release === null || before.isRollingOut) return "";
-  const [old, now] = [sizeOptionsOf(before), sizeOptionsOf(kept)];
+  const old = sizeOptionsOf(before);
+  const now = sizeOptionsOf(kept);
   const changed = (options: string[]) => options.filter((_, index) => old[index] !== now[index]).join(" ");
   if (changed(now) === "") return "\nAny settings that came with it were undone too.";
   return `\nThe service now has ${changed(now)}. To go back, deploy again with ${changed(old)}`;

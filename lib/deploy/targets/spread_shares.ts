@@ -57,7 +57,9 @@ function sharesOf(
 ): Share[] {
   const shareOf = (count: number | undefined): number[] | undefined =>
     count === undefined ? undefined : spread(members, by, count);
-  const [wanted = [], least, most] = [shareOf(replicas), shareOf(min), shareOf(max)];
+  const wanted = shareOf(replicas) ?? [];
+  const least = shareOf(min);
+  const most = shareOf(max);
   return members
     .map((member, index) => ({
       member,

@@ -103,7 +103,8 @@ test("a read-only node answers nothing and marks its queries", () => {
 });
 
 test("answers name 8 nodes of the querying node's family, or of those that it wants", () => {
-  const [four, six] = [new Lone(), new Lone({}, 6)];
+  const four = new Lone();
+  const six = new Lone({}, 6);
   four.node.sibling = six.node;
   for (let port = 1; port <= 12; port++) {
     four.node.table.answered({ id: `${port}`.padEnd(20), address: packAddress("127.0.0.1", port) }, 0);

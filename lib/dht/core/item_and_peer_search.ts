@@ -70,7 +70,10 @@ export function findItem(
       if (item.key !== undefined && !isSigned(item, cryptography)) return;
       seen.push(item);
       onItem?.(item);
-      if (isNewer(item, newest)) [newest, storingNodes] = [item, new Set()];
+      if (isNewer(item, newest)) {
+        newest = item;
+        storingNodes = new Set();
+      }
     }
     if (isSameItem(newest!, item)) storingNodes.add(storingNode);
   };

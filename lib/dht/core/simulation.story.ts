@@ -81,7 +81,8 @@ seeded("an item survives any 19 of its 20 storing nodes, and is back at 20 after
 
 test("a publisher backs off at 20 copies and still renews them in time; without it they expire", () => {
   const dht = new SimulatedDht({ seed: 1 }).settle(25);
-  const [author, item] = [dht.open[0]!, simulatedItem("salt")];
+  const author = dht.open[0]!;
+  const item = simulatedItem("salt");
   const putsAt = new Set<number>();
   const send = dht.send.bind(dht);
   dht.send = (from, to, packet) => {
@@ -105,7 +106,8 @@ test("a publisher backs off at 20 copies and still renews them in time; without 
 
 test("what a node has put while it was alone spreads when others come", () => {
   const dht = new SimulatedDht({ seed: 1 });
-  const [author, item] = [dht.add(), simulatedItem("salt")];
+  const author = dht.add();
+  const item = simulatedItem("salt");
   dht.at(author, (node, nowMs) => node.republisher.keep("name", [{ item }], dht.put(author, item).copies, nowMs));
   expect(dht.grow(30).run(MINUTE).storingNodes(item).length).toBeGreaterThanOrEqual(K);
 });
@@ -129,7 +131,8 @@ test("sybils with chosen ids hide nothing, at ten for each honest node", () => {
 
 test("a path that a liar leads in circles neither stops the others nor goes on for ever", () => {
   const dht = new SimulatedDht({ seed: 1 }).settle(300);
-  const [item, reader] = [simulatedItem("salt"), dht.add({ isReadOnly: true })];
+  const item = simulatedItem("salt");
+  const reader = dht.add({ isReadOnly: true });
   const { target } = requestFor(item, "read");
   dht.put(dht.open[1]!, item);
   // Each liar names new ones that are nearer still. At private addresses any id counts as verified.
@@ -154,7 +157,8 @@ test("a path that a liar leads in circles neither stops the others nor goes on f
 
 test("forged and older items lose against the newest signed one", () => {
   const dht = new SimulatedDht({ seed: 1 }).settle(30);
-  const [old, item] = [simulatedItem("salt", 1), simulatedItem("salt", 2)];
+  const old = simulatedItem("salt", 1);
+  const item = simulatedItem("salt", 2);
   dht.put(dht.open[0]!, item);
   const lies = [old, { ...item, seq: 9 }, simulatedItem("pepper", 9), { value: "3:lie" }];
   const reader = dht.nearest(requestFor(item, "read").target, 30).at(-1)!;
@@ -205,7 +209,8 @@ seeded("mutated answers make no node throw, and every operation ends", (seed) =>
 
 test("a node learns its address and takes an id that fits it; one liar does not move it", () => {
   const dht = new SimulatedDht({ seed: 1 }).settle(50);
-  const [liar, elsewhere] = [dht.open[0]!, dht.newAddress()];
+  const liar = dht.open[0]!;
+  const elsewhere = dht.newAddress();
   tamper(dht, (packet, from) => from === liar ? `d2:ip6:${elsewhere}${packet.slice(13)}` : packet);
   const host = dht.add({ id: dht.newId() });
   dht.at(host, (node, nowMs) => node.join([liar.address], nowMs));
@@ -218,8 +223,10 @@ test("a node of IPv6 enters through its sibling's answers, and the tables stay a
   const dht = new SimulatedDht({ seed: 1 });
   const pairs = [1, 2, 3].map((index) => {
     const address = packAddress(`2001:db8:${index}::1`, 1);
-    const [four, six] = [dht.add(), dht.add({ address, id: secureId(address, dht.chance.next) })];
-    [four.node.sibling, six.node.sibling] = [six.node, four.node];
+    const four = dht.add();
+    const six = dht.add({ address, id: secureId(address, dht.chance.next) });
+    four.node.sibling = six.node;
+    six.node.sibling = four.node;
     return { four, six };
   });
   dht.at(pairs[1]!.six, (node, nowMs) => node.join([pairs[0]!.six.address], nowMs));
@@ -231,7 +238,8 @@ test("a node of IPv6 enters through its sibling's answers, and the tables stay a
 
 test("a node whose only peer has died reads its own copy after 5 s, and then after 1 s", () => {
   const dht = new SimulatedDht({ seed: 1 }).grow(2);
-  const [host, item] = [dht.open[0]!, simulatedItem("salt")];
+  const host = dht.open[0]!;
+  const item = simulatedItem("salt");
   dht.put(host, item);
   dht.kill(dht.open[1]!);
   for (const seconds of [5, 1]) {
@@ -254,7 +262,8 @@ test("a burst of puts in a small network is paced, and gets nobody banned", () =
 
 test("a read finds the newest item although the ten nearest storing nodes have missed it", () => {
   const dht = new SimulatedDht({ seed: 1 }).settle(60);
-  const [old, item] = [simulatedItem("salt", 1), simulatedItem("salt", 2)];
+  const old = simulatedItem("salt", 1);
+  const item = simulatedItem("salt", 2);
   const near = dht.nearest(requestFor(item, "read").target, 60);
   dht.put(near[59]!, old);
   for (const host of near.slice(0, 10)) host.side = 1;
@@ -308,7 +317,9 @@ test("an announcement without a port names the node's own, for storing nodes tha
 
 test("a node announces again as soon as it knows of a new address", () => {
   const dht = new SimulatedDht({ seed: 1 }).settle(20);
-  const [host, infoHash, address] = [dht.open[0]!, dht.newId(), dht.newAddress()];
+  const host = dht.open[0]!;
+  const infoHash = dht.newId();
+  const address = dht.newAddress();
   dht.at(host, (node, nowMs) => node.republisher.keep("name", [{ infoHash, port: 0 }], 0, nowMs));
   dht.run(MINUTE).hosts.delete(host.address);
   dht.hosts.set(address, Object.assign(host, { address }));

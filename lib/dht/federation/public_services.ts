@@ -119,7 +119,8 @@ export class PublicServices {
   /** Runs the relay only while a service is public, and restarts it when the node changes clusters. */
   async #keepRelay(): Promise<void> {
     const { dht: { network }, who, mapPort, log } = this.options;
-    const [agent, [first]] = [localAgent(), this.#exposed];
+    const agent = localAgent();
+    const [first] = this.#exposed;
     if (first === undefined) return await this.#closeRelay();
     const state = agent.state();
     if (state !== "online") throw offlineError(first.service, state);

@@ -207,7 +207,8 @@ test("a write is saved when it is answered, and another instance takes it over o
 
 test("a write that cannot be saved fails, and is saved once the disk takes it", async () => {
   using nodes = new LoopbackNodes();
-  const [running, ending] = [join(folder, "later/running"), join(folder, "later/ending")];
+  const running = join(folder, "later/running");
+  const ending = join(folder, "later/ending");
   const first = await nodes.add({ publicationsFile: running });
   const second = await nodes.add({ publicationsFile: ending });
   const writes = [first.store({ key: "k", value: "v" }), second.announce({ key: "k" })];
@@ -224,7 +225,8 @@ test("a write that cannot be saved fails, and is saved once the disk takes it", 
 
 test("the node of a command takes over the rate limiter of the one before", async () => {
   using nodes = new LoopbackNodes();
-  const [before, after] = [(await nodes.add()).network, (await nodes.add({ bootstrapNodes: [] })).network];
+  const before = (await nodes.add()).network;
+  const after = (await nodes.add({ bootstrapNodes: [] })).network;
   for (let packet = 0; packet < 1_000; packet++) {
     before.sockets[0]!.node.rateLimiter.reserve("\xc0\0\x02\x07", performance.now());
   }

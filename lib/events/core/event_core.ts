@@ -135,7 +135,9 @@ export class EventCore {
 
   counts(): BacklogCounts[] {
     return [...this.#tracker.backlogs.values()].map(({ handler, jobs }) => {
-      let [waiting, running, oldestAtMs] = [0, 0, Infinity];
+      let waiting = 0;
+      let running = 0;
+      let oldestAtMs = Infinity;
       for (const { state, event } of jobs) {
         if (state === "sent" || state === "over") running++;
         else waiting++;

@@ -16,7 +16,9 @@ function exchange(requester: HandlerRegistry, requesterId: string, other: Handle
 }
 
 test("a node learns the handlers of a node that is down from a third, and forgets them with the member", () => {
-  const [a, b, c] = [registry(), registry(), registry()];
+  const a = registry();
+  const b = registry();
+  const c = registry();
   a.declare([party("s")], 1);
   exchange(a, "a", b, "b");
   exchange(c, "c", b, "b");
@@ -26,7 +28,8 @@ test("a node learns the handlers of a node that is down from a third, and forget
 });
 
 test("the options of the newest release hold, and a late sync message changes nothing", () => {
-  const [a, b] = [registry(), registry()];
+  const a = registry();
+  const b = registry();
   b.declare([party("s", 10, 1)], 1);
   const late = b.syncMessage("b");
   a.declare([party("s", 20, 2)], 1);
@@ -37,7 +40,9 @@ test("the options of the newest release hold, and a late sync message changes no
 });
 
 test("a node whose clock and disk have gone back is still believed", () => {
-  const [before, restored, other] = [registry(), registry(), registry()];
+  const before = registry();
+  const restored = registry();
+  const other = registry();
   before.declare([party("old")], 5000);
   exchange(before, "a", other, "b");
   restored.declare([party("new")], 1000);
@@ -75,7 +80,8 @@ test("a candidate's options wait for its promotion, and an event is kept if any 
 test.each([5000, 2 ** 52, Number.MAX_SAFE_INTEGER])(
   "a false declaration of version %d about a node does not last",
   (version) => {
-    const [a, b] = [registry(), registry()];
+    const a = registry();
+    const b = registry();
     const askDue = (): void => {
       for (const node of b.beginExchanges([{ id: "a", startedAtMs: 1 }], 0)) {
         exchange(b, "b", a, node);
@@ -102,7 +108,8 @@ test("a newer release on another node sets a handler's retries, keys and needs, 
   const release = (sinceMs: number, options: object): Party => {
     return { service: "s", sinceMs, events: JSON.stringify({ take: { on: "found", ...options } }) };
   };
-  const [own, other] = [registry(), registry()];
+  const own = registry();
+  const other = registry();
   const newer = { retries: 0, shardBy: "account", needs: { cpu: 2 }, only: ["none"] };
   own.declare([release(1, { retries: 5, shardBy: "key", only: ["a", "b"] })], 1);
   other.declare([release(2, newer)], 1);

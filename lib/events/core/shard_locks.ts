@@ -44,7 +44,9 @@ export class ShardLocks {
     if (locks === undefined) this.#locks.set(handler, locks = new Map());
     let lock = locks.get(shard);
     if (lock === undefined) {
-      const [keys, claims, claimants] = [new Set<string>(), new Map(), new Map()];
+      const keys = new Set<string>();
+      const claims = new Map();
+      const claimants = new Map();
       locks.set(shard, lock = { handler, shard, keys, instance: "", wanted: 0, hasRun: false, claims, claimants });
     }
     return lock;

@@ -84,7 +84,10 @@ export class ShardMap {
     let best = -1;
     for (const consumer of side) {
       const rank = mixBits(this.#byId.get(consumer.id)!.hash ^ salt);
-      if (rank > best) [owner, best] = [consumer, rank];
+      if (rank > best) {
+        owner = consumer;
+        best = rank;
+      }
     }
     const passed: Consumer[] = [];
     while (owner !== undefined && !passed.includes(owner)) {

@@ -26,7 +26,8 @@ function owners(consumers: readonly Consumer[], needs?: Handling["needs"]): stri
 
 test("shards are spread evenly, and one more instance takes its share from the others and moves nothing else", () => {
   const four = ["a/s@1", "a/s@2", "b/s@1", "c/s@1"].map((id) => consumer(id));
-  const [before, after] = [owners(four), owners([consumer("b/s@2"), ...four])];
+  const before = owners(four);
+  const after = owners([consumer("b/s@2"), ...four]);
   for (const { id } of four) expect(before.filter((one) => one === id).length).toBeWithin(210, 300);
   const moved = after.filter((id, shard) => id !== before[shard]);
   expect(new Set(moved)).toEqual(new Set(["b/s@2"]));

@@ -56,7 +56,9 @@ test("a changed expression has missed nothing", () => {
 });
 
 test("the run of a silent node holds up the next until its timeout, and is free once the node is removed", () => {
-  const [a, b, schedule] = [new ScheduleCore("a", 0), new ScheduleCore("b", 0), every(MINUTE)];
+  const a = new ScheduleCore("a", 0);
+  const b = new ScheduleCore("b", 0);
+  const schedule = every(MINUTE);
   const claimed = a.review(undefined, schedule, [], viewAt(1))!;
   const { id } = claimed.runs[0]!;
   const started = a.admit(claimed, id, []) as ScheduleRecord;
@@ -68,7 +70,9 @@ test("the run of a silent node holds up the next until its timeout, and is free 
 });
 
 test("a live node without the service stays the publisher of its run, and watches it", () => {
-  const [a, c, schedule] = [new ScheduleCore("a", 0), new ScheduleCore("c", 0), every(DAY)];
+  const a = new ScheduleCore("a", 0);
+  const c = new ScheduleCore("c", 0);
+  const schedule = every(DAY);
   const record = withRun(a.review(undefined, schedule, [], viewAt(0))!, { id: "x", atMs: START_MS, publisher: "c" });
   expect(a.review(record, schedule, [], viewAt(1))).toEqual(record);
   expect(c.reviewAtMs(record, schedule, viewAt(1))).toBe(0);
@@ -76,7 +80,8 @@ test("a live node without the service stays the publisher of its run, and watche
 });
 
 test("the runner ends a failed run in one step, and a drop replaces its error", () => {
-  const [a, schedule] = [new ScheduleCore("a", 0), every(MINUTE)];
+  const a = new ScheduleCore("a", 0);
+  const schedule = every(MINUTE);
   const claimed = a.review(undefined, schedule, [], viewAt(1))!;
   const { id, atMs } = claimed.runs[0]!;
   const started = a.admit(claimed, id, []) as ScheduleRecord;
@@ -88,7 +93,8 @@ test("the runner ends a failed run in one step, and a drop replaces its error", 
 
 test("a clock before the last run does not count, unless most clocks are there", () => {
   const record = new ScheduleCore("a", 0).review(undefined, every(MINUTE), [], viewAt(1));
-  const [rightMs, oldMs] = [START_MS + HOUR, START_MS - 7 * DAY];
+  const rightMs = START_MS + HOUR;
+  const oldMs = START_MS - 7 * DAY;
   const agreed = (ownMs: number, ...othersMs: number[]): number => agreedWallMs(ownMs, othersMs, record, 0);
   expect([agreed(rightMs, oldMs), agreed(oldMs, rightMs)]).toEqual([rightMs, 0]);
   expect([agreed(rightMs + DAY, rightMs), agreed(rightMs, oldMs, oldMs)]).toEqual([rightMs, oldMs]);

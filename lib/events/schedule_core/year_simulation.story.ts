@@ -49,10 +49,8 @@ function playYear(
         if (random.withProbability(0.2)) switchOff(node, near(), length());
         if (random.withProbability(0.2)) during(near(), length(), (isCut) => node.isCut = isCut);
       }
-      const [node, errorMs] = [
-        random.pick(nodes),
-        random.pick([0, 0, 20 * SECOND, -HOUR, 3 * HOUR, 900 * DAY, -START_MS]),
-      ];
+      const node = random.pick(nodes);
+      const errorMs = random.pick([0, 0, 20 * SECOND, -HOUR, 3 * HOUR, 900 * DAY, -START_MS]);
       during(near() - MINUTE, length(), (isWrong) => node.clockErrorMs = isWrong ? errorMs : 0);
     }
     expected.push(atMs);

@@ -42,7 +42,8 @@ function handlersOf(parties: Party[]): readonly KnownHandler[] {
 
 /** Follows a schedule for three hours. Expects a status at all times, and only records that can be written. */
 function follow(handler: KnownHandler, record?: ScheduleRecord): void {
-  const [schedule, core] = [scheduleOf(handler), new ScheduleCore("ann", 0)];
+  const schedule = scheduleOf(handler);
+  const core = new ScheduleCore("ann", 0);
   for (let steadyMs = 0; schedule !== undefined && steadyMs < 3 * HOUR; steadyMs += HOUR) {
     const view = { wallMs: NOW_MS + steadyMs, steadyMs, hosts: ["ann"], live: ["ann"], isMember: () => false };
     const { status } = scheduleStatus(handler, { schedule, record, problem: undefined }, String, view.wallMs);

@@ -16,7 +16,8 @@ export class CpuMemoryMeter {
     const last = this.#last;
     const atMs = performance.now();
     if (last !== undefined && atMs - last.atMs < FRESH_MS) return last.resources;
-    let [idle, all] = [0, 0];
+    let idle = 0;
+    let all = 0;
     for (const { times } of cpus()) {
       idle += times.idle;
       all += times.user + times.nice + times.sys + times.irq + times.idle;

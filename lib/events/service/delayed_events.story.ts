@@ -21,7 +21,8 @@ const TOMORROW = { key: "k", dueAtMs: NOW_MS + DAY };
 let folder: string;
 let nodes: Map<string, Node>;
 eachInFolder((made) => {
-  [folder, nodes] = [made, new Map()];
+  folder = made;
+  nodes = new Map();
   setSystemTime(NOW_MS);
 });
 afterEach(() => void setSystemTime());

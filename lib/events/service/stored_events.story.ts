@@ -140,7 +140,8 @@ test("after a lost answer a drained node holds the rest back and tries again, an
   await using bob = await Node.open("bob", ann);
   await bob.publish(["k1", "k2", "k3"], PAGE_BYTES_MAX / 2);
   using setPaused = spyOn(EventCore.prototype, "setPaused");
-  const [retry, lastPage] = [Promise.withResolvers<boolean>(), Promise.withResolvers<void>()];
+  const retry = Promise.withResolvers<boolean>();
+  const lastPage = Promise.withResolvers<void>();
   bob.untilDrained = () => retry.promise;
   bob.afterPage = () => Promise.reject(new CellError("ABORTED", "the answer is lost"));
   expect((await Array.fromAsync(bob.stored.handOverEvents()))[0]!.problem).toContain("the answer is lost");

@@ -13,7 +13,9 @@ let ann: InMemoryNode, bob: InMemoryNode, cid: InMemoryNode;
 
 beforeEach(() => {
   cluster = new InMemoryCluster();
-  [ann, bob, cid] = [cluster.join("ann"), cluster.join("bob"), cluster.join("cid")];
+  ann = cluster.join("ann");
+  bob = cluster.join("bob");
+  cid = cluster.join("cid");
 });
 afterEach(() => cluster[Symbol.dispose]());
 
@@ -168,7 +170,8 @@ describe("settings", () => {
     cluster.allowed = ["ann", "cid"];
     cid.state = "dead";
     const artifacts = await write(ann, undefined, secret("A", "1"));
-    [ann.state, cid.state] = ["dead", "up"];
+    ann.state = "dead";
+    cid.state = "up";
     expect(await start(cid, artifacts)).toEqual({ A: "1" });
   });
 

@@ -54,7 +54,9 @@ export class ArtifactManager {
   #kept: readonly KeptArtifactSet[] = [];
 
   constructor({ cluster, packages, folder, key }: ArtifactManagerOptions) {
-    [this.#cluster, this.#packages, this.#key] = [cluster, packages, key];
+    this.#cluster = cluster;
+    this.#packages = packages;
+    this.#key = key;
     this.#store = new EnvelopeStore(folder);
     this.#fetcher = new Fetcher(cluster, packages, this.#store, key);
     this.retained = new RetainedSecrets(folder, key);

@@ -8,7 +8,8 @@ import { Envelope, type Reader, READERS_MAX } from "./secret_envelope.ts";
 import { SealKey, WRAPPED_BYTES } from "./node_seal_key.ts";
 import { asEnvelope } from "./secret_envelope_store.ts";
 
-const [ann, bob] = [new SealKey(), new SealKey()];
+const ann = new SealKey();
+const bob = new SealKey();
 const reader = (name: string, { publicKey }: SealKey): Reader => ({ id: name, name, sealKey: publicKey });
 
 test("the public key is that of RFC 7748, section 6.1", () => {

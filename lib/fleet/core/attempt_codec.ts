@@ -37,7 +37,8 @@ export function writeAttempt(writer: ByteWriter, attempt: Attempt | undefined): 
 export function readAttempt(reader: ByteReader): Attempt | undefined {
   const state = readChoice(reader, STATES, "the attempt");
   if (state === "none") return undefined;
-  const [release, reason] = [reader.hex(8, "a release"), readText(reader)];
+  const release = reader.hex(8, "a release");
+  const reason = readText(reader);
   if (state === "standby" && release === OWED_RELEASE) return HOOK_OWED;
   if (state === "failed" && reason.startsWith(FAILED_HOOK_PREFIX)) return { state, release, reason, hook: "failed" };
   const hook = STARTING_HOOKS.find((one) => state === "starting" && reason === HOOK_REASONS[one]);

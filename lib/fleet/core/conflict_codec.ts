@@ -50,7 +50,9 @@ export function writeConflict(writer: ByteWriter, body: ConflictOnWire): void {
 
 /** Reads a conflict, or the record that travels as one. Throws `MalformedError`. */
 export function readConflict(reader: ByteReader, kind: Conflict["kind"]): ConflictOnWire {
-  const [winner, node, change] = [reader.hex(8, "the winner"), readWord(reader), readWord(reader)];
+  const winner = reader.hex(8, "the winner");
+  const node = readWord(reader);
+  const change = readWord(reader);
   const atMs = reader.uint48("the time");
   if (kind === "size-conflict" && change === SITE_CHANGE) return readSite(reader, serviceName(node), atMs);
   if (kind === "size-conflict" && change === APP_CHANGE) return readApp(reader, serviceName(node), atMs);
@@ -58,7 +60,9 @@ export function readConflict(reader: ByteReader, kind: Conflict["kind"]): Confli
   if (kind !== "code-conflict" || change !== SECRET_CHANGE) return { kind, winner, node, change, atMs };
   const phase = readChoice(reader, SECRET_PHASES, "the phase");
   const { hasEarlier } = readFlags(reader, ["hasEarlier"]);
-  const [life, name, value] = [reader.uint32("the life"), readWord(reader), readSecretValue(reader, atMs)];
+  const life = reader.uint32("the life");
+  const name = readWord(reader);
+  const value = readSecretValue(reader, atMs);
   const earlier = hasEarlier ? readSecretValue(reader, reader.uint48("the earlier time")) : undefined;
   return { kind: "secret", release: winner, phase, service: serviceName(node), life, name, value, earlier };
 }
@@ -81,7 +85,8 @@ function writeExtension(writer: ByteWriter, { type, version, key, atMs, payload 
 
 /** The payload is the whole rest, so a node that refreshes the record of a later version of Cell loses nothing. */
 function readExtension(reader: ByteReader, type: string, atMs: number): ExtensionRecord {
-  const [version, key] = [reader.uint8("the version"), readWord(reader)];
+  const version = reader.uint8("the version");
+  const key = readWord(reader);
   const payload = reader.view(reader.left, "the payload");
   const extension = { kind: "extension", type, version, key, atMs, payload } as const;
   if (!isWithinBounds(extension)) throw new MalformedError("an extension has an invalid type, or is too long");
@@ -100,8 +105,10 @@ function writeApp(writer: ByteWriter, record: AppRecord): void {
 
 function readApp(reader: ByteReader, service: string, deploy: number): AppRecord {
   const { isPending, hasSizing } = readFlags(reader, ["isPending", "hasSizing"]);
-  const [app, life] = [readWord(reader), reader.uint32("the life")];
-  const [step, release] = [reader.uint16("the step"), reader.uint32("the release")];
+  const app = readWord(reader);
+  const life = reader.uint32("the life");
+  const step = reader.uint16("the step");
+  const release = reader.uint32("the release");
   const sizing = hasSizing ? readSizing(reader) : undefined;
   return { kind: "app", service, app, isPending, life, deploy, step, release, sizing };
 }

@@ -83,7 +83,8 @@ export function copyPlanOf(
   const owner = reports.values().find(({ status: { copy } }) => copy?.state === "owner" && copy.epoch === ownersEpoch);
   const avoided = owner && usable.every(readsIntermittentCopies) ? intermittent?.get(owner.node.id) : undefined;
   const candidates = bestFirst(usable, ({ node, status: { copy, hasLease }, isFresh }) => {
-    const [isOwner, isCurrent] = [copy!.state === "owner", copy!.epoch >= ownersEpoch];
+    const isOwner = copy!.state === "owner";
+    const isCurrent = copy!.epoch >= ownersEpoch;
     // Rank a data copy from an epoch before the owner's last, so that it never displaces the owner. Its node may not
     // know yet that the copy was dropped.
     return [

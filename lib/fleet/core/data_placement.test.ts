@@ -251,7 +251,8 @@ test("beside an earlier release the size record says never, in the same version 
 /** One fault, or one command that does not say to leave files. */
 function disturb(world: SimulatedFleet, chance: Random, sizing: Partial<Sizing>, word: string): void {
   const { network } = world.gossip;
-  const [node, other] = [chance.pick(world.nodes), chance.pick(world.nodes)];
+  const node = chance.pick(world.nodes);
+  const other = chance.pick(world.nodes);
   const command = (act: () => void) => () => node.isUp && !node.core.spreader.isListening && act();
   try {
     chance.pick([

@@ -120,7 +120,8 @@ export class DataReturn {
 
   /** Returns the new `movesId`; undefined if the service's record has no room for the moves. */
   #writeMoves({ service, size }: Plan, moves: readonly Move[]): VersionId | undefined {
-    const [{ records }, lineage] = [this.core, derivedLineage(size)];
+    const { records } = this.core;
+    const lineage = derivedLineage(size);
     const next = { ...size, ...lineage, moves, movesId: lineage.id };
     if (!fitsIntoRecord(next)) return undefined;
     records.publish(records.draft(service, next, 0, true));

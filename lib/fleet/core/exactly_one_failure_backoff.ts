@@ -24,7 +24,8 @@ export class ExactlyOneFailureBackoff {
    */
   note(plan: Plan, failure: ActionFailure | undefined, nowMs: number): void {
     this.#failure = failure?.state === "failed" ? failure : undefined;
-    [this.#goal, this.#untilMs] = [goalOf(plan), nowMs + PAUSE_MS];
+    this.#goal = goalOf(plan);
+    this.#untilMs = nowMs + PAUSE_MS;
   }
 
   /**

@@ -40,7 +40,8 @@ export class RandomTurns {
   /** Whether the exchange that begins now goes to a random member. */
   take(nowMs: number): boolean {
     if (nowMs < this.lastAtMs + this.#pauseMs) return false;
-    [this.lastAtMs, this.#pauseMs] = [nowMs, RANDOM_MS_MAX];
+    this.lastAtMs = nowMs;
+    this.#pauseMs = RANDOM_MS_MAX;
     return true;
   }
 }

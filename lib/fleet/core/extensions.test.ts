@@ -12,12 +12,17 @@ import { SAMPLE_CONFLICT, SAMPLE_EXTENSION, SAMPLE_SIZE, SAMPLE_TIME_MS } from "
 import { SimulatedFleet } from "./testing/simulated_fleet.ts";
 
 const REPORT: ExtensionType = { name: "example", version: 1, signers: "members" };
-const [ANN, BOB, STRANGER] = ["aa".repeat(16), "bb".repeat(16), "cc".repeat(16)];
-const [ONE, TWO, NOTHING] = [Uint8Array.of(1), Uint8Array.of(2), new Uint8Array()];
+const ANN = "aa".repeat(16);
+const BOB = "bb".repeat(16);
+const STRANGER = "cc".repeat(16);
+const ONE = Uint8Array.of(1);
+const TWO = Uint8Array.of(2);
+const NOTHING = new Uint8Array();
 
 /** The node ann, which knows bob. */
 function ann(stored: StoredEntry[] = []): { records: RecordStore; extensions: Extensions; clock: { nowMs: number } } {
-  const [authority, clock] = [new FakeAuthority(), { nowMs: SAMPLE_TIME_MS }];
+  const authority = new FakeAuthority();
+  const clock = { nowMs: SAMPLE_TIME_MS };
   authority.keysOf(BOB, "bob");
   const options = { keys: authority.keysOf(ANN, "ann"), sha256: sha256OfText, wallMs: () => clock.nowMs };
   const records = new RecordStore({ ...options, store() {}, onChange() {}, onWritten() {} }, stored);
@@ -37,7 +42,8 @@ function statements(extensions: Extensions, type = REPORT): string[] {
 test("the longest extension of an unknown type and version is stored as it came", () => {
   const payload = new Uint8Array(EXTENSION_PAYLOAD_BYTES_MAX).fill(0xff);
   const body = { ...SAMPLE_EXTENSION, type: "t".repeat(32), version: 255, key: "k".repeat(128), payload };
-  const [{ records }, bytes] = [ann(), signed(slotSubject(BOB, EXTENSION_SLOTS - 1), body)];
+  const { records } = ann();
+  const bytes = signed(slotSubject(BOB, EXTENSION_SLOTS - 1), body);
   expect(records.take(bytes)).toMatchObject({ body });
   expect([...records.entries()]).toContainEqual({ kind: "record", bytes });
 });
@@ -140,12 +146,14 @@ test("a running node refreshes its old statement of a type that it does not know
 inLongRun("nodes converge on a writer's full slots through crashes, and pass them on without the writer", async () => {
   await forEachFixedSeed(seedCount(1, 5, 100), (random) => {
     const world = new SimulatedFleet({ nodes: 4, later: 1, seed: random.integer(1, 1_000_000) });
-    const [writer, readers] = [world.nodes[0]!, world.nodes.slice(1)];
+    const writer = world.nodes[0]!;
+    const readers = world.nodes.slice(1);
     const { extensions } = writer.core;
     const keys = Array.from({ length: EXTENSION_SLOTS }, (_, index) => `key-${index}`);
     for (const key of keys) extensions.write(REPORT, key, ONE);
     for (let round = 0; round < 4; round++) {
-      const [reader, index] = [random.pick(readers.slice(0, 2)), random.integer(0, keys.length - 1)];
+      const reader = random.pick(readers.slice(0, 2));
+      const index = random.integer(0, keys.length - 1);
       reader.crash();
       expect(() => extensions.write(REPORT, `new-${round}`, ONE)).toThrow("the limit");
       extensions.write(REPORT, keys[index]!, NOTHING);

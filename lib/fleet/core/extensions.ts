@@ -71,7 +71,8 @@ export class Extensions {
    * types, so they outlast the rollback of an upgrade. Frees the slot of a statement that a later one has replaced.
    */
   refresh(): void {
-    const [own, nowMs] = [this.#own(), Math.floor(this.options.wallMs())];
+    const own = this.#own();
+    const nowMs = Math.floor(this.options.wallMs());
     const latest = new Set(latestOf(own));
     for (const record of own) {
       const { subject, clock, body } = record;

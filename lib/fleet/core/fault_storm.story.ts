@@ -47,7 +47,8 @@ function keepOneUp(world: SimulatedFleet): void {
 
 function disturb(world: SimulatedFleet, chance: Random, mayCrash: boolean): void {
   const { network } = world.gossip;
-  const [node, other] = [chance.pick(world.nodes), chance.pick(world.nodes)];
+  const node = chance.pick(world.nodes);
+  const other = chance.pick(world.nodes);
   const half = world.nodes.filter(() => chance.withProbability(0.5)).map(({ gossip }) => gossip.address);
   chance.pick([
     () => mayCrash && node.crash(),
@@ -66,7 +67,8 @@ function disturb(world: SimulatedFleet, chance: Random, mayCrash: boolean): void
 function command(world: SimulatedFleet, chance: Random, word: string): void {
   const ready = world.fleetAgents.filter(({ core, gossip }) => !core.spreader.isListening && !gossip.machine.isStalled);
   if (ready.length === 0) return;
-  const [node, service] = [chance.pick(ready), chance.pick(SERVICES)];
+  const node = chance.pick(ready);
+  const service = chance.pick(SERVICES);
   const keep = chance.pick([1, 1, 2, 3, 6, "every-node"] as const);
   try {
     chance.pick([
@@ -109,7 +111,8 @@ function storm(seed: number): void {
   world.gossip.network.heal();
   for (const node of world.nodes) {
     for (const { gossip } of world.nodes) world.gossip.network.restoreLink(node.gossip.address, gossip.address);
-    [node.host.isDiskFull, node.stepsUntilCrash] = [false, Infinity];
+    node.host.isDiskFull = false;
+    node.stepsUntilCrash = Infinity;
   }
   world.run(10 * SECOND);
   for (const node of world.nodes) {

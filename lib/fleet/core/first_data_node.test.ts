@@ -5,7 +5,8 @@ import { SimulatedFleet } from "./testing/simulated_fleet.ts";
 
 test("only new data without files is pinned to a public node, and only to one that fits", () => {
   const world = new SimulatedFleet({ nodes: [CURRENT, CURRENT] });
-  const [board, vps] = [world.nodes[0]!, world.nodes[1]!];
+  const board = world.nodes[0]!;
+  const vps = world.nodes[1]!;
   vps.traits = { ...CURRENT, isPublic: true };
   vps.core.requestReconcile("gateway");
   board.host.data.add("imported");

@@ -247,7 +247,10 @@ export class FleetCore {
     // A change of the members ends all pauses, so that none delays a fail-over.
     for (const service of this.#pauses.take(this.#isAllDue ? Infinity : nowMs)) this.#due.add(service);
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
-    if (this.#isPublic !== this.options.isPublic()) [this.#isPublic, this.#isAllDue] = [!this.#isPublic, true];
+    if (this.#isPublic !== this.options.isPublic()) {
+      this.#isPublic = !this.#isPublic;
+      this.#isAllDue = true;
+    }
     if (this.#isAllDue || nowMs >= Math.min(this.#downgrades.nextAtMs, this.#programsAtMs)) this.#checkSpecs(nowMs);
     if (this.spreader.isListening) return;
     if (this.#isAllDue) { for (const service of this.#namesToReconcile()) this.#due.add(service); }
@@ -342,7 +345,10 @@ export class FleetCore {
   #checkSpecs(nowMs: number): void {
     this.#publishSpec();
     const hasChanged = this.#downgrades.follow(this.#members, this.records.table, nowMs);
-    if (hasChanged) [this.#membership, this.#isAllDue] = [undefined, true];
+    if (hasChanged) {
+      this.#membership = undefined;
+      this.#isAllDue = true;
+    }
   }
 
   /**
@@ -383,8 +389,10 @@ export class FleetCore {
   #onChange(record: Signed, replaced: Signed | undefined): void {
     const { kind } = record.body;
     if (replaced !== undefined) this.#endorser.onReplaced(replaced, record);
-    if (kind === "node") [this.#membership, this.#isAllDue] = [undefined, true];
-    else if (kind !== "note" && serviceOf(record) !== "") this.#due.add(serviceOf(record));
+    if (kind === "node") {
+      this.#membership = undefined;
+      this.#isAllDue = true;
+    } else if (kind !== "note" && serviceOf(record) !== "") this.#due.add(serviceOf(record));
     if (kind === "extension" && record.body.type === INTERMITTENT_COPIES.name) this.#isAllDue = true;
     if (hasAuthor(kind) && this.#programsOf(record.subject).length > 0) this.#programsAtMs = -Infinity;
     this.options.onRecord(record);

@@ -15,7 +15,8 @@ const SITE = { service: "hello", isKept: true, pageSha256: "", redirectTo: "shop
 inLongRun("odd payloads give only valid claims, and hide no statement of another node", async () => {
   await forEachFixedSeed(soakSize(15, 1500), (random) => {
     const { world } = withHello({ nodes: [CURRENT, CURRENT] }, {});
-    const [ann, bob] = [world.nodes[0]!.core, world.nodes[1]!.core];
+    const ann = world.nodes[0]!.core;
+    const bob = world.nodes[1]!.core;
     for (let round = 0; round < ROUNDS; round++) {
       const port = { ...portClaim("hello", random.integer(1, PORT_MAX)), isKept: true };
       const site = { ...SITE, hasPassword: random.withProbability(0.5) };
@@ -35,7 +36,8 @@ inLongRun("odd payloads give only valid claims, and hide no statement of another
         );
       }
       world.until(() => ann.records.table.sums.join() === bob.records.table.sums.join(), "both agree", 60 * SECOND);
-      const [claims, statements] = [recordedPortClaims(ann), recordedStatements(ann)];
+      const claims = recordedPortClaims(ann);
+      const statements = recordedStatements(ann);
       for (const { service } of [...claims, ...statements]) expect(service).toMatch(SERVICE_NAME);
       for (const claim of claims) expect(portOf(claim)).toBeWithin(1, PORT_MAX + 1);
       expect(claims).toContainEqual(expect.objectContaining(port));

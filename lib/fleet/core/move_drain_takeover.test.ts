@@ -207,7 +207,8 @@ test("scaled to 0, a service sleeps on one node; the autoscaler's replicas come 
 test("a calm cluster writes no record, and each node wakes a few times a minute", () => {
   const { world } = withHello({ nodes: 3 }, { keep: 2 });
   world.run(2 * MINUTE);
-  const [sums, ticks] = [world.nodes[0]!.core.records.table.sums.slice(), world.ticks];
+  const sums = world.nodes[0]!.core.records.table.sums.slice();
+  const ticks = world.ticks;
   world.run(1 * MINUTE);
   expect(world.nodes[0]!.core.records.table.sums).toEqual(sums);
   expect(world.ticks - ticks).toBeLessThan(3 * 12);

@@ -15,7 +15,8 @@ const CASES: [what: string, days: string, labels: Labels, staysUp: boolean][] = 
 ];
 
 test.each(CASES)("%s", (_, days, labels, staysUp) => {
-  const [absences, lists] = [new NodeAbsences(), days.split(" ")];
+  const absences = new NodeAbsences();
+  const lists = days.split(" ");
   lists.forEach((live, day) => absences.setMembers([...live].map((id) => ({ id, isLive: true })), day * DAY));
   expect(absences.staysUp({ id: "c", labels } as MemberNode, lists.length * DAY)).toBe(staysUp);
 });

@@ -34,7 +34,8 @@ class Cluster {
 
   get writer(): OddWriter {
     const { id, name, gossip } = this.cid;
-    const [nodes, clock] = [this.world.nodes.map((node) => node.id), Math.floor(gossip.machine.clock.nowMs)];
+    const nodes = this.world.nodes.map((node) => node.id);
+    const clock = Math.floor(gossip.machine.clock.nowMs);
     return { id, name, nodes, clock, service: "odd", sign: (bytes) => fakeSignature(id, bytes) };
   }
 

@@ -49,7 +49,10 @@ export class PendingAction {
   run(key: string, work: (done: (trouble: string | undefined) => void) => void): void {
     if (this.isRunning || (this.retryAtMs === Infinity ? this.isDone(key) : this.steadyMs() < this.retryAtMs)) return;
     const goal = this.#goal;
-    [this.#key, this.#isDone, this.isRunning, this.retryAtMs] = [key, false, true, Infinity];
+    this.#key = key;
+    this.#isDone = false;
+    this.isRunning = true;
+    this.retryAtMs = Infinity;
     work((trouble) => {
       this.isRunning = false;
       this.#isDone = trouble === undefined;
@@ -67,7 +70,9 @@ export class PendingAction {
 
   /** Clears the failure and the backoff, because the goal was reached or dropped. */
   succeed(): void {
-    [this.failure, this.retryAtMs, this.#failures] = [undefined, Infinity, 0];
+    this.failure = undefined;
+    this.retryAtMs = Infinity;
+    this.#failures = 0;
   }
 
   /** Clears the failure and forgets the last action, so that the next action runs even if it has the same key. */

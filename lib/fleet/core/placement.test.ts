@@ -53,11 +53,11 @@ test("a node that leaves causes only its own replicas to start, and one that joi
   for (const size of SIZES) {
     const all = unevenNodes(size);
     for (const [index, service] of SERVICES.entries()) {
-      const [spread, count, node] = [SPREADS[index % 3]!, 1 + index % 5, all[index % size]!];
-      const [within, without] = [
-        placed(service, all, count, spread),
-        placed(service, all.filter((one) => one !== node), count, spread),
-      ];
+      const spread = SPREADS[index % 3]!;
+      const count = 1 + index % 5;
+      const node = all[index % size]!;
+      const within = placed(service, all, count, spread);
+      const without = placed(service, all.filter((one) => one !== node), count, spread);
       const own = within.filter((id) => id === node.id).length;
       const setting = `${count} of ${service} by ${spread} on ${size} nodes`;
       expect(started(within, without).length, setting).toBe(own);

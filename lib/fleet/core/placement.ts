@@ -90,7 +90,8 @@ export function scoreOf(service: string, { id, capacity }: Candidate, sha256: Sh
  * between C libraries, and two nodes that round differently could place a service differently.
  */
 export function naturalLog(x: number): number {
-  let [mantissa, halvings] = [x, 0];
+  let mantissa = x;
+  let halvings = 0;
   for (; mantissa < Math.SQRT1_2; halvings++) mantissa *= 2;
   // ln(m) = 2 (z + z^3/3 + z^5/5 + ...), and |z| < 0.172 makes the terms beyond z^23 vanish.
   const z = (mantissa - 1) / (mantissa + 1);

@@ -32,7 +32,8 @@ export class PlacementView {
 
   /** Whether placement may choose node `id` for a kept service. */
   mayRunOn(service: string, id: string): boolean {
-    const [node, desired] = [this.core.membership.get(id), this.desiredState(service)];
+    const node = this.core.membership.get(id);
+    const desired = this.desiredState(service);
     return node !== undefined && desired !== undefined &&
       unfitness(node, desired.size.where, desired.authors) === undefined;
   }

@@ -133,7 +133,8 @@ function readSpecies(reader: ByteReader, listed: readonly Release[]): Pick<CodeR
 function readCode(reader: ByteReader): CodeRecord {
   const lineage = readLineage(reader);
   const phase = readChoice(reader, PHASES, "the phase");
-  const [lastNumber, observeMs] = [reader.uint32("the last number"), reader.uint32("the time of observation")];
+  const lastNumber = reader.uint32("the last number");
+  const observeMs = reader.uint32("the time of observation");
   const releases = readList(reader, RELEASES_KEPT + 1, (): Release => ({
     id: reader.hex(8, "a release's id"),
     number: reader.uint32("a release's number"),

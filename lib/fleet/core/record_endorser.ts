@@ -54,7 +54,8 @@ export class RecordEndorser {
     const { records } = context;
     for (const kind of KINDS) {
       const key = keyOf(kind, service, this.self);
-      const [own, other] = [this.#displaced.get(key), records.table.get(kind, service)];
+      const own = this.#displaced.get(key);
+      const other = records.table.get(kind, service);
       this.#displaced.delete(key);
       if (own === undefined || other === undefined || own.author?.id !== this.self) continue;
       if (other.author?.id === this.self && isOutcomeOf(own.body, other.body)) records.endorse(other);
@@ -72,7 +73,8 @@ export class RecordEndorser {
    */
   endorse(plan: Plan, rolloutResult: CodeRecord | undefined, { records, membership }: PlanContext): void {
     for (const kind of KINDS) {
-      const [record, body] = [records.table.get(kind, plan.service)!, kind === "code" ? rolloutResult : undefined];
+      const record = records.table.get(kind, plan.service)!;
+      const body = kind === "code" ? rolloutResult : undefined;
       if (body === undefined && records.writers.get(record.writer)?.isVouched) continue;
       if (deputyOf(authorsOf(record, records), plan, membership) === this.self) records.endorse(record, body);
     }
@@ -196,7 +198,8 @@ function isOutcomeOf(own: RecordBody, other: RecordBody): boolean {
  * other forever.
  */
 function isUsurped(own: Signed, other: Signed, context: PlanContext): boolean {
-  const [ours, theirs] = [authorsOf(own, context.records), authorsOf(other, context.records)];
+  const ours = authorsOf(own, context.records);
+  const theirs = authorsOf(other, context.records);
   const { body } = own;
   const isAtOwn = ({ release, size }: NodeStatus): boolean =>
     body.kind === "code" ? body.releases.some(({ id }) => id === release) : body.kind === "size" && body.id === size;

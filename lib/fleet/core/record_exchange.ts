@@ -112,7 +112,8 @@ function differences(
   const sums = Array.from({ length: BUCKETS }, () => reader.uint48("a sum"));
   lookAt(reader.ascii(SUBJECT_BYTES_MAX, "a service"));
   const buckets: number[] = [];
-  const [first, last]: [number[], number[]] = [[], []];
+  const first: number[] = [];
+  const last: number[] = [];
   for (let index = 0; index < BUCKETS; index++) {
     if (sums[index] === table.sums[index]) continue;
     const bucket = table.bucket(index);
@@ -142,7 +143,8 @@ function writeBatch(writer: ByteWriter, asked: readonly Signed[], records: Recor
 
 function readBatch(reader: ByteReader, { writers }: RecordStore, take: TakeRecords): void {
   readList(reader, BATCH_RECORDS_MAX, () => {
-    const [node, certificate] = [reader.hex(16, "a writer"), reader.block(ITEM_BYTES_MAX, "a certificate")];
+    const node = reader.hex(16, "a writer");
+    const certificate = reader.block(ITEM_BYTES_MAX, "a certificate");
     const known = writers.get(node)?.certificate;
     const isKnown = known?.length === certificate.length && known.every((byte, index) => byte === certificate[index]);
     if (!isKnown) writers.accept(Uint8Array.from(certificate));

@@ -41,7 +41,8 @@ function watchPairs(world: SimulatedFleet): Set<string> {
 
 test("only a few members connect to a node that joins", () => {
   const { world } = withHello({ nodes: NODES, later: 1 }, { keep: "every-node" });
-  const [pairs, newcomer] = [watchPairs(world), world.nodes.at(-1)!];
+  const pairs = watchPairs(world);
+  const newcomer = world.nodes.at(-1)!;
   newcomer.start();
   world.settle();
   expect([...pairs].filter((pair) => pair.endsWith(newcomer.id)).length).toBeLessThanOrEqual(3);
@@ -56,7 +57,8 @@ test("a node at rest keeps its partner", () => {
 
 test("many changes of a node that was cut off reach all nodes soon after its return", () => {
   const { world } = withHello({ nodes: NODES }, { keep: 1 });
-  const [laptop, others] = [world.nodes[0]!, world.nodes.slice(1)];
+  const laptop = world.nodes[0]!;
+  const others = world.nodes.slice(1);
   world.gossip.network.partition([[laptop.gossip.address]]);
   for (let index = 0; index < 10; index++) laptop.keep(`service-${index}`, "v1");
   world.run(90 * SECOND);

@@ -60,7 +60,8 @@ function exchange(caller: RecordStore, other: RecordStore): number {
 }
 
 test("the longest record of each kind fits into a broadcast", () => {
-  const [name, release] = ["n".repeat(63), SAMPLE_CODE.releases[0]!];
+  const name = "n".repeat(63);
+  const release = SAMPLE_CODE.releases[0]!;
   const ann = new Bench().recordStore(name);
   const failure = { node: name, reason: "é".repeat(1000) };
   const labels = Object.fromEntries(Array.from({ length: 16 }, (_, index) => [`key-${index + 10}`, "v".repeat(9)]));
@@ -101,7 +102,9 @@ test("a reason reaches other nodes without characters that a terminal obeys", ()
 
 test("forged, oversized, far-future and foreign records are dropped and counted", () => {
   const bench = new Bench();
-  const [ann, bob, removed] = [bench.recordStore("ann"), bench.recordStore("bob"), bench.recordStore("old")];
+  const ann = bench.recordStore("ann");
+  const bob = bench.recordStore("bob");
+  const removed = bench.recordStore("old");
   const { bytes } = ann.draft("hello", SAMPLE_SIZE);
   const ofRemoved = removed.draft("hello", SAMPLE_SIZE);
   bench.authority.removed.add(ofRemoved.writer);
@@ -133,7 +136,8 @@ test("forged, oversized, far-future and foreign records are dropped and counted"
 
 test("no damaged record is taken, and no damaged exchange throws anything but a MalformedError", () => {
   const bench = new Bench();
-  const [ann, bob] = [bench.recordStore("ann"), bench.recordStore("bob")];
+  const ann = bench.recordStore("ann");
+  const bob = bench.recordStore("bob");
   const chance = new Random(1);
   const damaged = (bytes: Uint8Array): Uint8Array => {
     const at = chance.integer(0, bytes.length - 1);
@@ -159,7 +163,8 @@ test("no damaged record is taken, and no damaged exchange throws anything but a 
 
 test("records of one moment are ordered by their bytes, the same way on every node", () => {
   const bench = new Bench();
-  const [ann, bob] = [bench.recordStore("ann"), bench.recordStore("bob")];
+  const ann = bench.recordStore("ann");
+  const bob = bench.recordStore("bob");
   written(ann, SAMPLE_SIZE);
   const higher = written(bob, { ...SAMPLE_SIZE, id: "ff".repeat(8), keep: 7 });
   exchange(bob, ann);
@@ -169,7 +174,9 @@ test("records of one moment are ordered by their bytes, the same way on every no
 
 test("the end of a roll-out replaces its beginning, and wins against no later release", () => {
   const bench = new Bench();
-  const [ann, bob, cid] = [bench.recordStore("ann"), bench.recordStore("bob"), bench.recordStore("cid")];
+  const ann = bench.recordStore("ann");
+  const bob = bench.recordStore("bob");
+  const cid = bench.recordStore("cid");
   const rolling = written(cid, SAMPLE_CODE);
   for (const recordStore of [ann, bob]) recordStore.take(rolling.bytes);
   const later = written(bob, { ...SAMPLE_CODE, id: "01".repeat(8), parent: SAMPLE_CODE.id, generation: 3 });
@@ -184,7 +191,8 @@ test("the end of a roll-out replaces its beginning, and wins against no later re
 
 test("an exchange brings both nodes everything in bounded batches, with the certificates of absent writers", () => {
   const bench = new Bench();
-  const [ann, bob] = [bench.recordStore("ann"), bench.recordStore("bob")];
+  const ann = bench.recordStore("ann");
+  const bob = bench.recordStore("bob");
   const cid = bench.recordStore("cid", { isKnown: () => false });
   for (let index = 0; index < 3 * BATCH_RECORDS_MAX; index++) bob.take(written(ann, SAMPLE_SIZE, `s${index}`).bytes);
   written(cid, SAMPLE_CODE);
@@ -197,7 +205,8 @@ test("an exchange brings both nodes everything in bounded batches, with the cert
 test("a record outlives its writer's certificate, but none is taken from after its end", () => {
   const bench = new Bench();
   bench.authority.notAfterMs = bench.nowMs + 1 * MINUTE;
-  const [ann, bob] = [bench.recordStore("ann"), bench.recordStore("bob")];
+  const ann = bench.recordStore("ann");
+  const bob = bench.recordStore("bob");
   const inTime = written(ann, SAMPLE_CODE);
   bench.nowMs += 2 * DELETION_KEPT_MS;
   expect(bob.take(inTime.bytes)).toMatchObject({ subject: "hello" });
@@ -206,7 +215,8 @@ test("a record outlives its writer's certificate, but none is taken from after i
 
 test("a deletion is remembered for 91 days; then it goes with the service's size, and a kept service stays", () => {
   const bench = new Bench();
-  const [ann, bob] = [bench.recordStore("ann"), bench.recordStore("bob")];
+  const ann = bench.recordStore("ann");
+  const bob = bench.recordStore("bob");
   for (const service of ["gone", "kept"]) for (const body of [SAMPLE_SIZE, SAMPLE_CODE]) written(ann, body, service);
   const old = ann.table.get("code", "gone")!;
   const deletion = written(ann, REMOVED, "gone");
@@ -223,7 +233,8 @@ test("a deletion is remembered for 91 days; then it goes with the service's size
 test("a node reads its records and their writers back from its file, but no note", () => {
   const bench = new Bench();
   const stored: StoredEntry[] = [];
-  const [ann, bob] = [bench.recordStore("ann"), bench.recordStore("bob", { stored })];
+  const ann = bench.recordStore("ann");
+  const bob = bench.recordStore("bob", { stored });
   for (const body of [SAMPLE_CODE, REMOVED, { kind: "note", bytes: Uint8Array.of(1) } as const]) {
     bob.take(written(ann, body).bytes);
   }
@@ -235,7 +246,8 @@ test("a node reads its records and their writers back from its file, but no note
 
 test("one writer cannot fill a node's memory", () => {
   const bench = new Bench();
-  const [ann, bob] = [bench.recordStore("ann"), bench.recordStore("bob")];
+  const ann = bench.recordStore("ann");
+  const bob = bench.recordStore("bob");
   const note = ann.draft("s", { kind: "note", bytes: new Uint8Array() });
   for (let index = 0; index < WRITER_RECORDS_MAX; index++) bob.table.put({ ...note, subject: `s${index}` });
   expect(bob.take(note.bytes)).toBe("surplus");

@@ -30,7 +30,10 @@ export class RolloutTracker {
     // fail.
     const starts = live.map((node) => `${node}@${reports.get(node)?.node.startedAtMs}`);
     const change = [plan.releases[0]?.id, size.id, ...starts].join();
-    if (change !== this.#change) [this.#change, this.#changedAtMs] = [change, nowMs];
+    if (change !== this.#change) {
+      this.#change = change;
+      this.#changedAtMs = nowMs;
+    }
     if (trial !== undefined) this.#triedAtMs = nowMs;
     const ofRelease = (node: string): WaveProgress => {
       const state = attemptOf(reports.get(node), trial)?.state;

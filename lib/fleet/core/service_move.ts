@@ -27,7 +27,8 @@ export function movedSizing(
 ): Sizing {
   const { service } = plan;
   const { context, self } = core;
-  const [source, target] = [context.membership.get(from), context.membership.get(to)];
+  const source = context.membership.get(from);
+  const target = context.membership.get(to);
   const refuse = (why: string): never => {
     throw refusal(`moving ${service} from ${source?.name ?? from} to ${target?.name ?? to}: ${why}`);
   };

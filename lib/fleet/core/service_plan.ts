@@ -111,7 +111,8 @@ export interface Plan extends DesiredState {
 
 /** Returns a service's desired state, or undefined until both its code and size records have arrived. */
 export function desiredStateOf(service: string, records: RecordStore): DesiredState | undefined {
-  const [code, size] = [records.table.get("code", service), records.table.get("size", service)];
+  const code = records.table.get("code", service);
+  const size = records.table.get("size", service);
   if (code === undefined || size === undefined) return undefined;
   const authors = [code, size].flatMap((one) => authorsOf(one, records));
   return { service, code: code.body, size: sizeWith(size, code.body, records), authors };

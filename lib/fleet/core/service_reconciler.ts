@@ -173,7 +173,8 @@ export class ServiceReconciler {
    * time. If it forgot the failure, the plan would choose it again at once.
    */
   #awaitsRetry({ plan, local, before }: StepInput, nowMs: number): boolean {
-    const [{ retryAtMs }, [release]] = [this.#action, plan.releases];
+    const { retryAtMs } = this.#action;
+    const [release] = plan.releases;
     if (local !== undefined || retryAtMs === Infinity || nowMs >= retryAtMs) return false;
     if (before.attempt?.release !== release?.id || before.size !== plan.size.id) return false;
     const isUnable = (id: string): boolean => {
@@ -274,7 +275,8 @@ export class ServiceReconciler {
 
   #run(input: StepInput, order: Order): NodeStatus {
     const { plan, local, before } = input;
-    const [{ size }, { release }] = [plan, order];
+    const { size } = plan;
+    const { release } = order;
     const isPending = local?.awaitingBeforeRelease?.includes(release.id) === true;
     // Repeat the order to the supervisor when the state of the `before_release` hook changes, but only while the
     // release waits for that hook. Repeating the order later would reinstall a failed release.

@@ -73,7 +73,8 @@ export class SettingsRepair {
     const successor = needed ? nextRecoveryNodeOf(plan, leases) : recoveryNodeOf(plan, self, leases);
     const isDue = needed !== undefined || successor !== undefined;
     if (!isDue || !mayWriteFor(self, authors, membership)) return void this.pending.delete(service);
-    const [ids, known] = [`${code.id} ${code.phase} ${size.id}`, this.pending.get(service)];
+    const ids = `${code.id} ${code.phase} ${size.id}`;
+    const known = this.pending.get(service);
     if (known?.ids === ids && nowMs < known.nextAtMs) return;
     this.pending.set(service, { ids, nextAtMs: nowMs + REPAIR_AFTER_MS });
     if (known?.ids === ids) return successor ? this.#beginRecovery(plan, successor) : this.#repair(plan, needed!);
@@ -84,7 +85,8 @@ export class SettingsRepair {
   }
 
   #beginRecovery({ service, size }: Plan, successor: MemberNode): void {
-    const [{ records }, lineage] = [this.core, derivedLineage(size)];
+    const { records } = this.core;
+    const lineage = derivedLineage(size);
     const where = [...new Set([...size.where, COPIES_CONDITION])];
     const sizing = changedSizing(size, { where, keep: "exactly-one" });
     const next = { ...size, ...sizing, ...lineage, moves: [{ node: successor.id, replicas: 1 }], movesId: lineage.id };
@@ -97,7 +99,8 @@ export class SettingsRepair {
   }
 
   #repair(plan: Plan, needed: readonly string[]): void {
-    const [{ service, code, size, trial }, { records, self }] = [plan, this.core];
+    const { service, code, size, trial } = plan;
+    const { records, self } = this.core;
     // A node that is cut off may have only one of a command's two records.
     const { context } = this.core;
     const areAuthorsLive = plan.authors.every(({ id }) => context.membership.get(id)?.isLive);
@@ -107,7 +110,8 @@ export class SettingsRepair {
       return records.endorse(records.table.get("code", service)!, undone);
     }
     const kept = size.where.filter((condition) => !isMachineTerm(condition) || KEPT_CONDITIONS.includes(condition));
-    const [where, lineage] = [[...new Set([...kept, ...needed])], derivedLineage(size)];
+    const where = [...new Set([...kept, ...needed])];
+    const lineage = derivedLineage(size);
     const changes = new ServiceChanges(this.core, () => lineage.id, this.options.wallMs);
     const sizing = changes.sizing(service, { where, keep: "exactly-one" });
     const safe = sizing.hasCopies ? ifFilesStay(service, sizing, changes) : pinnedToLastOwner(plan, sizing);

@@ -104,7 +104,8 @@ export function hasForeignSubject({ subject, body, writer }: Signed, sha256: Sha
 
 /** Whether two bodies have the same bytes. */
 export function isSameBody(one: RecordBody, other: RecordBody): boolean {
-  const [first, second] = [new ByteWriter(128), new ByteWriter(128)];
+  const first = new ByteWriter(128);
+  const second = new ByteWriter(128);
   writeBody(first, one);
   writeBody(second, other);
   return compareBytes(first.finish(), second.finish()) === 0;

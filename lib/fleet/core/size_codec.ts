@@ -68,7 +68,8 @@ function writeTrial(writer: ByteWriter, { release, keep, before, home }: SizeTri
 }
 
 function readTrial(reader: ByteReader, { where, moves, policy }: Sizing): SizeTrial {
-  const [release, keep] = [reader.hex(8, "the release on trial"), readKeep(reader)];
+  const release = reader.hex(8, "the release on trial");
+  const keep = readKeep(reader);
   const flags = readFlags(reader, ["hasHome", "isSameWhere", "isSameMoves", "isSamePolicy"]);
   const home = flags.hasHome ? reader.hex(16, "a node") : undefined;
   const before = {
@@ -115,7 +116,8 @@ function writeKeep(writer: ByteWriter, keep: Keep): void {
 }
 
 function readKeep(reader: ByteReader): Keep {
-  const [mode, count] = [readChoice(reader, MODES, "the mode"), readCount(reader) ?? 0];
+  const mode = readChoice(reader, MODES, "the mode");
+  const count = readCount(reader) ?? 0;
   return mode === "number" ? count : mode;
 }
 

@@ -70,7 +70,8 @@ test("a full disk on a spare node causes no loop while no node may sign the undo
     capacity: at === 0 ? 100 : 1,
   }));
   const { world } = withHello({ nodes }, { keep: 1, where: ["side=a"] });
-  const [ann, spare] = [world.nodes[0]!, world.nodes[1]!];
+  const ann = world.nodes[0]!;
+  const spare = world.nodes[1]!;
   spare.host.isDiskFull = true;
   ann.keep("hello", "bad", { where: ["side=b"] });
   world.until(() => world.nodes.every(({ core }) => core.plan("hello")!.before !== undefined), "all have the trial");

@@ -23,7 +23,9 @@ export function substitutesOf(
   among: (nodes: readonly MemberNode[]) => Shares,
 ): Shares | undefined {
   const substitutes = new Map<string, number>();
-  for (let [chosen, left] = [ownShares, candidates]; unable.some((id) => chosen.has(id));) {
+  let chosen = ownShares;
+  let left = candidates;
+  while (unable.some((id) => chosen.has(id))) {
     left = left.filter(({ id }) => !chosen.has(id) || !unable.includes(id));
     chosen = among(left);
     if (chosen.size === 0) return undefined;

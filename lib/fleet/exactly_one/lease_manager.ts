@@ -212,12 +212,14 @@ export class LeaseManager {
   }
 
   #tell(service: string, entry: Entry): void {
-    const [fence, problem] = [this.fenceOf(service), this.problem(service)];
+    const fence = this.fenceOf(service);
+    const problem = this.problem(service);
     if (fence === entry.fence && problem === entry.problem) return;
     const lease = entry.renewer.isExempt ? "needs no lease" : "has the lease";
     if (fence !== undefined) this.options.log(`${service}: this node ${lease}, with fence ${fence}`);
     else if (problem !== undefined) this.options.log(`${service}: no lease: ${problem}`);
-    [entry.fence, entry.problem] = [fence, problem];
+    entry.fence = fence;
+    entry.problem = problem;
     this.options.onChange(service);
   }
 

@@ -172,7 +172,11 @@ export class LeaseRenewer {
     this.#writeExempt();
     if (!this.isWanted && this.#permit !== undefined && nowMs >= this.#vacateAtMs) {
       this.#vacateAtMs = nowMs + VACATE_MS;
-      if (this.slot.vacate()) [this.#spent, this.#permit, this.#dueAtMs] = [this.#permit.lease, undefined, nowMs];
+      if (this.slot.vacate()) {
+        this.#spent = this.#permit.lease;
+        this.#permit = undefined;
+        this.#dueAtMs = nowMs;
+      }
     }
     if (this.#asked !== undefined || this.isOver || nowMs < this.#dueAtMs) return undefined;
     const request: StoreRequest = this.#spent !== undefined
@@ -223,7 +227,8 @@ export class LeaseRenewer {
 
   /** Writes the permit of an exempt worker, unless it is unchanged. */
   #writeExempt(lease: number = this.#permit?.lease ?? NO_LEASE): void {
-    const [exemption, permit] = [this.#exemption, this.#permit];
+    const exemption = this.#exemption;
+    const permit = this.#permit;
     if (exemption === undefined || (permit === undefined && !this.isWanted)) return;
     if (lease === NO_LEASE) this.#leasedUntilMs = 0;
     const isWritten = permit?.untilMs === ENDLESS_MS && permit.lease === lease && permit.fence === exemption.fence &&
@@ -240,7 +245,8 @@ export class LeaseRenewer {
       if (!isAlone && this.#wasAlone !== false) this.slot.setSoleCopy(undefined);
       this.slot.write(permit);
       if (isAlone) this.slot.setSoleCopy(permit.fence);
-      [this.#permit, this.#wasAlone] = [permit, isAlone];
+      this.#permit = permit;
+      this.#wasAlone = isAlone;
     } catch (error) {
       this.#permit = undefined;
       this.failure = toCellError(error).message;

@@ -26,7 +26,8 @@ function calmSimulation(seed: number): { simulation: LeaseSimulation; ann: Simul
 }
 
 test(`never two workers in ${PARTITIONS} partitions`, () => {
-  let [partitions, takeovers] = [0, 0];
+  let partitions = 0;
+  let takeovers = 0;
   forEachSeed(
     { file: import.meta.path, test: "never two", count: PARTITIONS / PARTITIONS_PER_SEED },
     (seed) => {

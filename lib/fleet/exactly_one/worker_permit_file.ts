@@ -68,7 +68,8 @@ export class WorkerPermitFile implements PermitSlot {
 
   /** Writes an endless permit anew if its file was deleted and its worker has ended. No renewal would notice the loss. */
   restore(): void {
-    const [file, permit] = [this.#file, this.#permit];
+    const file = this.#file;
+    const permit = this.#permit;
     if (permit?.untilMs !== ENDLESS_MS || !file?.isRemoved || !file.tryLock()) return;
     this.#file = PermitFile.create(this.service);
     file.close();

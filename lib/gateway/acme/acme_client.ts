@@ -75,10 +75,8 @@ export class AcmeClient implements CertificateAuthority {
       "GET",
       url,
     );
-    const [startMs, endMs] = [
-      timeMsOf(json.suggestedWindow?.start),
-      timeMsOf(json.suggestedWindow?.end),
-    ];
+    const startMs = timeMsOf(json.suggestedWindow?.start);
+    const endMs = timeMsOf(json.suggestedWindow?.end);
     return startMs < endMs ? { startMs, endMs, retryAfterMs } : undefined;
   }
 

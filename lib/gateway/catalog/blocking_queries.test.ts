@@ -6,7 +6,9 @@ const HELD_MAX = 100;
 
 /** Answers whose bodies are the values of a map. */
 function catalog() {
-  const [changed, stopping, bodies] = [new Notifier(), new AbortController(), new Map<string, string>()];
+  const changed = new Notifier();
+  const stopping = new AbortController();
+  const bodies = new Map<string, string>();
   const queries = new BlockingQueries(changed, stopping.signal, HELD_MAX);
   const counts = { rendered: 0 };
   const render = (key: string) => () => (counts.rendered++, bodies.get(key) ?? "[]");
@@ -26,8 +28,10 @@ function catalog() {
 
 test("a change wakes the clients of its answer with a higher index, and no others", async () => {
   using all = catalog();
-  const [hello, shop] = [all.read("hello"), all.read("shop")];
-  const [forHello, forShop] = [all.next("hello", hello.index), all.next("shop", shop.index)];
+  const hello = all.read("hello");
+  const shop = all.read("shop");
+  const forHello = all.next("hello", hello.index);
+  const forShop = all.next("shop", shop.index);
   all.set("hello", "[1]");
   const answer = (await forHello)!;
   expect(answer.body).toBe("[1]");
@@ -80,7 +84,8 @@ test("held requests are bounded, and a change renders their answer once", async 
 
 test("an answer that was forgotten gets a higher index, and one that is awaited is not forgotten", () => {
   using all = catalog();
-  const [hello, shop] = [all.read("hello"), all.read("shop")];
+  const hello = all.read("hello");
+  const shop = all.read("shop");
   void all.next("shop", shop.index);
   for (let count = 0; count < REMEMBERED_MAX; count++) all.read(`other-${count}`);
   expect(all.read("hello").index).toBeGreaterThan(hello.index);

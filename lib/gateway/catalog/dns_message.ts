@@ -86,7 +86,9 @@ function readSections(reader: MessageReader): Omit<Query, "id" | "flags"> {
   let edns: { payloadBytes: number; version: number } | undefined;
   for (let index = 0; index < records; index++) {
     const isRoot = reader.skipName();
-    const [type, payloadBytes, version] = [reader.uint16(), reader.uint16(), reader.uint16() & 0xff];
+    const type = reader.uint16();
+    const payloadBytes = reader.uint16();
+    const version = reader.uint16() & 0xff;
     reader.uint16();
     reader.skip(reader.uint16());
     if (type !== TYPE.OPT) continue;

@@ -47,11 +47,9 @@ async function repliesOf(socket: Socket): Promise<Buffer[]> {
 }
 
 test("a datagram has the size that its client takes", async () => {
-  const [plain, edns, large] = [
-    await overUdp(srvQuery()),
-    await overUdp(srvQuery(1232)),
-    await overUdp(srvQuery(8192)),
-  ];
+  const plain = await overUdp(srvQuery());
+  const edns = await overUdp(srvQuery(1232));
+  const large = await overUdp(srvQuery(8192));
   expect(plain.length).toBeLessThanOrEqual(512);
   expect(edns.length).toBeWithin(513, 1233);
   expect([plain, edns, large].map((reply) => headerOf(reply).isTruncated)).toEqual([true, true, false]);

@@ -89,7 +89,9 @@ export class PublicNode {
   /** Takes a gateway's settings, and returns its certificates; null if the `version` that it has loaded is current. */
   certificatesFor(gateway: PublicGateway, version: string): CertificateSet | null {
     if ((["acmeUrl", "acmeEmail", "acmeCa"] as const).some((name) => gateway[name] !== this.gateway[name])) {
-      [this.#authority, this.#renewers, this.#view] = [this.options.authorityFor(gateway), new Map(), undefined];
+      this.#authority = this.options.authorityFor(gateway);
+      this.#renewers = new Map();
+      this.#view = undefined;
     }
     this.gateway = gateway;
     this.#loadedVersion = version;

@@ -65,7 +65,8 @@ export class RecordExchange {
     const gateways = this.gateways();
     this.#asked = idsOf(gateways);
     this.#dueAtMs = this.steadyMs() + EXCHANGE_MS;
-    const [peers, excluded]: [string[], string[]] = [[], []];
+    const peers: string[] = [];
+    const excluded: string[] = [];
     await mapConcurrent(gateways, PEERS_AT_ONCE, async (gateway) => {
       try {
         const theirs = await gateway.agent().certificateVersions();
@@ -79,7 +80,8 @@ export class RecordExchange {
         else if (code !== "NOT_FOUND") this.#dueAtMs = this.steadyMs() + RETRY_MS;
       }
     });
-    [this.peers, this.excluded] = [peers, excluded.sort()];
+    this.peers = peers;
+    this.excluded = excluded.sort();
   }
 
   async #exchange(gateway: PeerGateway, theirs: readonly { key: string; version: string }[]): Promise<void> {

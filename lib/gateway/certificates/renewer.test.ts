@@ -59,7 +59,8 @@ test("two orders at once do not spoil each other's challenge", async () => {
   const { world, ann, bob } = worldOf("ann", "bob");
   world.isAuthorityAway = true;
   await world.run(MINUTE);
-  [world.isAuthorityAway, world.isPartitioned] = [false, true];
+  world.isAuthorityAway = false;
+  world.isPartitioned = true;
   world.onStep = () => world.isPartitioned = world.orders.length < 2;
   await world.run(2 * HOUR, HOUR);
   expect(world.orders.map(({ chain }) => chain !== undefined)).toEqual([true, true]);
@@ -86,7 +87,8 @@ test.each([-400, -50, 70, 400])(
 test("a node whose clock is too far behind to reach the authority says so", async () => {
   const { world, ann } = worldOf("ann");
   await world.run(SECOND);
-  [ann.skewMs, ann.reachesAuthority] = [-world.nowMs, false];
+  ann.skewMs = -world.nowMs;
+  ann.reachesAuthority = false;
   ann.boot();
   await world.run(SECOND);
   expect(ann.domain().error).toStartWith("the clock of this node says 1970");
@@ -168,7 +170,8 @@ test.each(chooseSeeds(seedCount(2, 20, 200)))(
     world.lifeMs = 15 * MINUTE;
     await world.run(SECOND);
     for (let renewal = 1; renewal <= 6; renewal++) {
-      const [before, fatal] = [world.orders.length, random.pick(STEPS)];
+      const before = world.orders.length;
+      const fatal = random.pick(STEPS);
       const endMs = world.nodes[0]!.domain().expiresAt!.getTime();
       world.onStep = (step, node) => void (step === fatal && world.nodes.every(({ agent }) => agent) && node.crash());
       await world.run(endMs - world.nowMs - 310 * SECOND, 10 * SECOND);

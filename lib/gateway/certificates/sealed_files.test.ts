@@ -7,7 +7,8 @@ import { sealedFiles } from "./sealed_files.ts";
 
 test("records are encrypted on the disk, and a damaged one costs only itself", async () => {
   await using _home = new TestHome();
-  const [folder, log] = [keysDirectory(), [] as string[]];
+  const folder = keysDirectory();
+  const log = [] as string[];
   const files = sealedFiles(folder, (line) => log.push(line));
   await files.write({ key: "one", version: "1", json: "PRIVATE KEY" });
   const first = join(folder, readdirSync(folder).find((name) => name.endsWith(".sealed"))!);

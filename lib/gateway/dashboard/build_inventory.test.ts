@@ -45,7 +45,8 @@ function certified(days: number | null, error: string | null = null): Answers {
 }
 
 test("a site's requests add up over the gateways for an hour, and only 5xx are errors", () => {
-  const [pi, vps] = [new RequestHistory(), new RequestHistory()];
+  const pi = new RequestHistory();
+  const vps = new RequestHistory();
   const counts = (count: number) => [200, 404, 503].map((status) => ({ service: "hello", status, count }));
   for (const count of [1, 3]) pi.add(counts(count));
   vps.add(counts(10));

@@ -218,7 +218,8 @@ test("the warnings of a kept service are shown, and dead letters belong to their
 });
 
 test("a follower's note is a warning of its service, and writes that fail are a problem", () => {
-  const [note, outage] = ["files that differed from the owner's are in /x", "writes fail, because 1 of 2 is in sync"];
+  const note = "files that differed from the owner's are in /x";
+  const outage = "writes fail, because 1 of 2 is in sync";
   const scene = new Scene().run(3, {
     pi: (second) => ({ ...WELL(second), findings: [`hello: ${outage}`].map(findingOfOlderLine) }),
     vps: (second) => ({ ...WELL(second), findings: [`notes: ${note}`].map(findingOfOlderLine) }),

@@ -45,7 +45,8 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
     );
   const recent = placed((facts) => facts.work());
   const allWork = recent.flatMap(({ work }) => work);
-  const [now, lately] = [byService(recent), byService(placed((facts) => facts.failingWork()))];
+  const now = byService(recent);
+  const lately = byService(placed((facts) => facts.failingWork()));
   const names = [...new Set([...places.keys(), ...kept.keys()])].sort();
 
   const troubles = [
@@ -92,7 +93,8 @@ interface ServiceParts {
 function serviceRow(name: string, { rows, places: reported, work, kept, isRole, troubles }: ServiceParts): ServiceRow {
   const places = [...reported, ...emptyPlaces(kept, reported)];
   const sum = (key: "up" | "wanted") => places.reduce((total, place) => total + place[key], 0);
-  const [up, wanted] = [sum("up"), kept === undefined ? sum("wanted") : kept.isStopped ? 0 : kept.wanted];
+  const up = sum("up");
+  const wanted = kept === undefined ? sum("wanted") : kept.isStopped ? 0 : kept.wanted;
   const isLacking = places.some(({ state }) => state === "lost" || state === "unknown");
   return {
     name,

@@ -62,7 +62,8 @@ export function callRows(
   );
   const keys = new Set(calls.filter(({ to }) => levels.has(to)).map(({ from, to }) => keyOf(from, to)));
   return [...keys].sort().map((key) => {
-    const [to, from] = [key.slice(0, key.indexOf(" ")), key.slice(key.indexOf(" ") + 1)];
+    const to = key.slice(0, key.indexOf(" "));
+    const from = key.slice(key.indexOf(" ") + 1);
     const rates = added(parts.get(key) ?? []);
     const isFailing = rates.errorsPerSecond >= rates.callsPerSecond * FAULT_SHARE_WARN;
     return { from, to, ...rates, level: rates.callsPerSecond === 0 ? "off" : isFailing ? levels.get(to)! : "ok" };

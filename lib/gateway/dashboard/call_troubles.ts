@@ -109,7 +109,8 @@ function slowness(service: string, now: readonly InstanceWork[], usualMicros: nu
 
 function faultsOf(work: readonly Work[], isFault = (code: string) => FAULTS.has(code)): Faults {
   const rates = new Map<string, number>();
-  let [all, faults] = [0, 0];
+  let all = 0;
+  let faults = 0;
   for (const { calls, errors, outcomes, perSecond } of work) {
     all += calls * perSecond;
     if (errors === 0) continue;

@@ -133,7 +133,8 @@ function isOnlyStarting({ holders, fileProblems = [] }: KeptService): boolean {
  */
 export function stopTroubles(service: string, places: readonly Place[], kept: KeptService | undefined): Trouble[] {
   if (!(kept?.isStopped ?? places.every(({ state }) => state === "stopped"))) return [];
-  const [nodes, detail] = [places.map(({ node }) => node), `cell restart ${service} starts it again`];
+  const nodes = places.map(({ node }) => node);
+  const detail = `cell restart ${service} starts it again`;
   return [{
     ...kindOf("service-stopped"),
     service,

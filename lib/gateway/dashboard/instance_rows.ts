@@ -45,7 +45,8 @@ export function placesOf(facts: NodeFacts, rows: readonly PlacedInstance[]): Pla
   const deployed = new Map(report?.services.map((status) => [status.name, status]));
   const running = Map.groupBy(rows, ({ service }) => service);
   return [...new Set([...deployed.keys(), ...running.keys()])].map((service) => {
-    const [status, own] = [deployed.get(service), running.get(service) ?? []];
+    const status = deployed.get(service);
+    const own = running.get(service) ?? [];
     const up = own.filter(({ state }) => state === "up").length;
     const isResting = status?.state === "idle" || status?.state === "stopped";
     const state = (isResting ? undefined : endStateOf(facts)) ?? status?.state ?? own[0]!.state;
@@ -75,7 +76,8 @@ function reportedRows(facts: NodeFacts, { readings, instances, findings }: NodeR
   const known = new Map(instances.map((status) => [status.instance, status]));
   const work = Map.groupBy(facts.work(), ({ instance }) => instance);
   return [...new Set([...known.keys(), ...live.keys()])].map((instance) => {
-    const [reading, status] = [live.get(instance), known.get(instance)];
+    const reading = live.get(instance);
+    const status = known.get(instance);
     const told = status?.state ?? "up";
     const state = told === "up" && facts.silentInstances.has(instance) ? "silent" : told;
     const { cpuShare, ...rates } = figuresOf(work.get(instance) ?? []);

@@ -18,7 +18,8 @@ test("all pages share few questions, and a failed one costs only its own answer"
     ({ isSelf }) => isSelf ? Promise.resolve(agent) : tooOld(),
     (line) => lines.push(line),
   );
-  const [pi, vps] = [fakeMember("pi"), fakeMember("vps")];
+  const pi = fakeMember("pi");
+  const vps = fakeMember("vps");
   for (let nowMs = 0; nowMs < MINUTE; nowMs += SECOND) {
     await Promise.all([collector.refresh([pi, vps], nowMs), collector.refresh([pi, vps], nowMs)]);
   }

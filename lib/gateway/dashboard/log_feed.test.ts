@@ -100,7 +100,8 @@ test("a feed follows a bounded number of logs, only the ones that its viewer may
 
 test("a stream of lines ends its source once, when the client leaves or its token is revoked", async () => {
   for (const how of ["leaves", "revoked"]) {
-    let [lines, ends] = [0, 0];
+    let lines = 0;
+    let ends = 0;
     const revoked = new AbortController();
     const source = { next: () => ({ line: ++lines }), [Symbol.dispose]: () => void ends++ };
     const reader = jsonLinesStream(source, 1, [revoked.signal]).body!.getReader();

@@ -14,7 +14,8 @@ export class RequestHistory {
   /** Ends a step. `counts` are the totals since the gateway's start. */
   add(counts: readonly RequestCount[]): void {
     for (const [service, own] of Map.groupBy(counts, ({ service }) => service)) {
-      const [requests, errors] = [totalOf(own), totalOf(own.filter(({ status }) => status >= 500))];
+      const requests = totalOf(own);
+      const errors = totalOf(own.filter(({ status }) => status >= 500));
       const before = this.#services.get(service);
       const longer = (key: "requests" | "errors", total: number): number[] =>
         [total - (before?.[key] ?? 0), ...before?.recent[key] ?? []].slice(0, POINTS_MAX);

@@ -23,7 +23,8 @@ function work(service: string, calls: number, micros = 15): Work {
 test("a page that gets only new points has the last hour, as one that has just opened", () => {
   const history = new ServiceHistory();
   const none: Graphs = { stepMs: 0, points: new Map() };
-  let [graphs, steps] = [none, 0];
+  let graphs = none;
+  let steps = 0;
   for (let step = 1; step <= 2 * POINTS_MAX + 9; step++) {
     history.add([
       work("hello", step),

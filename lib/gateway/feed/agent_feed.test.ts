@@ -142,7 +142,8 @@ test("the stream ends with its signal, even while its readings hang", async () =
 describe.each([["an agent with the stream", false], ["an older agent", true]])("%s", (_, isOlder) => {
   test("confirms the sites with one reading for many requests", async () => {
     const feed = await following(new FakeAgent(isOlder));
-    [agent.published, agent.siteReads] = [[SHOP], 0];
+    agent.published = [SHOP];
+    agent.siteReads = 0;
     await Promise.all(Array.from({ length: 100 }, () => feed.confirm(10, MINUTE)));
     expect([feed.state.sites, agent.siteReads]).toEqual([[SHOP], 1]);
   });

@@ -71,7 +71,8 @@ class UpdateStream {
         await this.#queued.after(seen, this.#ended, alignedDelayMs(KEEPALIVE_MS));
         if (this.#ended.aborted) return await firstToEnd;
         const update = this.#unsent;
-        [seen, this.#unsent] = [this.#queued.count, {}];
+        seen = this.#queued.count;
+        this.#unsent = {};
         yield update;
       }
     } finally {

@@ -39,7 +39,8 @@ function gzipped(bytes: Uint8Array<ArrayBuffer>): Request {
 }
 
 inLongRun("an unpacked body counts until its call is over", async () => {
-  const [bodies, packed] = [new RequestBodies(), Bun.gzipSync(LONGEST)];
+  const bodies = new RequestBodies();
+  const packed = Bun.gzipSync(LONGEST);
   const running = Array.from({ length: RECEIVING_BYTES_MAX / BODY_BYTES_MAX }, () => gzipped(packed));
   for (const request of running) await bodies.text(request);
   await expect(bodies.text(gzipped(packed))).rejects.toMatchObject({ code: "RESOURCE_EXHAUSTED" });
@@ -51,7 +52,8 @@ test("other work goes on between the lines of a long body", async () => {
   const blank = Buffer.alloc(BODY_BYTES_MAX, "\n");
   for (const lines of [new RequestBodies().lines(gzipped(Bun.gzipSync(blank))), linesOf(blank.toString())]) {
     await lines.next();
-    let [count, hadTurn] = [0, false];
+    let count = 0;
+    let hadTurn = false;
     setImmediate(() => hadTurn = true);
     for await (const _ of lines) if (hadTurn || ++count === 10_000) break;
     expect(count).toBeLessThan(10_000);

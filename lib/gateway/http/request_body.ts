@@ -78,7 +78,9 @@ export class RequestBodies {
 
   async *#pieces(request: Request, kind: "whole" | "lines"): AsyncGenerator<Uint8Array, void, void> {
     const parts: Uint8Array[] = [];
-    let [heldBytes, countedBytes, beganAtMs] = [0, 0, 0];
+    let heldBytes = 0;
+    let countedBytes = 0;
+    let beganAtMs = 0;
     let gauge: NestingGauge | undefined;
     const hold = (part: Uint8Array): void => {
       if (heldBytes === 0) beganAtMs = performance.now();
@@ -94,7 +96,8 @@ export class RequestBodies {
     const take = (): Uint8Array => Buffer.concat(parts.splice(0));
     const giveBack = (): void => {
       this.#receivingBytes -= countedBytes;
-      [heldBytes, countedBytes] = [0, 0];
+      heldBytes = 0;
+      countedBytes = 0;
     };
     const chunks = encodingOf(request) === "gzip" ? unpacked(chunksOf(request)) : chunksOf(request);
     const read = async (): Promise<Uint8Array | void> => {
@@ -131,7 +134,7 @@ export class RequestBodies {
 
 /** Yields the lines of a text lazily. */
 export async function* linesOf(text: string): AsyncGenerator<string, void, void> {
-  for (let [at, count] = [0, 1]; at < text.length; count++) {
+  for (let at = 0, count = 1; at < text.length; count++) {
     const end = text.indexOf("\n", at);
     yield text.slice(at, end === -1 ? undefined : end);
     at = end === -1 ? text.length : end + 1;

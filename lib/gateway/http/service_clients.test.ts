@@ -10,7 +10,9 @@ function clientsOf(...names: string[]): ServiceClients {
 test("streams are bounded for each token and in all, and no connection gets more than it carries", async () => {
   await using _home = new TestHome();
   const clients = clientsOf();
-  const [first, second, third] = [{ ...OPEN_GRANT }, { ...OPEN_GRANT }, { ...OPEN_GRANT }];
+  const first = { ...OPEN_GRANT };
+  const second = { ...OPEN_GRANT };
+  const third = { ...OPEN_GRANT };
   const places = Array.from({ length: STREAMS_PER_GRANT_MAX }, () => clients.slotForStream("shop", first));
   expect(() => clients.slotForStream("shop", first)).toThrow("too many streams");
   while (places.length < STREAMS_MAX) places.push(clients.slotForStream("shop", second));

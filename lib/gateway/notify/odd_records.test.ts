@@ -27,7 +27,8 @@ eachInFolder((made) => folder = made);
 
 /** A node that does not run its rounds, and so sends no request. */
 function nodeAt(path: string): NotifyNode {
-  const [ended, log] = [AbortSignal.abort(), expect.unreachable];
+  const ended = AbortSignal.abort();
+  const log = expect.unreachable;
   const environment = { self: () => SELF, steadyMs: () => 0, wallMs: () => 0 };
   return new NotifyNode({ ...environment, path, ended, log, peers: () => [], isOut: () => false });
 }

@@ -59,7 +59,8 @@ export class ProblemFinder {
 
   /** Returns the unreachable node, from `away`, whose outage explains a trouble; undefined if none does. */
   #causeOf(trouble: Trouble, away: readonly string[], nowMs: number): string | undefined {
-    const [key, missing] = [effectKeyOf(trouble), trouble.missing ?? 0];
+    const key = effectKeyOf(trouble);
+    const missing = trouble.missing ?? 0;
     const known = this.#effects.get(key);
     let node = evidentCause(trouble, away);
     const awaitsFailover = nowMs - this.#noMajorityAtMs <= ONSET_MS_MAX;

@@ -31,12 +31,14 @@ export class FirstHeadersLimit implements Disposable {
     // Listing needs a free descriptor.
     const descriptors = orElse(ownDescriptors, undefined);
     if (descriptors === undefined) return;
-    const [served, unanswered] = [new Set<number>(), new Set<number>()];
+    const served = new Set<number>();
+    const unanswered = new Set<number>();
     for (const { peerPort, idleMs, sentMsAgo, shutDown } of peerConnections([this.port], descriptors)) {
       if (this.#served.has(peerPort)) served.add(peerPort);
       else if (this.#unanswered.has(peerPort) && sentMsAgo >= this.limitMs) shutDown();
       else if (idleMs < sentMsAgo) unanswered.add(peerPort);
     }
-    [this.#served, this.#unanswered] = [served, unanswered];
+    this.#served = served;
+    this.#unanswered = unanswered;
   }
 }

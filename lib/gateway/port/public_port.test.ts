@@ -15,7 +15,8 @@ import { PublicPort, type ServedCertificate } from "./public_port.ts";
 
 const HOST = "127.0.0.1";
 const authority = await OwnAuthority.create();
-const [SHOP, WILDCARD] = [await certificate("shop.example.com"), await certificate("*.example.com")];
+const SHOP = await certificate("shop.example.com");
+const WILDCARD = await certificate("*.example.com");
 const CLIENT = { ca: authority.root, servername: SHOP.host };
 const NEVER = new Promise<void>(() => {});
 
@@ -148,7 +149,8 @@ describe.if(process.platform === "linux")("on Linux", () => {
   test("new certificates close no connection", async () => {
     const opened = await open([SHOP]);
     const { port } = opened;
-    const [silent, idle] = [await dial(port), await dialTls(port)];
+    const silent = await dial(port);
+    const idle = await dialTls(port);
     await ask(idle);
     const http2 = connectHttp2(`https://${HOST}:${port}`, CLIENT);
     const askHttp2 = async (): Promise<string> => String(await once(http2.request({ ":path": "/" }), "data"));

@@ -22,7 +22,8 @@ export interface CanaryCookie {
 
 /** Returns a request's cookie for a service; undefined if it is missing or malformed. */
 export function readCookie(service: string, headers: Headers): CanaryCookie | undefined {
-  const [name, cookies] = [nameOf(service), headers.get("cookie")];
+  const name = nameOf(service);
+  const cookies = headers.get("cookie");
   if (!cookies?.includes(name)) return undefined;
   const found = new RegExp(`(?:^|;) *${name}=(\\d{1,9})-(\\d{1,4})(?:-(\\w{1,32}))?(?:;|$)`).exec(cookies);
   return found === null ? undefined : { overlap: Number(found[1]), lot: Number(found[2]) / LOTS, tag: found[3] };

@@ -11,7 +11,9 @@ let failures: FailureLog;
 
 beforeEach(() => {
   jest.useFakeTimers();
-  [lines, repeats, stopping] = [[], [], new AbortController()];
+  lines = [];
+  repeats = [];
+  stopping = new AbortController();
   failures = new FailureLog({
     log: (line) => lines.push(line),
     logRepeat: (line) => repeats.push(line),

@@ -10,7 +10,8 @@ test.each([
   ["after a cancelled call", "UNAVAILABLE"],
   ["after a failed call", "NOT_FOUND"],
 ])("a 503 that Cell makes %s has one failed span", (when, code) => {
-  const [recorder, stopping] = [new RequestRecorder(undefined), new AbortController().signal];
+  const recorder = new RequestRecorder(undefined);
+  const stopping = new AbortController().signal;
   const proxy = new HttpProxy({ name: "gateway", trustedProxies: [], tracer: undefined, recorder, stopping, log() {} });
   const request = new Request("http://shop/cart/4711?key=secret");
   const span = when === "before any call" ? undefined : recorder.ofSite(request, "shop", "/cart/4711", {});

@@ -54,7 +54,8 @@ export function negotiateGzip(asked: Headers, status: number, headers: Headers, 
  * byte is delayed, and a response that waits holds no compressor, which would take 256 KiB.
  */
 export function gzipEncoder(): (part: ResponsePart) => Uint8Array {
-  let [checksum, totalBytes] = [0, 0];
+  let checksum = 0;
+  let totalBytes = 0;
   return ({ bytes, isLast }) => {
     const pieces: Uint8Array[] = totalBytes === 0 ? [GZIP_HEADER] : [];
     const finishFlush = isLast ? constants.Z_FINISH : constants.Z_SYNC_FLUSH;

@@ -49,7 +49,9 @@ export class SiteDirectory {
   #current(): SiteTable {
     const { sites, rules } = this.feed.state;
     if (sites !== this.#sites || rules !== this.#rules) {
-      [this.#table, this.#sites, this.#rules] = [new SiteTable(sites ?? [], rules), sites, rules];
+      this.#table = new SiteTable(sites ?? [], rules);
+      this.#sites = sites;
+      this.#rules = rules;
     }
     return this.#table;
   }

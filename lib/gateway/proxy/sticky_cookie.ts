@@ -4,7 +4,8 @@ import { isCached, makePrivate } from "./canary_cookie.ts";
 
 /** Returns the `ReleaseAffinity.instance` in a request's cookie; undefined if it is missing or malformed. */
 export function readInstance(service: string, headers: Headers): string | undefined {
-  const [name, cookies] = [nameOf(service), headers.get("cookie")];
+  const name = nameOf(service);
+  const cookies = headers.get("cookie");
   return cookies?.includes(name) ? new RegExp(`(?:^|;) *${name}=(\\w{1,16})(?:;|$)`).exec(cookies)?.[1] : undefined;
 }
 

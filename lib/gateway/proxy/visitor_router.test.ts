@@ -9,7 +9,8 @@ const PAGE = { accept: "text/html,*/*" };
 const FROM_PAGE = { referer: "http://shop.test/" };
 const HTML = { "content-type": "text/html" };
 const HASHED = "/assets/index-Bx3dEf9h.js";
-const [OLD, NEW] = [release("1", "old"), release("2", "new", "on trial")];
+const OLD = release("1", "old");
+const NEW = release("2", "new", "on trial");
 const TRIAL = [OLD, NEW];
 
 function release(key: string, tag: string, state: RunningRelease["state"] = "settled"): RunningRelease {

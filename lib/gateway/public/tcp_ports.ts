@@ -58,7 +58,8 @@ export class TcpPorts implements ListenerGroup {
   }
 
   async #follow(): Promise<void> {
-    const [{ changed }, { signal }] = [this.gateway.view.feed, this.#stopping];
+    const { changed } = this.gateway.view.feed;
+    const { signal } = this.#stopping;
     while (!signal.aborted) {
       const seen = changed.count;
       await this.#review();

@@ -13,7 +13,8 @@ export function ownScope(): NameScope {
 
 /** The application of this process; undefined unless it has a prefix. */
 export function ownApp(): AppNames | undefined {
-  const [name, prefixed] = [process.env[APP_VARIABLE], process.env[PREFIXED_VARIABLE]];
+  const name = process.env[APP_VARIABLE];
+  const prefixed = process.env[PREFIXED_VARIABLE];
   return name && prefixed ? { name, prefixed: prefixed.split(",") } : undefined;
 }
 

@@ -59,7 +59,8 @@ function write(batch: Batch): void {
   // Check the file first, because the agent may have removed it.
   batch.file.checkSize();
   batch.file.writeLines(batch.text, batch.lines);
-  [batch.text, batch.lines] = ["", 0];
+  batch.text = "";
+  batch.lines = 0;
 }
 
 function removeOrphans(exists: (service: string) => boolean): void {

@@ -83,7 +83,8 @@ export class LogTail implements Disposable {
    * there is one, or else at the beginning of the emptied file.
    */
   #afterEmptying(lines: LogLine[]): void {
-    const [position, head] = [this.#position, this.#head];
+    const position = this.#position;
+    const head = this.#head;
     this[Symbol.dispose]();
     if (!this.#open("old")) return;
     const { fd } = this.#file!;

@@ -12,7 +12,8 @@ import { isHungUp, isReadableWithin, makePipe } from "../sys/mod.ts";
 import { installCommand, systemProgram } from "./system_programs.ts";
 
 /** The worker's ends of the pipes. They follow its one other file, and the helper's ends follow them. */
-const [ORDERS_FD, READY_FD] = [4, 5];
+const ORDERS_FD = 4;
+const READY_FD = 5;
 /** Long, since a slow machine must not start a program before its network. `cell exec` has no other limit. */
 const READY_MS_MAX = 5 * MINUTE;
 const TUN_DEVICE = "/dev/net/tun";
@@ -49,7 +50,8 @@ export interface OutboundHelper {
 
 /** Prepares slirp4netns for one sandbox. The caller closes the files. */
 export function outboundHelper(): OutboundHelper {
-  const [orders, ready] = [makePipe(), makePipe()];
+  const orders = makePipe();
+  const ready = makePipe();
   return {
     command: ["/bin/sh", "-c", SCRIPT, "cell-network", systemProgram("slirp4netns") ?? "slirp4netns"],
     options: ["--info-fd", "9"],

@@ -21,10 +21,12 @@ export function removeTree(path: string): void {
  * returns, so a process that exits next leaves nothing.
  */
 export async function discardTree(path: string): Promise<void> {
-  let [bytes, isSmall] = [0, true];
+  let bytes = 0;
+  let isSmall = true;
   for (const size of openFolders(Buffer.from(path))) {
     if ((bytes += Math.max(size, ENTRY_BYTES)) <= SMALL_BYTES_MAX) continue;
-    [bytes, isSmall] = [0, false];
+    bytes = 0;
+    isSmall = false;
     await new Promise(setImmediate);
   }
   return isSmall ? rmSync(path, WHOLE) : promises.rm(path, WHOLE);

@@ -19,7 +19,8 @@ test.each([
 ])("read-only folders that a service has left go with %s, and no link is followed", async (_, remove) => {
   await using place = new TestHome();
   const own = makeOwnFolder();
-  const [cache, outside] = [join(own, "cache"), join(place.folder, "outside")];
+  const cache = join(own, "cache");
+  const outside = join(place.folder, "outside");
   mkdirSync(outside, { mode: 0o500 });
   mkdirSync(join(cache, "closed"), { recursive: true });
   writeFileSync(join(cache, "closed/file"), "");

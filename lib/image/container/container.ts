@@ -217,7 +217,8 @@ export class Container {
   }
 
   #process(ofRun: Readonly<Record<string, string>>): ContainerProcess {
-    const [view, hostname] = [this.#view(), this.#hostname];
+    const view = this.#view();
+    const hostname = this.#hostname;
     const defaults = { PATH: DEFAULT_PATH, HOME: view.user.home, HOSTNAME: hostname, PYTHONUNBUFFERED: "1" };
     // The service's variables replace the addresses, because images give HOST and DB_HOST meanings of their own.
     const { PORT } = this.addresses;

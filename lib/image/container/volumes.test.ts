@@ -8,7 +8,8 @@ let folder: string;
 eachInFolder((path) => folder = path);
 
 test.skipIf(process.platform !== "linux")("the next start completes an interrupted fill of a volume", async () => {
-  const [image, data] = [join(folder, "image"), join(folder, "data")];
+  const image = join(folder, "image");
+  const data = join(folder, "data");
   for (const name of ["a", "b"]) await Bun.write(join(image, "srv", name), name);
   fs.mkdirSync(data);
   const names = (): string[] => fs.readdirSync(join(data, "volumes/srv")).sort();
@@ -29,7 +30,8 @@ test.skipIf(process.platform !== "linux").each([
   { pushed: ["www/uploads/own"], added: ["index", "www/style"] },
   { pushed: ["www/uploads/own", "www/own"], added: [] },
 ])("a volume counts as empty if only a volume within it has files: %j", async ({ pushed, added }) => {
-  const [image, data] = [join(folder, "image"), join(folder, "data")];
+  const image = join(folder, "image");
+  const data = join(folder, "data");
   for (const name of ["index", "www/style", "www/uploads/sample"]) await Bun.write(join(image, "srv", name), name);
   for (const name of pushed) await Bun.write(join(data, "volumes/srv", name), name);
   using _ = await openVolume(data, "/srv", image, ["/srv", "/srv/www/uploads"]);

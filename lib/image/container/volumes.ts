@@ -89,7 +89,8 @@ function isEmptyExcept(folder: string, inner: readonly string[]): boolean {
 function moveMissing(source: string, target: string, inner: readonly string[]): void {
   const present = new Set(readdirSync(target));
   for (const entry of readdirSync(source, { withFileTypes: true })) {
-    const [{ name }, below] = [entry, pathsBelow(entry.name, inner)];
+    const { name } = entry;
+    const below = pathsBelow(entry.name, inner);
     if (!present.has(name)) renameSync(join(source, name), join(target, name));
     else if (entry.isDirectory() && below.length > 0 && !inner.includes(name)) {
       using from = pinPath(source, name, "folder");

@@ -5,7 +5,9 @@ import { MANIFESTS_MAX } from "./limits.ts";
 import { digestOf, isDigest, OCI_TYPES, parseImageReference, summaryOf, surveyImage } from "./mod.ts";
 
 const SEEDS = seedCount(30, 1000, 50_000);
-const [INDEX, MANIFEST, CONFIG] = [digestOf(Buffer.of(1)), digestOf(Buffer.of(2)), digestOf(Buffer.of(3))];
+const INDEX = digestOf(Buffer.of(1));
+const MANIFEST = digestOf(Buffer.of(2));
+const CONFIG = digestOf(Buffer.of(3));
 const NAMES = ["redis", "a/b_c:1.2", `ghcr.io/a/b:v1@${INDEX}`, "localhost:5000/a", "docker://[::1]:80/a", "oci:./a:b"];
 const PLATFORM = { os: "linux", architecture: "amd64", variant: "v2" };
 const DOCUMENTS: Record<string, object> = {

@@ -51,7 +51,8 @@ export function surveyImage(
 ): ImageSurvey {
   const survey: ImageSurvey = { digest, platforms: [], documents: [], missing: [], otherPlatforms: new Set() };
   const open = (digest: string, isManifest: boolean): { fields: Fields; size: number } | undefined => {
-    const [bytes, name] = [read(digest), `the document ${shortDigest(digest)}`];
+    const bytes = read(digest);
+    const name = `the document ${shortDigest(digest)}`;
     if (bytes === undefined) {
       survey.missing.push({ digest, isManifest });
       return undefined;

@@ -42,7 +42,8 @@ function oddLayers(random: Random): TarEntry[][] {
 }
 
 async function unpack(folder: string, layers: readonly TarEntry[][]): Promise<string[]> {
-  const [root, file] = [join(folder, "ours"), join(folder, "layer")];
+  const root = join(folder, "ours");
+  const file = join(folder, "layer");
   mkdirSync(root);
   const writer = new RootWriter(root);
   for (const layer of layers) {
@@ -55,7 +56,8 @@ async function unpack(folder: string, layers: readonly TarEntry[][]): Promise<st
 test.skipIf(lacksTools("umoci"))("odd layers give the tree that umoci gives, or both refuse them", async () => {
   const seeds = { unpacked: 0, refused: 0 };
   await forEachFixedSeed(soakSize(100, 3000), async (random) => {
-    const [cwd, layers] = [mkdtempSync(join(parent, "seed-")), oddLayers(random)];
+    const cwd = mkdtempSync(join(parent, "seed-"));
+    const layers = oddLayers(random);
     writeLayout(cwd, { layers });
     // The umask decides the mode of umoci's implied folders.
     const umoci = await runChild(["sh", "-c", "umask 022; exec umoci raw unpack --rootless --image .:latest theirs"], {

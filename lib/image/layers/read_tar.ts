@@ -30,7 +30,9 @@ export async function readTar(
   handle: (event: ParseEvent, sparseHeaders?: Buffer) => void,
 ): Promise<void> {
   const parser = tarParser();
-  let [readBytes, contentEnd, isInEntry] = [0, 0, false];
+  let readBytes = 0;
+  let contentEnd = 0;
+  let isInEntry = false;
   // The part of the next entry's headers that earlier chunks had.
   let headers: Uint8Array[] = [];
   for await (const chunk of chunks) {
@@ -44,7 +46,10 @@ export async function readTar(
       isInEntry = event.type !== "entryEnd";
       const isSparse = event.type === "entry" && event.entry.type === "SparseFile";
       handle(event, isSparse ? Buffer.concat([...headers, headersUpTo(parser.offset)]) : undefined);
-      if (event.type === "entry") [contentEnd, headers] = [parser.offset + event.entry.size, []];
+      if (event.type === "entry") {
+        contentEnd = parser.offset + event.entry.size;
+        headers = [];
+      }
     }
     if (readBytes - contentEnd > HEADERS_BYTES_MAX) throw invalidImage("the headers of an entry exceed 4 MiB");
     if (readBytes > contentEnd) headers.push(Buffer.from(headersUpTo(readBytes)));

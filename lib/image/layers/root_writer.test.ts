@@ -91,7 +91,8 @@ describe.skipIf(process.platform !== "linux")("RootWriter", () => {
   test.skipIf(process.platform !== "linux").each(["gnu", "0.0", "0.1", "1.0"])(
     "a sparse file of GNU tar keeps its name, bytes and holes, in the format %s",
     async (format) => {
-      const [name, bytes] = ["é".repeat(60), Buffer.alloc(2 * MIB)];
+      const name = "é".repeat(60);
+      const bytes = Buffer.alloc(2 * MIB);
       for (let part = 1; part <= 60; part++) bytes.write(`part ${part}`, part * 30_000);
       writeFileSync(join(folder, "dense"), bytes);
       // The headers then lie in two chunks.

@@ -33,7 +33,8 @@ export class SparseFile {
   /** `headers` has all blocks between the previous entry and this one's body. */
   constructor(headers: Buffer, private readonly bodyBytes: number) {
     const { path, size, map } = readLayout(headers);
-    [this.path, this.size] = [path, size];
+    this.path = path;
+    this.size = size;
     if (map !== undefined) this.#setMap(map);
     else if (bodyBytes === 0) throw invalidMap();
   }
@@ -65,7 +66,8 @@ export class SparseFile {
   #setMap(map: readonly number[]): void {
     const parts = [];
     for (let at = 0, end = 0; at < map.length; at += 2) {
-      const [offset, length] = [map[at]!, map[at + 1]];
+      const offset = map[at]!;
+      const length = map[at + 1];
       if (length === undefined || offset < end || (end = offset + length) > this.size) throw invalidMap();
       parts.push({ offset, length });
     }

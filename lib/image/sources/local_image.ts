@@ -19,7 +19,8 @@ const NAME_ANNOTATIONS = ["org.opencontainers.image.ref.name", "io.containerd.im
 /** An image in an OCI layout or in the format of `docker save`, either as a folder or as an archive. The path starts at `folder`. */
 export async function openLocalImage({ path, tag }: LocalReference, folder: string): Promise<ImageSource> {
   const files = await openLocalFiles(resolve(folder, path));
-  const [index, listing] = [await readJsonFile(files, "index.json"), await readJsonFile(files, "manifest.json")];
+  const index = await readJsonFile(files, "index.json");
+  const listing = await readJsonFile(files, "manifest.json");
   if (index === undefined && listing === undefined) {
     throw invalidImage(
       "it has neither the index.json of an OCI layout nor the manifest.json that `docker save` writes",

@@ -84,7 +84,8 @@ test("redirects and manifests are bounded", async () => {
 });
 
 test("a server may refer to plain HTTP only from loopback to loopback", () => {
-  const [remote, local] = [new URL("https://registry.test"), new URL(registry.origin)];
+  const remote = new URL("https://registry.test");
+  const local = new URL(registry.origin);
   expect(referredUrl("//blobs.test/a?b=%2F", remote).href).toBe("https://blobs.test/a?b=%2F");
   expect(() => referredUrl(registry.origin, remote)).toThrow("loopback");
   for (const url of ["http://blobs.test", "http://127.0.0.1.test", `file://${folder}`]) {

@@ -79,7 +79,8 @@ export class RegistrySession {
     login: string | undefined,
     signal: AbortSignal | undefined,
   ): Promise<string> {
-    const [realm, service] = [challenge.get("realm"), challenge.get("service")];
+    const realm = challenge.get("realm");
+    const service = challenge.get("service");
     if (!realm) {
       throw new CellError("FAILED_PRECONDITION", `${asker.host} asks for a token, but names no server for it`);
     }

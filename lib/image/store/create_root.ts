@@ -10,7 +10,8 @@ export async function createRoot(
   fill: (folder: string) => Promise<void>,
   signal?: AbortSignal,
 ): Promise<void> {
-  const [root, partial] = [pathIn("roots", manifest), `${pathIn("partial", manifest)}.root`];
+  const root = pathIn("roots", manifest);
+  const partial = `${pathIn("partial", manifest)}.root`;
   using _store = await holdStore(signal);
   using _writer = await lockPartial(partial, signal);
   if (existsSync(root)) return;

@@ -20,7 +20,9 @@ function store(name: string): string {
 }
 
 test("pruning spares new, kept and running images, and does nothing during a pull", async () => {
-  const [kept, running, unused] = [store("kept"), store("running"), store("unused")];
+  const kept = store("kept");
+  const running = store("running");
+  const unused = store("unused");
   const keep = new Set([kept]);
   holdRoot(pathIn("roots", running));
   expect(await pruneImages(keep, { isUrgent: true })).toEqual([]);

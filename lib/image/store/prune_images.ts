@@ -52,7 +52,8 @@ function moveUnusedToTrash(
   };
   const removed: string[] = [];
   for (const name of readdirSync(storeFolder("roots"))) {
-    const [digest, root] = [`sha256:${name}`, join(storeFolder("roots"), name)];
+    const digest = `sha256:${name}`;
+    const root = join(storeFolder("roots"), name);
     const isUnused = !neededRoots.has(digest) && isOld(root) && isOld(join(storeFolder("blobs"), name));
     if (isUnused && unlessLocked(root, () => discard(root))) removed.push(digest);
     else for (const blob of blobsOf(digest)) needed.add(blob);

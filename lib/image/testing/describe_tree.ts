@@ -4,7 +4,8 @@ import { join } from "node:path";
 /** A line for each entry below `root`, sorted: "folder/ MODE", "link -> TARGET" or "file MODE xLINKS CONTENT". */
 export function describeTree(root: string, folder = ""): string[] {
   return readdirSync(join(root, folder)).sort().flatMap((name) => {
-    const [path, place] = [join(folder, name), join(root, folder, name)];
+    const path = join(folder, name);
+    const place = join(root, folder, name);
     const stats = lstatSync(place);
     const mode = (stats.mode & 0o7777).toString(8);
     if (stats.isSymbolicLink()) return [`${path} -> ${readlinkSync(place)}`];

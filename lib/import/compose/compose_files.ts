@@ -65,7 +65,8 @@ export class ComposeFiles {
 
   #included(include: Entry): Entry {
     const paths = (entry: Entry): string[] => entry.texts().map((path) => pathIn(this.project, entry, path));
-    const [files, envFiles] = [paths(include.shortOr("path")), paths(include.get("env_file"))];
+    const files = paths(include.shortOr("path"));
+    const envFiles = paths(include.get("env_file"));
     const folder = paths(include.get("project_directory"))[0] ?? dirname(files[0] ?? ".");
     const { variables, at } = include.origin;
     const own = new Map(

@@ -54,7 +54,8 @@ export function connect(
       return false;
     }
     for (const { port = listener.port, at } of own) {
-      const [subject, isExposed] = [`${from.name} cannot reach ${to.name}:${port}`, port !== listener.port];
+      const subject = `${from.name} cannot reach ${to.name}:${port}`;
+      const isExposed = port !== listener.port;
       if (listeners.get(from)?.expose.includes(port!) || (isExposed && port === listeners.get(from)?.port)) {
         notes.demand(at, `${subject}, because it listens at that port itself. Give one another port`);
       } else if (isExposed && ANNOUNCES_ADDRESS.test(to.image ?? "")) {
@@ -74,7 +75,8 @@ export function connect(
   }
 
   return new Map(services.map((from) => {
-    const [listener, used] = [listeners.get(from), services.filter((to) => to !== from && isUsed(from, to))];
+    const listener = listeners.get(from);
+    const used = services.filter((to) => to !== from && isUsed(from, to));
     const atOtherPort = used.filter((to) => listeners.get(to)?.port === listener?.port).map(({ name }) => name);
     return [from, { listener, uses: used.map(({ name }) => name), atOtherPort }];
   }));

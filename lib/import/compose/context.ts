@@ -22,7 +22,8 @@ export interface Context {
 
 /** Reads a project's Compose files with the variables of the shell and of `.env`. Throws INVALID_ARGUMENT. */
 export function openContext(project: ProjectFolder, marker: string): Context {
-  const [notes, passwords] = [new Notes(), new Passwords()];
+  const notes = new Notes();
+  const passwords = new Passwords();
   const shell = new Map(Object.entries({ ...process.env, PWD: project.path }));
   const substitute = (use: Use): string => {
     const { name, value, isRequired, at } = use;
@@ -44,7 +45,8 @@ export function openContext(project: ProjectFolder, marker: string): Context {
   const variables = ofShell.or((name) => dotEnv.get(name)?.text).or(coolifyVariables(text, passwords))
     .or((name) => name === "COMPOSE_PROJECT_NAME" ? project.name : undefined);
 
-  const [files, chosen] = [new ComposeFiles(project, passwords), chosenFiles(project, marker, variables)];
+  const files = new ComposeFiles(project, passwords);
+  const chosen = chosenFiles(project, marker, variables);
   const root = files.load(chosen, { at: marker, folder: dirname(chosen[0]!), variables });
   notes.choices.push(`read ${[...files.names, ...dotEnv.size > 0 ? [".env"] : []].join(", ")}`);
   for (const other of project.list(".").filter((name) => /compose\b.*\.ya?ml$/.test(name) && !files.names.has(name))) {

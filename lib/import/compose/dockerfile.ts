@@ -17,7 +17,8 @@ export interface Dockerfile {
 
 /** Reads the stage `target` of a Dockerfile, or else its last. */
 export function readDockerfile(text: string, target?: string): Dockerfile {
-  const [stages, variables] = [new Map<string, Dockerfile>(), new Map<string, string>()];
+  const stages = new Map<string, Dockerfile>();
+  const variables = new Map<string, string>();
   const empty: Dockerfile = { base: "", ports: [], volumes: [], copied: [], health: "" };
   let stage = structuredClone(empty);
   const lines = text.replace(/^[ \t]*#.*\n/gm, "").replace(/\\[ \t]*\n/g, " ").replace(

@@ -15,7 +15,9 @@ export const DOCKERFILE: ProjectKind = {
 function propose(project: ProjectFolder, marker: string): Proposal {
   const { base, ports, volumes, health } = readDockerfile(project.text(marker)!);
   if (base === "") throw malformed(marker, "expected a line that begins with FROM");
-  const [notes, server, check] = [new Notes(), serverOf(base), healthRequest(health)];
+  const notes = new Notes();
+  const server = serverOf(base);
+  const check = healthRequest(health);
   const port = ports.find((one) => one === check?.port) ?? ports.find(isHttpPort) ?? ports[0] ?? check?.port ??
     server?.port;
   const table = server === undefined && isHttpPort(port) ? "cell.http" : "cell.tcp";

@@ -47,7 +47,8 @@ export function chooseListener(
     portsOf(entry.get(key)).filter(({ isUdp }) => !isUdp).map(({ port }) => port);
   const best = (ports: readonly number[]): number | undefined =>
     ports.find((port) => port === 80) ?? ports.find(isHttpPort) ?? ports[0];
-  const [published, sites] = [tcpPorts("ports"), sitesOf(context, service)];
+  const published = tcpPorts("ports");
+  const sites = sitesOf(context, service);
   const named = mentions.flatMap(({ port }) => port ?? []);
   const isUsed = isNeeded || mentions.length > 0;
   const ofSite = sites[0] && (sites.find(({ port }) => port)?.port ?? check?.port ?? context.sitePort);

@@ -79,7 +79,8 @@ export function hideRepeatedPasswords(context: Context, services: readonly Servi
 
 /** Names the passwords, and decides which of them Cell generates and which the user has to set. */
 export function chooseSecrets({ passwords, notes, otherFiles }: Context, services: readonly Service[]): Secrets {
-  const [names, references] = [new Map<Password, string>(), new Map<Password, string>()];
+  const names = new Map<Password, string>();
+  const references = new Map<Password, string>();
   const generated: string[] = [];
   const held = new Map(services.map((service) => [service, new Set(passwords.within(textsOf(service).join()))]));
   for (const password of passwords.all) {
@@ -182,7 +183,8 @@ function readSecretFiles({ root, project, passwords }: Context, { entry, secretF
   for (const item of entry.get("secrets").items()) {
     const source = item.shortOr("source").text() ?? "";
     const definition = root.get("secrets").get(source);
-    const [file, variable] = [definition.get("file").text(), definition.get("environment").text()];
+    const file = definition.get("file").text();
+    const variable = definition.get("environment").text();
     // The value only identifies the password, which another service may have in a variable.
     const value = file
       ? tolerating(CellError, () => project.text(pathIn(project, definition, file)))?.trim()

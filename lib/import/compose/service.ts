@@ -167,7 +167,8 @@ function freeName(key: string, taken: ReadonlySet<string>): string {
 }
 
 function readService(context: Context, key: string, name: string, entry: Entry): Service {
-  const [image, build] = [entry.get("image").text(), readBuild(context, name, entry)];
+  const image = entry.get("image").text();
+  const build = readBuild(context, name, entry);
   if (image === undefined && build === undefined) throw entry.refused(`${key} has neither image nor build`);
   const commands: Service["commands"] = new Map();
   for (const kind of ["entrypoint", "command"] as const) {

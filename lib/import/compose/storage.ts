@@ -258,7 +258,8 @@ function addConfigs(context: Context, service: Service, storage: Storage): void 
     const name = item.shortOr("source").text() ?? "";
     const target = posix.resolve("/", item.get("target").text() ?? name);
     const entry = context.root.get("configs").get(name);
-    const [source, content] = [entry.get("file").text(), entry.get("content").text()];
+    const source = entry.get("file").text();
+    const content = entry.get("content").text();
     context.notes.otherKeys(`${service.name}: ${target}`, item, ["source", "target"]);
     if (content !== undefined) storage.mounts.set(target, addFile(context, service, target, content));
     else if (source) addBind(context, service, { type: "bind", source, target, isReadOnly: true, entry }, storage);

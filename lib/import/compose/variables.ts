@@ -41,7 +41,8 @@ export class Variables {
   /** Throws INVALID_ARGUMENT for a malformed `${`. */
   expand(text: string, at: string): string {
     const pattern = /\$(?:\$|([A-Za-z_]\w*)|\{)/g;
-    let [result, start] = ["", 0];
+    let result = "";
+    let start = 0;
     for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
       const end = match[0] === "${" ? endOfBraces(text, pattern.lastIndex, at) : pattern.lastIndex;
       const value = match[0] === "$$" ? "$" : this.#replace(match[1] ?? text.slice(pattern.lastIndex, end - 1), at);
@@ -57,7 +58,8 @@ export class Variables {
     const scope = this.or((name) => found.get(name)?.text);
     const pattern = isRaw ? /[ \t]*(?:#[^\n]*|([^=\n]+)(?:=([^\n]*))?)?(?:\n|$)/y : new RegExp(ASSIGNMENT);
     for (let line = 1; pattern.lastIndex < text.length;) {
-      const [match, at] = [pattern.exec(text), `${file}:${line}`];
+      const match = pattern.exec(text);
+      const at = `${file}:${line}`;
       if (match === null || match[0].includes("\0")) {
         throw malformed(at, "expected NAME=VALUE, with both quotes or none");
       }

@@ -23,11 +23,13 @@ export function withCommandData(project: ProjectFolder, recipe: Recipe): Recipe 
   const known = [...data, ...caches, ...files].map((path) => join(path, "/"));
   const words = command.flatMap((word) => word.match(/[^\s="']+/g) ?? []);
   const isKnown = (path: string): boolean => known.some((folder) => `${path}/`.startsWith(folder));
-  const [stored, unclear] = [new Set<string>(), new Set(possibleData.filter((path) => !isKnown(path)))];
+  const stored = new Set<string>();
+  const unclear = new Set(possibleData.filter((path) => !isKnown(path)));
   const tiddlers = tiddlersFolder(project, words);
   if (tiddlers !== undefined && !isKnown(tiddlers)) stored.add(`${tiddlers}/`);
   for (const [index, word] of words.entries()) {
-    const [path, option] = [normalize(word).replace(/\/$/, ""), words[index - 1]];
+    const path = normalize(word).replace(/\/$/, "");
+    const option = words[index - 1];
     if (option === undefined || isKnown(path) || join(path, "tiddlers") === tiddlers) continue;
     if (!mayBeData(project, path)) continue;
     const name = project.hasFolder(path) ? `${path}/` : path;

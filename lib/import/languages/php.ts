@@ -27,7 +27,8 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
   // The top folder of a project has dot files that are no part of the site.
   const hasRouter = ownLine === undefined && (root === "." || closed.length > 0);
   const line = ownLine ?? [SERVER, "-t", root, ...when(hasRouter, ROUTER_FILE)].join(" ");
-  const [hasComposer, isLaravel] = [project.hasFile("composer.json"), project.hasFile("artisan")];
+  const hasComposer = project.hasFile("composer.json");
+  const isLaravel = project.hasFile("artisan");
   const data = isLaravel ? ["storage/", "database/database.sqlite"] : dataPaths(project, rules.closed);
   const served = data.filter((path) => !path.endsWith("/") && (root === "." || path.startsWith(`${root}/`)))
     .filter((path) => !closed.some((folder) => path.startsWith(`${folder}/`)));

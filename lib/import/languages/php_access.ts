@@ -29,7 +29,8 @@ export interface AccessRules {
 export function readAccessRules(project: ProjectFolder, root: string): AccessRules {
   const files = accessFiles(project, root)
     .map((path) => ({ path, text: textIfReadable(join(project.path, path)) ?? "" }));
-  const [closed, ignored]: [string[], string[]] = [[], []];
+  const closed: string[] = [];
+  const ignored: string[] = [];
   for (const { path, text } of files) {
     if (closed.some((folder) => path.startsWith(`${folder}/`))) continue;
     const folder = dirname(path);

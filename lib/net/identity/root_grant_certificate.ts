@@ -51,7 +51,8 @@ export function readGrant(der: Uint8Array, founder: Certificate): UnverifiedGran
     Buffer.compare(keyId, keyIdOf(publicKey)) === 0 &&
     [subject, issuer].every((name) => Buffer.compare(name, founder.subject) === 0);
   if (!isGrant || issuerKeyId === undefined) throw new MalformedError("expected a grant of this cluster");
-  const [root, signer] = [nodeIdOf(publicKey), nodeIdOfKeyId(issuerKeyId)];
+  const root = nodeIdOf(publicKey);
+  const signer = nodeIdOfKeyId(issuerKeyId);
   return { certificate, publicKey, root, signer, node: nodeIn(node), signerNode: nodeIn(signerNode) };
 }
 

@@ -100,7 +100,8 @@ export class RootStore {
     const about =
       "This node's key as an authority. It admits and removes nodes until cell members demote takes it back.\n";
     replaceFile(join(this.keys, KEY_FILE), about + privateKeyPem(key));
-    [this.#key, this.#promoted] = [key, undefined];
+    this.#key = key;
+    this.#promoted = undefined;
     return key.publicKey;
   }
 

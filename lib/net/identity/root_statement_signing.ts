@@ -75,7 +75,8 @@ export function readStatement(bytes: Uint8Array, known: KnownRoots): Statement |
   const reader = new ByteReader(bytes.subarray(0, -SIGNATURE_BYTES));
   const kind = reader.uint8("the kind of a statement");
   if (kind !== Kind.VOTE && kind !== Kind.DEMOTION) return undefined;
-  const [signer, target] = [reader.hex(ID_BYTES, "the signer"), reader.hex(ID_BYTES, "the target")];
+  const signer = reader.hex(ID_BYTES, "the signer");
+  const target = reader.hex(ID_BYTES, "the target");
   const common = { id, signer, bytes, target, atMs: reader.uint53("the time") };
   const content = contentOf(nodeIdOf(known.founder.publicKey), bytes.subarray(0, -SIGNATURE_BYTES));
   if (!isSignedBy(signer, content, bytes.subarray(-SIGNATURE_BYTES), known)) return undefined;

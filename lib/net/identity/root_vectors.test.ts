@@ -20,7 +20,8 @@ test("roots.json is what the code makes; `make vectors` writes it again", async 
 });
 
 test("the statements lead to the authorities beside them, one by one and as a list", () => {
-  const [{ roots }, { roots: whole }] = [createTrust(founder), createTrust(founder)];
+  const { roots } = createTrust(founder);
+  const { roots: whole } = createTrust(founder);
   for (const { name, statement, refused, holders } of steps) {
     expect<unknown>([roots.add(Uint8Array.fromHex(statement)), roots.list.authorities()], name).toEqual([
       refused,
@@ -32,6 +33,7 @@ test("the statements lead to the authorities beside them, one by one and as a li
 });
 
 test("an independent reader takes a grant for a certificate that the founder has issued under its own name", () => {
-  const [grant, root] = [new X509Certificate(Uint8Array.fromHex(steps[0]!.statement)), new X509Certificate(founder)];
+  const grant = new X509Certificate(Uint8Array.fromHex(steps[0]!.statement));
+  const root = new X509Certificate(founder);
   expect([grant.ca, grant.subject, grant.verify(root.publicKey)]).toEqual([true, root.subject, true]);
 });

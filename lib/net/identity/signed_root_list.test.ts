@@ -12,8 +12,10 @@ import { verifyNode } from "./verify_node_certificate.ts";
 
 const ann = await createAuthority(FOUNDED_MS);
 const { roots: promoted } = createTrust(ann.certificatePem);
-const [bob, paper] = [await promote(promoted, ann, "b".repeat(32)), await promote(promoted, ann)];
-const [NODE, BY] = ["1".repeat(32), "2".repeat(32)];
+const bob = await promote(promoted, ann, "b".repeat(32));
+const paper = await promote(promoted, ann);
+const NODE = "1".repeat(32);
+const BY = "2".repeat(32);
 
 function trustOf(list: Uint8Array = promoted.encode()): Trust {
   const trust = createTrust(ann.certificatePem);

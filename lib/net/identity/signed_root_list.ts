@@ -111,7 +111,8 @@ export class SignedRootList implements KnownRoots {
 
   /** Replaces the list with one from a source that is trusted to be complete. Throws INVALID_ARGUMENT. */
   replace(encoded: Uint8Array): void {
-    const [list, before] = [this.#list, this.digest()];
+    const list = this.#list;
+    const before = this.digest();
     this.#list = new RootList(list.founder);
     const { fault } = this.#read(encoded);
     if (fault !== undefined) {

@@ -7,7 +7,8 @@ test.each([
   { liveBytes: MIB, survivingBytes: GROWTH_BYTES_MIN / 10, expected: 4 },
   { liveBytes: 4 * GROWTH_BYTES_MIN, survivingBytes: GROWTH_BYTES_MIN / 10, expected: 2 },
 ])("only surviving buffers cause full collections: %j", ({ liveBytes, survivingBytes, expected }) => {
-  let [heapBytes, collections] = [liveBytes, 0];
+  let heapBytes = liveBytes;
+  let collections = 0;
   const garbage = new TransferGarbage({
     collectYoung: () => heapBytes += Math.ceil(survivingBytes),
     collectAll: () => (collections++, heapBytes = liveBytes),

@@ -25,7 +25,8 @@ export class TransferGarbage {
   count(bytes: number): void {
     if ((this.#youngBytes += bytes) < YOUNG_BYTES) return;
     const heapBytes = this.collector.collectYoung();
-    [this.#youngBytes, this.#liveBytes] = [0, Math.min(this.#liveBytes, heapBytes)];
+    this.#youngBytes = 0;
+    this.#liveBytes = Math.min(this.#liveBytes, heapBytes);
     if (heapBytes - this.#liveBytes < Math.max(this.growthBytesMin, this.#liveBytes / 2)) return;
     this.#liveBytes = this.collector.collectAll();
   }

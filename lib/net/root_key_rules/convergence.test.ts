@@ -18,7 +18,8 @@ function pickerOf(seed: number): Pick {
 /** A change that an authority can make by what `list` knows. */
 function changeOf(list: RootList, pick: Pick, name: string, mayVote: boolean): Statement[] {
   if (list.authorities().length === 0) return [];
-  const [signer, target] = [pick(list.authorities()), pick(list.authorities())];
+  const signer = pick(list.authorities());
+  const target = pick(list.authorities());
   if (pick([true, false]) || signer === target) return [grant(signer, name)];
   if (!list.isAbove(signer, target) && !mayVote) return [];
   const draft = draftDemotion(list, { signer, target, members: new Set(), atMs: 0 });
@@ -69,7 +70,8 @@ test("nothing that a thief signs after the demotion of its key changes a list th
     const before = contentOf(honest);
     const keys = [stolen, "p1", "p2", "p3"];
     for (let step = 0; step < STEPS; step++) {
-      const [signer, target] = [pick(keys), pick([...others, ...keys])];
+      const signer = pick(keys);
+      const target = pick([...others, ...keys]);
       const votes = keys.map((key) => vote(key, target));
       const cited = honest.statements().map(({ id }) => id);
       const lie = forged(signer, target, { authorities: keys, votes, cited, atMs: pick([-1, 0, 1]) });

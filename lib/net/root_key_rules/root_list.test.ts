@@ -154,7 +154,8 @@ describe("members", () => {
   });
 
   test("of two demotions at the same time each keeps its members", () => {
-    const [one, other] = [family(), family()];
+    const one = family();
+    const other = family();
     one.add(demotion(one, "ann", "dan", ["pi"]));
     other.add(demotion(other, "bob", "dan", ["vps"]));
     meet(one, other);
@@ -181,7 +182,8 @@ describe("a demoted authority that goes on signing", () => {
   });
 
   test("gains nothing by a majority of keys that it promotes afterwards", () => {
-    const [honest, thief] = [family(), family()];
+    const honest = family();
+    const thief = family();
     honest.add(demotion(honest, "ann", "cid"));
     const puppets = ["p1", "p2", "p3", "p4"];
     for (const puppet of puppets) thief.add(grant("cid", puppet));
@@ -201,14 +203,16 @@ describe("a demoted authority that goes on signing", () => {
 
 describe("changes on two sides of a partition", () => {
   test("two promotions both hold", () => {
-    const [one, other] = [family(), family()];
+    const one = family();
+    const other = family();
     one.add(grant("ann", "eve"));
     other.add(grant("cid", "fay"));
     expect(meet(one, other)).toEqual(["ann", "bob", "cid", "dan", "eve", "fay"]);
   });
 
   test("the promotions and demotions of an authority that was demoted meanwhile are void", () => {
-    const [one, other] = [family(), family()];
+    const one = family();
+    const other = family();
     one.add(demotion(one, "ann", "bob"));
     other.add(grant("bob", "eve"));
     other.add(demotion(other, "bob", "dan"));
@@ -216,7 +220,8 @@ describe("changes on two sides of a partition", () => {
   });
 
   test("a majority stays one although more authorities were promoted meanwhile", () => {
-    const [one, other] = [family(), family()];
+    const one = family();
+    const other = family();
     one.add(vote("cid", "ann"));
     one.add(vote("dan", "ann"));
     one.add(demotion(one, "bob", "ann"));
@@ -225,7 +230,8 @@ describe("changes on two sides of a partition", () => {
   });
 
   test("a resignation and a demotion of the same authority agree", () => {
-    const [one, other] = [family(), family()];
+    const one = family();
+    const other = family();
     one.add(demotion(one, "bob", "bob"));
     other.add(demotion(other, "ann", "bob"));
     expect(meet(one, other)).toEqual(["ann", "cid", "dan"]);
@@ -233,7 +239,8 @@ describe("changes on two sides of a partition", () => {
 
   test("when authorities demote each other, each node keeps what it heard first", () => {
     const start = () => listOf(grant("ann", "bob"), grant("ann", "cid"), vote("cid", "ann"));
-    const [one, other] = [start(), start()];
+    const one = start();
+    const other = start();
     one.add(demotion(one, "ann", "bob"));
     other.add(demotion(other, "bob", "ann"));
     tell(one, other);

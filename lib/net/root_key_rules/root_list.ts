@@ -181,7 +181,9 @@ export class RootList {
     if (!rest.#stands(demotion)) return "not entitled";
     if (!rest.#hasCapacityFor(demotion)) return "full";
     rest.#append(demotion);
-    [this.#log, this.#grants, this.#demotions] = [rest.#log, rest.#grants, rest.#demotions];
+    this.#log = rest.#log;
+    this.#grants = rest.#grants;
+    this.#demotions = rest.#demotions;
     for (const [pair, { signer, target }] of this.#votes) {
       if (!this.isAuthority(signer) || !this.isAuthority(target)) this.#votes.delete(pair);
     }

@@ -118,8 +118,10 @@ test("an expired certificate is refused on either side, within what clocks may d
 test("an instance of a revoked node is refused, and its connections are closed at once at both ends", async () => {
   const listener = await world.listen();
   const registry = new LinkRegistry();
-  const [link, second] = [await world.dial(listener, { registry }), await world.dial(listener)];
-  const [asker, other] = [new Asker(link), new Asker(second)];
+  const link = await world.dial(listener, { registry });
+  const second = await world.dial(listener);
+  const asker = new Asker(link);
+  const other = new Asker(second);
   expect(await asker.ask("before")).toBe("before");
   expect(registry.size).toBe(1);
   const revoked = new CellError("UNAUTHENTICATED", "the node was revoked");

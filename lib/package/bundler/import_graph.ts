@@ -126,7 +126,8 @@ function graphOf(
     for (const { path, original, external, kind } of imports) {
       if (path.startsWith(SERVICE_PREFIX)) services.add(path.slice(SERVICE_PREFIX.length));
       else if (!external && original !== undefined) {
-        const [isRequired, isLazy] = [kind === "require-call", kind === "dynamic-import"];
+        const isRequired = kind === "require-call";
+        const isLazy = kind === "dynamic-import";
         edges.push({ importer, specifier: original, file: resolve(path), isRequired, isLazy });
       } else if (external && kind === "dynamic-import" && !isInstalled(importer) && isPackageName(path)) {
         absent.set(path, importer);

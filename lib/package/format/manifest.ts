@@ -290,7 +290,8 @@ function stage(value: unknown): Stage {
 
 function app(value: unknown): AppNames {
   const fields = record(value, "app");
-  const [name, prefixed] = [text(fields, "name"), nameList(fields["prefixed"], "app.prefixed")];
+  const name = text(fields, "name");
+  const prefixed = nameList(fields["prefixed"], "app.prefixed");
   for (const one of [name, ...prefixed]) assertServiceName(one);
   return { name, prefixed };
 }

@@ -32,7 +32,8 @@ export class BasePackage {
   /** `next` is the draft's manifest. `storeArchive` explains `trustsBase`. Throws like `packageManifest`. */
   constructor(sha256: string, private readonly next: PackageManifest, { trustsBase = false } = {}) {
     const { files, tree } = packageManifest(sha256);
-    [this.#folder, this.#files] = [packagePath(sha256), files];
+    this.#folder = packagePath(sha256);
+    this.#files = files;
     this.#ofOtherMode = new Set(tree?.executables).symmetricDifference(new Set(next.tree?.executables));
     // The manifest is written last, so a younger file may have been changed.
     this.#trustedBeforeMs = trustsBase && mayLeaveToWorkers(sha256) ? manifestHead(sha256).storedAtMs : -Infinity;

@@ -110,7 +110,8 @@ export function verifiedPackage(path: string, sha256: string): PackageManifest {
  */
 export function* verification(path: string, sha256: string, names?: readonly string[]): DiskSteps<PackageManifest> {
   const manifest = verifiedManifest(path, sha256);
-  const [last, startedAtMs] = [verified.of(path), Date.now()];
+  const last = verified.of(path);
+  const startedAtMs = Date.now();
   // The parts of a package share most files, which need to be read only once.
   const hashesByInode = new Map<number, string | undefined>();
   for (const name of names ?? Object.keys(manifest.files)) {
@@ -162,7 +163,8 @@ function verifiedManifest(path: string, sha256: string): PackageManifest {
     throw new CellError("NOT_FOUND", `opening the package ${sha256}: there is no folder ${path}. ${ADVICE}`);
   }
   if (!folder.isDirectory()) throw damaged(path, "the folder itself", "it is something else");
-  const [last, atMs] = [parsed.of(path), Date.now()];
+  const last = parsed.of(path);
+  const atMs = Date.now();
   const known = last?.manifest.deref();
   if (known && readPart(path, MANIFEST_FILE, MANIFEST_BYTES_MAX, (_, found) => isUntouchedSince(last, found))) {
     return known;

@@ -106,7 +106,8 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     packageFolder: string,
     { mayLink, trustedBeforeMs }: { readonly mayLink: boolean; readonly trustedBeforeMs: number },
   ): DiskSteps<number | undefined> {
-    const [from, path] = [`${packageFolder}/${name}`, `${this.#folder}/${name}`];
+    const from = `${packageFolder}/${name}`;
+    const path = `${this.#folder}/${name}`;
     const found = orElse(() => lstatSync(from), undefined);
     if (!found?.isFile()) return undefined;
     this.#attempt(() => this.#makeFolder(dirname(path)));
@@ -130,7 +131,8 @@ export class PackageDraft implements Disposable, AsyncDisposable {
 
   /** Gives a file of the draft a second name. */
   duplicate(name: string, original: string): void {
-    const [from, path] = [join(this.#folder, original), join(this.#folder, name)];
+    const from = join(this.#folder, original);
+    const path = join(this.#folder, name);
     this.#attempt(() => {
       this.#makeFolder(dirname(path));
       if (process.platform !== "linux" || !succeeds(() => linkSync(from, path))) this.#copy(from, path);

@@ -47,7 +47,8 @@ export async function prunePackages(keep: ReadonlySet<string>, { isUrgent = fals
   const removed: string[] = [];
   const trashed: string[] = [];
   for (const name of prunableNames()) {
-    const [path, trash] = [join(packages, name), join(packages, temporaryName())];
+    const path = join(packages, name);
+    const trash = join(packages, temporaryName());
     const unwantedUntilMs = isUrgent ? keptAtMs.get(path) ?? performance.timeOrigin : 0;
     if (keep.has(name)) keptAtMs.set(path, renew(path));
     else if (moveIfForgotten(path, trash, Math.max(unwantedUntilMs, Date.now() - FORGOTTEN_AGE_MS_MIN))) {

@@ -52,7 +52,8 @@ onLinux("a service and its stages share a file, unless it is executable in only 
 
 onLinux("a package that is sent whole shares its files too", async () => {
   await using _home = new TestHome();
-  const [first, second] = [release("1"), release("2")];
+  const first = release("1");
+  const second = release("2");
   const archive = Buffer.concat(await Array.fromAsync(readArchive(second.sha256)));
   rmSync(second.path, { recursive: true });
   await storeArchive(second.sha256, new Blob([archive]).stream());
@@ -67,7 +68,8 @@ test("a new package inherits no damage", async () => {
 
 onLinux("a trusted base is hashed where it was written to, and everywhere after damage was found", async () => {
   await using _home = new TestHome();
-  const [base, next] = [release("1", { moreFiles: MANY_FILES }), release("2", { moreFiles: MANY_FILES })];
+  const base = release("1", { moreFiles: MANY_FILES });
+  const next = release("2", { moreFiles: MANY_FILES });
   const changes = Buffer.concat(await Array.fromAsync(readArchive(next.sha256, packageManifest(base.sha256).files)));
   const store = (): Promise<StoredPackage> =>
     storeArchive(next.sha256, new Blob([changes]).stream(), base.sha256, { trustsBase: true });
@@ -85,7 +87,8 @@ onLinux("a trusted base is hashed where it was written to, and everywhere after 
 
 test("a write to an unshared package changes neither an earlier nor a later one", async () => {
   await using _home = new TestHome();
-  const [earlier, running] = [release("1"), release("2")];
+  const earlier = release("1");
+  const running = release("2");
   await unshareFiles({ path: running.path, manifest: packageManifest(running.sha256) });
   const later = release("3");
   overwritePhoto(running);
@@ -95,7 +98,8 @@ test("a write to an unshared package changes neither an earlier nor a later one"
 
 test("a package that forbids links during an upload shares no file with it", async () => {
   await using _home = new TestHome();
-  const [first, second] = [release("1"), release("2")];
+  const first = release("1");
+  const second = release("2");
   const archive = await Array.fromAsync(readArchive(second.sha256));
   rmSync(second.path, { recursive: true });
   async function* upload(): AsyncGenerator<Uint8Array, void, void> {
@@ -124,7 +128,10 @@ onLinux("a source that changes while it is packed is stored under the hash of th
 
 test("urgent pruning removes a forgotten release at once, but none that runs or awaits its deploy", async () => {
   await using _home = new TestHome();
-  const [forgotten, running, rebuilt, fresh] = [release("1"), release("2"), release("3"), release("4")];
+  const forgotten = release("1");
+  const running = release("2");
+  const rebuilt = release("3");
+  const fresh = release("4");
   await prunePackages(new Set([forgotten.sha256, running.sha256, rebuilt.sha256]));
   usePackage(running.path);
   utimesSync(rebuilt.path, new Date(), new Date(Date.now() + SECOND));

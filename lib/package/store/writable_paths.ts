@@ -29,7 +29,8 @@ export function* linksToData(folder: string, { service, tree }: PackageManifest)
   if (names.length === 0) return;
   for (const parent of foldersOf(names)) {
     if (parent.startsWith("node_modules") || isBehindLink(parent, writable)) continue;
-    const [packed, data] = [join(folder, tree.folder!, parent), join(folder, "../../data", service, parent)];
+    const packed = join(folder, tree.folder!, parent);
+    const data = join(folder, "../../data", service, parent);
     if (isBehindLink(join(tree.folder!, parent), tree.links)) continue;
     for (const { name } of entriesOf(data).filter((entry) => isData(entry, 0)).slice(0, LINKS_MAX)) {
       succeeds(() => symlinkSync(relative(packed, join(data, name)), join(packed, name)));

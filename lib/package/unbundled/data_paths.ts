@@ -78,7 +78,8 @@ export function dataPaths(
 /** Returns a warning for each of the databases in `named` that `tree` leaves read-only. */
 export function databaseWarnings(root: string, named: DataPaths["named"], { writable = {} }: TreeManifest): string[] {
   return [...named].flatMap(([path, source]) => {
-    const [name, code] = [relative(root, path), relative(root, source)];
+    const name = relative(root, path);
+    const code = relative(root, source);
     const isOfLibrary = code.split("/").some((part) => LIBRARY_FOLDER.test(part));
     if (!isInside(path, root) || isOfLibrary || isBehindLink(name, writable) || hasLinkOnTheWay(path, root)) return [];
     return `${code} names the database ${name} beside its code, where files are read-only. To keep it as data: ` +

@@ -60,7 +60,8 @@ export class DeclaredPaths {
   /** Adds the declared paths to a tree. Those of the packed `files` that they hold must be in `SEEDS_FOLDER`. */
   addTo(tree: TreeManifest, files: Iterable<string>): TreeManifest {
     if (this.#kinds.size === 0) return tree;
-    const [shown, writable] = [{ ...tree.shown }, { ...tree.writable }];
+    const shown = { ...tree.shown };
+    const writable = { ...tree.writable };
     for (const [path, kind] of this.#kinds) writable[relative(this.root, path)] = kind === "folder" ? null : "";
     for (const name of [...files].filter((file) => this.has(file)).map((file) => relative(this.root, file)).sort()) {
       writable[name] = join(SEEDS_FOLDER, name);

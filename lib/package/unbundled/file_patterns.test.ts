@@ -7,7 +7,8 @@ import { filesMatching } from "./file_patterns.ts";
 test("a wildcard skips Python's bytecode, which Python would replace at the first start", async () => {
   using cleanup = new DisposableStack();
   const root = cleanup.adopt(mkdtempSync(join(tmpdir(), "cell-test-")), (path) => rmSync(path, { recursive: true }));
-  const [source, bytecode] = ["vendor/yaml/nodes.py", "vendor/yaml/__pycache__/nodes.cpython-311.pyc"];
+  const source = "vendor/yaml/nodes.py";
+  const bytecode = "vendor/yaml/__pycache__/nodes.cpython-311.pyc";
   for (const path of [source, bytecode]) await Bun.write(join(root, path), "");
   const matches = (pattern: string): string[] => filesMatching(join(root, pattern)).map((path) => relative(root, path));
   expect(matches("vendor/**")).toEqual([source]);

@@ -173,7 +173,8 @@ test("a program writes beside its code what git ignores, what it names as a data
         .concat("web/.gitkeep").map((name) => [name, "desk"]),
     ),
   }));
-  const [data, { folder }] = [await show(opened), serviceFiles(opened)];
+  const data = await show(opened);
+  const { folder } = serviceFiles(opened);
   const written = ["desk.db", "todo.json", "state/x", "db.sqlite3", "instance/site.db", "uploads/a", "uploads/small/a"];
   for (const name of written) {
     expect(existsSync(join(folder, name)), name).toBe(false);
@@ -233,7 +234,8 @@ test("a release may not pack a file that the one before writes", async () => {
 test("a release has its writable folder again after a later one has failed", async () => {
   await using place = new TestHome();
   const folder = write(place, { "cell.toml": PROGRAM, "app.py": "", "uploads/.gitkeep": "" });
-  const [first, failed] = [await pack(folder), await pack(write(place, { "uploads/a.py": "" }))];
+  const first = await pack(folder);
+  const failed = await pack(write(place, { "uploads/a.py": "" }));
   using running = await linkFiles(first, 1, () => expect.unreachable());
   await show(failed);
   await running!.review();

@@ -32,7 +32,8 @@ test("a rollback gives a later time only to the files that it changes", async ()
 
 test("a second rollback does not bring back the old time of an equal file", async () => {
   await using place = new TestHome();
-  const [first, second] = [await build(place, { page: "good" }), await build(place, { page: "good", logo: "" })];
+  const first = await build(place, { page: "good" });
+  const second = await build(place, { page: "good", logo: "" });
   await unshareFiles(second);
   const ofBad = lastModified(await build(place, { page: "bad" }));
   shareView("web", second.sha256);
@@ -49,7 +50,8 @@ test("a file that returns is newer than it was before its removal", async () => 
 
 test("a release replaces one whose package is gone", async () => {
   await using place = new TestHome();
-  const [good, bad] = [await build(place, { page: "good" }), await build(place, { page: "bad" })];
+  const good = await build(place, { page: "good" });
+  const bad = await build(place, { page: "bad" });
   const ofBad = lastModified(bad);
   rmSync(bad.path, { recursive: true });
   expect(lastModified(good)).toBeGreaterThan(ofBad);

@@ -13,7 +13,8 @@ import { hasManyFiles, packageManifest, packagePath } from "../store/mod.ts";
 export function advanceFileTimes(sha256: string, replaced: string, replacedSinceMs: number): void {
   const manifest = packageManifest(sha256);
   const replacedFiles = orElse(() => packageManifest(replaced).files, undefined);
-  const [folder, replacedFolder] = [packagePath(sha256), packagePath(replaced)];
+  const folder = packagePath(sha256);
+  const replacedFolder = packagePath(replaced);
   // An equal file is older only if it is a separate copy. Looking for those in a large package would stall the agent.
   const skipsEqual = hasManyFiles(manifest);
   for (const [name, hash] of Object.entries(manifest.files)) {

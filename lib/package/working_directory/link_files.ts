@@ -83,7 +83,8 @@ function updateLinks(opened: Package, others: readonly OtherRecord[]): string[] 
   const { shown = {}, writable = {} } = tree ?? {};
   const folder = new LinkedFolder(dataDirectory(service));
   const { running = [], ended = [] } = Object.groupBy(others, ({ isRunning }) => isRunning ? "running" : "ended");
-  const [ofRunning, ofEnded] = [running.map(readRecord), ended.map(readRecord)];
+  const ofRunning = running.map(readRecord);
+  const ofEnded = ended.map(readRecord);
   // The shared view has the files of one release only, so the names of other releases would lead nowhere.
   const kept = hasOwnView(service) || !showsFiles(opened.manifest) ? ofRunning : [];
   const wanted = new Set([...Object.keys(shown), ...kept.flatMap(({ names }) => names)]);

@@ -53,7 +53,8 @@ export function viewSharedAtMs(service: string): number {
 
 /** Creates a package's view if it is missing, and returns the mount that gives it to a process of `service`. */
 export function prepareView(service: string, sha256: string): FolderMount {
-  const [source, target] = [inViews(`@${sha256}`), inViews(service)];
+  const source = inViews(`@${sha256}`);
+  const target = inViews(service);
   mkdirSync(target, { recursive: true, mode: 0o700 });
   createView(source, sha256);
   return { source, target };

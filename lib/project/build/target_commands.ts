@@ -40,7 +40,8 @@ export function targetCommands(commands: readonly Command[], target: BuildTarget
   const [os = "", arch = "", libc = ""] = target.platform.split("-");
   const goarch = arch === "x64" ? "amd64" : arch;
   const { uv, pip } = pythonPlatforms(target);
-  const [python, node] = [target.python?.version, target.node?.version];
+  const python = target.python?.version;
+  const node = target.node?.version;
   const values = { os, arch, libc, goarch, platform: `${os}/${goarch}`, python, python_platform: uv, node };
   const valueOf = (_: string, name: keyof typeof values): string => {
     if (values[name] !== undefined) return values[name];

@@ -56,7 +56,8 @@ function middleEdits(a: readonly string[], b: readonly string[]): string[] {
     }
   }
   const edits: string[] = [];
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   while (i < a.length && j < b.length) {
     if (a[i] === b[j]) {
       edits.push(` ${a[i++]}`);

@@ -4,14 +4,14 @@ import type { Log } from "./log.ts";
 
 /** Tracks which committed entries the state machine has received and applied, and the reads that wait for them. */
 export class ApplyQueue {
-  /** The index of the last entry that the state machine has applied. */
-  appliedIndex: number;
   #givenIndex: number;
   #isBusy = false;
   #reads: { readonly index: number; readonly id: number }[] = [];
 
-  constructor(appliedIndex: number) {
-    this.appliedIndex = appliedIndex;
+  constructor(
+    /** The index of the last entry that the state machine has applied. */
+    public appliedIndex: number,
+  ) {
     this.#givenIndex = appliedIndex;
   }
 

@@ -38,8 +38,6 @@ interface InFlight {
 
 /** Tracks which state is waiting to be written, is being written, or is durable. */
 export class PendingDiskWrites {
-  /** The highest log index that is on this member's disk. */
-  durableIndex: number;
   #ballot: Ballot | undefined;
   #base: Base | undefined;
   #chunks: SnapshotChunk[] = [];
@@ -50,9 +48,10 @@ export class PendingDiskWrites {
   #ballotSequence = 0;
   readonly #inFlight: InFlight[] = [];
 
-  constructor(durableIndex: number) {
-    this.durableIndex = durableIndex;
-  }
+  constructor(
+    /** The highest log index that is on this member's disk. */
+    public durableIndex: number,
+  ) {}
 
   /** The sequence number of the write that makes all changes so far durable. */
   get latestSequence(): number {

@@ -32,7 +32,8 @@ describe.skipIf(!HAS_PUBLIC_CASES)("public cases (in the folder that CELL_RAFT_C
     const cases = readPublicCases("majority_commit.txt");
     expect(cases.length).toBeGreaterThan(10);
     for (const { place, options, expected } of cases) {
-      const [voters, reached] = [options.get("cfg") ?? [], options.get("idx") ?? []];
+      const voters = options.get("cfg") ?? [];
+      const reached = options.get("idx") ?? [];
       const indexOf = (id: string) => Number(reached[voters.indexOf(id)]!.replace("_", "0"));
       // The result stands at the end, below a drawing of how it came about.
       const result = expected.match(/(\d+|∞)$/)![1]!;
@@ -49,6 +50,7 @@ describe.skipIf(!HAS_PUBLIC_CASES)("public cases (in the folder that CELL_RAFT_C
 });
 
 function voteOf({ options }: PublicCase): string {
-  const [voters, votes] = [options.get("cfg") ?? [], options.get("votes") ?? []];
+  const voters = options.get("cfg") ?? [];
+  const votes = options.get("votes") ?? [];
   return majorityVote(voters, (id) => VOTES[votes[voters.indexOf(id)]!]);
 }

@@ -62,7 +62,8 @@ test("any history of a real register passes, and not after one of its reads was 
 function realHistory(chance: Random, length: number): Step[] {
   let value: number | "none" = "none";
   return Array.from({ length }, (_, moment): Step => {
-    const [calledAtMs, returnedAtMs] = [moment - chance.next() * 5, moment + chance.next() * 5];
+    const calledAtMs = moment - chance.next() * 5;
+    const returnedAtMs = moment + chance.next() * 5;
     if (moment === 0 || chance.withProbability(0.5)) return read(value, calledAtMs, returnedAtMs);
     value = moment;
     return write(moment, calledAtMs, returnedAtMs);

@@ -199,7 +199,8 @@ test("a search puts names before methods and untrusted authors last, and stores 
 
 test("a large search checks every author that it lists, and stores nothing", async () => {
   const padding = { description: "x".repeat(60_000) };
-  const [big, forger] = [alice.release("a", padding), bob.release("b", padding)];
+  const big = alice.release("a", padding);
+  const forger = bob.release("b", padding);
   await trust({ alice, bob });
   const { hits, failures } = await searchServices("price", 1, at(mirror(big, damaged(forger))), []);
   expect(hits.map(({ author }) => author)).toEqual(["alice"]);

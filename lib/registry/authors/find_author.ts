@@ -54,7 +54,8 @@ export async function findService(
 
 /** Returns the trusted authors, plus the author for whom this machine signs, who is trusted implicitly. */
 export function knownAuthors(): TrustedAuthor[] {
-  const [authors, own] = [trustedAuthors(), ownAuthor()];
+  const authors = trustedAuthors();
+  const own = ownAuthor();
   const isListed = own === undefined || authors.some(({ authority }) => authority === own.authority);
   return isListed ? authors : [...authors, { ...own, name: OWN_NAME }];
 }

@@ -9,7 +9,9 @@ import { revokeKey } from "./revoke_key.ts";
 import { signedLine, START_MS, TestAuthor, testKey } from "./testing/test_author.ts";
 
 const alice = TestAuthor.named("alice");
-const [bob, carol, thief] = [testKey("bob"), testKey("carol"), testKey("thief")];
+const bob = testKey("bob");
+const carol = testKey("carol");
+const thief = testKey("thief");
 const team = alice.keys([alice.releaseKey, bob, carol], 2);
 
 function proposalOf(sign: () => unknown): HistoryLine {

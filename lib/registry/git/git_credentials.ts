@@ -33,7 +33,8 @@ export async function gitCredentials(url: URL, user: string, signal: AbortSignal
 
 function basic(pair: string, source: string): GitCredentials {
   const encoded = Buffer.from(pair).toString("base64");
-  const [user, password] = [pair.slice(0, pair.indexOf(":")), pair.slice(pair.indexOf(":") + 1)];
+  const user = pair.slice(0, pair.indexOf(":"));
+  const password = pair.slice(pair.indexOf(":") + 1);
   // GitHub also takes the token as the user.
   const secret = password === "" || password === "x-oauth-basic" ? user : password;
   return { authorization: `Basic ${encoded}`, source, secrets: [encoded, secret, encodeURIComponent(secret)] };

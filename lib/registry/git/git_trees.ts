@@ -44,7 +44,8 @@ export function readFiles(objects: ObjectReader, root: string, selection: Select
   );
   const folders = [{ prefix: "", oid: root, isWhole: selected.has("") }];
   // Count entries and bytes, since a small tree can refer to the same folder or file many times.
-  let [entries, bytes] = [0, 0];
+  let entries = 0;
+  let bytes = 0;
   for (const { prefix, oid, isWhole } of folders) {
     for (const entry of treeEntries(objects, oid)) {
       const path = prefix + entry.name;
@@ -72,7 +73,8 @@ export async function writeFiles(store: Store, base: string | undefined, files: 
   const entries = new Map(before.map((entry) => [entry.name.toString("hex"), entry]));
   for (const [name, group] of Map.groupBy(files, ([path]) => path.split("/", 1)[0]!)) {
     const bytes = Buffer.from(name);
-    const [old, blob] = [entries.get(bytes.toString("hex")), files.get(name)];
+    const old = entries.get(bytes.toString("hex"));
+    const blob = files.get(name);
     if (old !== undefined && (old.mode === FOLDER_MODE) !== (blob === undefined)) {
       throw new CellError("FAILED_PRECONDITION", `expected ${name} to be a ${blob ? "file" : "folder"}, and it is not`);
     }
@@ -97,7 +99,8 @@ function contentOf(objects: ObjectReader, oid: string, type: string): Buffer {
 function* treeEntries(objects: ObjectReader, oid: string): Generator<Entry> {
   const tree = contentOf(objects, oid, "tree");
   for (let at = 0; at < tree.length;) {
-    const [space, zero] = [tree.indexOf(" ", at), tree.indexOf(0, at)];
+    const space = tree.indexOf(" ", at);
+    const zero = tree.indexOf(0, at);
     if (space === -1 || zero < space) throw new Error(`the tree ${oid} is malformed`);
     const mode = tree.toString("latin1", at, space).replace(/^0/, "");
     at = zero + 1 + HASH_BYTES;

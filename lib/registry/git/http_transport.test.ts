@@ -9,7 +9,8 @@ import { HttpTransport } from "./http_transport.ts";
 import { retryAfterMs } from "./retry_after.ts";
 import { GitServer } from "./testing/mod.ts";
 
-const [server, other] = [new GitServer(), new GitServer()];
+const server = new GitServer();
+const other = new GitServer();
 const { url } = server.create("a.git");
 const config = join(server.folder, "gitconfig");
 const VARIABLES = { GIT_CONFIG_GLOBAL: config, GIT_CONFIG_NOSYSTEM: "1", GIT_ASKPASS: "false", CELL_GIT_TOKEN: "" };

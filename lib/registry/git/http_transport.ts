@@ -17,23 +17,19 @@ export class HttpTransport implements GitTransport {
   readonly #origin: string;
   readonly #user: string;
   readonly #waits: RetryWaits;
-  readonly #isAnonymous: boolean;
-  readonly #signal: AbortSignal;
   /** The repository's URL, which changes after a redirect. */
   #url: string;
   #credentials: GitCredentials | undefined;
 
   constructor(
     { url, user }: Pick<GitAddress & { kind: "http" }, "url" | "user">,
-    isAnonymous: boolean,
-    signal: AbortSignal,
+    private readonly isAnonymous: boolean,
+    private readonly signal: AbortSignal,
   ) {
     this.#url = url;
     this.#origin = new URL(url).origin;
     this.#user = user;
     this.#waits = new RetryWaits(url, signal);
-    this.#isAnonymous = isAnonymous;
-    this.#signal = signal;
   }
 
   async advertise(service: GitService): Promise<Uint8Array> {
@@ -89,13 +85,13 @@ export class HttpTransport implements GitTransport {
       throw new CellError("UNAUTHENTICATED", `it refuses ${this.#credentials.source}`);
     }
     const url = new URL(this.#url);
-    if (this.#isAnonymous || url.origin !== this.#origin) {
+    if (this.isAnonymous || url.origin !== this.#origin) {
       throw new CellError(
         "UNAUTHENTICATED",
         `${url.href} asks for a token, and only an address that you named gets one`,
       );
     }
-    const credentials = await gitCredentials(url, this.#user, this.#signal);
+    const credentials = await gitCredentials(url, this.#user, this.signal);
     this.secrets.push(...credentials.secrets);
     return credentials;
   }
@@ -127,7 +123,7 @@ export class HttpTransport implements GitTransport {
           ...(this.#credentials && { authorization: this.#credentials.authorization }),
         },
         ...(body && { body: asBody(body) }),
-        fetchOptions: { redirect: "manual", signal: this.#signal },
+        fetchOptions: { redirect: "manual", signal: this.signal },
       });
     } catch (error) {
       throw new CellError("UNAVAILABLE", `it cannot be reached: ${toCellError(error).message}`, { cause: error });

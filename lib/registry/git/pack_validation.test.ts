@@ -83,7 +83,8 @@ test("a pack is refused by the sizes that it declares, and when it holds more th
 });
 
 test("a tree that names one file again and again is refused at the limit", () => {
-  const [root, blob] = ["0".repeat(40), "1".repeat(40)];
+  const root = "0".repeat(40);
+  const blob = "1".repeat(40);
   const entries = Array.from({ length: 200 }, (_, at) => [Buffer.from(`100644 ${at}\0`), Buffer.from(blob, "hex")]);
   const objects = new Map([
     [root, { type: "tree", content: Buffer.concat(entries.flat()) }],

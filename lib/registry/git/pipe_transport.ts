@@ -44,17 +44,12 @@ interface Conversation {
 
 /** Git's protocol over a child process's pipes. The process is killed when `signal` aborts. */
 export class PipeTransport implements GitTransport {
-  readonly #command: (service: GitService) => string[];
-  readonly #signal: AbortSignal;
   #conversation: Conversation | undefined;
 
-  constructor(command: (service: GitService) => string[], signal: AbortSignal) {
-    this.#command = command;
-    this.#signal = signal;
-  }
+  constructor(private readonly command: (service: GitService) => string[], private readonly signal: AbortSignal) {}
 
   async advertise(service: GitService): Promise<Uint8Array> {
-    const { output, complaint } = this.#conversation = this.#start(this.#command(service));
+    const { output, complaint } = this.#conversation = this.#start(this.command(service));
     const reader = new PktLineReader();
     let isWhole = false;
     const list = await readAnswer(
@@ -88,7 +83,7 @@ export class PipeTransport implements GitTransport {
       stdin: "pipe",
       stdout: "pipe",
       stderr: "pipe",
-      signal: this.#signal,
+      signal: this.signal,
     });
     return { child, output: child.stdout.getReader(), complaint: endOf(child.stderr) };
   }

@@ -32,11 +32,9 @@ const anonymousJobs = { running: 0, ends: new Notifier() };
  * NOT_FOUND, UNAVAILABLE, UNAUTHENTICATED, PERMISSION_DENIED, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED or DATA_LOSS.
  */
 export class RemoteGitRepository {
-  readonly address: GitAddress;
   readonly #isAnonymous: boolean;
 
-  constructor(address: GitAddress, { isAnonymous = false }: RepositoryOptions = {}) {
-    this.address = address;
+  constructor(readonly address: GitAddress, { isAnonymous = false }: RepositoryOptions = {}) {
     this.#isAnonymous = isAnonymous;
   }
 

@@ -83,7 +83,8 @@ test.each([
   ["a species that accepts the old callers", "ab", "install", "keep 2"],
   ["a species that breaks them", "b", "beside", "beside"],
 ])("a later release of %s meets an earlier one", (_, methods, upward, downward) => {
-  const [first, second] = [release("alice", "ledger", 1), release("alice", "ledger", 2, methods)];
+  const first = release("alice", "ledger", 1);
+  const second = release("alice", "ledger", 2, methods);
   expect(plan([second], { present: [installed(first)] })).toEqual([`ledger 2: ${upward}`]);
   expect(plan([first], { present: [installed(second)] })).toEqual([`ledger 1: ${downward}`]);
 });
@@ -91,7 +92,8 @@ test.each([
 test.each([["a", "install"], ["ab", "install"], ["b", "beside"]])(
   "a pinned release meets a later one of %s",
   (methods, action) => {
-    const [first, second] = [release("alice", "ledger", 1), release("alice", "ledger", 2, methods)];
+    const first = release("alice", "ledger", 1);
+    const second = release("alice", "ledger", 2, methods);
     expect(plan([first], { present: [installed(second)], pinned: new Set([first.package]) })).toEqual([
       `ledger 1: ${action}`,
     ]);
@@ -112,7 +114,8 @@ function builtAgainst(caller: PublishedRelease, { authority, service, species }:
   return { ...caller, dependencies: [{ name: service, authority, service, species, mirrors: [] }] };
 }
 
-const [rates1, rates2] = [release("alice", "rates", 1), release("alice", "rates", 2, "ab")];
+const rates1 = release("alice", "rates", 1);
+const rates2 = release("alice", "rates", 2, "ab");
 
 test("a pinned release runs beside a later one that another service needs", () => {
   const withShop = (rates: PublishedRelease): Given =>
@@ -147,7 +150,8 @@ test("a later release that stays keeps the later releases of its own dependencie
 });
 
 test("a withdrawn release gives way to an earlier one", () => {
-  const [first, second] = [release("alice", "ledger", 1), release("alice", "ledger", 2, "ab")];
+  const first = release("alice", "ledger", 1);
+  const second = release("alice", "ledger", 2, "ab");
   expect(plan([first], { present: [installed(second)], isStanding: () => false })).toEqual(["ledger 1: install"]);
 });
 
@@ -166,7 +170,8 @@ test("a renamed service is called by its new name, also by itself and around a c
 });
 
 test("a dependency is found under the name that it was installed with", () => {
-  const [shop, ledger] = [release("bob", "shop", 1, "a", ["bob/ledger"]), release("bob", "ledger", 1)];
+  const shop = release("bob", "shop", 1, "a", ["bob/ledger"]);
+  const ledger = release("bob", "ledger", 1);
   const present = [installed(release("alice", "ledger", 1)), installed(ledger, "bob-ledger")];
   expect(plan([shop, ledger], { present })).toEqual(["shop 1: install ledger=bob-ledger", "bob-ledger 1: there"]);
 });

@@ -128,7 +128,8 @@ function stepsOf(
   others: readonly NamedRelease[],
 ): PlanStep[] {
   const accepts = (server: string, caller: string): boolean => {
-    const [compiled, served] = [input.schemaOf(caller), input.schemaOf(server)];
+    const compiled = input.schemaOf(caller);
+    const served = input.schemaOf(server);
     return compiled !== undefined && served !== undefined &&
       compareSchemas(compiled, served).every(({ compatible }) => compatible);
   };

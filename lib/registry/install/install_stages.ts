@@ -13,7 +13,8 @@ export function stagesOf(steps: readonly PlanStep[]): InstallRequest[][] {
   const backward = calls.filter(({ callee }) => callee.breaksCallers).map((
     { name, callee },
   ): Edge => [callee.name, name]);
-  const [needs, awaits] = [reachable(steps, forward), reachable(steps, [...forward, ...backward])];
+  const needs = reachable(steps, forward);
+  const awaits = reachable(steps, [...forward, ...backward]);
   // The agent takes the requests of a stage in their order, so a dependency comes first there, too.
   let waiting = steps.flatMap(({ request }) => request ?? [])
     .sort((a, b) => needs.get(a.name)!.size - needs.get(b.name)!.size);

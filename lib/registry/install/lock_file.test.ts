@@ -1,7 +1,8 @@
 import { expect, test } from "bun:test";
 import { lockText, parseLock } from "./lock_file.ts";
 
-const [ALICE, HASH] = [`ed25519:${"7a".repeat(32)}`, "5c".repeat(32)];
+const ALICE = `ed25519:${"7a".repeat(32)}`;
+const HASH = "5c".repeat(32);
 const line = (service: string, release: number) => ({ service, authority: ALICE, release, package: HASH });
 
 test("a lock file has one sorted line for each release, and reads back", () => {

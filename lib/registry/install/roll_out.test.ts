@@ -12,7 +12,8 @@ function releaseOf(name: string, release: number): InstallRequest & NamedRelease
 /** A node with the first releases of ledger and shop. Each call of `deploy` and each warning becomes a line. */
 function nodeWith(previewError?: CellError, failing?: string) {
   const before: NamedRelease[] = [releaseOf("ledger", 1), releaseOf("shop", 1)];
-  const [present, lines] = [[...before], [] as string[]];
+  const present = [...before];
+  const lines = [] as string[];
   const agent = {
     previewInstall: () => previewError ? Promise.reject(previewError) : Promise.resolve([]),
     origins: () => Promise.resolve(present),

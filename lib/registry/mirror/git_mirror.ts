@@ -29,14 +29,12 @@ export function publicMirrorText(text: string): string {
  */
 export class GitMirror implements HistorySource {
   readonly kind = "mirror";
-  readonly name: string;
   readonly #isHint: boolean;
   #authors: Promise<GitFiles | undefined> | undefined;
   #authorsOfMain: Promise<GitFiles | undefined> | undefined;
 
   /** `isHint` marks a mirror that an untrusted author's record names. Such a mirror gets no token and no ssh key. */
-  constructor(name: string, { isHint = false }: { readonly isHint?: boolean } = {}) {
-    this.name = name;
+  constructor(readonly name: string, { isHint = false }: { readonly isHint?: boolean } = {}) {
     this.#isHint = isHint;
   }
 

@@ -26,12 +26,9 @@ interface OpenPush {
  */
 export class PushJournal implements Disposable {
   readonly #path = join(registryDirectory(), "pushing.json");
-  readonly #lock: number;
   #open: OpenPush | undefined;
 
-  private constructor(lock: number) {
-    this.#lock = lock;
-  }
+  private constructor(private readonly lock: number) {}
 
   /** Waits until no other process of this home pushes. Throws ABORTED after 15 minutes. */
   static async open(): Promise<PushJournal> {
@@ -87,7 +84,7 @@ export class PushJournal implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    closeSync(this.#lock);
+    closeSync(this.lock);
   }
 }
 

@@ -34,7 +34,8 @@ export async function announceToDht(port: number, signal: AbortSignal, log: (lin
     }
   };
   const announceAll = async (): Promise<void> => {
-    const [authors, packages] = [storedAuthorities(), offeredPackages()];
+    const authors = storedAuthorities();
+    const packages = offeredPackages();
     const keys = [...authors, ...packages].slice(0, ANNOUNCED_MAX);
     await withdrawAllBut(keys);
     for (const key of keys) {

@@ -54,7 +54,8 @@ class FakeSource implements DownloadSource {
       signal.throwIfAborted();
       if (bytes >= failsAt) throw new CellError("DATA_LOSS", "wrong hash");
       const count = bytes >= silentAt ? 0 : (bytes >= crawlsAt ? 20 * KIB : bytesPerSecond) * STEP_MS / SECOND;
-      [bytes, this.sentBytes] = [bytes + count, this.sentBytes + count];
+      bytes = bytes + count;
+      this.sentBytes = this.sentBytes + count;
       onBytes(count);
     }
     return true;
@@ -63,7 +64,8 @@ class FakeSource implements DownloadSource {
 
 async function race(sizeBytes: number, peers: Record<string, Behavior>, mirrors: Record<string, Behavior> = {}) {
   const make = (all: typeof peers) => Object.entries(all).map(([name, one]) => new FakeSource(name, one, sizeBytes));
-  const [peerSources, mirrorSources] = [make(peers), make(mirrors)];
+  const peerSources = make(peers);
+  const mirrorSources = make(mirrors);
   const startMs = performance.now();
   const running = raceDownloads([Promise.resolve(peerSources)], mirrorSources);
   while (Bun.peek.status(running) === "pending" && performance.now() - startMs < MINUTE) {

@@ -156,7 +156,8 @@ class DownloadRace<Kind extends DownloadSource> {
    */
   #nextRound(): void {
     this.#isFirstRound = false;
-    const [trial, all] = [this.#trial, [...this.#downloads.keys()]];
+    const trial = this.#trial;
+    const all = [...this.#downloads.keys()];
     if (trial !== undefined && all.includes(trial) && !trial.stop.signal.aborted) {
       const keepsUp = (other: Download<Kind>) =>
         other !== trial && other.bytesInRound * TRIAL_LEAD_MIN > trial.bytesInRound;

@@ -122,7 +122,8 @@ test("a package that nobody has is unavailable, and one that is not what its rec
 
 test("unauthenticated peers read offered packages and nothing else", async () => {
   await using _ = new TestHome();
-  const [offered, byHand] = [stored(new Uint8Array(300 * KIB)), stored("private")];
+  const offered = stored(new Uint8Array(300 * KIB));
+  const byHand = stored("private");
   offerPackage(offered);
   await using server = startItemServer({ host: "127.0.0.1", port: 0, log: () => {} });
   const peer = httpPeer(`127.0.0.1:${server.port}`);

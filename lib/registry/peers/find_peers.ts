@@ -44,7 +44,8 @@ export async function clusterAuthors(warn: (line: string) => void): Promise<Publ
 
 /** The machines that may hold a package, as they become known: the cluster's nodes, and those that the DHT names. */
 export function packagePeers(authority: PublicKey, sha256: string): Promise<PeerSource[]>[] {
-  const [ofPackage, ofAuthor] = [dhtPeers(sha256), dhtPeers(authority)];
+  const ofPackage = dhtPeers(sha256);
+  const ofAuthor = dhtPeers(authority);
   const named = new Set<string>();
   const unnamed = (peers: PeerSource[]) => peers.filter(({ name }) => !named.has(name) && named.add(name));
   return [clusterPeers(), ofPackage.then(unnamed), ofAuthor.then(unnamed)];

@@ -68,7 +68,8 @@ export async function revokeStolenKey(change: KeyChange, stolen: PublicKey, last
 }
 
 function withKeys(history: History, keys: readonly PublicKey[], change: KeyChange): History {
-  const [before, body] = [keysInForce(history), keysBody(history, keys, change)];
+  const before = keysInForce(history);
+  const body = keysBody(history, keys, change);
   const isSame = before.threshold === body.threshold && before.keys.join() === body.keys.join();
   return isSame ? history : appendRecord(history, body, [change.authorityKey], Date.now());
 }

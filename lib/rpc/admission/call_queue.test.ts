@@ -46,7 +46,9 @@ test("a call whose time is over is dropped before it runs, and the newest goes f
 
 test("a full queue that stands sheds its oldest call of the lowest priority, and asks for a rest", () => {
   const { queue, add } = queueOf(3);
-  const [high, oldest, newer] = [add(0, { priority: "high" }), add(1), add(2)];
+  const high = add(0, { priority: "high" });
+  const oldest = add(1);
+  const newer = add(2);
   const last = add(STANDING_MS + 1, { priority: "critical" });
   expect([high, newer, last].map(({ end }) => end)).toEqual([undefined, undefined, undefined]);
   expect(oldest.end).toMatchObject({
@@ -59,14 +61,16 @@ test("a full queue that stands sheds its oldest call of the lowest priority, and
 
 test("low calls are shed as soon as they stand, however short the queue is", () => {
   const { add } = queueOf(1_000);
-  const [low, medium] = [add(0, { priority: "low" }), add(0)];
+  const low = add(0, { priority: "low" });
+  const medium = add(0);
   add(STANDING_MS);
   expect([low.end === undefined, medium.end]).toEqual([false, undefined]);
 });
 
 test("a strict queue keeps its order, and makes room only for a higher priority", () => {
   const { queue, add } = queueOf(2, true);
-  const [late, second] = [add(0, { deadlineAt: 1 }), add(0)];
+  const late = add(0, { deadlineAt: 1 });
+  const second = add(0);
   expect(add(0).end).toMatchObject({ code: "RESOURCE_EXHAUSTED" });
   const high = add(0, { priority: "high" });
   expect([queue.take(2), queue.take(2), late.end, second.end === undefined]).toEqual([high, undefined, "late", false]);

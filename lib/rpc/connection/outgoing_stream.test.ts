@@ -12,7 +12,8 @@ const KINDS: [string, (generator: AsyncGenerator<number>) => StreamSource][] = [
 
 describe.each(KINDS)("a stream of %s whose cleanup hangs", (_, wrap) => {
   function start(sendItem: () => number) {
-    const [cleanup, made] = [Promise.withResolvers<void>(), [] as number[]];
+    const cleanup = Promise.withResolvers<void>();
+    const made = [] as number[];
     async function* numbers(): AsyncGenerator<number> {
       try {
         for (;;) yield made.push(made.length);

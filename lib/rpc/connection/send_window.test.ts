@@ -14,10 +14,13 @@ function simulate(
   streams: number,
   settledMs = 3000,
 ): { share: number; queueMsMax: number; sent: number[] } {
-  const [endMs, bytesPerMs] = [60_000, megabits * 1000 / 8];
+  const endMs = 60_000;
+  const bytesPerMs = megabits * 1000 / 8;
   const pongsAtMs: number[] = [];
   const sent: number[] = Array(streams).fill(0);
-  let [nowMs, freeAtMs, queueMsMax] = [0, 0, 0];
+  let nowMs = 0;
+  let freeAtMs = 0;
+  let queueMsMax = 0;
   const timers: { readonly atMs: number; readonly callback: () => void }[] = [];
   const window = new SendWindow(
     () => pongsAtMs.push(Math.max(nowMs, freeAtMs) + rttMs(nowMs)),
@@ -91,7 +94,8 @@ test("jitter does not starve the streams", () => {
 });
 
 test("a window grows, ignores a pong that it has not asked for, and begins anew after a pause", () => {
-  let [nowMs, pings] = [0, 0];
+  let nowMs = 0;
+  let pings = 0;
   const window = new SendWindow(() => void pings++, () => nowMs);
   const roundBytes = (): number => {
     let bytes = 0;

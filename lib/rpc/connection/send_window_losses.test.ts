@@ -58,7 +58,9 @@ class DroppingLine {
 function besideStream(line: DroppingLine): { medianMs: number; share: number } {
   const window = new SendWindow(() => {}, () => line.nowMs, (callback, afterMs) => line.setTimer(callback, afterMs));
   const timesMs: number[] = [];
-  let [sentBytes, answeredBytes, isWaiting] = [0, 0, false];
+  let sentBytes = 0;
+  let answeredBytes = 0;
+  let isWaiting = false;
   const send = (bytes: number): void => {
     isWaiting = false;
     sentBytes += bytes;

@@ -123,7 +123,8 @@ export class OpenSpan implements StepOwner {
     const ageMs = performance.now() - this.startedAtMs;
     // Prefer the monotonic clock for the start time, since it is finer. Fall back to the wall clock if they disagree,
     // as after a laptop's sleep or a clock step.
-    const [fineMs, coarseMs] = [performance.timeOrigin + this.startedAtMs, Date.now() - ageMs];
+    const fineMs = performance.timeOrigin + this.startedAtMs;
+    const coarseMs = Date.now() - ageMs;
     const startMs = Math.abs(fineMs - coarseMs) < 2 ? fineMs : coarseMs;
     ended.add({ ...this.head, id: this.id, startMs, durationMs, code: code ?? "OK" });
   }

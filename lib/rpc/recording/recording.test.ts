@@ -26,7 +26,8 @@ test("a burst of traces begins at once, then one a second, and no timer runs at 
   expect(countOf(() => sampler.take())).toBe(2);
   jest.advanceTimersByTime(60_000);
   expect([sampler.credit, jest.getTimerCount()]).toEqual([TRACES_BURST, 0]);
-  const [all, off] = [new TraceSampler("all"), new TraceSampler("off")];
+  const all = new TraceSampler("all");
+  const off = new TraceSampler("off");
   expect([countOf(() => all.take()), countOf(() => off.take())]).toEqual([5000, 0]);
 });
 

@@ -62,7 +62,8 @@ test("the service's options count for every caller, and a caller's own win", asy
   await using fleet = new TestFleet();
   fleet.start(1, { advice: { options: { strategy: "weighted" }, weight: 3 } });
   fleet.start(1, { advice: { options: { strategy: "weighted" }, weight: 1 } });
-  const [plain, own] = [await fleet.connect(), await fleet.connect(inTurn)];
+  const plain = await fleet.connect();
+  const own = await fleet.connect(inTurn);
   expect([plain.route().strategy, own.route().strategy]).toEqual(["weighted", "round-robin"]);
   expect(plain.route().instances.map(({ weight }) => weight)).toEqual([3, 1]);
   expect((await tally(400, () => plain.call("once", [])))["s@1"]).toBeWithin(270, 330);

@@ -53,7 +53,8 @@ test.each([["report", true], ["$cell_upload", true], ["watch", false], ["$cell_w
 );
 
 test("a TCP connection counts from a query until its answer", async () => {
-  const [asked, answer] = [Promise.withResolvers<void>(), Promise.withResolvers<number>()];
+  const asked = Promise.withResolvers<void>();
+  const answer = Promise.withResolvers<number>();
   async function* database(queries: AsyncIterable<number>): AsyncGenerator<number> {
     for await (const _ of queries) {
       asked.resolve();

@@ -305,7 +305,8 @@ testOverTransports("an item over the limit ends its call, not the connection", a
 testOverTransports("a connection has a limit of calls in flight, and the whole server has one", async () => {
   const { gates, method } = gated();
   const { peer, gene } = serve({ wait: method }, { limits: { connectionCallsMax: 2, callsMax: 3 } });
-  const [first, second] = [peer(), peer()];
+  const first = peer();
+  const second = peer();
   for (const callId of [1, 2, 3]) first.request(callId, 0, gene("wait"), []);
   expect(await first.error(3)).toMatchObject({
     code: "RESOURCE_EXHAUSTED",
@@ -324,7 +325,10 @@ testOverTransports("a connection has a limit of calls in flight, and the whole s
 test("a server that is full of clients' calls still answers other instances of its service", async () => {
   const { gates, method } = gated();
   const { peer, gene, server } = serve({ wait: method }, { limits: { connectionCallsMax: 1, callsMax: 1 } });
-  const [client, another, instance, next] = [peer(), peer(), peer(), peer()];
+  const client = peer();
+  const another = peer();
+  const instance = peer();
+  const next = peer();
   client.request(1, 0, gene("wait"), []);
   another.request(1, 0, gene("wait"), [], { service: "another" });
   expect(await another.error(1)).toMatchObject({ code: "RESOURCE_EXHAUSTED", data: { limit: "callsMax" } });
@@ -385,7 +389,8 @@ testOverTransports("a client that says nothing is sent away; one that spoke once
   const handshakeMs = 7_771;
   using timers = new ManualTimers(handshakeMs);
   const { peer, server } = serve({ add: ADD }, { limits: { handshakeMs } });
-  const [silent, speaker] = [peer(), peer()];
+  const silent = peer();
+  const speaker = peer();
   speaker.send(Kind.ping, { callId: 5 });
   await speaker.frame(Kind.pong, 5);
   timers.fire(handshakeMs);
@@ -407,7 +412,8 @@ testOverTransports(
     const limits = { keepAliveIntervalMs: 7_772, keepAliveTimeoutMs: 7_773 };
     using timers = new ManualTimers(limits.keepAliveIntervalMs, limits.keepAliveTimeoutMs);
     const { peer, gene, server } = serve({ hang: HANG }, { limits });
-    const [dead, alive] = [peer(), peer()];
+    const dead = peer();
+    const alive = peer();
     const pings = ({ frames }: RawPeer) => frames.filter(({ kind }) => kind === Kind.ping).length;
     for (const client of [dead, alive]) {
       client.request(1, 0, gene("hang"), []);

@@ -60,7 +60,8 @@ test("an unauthenticated peer's message is small", async () => {
 });
 
 test("an unauthenticated peer that goes on asking is sent away, and others are not", async () => {
-  const [unauthenticated, known] = [connectAs(ANONYMOUS_PEER), connectAs({ kind: "process", pid: 1, uid: 0 })];
+  const unauthenticated = connectAs(ANONYMOUS_PEER);
+  const known = connectAs({ kind: "process", pid: 1, uid: 0 });
   // The first request is the client's hello.
   for (let count = 1; count < UNAUTHENTICATED_REQUESTS_MAX; count++) {
     expect(await unauthenticated.call("length", [""])).toBe("0");

@@ -41,7 +41,8 @@ function countsOf({ outcomes }: CallTotals): { [outcome: string]: number } {
 
 test("totals count every call under its code at every moment, although most fast calls are not timed", async () => {
   const client = serve()();
-  let [good, bad] = [0, 0];
+  let good = 0;
+  let bad = 0;
   for (let number = 0; number < 5000; number++) {
     await client.call("check", [number]).then(() => good++, () => bad++);
     if (number % 97 === 1) {
@@ -55,7 +56,9 @@ test("totals count every call under its code at every moment, although most fast
 
 test("a call is in the bucket of its duration, and counts for the service that made it", async () => {
   const connect = serve();
-  const [shop, again, shell] = [connect("shop"), connect("shop"), connect()];
+  const shop = connect("shop");
+  const again = connect("shop");
+  const shell = connect();
   await Promise.all([shop.call("slow", []), again.call("slow", []), shell.call("check", [0]).catch(() => {})]);
   await Promise.all([shop.close(), again.close()]);
   const { outcomes, callers } = await totalsOf(shell);

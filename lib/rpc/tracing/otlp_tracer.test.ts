@@ -20,7 +20,8 @@ async function traced(env: Variables = {}, answer: () => Response | Promise<Resp
     idleTimeout: 0,
     async fetch(request): Promise<Response> {
       const { headers, url } = request;
-      const [path, bytes] = [new URL(url).pathname, new Uint8Array(await request.arrayBuffer())];
+      const path = new URL(url).pathname;
+      const bytes = new Uint8Array(await request.arrayBuffer());
       const plain = headers.get("Content-Encoding") === "gzip" ? Bun.gunzipSync(bytes) : bytes;
       requests.push({ path, headers, body: JSON.parse(Buffer.from(plain).toString()) });
       return answer();

@@ -19,7 +19,8 @@ export interface TlsFiles {
 export function readTlsFiles({ authorities, client }: TlsFiles): Bun.TLSOptions {
   const ca = authorities && { ca: readCertificates(authorities) };
   if (client === undefined) return { ...ca };
-  const [cert, key] = [readCertificates(client.certificate), read(client.key)];
+  const cert = readCertificates(client.certificate);
+  const key = read(client.key);
   const privateKey = orElse(() => createPrivateKey(key), undefined);
   if (privateKey === undefined) throw problem(client.key, "expected a private key in PEM, without a passphrase");
   if (!new X509Certificate(cert).checkPrivateKey(privateKey)) {

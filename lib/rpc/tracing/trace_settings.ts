@@ -75,7 +75,8 @@ export function readTraceSettings(env: Variables, warn: (text: string) => void):
   );
   const pemFile = (key: string): PemFile | undefined =>
     url.protocol === "https:" && text(otlp(key)) !== "" ? { variable: otlp(key), path: text(otlp(key)) } : undefined;
-  const [certificate, key] = [pemFile("CLIENT_CERTIFICATE"), pemFile("CLIENT_KEY")];
+  const certificate = pemFile("CLIENT_CERTIFICATE");
+  const key = pemFile("CLIENT_KEY");
   if ((certificate === undefined) !== (key === undefined)) {
     const missing = otlp(key === undefined ? "CLIENT_KEY" : "CLIENT_CERTIFICATE");
     warn(`${(certificate ?? key)!.variable} is set without ${missing}; the collector gets no client certificate`);

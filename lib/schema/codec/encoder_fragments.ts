@@ -52,7 +52,8 @@ export function combine(program: CodecSourceBuilder, pieces: readonly Piece[]): 
 
 /** Returns a piece that runs `yes` or `no` depending on a condition. It has a `bytesMax` if both are bounded. */
 export function choice(program: CodecSourceBuilder, condition: string, yes: Piece, no: Piece): Piece {
-  const [first, second] = [combine(program, [yes]), combine(program, [no])];
+  const first = combine(program, [yes]);
+  const second = combine(program, [no]);
   if (first.fixed === undefined && second.fixed === undefined) {
     if (first.bytesMax !== undefined && second.bytesMax !== undefined) {
       const bytesMax = Math.max(first.bytesMax, second.bytesMax);

@@ -141,7 +141,8 @@ test("a caller takes results that only the constraints outside of the fingerprin
   const checked: Type = { kind: "string", checks: { format: "email" } };
   const service = schema({ f: method([checked], checked), g: method([string], string) });
   expect(service.methods["f"]!.gene).toBe(service.methods["g"]!.gene);
-  const [codec, plain] = [compileMethod(service, "f"), compileMethod(service, "g")];
+  const codec = compileMethod(service, "f");
+  const plain = compileMethod(service, "g");
   const writer = new GrowableBuffer();
   plain.result.encode("nonsense", writer);
   expect(codec.result.decode(writer.written(), 0, writer.length)).toBe("nonsense");

@@ -6,7 +6,8 @@ import { compareSchemas } from "./mod.ts";
 const mail: Type = { kind: "string", checks: { format: "email" } };
 
 function changes(old: [sent: Type, result: Type], current: [sent: Type, result: Type]): string[] {
-  const [before, after] = [schema({ f: method([old[0]], old[1]) }), schema({ f: method([current[0]], current[1]) })];
+  const before = schema({ f: method([old[0]], old[1]) });
+  const after = schema({ f: method([current[0]], current[1]) });
   expect(before.species).toBe(after.species);
   return compareSchemas(before, after).map(({ path, compatible, message }) => `${path} ${compatible}: ${message}`);
 }
@@ -27,7 +28,8 @@ test("the same constraints are no change", () => {
 });
 
 test("several constraints are listed together", () => {
-  const [plain, checked] = [array(string), array(string, { checks: { uniqueItems: true, maxItems: 3 } })];
+  const plain = array(string);
+  const checked = array(string, { checks: { uniqueItems: true, maxItems: 3 } });
   expect(changes([plain, string], [checked, string])).toEqual([
     "f.args[0] true: the new version also enforces @uniqueItems, @maxItems 3",
   ]);

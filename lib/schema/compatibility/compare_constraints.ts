@@ -10,7 +10,8 @@ export interface CheckDifference {
 
 /** Compares the `checks` of two types. Returns undefined if they agree. */
 export function checkDifference(from: ResolvedType, to: ResolvedType): CheckDifference | undefined {
-  const [sent, expected] = [checkTexts(from), checkTexts(to)];
+  const sent = checkTexts(from);
+  const expected = checkTexts(to);
   const difference = {
     sent: sent.filter((text) => !expected.includes(text)),
     expected: expected.filter((text) => !sent.includes(text)),

@@ -44,7 +44,8 @@ export function compareSchemas(old: Schema, current: Schema): Change[] {
     if (successor === undefined) {
       changes.push({ path: name, compatible: false, message: `the method was removed.${didYouMean(name, added)}` });
     } else if (successor.gene !== method.gene || mayDiffer) {
-      const [caller, server] = [{ method, types: old.types }, { method: successor, types: current.types }];
+      const caller = { method, types: old.types };
+      const server = { method: successor, types: current.types };
       for (const change of compare(caller, server, "the new version")) {
         changes.push({ ...change, path: `${name}.${change.path}` });
       }
@@ -81,7 +82,8 @@ function compare(caller: MethodWithTypes, server: MethodWithTypes, serverName: s
   const comparison = new Comparison();
   const inward = { sender: caller.types, receiver: server.types, direction: argumentsOf(serverName) };
   const outward = { sender: server.types, receiver: caller.types, direction: resultOf(serverName) };
-  const [sent, expected] = [streamOf(caller.method), streamOf(server.method)];
+  const sent = streamOf(caller.method);
+  const expected = streamOf(server.method);
   if (sent.index !== expected.index) {
     comparison.report("args", false, inward.direction.differs(sent.text, expected.text));
   } else {

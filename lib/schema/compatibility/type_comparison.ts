@@ -355,7 +355,8 @@ export class Comparison {
   }
 
   private compareRanges(sent: Range, expected: Range, unit: string, pair: Pair): void {
-    const [sentRange, expectedRange] = [showRange(sent, unit), showRange(expected, unit)];
+    const sentRange = showRange(sent, unit);
+    const expectedRange = showRange(expected, unit);
     if (isWithin(sent, expected)) this.report(pair.path, true, pair.direction.fits(sentRange, expectedRange));
     else this.report(pair.path, false, pair.direction.exceeds(sentRange, expectedRange));
   }

@@ -258,9 +258,11 @@ describe("what is called compatible is read by the other side", () => {
 
 /** How many of the two directions are compatible. */
 function checkPair(caller: Schema, server: Schema, random: () => number): number {
-  const [sent, served] = [caller.methods["f"]!, server.methods["f"]!];
+  const sent = caller.methods["f"]!;
+  const served = server.methods["f"]!;
   const changes = compareMethods({ method: sent, types: caller.types }, { method: served, types: server.types });
-  const [client, handler] = [compileMethod(caller, "f"), compileMethod(server, "f")];
+  const client = compileMethod(caller, "f");
+  const handler = compileMethod(server, "f");
   const isFit = (part: string): boolean =>
     changes.every(({ path, compatible }) => compatible || !path.startsWith(part));
   let fitting = 0;

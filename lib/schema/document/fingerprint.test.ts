@@ -211,7 +211,8 @@ describe("finishSchema", () => {
 
 test("a service's fingerprint is the hash of its methods' canonical forms", () => {
   const service: Schema = schema({ a: method([string]), b: method([], number) });
-  const [a, b] = [service.methods["a"]!, service.methods["b"]!];
+  const a = service.methods["a"]!;
+  const b = service.methods["b"]!;
   const text = `{"format":1,"methods":{"a":${canonicalMethod(a, {})},"b":${canonicalMethod(b, {})}}}`;
   expect(service.species).toBe(new Bun.CryptoHasher("sha256").update(text).digest("hex").slice(0, 16));
   expect(a.gene).toBe(new Bun.CryptoHasher("sha256").update(canonicalMethod(a, {})).digest("hex").slice(0, 16));

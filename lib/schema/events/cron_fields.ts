@@ -36,7 +36,8 @@ export function withoutWrapping(cron: string): string {
 /** Lists the values of a range that wraps around. Undefined for any other item. */
 function wrappedValues(item: string, field: Field): string | undefined {
   const [, start = "", end = "", step = 1] = RANGE.exec(item.toLowerCase()) ?? [];
-  const [from, to] = [valueOf(start, field), valueOf(end, field)];
+  const from = valueOf(start, field);
+  const to = valueOf(end, field);
   if (from === undefined || to === undefined || from <= to) return undefined;
   const values: number[] = [];
   for (let value = from; value <= to + field.size; value += Number(step)) {

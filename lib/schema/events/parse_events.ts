@@ -69,7 +69,10 @@ export function readPeerEvents(text: string, onProblem: (message: string) => voi
     let handler = parseHandler(readable, path);
     for (const name of [...PLAIN, "needs", "takes"].filter((name) => fields[name] !== undefined)) {
       const more = { ...readable, [name]: fields[name] };
-      attempt(() => [handler, readable] = [parseHandler(more, path), more]);
+      attempt(() => {
+        handler = parseHandler(more, path);
+        readable = more;
+      });
     }
     return handler;
   };

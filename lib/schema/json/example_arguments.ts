@@ -110,7 +110,8 @@ function jsonOfParts(parts: readonly Part[], definitions: Definitions): { [name:
  */
 function oneOfEach(type: Type, definitions: Definitions): Pick<UnionPlan, "list" | "map"> {
   const { list, lists, map, maps, objects } = unionPlan(type, definitions);
-  const [someList, someMap] = [lists?.members[0] ?? list, objects?.members[0]?.type ?? maps?.members[0] ?? map];
+  const someList = lists?.members[0] ?? list;
+  const someMap = objects?.members[0]?.type ?? maps?.members[0] ?? map;
   return { list: someList, map: someMap } as Pick<UnionPlan, "list" | "map">;
 }
 

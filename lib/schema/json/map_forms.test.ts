@@ -31,7 +31,10 @@ test("lists and Maps inside one another take no time that doubles with every lev
   const definitions: Definitions = { Nest: { type: union(number, array(ref("Nest")), map(number, ref("Nest"))) } };
   let value: unknown = new Map([[1, 2]]);
   let json: unknown = [[1, 2]];
-  for (let depth = 0; depth < 60; depth++) [value, json] = [[value, 1, 1], [json, 1, 1]];
+  for (let depth = 0; depth < 60; depth++) {
+    value = [value, 1, 1];
+    json = [json, 1, 1];
+  }
   expect(fromJson(json, ref("Nest"), definitions, "value")).toBeDefined();
   let pairs: unknown = [[1, "no number"]];
   for (let depth = 0; depth < 60; depth++) pairs = [[1, pairs]];

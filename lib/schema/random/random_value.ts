@@ -213,14 +213,16 @@ class ValueGenerator {
     };
     const edges = [...NUMBERS, least, greatest].filter((value) => isFit(value) && isFit(fit(value))).map(fit);
     if (edges.length > 0 && this.chance(0.4)) return this.pick(edges);
-    const [low, high] = [Math.max(least, Math.min(-1e6, greatest)), Math.min(greatest, Math.max(1e6, least))];
+    const low = Math.max(least, Math.min(-1e6, greatest));
+    const high = Math.min(greatest, Math.max(1e6, least));
     const drawn = low + this.random() * (high - low);
     const value = fit(this.chance(0.5) && Math.floor(drawn) >= least ? Math.floor(drawn) : drawn);
     return isFit(value) ? value : least;
   }
 
   private integer(least: number, greatest: number): number {
-    const [low, high] = [Math.ceil(least), Math.floor(greatest)];
+    const low = Math.ceil(least);
+    const high = Math.floor(greatest);
     if (low > high) throw new CellError("INVALID_ARGUMENT", `there is no integer from ${least} to ${greatest}`);
     const edges = [...NUMBERS, low, high].filter((value) => Number.isInteger(value) && value >= low && value <= high);
     // Adding 0 turns -0 into 0, since -0 would not survive being encoded as an integer.

@@ -3,7 +3,8 @@ import type { Definitions, Type } from "../types/schema.ts";
 
 /** An object with the properties of two values of a type, for tests; undefined if one of them is no plain object. */
 export function randomMixedObject(type: Type, definitions: Definitions, random: () => number): object | undefined {
-  const [one, other] = [randomValue(type, definitions, random), randomValue(type, definitions, random)];
+  const one = randomValue(type, definitions, random);
+  const other = randomValue(type, definitions, random);
   return isPlain(one) && isPlain(other) ? { ...one, ...other } : undefined;
 }
 

@@ -36,11 +36,8 @@ export interface Problem {
 
 /** Thrown when a file cannot be read as a service. Lists all of its problems. */
 export class SchemaErrors extends CellError {
-  readonly problems: readonly Problem[];
-
-  constructor(problems: readonly Problem[]) {
+  constructor(readonly problems: readonly Problem[]) {
     super("INVALID_ARGUMENT", problemsText(problems), { data: { problems } });
-    this.problems = problems;
   }
 }
 

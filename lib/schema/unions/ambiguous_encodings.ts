@@ -37,7 +37,8 @@ export class AmbiguousEncodings {
    * Returns undefined if there is none.
    */
   find(reader: Type, type: Type): string | undefined {
-    const [to, from] = [resolve(reader, this.definitions), resolve(type, this.definitions)];
+    const to = resolve(reader, this.definitions);
+    const from = resolve(type, this.definitions);
     if (to === from) return undefined;
     let met = this.met.get(to);
     if (met === undefined) this.met.set(to, met = new Set());

@@ -116,7 +116,8 @@ class Alternatives {
     other: number,
     visit: (at: Place, first: Admission | undefined, second: Admission | undefined) => boolean,
   ): boolean {
-    const [left, right] = [this.admissions[one]!, this.admissions[other]!];
+    const left = this.admissions[one]!;
+    const right = this.admissions[other]!;
     for (const [at, first] of left) if (visit(at, first, right.get(at))) return true;
     for (const [at, second] of right) if (!left.has(at) && visit(at, undefined, second)) return true;
     return false;
@@ -137,7 +138,10 @@ class Alternatives {
       // Prefer a property that both members declare, since it also detects values that match neither.
       const isCommon = first !== NOTHING_THERE && second !== NOTHING_THERE;
       const rank = this.ranks.get(at)! + this.members.length * ((isCommon ? 1 : 0) + (isSure ? 2 : 0));
-      if (rank > bestRank) [best, bestRank] = [at, rank];
+      if (rank > bestRank) {
+        best = at;
+        bestRank = rank;
+      }
       return false;
     });
     if (!isTested && best !== undefined) this.tested.add(best);

@@ -12,7 +12,9 @@ export function testAt(
 ): Test {
   const having: Members[] = new Array(Row.literals).fill(0n);
   const literals = new Map<string | number, Members>();
-  let [declaring, numeric, rows] = [0n, 0n, 0];
+  let declaring = 0n;
+  let numeric = 0n;
+  let rows = 0;
   for (const [member, admission] of admissions) {
     const bit = 1n << BigInt(member);
     declaring |= bit;

@@ -8,7 +8,8 @@ import { InstanceProcesses, serveHandlers, TestHome } from "../testing/mod.ts";
 const HERE: Peer = { kind: "process", uid: 0, pid: process.pid };
 
 function instance(service: string): Peer {
-  const [cluster, node] = ["c".repeat(32), "a".repeat(32)];
+  const cluster = "c".repeat(32);
+  const node = "a".repeat(32);
   return {
     kind: "instance",
     cluster,

@@ -9,10 +9,12 @@ import { FILE_BYTES_MAX, Journal } from "./journal.ts";
 import { trimEntries } from "./retention.ts";
 
 const DEPLOY: KnownEntry = { at: new Date(), kind: "deploy", service: "web", text: "release 1 deployed" };
-let [path, logged] = ["", [] as string[]];
+let path = "";
+let logged = [] as string[];
 let journal: Journal;
 eachInHome(() => {
-  [path, logged] = [join(logsDirectory(), "history.jsonl"), []];
+  path = join(logsDirectory(), "history.jsonl");
+  logged = [];
   const lines = logged;
   journal = new Journal((line) => lines.push(line));
 });

@@ -23,7 +23,8 @@ export function foldEntries(lines: readonly HistoryEntry[]): HistoryEntry[] {
   const closings = new Map<string | undefined, HistoryEntry>();
   for (const line of lines) {
     const { at, lastAt = at, repeats = 1, kind, key } = line;
-    const [entry, identity] = [{ ...line }, identityOf(line)];
+    const entry = { ...line };
+    const identity = identityOf(line);
     const first = latest.get(identity);
     if (kind === "finding-closed") {
       entries.add(entry);

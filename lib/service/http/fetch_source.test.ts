@@ -33,7 +33,8 @@ const RESPONSES: Record<string, () => Response> = {
 test.each(Object.keys(RESPONSES))("a response is sent as Bun.serve sends it: %s", async (name) => {
   const exported = { fetch: RESPONSES[name]! };
   using bun = Bun.serve({ hostname: "127.0.0.1", port: 0, ...exported });
-  const [direct, own] = [serve({ port: bun.port! }), serve({ exported })];
+  const direct = serve({ port: bun.port! });
+  const own = serve({ exported });
   for (const range of [[], ["range", "bytes=3-7"], ["range", "bytes=-2"]]) {
     const [expected, found] = await Promise.all([direct, own].map(async (web) => {
       const { status, headers, bytes } = await web.get("/", ...range);

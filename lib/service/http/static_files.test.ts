@@ -68,7 +68,8 @@ test("a download is not resumed with a piece of another file", async () => {
 
 test("an ETag follows the content, and a known one gets 304", async () => {
   const web = serve(undefined, {}, site);
-  const [plain, hashed] = [(await web.get("/app.js")).headers, (await web.get("/app.3f2a9c1b.js")).headers];
+  const plain = (await web.get("/app.js")).headers;
+  const hashed = (await web.get("/app.3f2a9c1b.js")).headers;
   const etag = plain.get("etag")!;
   expect(hashed.get("etag")).toBe(etag);
   expect([plain, hashed].map((one) => one.get("cache-control"))).toEqual(["no-cache", "max-age=31536000, immutable"]);

@@ -53,7 +53,8 @@ test("messages, the subprotocol and the program's close pass", async () => {
 test("the program hears the client's close, and 1001 of a client that is gone", async () => {
   const closes: unknown[] = [];
   const web = serve({ exported: echo(closes) });
-  const [polite, gone] = [web.webSocket("/"), web.webSocket("/")];
+  const polite = web.webSocket("/");
+  const gone = web.webSocket("/");
   await Promise.all([polite.next(), gone.next()]);
   polite.send({ kind: "close", code: 4002, bytes: Buffer.from("enough") });
   await Array.fromAsync(polite.parts);

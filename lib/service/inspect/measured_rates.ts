@@ -25,7 +25,9 @@ export function withRatesUntil<T extends ServiceProcess>(
     if (next === undefined || !lacksRates(process)) return process;
     const grown = (key: "uptimeMs" | "calls" | "cpuMs"): number | null =>
       process[key] === null || next[key] === null ? null : next[key] - process[key];
-    const [passedMs, calls, cpuMs] = [grown("uptimeMs"), grown("calls"), grown("cpuMs")];
+    const passedMs = grown("uptimeMs");
+    const calls = grown("calls");
+    const cpuMs = grown("cpuMs");
     if (passedMs === null || passedMs <= 0 || calls === null) return process;
     return {
       ...process,

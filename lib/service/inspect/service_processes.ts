@@ -60,7 +60,9 @@ export interface Usage {
 
 /** Reads the usage of a process and of its program's processes from /proc. */
 export function usageOf(pid: number): Usage {
-  const [memoryBytes, cpuMs, below] = [privateMemoryBytesOf(pid), processEntry(pid)?.cpuMs, descendantUsage(pid)];
+  const memoryBytes = privateMemoryBytesOf(pid);
+  const cpuMs = processEntry(pid)?.cpuMs;
+  const below = descendantUsage(pid);
   return {
     memoryBytes: memoryBytes === undefined ? undefined : memoryBytes + below.memoryBytes,
     cpuMs: cpuMs === undefined ? undefined : cpuMs + below.cpuMs,

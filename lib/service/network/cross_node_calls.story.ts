@@ -40,7 +40,8 @@ async function serveOn(
 test("an instance of another node answers over whatever the caller insists on, and knows who calls from where", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   await serveOn(home, one);
   for (const transport of ["tls", "quic"] as const) {
     const client = clientOn(two, "hello", transport);
@@ -70,7 +71,8 @@ test("an instance of this very node is reached over the network by who insists",
 test("a process has one key for all of its clients while any of them is open", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   await serveOn(home, one);
   const clients = [clientOn(two, "hello", "tls"), clientOn(two, "hello", "tls")];
   for (const client of clients) await client.call("where", []);
@@ -84,7 +86,8 @@ test("a process has one key for all of its clients while any of them is open", a
 test("an access list is enforced by the caller's certificate", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   await serveOn(home, one, { allow: ["trader", "ops-*"] });
   const asService = async <T>(service: string | undefined, use: () => Promise<T>): Promise<T> => {
     setOwnService(service, service === undefined ? undefined : `${service}@1`);
@@ -124,7 +127,8 @@ test("the nearest instance answers; when it dies or drains the next one does, an
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
   const caller = await cluster.node("caller");
-  const [near, far] = [await cluster.node("near"), await cluster.node("far", { region: "moon" })];
+  const near = await cluster.node("near");
+  const far = await cluster.node("far", { region: "moon" });
   const first = await serveOn(home, near, { number: 1 });
   await serveOn(home, far, { number: 2 });
   const client = clientOn(caller, "hello", "tls");
@@ -146,7 +150,8 @@ test("the nearest instance answers; when it dies or drains the next one does, an
 test("an instance is withdrawn before it drains, and its calls finish", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   const gate = Promise.withResolvers<string>();
   const service = await serveInstance(home, { name: "slow", number: 1 }, { wait: () => gate.promise }, { agent: one });
   await until(() => cluster.catalog.of("slow").length === 1, "the instance to be known");
@@ -165,7 +170,8 @@ test("an instance is withdrawn before it drains, and its calls finish", async ()
 test("connections live on when the agent dies, and the instance is announced again when it is back", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   await serveOn(home, one);
   const client = clientOn(two, "hello", "tls");
   expect(await client.call("where", [])).toBe("one");
@@ -183,7 +189,8 @@ test("connections live on when the agent dies, and the instance is announced aga
 test("new certificates are used for new connections, and those that exist are kept", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   const service = await serveOn(home, one);
   const client = clientOn(two, "hello", "tls");
   await client.call("where", []);
@@ -199,7 +206,8 @@ test("new certificates are used for new connections, and those that exist are ke
 test("the connections of a node that is removed end at once, on both sides", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   for (const transport of ["tls", "quic"] as const) {
     const service = await serveOn(home, one);
     const client = clientOn(two, "hello", transport);
@@ -218,7 +226,8 @@ test("the connections of a node that is removed end at once, on both sides", asy
 test("an agent that certifies nobody is told of, at once", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   await serveOn(home, one);
   two.credentials = () => {
     throw new CellError("PERMISSION_DENIED", "process 1 does not serve hello");
@@ -235,7 +244,8 @@ test("an agent that certifies nobody is told of, at once", async () => {
 test("an instance that cannot be reached directly is reached through the agent of its node, encrypted from end to end", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   await serveOn(home, one);
   const known = cluster.catalog.of("hello")[0]!;
   const tlsPort = Number(known.endpoints.at(-1)!.split(":").at(-1));
@@ -255,7 +265,8 @@ test("an instance that cannot be reached directly is reached through the agent o
 test("no call fails when the agent stops that relays it", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   const service = await serveInstance(home, { name: "slow", number: 1 }, { wait: () => Bun.sleep(50) }, { agent: one });
   await until(() => cluster.catalog.of("slow").length === 1, "the instance to be known");
   const known = cluster.catalog.of("slow")[0]!;
@@ -281,7 +292,8 @@ test("no call fails when the agent stops that relays it", async () => {
 test("who was reached by a relay because its ports were new is reached directly when they are known", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   await serveOn(home, one);
   const known = cluster.catalog.of("hello")[0]!;
   const relay = await relayOn(one, () => Number(known.endpoints.at(-1)!.split(":").at(-1)));
@@ -299,7 +311,8 @@ test("who was reached by a relay because its ports were new is reached directly 
 test("a call to an instance that has just ended is made to the one that there is instead", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   await serveOn(home, one);
   const known = cluster.catalog.of("hello")[0]!;
   const key = `${one.node.id}/hello@1`;
@@ -320,7 +333,9 @@ test("a call to an instance that has just ended is made to the one that there is
 test("who is not who was meant is not talked to, whatever way leads there", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two, three] = [await cluster.node("one"), await cluster.node("two"), await cluster.node("three")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
+  const three = await cluster.node("three");
   await serveOn(home, one);
   const known = cluster.catalog.of("hello")[0]!;
   const dialer = new NetworkDialer(two);
@@ -337,7 +352,8 @@ test("who is not who was meant is not talked to, whatever way leads there", asyn
 test("an instance stops listening when its node leaves the cluster, and listens again when it is back", async () => {
   await using home = new TestHome();
   const cluster = await FakeCluster.create();
-  const [one, two] = [await cluster.node("one"), await cluster.node("two")];
+  const one = await cluster.node("one");
+  const two = await cluster.node("two");
   const service = await serveOn(home, one);
   const port = Number(cluster.catalog.of("hello")[0]!.endpoints.at(-1)!.split(":").at(-1));
   one.current = "offline";

@@ -61,7 +61,8 @@ test("streams share one connection, and closing one leaves the others open", asy
   await using home = new TestHome();
   const { connections, watched } = await serveAgent(home);
   const agent = new LocalAgent();
-  const [web, orders] = [read(agent.watch("web")), read(agent.watch("orders"))];
+  const web = read(agent.watch("web"));
+  const orders = read(agent.watch("orders"));
   await until(() => watched.size === 2, "both streams");
   web.close();
   await until(() => !watched.has("web"), "the end of the first stream");

@@ -17,8 +17,10 @@ async function agentOfOne(): Promise<FakeAgent> {
 
 test("the process is certified as who it says it is, with a key that nobody else has", async () => {
   const agent = await agentOfOne();
-  const [one, two] = [await ProcessCredentials.begin(agent, WHO), await ProcessCredentials.begin(agent, WHO)];
-  const [first, second] = [await one.ready(), await two.ready()];
+  const one = await ProcessCredentials.begin(agent, WHO);
+  const two = await ProcessCredentials.begin(agent, WHO);
+  const first = await one.ready();
+  const second = await two.ready();
   const { clusterId: cluster, name: nodeName } = agent.identity!;
   expect(first.credentials.identity).toEqual({ ...WHO, cluster, node: agent.node.id, nodeName });
   expect(first.credentials.key.publicKey).not.toEqual(second.credentials.key.publicKey);
@@ -68,7 +70,8 @@ test("a process follows the list of roots, and is told of the nodes that it had 
   const agent = await cluster.node("one");
   const { roots } = createTrust(cluster.authority.certificatePem);
   const owner = await promote(roots, cluster.authority);
-  const [kept, unknown] = [await admit(owner, "kept", Date.now()), await admit(owner, "unknown", Date.now())];
+  const kept = await admit(owner, "kept", Date.now());
+  const unknown = await admit(owner, "unknown", Date.now());
   agent.roots = roots.encode();
   const own = await ProcessCredentials.begin(agent, WHO);
   const told: string[][] = [];
@@ -86,7 +89,8 @@ test("a process follows the list of roots, and is told of the nodes that it had 
 });
 
 test("another cluster's authority brings another trust", async () => {
-  const [agent, other] = [await agentOfOne(), await agentOfOne()];
+  const agent = await agentOfOne();
+  const other = await agentOfOne();
   const own = await ProcessCredentials.begin(agent, WHO);
   const before = await own.ready();
   const { credentials } = other;

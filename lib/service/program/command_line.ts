@@ -68,7 +68,8 @@ export function assertInterpreter(path: string, folder: string): void {
 }
 
 function headOf(path: string): string {
-  const [file, head] = [openSync(path, "r"), Buffer.alloc(SHEBANG_BYTES_MAX)];
+  const file = openSync(path, "r");
+  const head = Buffer.alloc(SHEBANG_BYTES_MAX);
   try {
     return head.toString("utf8", 0, readSync(file, head));
   } finally {

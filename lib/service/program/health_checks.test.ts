@@ -84,7 +84,8 @@ test.each(
 );
 
 test("a hung instance has only the usual time left once its used service is back", () => {
-  const [state, backAtMs] = [new HealthState(), 3 * OUT_MS_MAX];
+  const state = new HealthState();
+  const backAtMs = 3 * OUT_MS_MAX;
   for (const nowMs of [0, 0, backAtMs]) state.record("late", nowMs, true);
   expect(state.record("late", backAtMs + OUT_MS_MAX - 1)).toBe("nothing");
   expect(state.record("late", backAtMs + OUT_MS_MAX)).toBe("given up");

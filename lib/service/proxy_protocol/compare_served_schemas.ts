@@ -10,7 +10,8 @@ const TABLES = [
 /** Like `compareSchemas`, but reports added or removed proxy methods as one change of `[cell.http]` or `[cell.tcp]`. */
 export function compareServedSchemas(old: Schema, current: Schema): Change[] {
   const ofTables = TABLES.flatMap(({ path, method, traffic }) => {
-    const [had, has] = [Object.hasOwn(old.methods, method), Object.hasOwn(current.methods, method)];
+    const had = Object.hasOwn(old.methods, method);
+    const has = Object.hasOwn(current.methods, method);
     const message = has ? "the table is new" : `the table is gone, so the service takes no ${traffic}`;
     return had === has ? [] : [{ path, compatible: has, message }];
   });

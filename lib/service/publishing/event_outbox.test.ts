@@ -8,7 +8,8 @@ const STORED: PublishOutcome = { handlers: ["a.b"], error: null };
 const eventOf = (id: string, bytes = 0) => ({ event: "found", id, payload: new Uint8Array(bytes) });
 
 test("events wait behind the call in flight, then leave together, and each has its own outcome", async () => {
-  const [sent, answered] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const sent = Promise.withResolvers<void>();
+  const answered = Promise.withResolvers<void>();
   const batches: string[][] = [];
   const error = { code: "RESOURCE_EXHAUSTED", message: "full", retryable: true };
   const outbox = new EventOutbox(async (events) => {

@@ -92,7 +92,8 @@ test("a role without a function for a method of its schema is refused, and stopp
 });
 
 test("two parts may have the same method only if one of them overrides it, in whatever order they are listed", () => {
-  const [plain, other] = [{ count: () => 1 }, { count: () => 2 }];
+  const plain = { count: () => 1 };
+  const other = { count: () => 2 };
   const overriding = { count: () => 3, overrides: ["count"] };
   for (const parts of [[plain, other], [overriding, { ...overriding }], [overriding, plain, other]]) {
     expect(() => roleHandlers(schema, parts)).toThrow("only one part of the role census answers count");

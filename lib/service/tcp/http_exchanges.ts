@@ -21,7 +21,8 @@ interface Head {
 
 /** More than the server accepts. */
 const HEAD_BYTES_MAX = 1 * MIB;
-const [SWITCHING_PROTOCOLS, FINAL_STATUS_MIN] = [101, 200];
+const SWITCHING_PROTOCOLS = 101;
+const FINAL_STATUS_MIN = 200;
 
 /** Follows both directions of an HTTP/1 connection, to tell whether its client still has an answer to get. */
 export class HttpExchanges {

@@ -2,7 +2,8 @@
 const READY_FOR_QUERY = [0x5a, 0, 0, 0, 5];
 const MESSAGE_BYTES = READY_FOR_QUERY.length + 1;
 /** The statuses "T" and "E". A failed transaction can still go back to a savepoint. */
-const [IN_TRANSACTION, IN_FAILED_TRANSACTION] = [0x54, 0x45];
+const IN_TRANSACTION = 0x54;
+const IN_FAILED_TRANSACTION = 0x45;
 
 /**
  * Tells whether a PostgreSQL client has a transaction open. The server ends each answer with ReadyForQuery, so the last
@@ -14,7 +15,8 @@ export class PostgresSession {
 
   /** Takes the next bytes from the server. */
   onReceived(bytes: Uint8Array): void {
-    const [tail, last] = [this.#tail, bytes.subarray(-MESSAGE_BYTES)];
+    const tail = this.#tail;
+    const last = bytes.subarray(-MESSAGE_BYTES);
     tail.copyWithin(0, last.length).set(last, MESSAGE_BYTES - last.length);
     if (READY_FOR_QUERY.some((byte, index) => tail[index] !== byte)) return;
     const status = tail.at(-1);

@@ -68,8 +68,11 @@ inLongRun("a sender is never far ahead of a reader that pauses", async () => {
   await using home = new TestHome();
   await serveDb(home, (socket) => socket.pipe(socket));
   const socket = await (await openTunnel(home))();
-  const [piece, totalBytes] = [new Uint8Array(MIB), 160 * MIB];
-  let [sentBytes, readBytes, aheadMax] = [0, 0, 0];
+  const piece = new Uint8Array(MIB);
+  const totalBytes = 160 * MIB;
+  let sentBytes = 0;
+  let readBytes = 0;
+  let aheadMax = 0;
   const sending = (async () => {
     for (; sentBytes < totalBytes; sentBytes += MIB) await send(socket, piece);
     socket.end();

@@ -104,7 +104,8 @@ export class Tunnel {
       const input = new ReplayableInput(received(socket));
       await relay(socket, input, client).catch(async (error: unknown) => {
         // The client refuses a method that the service lacks before it sends anything.
-        const [schema, { serveSite }] = [client.connectedSchema(), this.options];
+        const schema = client.connectedSchema();
+        const { serveSite } = this.options;
         if (schema && serveSite && speaksHttp(schema)) {
           return await relayToSite(socket, input.readLast(), await (this.#site ??= serveSite()));
         }
@@ -185,7 +186,8 @@ async function callUntilConnected(
   const broken = new AbortController();
   socket.once("error", () => broken.abort());
   const options = { signal: broken.signal, ...method === PROXY_METHODS.exposed && EXPOSED_CALL };
-  const [retries, startMs] = [new ConnectRetries(), performance.now()];
+  const retries = new ConnectRetries();
+  const startMs = performance.now();
   let wasSent = false;
   const call: ConnectionCall = (args, input) => {
     wasSent = false;
@@ -193,7 +195,8 @@ async function callUntilConnected(
     return client.stream(method, [...args, watched], options) as AsyncIterable<Uint8Array>;
   };
   const isTransient = (thrown: unknown): boolean => {
-    const [error, schema] = [toCellError(thrown), client.connectedSchema()];
+    const error = toCellError(thrown);
+    const schema = client.connectedSchema();
     if (schema !== undefined && !Object.hasOwn(schema.methods, method)) return false;
     // A client that has closed has probably given up, and its bytes could arrive after those of its next connection.
     if (socket.destroyed || (!wasSent && hasPeerClosed(descriptorOf(socket)))) return false;

@@ -20,8 +20,6 @@ const POLL_SHARE_MAX = 0.01;
  * watches are renewed after each change.
  */
 export class FileWatcher implements Disposable {
-  readonly #onChange: () => void;
-  readonly #log: (line: string) => void;
   readonly #watchers = new Map<string, FSWatcher>();
   /** The `fileState` of each file at its last check. */
   #seen = new Map<string, string>();
@@ -30,9 +28,11 @@ export class FileWatcher implements Disposable {
   #hasToldLimit = false;
 
   /** `log` is told when the system has no watches left. Changes less than `settleMs` apart count as one. */
-  constructor(onChange: () => void, log: (line: string) => void, private readonly settleMs: number = SETTLE_MS) {
-    this.#onChange = onChange;
-    this.#log = log;
+  constructor(
+    private readonly onChange: () => void,
+    private readonly log: (line: string) => void,
+    private readonly settleMs: number = SETTLE_MS,
+  ) {
     this.#pollIn(POLL_MS);
   }
 
@@ -83,7 +83,7 @@ export class FileWatcher implements Disposable {
     } catch (error) {
       // Polling continues. A missing or unreadable folder is not worth a message.
       const limit = watchLimitMessage(errorCode(error));
-      if (limit !== undefined && !this.#hasToldLimit) this.#log(limit);
+      if (limit !== undefined && !this.#hasToldLimit) this.log(limit);
       this.#hasToldLimit ||= limit !== undefined;
     }
   }
@@ -107,7 +107,7 @@ export class FileWatcher implements Disposable {
       for (const folder of [...this.#watchers.keys()]) this.#closeFolder(folder);
       const files = [...this.#seen.keys()];
       this.#see(files, new Map());
-      this.#onChange();
+      this.onChange();
     }, this.settleMs);
   }
 }

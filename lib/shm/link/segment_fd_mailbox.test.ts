@@ -45,7 +45,8 @@ describe.skipIf(process.platform !== "linux")("a segment in a mailbox", () => {
   test("is the same memory on both sides, and one with another proof is closed unused", () => {
     const before = openMemfds();
     const mailbox = new SegmentMailbox(socket, own);
-    const [forged, clients] = [Segment.create(RING_BYTES), Segment.create(RING_BYTES)];
+    const forged = Segment.create(RING_BYTES);
+    const clients = Segment.create(RING_BYTES);
     postSegment(forged, socket, { mailbox: mailbox.name, proof: new Uint8Array(32) });
     postSegment(clients, socket, { mailbox: mailbox.name, proof: PROOF });
     const taken = mailbox.take(PROOF, RING_BYTES)!;

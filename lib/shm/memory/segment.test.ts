@@ -40,7 +40,8 @@ for (const kind of KINDS) {
       expect(words.every((word) => word === index + 1)).toBe(true);
       expect(new Uint8Array(buffer, dataOffset, RING_BYTES_INITIAL).every((byte) => byte === index + 1)).toBe(true);
     }
-    const [first, second] = [server.ring(0), server.ring(1)];
+    const first = server.ring(0);
+    const second = server.ring(1);
     expect(first.dataOffset).toBe(CONTROL_BYTES);
     expect(second.dataOffset).toBe(first.dataOffset + MAX);
     expect(second.buffer.byteLength).toBe(second.dataOffset + MAX);
@@ -50,7 +51,8 @@ for (const kind of KINDS) {
     const client = create(kind);
     const server = open(client);
     server.unlink();
-    const [left, stays] = [client.ring(0), server.ring(0)];
+    const left = client.ring(0);
+    const stays = server.ring(0);
     Atomics.store(stays.words, 0, 64);
     client.release();
     expect(Atomics.load(left.words, 0)).toBe(0);

@@ -16,13 +16,7 @@ export type RingIndex = 0 | 1;
 
 /** The memory of one connection: a control page and two rings, mapped by both sides. */
 export class Segment {
-  readonly #memory: SharedMemory;
-  readonly #ringBytesMax: number;
-
-  private constructor(memory: SharedMemory, ringBytesMax: number) {
-    this.#memory = memory;
-    this.#ringBytesMax = ringBytesMax;
-  }
+  private constructor(private readonly memory: SharedMemory, private readonly ringBytesMax: number) {}
 
   /**
    * Creates a segment whose rings may grow to `ringBytesMax`, and allocates their initial memory. Throws
@@ -63,17 +57,17 @@ export class Segment {
 
   /** The handle with which the peer opens the segment. */
   get handle(): SharedMemoryHandle {
-    return this.#memory.handle;
+    return this.memory.handle;
   }
 
   /** The memory of one direction. */
   ring(index: RingIndex): RingMemory {
-    const { buffer } = this.#memory;
+    const { buffer } = this.memory;
     return {
       words: new Int32Array(buffer, index * RING_WORDS * Int32Array.BYTES_PER_ELEMENT, RING_WORDS),
       buffer,
       dataOffset: this.#dataOffset(index),
-      bytesMax: this.#ringBytesMax,
+      bytesMax: this.ringBytesMax,
     };
   }
 
@@ -83,7 +77,7 @@ export class Segment {
    */
   allocateRing(index: RingIndex, fromBytes: number, toBytes: number): boolean {
     try {
-      this.#memory.allocate(this.#dataOffset(index) + fromBytes, toBytes - fromBytes);
+      this.memory.allocate(this.#dataOffset(index) + fromBytes, toBytes - fromBytes);
       return true;
     } catch (error) {
       if (error instanceof CellError && EXPECTED.has(error.code)) return false;
@@ -95,16 +89,16 @@ export class Segment {
    * Removes the segment's name, if it has one. Either side calls it once both have mapped the segment, or never will.
    */
   unlink(): void {
-    this.#memory.unlink();
+    this.memory.unlink();
   }
 
   /** Releases this side's mapping. Existing views from `ring` then read zeros. Idempotent. */
   release(): void {
-    this.#memory.release();
+    this.memory.release();
   }
 
   #dataOffset(index: RingIndex): number {
-    return CONTROL_BYTES + index * this.#ringBytesMax;
+    return CONTROL_BYTES + index * this.ringBytesMax;
   }
 }
 

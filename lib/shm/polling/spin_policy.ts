@@ -141,7 +141,8 @@ export class SpinPolicy {
 
   #distrust(): void {
     this.#doorbellsLeft = this.#doorbellsNext;
-    [this.#doorbells, this.#checkAtDoorbells] = [0, DOORBELLS_BEFORE_CHECK];
+    this.#doorbells = 0;
+    this.#checkAtDoorbells = DOORBELLS_BEFORE_CHECK;
     this.#doorbellsNext = Math.min(2 * this.#doorbellsNext, DOORBELLS_MAX);
   }
 }

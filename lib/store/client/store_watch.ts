@@ -39,7 +39,11 @@ export async function* watchKeys(
       const changes = client.service.stream("watch", [request], signal === undefined ? {} : { signal });
       for await (const item of changes) {
         const change = item as Change;
-        if (change.revision !== revision) [revision, given, known] = [change.revision, 0, 0];
+        if (change.revision !== revision) {
+          revision = change.revision;
+          given = 0;
+          known = 0;
+        }
         if (known > 0) known--;
         else {
           given++;

@@ -2,7 +2,9 @@ import { expect, test } from "bun:test";
 import { chosenGroup, isRecoveryOf, newGroupName, successorGroupName } from "./group_name.ts";
 
 test("of several stores, clients use one that was made in the cluster, else the oldest, whoever asks", () => {
-  const [brought, own, late] = [newGroupName("b"), newGroupName("a"), newGroupName("a")];
+  const brought = newGroupName("b");
+  const own = newGroupName("a");
+  const late = newGroupName("a");
   for (const groups of [[brought, own, late], [late, brought, own]]) {
     expect(chosenGroup(groups, "a")).toBe(own);
     expect(chosenGroup(groups, "c")).toBe(brought);

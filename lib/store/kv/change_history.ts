@@ -115,7 +115,8 @@ export class History {
 
   /** Returns the index of the first change at or after `revision`. */
   #indexOf(revision: number): number {
-    let [first, end] = [0, this.#changes.length];
+    let first = 0;
+    let end = this.#changes.length;
     while (first < end) {
       const middle = (first + end) >> 1;
       if (this.#changes.at(middle).revision < revision) first = middle + 1;

@@ -55,7 +55,8 @@ test("a session ends with its lease, and says what to do", () => {
 
 test("of too many sessions the longest unused one ends", () => {
   const user = new DirectClient();
-  const [first, second] = [open(user), open(user)];
+  const first = open(user);
+  const second = open(user);
   write(user, first, 1, "a");
   for (let count = 2; count <= SESSIONS_MAX; count++) open(user);
   expect(write(user, second, 1, "b").kind).toBe("refused");
@@ -72,7 +73,8 @@ test("a client that acknowledges nothing loses its session", () => {
 
 test("a client that reads much loses its own session, and no other", () => {
   const user = new DirectClient();
-  const [other, reader] = [open(user), open(user)];
+  const other = open(user);
+  const reader = open(user);
   write(user, other, 1, "a");
   const valueBytes = VALUE_BYTES_MAX - 1_000;
   for (let index = 0; index < 3; index++) user.put(`large/${index}`, "x".repeat(valueBytes));

@@ -12,7 +12,8 @@ test("no bytes make a store throw, and two stores take them in the same way", ()
   forEachSeed({ file: import.meta.path, test: "no bytes", count: SEEDS }, (seed) => {
     const chance = new Random(seed);
     const commands = new RandomCommands(chance, () => []);
-    const [one, other] = [new KeyValueStore(), new KeyValueStore()];
+    const one = new KeyValueStore();
+    const other = new KeyValueStore();
     for (let index = 1; index <= COMMANDS; index++) {
       const bytes = damaged(chance, encodeCommand(commands.next()));
       const answer = one.apply(index, bytes);

@@ -74,7 +74,8 @@ test("a second deletion in one transaction counts what is still there", () => {
 
 test("a lease that ends leaves keys alone that were overwritten without it, or with another one", () => {
   const user = new DirectClient();
-  const [first, second] = [user.grant(), user.grant()];
+  const first = user.grant();
+  const second = user.grant();
   for (const key of ["goes", "free", "moved"]) user.put(key, "", first);
   user.put("free");
   user.put("moved", "", second);

@@ -54,7 +54,8 @@ export class Keyspace {
     this.#bytes += sizeOf(after) - sizeOf(before);
     if (after !== undefined) this.#entries.set(after);
     else this.#entries.delete(key);
-    const [leaseBefore, leaseAfter] = [before?.lease ?? 0, after?.lease ?? 0];
+    const leaseBefore = before?.lease ?? 0;
+    const leaseAfter = after?.lease ?? 0;
     if (leaseBefore === leaseAfter) return;
     if (leaseBefore !== 0) this.leased.remove(leaseBefore, key);
     if (leaseAfter !== 0) this.leased.add(leaseAfter, key);

@@ -33,7 +33,8 @@ test("the time of a lease that is granted later counts from when the leader has 
   const user = new DirectClient();
   const clock = new LeaseClock(user.store.leases, 0);
   expect(clock.nextAtMs).toBe(Infinity);
-  const [first, second] = [user.grant(5_000), user.grant(1_000)];
+  const first = user.grant(5_000);
+  const second = user.grant(1_000);
   clock.notice(100);
   expect(clock.nextAtMs).toBe(1_100);
   expect(clock.remainingMs(first, 1_100)).toBe(4_000);

@@ -27,7 +27,8 @@ test("one lease has a lock, however much the others say of themselves", () => {
 
 test("nobody gets a lock whose queue is too long to be seen whole", () => {
   const user = new DirectClient();
-  const [waiter, owner] = [user.grant(), user.grant()];
+  const waiter = user.grant();
+  const owner = user.grant();
   enter(user, owner);
   // They come before the holder in the order of keys.
   const long = "0".repeat(KEY_BYTES_MAX - 100);

@@ -184,7 +184,8 @@ export class AutomaticMembers {
         await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
         await work(agent, node);
       } catch (cause) {
-        const [atMs, text] = [performance.now(), `node ${node} gets no member: ${toCellError(cause).message}`];
+        const atMs = performance.now();
+        const text = `node ${node} gets no member: ${toCellError(cause).message}`;
         this.#refusedUntilMs.set(node, atMs + PAUSE_MS);
         this.#refusal = { text, atMs, sinceMs: this.#isRefused ? this.#refusal.sinceMs : atMs };
         throw new CellError("UNAVAILABLE", text, { cause });

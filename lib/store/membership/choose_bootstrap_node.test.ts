@@ -8,7 +8,9 @@ function node(id: string, isAuthority: boolean, state: Node["state"] = "alive"):
 }
 
 test("of several nodes that hold the authority's key all agree on one that founds, whether or not it answers", () => {
-  const [plain, first, second] = [node("a", false), node("b", true, "failed"), node("c", true)];
+  const plain = node("a", false);
+  const first = node("b", true, "failed");
+  const second = node("c", true);
   expect(bootstrapNode([plain, second, first])).toBe(first);
   expect(bootstrapNode([first, second, plain])).toBe(first);
   expect(bootstrapNode([plain])).toBeUndefined();

@@ -156,11 +156,9 @@ test("commands that have to wait go on with the last one first, and those whose 
   const large = (first: number) => new Uint8Array(4 * MIB).fill(first, 0, 1);
   const begun = follower.execute(10_000, large(1));
   await follower.untilSent(1);
-  const [late, second, third] = [
-    follower.execute(50),
-    follower.execute(10_000, large(2)),
-    follower.execute(10_000, large(3)),
-  ];
+  const late = follower.execute(50);
+  const second = follower.execute(10_000, large(2));
+  const third = follower.execute(10_000, large(3));
   follower.commands.onTurn(performance.now() + 100);
   await expect(late).rejects.toThrow("no majority; nothing was done");
   const finish = (at: number) => follower.commands.onCommand(tagOf(follower.sent[at]!.commands[0]!), DONE);

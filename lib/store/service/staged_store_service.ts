@@ -68,7 +68,8 @@ function inStage<Request, Answer>(
  * already has the prefix; `UntrustedCallerGuard` then refuses keys without it.
  */
 async function stageToMap(request: unknown): Promise<string | undefined> {
-  const [caller, peer] = [callerName(), currentCall()?.peer];
+  const caller = callerName();
+  const peer = currentCall()?.peer;
   const suffix = stageSuffix(caller);
   if (suffix === undefined || !Bun.deepEquals(plainStoreAnswer(request, suffix), request)) return undefined;
   return peer && await stageOfCaller(caller, peer);

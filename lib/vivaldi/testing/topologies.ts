@@ -54,11 +54,13 @@ export function geographic(nodes: number, seed: number): Matrix {
   const cities = Array.from({ length: 12 }, () => [2 * random() - 0.9, 2 * Math.PI * random()] as const);
   const places = Array.from({ length: nodes }, () => {
     const [latitude, longitude] = cities[Math.floor(random() * cities.length)]!;
-    const [north, east] = [latitude + 0.2 * (random() - 0.5), longitude + 0.2 * (random() - 0.5)];
+    const north = latitude + 0.2 * (random() - 0.5);
+    const east = longitude + 0.2 * (random() - 0.5);
     return { north, east, accessMs: 0.5 * 40 ** random() };
   });
   return matrixOf(nodes, (one, other) => {
-    const [a, b] = [places[one]!, places[other]!];
+    const a = places[one]!;
+    const b = places[other]!;
     const cosine = Math.sin(a.north) * Math.sin(b.north) +
       Math.cos(a.north) * Math.cos(b.north) * Math.cos(a.east - b.east);
     return 300 * Math.acos(Math.min(1, cosine)) / Math.PI + a.accessMs + b.accessMs;

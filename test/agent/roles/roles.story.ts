@@ -99,7 +99,8 @@ test("after an update of cell roles run the new program, and services go on as t
   await machine.ok(["up"]);
   await machine.deploy("hello", `export function greet(): string { return "hello"; }`);
   await machine.ok(["deploy", "census"]);
-  const [[role], [service]] = [await machine.pids("census"), await machine.pids("hello")];
+  const [role] = await machine.pids("census");
+  const [service] = await machine.pids("hello");
   await machine.ok(["restart", "nucleus"]);
   expect(await machine.pids("census")).toEqual([role!]);
   copyFileSync(program.path, `${program.path}.new`);

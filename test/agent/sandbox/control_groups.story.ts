@@ -82,7 +82,8 @@ describe.skipIf(whyNot !== undefined)("in a delegated control group", () => {
   });
 
   test("an instance over its memory is restarted with that reason, and its neighbour goes on", async () => {
-    const [group, neighbour] = [await greedyGroup(), await machine.call<number>("neighbour", "pid")];
+    const group = await greedyGroup();
+    const neighbour = await machine.call<number>("neighbour", "pid");
     expect((await machine.cell(["call", "greedy", "take", "400"])).exit).not.toBe(0);
     await until(() => !existsSync(group), "the group to be removed");
     expect(await greedyGroup()).not.toBe(group);

@@ -21,7 +21,8 @@ const SETTINGS = {
 const COLUMNS = Object.keys(SETTINGS);
 const OFFLINE = ["bubblewrap", "landlock"] as const;
 /** The versions of Landlock that guard TCP, and signals and abstract sockets. */
-const [TCP_ABI, SCOPES_ABI] = [4, 6];
+const TCP_ABI = 4;
+const SCOPES_ABI = 6;
 
 describe.skipIf(lacksLevel("bubblewrap") || lacksLevel("landlock"))("a worker", () => {
   const probes = new Map<string, RemoteService>();
@@ -92,7 +93,8 @@ describe.skipIf(lacksLevel("bubblewrap") || lacksLevel("landlock"))("a worker", 
   });
 
   test("connects to other Unix sockets, and under bubblewrap only to abstract ones", async () => {
-    const [path, abstract] = [join(machine.folder, "daemon.sock"), `\0${crypto.randomUUID()}`];
+    const path = join(machine.folder, "daemon.sock");
+    const abstract = `\0${crypto.randomUUID()}`;
     using _named = Bun.listen({ unix: path, socket: { data() {} } });
     using _abstract = Bun.listen({ unix: abstract, socket: { data() {} } });
     expect(await ofEach("dial", path)).toEqual([false, true, true, true]);

@@ -10,7 +10,8 @@ let bob: ClusterNode;
 
 beforeAll(async () => {
   cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
-  [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+  ann = cluster.node("ann");
+  bob = cluster.node("bob");
   await untilNodeSpecsKnown(cluster.nodes);
 });
 afterAll(async () => {
@@ -21,7 +22,8 @@ const why = (node: ClusterNode) => node.json<ScalingReport>(["scale", "jobs", "-
 
 /** Waits until so many instances answer; returns the most that were seen meanwhile. */
 async function untilCount(count: number, observer = ann): Promise<number> {
-  let [seen, peak] = [0, 0];
+  let seen = 0;
+  let peak = 0;
   await until(async () => {
     seen = (await observer.discover("jobs")).length;
     peak = Math.max(peak, seen);

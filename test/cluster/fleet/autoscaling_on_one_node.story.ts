@@ -172,7 +172,8 @@ test.concurrent("rules that cannot hold are refused at deploy", async () => {
 
 test("a new agent keeps the instances and the rules, and rm forgets the rules", async () => {
   machine.write("jobs.backlog", "0");
-  const [pids, { pid }] = [await machine.pids("jobs"), await machine.status()];
+  const pids = await machine.pids("jobs");
+  const { pid } = await machine.status();
   process.kill(pid, "SIGKILL");
   await until(() => !existsSync(`/proc/${pid}/fd/0`), "the agent to end");
   await machine.ok(["up"]);

@@ -127,7 +127,8 @@ test("a new release and a move end the old instance first, and callers wait for 
 });
 
 test("a release that gives the promise up and fails leaves the old code as it was: once, and under its lease", async () => {
-  const [before, node] = [starts().length, holder()];
+  const before = starts().length;
+  const node = holder();
   const others = ["--keep", "2", "--where", `node!=${node.name}`, "--max", "4"];
   ann.write("bad.ts", CRASHING_SOURCE);
   const failed = await ann.cell(["deploy", "bad.ts", "--name", "hello", "--force", ...others]);
@@ -156,7 +157,8 @@ async function untilRenewed(node: ClusterNode, spanMs: number): Promise<void> {
 }
 
 test("the instance outlives the time in its permit file, which renewals do not write", async () => {
-  const [before, node] = [last(), holder()];
+  const before = last();
+  const node = holder();
   await untilRenewed(node, 0);
   const written = readFileSync(permitPath(node));
   await untilRenewed(node, 12_000);
@@ -165,7 +167,8 @@ test("the instance outlives the time in its permit file, which renewals do not w
 });
 
 test("an agent that executes its binary anew goes on with the lease", async () => {
-  const [before, node] = [last(), holder()];
+  const before = last();
+  const node = holder();
   await node.ok(["restart", "nucleus"]);
   await untilRenewed(node, 1);
   await untilKept(node, ({ up }) => up === 1, "the instance");
@@ -173,7 +176,8 @@ test("an agent that executes its binary anew goes on with the lease", async () =
 });
 
 inSoak("a node that goes down gives its lease back, and gets the instance again when it returns", async () => {
-  const [before, node] = [last(), holder()];
+  const before = last();
+  const node = holder();
   const other = cluster.nodes.find((one) => one !== node)!;
   await node.ok(["down"]);
   expect((await other.cell(["kv", "get", "cell/exactly-one/hello"])).stdout).not.toContain(node.name);
@@ -187,7 +191,8 @@ inSoak("a node that goes down gives its lease back, and gets the instance again 
 });
 
 test("the kernel ends a stopped worker whose agent is dead, before another node takes over", async () => {
-  const [before, node] = [last(), holder()];
+  const before = last();
+  const node = holder();
   await node.killAgent();
   process.kill(before.pid, "SIGSTOP");
   await expectTakeover(before);
@@ -196,7 +201,8 @@ test("the kernel ends a stopped worker whose agent is dead, before another node 
 });
 
 test("without a majority the instance ends, nothing takes over, and health --all says so", async () => {
-  const [before, node] = [last(), holder()];
+  const before = last();
+  const node = holder();
   await untilKept(node, ({ up }) => up === 1, "the instance");
   const hang = ann.write("starts.hang", "");
   await cluster.nodes.find((other) => other !== node && other.pids().length > 0)!.kill();

@@ -13,7 +13,9 @@ export function greet(): string {
   return [process.env.PASSWORD, process.env.MODE, process.env.CELL_SEALED].join(" ").trim();
 }
 `;
-const [FIRST, SECOND, MODE] = ["first-Hunter2-päss", "second-Hunter2", "mode-of-Hunter2"];
+const FIRST = "first-Hunter2-päss";
+const SECOND = "second-Hunter2";
+const MODE = "mode-of-Hunter2";
 const SSD = { node: ['labels = { disk = "ssd" }'] };
 
 let cluster: TestCluster;

@@ -123,7 +123,8 @@ test("on a node that has left, the service goes on and belongs to that node", as
 
 test("a renamed node says who it was, and the removal of that node ends the wait for it", async () => {
   await using pair = await TestCluster.start({ dan: {}, eve: {} });
-  const [dan, eve] = [pair.node("dan"), pair.node("eve")];
+  const dan = pair.node("dan");
+  const eve = pair.node("eve");
   await untilNodeSpecsKnown(pair.nodes);
   // With fewer replicas, the random ids of the three nodes would decide whether the earlier one is chosen.
   await dan.deploy("hello", helloSource("one"), ["--keep", "3", "--replace-after", "never"]);
@@ -142,7 +143,8 @@ test("a renamed node says who it was, and the removal of that node ends the wait
 
 test("after a machine with a new disk has joined under its name, health names the earlier node by its id", async () => {
   await using pair = await TestCluster.start({ dan: {}, eve: {} });
-  const [dan, eve] = [pair.node("dan"), pair.node("eve")];
+  const dan = pair.node("dan");
+  const eve = pair.node("eve");
   await eve.kill();
   rmSync(join(eve.home, "keys"), { recursive: true });
   await Promise.all([eve.up(), pair.untilSeen(dan, "eve", "failed")]);

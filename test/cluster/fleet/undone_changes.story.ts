@@ -157,7 +157,8 @@ type Change = keyof typeof CHANGES;
 
 const OF_ALL: readonly Change[] = ["deploy", "swap", "rollback", "secret", "variable", "migration"];
 const OF_KEPT: readonly Change[] = [...OF_ALL, "app-rollback", "app-deploy"];
-const [KEPT, COPIED] = ["[cell.cluster]\nkeep = 1\n", "[cell.data]\n"];
+const KEPT = "[cell.cluster]\nkeep = 1\n";
+const COPIED = "[cell.data]\n";
 
 const LAYOUTS: readonly Layout[] = [
   { title: "not kept", nodes: 1, config: "", changes: [...OF_ALL, "canary", "restart", "takeover"] },

@@ -33,7 +33,8 @@ export class FarCaller implements AsyncDisposable {
       { host, node: [QUICK_HEARTBEAT], network: [`addresses = ["${host.address}"]`, "multicast = false"] }
     ));
     const { nodes } = resources.use(TestCluster.ofHomes({ fsn: fsn!, tokyo: tokyo! }));
-    const [first, second] = [nodes[0]!, nodes[1]!];
+    const first = nodes[0]!;
+    const second = nodes[1]!;
     await Promise.all(nodes.map((node) => node.up()));
     await second.join(await first.token());
     await untilNodeSpecsKnown(nodes);

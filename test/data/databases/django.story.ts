@@ -46,7 +46,8 @@ test.skipIf(whyNoHomeStage() !== undefined || lacksDatabases())(
   "Django keeps every acknowledged row when PostgreSQL's machine is killed and its home deleted",
   async () => {
     await using stage = await HomeStage.start();
-    const [vps, ann] = [stage.node("vps"), stage.node("ann")];
+    const vps = stage.node("vps");
+    const ann = stage.node("ann");
     await untilNodeSpecsKnown(stage.cluster.nodes);
     for (const [name, text] of Object.entries(postgresService())) ann.write(`pg/${name}`, text);
     await ann.ok(["deploy", "./pg"]);
@@ -62,7 +63,8 @@ test.skipIf(whyNoHomeStage() !== undefined || lacksDatabases())(
     }]);
 
     const acknowledged: number[] = [];
-    let [sent, wanted] = [0, Infinity];
+    let sent = 0;
+    let wanted = Infinity;
     const order = async (): Promise<boolean> => {
       const number = ++sent;
       const answer = fetch(`http://shop.localhost/orders/${number}`, { method: "POST", unix });

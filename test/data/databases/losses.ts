@@ -64,7 +64,9 @@ class History {
 
   /** Takes over, checks the ledger, and with a `fault` writes until the loss. The lost owner is the next follower. */
   async runOwner(fault: Fault | undefined): Promise<void> {
-    const [{ database }, folder, port] = [this, join(this.#machines[0], "data"), freePort()];
+    const { database } = this;
+    const folder = join(this.#machines[0], "data");
+    const port = freePort();
     await using parts = new AsyncDisposableStack();
     parts.defer(() => this.#copier[Symbol.asyncDispose]());
     await this.#startCopier();
@@ -118,8 +120,10 @@ class History {
   }
 
   async #disturb(fault: Fault): Promise<void> {
-    const [{ random, acknowledged }, [owner, follower, spare]] = [this, this.#machines];
-    const [writes, chores] = [acknowledged.size + random.integer(5, 60), this.chores + random.integer(1, 2)];
+    const { random, acknowledged } = this;
+    const [owner, follower, spare] = this.#machines;
+    const writes = acknowledged.size + random.integer(5, 60);
+    const chores = this.chores + random.integer(1, 2);
     await until(() => this.#failure ?? (acknowledged.size >= writes && this.chores >= chores), "writes and chores");
     if (fault === "killed agent") {
       await this.#copier[Symbol.asyncDispose]();

@@ -75,13 +75,15 @@ test.skipIf(process.platform !== "linux")(
     let owner = await untilOwner(nodes, 2);
     let former = nodes.find((node) => node !== owner)!;
     for (let round = 0; round < soakSize(3, 9); round++) {
-      const [input, failsOver] = [{ seeds: SEEDS, round }, round % 2 === 1];
+      const input = { seeds: SEEDS, round };
+      const failsOver = round % 2 === 1;
       const { results, tree } = await runPlain(plain, input);
       if (failsOver) await untilThreeVoters(owner);
       expect(await call(owner, "run", input), `the results of round ${round}`).toEqual(results);
       // A move goes to the former owner, which has had to catch up after a failover.
       await (failsOver ? owner.kill() : owner.ok(["move", "random", owner.name, former.name]));
-      [former, owner] = [owner, await untilOwner(nodes.filter((node) => node !== owner), failsOver ? 1 : 2)];
+      former = owner;
+      owner = await untilOwner(nodes.filter((node) => node !== owner), failsOver ? 1 : 2);
       expect(await call(owner, "tree", { seeds: SEEDS }), `the tree after round ${round}`).toEqual(tree);
       if (failsOver) await former.up();
       await untilOwner([owner], 2);

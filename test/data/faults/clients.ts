@@ -34,7 +34,8 @@ export class Clients {
   /** Runs `round` under load. Then checks the histories of all rounds so far, the uploads and the copies. */
   during(round: () => Promise<void>): Promise<void> {
     return this.stage.explaining(async () => {
-      [this.#isRunning, this.errors.length] = [true, 0];
+      this.#isRunning = true;
+      this.errors.length = 0;
       const running = SERVICES.flatMap((service) =>
         MACHINES.flatMap((machine) => [this.#write(machine, service), this.#read(machine, service)])
       );
@@ -63,9 +64,11 @@ export class Clients {
   }
 
   async #write(machine: Machine, service: Service): Promise<void> {
-    const [call, client] = [this.#caller(machine, service), `${service} at ${machine}`];
+    const call = this.#caller(machine, service);
+    const client = `${service} at ${machine}`;
     while (this.#isRunning) {
-      const [history, turn] = [this.#history(service), (this.#turns.get(client) ?? 0) + 1];
+      const history = this.#history(service);
+      const turn = (this.#turns.get(client) ?? 0) + 1;
       const paced = Bun.sleep(TURN_MS_MIN);
       try {
         await history.transfer(call);

@@ -77,7 +77,8 @@ export async function cutAllPower({ stage, clients }: Scene, last: Machine): Pro
 
 /** Deletes a board's home under its running processes. When the others have gone on, it joins as a new node. */
 export async function deleteHome({ stage, clients }: Scene, board: Machine): Promise<void> {
-  const [node, vps] = [stage.node(board), stage.node("vps")];
+  const node = stage.node(board);
+  const vps = stage.node("vps");
   await stage.deleteHome(board);
   await clients.untilAnswered(othersThan(board));
   await node.kill();

@@ -37,7 +37,8 @@ const IS_WANTED = IS_SOAK || CELL_SEED !== undefined;
 
 for (const seed of SEEDS) {
   describe(`no answered write is lost in a storm (seed ${seed})`, () => {
-    const [random, test] = [new Random(seed), testsOnOneStage()];
+    const random = new Random(seed);
+    const test = testsOnOneStage();
     for (const left = [...FAULTS]; left.length > 0;) {
       const fault = left.splice(random.integer(0, left.length - 1), 1)[0]!;
       const machine = random.pick(OF_BOARDS.includes(fault) ? MACHINES.slice(1) : MACHINES);

@@ -59,7 +59,8 @@ describe.skipIf(lacksDataStage())("a power cut does not damage a copy that began
   });
 
   test.each(["TRUNCATE", "RESTART"])("an owner's commit that is only in the log, after a %s", async (checkpoint) => {
-    const [copy, path] = [opened(), join(root, "data/rows.db")];
+    const copy = opened();
+    const path = join(root, "data/rows.db");
     await copy.save(OWNER);
     using capture = (await copy.own(OWNER, () => {})).capture;
     using reader = capture.reader(new FileTable());

@@ -43,7 +43,8 @@ test.skipIf(lacksTools("openssl"))("commands say what a public node serves, and 
 test("a kept gateway is public on one node, which commands name when it is drained or off", async () => {
   await using cluster = TestCluster.ofHomes({ pi: {}, vps: {} });
   await cluster.form();
-  const [pi, vps] = [cluster.node("pi"), cluster.node("vps")];
+  const pi = cluster.node("pi");
+  const vps = cluster.node("vps");
   const keep = [...DEPLOY, ...PUBLIC_OPTIONS.filter((option) => option !== "--public"), "--keep=every-node"];
   await vps.ok([...DEPLOY, ...PUBLIC_OPTIONS]);
   await until(async () => (await pi.call<unknown[]>("nucleus", "discover", "gateway")).length > 0, "the gateway");

@@ -68,8 +68,11 @@ test("a client that is still uploading gets the program's refusal", async () => 
 
 test("the slower end sets the pace, and a reset cancels only its own request", async () => {
   using client = gateway.connect();
-  const [upload, download] = [client.open("/hold", POST), client.open("/endless")];
-  let [uploadedBytes, before, unchanged] = [0, 0, 0];
+  const upload = client.open("/hold", POST);
+  const download = client.open("/endless");
+  let uploadedBytes = 0;
+  let before = 0;
+  let unchanged = 0;
   const send = (error?: unknown): void => {
     if (!error && (uploadedBytes += 64 * KIB) < 128 * MIB) upload.write(Buffer.alloc(64 * KIB), send);
   };
@@ -78,7 +81,8 @@ test("the slower end sets the pace, and a reset cancels only its own request", a
   await until(async () => {
     const moved = uploadedBytes + (await gateway.state()).sentBytes;
     expect(moved).toBeLessThan(96 * MIB);
-    [unchanged, before] = [moved === before ? unchanged + 1 : 0, moved];
+    unchanged = moved === before ? unchanged + 1 : 0;
+    before = moved;
     return unchanged === 10;
   }, "both bodies to stand still");
   download.close(constants.NGHTTP2_CANCEL);
@@ -95,7 +99,8 @@ test("a response that breaks off resets its stream", async () => {
 
 test.each([2 * KIB, 200 * KIB, 3 * MIB])("text of %d bytes is compressed, with its own ETag", async (bytes) => {
   const path = `/text?bytes=${bytes}`;
-  const [plain, packed] = [await gateway.get(path), await gateway.get(path, GZIP)];
+  const plain = await gateway.get(path);
+  const packed = await gateway.get(path, GZIP);
   expect(gunzipSync(packed.body).equals(plain.body)).toBe(true);
   expect(packed.body.length).toBeLessThan(bytes / 10);
   expect(plain.headers).toMatchObject({ etag: '"v1"', vary: "Accept-Encoding" });

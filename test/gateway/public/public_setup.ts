@@ -18,7 +18,8 @@ export interface CertificateFiles {
 
 /** Writes a self-signed certificate into a folder. Needs openssl. */
 export function makeCertificate(folder: string, host: string): CertificateFiles {
-  const [chain, key] = [join(folder, "chain.pem"), join(folder, "key.pem")];
+  const chain = join(folder, "chain.pem");
+  const key = join(folder, "key.pem");
   const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90".split(" ");
   const names = ["-subj", `/CN=${host}`, "-addext", `subjectAltName=DNS:${host}`];
   execFileSync("openssl", [...request, ...names, "-keyout", key, "-out", chain], { stdio: "pipe" });

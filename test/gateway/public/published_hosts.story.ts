@@ -35,7 +35,8 @@ const POST = { ":method": "POST" };
 const isSkipped = lacksTools("openssl");
 const test = anyTest.skipIf(isSkipped);
 const cluster = TestCluster.ofHomes({ vps: {}, board: {} });
-const [vps, board] = [cluster.node("vps"), cluster.node("board")];
+const vps = cluster.node("vps");
+const board = cluster.node("board");
 let gateway: PublicGateway;
 
 async function deployTyped(name: string, more = ""): Promise<void> {

@@ -35,7 +35,8 @@ beforeAll(async () => {
     board: {},
     ...hasOld && { old: { command: [await releasedBinary("cfcee229")] } },
   });
-  [vps, board] = [cluster.node("vps"), cluster.node("board")];
+  vps = cluster.node("vps");
+  board = cluster.node("board");
   await startGateway();
   board.write("web/index.ts", SOURCE);
   board.write("web/down.html", PAGE);
@@ -73,7 +74,8 @@ test("a site is closed until its secret is set, and then opens to the password o
   await board.ok(["secret", "set", "web", "WORD"], { stdin: "sesame" });
   await untilStatus(200, RIGHT);
   for (const path of PATHS) {
-    const [refused, admitted] = [await visit(path, WRONG), await visit(path, RIGHT)];
+    const refused = await visit(path, WRONG);
+    const admitted = await visit(path, RIGHT);
     expect([refused.status, refused.headers.get("www-authenticate")]).toEqual([401, expect.stringMatching(/^Basic /)]);
     expect(await admitted.text()).toMatch(/inside(?!.*(?:authorization|proxy))/);
     expect(admitted.headers.get("cache-control")).toMatch(/^(?:private|no-store)(?!.*public)/);

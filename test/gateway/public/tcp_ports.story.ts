@@ -9,7 +9,9 @@ import { writeLayout } from "../../../lib/image/testing/mod.ts";
 import { ClusterNode, type Finished, until } from "../../harness/mod.ts";
 import { PUBLIC_OPTIONS } from "./public_setup.ts";
 
-const [PUBLIC, OWN, OTHER] = [21_883, 21_884, 21_885];
+const PUBLIC = 21_883;
+const OWN = 21_884;
+const OTHER = 21_885;
 /** A site whose second server speaks first, and answers when its client has closed its direction. */
 const PROGRAM = `require("http").createServer((_, response) => response.end()).listen(process.env.PORT, "127.0.0.1");
 require("net").createServer({ allowHalfOpen: true }, (socket) => {

@@ -37,7 +37,9 @@ export async function installDebianImages(): Promise<void> {
 
 /** Adds a recipe's packages with those of their dependencies that are not `present`. Returns their names. */
 async function addLayer(layout: string, recipe: Recipe, present: readonly string[]): Promise<string[]> {
-  const [work, root, image] = [`${layout}.work`, `${layout}.work/root`, `${layout}:latest`];
+  const work = `${layout}.work`;
+  const root = `${layout}.work/root`;
+  const image = `${layout}:latest`;
   mkdirSync(root, { recursive: true });
   const onEmptySystem = ["-o", "Dir::State::status=/dev/null", "-o", "Dir::Cache::pkgcache="];
   const plan = await run([

@@ -75,7 +75,8 @@ describe.skipIf(process.geteuid?.() !== 0 || lacksSsh() || lacksTools("unshare")
 
   /** Imports and deploys the generated project `name`, if there is one, with further files. */
   async function deploy(name: string, files: Record<string, string> = {}): Promise<void> {
-    const [generated, cwd] = [installedFolder(`${name}/site`), join(laptop.folder, name)];
+    const generated = installedFolder(`${name}/site`);
+    const cwd = join(laptop.folder, name);
     if (existsSync(generated)) await run(["cp", "-a", generated, cwd], laptop.folder);
     for (const [path, text] of Object.entries(files)) laptop.write(`${name}/${path}`, text);
     const env = {

@@ -7,7 +7,10 @@ import { run } from "../../harness/install_tool.ts";
 import { sampleFolder } from "./models/sample_folder.ts";
 
 const SLOW_MS = 120_000;
-const [go, rust, java, c] = [sampleFolder("go"), sampleFolder("rust"), sampleFolder("java"), sampleFolder("c")];
+const go = sampleFolder("go");
+const rust = sampleFolder("rust");
+const java = sampleFolder("java");
+const c = sampleFolder("c");
 
 test.skipIf(lacksTools("go"))(
   "Go: one package, as gofmt writes it, whose structs carry the JSON of cell call",

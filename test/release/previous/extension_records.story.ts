@@ -19,8 +19,10 @@ const SIMULATORS = [
 ] as const;
 
 function expectForwarding(world: SimulatedFleet): void {
-  const [ann, bob] = [world.nodes[0]!, world.nodes[1]!];
-  const [writer, reader] = [new VisitingNode(world, "writer"), new VisitingNode(world, "reader")];
+  const ann = world.nodes[0]!;
+  const bob = world.nodes[1]!;
+  const writer = new VisitingNode(world, "writer");
+  const reader = new VisitingNode(world, "reader");
   for (let key = 0; key < EXTENSION_SLOTS; key++) writer.extensions.write(TYPE, `${key}`, new Uint8Array(512));
   writer.exchangeWith(ann);
   ann.keep("hello", "v1", { keep: 2 });

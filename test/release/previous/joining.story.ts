@@ -16,7 +16,8 @@ for (const commit of RELEASED_COMMITS) {
     for (const [founderName, joinerName] of [["older", "newer"], ["newer", "older"]] as const) {
       test.concurrent(`list and call each other when the ${joinerName} one joins, until it is removed`, async () => {
         await using cluster = TestCluster.ofHomes({ older: { command: [await releasedBinary(commit)] }, newer: {} });
-        const [founder, joiner] = [cluster.node(founderName), cluster.node(joinerName)];
+        const founder = cluster.node(founderName);
+        const joiner = cluster.node(joinerName);
         await Promise.all(cluster.nodes.map(async (node) => {
           await node.up();
           await node.deploy(`on-${node.name}`, `export const where = (): string => "${node.name}";`);
@@ -25,7 +26,8 @@ for (const commit of RELEASED_COMMITS) {
         await joiner.ok(["join", token]);
         await cluster.untilAgreed();
 
-        const [one, other] = [await founder.cluster(), await joiner.cluster()];
+        const one = await founder.cluster();
+        const other = await joiner.cluster();
         expect(other.cluster).toBe(one.cluster);
         const members = [`${founderName} ${one.nodeId} alive`, `${joinerName} ${other.nodeId} alive`].sort();
         for (const [node, peer] of [[founder, joiner], [joiner, founder]] as const) {

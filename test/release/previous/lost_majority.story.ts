@@ -10,7 +10,9 @@ test.skipIf(why !== undefined)(
   async () => {
     const command = [await releasedBinary("fdf4ef19")];
     await using cluster = await TestCluster.start({ ann: { command }, bob: { command }, newer: {} });
-    const [ann, bob, newer] = [cluster.node("ann"), cluster.node("bob"), cluster.node("newer")];
+    const ann = cluster.node("ann");
+    const bob = cluster.node("bob");
+    const newer = cluster.node("newer");
     await ann.ok(["deploy", "consensus", "--instances", "2"]);
     await untilVoters(ann, "ann", "bob");
     await ann.kill();

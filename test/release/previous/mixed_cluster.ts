@@ -34,7 +34,8 @@ export function describeMixedCluster(commit: ReleasedCommit): void {
           older: { ...PATIENT_NODE, command: [await releasedBinary(commit)] },
           newer: PATIENT_NODE,
         });
-        [older, newer] = [cluster.node("older"), cluster.node("newer")];
+        older = cluster.node("older");
+        newer = cluster.node("newer");
         await untilNodeSpecsKnown(cluster.nodes);
       });
       afterAll(() => cluster?.[Symbol.asyncDispose]());

@@ -33,7 +33,8 @@ for (const commit of FIRST_RELEASES) {
     beforeAll(async () => {
       const command = [await releasedBinary(commit)];
       cluster = await TestCluster.start({ older: { ...PATIENT_NODE, command }, newer: PATIENT_NODE });
-      [older, newer] = [cluster.node("older"), cluster.node("newer")];
+      older = cluster.node("older");
+      newer = cluster.node("newer");
     });
     afterAll(() => cluster?.[Symbol.asyncDispose]());
 

@@ -14,7 +14,8 @@ test.skipIf(whyNoReleasedBinary("fdf4ef19") !== undefined)(
   async () => {
     const old = await releasedBinary("fdf4ef19");
     await using cluster = await TestCluster.start({ bob: { command: [old] }, ann: {} });
-    const [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+    const ann = cluster.node("ann");
+    const bob = cluster.node("bob");
     await bob.ok(["down"]);
     install(bob, old);
     await bob.up();

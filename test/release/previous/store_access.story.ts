@@ -21,7 +21,8 @@ test.skipIf(why !== undefined)(
       newer: {},
       older: { command: [await releasedBinary("fdf4ef19")] },
     });
-    const [newer, older] = [cluster.node("newer"), cluster.node("older")];
+    const newer = cluster.node("newer");
+    const older = cluster.node("older");
     await newer.ok(["deploy", "consensus"]);
     await older.ok(["deploy", older.write("taker.ts", TAKER)]);
     // The only member asks the older agent about the caller, and that agent lacks the method.

@@ -12,7 +12,8 @@ test.skipIf(whyNoReleasedBinary("fdf4ef19") !== undefined)(
       older: { command: [await releasedBinary("fdf4ef19")] },
       newer: {},
     });
-    const [older, newer] = [cluster.node("older"), cluster.node("newer")];
+    const older = cluster.node("older");
+    const newer = cluster.node("newer");
     await older.deploy("picky", SOURCE);
     await until(async () => (await newer.ok(["events"])).stdout.includes("picky.take"), "the handler");
     for (const node of cluster.nodes) await node.ok(["publish", "found"]);

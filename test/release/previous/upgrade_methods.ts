@@ -41,7 +41,8 @@ export const AFTER_STOP: Upgrade = {
 export const IN_PLACE: Upgrade = {
   title: "when the new agent takes over the running workers",
   async run(node) {
-    const [agent, before] = [await node.agentPid(), await workersOf(node)];
+    const agent = await node.agentPid();
+    const before = await workersOf(node);
     const expected = before.map(({ service, pid }) => `${service} ${ROLES.includes(service) ? "new" : pid}`).sort();
     install(node, BINARY);
     await node.ok(["restart", "nucleus"]);

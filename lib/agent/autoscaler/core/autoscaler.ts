@@ -207,7 +207,8 @@ export class Autoscaler {
   #total(members: readonly Member[], { load }: ClusterDemand, { min, max }: Policy, now: number): number {
     const all = sumOf(members, runningOn);
     const others = members.map(({ node, demand }) => node === this.node ? 0 : demand?.wanted ?? 0);
-    let [least, most] = [this.#wanted, Math.max(this.#wanted, ...others)];
+    let least = this.#wanted;
+    let most = Math.max(this.#wanted, ...others);
     const { from = 0, to = 0, at = now } = this.#decisions.at(-1) ?? {};
     if (to < from) least = Math.min(least, Math.max(min, 1, Math.ceil(load / (1 + TOLERANCE))));
     if (to > from) most = now - at < CALM_MS ? max : Math.floor(most * (1 + TOLERANCE));

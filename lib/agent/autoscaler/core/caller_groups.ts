@@ -16,7 +16,10 @@ export function groupedCallers(
     const first = lowestOf(places, ({ caller, distanceMs }) => -caller.rate * distanceMs).caller;
     for (const place of places) {
       const distanceMs = rttMs(place.caller.node, first.node);
-      if (distanceMs < place.distanceMs) [place.group, place.distanceMs] = [group, distanceMs];
+      if (distanceMs < place.distanceMs) {
+        place.group = group;
+        place.distanceMs = distanceMs;
+      }
     }
   }
   return [...Map.groupBy(places, ({ group }) => group).values()].map((group) => {

@@ -134,7 +134,8 @@ export function nextRecord(before: Demand | undefined, measured: Demand, { targe
   const next = { ...fresh, weight: steady("weight"), latencyMs: steady("latencyMs"), room: steady("room") };
   const hasMoved = (window: "calm" | "alarm"): boolean =>
     METRICS.some((metric) => {
-      const [old, now] = [before[window][metric], next[window][metric]];
+      const old = before[window][metric];
+      const now = next[window][metric];
       // With a latency target, changes in call rate and CPU count even if those metrics have no target, because scaling
       // by latency uses both.
       const unit = targets[metric] ?? (p99Ms !== undefined && (metric === "rps" || metric === "cpu") ? 1 : Infinity);

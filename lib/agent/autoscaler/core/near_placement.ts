@@ -41,11 +41,16 @@ export interface Addition {
 /** Returns the route from each caller to the nearest of `sites`, the nodes that have an instance. */
 export function routesOf(map: CallerMap, sites: readonly ShortId[]): Route[] {
   return map.callers.map(({ node, rate }) => {
-    let [to, rttMs, secondMs] = [sites[0]!, Infinity, Infinity];
+    let to = sites[0]!;
+    let rttMs = Infinity;
+    let secondMs = Infinity;
     for (const site of sites) {
       const siteMs = map.rttMs(node, site);
-      if (siteMs < rttMs) [to, rttMs, secondMs] = [site, siteMs, rttMs];
-      else secondMs = Math.min(secondMs, siteMs);
+      if (siteMs < rttMs) {
+        secondMs = rttMs;
+        rttMs = siteMs;
+        to = site;
+      } else secondMs = Math.min(secondMs, siteMs);
     }
     return { node, rate, to, rttMs, secondMs };
   });
@@ -124,7 +129,9 @@ function bestOf(
   let best: Addition | undefined;
   for (const node of candidates) {
     const losses = replaceable.map(() => 0);
-    let [saving, causeSaving, causeIndex] = [0, 0, -1];
+    let saving = 0;
+    let causeSaving = 0;
+    let causeIndex = -1;
     for (let index = 0; index < routes.length; index++) {
       const { node: caller, rate, rttMs, secondMs } = routes[index]!;
       const afterMs = map.rttMs(caller, node);
@@ -134,7 +141,10 @@ function bestOf(
       }
       const saved = rate * (rttMs - afterMs);
       saving += saved;
-      if (isFar[index] && afterMs < shareMax * rttMs && saved > causeSaving) [causeSaving, causeIndex] = [saved, index];
+      if (isFar[index] && afterMs < shareMax * rttMs && saved > causeSaving) {
+        causeSaving = saved;
+        causeIndex = index;
+      }
     }
     if (losses.length > 0) saving -= Math.min(...losses);
     if (causeIndex < 0 || !(saving > (best?.saving ?? 0))) continue;

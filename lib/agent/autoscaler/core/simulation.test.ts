@@ -70,12 +70,11 @@ scenario(
   "plateaus cost no more than under either peer's rule, and fewer calls are slow than under the cheaper one",
   (seed) => {
     for (const trace of [STEPS, RAMP, SINE]) {
-      const [calls, first] = [callsOf(trace, seed), Math.ceil(trace.needed(0))];
+      const calls = callsOf(trace, seed);
+      const first = Math.ceil(trace.needed(0));
       const own = simulateCluster(calls, { nodes: 1, seed, first });
-      const [kubernetes, knative] = [
-        runReference(kubernetesRule(), calls, first),
-        runReference(knativeRule(), calls, first),
-      ];
+      const kubernetes = runReference(kubernetesRule(), calls, first);
+      const knative = runReference(knativeRule(), calls, first);
       expect(instanceSeconds(own)).toBeLessThanOrEqual(Math.min(instanceSeconds(kubernetes), instanceSeconds(knative)));
       expect(own.slowCalls).toBeLessThan(kubernetes.slowCalls);
     }

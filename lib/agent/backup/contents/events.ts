@@ -16,7 +16,8 @@ export const EVENTS: BackupStore = {
   *entries(scratch, warn): Generator<BackupEntry, void, void> {
     const folder = eventsFolder();
     if (!existsSync(folder)) return;
-    const [source, copy] = [join(folder, DATABASE), join(scratch, DATABASE)];
+    const source = join(folder, DATABASE);
+    const copy = join(scratch, DATABASE);
     const hasDatabase = existsSync(source);
     const problem = hasDatabase ? copyDatabase(source, copy) : undefined;
     // Omit the whole folder, so that restoring this backup leaves the node's existing events unchanged.

@@ -274,7 +274,8 @@ test("an identity tells node and cluster; a member's certificate that is not ren
   const { adoptIdentity, createKeyPair, createNodeRequest, initIdentity } = await import(
     "../../../net/identity/mod.ts"
   );
-  const [first, second] = [join(folder, "first"), join(folder, "second")];
+  const first = join(folder, "first");
+  const second = join(folder, "second");
   for (const keys of [first, second]) mkdirSync(keys, { mode: 0o700 });
   expect(await examineIdentity(first, 0)).toMatchObject({ status: "ok", found: expect.stringContaining("none yet") });
   const now = Date.UTC(2026, 5, 1);

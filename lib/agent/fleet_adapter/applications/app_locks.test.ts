@@ -17,7 +17,9 @@ function threeNodes() {
 
 test("of two commands that ask at once one waits until the other ends, and another application does not", async () => {
   const { nodes, lock } = threeNodes();
-  const [ann, bob, cid] = [lock("ann"), lock("bob"), lock("cid", nodes, "blog")];
+  const ann = lock("ann");
+  const bob = lock("bob");
+  const cid = lock("cid", nodes, "blog");
   expect((await Promise.all([ann.next(), bob.next(), cid.next()])).map(({ value }) => value)).toEqual([
     null,
     "ann",
@@ -36,7 +38,8 @@ test("one common node is enough, and a waiting command keeps no lease", async ()
 
 test("heartbeats keep a lock, and a silent command loses it and is told", async () => {
   const { clock, lock } = threeNodes();
-  const [ann, bob] = [lock("ann"), lock("bob")];
+  const ann = lock("ann");
+  const bob = lock("bob");
   for (let beat = 0; beat < 3; beat++) {
     await ann.next();
     clock.nowMs += APP_LEASE_MS - 1;

@@ -20,7 +20,8 @@ function importsWith(stored: string[], kept?: string): Promise<ServiceImports[]>
 
 test("a kept service has one row, because Cell 0.2.0 counts each row as a caller", async () => {
   const imports = { ledger: ["balance"] };
-  const [old, current] = [samplePackage({ remoteImports: imports }), samplePackage()];
+  const old = samplePackage({ remoteImports: imports });
+  const current = samplePackage();
   const row = { service: "shop", imports: {}, species: {} };
   expect(await importsWith([old, current], current)).toEqual([{ ...row, beside: [{ imports, species: {} }] }]);
   expect(await importsWith([current], current)).toEqual([row]);

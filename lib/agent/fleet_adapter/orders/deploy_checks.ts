@@ -90,7 +90,8 @@ export class DeployChecks implements DeployPort {
    * no instance serves it.
    */
   async assertCompatible({ service, package: sha256 }: KeepRequest, kept: readonly Release[]): Promise<void> {
-    const [{ overview }, [current]] = [this.cluster, kept];
+    const { overview } = this.cluster;
+    const [current] = kept;
     const schema = await packageSchema(sha256);
     const manifest = packageManifest(sha256);
     if (current !== undefined && manifest.tree?.writable !== undefined) {

@@ -167,7 +167,8 @@ export class FleetArtifacts implements ArtifactsPort {
 
   /** Seals the settings, and withholds the key of a backup that may have generated secrets. */
   async #seal(release: ReleaseArtifacts, change: SettingsChange): Promise<string | undefined> {
-    const [{ manager, options }, { service, readers }] = [this, change];
+    const { manager, options } = this;
+    const { service, readers } = change;
     const withholdsKey = backsUpSecrets([release.package, ...options.packagesOf(service)]);
     const sealed = { ...release, settings: await manager.settings.seal({ ...change, withholdsKey }) };
     if (withholdsKey) return sealed.settings;
@@ -189,7 +190,8 @@ export class FleetArtifacts implements ArtifactsPort {
 
   /** Withholds a key that is withheld from another service or an earlier release, and warns if workers still get it. */
   async #guardReusedKey(release: ReleaseArtifacts): Promise<PreparedSettings> {
-    const [{ manager, options }, { service }] = [this, release];
+    const { manager, options } = this;
+    const { service } = release;
     const others = [...Map.groupBy(options.releases(), (one) => one.service)]
       .flatMap(([name, all]) => name === service ? all : options.current(name) ?? []);
     const [uses, ofOthers] = await Promise.all([

@@ -24,7 +24,8 @@ test("a service does not get the key of a backup that has its application's gene
     fenceOf: () => undefined,
     packagesOf: () => ["0".repeat(64)],
   };
-  const [earlier, later] = [await database(place, []), await database(place, ["SESSION"])];
+  const earlier = await database(place, []);
+  const later = await database(place, ["SESSION"]);
   expect(workerVariables("db", later, sources)).toEqual({ OWN: "1" });
   expect(workerVariables("db", earlier, sources)).toEqual(sources.open());
   const afterRollback = { ...sources, packagesOf: () => [earlier.package, later.package] };
@@ -33,7 +34,8 @@ test("a service does not get the key of a backup that has its application's gene
 
 test("the key stays withheld when no remembered release has generated secrets", async () => {
   await using place = new TestHome();
-  const [plain, generating] = [await database(place, []), await database(place, ["SESSION"])];
+  const plain = await database(place, []);
+  const generating = await database(place, ["SESSION"]);
   const self = { id: "ann", name: "ann", labels: machineLabels("linux-x64-glibc", []), isLive: true };
   const nodes = (): object[] => [{ ...self, ...artifacts.self }];
   const packages: string[] = [];
@@ -85,7 +87,8 @@ test("the key stays withheld when no remembered release has generated secrets", 
 
 test("a withheld key is withheld from other services too, and a warning names the workers that have it", async () => {
   await using place = new TestHome();
-  const [plain, generating] = [await database(place, [], "other"), await database(place, ["SESSION"])];
+  const plain = await database(place, [], "other");
+  const generating = await database(place, ["SESSION"]);
   const self = { id: "ann", name: "ann", labels: machineLabels("linux-x64-glibc", []), isLive: true };
   const releases: Parameters<FleetArtifacts["change"]>[0][] = [];
   const current = (service: string) => releases.findLast((one) => one.service === service);

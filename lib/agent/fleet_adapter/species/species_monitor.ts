@@ -73,7 +73,8 @@ export class SpeciesMonitor {
   async callsOf(service: string): Promise<ServiceCalls> {
     const table = this.#watches.get(service)?.table ?? new SpeciesCallTable(performance.now());
     await this.#sample(service, table, "all");
-    const [nowMs, serving] = [performance.now(), this.#serving(service)];
+    const nowMs = performance.now();
+    const serving = this.#serving(service);
     const stored = this.local.supervisor.deployed.get(service)?.releases ?? [];
     const species = [...new Set(stored.map((release) => release.species))].map((one) => (
       { ...table.of(one, nowMs), up: serving.filter((instance) => instance.species === one).length }

@@ -107,7 +107,8 @@ export class StandInSockets {
   }
 
   async #create(service: string, name: string, standIn: StandIn): Promise<Placed> {
-    const [{ species, target }, path] = [standIn, join(runDirectory(), name)];
+    const { species, target } = standIn;
+    const path = join(runDirectory(), name);
     const key = JSON.stringify(standIn);
     replaceFile(
       `${path}.lock`,

@@ -73,7 +73,8 @@ export class AgentRun {
 
   /** Turns gossip and the fleet off, as on learning that this node was removed. */
   depart(): void {
-    [this.core, this.#hasDeparted] = [undefined, true];
+    this.core = undefined;
+    this.#hasDeparted = true;
     this.node.member.crash();
     this.ownership.review();
   }

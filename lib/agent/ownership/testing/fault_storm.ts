@@ -163,7 +163,8 @@ function fittingNodes({ nodes }: World): SimulatedNode[] {
 
 /** Data that has had two copies rightly takes no write under a release that fits only one node. */
 function lowerUnreachableMinimum(world: World): void {
-  const [node, record] = [world.nodes[0]!, world.store.stored.record!];
+  const node = world.nodes[0]!;
+  const record = world.store.stored.record!;
   const release = node.member.core.plan(SERVICE)!.releases[0]!;
   if (isOfKind(release, "uncopied") || record.phase === "detached") return;
   const settings = world.settingsOf(release);

@@ -26,7 +26,8 @@ export class SimulatedNode implements PermitSlot {
 
   /** `member` runs the node's gossip and its `FleetCore`. */
   constructor(readonly world: World, readonly member: SimulatedAgent) {
-    [this.name, this.clock] = [member.name, member.gossip.machine.clock];
+    this.name = member.name;
+    this.clock = member.gossip.machine.clock;
   }
 
   /** Whether its agent takes a command now. */

@@ -111,10 +111,14 @@ export class SimulatedSupervisor implements SupervisorPort {
 
   onUp(worker: SimulatedWorker): void {
     const { node, process } = this.agent;
-    if (this.#failedStarts > 0) [this.#failedStarts, this.#failure] = [0, undefined];
+    if (this.#failedStarts > 0) {
+      this.#failedStarts = 0;
+      this.#failure = undefined;
+    }
     process.after(node.deployed?.observeMs ?? 0, () => {
       if (node.worker !== worker || node.deployed?.candidate?.id !== worker.release.id) return;
-      [node.deployed.active, node.deployed.candidate] = [worker.release, undefined];
+      node.deployed.active = worker.release;
+      node.deployed.candidate = undefined;
       this.#reconcile();
     });
     this.#reconcile();
@@ -128,7 +132,9 @@ export class SimulatedSupervisor implements SupervisorPort {
   #change(done: (trouble: undefined) => void, next: (before: Deployed | undefined) => Deployed | undefined): void {
     const { node, process } = this.agent;
     process.after(ORDER_MS, () => {
-      [node.deployed, this.#failure, this.#failedStarts] = [next(node.deployed), undefined, 0];
+      node.deployed = next(node.deployed);
+      this.#failure = undefined;
+      this.#failedStarts = 0;
       this.resume();
       done(undefined);
     });
@@ -160,8 +166,10 @@ export class SimulatedSupervisor implements SupervisorPort {
 
   #onFailure(failure: LocalState["failure"]): void {
     const { node: { deployed }, process } = this.agent;
-    if (deployed?.candidate !== undefined) [deployed.candidate, this.#failure] = [undefined, failure];
-    else if (++this.#failedStarts >= FAILED_STARTS_MAX) this.#failure = failure;
+    if (deployed?.candidate !== undefined) {
+      deployed.candidate = undefined;
+      this.#failure = failure;
+    } else if (++this.#failedStarts >= FAILED_STARTS_MAX) this.#failure = failure;
     this.#isBackingOff = true;
     process.after(backoffMs(this.#failedStarts + 1, RETRY_MS_MIN, RETRY_MS_MAX), () => {
       this.#isBackingOff = false;

@@ -54,7 +54,8 @@ export class SimulatedWorker {
   end(): void {
     if (!this.process.isAlive) return;
     const { node, node: { agent } } = this;
-    [this.process.isAlive, node.worker] = [false, undefined];
+    this.process.isAlive = false;
+    node.worker = undefined;
     node.note("its worker ends");
     agent?.process.after(0, () => agent.supervisor.onExit(this));
   }
@@ -109,7 +110,8 @@ export class SimulatedWorker {
     const isSynced = await agent.ownership.sync(SERVICE, this.fence).then(() => true, () => false);
     await this.process.sleep(0);
     if (this.#asked !== agent) return;
-    [this.#asked, this.#isDirty] = [undefined, !isSynced];
+    this.#asked = undefined;
+    this.#isDirty = !isSynced;
     if (isSynced) this.node.world.invariants.onWrite(this, rows);
   }
 }

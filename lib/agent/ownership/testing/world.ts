@@ -180,7 +180,8 @@ export class World {
 
   /** Mends the network and the store, and starts the missing agents. */
   repair(): void {
-    [this.lossRate, this.store.isDown] = [0, false];
+    this.lossRate = 0;
+    this.store.isDown = false;
     for (const [from, to] of this.#cuts.splice(0)) {
       this.#fleet.gossip.network.restoreLink(from.member.gossip.address, to.member.gossip.address);
     }

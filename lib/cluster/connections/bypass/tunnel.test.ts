@@ -48,14 +48,19 @@ function over(outgoing: Wire, incoming: Wire): OpenTunnel {
 
 /** A board that sends `source` to a relay. `own` is that direction of the tunnel's call. */
 function world(isRead = true) {
-  const [board, relay] = [new Tunnel(), new Tunnel()];
-  const [source, own, back, received] = [new Wire(), new Wire(), new Wire(), new Wire()];
+  const board = new Tunnel();
+  const relay = new Tunnel();
+  const source = new Wire();
+  const own = new Wire();
+  const back = new Wire();
+  const received = new Wire();
   void Array.fromAsync(board.run(over(own, back), source.read()));
   const incoming = relay.run(over(back, own), new Wire().read());
   const ended = (isRead ? received.fill(incoming) : incoming.next()).catch((error: unknown) => error);
   const send = (text: string): Promise<void> => source.set({}, Buffer.from(text));
   async function bypass(): Promise<{ there: Wire; back: Wire }> {
-    const [there, back] = [new Wire(), new Wire()];
+    const there = new Wire();
+    const back = new Wire();
     void board.bypass(over(there, back));
     void relay.bypass(over(back, there));
     await settle();

@@ -8,7 +8,8 @@ function absentAt(host: string, absentMs = 0): AbsentMember {
 
 /** Runs a dialer for `forMs`. Returns its hellos and streams, each as "SECOND HOST". */
 function dials(absent: AbsentMember[], forMs: number, { live = 2, taken = "" } = {}) {
-  const [hellos, streams] = [[] as string[], [] as string[]];
+  const hellos = [] as string[];
+  const streams = [] as string[];
   let nowMs = 0;
   const dialer = new AbsentMemberDialer({
     absent: () => absent,

@@ -14,7 +14,10 @@ let nowMs: number;
 beforeEach(() => {
   for (const list of [hellos, exchanges]) list.length = 0;
   members.clear();
-  [isAlone, hasKey, isMemberAbsent, nowMs] = [true, true, false, 0];
+  isAlone = true;
+  hasKey = true;
+  isMemberAbsent = false;
+  nowMs = 0;
 });
 
 function seedDialer(seeds: string[], remembered: string[] = []): SeedDialer {
@@ -63,13 +66,15 @@ test("a node without a key tries a stream at once, one that sees all members nev
   hasKey = false;
   await rounds(seedDialer(["192.0.2.1:1/2"]), 1);
   expect(exchanges).toEqual(["192.0.2.1:2"]);
-  [hasKey, isAlone] = [true, false];
+  hasKey = true;
+  isAlone = false;
   await rounds(seedDialer(["192.0.2.1:1/2"]), 5);
   expect(exchanges).toHaveLength(1);
 });
 
 test("a node that has peers searches for an absent member at its seeds, over a stream", async () => {
-  [isAlone, isMemberAbsent] = [false, true];
+  isAlone = false;
+  isMemberAbsent = true;
   members.add("192.0.2.2:9044");
   await rounds(seedDialer(["two.example:9044"], ["192.0.2.3:9044"]), 1);
   expect(exchanges).toEqual(["search at 192.0.2.1"]);

@@ -7,7 +7,8 @@ import { DIGEST_OWNERS_MAX, hasMore, SYNC_BYTES_MAX } from "./sync_message.ts";
 import { nodeId } from "./testing/fake_keys.ts";
 import { catalogOf, entryOf, pushPull, recordOf, START_MS } from "./testing/sample_entries.ts";
 
-const [A, B] = [9_001, 9_002];
+const A = 9_001;
+const B = 9_002;
 
 /** Catalogs of two nodes that know `owners` nodes; the first holds what these say. */
 function twoWith(owners: readonly number[], instances: number): [Catalog, Catalog] {

@@ -9,7 +9,8 @@ const HOUR_MS = 3_600_000;
 
 /** Two nodes that know of each other. */
 function pair() {
-  const [a, b] = [catalogOf(1), catalogOf(2)];
+  const a = catalogOf(1);
+  const b = catalogOf(2);
   a.nodeJoined(nodeId(2), START_MS);
   b.nodeJoined(nodeId(1), START_MS);
   return { a, b };
@@ -178,7 +179,8 @@ test("tombstones end with their time, and one that comes later still ends its en
 });
 
 test("of two statements with one version everybody keeps the same, and says who made them", () => {
-  const [one, other] = [recordOf(1, START_MS, "hello", { load: 1 }), recordOf(1, START_MS, "hello", { load: 2 })];
+  const one = recordOf(1, START_MS, "hello", { load: 1 });
+  const other = recordOf(1, START_MS, "hello", { load: 2 });
   const held = [[one, other], [other, one]].map((records) => {
     const catalog = catalogOf(2);
     catalog.nodeJoined(nodeId(1), START_MS);

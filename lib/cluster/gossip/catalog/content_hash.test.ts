@@ -7,7 +7,8 @@ import { recordOf, START_MS } from "./testing/sample_entries.ts";
 test("every bit of a record changes about half of the bits of either half of its hash", () => {
   const { bytes } = recordOf(1, START_MS, "hello@2", {});
   const before = hash64(bytes);
-  let [highBits, lowBits] = [0, 0];
+  let highBits = 0;
+  let lowBits = 0;
   for (let bit = 0; bit < bytes.length * 8; bit++) {
     const copy = bytes.slice();
     copy[bit >> 3]! ^= 1 << (bit & 7);
@@ -37,7 +38,8 @@ test("a hash of a part is the hash of its bytes", () => {
 
 test("an owner's sums are those of what it has, whatever it had before, in both halves", () => {
   const records = [1, 2, 3].map((number) => recordOf(1, START_MS + number, `hello@${number}`, {}));
-  const [one, other] = [new OwnerRecords(nodeId(1), 0), new OwnerRecords(nodeId(1), 0)];
+  const one = new OwnerRecords(nodeId(1), 0);
+  const other = new OwnerRecords(nodeId(1), 0);
   for (const record of records) one.put(record);
   one.put(recordOf(1, START_MS + 9, "hello@2"));
   one.remove(one.records.get("hello/hello@3")!);

@@ -46,7 +46,9 @@ test("two that push and pull hold afterwards what one holds that has seen everyt
   checkProperty(
     options("two that push and pull"),
     fc.property(records, records, (one, other) => {
-      const [a, b, both] = [holding(one), holding(other), holding(one, other)];
+      const a = holding(one);
+      const b = holding(other);
+      const both = holding(one, other);
       pushPull(a, b, START_MS);
       expect(digestOf(a)).toEqual(digestOf(both));
       expect(digestOf(b)).toEqual(digestOf(both));

@@ -99,8 +99,10 @@ test("a record that is held does not hold on to the message that it came in", ()
 });
 
 test("the greater version is above, and of one version the greater bytes", () => {
-  const [low, high] = [recordOf(1, 5, "a", { load: 9 }), recordOf(1, 6, "a", { load: 1 })];
+  const low = recordOf(1, 5, "a", { load: 9 });
+  const high = recordOf(1, 6, "a", { load: 1 });
   expect([isAbove(high, low), isAbove(low, high), isAbove(low, low)]).toEqual([true, false, false]);
-  const [small, great] = [recordOf(1, 5, "a", { load: 1 }), recordOf(1, 5, "a", { load: 2 })];
+  const small = recordOf(1, 5, "a", { load: 1 });
+  const great = recordOf(1, 5, "a", { load: 2 });
   expect([isAbove(great, small), isAbove(small, great)]).toEqual([true, false]);
 });

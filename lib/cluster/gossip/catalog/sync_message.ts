@@ -97,7 +97,8 @@ function addOnce<T>(map: Map<NodeId, T>, id: NodeId, value: T): void {
 }
 
 function readDigest(reader: ByteReader): Digest {
-  const [from, until] = [reader.hex(NODE_BYTES, "a node"), reader.hex(NODE_BYTES, "a node")];
+  const from = reader.hex(NODE_BYTES, "a node");
+  const until = reader.hex(NODE_BYTES, "a node");
   const owners = new Map<NodeId, OwnerDigest>();
   for (let count = reader.uint16("a count"); count > 0; count--) {
     const id = reader.hex(NODE_BYTES, "a node");

@@ -107,7 +107,8 @@ test("datagrams that overtook each other are taken, those that are behind by mor
 test("datagrams of before a node's restart are refused once it was heard again", () => {
   const bob = sealOf(BOB);
   const before = sealOf(ADA);
-  const [early, late] = [sent(before), sent(before)];
+  const early = sent(before);
+  const late = sent(before);
   const after = sealOf(ADA, START + 1000);
   expect(refusalOf(bob.open(early, START))).toBeUndefined();
   expect(refusalOf(bob.open(sent(after, PAYLOAD, START + 1000), START + 1000))).toBeUndefined();
@@ -150,7 +151,8 @@ test("a node's own datagrams, sent back to it, are refused", () => {
 
 test("a member that floods is cut to its rate; others are heard as before", () => {
   const bob = sealOf(BOB);
-  const [ada, eve] = [sealOf(ADA), sealOf("ee".repeat(16))];
+  const ada = sealOf(ADA);
+  const eve = sealOf("ee".repeat(16));
   let taken = 0;
   for (let index = 0; index < 5000; index++) if (refusalOf(bob.open(sent(eve), START)) === undefined) taken++;
   expect(taken).toBe(SENDER_BURST_MAX);
@@ -195,11 +197,13 @@ test("random bytes are refused, of any length", () => {
 });
 
 test("a node that opens what is sealed under a new key seals under it, too", () => {
-  const [adaRing, bobRing] = [new KeyRing(), new KeyRing()];
+  const adaRing = new KeyRing();
+  const bobRing = new KeyRing();
   for (const ring of [adaRing, bobRing]) ring.merge([KEY], START);
   const next = createClusterKey(START);
   for (const ring of [adaRing, bobRing]) ring.merge([next], START);
-  const [ada, bob] = [new DatagramSeal(ADA, adaRing, START), new DatagramSeal(BOB, bobRing, START)];
+  const ada = new DatagramSeal(ADA, adaRing, START);
+  const bob = new DatagramSeal(BOB, bobRing, START);
   adaRing.noteUse(next.id);
   sent(bob);
   expect(bob.sealedUnder).toBe(KEY.id);
@@ -218,7 +222,8 @@ test("a node whose clock was ahead at its start is heard as soon as it was set r
 
 test("two nodes whose clocks were ahead together hear each other when both were set right", () => {
   const wrongMs = START + 60 * MINUTE;
-  const [ada, bob] = [sealOf(ADA, wrongMs), sealOf(BOB, wrongMs)];
+  const ada = sealOf(ADA, wrongMs);
+  const bob = sealOf(BOB, wrongMs);
   expect(refusalOf(bob.open(sent(ada, PAYLOAD, wrongMs), wrongMs))).toBeUndefined();
   const datagram = sent(ada, PAYLOAD, START + 1);
   expect(refusalOf(bob.open(datagram, START + 1))).toBeUndefined();
@@ -240,7 +245,8 @@ test("a node that restarts after its clock was set back is heard when that has p
 });
 
 test("a member that seals in another's name has the other's datagrams refused, for some minutes", () => {
-  const [ada, bob] = [sealOf(ADA), sealOf(BOB)];
+  const ada = sealOf(ADA);
+  const bob = sealOf(BOB);
   const aheadMs = START + CLOCK_TOLERANCE_MS;
   expect(refusalOf(bob.open(sent(sealOf(ADA, aheadMs), PAYLOAD, aheadMs), START))).toBeUndefined();
   const refusalAt = (nowMs: number) => refusalOf(bob.open(sent(ada, PAYLOAD, nowMs), nowMs));

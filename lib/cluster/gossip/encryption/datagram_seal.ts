@@ -63,12 +63,10 @@ export class DatagramSeal {
   /** The number of datagrams encrypted with the key whose id is `sealedUnder`. */
   sealed = 0;
   sealedUnder: number | undefined;
-  #bootMs: number;
   #clockMs: number;
   #sequence = 0;
 
-  constructor(private readonly self: string, private readonly keys: KeyRing, bootMs: number) {
-    this.#bootMs = bootMs;
+  constructor(private readonly self: string, private readonly keys: KeyRing, private bootMs: number) {
     this.#clockMs = bootMs;
   }
 
@@ -85,7 +83,7 @@ export class DatagramSeal {
     const header = {
       kind,
       sender: this.self,
-      bootMs: this.#bootMs,
+      bootMs: this.bootMs,
       sequence: ++this.#sequence,
       clockMs: nowMs,
     };
@@ -127,9 +125,9 @@ export class DatagramSeal {
   }
 
   #followClock(nowMs: number): void {
-    const isBootAhead = this.#bootMs > nowMs + CLOCK_TOLERANCE_MS;
+    const isBootAhead = this.bootMs > nowMs + CLOCK_TOLERANCE_MS;
     if (nowMs > this.#clockMs + CLOCK_JUMP_MS || isBootAhead) {
-      this.#bootMs = nowMs;
+      this.bootMs = nowMs;
       this.#sequence = 0;
     }
     this.#clockMs = nowMs;

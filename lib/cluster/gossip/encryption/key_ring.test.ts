@@ -98,7 +98,8 @@ test("two nodes that rotate at once end up sealing under the same key, whoever h
   const right = new KeyRing();
   for (const ring of [left, right]) ring.merge([common], START);
   const now = START + MINUTE;
-  const [ofLeft, ofRight] = [left.rotate(now), right.rotate(now)];
+  const ofLeft = left.rotate(now);
+  const ofRight = right.rotate(now);
   left.merge(right.keys(now), now);
   right.merge(left.keys(now), now);
   const winner = compareKeys(ofLeft, ofRight) > 0 ? ofLeft : ofRight;

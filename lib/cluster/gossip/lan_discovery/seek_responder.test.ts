@@ -111,7 +111,8 @@ test("after very many questions an early one is forgotten, and memory does not g
 });
 
 test("an answer to another question, and random bytes, are no answer", () => {
-  const [mine, other] = [createQuestion(), createQuestion()];
+  const mine = createQuestion();
+  const other = createQuestion();
   expect(readAnswer(encodeAnswer(other.challenge, ADDRESSES), mine.challenge)).toBeUndefined();
   expect(readQuestion(encodeAnswer(mine.challenge, ADDRESSES))).toBeUndefined();
   const random = seededRandom(2);

@@ -125,7 +125,8 @@ test("two processes with one key are noticed by both, which do not outbid each o
 });
 
 test("an address that goes back and forth is reported once a minute, one that moves is not", () => {
-  const [here, there] = [addressOf(2), "10.9.9.9:1"];
+  const here = addressOf(2);
+  const there = "10.9.9.9:1";
   const harness = new SingleNodeHarness().know(2);
   expect(harness.hear(aliveOf(2, 1, there)).map(({ kind }) => kind)).toEqual(["change"]);
   expect(harness.core.member(idOf(2))?.address).toBe(there);

@@ -151,7 +151,8 @@ test("who failed or left is forgotten after its time", () => {
 });
 
 test("digests are equal where the same members live, whatever else is remembered", () => {
-  const [one, other] = [new SingleNodeHarness().know(5), new SingleNodeHarness().know(5)];
+  const one = new SingleNodeHarness().know(5);
+  const other = new SingleNodeHarness().know(5);
   expect(one.core.digest()).toEqual(other.core.digest());
   one.hear({ kind: "suspect", id: idOf(2), incarnation: 0, from: idOf(1) });
   expect(one.core.digest()).toEqual(other.core.digest());

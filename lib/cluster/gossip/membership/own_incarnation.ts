@@ -23,7 +23,6 @@ export type RefutationResult = "stale" | "jump" | "later" | "refuted";
  * at any incarnation.
  */
 export class OwnIncarnation {
-  incarnation: number;
   record: Uint8Array;
   address: string;
   /** When `settle` should be called, to supersede a record that another process has signed with this node's key. */
@@ -36,14 +35,13 @@ export class OwnIncarnation {
   constructor(
     private readonly self: Self,
     private readonly readRecord: RecordReader,
-    incarnation: number,
+    public incarnation: number,
     /**
      * The minimum interval between refutations of records that another process has signed with this node's key. Two
      * processes with one key would otherwise outbid each other at full speed.
      */
     private readonly foreignMsMin: number,
   ) {
-    this.incarnation = incarnation;
     this.record = new Uint8Array();
     this.address = "";
     this.raise(incarnation);

@@ -102,11 +102,13 @@ function readBody(kind: Message["kind"], reader: ByteReader): Message {
     case "ping":
       return { kind, sequence: reader.uint32("a number"), target: idIn(reader) };
     case "probe_request": {
-      const [sequence, target] = [reader.uint32("a number"), idIn(reader)];
+      const sequence = reader.uint32("a number");
+      const target = idIn(reader);
       return { kind, sequence, target, wantsNack: reader.uint8("a flag") === 1 };
     }
     case "alive": {
-      const [id, incarnation] = [idIn(reader), incarnationIn(reader)];
+      const id = idIn(reader);
+      const incarnation = incarnationIn(reader);
       return { kind, id, incarnation, record: restOf(reader, 1, RECORD_BYTES_MAX) };
     }
     case "suspect":

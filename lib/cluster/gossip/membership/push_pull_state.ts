@@ -47,7 +47,8 @@ function readState(reader: ByteReader): StateEntry[] {
 }
 
 function readEntry(reader: ByteReader): StateEntry {
-  const [id, incarnation] = [reader.hex(ID_BYTES, "an id"), reader.uint53("an incarnation")];
+  const id = reader.hex(ID_BYTES, "an id");
+  const incarnation = reader.uint53("an incarnation");
   const state = STATES[reader.uint8("a state")];
   const record = reader.view(reader.uint16("a length"), "a record");
   if (state === undefined) throw new MalformedError("an unknown state");
@@ -65,7 +66,8 @@ export const DIGEST_BYTES = 8;
  * forget at different times, and suspicions, which are temporary.
  */
 export function digestOf(entries: Iterable<MemberView>): Uint8Array {
-  let [low, high] = [0, 0];
+  let low = 0;
+  let high = 0;
   for (const entry of entries) {
     if (!isLive(entry)) continue;
     low = (low + hash(entry, 0x9e3779b9)) | 0;

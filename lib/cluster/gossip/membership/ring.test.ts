@@ -13,7 +13,8 @@ function clusterAtRest(nodes: number): SimulatedCluster {
 
 test("the ring reaches every node with far fewer bytes", () => {
   const cluster = clusterAtRest(16);
-  const [ring, random] = [runBroadcasts(cluster, 16, true), runBroadcasts(cluster, 16, false)];
+  const ring = runBroadcasts(cluster, 16, true);
+  const random = runBroadcasts(cluster, 16, false);
   expect(ring.missed).toBe(0);
   expect(ring.bytesPerNode).toBeLessThan(0.6 * random.bytesPerNode);
 });

@@ -110,7 +110,9 @@ test("a rebooted node clears its suspicion, although its first contact cannot te
   // With these seeds, no exchange of state happens to tell the boards in time.
   for (const seed of [9, 17]) {
     const cluster = new SimulatedCluster({ seed, nodes: 4 }).startTogether();
-    const [vps, laptop, boards] = [cluster.nodes[0]!, cluster.nodes[1]!, cluster.nodes.slice(2)];
+    const vps = cluster.nodes[0]!;
+    const laptop = cluster.nodes[1]!;
+    const boards = cluster.nodes.slice(2);
     for (const { address } of boards) {
       cluster.network.cut(laptop.address, address);
       cluster.network.cut(address, laptop.address);

@@ -26,7 +26,8 @@ const revoked = new Set<string>();
 
 beforeAll(async () => {
   cluster = await TestCluster.create();
-  [ada, bob] = [await cluster.identity("ada"), await cluster.identity("bob")];
+  ada = await cluster.identity("ada");
+  bob = await cluster.identity("bob");
 });
 
 function verifier(recordsMax?: number): NodeRecordVerifier {

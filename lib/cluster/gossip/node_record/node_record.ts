@@ -107,7 +107,9 @@ export function decodeRecord(reader: ByteReader, bytes: Uint8Array): UnverifiedR
     ...((bits & ROLE_BEHIND_ROUTER) !== 0 ? { isBehindRouter: true } : {}),
     ...((bits & ROLE_KNOWS_ROOTS) !== 0 ? { knowsRoots: true } : {}),
   };
-  const [nodePort, tlsPort, gossipPort] = [reader.uint16("a port"), reader.uint16("a port"), reader.uint16("a port")];
+  const nodePort = reader.uint16("a port");
+  const tlsPort = reader.uint16("a port");
+  const gossipPort = reader.uint16("a port");
   const count = reader.uint8("the number of addresses");
   if (count > NODE_ADDRESSES_MAX) throw refused(`it has ${count} addresses, ${NODE_ADDRESSES_MAX} at most`);
   const addresses = Array.from({ length: count }, () => reader.ascii(HOST_BYTES_MAX, "an address"));

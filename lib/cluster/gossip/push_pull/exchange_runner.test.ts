@@ -84,7 +84,8 @@ test("a node that answers slowly and never has enough is left after a bounded ti
 });
 
 test("exchanges are bounded in rate, whoever asks for them", async () => {
-  let [nowMs, begun] = [0, 0];
+  let nowMs = 0;
+  let begun = 0;
   const runner = new ExchangeRunner(exchanger(1), {
     exchange: () => Promise.resolve((begun++, NOTHING)),
   }, () => nowMs);

@@ -89,7 +89,8 @@ class FakeState implements ExchangeState {
 }
 
 function exchange(one: FakeState, other: FakeState): number {
-  const [asking, answering] = [new Exchanger(one, 0), new Exchanger(other, 0)];
+  const asking = new Exchanger(one, 0);
+  const answering = new Exchanger(other, 0);
   let rounds = 0;
   for (let request: Uint8Array | undefined = asking.begin(); request !== undefined; rounds++) {
     if (rounds > 8) throw new Error("no end");
@@ -103,7 +104,8 @@ const BOB = "bb".repeat(16);
 const CARL = "cc".repeat(16);
 
 test("two nodes that know the same need one round, and no state is sent", () => {
-  const [ada, bob] = [new FakeState(ADA, ["x", "y"], ["e"], 5000), new FakeState(BOB, ["x", "y"], ["e"], 5000)];
+  const ada = new FakeState(ADA, ["x", "y"], ["e"], 5000);
+  const bob = new FakeState(BOB, ["x", "y"], ["e"], 5000);
   bob.held.splice(0, 1, ...ada.held);
   const asking = new Exchanger(ada, 0);
   const request = asking.begin();
@@ -115,7 +117,8 @@ test("two nodes that know the same need one round, and no state is sent", () => 
 
 test("members, entries, keys and revocations that differ are the same afterwards, whoever asked", () => {
   for (const padding of [0, 5000]) {
-    const [ada, bob] = [new FakeState(ADA, ["x", "y"], ["e"], padding), new FakeState(BOB, ["y", "z"], ["f"], padding)];
+    const ada = new FakeState(ADA, ["x", "y"], ["e"], padding);
+    const bob = new FakeState(BOB, ["y", "z"], ["f"], padding);
     ada.revoked.add("r1");
     bob.revoked.add("r2");
     expect(exchange(ada, bob)).toBeLessThanOrEqual(4);
@@ -136,13 +139,15 @@ test("a large state is sent only after it was asked for, a small one at once", (
 });
 
 test("the catalog is compared only when both know the same members", () => {
-  const [ada, bob] = [new FakeState(ADA, ["x", "y"], ["e"], 5000), new FakeState(BOB, ["z"], ["f"], 5000)];
+  const ada = new FakeState(ADA, ["x", "y"], ["e"], 5000);
+  const bob = new FakeState(BOB, ["z"], ["f"], 5000);
   const answer = decodeExchange(new Exchanger(bob, 0).answer(new Exchanger(ada, 0).begin(), ADA, 0));
   expect([answer.wantsState, answer.catalog.length]).toEqual([true, 0]);
 });
 
 test("revocations come before members, and members before entries", () => {
-  const [ada, bob] = [new FakeState(ADA, ["x"], ["e"]), new FakeState(BOB, ["y"], ["f"])];
+  const ada = new FakeState(ADA, ["x"], ["e"]);
+  const bob = new FakeState(BOB, ["y"], ["f"]);
   ada.revoked.add("r");
   exchange(bob, ada);
   const { taken } = bob;
@@ -151,7 +156,8 @@ test("revocations come before members, and members before entries", () => {
 });
 
 test("a revoked node that asks is told that, and gets neither keys nor anything else", () => {
-  const [ada, bob] = [new FakeState(ADA, ["x"], ["e"]), new FakeState(BOB, ["y"], ["f"])];
+  const ada = new FakeState(ADA, ["x"], ["e"]);
+  const bob = new FakeState(BOB, ["y"], ["f"]);
   bob.shutOut.add(ADA);
   bob.revoked.add("r");
   const answer = decodeExchange(new Exchanger(bob, 0).answer(new Exchanger(ada, 0).begin(), ADA, 0));
@@ -161,7 +167,8 @@ test("a revoked node that asks is told that, and gets neither keys nor anything 
 });
 
 test("a revoked node that calls itself by another's name gets no keys either", () => {
-  const [eve, bob] = [new FakeState(CARL, ["x"], []), new FakeState(BOB, ["y"], [])];
+  const eve = new FakeState(CARL, ["x"], []);
+  const bob = new FakeState(BOB, ["y"], []);
   bob.shutOut.add(ADA);
   const answer = decodeExchange(new Exchanger(bob, 0).answer(new Exchanger(eve, 0).begin(), ADA, 0));
   expect(answer.keys).toEqual([]);
@@ -214,7 +221,8 @@ test("mutated exchanges are refused with INVALID_ARGUMENT or read; nothing else 
 });
 
 test("a catalog that did not fit into a message is asked for on, until nothing is missing", () => {
-  const [ada, bob] = [new FakeState(ADA, ["x", "y"], []), new FakeState(BOB, ["x", "y"], ["e"])];
+  const ada = new FakeState(ADA, ["x", "y"], []);
+  const bob = new FakeState(BOB, ["x", "y"], ["e"]);
   const usual = exchange(ada, bob);
   const cut = new FakeState(ADA, ["x", "y"], []);
   cut.moreMessages = 3;

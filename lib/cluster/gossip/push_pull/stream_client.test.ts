@@ -8,7 +8,8 @@ const TARGET = { node: undefined, hosts: ["192.0.2.7"], nodePort: 9043, tlsPort:
 const CLOCKS = { wallMs: () => 0, steadyMs: () => 0 };
 
 function callsOver(streams: Partial<GossipStreams>): { calls: StreamClient; lines: string[]; exchanged: number[] } {
-  const [lines, exchanged]: [string[], number[]] = [[], []];
+  const lines: string[] = [];
+  const exchanged: number[] = [];
   const none = () => Promise.reject(new Error("nobody answers"));
   const exchanger = { begin: () => new Uint8Array(0), finish: () => undefined } as unknown as Exchanger;
   const log = new RateLimitedLog((line) => lines.push(line));

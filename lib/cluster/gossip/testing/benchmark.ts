@@ -50,7 +50,8 @@ async function measure(what: string, rounds: number, run: (round: number) => unk
 
 async function measureSealing(): Promise<void> {
   const now = Date.now();
-  const [mine, theirs] = [new KeyRing(), new KeyRing()];
+  const mine = new KeyRing();
+  const theirs = new KeyRing();
   mine.rotate(now);
   theirs.merge(mine.keys(now), now);
   for (const bytes of [100, PAYLOAD_BYTES_MAX]) {

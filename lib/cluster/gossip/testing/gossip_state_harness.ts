@@ -50,7 +50,8 @@ export class GossipStateHarness {
 
 /** Makes an exchange between two. */
 export function meet(one: GossipStateHarness, other: GossipStateHarness): void {
-  const [asking, answering] = [new Exchanger(one.state, 0), new Exchanger(other.state, 0)];
+  const asking = new Exchanger(one.state, 0);
+  const answering = new Exchanger(other.state, 0);
   for (let request: Uint8Array | undefined = asking.begin(); request !== undefined;) {
     request = asking.finish(answering.answer(request, one.state.self, 0));
   }

@@ -77,7 +77,10 @@ export class TestCluster {
     const identity = options.identity ?? await this.identity(name);
     const revocations = options.revocations ?? new RevocationSet(this.authority.key.publicKey);
     const nodePort = ++this.#lastPort;
-    const [lines, changes, revoked, services]: [string[], TestNode["changes"], string[], string[]] = [[], [], [], []];
+    const lines: string[] = [];
+    const changes: TestNode["changes"] = [];
+    const revoked: string[] = [];
+    const services: string[] = [];
     const told: { keys: Uint8Array; contacts: readonly string[] } = { keys: new Uint8Array(0), contacts: [] };
     const agent: Agent = {
       id: identity.nodeId,

@@ -28,7 +28,8 @@ test("a name has no address at first, then the last answer, which is asked for a
   await resolver.fresh("a.example");
   expect(resolver.now("a.example")).toBe("192.0.2.7");
   expect(dns.asked).toHaveLength(1);
-  [nowMs, dns.addresses] = [60_000, ["192.0.2.8"]];
+  nowMs = 60_000;
+  dns.addresses = ["192.0.2.8"];
   expect(resolver.now("a.example"), "meanwhile the old one").toBe("192.0.2.7");
   await resolver.fresh("a.example");
   expect(resolver.now("a.example")).toBe("192.0.2.8");
@@ -40,7 +41,8 @@ test("a DNS that fails leaves the last answer, and is not asked for ten seconds"
   let nowMs = 0;
   const resolver = new DnsResolver(() => nowMs, dns.ask);
   await resolver.fresh("a.example");
-  [nowMs, dns.addresses] = [60_000, undefined];
+  nowMs = 60_000;
+  dns.addresses = undefined;
   expect(await resolver.fresh("a.example")).toEqual([]);
   expect(resolver.now("a.example")).toBe("192.0.2.7");
   expect(dns.asked).toHaveLength(2);

@@ -25,7 +25,8 @@ async function socketAt(host: string, port = 0): Promise<UdpSocket> {
 const bytes = (text: string) => new TextEncoder().encode(text);
 
 test("a socket for all addresses hears IPv4 under its plain address and sends there", async () => {
-  const [all, four] = [await socketAt("::"), await socketAt("127.0.0.1")];
+  const all = await socketAt("::");
+  const four = await socketAt("127.0.0.1");
   expect(four.send(`127.0.0.1:${all.port}`, bytes("to all"))).toBe(true);
   await waitUntil("it came", () => heard.length === 1);
   expect(heard[0]).toEqual({ text: "to all", from: `127.0.0.1:${four.port}` });
@@ -35,7 +36,8 @@ test("a socket for all addresses hears IPv4 under its plain address and sends th
 });
 
 test("a port at which nobody listens does not cost the next datagram to somebody else", async () => {
-  const [one, other] = [await socketAt("127.0.0.1"), await socketAt("127.0.0.1")];
+  const one = await socketAt("127.0.0.1");
+  const other = await socketAt("127.0.0.1");
   const gone = await socketAt("127.0.0.1");
   const nobody = `127.0.0.1:${gone.port}`;
   gone.close();
@@ -47,7 +49,8 @@ test("a port at which nobody listens does not cost the next datagram to somebody
 });
 
 test("what goes to a name waits for nothing: it is dropped until the address is known", async () => {
-  const [one, other] = [await socketAt("127.0.0.1"), await socketAt("127.0.0.1")];
+  const one = await socketAt("127.0.0.1");
+  const other = await socketAt("127.0.0.1");
   expect(one.send(`other.example:${other.port}`, bytes("early"))).toBe(false);
   await waitUntil("the name is known", () => one.send(`other.example:${other.port}`, bytes("now")));
   await waitUntil("it came", () => heard.length === 1);

@@ -22,7 +22,8 @@ export function withOddField(original: Buffer, random: Random): Buffer {
     random.pick([0, 1, 3, 100, 513, 1024, 2 ** 31, 2 ** 32 - 1]),
     random.pick([8, frameAt, frameAt + 4]),
   );
-  let [first, second] = [0, 0];
+  let first = 0;
+  let second = 0;
   const add = (from: number, end: number, sumAt: number): void => {
     for (let at = from; at < end; at += 8) {
       first = first + wal.readUInt32LE(at) + second >>> 0;

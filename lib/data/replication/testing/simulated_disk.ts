@@ -164,7 +164,8 @@ export class SimulatedDisk implements CopyDisk {
 
   #findDamage(): void {
     if (!this.platter.isDamaged) return;
-    [this.platter.isDamaged, this.#batch] = [false, undefined];
+    this.platter.isDamaged = false;
+    this.#batch = undefined;
     if (this.world.mistake !== "a damaged copy keeps its id") {
       this.platter.state = { ...this.state!, id: this.world.newId() };
     }

@@ -168,7 +168,8 @@ export class SimulatedNode {
   }
 
   #asRead(stored: StoredRecord): StoredRecord {
-    const [{ record }, id] = [stored, this.platter.state?.id];
+    const { record } = stored;
+    const id = this.platter.state?.id;
     if (
       this.world.mistake !== "a stale copy takes over" || !record || !id || record.inSync.some((copy) => copy.id === id)
     ) return stored;

@@ -38,7 +38,9 @@ export function measureLookups(dht: SimulatedDht, count: number): Figures {
   const lists = { hops: [] as number[], getMs: [] as number[], putMs: [] as number[], getQueries: [] as number[] };
   const servedBefore = new Map(dht.open.map((host) => [host, host.node.counters.served]));
   const written: Item[] = [];
-  let [reached, asked, found] = [0, 0, 0];
+  let reached = 0;
+  let asked = 0;
+  let found = 0;
   for (let index = 0; index < count; index++) {
     const item = simulatedItem(dht.newId());
     const { target } = requestFor(item, "write");

@@ -8,7 +8,8 @@ const PIECES = ["d", "l", "e", "i", "i-1e", "i99999999999999999e", "0:", "le", "
 export function mutatePacket(packet: Binary, chance: Random): Binary {
   for (let changes = chance.integer(1, 3); changes > 0; changes--) {
     const at = chance.integer(0, packet.length);
-    const [head, tail] = [packet.slice(0, at), packet.slice(at)];
+    const head = packet.slice(0, at);
+    const tail = packet.slice(at);
     // The length of the string that begins here, if one does, so that it can be replaced whole.
     const [prefix = "", digits = "0"] = /^(\d+):/.exec(tail) ?? [];
     packet = chance.pick([

@@ -190,7 +190,8 @@ export class SimulatedCluster {
 
   /** Publishes `{ key }`. Throws as the core does. */
   publish(at: string, key: string, event = EVENT): Publication {
-    const [node, number] = [this.node(at), this.published.size];
+    const node = this.node(at);
+    const number = this.published.size;
     const one: Publication = { id: `event-${number}`, number, node, key, handlers: [], state: "asked" };
     const then = (error: unknown): void => void (one.state = error === undefined ? "acknowledged" : "refused");
     one.handlers = node.agent?.publish(event, one.id, { key }, then) ?? [];

@@ -69,7 +69,8 @@ export class SimulatedSchedule {
   }
 
   #review(node: SimulatedNode): void {
-    const [read, { core }] = [this.#read(node), node];
+    const read = this.#read(node);
+    const { core } = node;
     if (read === undefined || core === undefined) return;
     const view = this.#viewOf(node);
     const next = core.review(read.record, this.schedule, node.results, view);
@@ -91,7 +92,8 @@ export class SimulatedSchedule {
   #deliver(publisher: SimulatedNode): void {
     const [[id, atMs] = ["", 0]] = publisher.events;
     const node = this.random.pick(this.#reached(publisher));
-    const [read, core] = [this.#read(node)!, node.core!];
+    const read = this.#read(node)!;
+    const core = node.core!;
     if (id === "" || read.record === undefined) return;
     const next = core.admit(read.record, id, node.results);
     if (next === "needless") publisher.events.delete(id);
@@ -134,7 +136,8 @@ export class SimulatedSchedule {
   }
 
   #viewOf(node: SimulatedNode): ScheduleView {
-    const [reached, { now }] = [this.#reached(node), this.timeline];
+    const reached = this.#reached(node);
+    const { now } = this.timeline;
     const othersMs = reached.filter((other) => other !== node).map(({ clockErrorMs }) => now + clockErrorMs);
     const wallMs = agreedWallMs(now + node.clockErrorMs, othersMs, this.#read(node)?.record, this.schedule.sinceMs);
     const live = reached.map(({ name }) => name);

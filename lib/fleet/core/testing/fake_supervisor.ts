@@ -231,7 +231,8 @@ export class FakeSupervisor implements SupervisorPort {
       const deployed = this.deployed.get(service);
       if (deployed?.candidate !== candidate) return this.#reconcile(service);
       this.machine.beforeChange();
-      [deployed.active, deployed.candidate] = [candidate, undefined];
+      deployed.active = candidate;
+      deployed.candidate = undefined;
       this.#reconcile(service);
     });
   }

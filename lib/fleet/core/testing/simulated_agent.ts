@@ -125,7 +125,9 @@ export class SimulatedAgent {
     const { world, gossip, traits } = this;
     this.#runs.push({ incarnation, startedAtMs: Math.floor(this.#nowMs) });
     if (traits.isOld) return;
-    [this.#unflushed, this.#timerAtMs, this.#areMembersNew] = [[], Infinity, false];
+    this.#unflushed = [];
+    this.#timerAtMs = Infinity;
+    this.#areMembersNew = false;
     this.#reviewed.clear();
     this.host.boot();
     const spec = {

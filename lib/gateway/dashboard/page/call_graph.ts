@@ -95,7 +95,8 @@ function boxWidth(name: string): number {
 }
 
 function boxView(name: string, service: ServiceRow | undefined, [x, y]: Point, selected: string | undefined): Shape {
-  const [width, title] = [boxWidth(name), titleOf(name)];
+  const width = boxWidth(name);
+  const title = titleOf(name);
   const text = title.length > NAME_LENGTH_MAX ? `${title.slice(0, NAME_LENGTH_MAX - 1)}…` : title;
   const frame = h("rect", { x: x - width / 2, y: y - BOX_HEIGHT / 2, width, height: BOX_HEIGHT, rx: 10 });
   if (service === undefined) {
@@ -120,14 +121,16 @@ function boxView(name: string, service: ServiceRow | undefined, [x, y]: Point, s
 
 function arrowView(call: CallRow, way: readonly Point[], [x, y]: Point, isUpright: boolean, isFaint: boolean): Shape {
   const { from, to, level, callsPerSecond, errorsPerSecond, p50Micros, p99Micros } = call;
-  const [start, end] = [way[0]!, way.at(-1)!];
+  const start = way[0]!;
+  const end = way.at(-1)!;
   const isBack = isUpright ? end[1] < start[1] : end[0] < start[0];
   const toHead = isBack ? HEAD_LENGTH : -HEAD_LENGTH;
   const line = way.with(-1, isUpright ? [end[0], end[1] + toHead] : [end[0] + toHead, end[1]]);
   const curve = line.map(([x, y], at) => {
     if (at === 0) return `M${x} ${y}`;
     const [x0, y0] = line[at - 1]!;
-    const [xm, ym] = [(x0 + x) / 2, (y0 + y) / 2];
+    const xm = (x0 + x) / 2;
+    const ym = (y0 + y) / 2;
     return isUpright ? `C${x0} ${ym} ${x} ${ym} ${x} ${y}` : `C${xm} ${y0} ${xm} ${y} ${x} ${y}`;
   }).join("");
   const turn = (isUpright ? 90 : 0) + (isBack ? 180 : 0);

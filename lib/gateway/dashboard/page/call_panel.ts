@@ -79,7 +79,8 @@ export class CallPanel {
   }
 
   view({ services }: Overview): Child {
-    const [form, forms] = [this.#form, this.#forms];
+    const form = this.#form;
+    const forms = this.#forms;
     const names = new Set(["", ...services.map(({ name }) => name), this.service]);
     const option = (value: string, chosen: string) =>
       h("option", { key: value, value, selected: value === chosen }, value || "Choose a service");

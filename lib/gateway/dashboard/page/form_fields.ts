@@ -19,7 +19,8 @@ function idOf({ name, kind }: Field, outerId: string): string {
 }
 
 function textOf(field: Field, id: string, drafts: Drafts): string {
-  const [draft, isRequired] = [drafts.get(id), field.whenEmpty === "required"];
+  const draft = drafts.get(id);
+  const isRequired = field.whenEmpty === "required";
   if (field.kind === "choice" && !field.choices.includes(draft ?? "")) return isRequired ? field.choices[0]! : "";
   if (field.kind === "object" && isRequired) return "true";
   return draft ?? (field.kind === "json" && isRequired ? field.example : "");

@@ -85,7 +85,8 @@ export function layOut({ boxes, arrows, gap }: Graph): Layout {
       const through = chain.slice(1, -1).flatMap((slot) =>
         [-1, 1].map((side) => spot(slot, side * depths[slot.layer]! / 2))
       );
-      const [first, last] = [chain[0]!, chain.at(-1)!];
+      const first = chain[0]!;
+      const last = chain.at(-1)!;
       const way = [spot(first, first.size.along / 2), ...through, spot(last, -last.size.along / 2)];
       return { way: isBack ? way.reverse() : way, label: spot(chain[1]!) };
     }),
@@ -124,7 +125,8 @@ function ranksOf(names: readonly string[], arrows: Graph["arrows"]): Map<string,
 function arrange(layers: Slot[][], gap: number): void {
   for (const layer of layers) place(layer, layer.map(() => 0), gap);
   for (let sweep = 0; sweep < 2 * SWEEPS; sweep++) {
-    const [isDown, sorts] = [sweep % 2 === 0, sweep < SWEEPS];
+    const isDown = sweep % 2 === 0;
+    const sorts = sweep < SWEEPS;
     for (const layer of isDown ? layers : layers.toReversed()) {
       const preferred = ({ before, after, across }: Slot): number => {
         const neighbours = sorts ? (isDown ? before : after) : [...before, ...after];

@@ -12,11 +12,13 @@ import { TracePanel } from "./trace_panel.ts";
 import { pageView, type Panels } from "./page_view.ts";
 import { needsToken, summaryOf } from "./status_summary.ts";
 
-const [TOKEN_KEY, THEME_KEY] = ["cell-token", "cell-theme"];
+const TOKEN_KEY = "cell-token";
+const THEME_KEY = "cell-theme";
 /**
  * The silence after which a stream reconnects. The gateway sends an overview every second, and logs at least every ten.
  */
-const [LIVE_SILENT_MS, LOGS_SILENT_MS] = [4000, 25_000];
+const LIVE_SILENT_MS = 4000;
+const LOGS_SILENT_MS = 25_000;
 /** A filter is applied when the typing pauses for this long. */
 const TYPING_MS = 250;
 /** The padding of a card on both sides. */

@@ -24,7 +24,8 @@ export function serviceTable(state: PageState, services: readonly ServiceRow[]):
   const caption = axis.agoMs === 0
     ? `last 5 s, and graphs of the last ${axis.span}; dashed lines are deploys`
     : `${durationText(axis.agoMs)} ago`;
-  const [own, roles] = [services.filter(({ isRole }) => !isRole), services.filter(({ isRole }) => isRole)];
+  const own = services.filter(({ isRole }) => !isRole);
+  const roles = services.filter(({ isRole }) => isRole);
   return [
     heading("Services", caption),
     own.length === 0

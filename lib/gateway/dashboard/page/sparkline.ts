@@ -1,6 +1,8 @@
 import { h, type Shape } from "./virtual_dom.ts";
 
-const [WIDTH, HEIGHT, PADDING] = [360, 30, 2];
+const WIDTH = 360;
+const HEIGHT = 30;
+const PADDING = 2;
 
 /** A moment to mark in a graph. `position` is from 0 (oldest) to 1 (now). */
 export interface GraphMark {

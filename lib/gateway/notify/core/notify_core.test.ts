@@ -204,7 +204,8 @@ simulate(
       show(random.integer(SECOND, 3 * MINUTE), problem(random.pick(["shop", "web"])));
     }
     for (const name of NAMES) if (!cores.has(name)) cluster.boot(name);
-    [cluster.apart, cluster.answer] = [[], () => DELIVERED];
+    cluster.apart = [];
+    cluster.answer = () => DELIVERED;
     show(HOUR / 2, SHOP);
     expect(cluster.senders).toHaveLength(1);
     for (const { state } of cores.values()) {

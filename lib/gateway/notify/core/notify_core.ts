@@ -133,7 +133,8 @@ export class NotifyCore {
   }
 
   onPosted({ destination, message }: Post, { error, isAnswered, retryAfterMs = 0 }: Outcome): void {
-    const [nowMs, wallMs] = [this.environment.steadyMs(), this.environment.wallMs()];
+    const nowMs = this.environment.steadyMs();
+    const wallMs = this.environment.wallMs();
     const failures = error === null ? 0 : (this.#attempts.get(destination.id)?.failures ?? 0) + 1;
     const [restMs, retryMsMax] = message === undefined ? [HEARTBEAT_MS, HEARTBEAT_MS] : [0, RETRY_MS_MAX];
     const waitMs = error === null

@@ -23,7 +23,8 @@ beforeEach(async () => {
   testHome = new TestHome();
   claim = await claimName("shop");
   await listen();
-  [lost, lines.length] = [undefined, 0];
+  lost = undefined;
+  lines.length = 0;
   jest.useFakeTimers();
   keep(claim);
 });

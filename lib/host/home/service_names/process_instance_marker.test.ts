@@ -23,7 +23,8 @@ test("a process is of the instance whose lock it holds, and of none without one"
 
 test("a mark says so without the lock, for as long as anybody needs it", async () => {
   await using _home = new TestHome();
-  const [first, second] = [markProcess("hello@2"), markProcess("hello@2")];
+  const first = markProcess("hello@2");
+  const second = markProcess("hello@2");
   first();
   first();
   expect(instanceOfProcess(process.pid)).toEqual({ service: "hello", number: 2 });

@@ -22,7 +22,8 @@ function outcome(filter: Uint8Array, audit: number, call: number, firstArgument 
   const data = [call, audit, 0, 0, firstArgument];
   const view = new DataView(filter.buffer);
   for (let at = 0, word = 0;; at += 8) {
-    const [code, operand] = [view.getUint16(at, true), view.getUint32(at + 4, true)];
+    const code = view.getUint16(at, true);
+    const operand = view.getUint32(at + 4, true);
     if (code === 0x06) return OUTCOMES.get(operand);
     if (code === 0x20) word = data[operand / 4]!;
     else at += 8 * view.getUint8(at + ((code === 0x15 ? word === operand : (word & operand) !== 0) ? 2 : 3));

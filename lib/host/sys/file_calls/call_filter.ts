@@ -45,10 +45,13 @@ const REFUSED = { io_setup: [206, 0], io_uring_setup: [425, 425] } as const;
 const IOCTL = [16, 29] as const;
 /** FICLONE and FICLONERANGE replace a file's contents. Programs fall back to copying. */
 const CLONE_REQUESTS = [0x40049409, 0x4020940d];
-const [MAP_SHARED, MAP_ANONYMOUS, MAP_SYNC] = [0x1, 0x20, 0x80000];
+const MAP_SHARED = 0x1;
+const MAP_ANONYMOUS = 0x20;
+const MAP_SYNC = 0x80000;
 /** The code of libc's `mprotect` is shorter than this power of two. */
 const FUNCTION_BYTES = 256;
-const [PR_SET_NO_NEW_PRIVS, SET_MODE_FILTER] = [38, 1];
+const PR_SET_NO_NEW_PRIVS = 38;
+const SET_MODE_FILTER = 1;
 /** NEW_LISTENER and WAIT_KILLABLE_RECV. With the second, a signal does not interrupt a call that the listener has received. */
 const FILTER_FLAGS = 8 | 32;
 

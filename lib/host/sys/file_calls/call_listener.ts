@@ -5,8 +5,11 @@ import { isHungUp, isReadableWithin } from "../files/poll_descriptor.ts";
 import { CALL_NAMES, type CallName } from "./call_filter.ts";
 
 /** The requests `SECCOMP_IOCTL_NOTIF_*`. */
-const [RECEIVE, SEND, SET_FLAGS] = [0xc0502100, 0xc0182101, 0x40082104];
-const [CONTINUE, SYNC_WAKE_UP] = [1, 1];
+const RECEIVE = 0xc0502100;
+const SEND = 0xc0182101;
+const SET_FLAGS = 0x40082104;
+const CONTINUE = 1;
+const SYNC_WAKE_UP = 1;
 /** The layouts of `struct seccomp_notif` and `struct seccomp_notif_resp`. Both begin with the id. */
 const NOTIFICATION = { thread: 8, number: 16, args: [32, 40, 48, 56, 64, 72], bytes: 80 };
 const RESPONSE = { error: 16, flags: 20 };

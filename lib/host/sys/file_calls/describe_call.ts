@@ -3,7 +3,8 @@ import { orElse } from "../../../base/mod.ts";
 import { SHARED_MEMORY } from "../file_events/mod.ts";
 import type { Notification } from "./call_listener.ts";
 
-const [VECTOR_BYTES, VECTORS_MAX] = [16, 1024];
+const VECTOR_BYTES = 16;
+const VECTORS_MAX = 1024;
 const FDINFO_HEAD_BYTES = 64;
 /** The modes of fallocate(2) that leave the bytes outside its range alone: KEEP_SIZE, PUNCH_HOLE and ZERO_RANGE. */
 const LOCAL_MODES = 0x1 | 0x2 | 0x10;

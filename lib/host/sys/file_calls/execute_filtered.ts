@@ -6,7 +6,9 @@ import { execute, type ExecuteOptions } from "../process/execve.ts";
 import { sendDescriptors } from "../sockets/descriptor_passing.ts";
 import { installCallFilter } from "./call_filter.ts";
 
-const [F_SETFD, FD_CLOEXEC, SIG_DFL] = [2, 1, 0];
+const F_SETFD = 2;
+const FD_CLOEXEC = 1;
+const SIG_DFL = 0;
 
 /**
  * Replaces this process by a program under the filter, after sending the listener's descriptor through `socket`. The

@@ -2,7 +2,8 @@ import { fileFunctions } from "./libc_bindings.ts";
 
 const SEEK_DATA = 3;
 const ENXIO = 6;
-const [FALLOC_FL_KEEP_SIZE, FALLOC_FL_PUNCH_HOLE] = [1, 2];
+const FALLOC_FL_KEEP_SIZE = 1;
+const FALLOC_FL_PUNCH_HOLE = 2;
 
 /**
  * Whether a range of a file is a hole, or is reserved and unwritten. False if the system cannot tell. It moves the

@@ -2,8 +2,10 @@ import { lutimesSync } from "node:fs";
 import { nameBytes, systemPath } from "./file_names.ts";
 import { fileFunctions } from "./libc_bindings.ts";
 
-const [AT_FDCWD, AT_SYMLINK_NOFOLLOW] = [-100, 0x100];
-const [MILLISECOND_NS, SECOND_NS] = [1_000_000n, 1_000_000_000n];
+const AT_FDCWD = -100;
+const AT_SYMLINK_NOFOLLOW = 0x100;
+const MILLISECOND_NS = 1_000_000n;
+const SECOND_NS = 1_000_000_000n;
 
 /**
  * Sets the modification and access times of a path, without following a link. On Linux it keeps the nanoseconds, which

@@ -5,8 +5,11 @@ import { fileFunctions } from "./libc_bindings.ts";
 
 const GETDENTS64 = process.arch === "arm64" ? 61 : 217;
 /** The field offsets in `struct linux_dirent64`. */
-const [LENGTH_AT, TYPE_AT, NAME_AT] = [16, 18, 19];
-const [DT_UNKNOWN, DT_DIR] = [0, 4];
+const LENGTH_AT = 16;
+const TYPE_AT = 18;
+const NAME_AT = 19;
+const DT_UNKNOWN = 0;
+const DT_DIR = 4;
 
 /** A name in a folder. */
 export interface FolderEntry {

@@ -27,7 +27,10 @@ const IN_DONT_FOLLOW = 0x200_0000;
 const IN_ONESHOT = 0x8000_0000;
 const IN_CLOEXEC = 0o2000000;
 /** The field offsets in `struct inotify_event`. */
-const [MASK_AT, COOKIE_AT, LENGTH_AT, NAME_AT] = [4, 8, 12, 16];
+const MASK_AT = 4;
+const COOKIE_AT = 8;
+const LENGTH_AT = 12;
+const NAME_AT = 16;
 const EVENT_BYTES_MAX = NAME_AT + 256;
 /**
  * The maximum number of reads in one `drain`: enough to empty the kernel's queue, but a fast writer cannot keep it

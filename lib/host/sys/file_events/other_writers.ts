@@ -2,8 +2,13 @@ import { lastError } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
 import { fileFunctions } from "./libc_bindings.ts";
 
-const [F_SETSIG, F_OFD_GETLK, F_OFD_SETLK, F_SETLEASE] = [10, 36, 37, 1024];
-const [F_RDLCK, F_WRLCK, F_UNLCK] = [0, 1, 2];
+const F_SETSIG = 10;
+const F_OFD_GETLK = 36;
+const F_OFD_SETLK = 37;
+const F_SETLEASE = 1024;
+const F_RDLCK = 0;
+const F_WRLCK = 1;
+const F_UNLCK = 2;
 const EAGAIN = 11;
 const SIGURG = 23;
 const SEEK_DATA = 3;

@@ -13,7 +13,8 @@ const TRUSTED_MS = 2 * SECOND;
 const UNUSED_MS_MAX = MINUTE;
 /** No process can begin and write to a file in less time, so answers in quick succession need not look for new ones. */
 const START_MS_MIN = 0.1 * MS;
-const [SPACE, ZERO] = [0x20, 0x30];
+const SPACE = 0x20;
+const ZERO = 0x30;
 /** The index of the field `data` in proc_pid_statm(5), whose first field is the total. */
 const HEAP_AND_STACK = 5;
 /** Matches a writable shared mapping of a file in proc_pid_maps(5). */
@@ -78,7 +79,9 @@ export class ProcessFiles implements Disposable {
     for (const process of this.#processes.values()) {
       const pages = mappedPages(process.statm);
       if (process.mappedPages === pages) continue;
-      [process.mappedPages, process.mappings, hasChanged] = [pages, mappingsOf(process.pid), true];
+      process.mappedPages = pages;
+      process.mappings = mappingsOf(process.pid);
+      hasChanged = true;
     }
     if (hasChanged) this.#mappings = [...this.#processes.values()].flatMap(({ mappings }) => mappings);
     return this.#mappings;
@@ -107,7 +110,8 @@ export class ProcessFiles implements Disposable {
     for (const { statm } of this.#processes.values()) if (statm !== undefined) closeSync(statm);
     this.#processes.clear();
     this.#searchedAtMs = -Infinity;
-    [this.#tasks, this.#mappings] = [undefined, []];
+    this.#tasks = undefined;
+    this.#mappings = [];
   }
 
   [Symbol.dispose](): void {
@@ -133,7 +137,8 @@ export class ProcessFiles implements Disposable {
     }
     this.#searchedAtMs = nowMs;
     this.#loadavg ??= openIfReadable("/proc/loadavg");
-    const [roots, tasks] = [this.roots(), scratch.toString("latin1", 0, readLine(this.#loadavg)).split("/").at(-1)!];
+    const roots = this.roots();
+    const tasks = scratch.toString("latin1", 0, readLine(this.#loadavg)).split("/").at(-1)!;
     const knowsOldProcesses = this.#tasks !== undefined && roots.every((root) => this.#trees.has(root));
     if (knowsOldProcesses && tasks === this.#tasks) return;
     this.#tasks = tasks;

@@ -1,8 +1,11 @@
 import { succeeds } from "../../../base/mod.ts";
 import { systemCall } from "../ffi/system_call.ts";
 
-const [F_OFD_GETLK, F_OFD_SETLK] = [36, 37];
-const [F_RDLCK, F_WRLCK, F_UNLCK] = [0n, 1n, 2n];
+const F_OFD_GETLK = 36;
+const F_OFD_SETLK = 37;
+const F_RDLCK = 0n;
+const F_WRLCK = 1n;
+const F_UNLCK = 2n;
 /**
  * The size of the range of file offsets reserved for each `LockRegister`. It holds any safe integer as a lock length.
  */

@@ -46,11 +46,14 @@ export class PolledPipe implements Disposable {
   /** Writes all bytes and resolves to true, or to false if either end of the pipe is closed. */
   async write(bytes: Uint8Array): Promise<boolean> {
     for (let written = 0, idlePolls = 0; written < bytes.length;) {
-      const [fd, rest] = [this.#fd, bytes.subarray(written, written + WRITE_BYTES_MAX)];
+      const fd = this.#fd;
+      const rest = bytes.subarray(written, written + WRITE_BYTES_MAX);
       if (fd === undefined || isHungUp(fd)) return false;
       const count = isWritable(fd) && tolerating(["EAGAIN", "EPIPE"], () => writeSync(fd, rest));
-      if (count) [written, idlePolls] = [written + count, 0];
-      else await pauseAfter(idlePolls++);
+      if (count) {
+        written = written + count;
+        idlePolls = 0;
+      } else await pauseAfter(idlePolls++);
     }
     return true;
   }

@@ -10,7 +10,8 @@ const canMount = process.geteuid?.() === 0 && existsSync("/dev/loop-control") &&
 
 test.skipIf(!canMount)("an ext4 is read-only after an error (needs root and a loop device)", async () => {
   const folder = mkdtempSync(join(tmpdir(), "cell-card-"));
-  const [image, card] = [join(folder, "image"), join(folder, "a card")];
+  const image = join(folder, "image");
+  const card = join(folder, "a card");
   try {
     mkdirSync(card);
     await $`truncate -s 8M ${image} && mkfs.ext4 -q ${image} && mount -o loop,errors=remount-ro ${image} ${card}`

@@ -3,7 +3,12 @@ import { join } from "node:path";
 import { systemCall } from "../ffi/system_call.ts";
 
 // The constants of linux/mount.h.
-const [MS_RDONLY, MS_NOSUID, MS_NODEV, MS_NOEXEC, MS_REMOUNT, MS_BIND] = [1, 2, 4, 8, 32, 4096];
+const MS_RDONLY = 1;
+const MS_NOSUID = 2;
+const MS_NODEV = 4;
+const MS_NOEXEC = 8;
+const MS_REMOUNT = 32;
+const MS_BIND = 4096;
 const MNT_DETACH = 2;
 
 /** Covers /proc with a new one. The kernel lets an inner sandbox mount its own only if a /proc without covers exists. */
@@ -16,7 +21,9 @@ export function mountProc(): void {
  * The changes are never synced. Needs Linux 5.11.
  */
 export function mountOverlay(lower: string, scratch: string): string {
-  const [upper, work, view] = [join(scratch, "upper"), join(scratch, "work"), join(scratch, "view")];
+  const upper = join(scratch, "upper");
+  const work = join(scratch, "work");
+  const view = join(scratch, "view");
   for (const folder of [upper, work, view]) mkdirSync(folder, { recursive: true });
   using files = new DisposableStack();
   // The options name descriptors, because commas and colons in a path would separate them.

@@ -2,9 +2,13 @@ import { closeSync, writeFileSync } from "node:fs";
 import { systemCall } from "../ffi/system_call.ts";
 
 // The constants of linux/socket.h, linux/sockios.h and linux/route.h.
-const [AF_INET, SOCK_DGRAM] = [2, 2];
-const [SIOCADDRT, SIOCSIFADDR, SIOCSIFNETMASK] = [0x890b, 0x8916, 0x891c];
-const [RTF_UP, RTF_REJECT] = [0x1, 0x200];
+const AF_INET = 2;
+const SOCK_DGRAM = 2;
+const SIOCADDRT = 0x890b;
+const SIOCSIFADDR = 0x8916;
+const SIOCSIFNETMASK = 0x891c;
+const RTF_UP = 0x1;
+const RTF_REJECT = 0x200;
 /** The sizes and offsets of `struct ifreq` and `struct rtentry`. */
 const INTERFACE = { bytes: 40, address: 16 };
 const ROUTE = { bytes: 120, destination: 8, mask: 40, flags: 56 };

@@ -101,7 +101,9 @@ export class ProcessTree {
    * that is counted.
    */
   usage(): TreeUsage {
-    let [privateKib, sharedKib, cpuMs] = [0, 0, processEntry(this.rootPid)?.childrenCpuMs ?? 0];
+    let privateKib = 0;
+    let sharedKib = 0;
+    let cpuMs = processEntry(this.rootPid)?.childrenCpuMs ?? 0;
     for (const entry of this.descendants()) {
       const status = textIfReadable(`/proc/${entry.pid}/status`) ?? "";
       privateKib += Number(/^RssAnon:\s+(\d+)/m.exec(status)?.[1] ?? 0);
@@ -180,7 +182,8 @@ export function descendantUsage(pid: number): TreeUsage {
   const root = treeRootOf(pid);
   if (root?.pid !== pid) return NO_USAGE;
   const key = `${pid} ${root.startTicks}`;
-  const [known, nowMs] = [measuredTrees.get(key), performance.now()];
+  const known = measuredTrees.get(key);
+  const nowMs = performance.now();
   const tree = known !== undefined && nowMs - known.usedAtMs < UNUSED_MS_MAX ? known.tree : new ProcessTree(root);
   setBounded(measuredTrees, key, { tree, usedAtMs: nowMs }, MEASURED_TREES_MAX);
   return tree.usage();

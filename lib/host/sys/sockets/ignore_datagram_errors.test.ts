@@ -19,7 +19,8 @@ async function closedPort(): Promise<number> {
 
 /** How many of 50 sends to a living peer fail because a datagram to a dead one came before. */
 async function failures(hushed: boolean): Promise<number> {
-  const [dead, living] = [await deaf(), await Bun.udpSocket({ hostname: "127.0.0.1" })];
+  const dead = await deaf();
+  const living = await Bun.udpSocket({ hostname: "127.0.0.1" });
   const socket = await Bun.udpSocket({ hostname: "127.0.0.1" });
   try {
     if (hushed) expect(ignoreDatagramErrors(socket.port)).toBe(true);

@@ -8,7 +8,9 @@ import { textIfReadable } from "../files/read_if_readable.ts";
 const NETLINK_SOCKET = [16, 2 | 0o4000 | 0o2000000, 4] as const;
 const SOCK_DIAG_BY_FAMILY = 20;
 const NLM_F_REQUEST = 1;
-const [AF_INET, AF_INET6, IPPROTO_TCP] = [2, 10, 6];
+const AF_INET = 2;
+const AF_INET6 = 10;
+const IPPROTO_TCP = 6;
 const TCP_LISTEN = 10;
 const INET_DIAG_CGROUP_ID = 21;
 /** Offsets in a `struct nlmsghdr` that a `struct inet_diag_req_v2` follows. */

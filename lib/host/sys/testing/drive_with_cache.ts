@@ -13,7 +13,8 @@ export interface DriveWithCache extends Disposable {
 
 /** Plays macOS, where only F_FULLFSYNC empties the drive's cache. With `failure`, each such call fails with that error. */
 export function driveWithCache(failure?: keyof typeof constants.errno): DriveWithCache {
-  const [platform, functions] = [currentPlatform(), libc()];
+  const platform = currentPlatform();
+  const functions = libc();
   const { fullSyncCommand } = platform;
   const { fcntl, errno } = functions;
   const flushed: number[] = [];

@@ -36,7 +36,8 @@ export async function rootsDocument(): Promise<string> {
     return new Authority(key, founder.certificatePem, [grant]);
   };
   const { holder, recovery, certificatePem } = await withFixedSerials(async () => {
-    const [holder, recovery] = [await promote("holder", bob.nodeId), await promote("recovery", undefined)];
+    const holder = await promote("holder", bob.nodeId);
+    const recovery = await promote("recovery", undefined);
     return { holder, recovery, ...await holder.issueNode(createNodeRequest(keyOf("bob"), bob.name), VECTOR_TIME_MS) };
   });
   take("vote against the founder", recovery.vote(founder.id, VECTOR_TIME_MS));

@@ -43,7 +43,8 @@ export async function runWithMacros(
   command: readonly string[],
   run: BundlerRun,
 ): Promise<{ result: BundlerResult; macros: MacroUse }> {
-  const [calls, modules] = [new Set<string>(), new Set<string>()];
+  const calls = new Set<string>();
+  const modules = new Set<string>();
   const outcome = Promise.withResolvers<BundlerResult | "late" | "ended">();
   const folder = makeTemporaryFolder("cell-macros-");
   const child = Bun.spawn([...command], {

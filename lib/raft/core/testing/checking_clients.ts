@@ -93,7 +93,8 @@ export class CheckingClients<Machine extends StateMachine> {
 
   #write(member: SimulatedMember<Machine>, { knownIndex, calledAtMs }: Question, goOn: (next: MemberId) => void): void {
     const { invariants, chance } = this.group;
-    const [key, value] = [chance.pick(KEYS), ++this.#value];
+    const key = chance.pick(KEYS);
+    const value = ++this.#value;
     const history = this.#history.get(key)!;
     const at = history.length;
     member.propose(this.group.kind.encode({ key, value }), (index) => {

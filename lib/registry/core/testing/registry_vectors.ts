@@ -28,7 +28,9 @@ export function historyVectors(): HistoryVector[] {
   const first = TestAuthor.named("alice");
   const alice = first.release("exchange", { description: "Prices in €", methods: ["price"] });
   const { authority, authorityKey, releaseKey } = alice;
-  const [bob, carol, thief] = [testKey("bob"), testKey("carol"), testKey("thief")];
+  const bob = testKey("bob");
+  const carol = testKey("carol");
+  const thief = testKey("thief");
   const team = first.keys([releaseKey, bob, carol], 2);
   const teamRelease = team.releaseBody("ledger");
   const next = alice.releaseBody("exchange");
@@ -97,7 +99,8 @@ export function historyVectors(): HistoryVector[] {
 /** Each way in which two histories can stand to each other. */
 export function relationVectors(): RelationVector[] {
   const alice = TestAuthor.named("alice").release("exchange");
-  const [bob, carol] = [testKey("bob"), testKey("carol")];
+  const bob = testKey("bob");
+  const carol = testKey("carol");
   const stolen = alice.release("exchange").alive();
   const revoked = stolen.with(revokeKey(stolen.history, {
     stolen: alice.releaseKey.publicKey,

@@ -22,7 +22,8 @@ export class TestAuthor {
 
   /** An author with one release key and one line. */
   static named(name: string): TestAuthor {
-    const [authorityKey, releaseKey] = [testKey(`${name} authority`), testKey(`${name} release`)];
+    const authorityKey = testKey(`${name} authority`);
+    const releaseKey = testKey(`${name} release`);
     const body: KeysBody = {
       kind: "keys",
       authority: authorityKey.publicKey,

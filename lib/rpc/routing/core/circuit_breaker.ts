@@ -48,7 +48,10 @@ export class CircuitBreaker {
     if (this.state === "open" || (++this.#failures < FAILURES_TO_OPEN && this.state === "closed")) return false;
     const nextOpenMs = this.#nextOpenMs;
     this.open("failures in a row", nowMs, random);
-    if (isShared) [this.openUntilMs, this.#nextOpenMs] = [nowMs + OPEN_SHARED_MS, nextOpenMs];
+    if (isShared) {
+      this.openUntilMs = nowMs + OPEN_SHARED_MS;
+      this.#nextOpenMs = nextOpenMs;
+    }
     return true;
   }
 

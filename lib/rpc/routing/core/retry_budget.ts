@@ -30,7 +30,9 @@ export class RetryBudget {
     let earned = Math.max(0, (calls - this.#calls) * RETRY_SHARE, passedMs * RETRIES_PER_SECOND_MIN / SECOND);
     if (this.#tokens + earned >= RETRY_TOKENS_MAX || Math.abs(passedMs) >= PERIOD_MS) {
       this.#tokens = Math.min(RETRY_TOKENS_MAX, this.#tokens + earned);
-      [earned, this.#calls, this.#beganAtMs] = [0, calls, nowMs];
+      earned = 0;
+      this.#calls = calls;
+      this.#beganAtMs = nowMs;
     }
     if (this.#tokens + earned < 1) return false;
     this.#tokens--;

@@ -401,7 +401,8 @@ test("an instance that is not listed any more gets no calls while another one is
 
 test("an instance elsewhere that is listed no more is doubted at once, even by who only waits for its answer", async () => {
   const world = new World();
-  const [near, far] = [world.service.start(1), world.service.start(2, { distance: 2 })];
+  const near = world.service.start(1);
+  const far = world.service.start(2, { distance: 2 });
   world.service.vanish(near);
   await world.use();
   const [client] = far.connections;
@@ -441,7 +442,8 @@ test("an instance elsewhere that is gone gets no call, although another one that
 
 test("what changes while the instances are being listed, or others connected to, is heard", async () => {
   const world = new World();
-  const [first, second] = [world.service.start(1, { distance: 1 }), world.service.start(2, { distance: 1 })];
+  const first = world.service.start(1, { distance: 1 });
+  const second = world.service.start(2, { distance: 1 });
   second.reach = "silent";
   await world.use();
   const [client] = first.connections.size > 0 ? first.connections : second.connections;

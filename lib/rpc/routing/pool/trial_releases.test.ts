@@ -6,7 +6,8 @@ function endpointOf(id: string, release: number): Endpoint {
   return { id, species: "a", release, distance: 1, dial: () => Promise.reject(new Error("nobody dials")) };
 }
 
-const [CANARY, ELSEWHERE] = [endpointOf("ann/s@2", 2), endpointOf("bob/s@1", 1)];
+const CANARY = endpointOf("ann/s@2", 2);
+const ELSEWHERE = endpointOf("bob/s@1", 1);
 const KEPT = { share: 0.05, species: "a", replaces: "a", release: 2, replacedRelease: 1 };
 
 function afterHello(): TrialReleases {

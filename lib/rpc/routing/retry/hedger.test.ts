@@ -96,7 +96,8 @@ test("hedges draw on the budget of retries", async () => {
 test("when the first attempt fails, the hedge that runs beside it is the call", async () => {
   await using fleet = new Stuck();
   const client = await fleet.client({ attempts: 2 });
-  const [first, second] = [Promise.withResolvers<string>(), Promise.withResolvers<string>()];
+  const first = Promise.withResolvers<string>();
+  const second = Promise.withResolvers<string>();
   const answers = [first.promise, second.promise];
   for (const instance of fleet.instances.values()) instance.options = { answer: () => answers.shift() };
   const call = client.call("safe", []);

@@ -151,7 +151,8 @@ export class RetriedCall<T> {
           if (decision === "retry" || decision === "other species") {
             throw this.#isOver(thrown) ? thrown : this.#mismatch ?? error;
           }
-          [error, connection] = [toCellError(thrown), undefined];
+          error = toCellError(thrown);
+          connection = undefined;
           continue;
         }
         if (next === undefined && (decision === "retry" || decision === "other species")) throw this.#mismatch ?? error;
@@ -335,7 +336,8 @@ export class RetriedCall<T> {
    * connecting.
    */
   #inItsTime(error: CellError, attemptMs: number): CellError {
-    const [limitMs, leftMs] = [Math.round(this.#time.limitMs), Math.round(attemptMs)];
+    const limitMs = Math.round(this.#time.limitMs);
+    const leftMs = Math.round(attemptMs);
     const reason = reasonOf(error);
     const isLate = reason?.kind === "late" && reason.service === this.pool.service && this.#withinCaller() > 0;
     if (!isLate || leftMs >= limitMs) return error;

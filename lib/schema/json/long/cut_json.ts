@@ -60,7 +60,9 @@ export function cutJson(text: string, what: string, valuesMax: number): Piece {
   const levels = Array.from({ length: DEPTH_MAX + 1 }, (): OpenValue => (
     { start: -1, countAtStart: 0, pieces: undefined, pieceStart: 0, countAtPiece: 0, long: undefined }
   ));
-  let [depth, count, open] = [0, 0, levels[0]!];
+  let depth = 0;
+  let count = 0;
+  let open = levels[0]!;
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);
     if (code === QUOTE) at = endOfString(text, at);

@@ -5,7 +5,10 @@ const FIRST_SLOTS = 16;
  * The layout of a hash table slot: the low and high halves of the key's hash, then the stored number plus 1, or 0 if
  * the slot is free.
  */
-const [LOW, HIGH, STORED, SLOT_WORDS] = [0, 1, 2, 3];
+const LOW = 0;
+const HIGH = 1;
+const STORED = 2;
+const SLOT_WORDS = 3;
 /** The first value hashed for a numeric key. It separates numbers from strings, whose code units have only 16 bits. */
 const NUMBER_TAG = 1 << 16;
 

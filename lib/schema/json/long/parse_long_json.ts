@@ -75,7 +75,8 @@ export class PieceReader {
       while (position >= firsts[current + 1]!) current++;
       return of(this.#parse(pieces[current]!, isList))[position - firsts[current]!]!;
     };
-    const [count, valueAt] = [firsts.at(-1)!, (position: number) => memberAt(position, valuesOf)];
+    const count = firsts.at(-1)!;
+    const valueAt = (position: number) => memberAt(position, valuesOf);
     if (index === undefined) return listView(count, valueAt);
     return objectView({ count, index, valueAt, keyAt: (position) => memberAt(position, keysOf) });
   }

@@ -31,7 +31,8 @@ export function parsePiece(text: string, what: string): unknown {
 
 /** Rewrites valid JSON so that each long integer becomes a string that begins with `MARK`. */
 function withMarks(text: string): string {
-  let [at, isInString] = [0, false];
+  let at = 0;
+  let isInString = false;
   return text.replace(LONG_INTEGER, (digits, start: number) => {
     for (; at < start; at++) {
       const code = text.charCodeAt(at);

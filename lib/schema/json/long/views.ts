@@ -55,7 +55,8 @@ export function listView(length: number, itemAt: (position: number) => unknown):
 export function objectView(members: Members): Record<string, unknown> {
   const { index, keyAt, valueAt } = members;
   // Cache the last key, since a codec reads each key's value right after iterating to it.
-  let [lastKey, lastPosition]: [string | undefined, number] = [undefined, -1];
+  let lastKey: string | undefined = undefined;
+  let lastPosition: number = -1;
   const positionOf = (key: string | symbol): number =>
     key === lastKey ? lastPosition : typeof key === "string" ? index.get(key) : -1;
   const keys = {
@@ -113,13 +114,15 @@ export function mapView(
 
 /** Returns a lazy Set over a lazy array. As in any Set, equal primitives count once, and objects are all distinct. */
 export function setView(items: readonly unknown[]): Set<unknown> {
-  const [usual, others] = [new KeyIndex(), new KeyIndex()];
+  const usual = new KeyIndex();
+  const others = new KeyIndex();
   const isNew = (item: unknown): boolean =>
     typeof item === "string" || typeof item === "number"
       ? usual.set(item, 0)
       : typeof item === "object" && item !== null || others.set(String(item), 0);
   const isRepeated = new Uint8Array(items.length);
-  let [position, size] = [0, 0];
+  let position = 0;
+  let size = 0;
   for (const item of items) {
     if (isNew(item)) size++;
     else isRepeated[position] = 1;

@@ -164,7 +164,8 @@ export function docField(doc: Doc | string | undefined): { doc?: string } & Anno
   if (typeof doc !== "object") return doc === undefined || doc === "" ? {} : { doc };
   const textOf = (...names: string[]): string | undefined => doc.tags.find(({ name }) => names.includes(name))?.text;
   const text = doc.description || plain(textOf("description") ?? "");
-  const [title, deprecated] = [textOf("title"), textOf("deprecated")];
+  const title = textOf("title");
+  const deprecated = textOf("deprecated");
   const initial = textOf("default", "defaultValue");
   const examples = doc.tags.filter(({ name, text }) => (name === "example" || name === "examples") && text !== "");
   return {

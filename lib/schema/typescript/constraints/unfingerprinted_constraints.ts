@@ -75,7 +75,8 @@ export function possible(type: Type): Type {
   };
   inOrder(of("minProperties"), of("maxProperties"), "minProperties", "maxProperties");
   for (const [least, greatest] of [["exclusiveMinimum", "maximum"], ["minimum", "exclusiveMaximum"]] as const) {
-    const [low, high] = [of(least), of(greatest)];
+    const low = of(least);
+    const high = of(greatest);
     if (low === undefined || high === undefined || low < high) continue;
     throw new BadConstraint(`no number is between @${least} ${low} and @${greatest} ${high}`);
   }

@@ -47,7 +47,8 @@ const CASES: [name: string, computed: string, written: string][] = [
 
 for (const [name, computed, written] of CASES) {
   test(`a computed type that encloses itself is read as if it were written out: ${name}`, async () => {
-    const [schema, expected] = [await schemaOf(computed), await schemaOf(written)];
+    const schema = await schemaOf(computed);
+    const expected = await schemaOf(written);
     expect(schema.species).toBe(expected.species);
     expect(Object.keys(schema.types)).toContain(name);
   });

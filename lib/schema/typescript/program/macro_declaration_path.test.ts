@@ -33,7 +33,8 @@ test("files of a project have declarations of different names, in one folder", (
 
 test("the cache notices when the declaration of an imported file appears, changes, moves and goes", async () => {
   const folder = folderWith(FILES);
-  const [file, options] = [join(folder, "service.ts"), { ...OPTIONS, cacheDirectory: join(folder, "cache") }];
+  const file = join(folder, "service.ts");
+  const options = { ...OPTIONS, cacheDirectory: join(folder, "cache") };
   const load = async () => added(await loadService(file, options));
   expect(await load()).toEqual([]);
   mkdirSync(join(folder, ".cell/types"), { recursive: true });

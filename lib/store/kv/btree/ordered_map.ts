@@ -85,7 +85,8 @@ export class OrderedItems<T extends Keyed> {
   /** The leaf in which a key is or would be. */
   #find(key: string): Place<T> {
     let node = this.root;
-    let [low, end]: [string, string | undefined] = ["", undefined];
+    let low: string = "";
+    let end: string | undefined = undefined;
     while (!(node instanceof Leaf)) {
       const index = node.indexOf(key);
       if (index > 0) low = node.lows[index]!;

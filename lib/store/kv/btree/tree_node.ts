@@ -65,7 +65,8 @@ export function countOf<T extends Keyed>(node: Node<T>): number {
 
 /** Returns the index of the first item whose key is not less than `key`. */
 export function lowerBound(items: readonly Keyed[], key: string): number {
-  let [first, end] = [0, items.length];
+  let first = 0;
+  let end = items.length;
   while (first < end) {
     const middle = (first + end) >> 1;
     if (items[middle]!.key < key) first = middle + 1;
@@ -182,7 +183,8 @@ function split<T extends Keyed>(parent: Branch<T>, at: number, key: string | und
 
 /** Merges a child with the next child if together they fill at most half a node. Returns whether it did. */
 function mergeWithNext<T extends Keyed>(parent: Branch<T>, at: number, owner: Owner): boolean {
-  const [left, right] = [parent.children[at], parent.children[at + 1]];
+  const left = parent.children[at];
+  const right = parent.children[at + 1];
   if (left === undefined || right === undefined || widthOf(left) + widthOf(right) > WIDTH_MAX / 2) return false;
   const low = parent.lows[at + 1]!;
   if (left instanceof Leaf && right instanceof Leaf) {

@@ -23,7 +23,9 @@ export class LockRecord {
       if (fence <= this.#fence) throw new Error(`lease exclusivity: fence ${fence} comes after ${this.#fence}`);
       this.entered++;
     }
-    [this.#owner, this.#fence, this.#untilMs] = [client, fence, untilMs];
+    this.#owner = client;
+    this.#fence = fence;
+    this.#untilMs = untilMs;
   }
 
   release(client: LockClient): void {

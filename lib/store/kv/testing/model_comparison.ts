@@ -62,7 +62,8 @@ export class ModelComparison {
 
   #compareRange(): void {
     const revision = this.#chance.integer(Math.max(0, this.#model.revision - 30), this.#model.revision);
-    const [selection, options] = [this.#commands.selection(), this.#commands.options()];
+    const selection = this.#commands.selection();
+    const options = this.#commands.options();
     const { kind: _, ...page } = this.#model.range(revision, selection, options);
     for (const store of [this.#store, this.#other]) {
       const read = () => store.range("client", selection, { ...options, revision });

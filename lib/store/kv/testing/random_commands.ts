@@ -76,7 +76,8 @@ export class RandomCommands {
     const { chance } = this;
     const kind = chance.next();
     if (kind < 0.6) {
-      const [key, lease] = [chance.pick(KEYS), chance.withProbability(0.3) ? this.#lease() : 0];
+      const key = chance.pick(KEYS);
+      const lease = chance.withProbability(0.3) ? this.#lease() : 0;
       return { kind: "put", key, value: this.#value(), isText: chance.withProbability(0.5), lease };
     }
     if (kind < 0.8) {
@@ -87,7 +88,8 @@ export class RandomCommands {
 
   #condition(): Condition {
     const { chance } = this;
-    const [key, is] = [chance.pick(KEYS), chance.pick(COMPARISONS)];
+    const key = chance.pick(KEYS);
+    const is = chance.pick(COMPARISONS);
     const kind = chance.pick(["exists", "value", "version", "create_revision", "mod_revision", "lease"] as const);
     if (kind === "exists") return { kind, key, expected: chance.withProbability(0.5) };
     return kind === "value" ? { kind, key, is, value: this.#value() } : { kind, key, is, number: chance.integer(0, 9) };

@@ -70,7 +70,8 @@ export class ReferenceModel {
   }
 
   #compare(revision: number): ItemChange[] {
-    const [before, after] = [this.states[revision - 1]!, this.states[revision]!];
+    const before = this.states[revision - 1]!;
+    const after = this.states[revision]!;
     const keys = [...new Set([...before, ...after].map(({ key }) => key))].sort(compareTexts);
     const find = (items: readonly Item[], key: string) => items.find((item) => item.key === key);
     return keys.map((key) => ({ key, entry: find(after, key), previous: find(before, key) }))

@@ -29,7 +29,9 @@ export class Databases {
   /** Makes one change, and returns its description and its result. */
   step(dice: Dice): string {
     const name = dice.pick<Name>([...NAMES, "default", "default", "default"]);
-    const [path, copy, database] = [this.#path(name), this.#path("copy"), this.#connect(name)];
+    const path = this.#path(name);
+    const copy = this.#path("copy");
+    const database = this.#connect(name);
     const write = (): unknown => database.run(insertion(dice, 1 + dice.below(12))).changes;
     const actions: Record<string, () => unknown> = {
       grow: () => database.run(insertion(dice, name === "default" ? MANY_ROWS : 100)).changes,

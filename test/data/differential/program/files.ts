@@ -22,8 +22,10 @@ export class Files {
       entries.filter(([, stats]) => stats[kind]()).map(([path]) => path);
     const fresh = `${dice.pick([this.top, ...pathsOf("isDirectory")])}/${dice.pick(NAMES)}`;
     const oneOf = (paths: string[]): Buffer => bytesOf(paths.length === 0 ? fresh : dice.pick(paths));
-    const [target, draft] = [bytesOf(fresh), `${this.top}/draft`];
-    const [file, folder] = [oneOf(pathsOf("isFile")), oneOf(pathsOf("isDirectory"))];
+    const target = bytesOf(fresh);
+    const draft = `${this.top}/draft`;
+    const file = oneOf(pathsOf("isFile"));
+    const folder = oneOf(pathsOf("isDirectory"));
     const any = oneOf(entries.map(([path]) => path));
     const actions: Record<string, () => unknown> = {
       create: () => fs.writeFileSync(this.#closed(target), dice.bytes()),

@@ -10,7 +10,8 @@ const programs = new Map<number, readonly [Files, Databases]>();
 export async function runRound(seeds: number[], round: number, pause: () => Promise<void>): Promise<string[]> {
   process.umask(0o022);
   const results = await Promise.all(seeds.map(async (seed) => {
-    const [dice, lines] = [new Dice(`${seed} ${round}`), [] as string[]];
+    const dice = new Dice(`${seed} ${round}`);
+    const lines = [] as string[];
     while (lines.length < STEPS) {
       lines.push(dice.pick(partsOf(seed)).step(dice));
       if (dice.below(3) === 0) await pause();

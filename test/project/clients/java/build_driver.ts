@@ -37,7 +37,8 @@ export const driver: Driver = {
       generate("vectors", "VectorsClient.java"),
       generate("names", "NamesClient.java"),
     ]);
-    const [program, runtime] = [sourcesIn(import.meta.dir), sourcesIn(join(root, "lib/codegen/java/runtime"))];
+    const program = sourcesIn(import.meta.dir);
+    const runtime = sourcesIn(join(root, "lib/codegen/java/runtime"));
     // In this locale JDK 17 reads sources and names files in ASCII.
     const env = { LC_ALL: "C" };
     await run([...JAVAC, "-Xdoclint:all,-missing", "-d", "classes", ...clients, ...program], { env });

@@ -30,7 +30,8 @@ const KEYWORDS_SCHEMA = finishSchema({
 /** The Python of an environment that has the pinned tools. */
 async function withTools({ toolsFolder, run }: BuildFolder): Promise<string> {
   const environment = join(toolsFolder, "environment");
-  const [python, installed] = [join(environment, "bin/python"), join(environment, "installed")];
+  const python = join(environment, "bin/python");
+  const installed = join(environment, "installed");
   const wanted = readFileSync(REQUIREMENTS, "utf8") + await run(["python3", "-VV"]);
   if (existsSync(installed) && readFileSync(installed, "utf8") === wanted) return python;
   rmSync(environment, { recursive: true, force: true });

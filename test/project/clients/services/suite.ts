@@ -46,7 +46,8 @@ export function* endless(key: string): Generator<u8> {
 
 /** The sum of the items, or of the first `limit`. */
 export async function total(values: AsyncIterable<number>, limit?: u32): Promise<number> {
-  let [sum, taken] = [0, 0];
+  let sum = 0;
+  let taken = 0;
   for await (const value of values) {
     sum += value;
     if (++taken === limit) break;

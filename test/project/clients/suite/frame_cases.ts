@@ -141,7 +141,8 @@ export const FRAME_CASES: readonly Case[] = [
   ["frame: the items of a stream parameter, and their end", async (context) => {
     const server = await context.scripted("suite");
     const taken = context.take(1, "prefixed", list("", undefined), { items: list("x") });
-    const [request, item] = [await server.next(), await server.next(Kind.item)];
+    const request = await server.next();
+    const item = await server.next(Kind.item);
     assert.deepEqual([item.callId, item.payload], [request.callId, payloadOf("an item of a stream parameter")]);
     if (item.flags !== Flag.last) await server.next(Kind.end);
     replyGolden(request, "the end of a streamed result");

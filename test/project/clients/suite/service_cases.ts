@@ -121,7 +121,8 @@ export const SERVICE_CASES: readonly Case[] = [
   }],
   ["kept: a connected client gives a canary of other types its share, also beside a replica", async (context) => {
     const { services } = context;
-    const [home, service] = [await services.homeAcrossBridge(), "tried"];
+    const home = await services.homeAcrossBridge();
+    const service = "tried";
     const deploy = (file: string, ...flags: string[]) =>
       services.cell(["deploy", file, "--name", service, ...flags], home);
     await deploy(services.suiteWith("first.ts", ""), "--keep", "every-node");

@@ -10,7 +10,9 @@ import { TrustingAuthority } from "../trusting_authority.ts";
 import type { StoredThing } from "./check_interface.ts";
 import { GATEWAY_SETTINGS } from "./gateway_tokens.ts";
 
-const [ORDERED, OWN, ADDED] = ["ordered.example.com", "own.internal", "added.example.com"];
+const ORDERED = "ordered.example.com";
+const OWN = "own.internal";
+const ADDED = "added.example.com";
 
 async function deploySite(node: ClusterNode, ...hosts: string[]): Promise<void> {
   node.write("secure/index.html", "secure");
@@ -41,7 +43,8 @@ function untilServed(node: ClusterNode, host: string, root: string): Promise<str
 export const certificates: StoredThing = {
   title: "the sealed certificates are served without a new order, and the same account orders the next one",
   async make(node, _released, cleanup) {
-    const [acme, own] = [cleanup.use(await TrustingAuthority.start()), await OwnAuthority.create()];
+    const acme = cleanup.use(await TrustingAuthority.start());
+    const own = await OwnAuthority.create();
     await node.ok([
       ...["deploy", "gateway", "--observe", "0", ...GATEWAY_SETTINGS.flatMap((setting) => ["--env", setting])],
       ...["--public", "--public-http", "127.0.0.1:0", "--public-https", "127.0.0.1:0"],

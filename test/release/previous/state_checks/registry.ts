@@ -52,7 +52,8 @@ export const registry: StoredThing = {
       trusted: await node.json<object[]>(["registry", "trust", "--json"]),
       lock: readFileSync(join(project.cwd, "cell.lock"), "utf8"),
     });
-    const [before, history] = [await look(), historyIn(mirror, shop1.authority)];
+    const before = await look();
+    const history = historyIn(mirror, shop1.authority);
     expect(before.lock).toContain(`ledger ${ledger1.authority} 1 ${ledger1.package}`);
 
     return async () => {

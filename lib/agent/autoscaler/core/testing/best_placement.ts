@@ -25,7 +25,11 @@ function improved(matrix: Matrix, rates: readonly number[], start: readonly numb
     matrix.forEach((row, site) => {
       let cost = 0;
       for (let node = 0; node < row.length; node++) cost += rates[node]! * Math.min(row[node]!, othersMs[node]!);
-      if (cost < lowest) [lowest, sites[index], unchanged] = [cost, site, 0];
+      if (cost < lowest) {
+        lowest = cost;
+        sites[index] = site;
+        unchanged = 0;
+      }
     });
   }
   return sites;

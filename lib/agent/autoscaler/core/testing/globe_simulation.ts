@@ -114,8 +114,12 @@ class GlobeSimulation {
 
   run(): GlobeRun {
     const { durationMs, sampleMs = 30 * MINUTE } = this.options;
-    const [samples, changesAtMs]: [GlobeSample[], number[]] = [[], []];
-    let [sites, replicasMax, distances, rates] = [this.#sites(), 0, this.#distances(), this.#ratesAt(0)];
+    const samples: GlobeSample[] = [];
+    const changesAtMs: number[] = [];
+    let sites = this.#sites();
+    let replicasMax = 0;
+    let distances = this.#distances();
+    let rates = this.#ratesAt(0);
     for (let nowMs = TICK_MS; nowMs <= durationMs; nowMs += TICK_MS) {
       if (nowMs % COORDINATE_MS === 0) {
         this.#swarm.run(1);

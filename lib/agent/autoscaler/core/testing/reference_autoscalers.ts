@@ -51,7 +51,8 @@ export function oracleRule(needed: (second: number) => number): ReferenceRule {
 
 /** Plays a trace under a reference rule, from `first` instances on. */
 export function runReference(rule: ReferenceRule, calls: readonly number[], first: number): Run {
-  const [pool, queue] = [new Pool(first), new QueueModel()];
+  const pool = new Pool(first);
+  const queue = new QueueModel();
   const seen: number[] = [];
   let slowCalls = 0;
   const counts = calls.map((arrivals, second) => {

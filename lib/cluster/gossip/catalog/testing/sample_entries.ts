@@ -47,7 +47,10 @@ export function pushPull(initiator: Catalog, other: Catalog, nowMs: number, othe
   const messageBytes: number[] = [];
   const items: Item[] = [];
   let message = initiator.digest();
-  let [reader, writer, readerNowMs, writerNowMs] = [other, initiator, otherNowMs, nowMs];
+  let reader = other;
+  let writer = initiator;
+  let readerNowMs = otherNowMs;
+  let writerNowMs = nowMs;
   while (message.length > 0) {
     if (messageBytes.push(message.length) > 4) throw new Error("a fifth message");
     items.push(...reader.merge(message, readerNowMs));

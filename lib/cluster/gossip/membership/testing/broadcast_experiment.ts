@@ -24,9 +24,12 @@ export function runBroadcasts(cluster: SimulatedCluster, writers: number, mayUse
       const { bytesSent, packetsSent } = network.traffic(address);
       return bytesSent + packetsSent * PACKET_OVERHEAD_BYTES;
     }));
-  const [bytesBefore, startMs] = [sentBytes(), timeline.now];
+  const bytesBefore = sentBytes();
+  const startMs = timeline.now;
   const known = cluster.nodes.map(() => new Uint8Array(writers));
-  let [missed, newsAtMs, heardAtMs] = [writers * up.length, startMs, startMs];
+  let missed = writers * up.length;
+  let newsAtMs = startMs;
+  let heardAtMs = startMs;
   const hear = (node: SimulatedNode, record: Uint8Array): void => {
     const writer = record[0]! * 256 + record[1]!;
     heardAtMs = timeline.now;

@@ -99,7 +99,8 @@ function recordVector({ bytes, node, version, service, instance, entry, keyHash 
 
 /** Two nodes compare what they have: every message, until nothing is left to say. */
 function conversation({ ada, bob }: VectorWorld) {
-  const [adas, bobs] = [catalogOf(ada, bob), catalogOf(bob, ada)];
+  const adas = catalogOf(ada, bob);
+  const bobs = catalogOf(bob, ada);
   adas.put(FULL, VECTOR_TIME_MS);
   // Ada has heard of one of bob's entries, and not of the other.
   const [known] = bobs.put(PLAIN, VECTOR_TIME_MS);
@@ -110,12 +111,15 @@ function conversation({ ada, bob }: VectorWorld) {
   bobs.receive(told!.payload, VECTOR_TIME_MS + 1);
   adas.remove("shop", "shop@1", VECTOR_TIME_MS + 2);
   const messages: object[] = [];
-  let [reader, other, from] = [bobs, adas, "ada"];
+  let reader = bobs;
+  let other = adas;
+  let from = "ada";
   for (let message = adas.digest(); message.length > 0;) {
     messages.push({ from, message: hex(message), ...messageVector(message) });
     reader.merge(message, VECTOR_TIME_MS + 3);
     message = reader.diff(message);
-    [reader, other, from] = [other, reader, from === "ada" ? "bob" : "ada"];
+    [reader, other] = [other, reader];
+    from = from === "ada" ? "bob" : "ada";
   }
   return messages;
 }

@@ -54,7 +54,8 @@ export class SimulatedCluster {
   }
 
   boot(name: string): void {
-    const [bootMs, skewMs] = [this.#timeline.now, this.random.integer(0, MINUTE)];
+    const bootMs = this.#timeline.now;
+    const skewMs = this.random.integer(0, MINUTE);
     const core = new NotifyCore(this.#disks.get(name) ?? NO_STATE, {
       self: () => ({ id: name, name, managed: this.managed[name] ?? NAMES.length }),
       steadyMs: () => this.#timeline.now - bootMs,
