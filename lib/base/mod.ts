@@ -49,6 +49,7 @@ export { SPARED_MS_MAX } from "./spared_time.ts";
 export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";
 export { ByteWriter } from "./byte_writer.ts";
+export { CELL_VERSIONS, type CellVersion, tooOldFor } from "./cell_versions.ts";
 export {
   BUILT_IN_LABELS,
   LABEL_RULE,
