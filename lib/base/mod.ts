@@ -95,16 +95,8 @@ export { CONTROLS, escapeControl, withoutColors } from "./control_characters.ts"
 export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
-export {
-  amended,
-  hasReason,
-  outageOf,
-  type Reason,
-  REASON_KINDS,
-  reasonOf,
-  unserved,
-  withReason,
-} from "./error_reason.ts";
+export { amended, hasReason, outageOf, reasonOf, unserved, withReason } from "./error_reason.ts";
+export { type Reason, REASON_KINDS } from "./reason_kinds.ts";
 export { assert, CellError, certainlyNotStarted, type Code, CODES, toCellError } from "./errors.ts";
 export { ANY_HOSTS, formatAddress, ipText, isPrivateAddress, packIp, plainHost, PORT_MAX } from "./ip_text.ts";
 export { jsonText } from "./escaped_json_text.ts";

@@ -2,7 +2,7 @@
  * The only file that reads the sentences of Cell's errors. The releases up to cfcee229 send no reason, and their workers
  * drop the reason of an error that they pass on. A new error needs no row here: give it a reason.
  */
-import type { Reason } from "./error_reason.ts";
+import type { Reason } from "./reason_kinds.ts";
 import type { CellError, Code } from "./errors.ts";
 
 interface Sentence {

@@ -1,5 +1,5 @@
 import { type CellError, orElse } from "../../base/mod.ts";
-import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
+import { type RequestHead, withoutHeaders } from "../../service/proxy_protocol/mod.ts";
 import { quoted, refusal } from "../http_mapping/mod.ts";
 import { EMPTY_GRANT, type Grant, OPEN_GRANT } from "./request_permissions.ts";
 import type { AllowedHosts } from "./allowed_hosts.ts";
@@ -171,8 +171,7 @@ function tokenIn({ headers, url }: Request): string | undefined {
 
 /** Removes the gateway's token from a request's headers and query, so that the service does not see it. */
 export function withoutToken(head: RequestHead): RequestHead {
-  const isToken = (name: string | undefined): boolean => name === "authorization" || name === "x-consul-token";
-  const headers = head.headers.filter((_, index) => !isToken(head.headers[index - index % 2]));
+  const headers = withoutHeaders(head.headers, (name) => name === "authorization" || name === "x-consul-token");
   const [, path, query] = /^([^?]*)\??(.*)$/.exec(head.target)!;
   const others = query!.split("&").filter((pair) => !new URLSearchParams(pair).has("access_token")).join("&");
   return { ...head, headers, target: others === "" ? path! : `${path}?${others}` };

@@ -1,6 +1,6 @@
 /** The gateway's part of `[cell.http] password`. The site's workers compare it: see `lib/service/http`. */
 import { MINUTE, MS, pollWithin, setBounded } from "../../base/mod.ts";
-import { PASSWORD_CHALLENGE, type RequestHead, withProof } from "../../service/proxy_protocol/mod.ts";
+import { PASSWORD_CHALLENGE, type RequestHead, withoutHeaders, withProof } from "../../service/proxy_protocol/mod.ts";
 import { causedBy, reasonFor, requestIdOf, withRequestId } from "../http_mapping/mod.ts";
 import {
   CLIENT_CLOSED,
@@ -52,8 +52,7 @@ export class SitePasswords {
   ): Promise<Response | undefined> {
     const [, credentials] = BASIC.exec(asked.request.headers.get("authorization") ?? "") ?? [];
     if (credentials === undefined) return challenge();
-    const headers = asked.head.headers.filter((_, index, all) => all[index - index % 2] !== "authorization");
-    const head = { ...asked.head, headers };
+    const head = { ...asked.head, headers: withoutHeaders(asked.head.headers, (name) => name === "authorization") };
     // With the address, a guess from elsewhere cannot get past the workers' limit on guesses.
     const visitor = Bun.CryptoHasher.hash("sha256", `${asked.service} ${head.address} ${credentials}`, "base64");
     let response: Response | undefined;

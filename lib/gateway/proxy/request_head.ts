@@ -1,19 +1,12 @@
-import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
+import { PORT_MAX } from "../../base/mod.ts";
+import { HOP_BY_HOP as OF_CONNECTION, type RequestHead } from "../../service/proxy_protocol/mod.ts";
 import { REQUEST_ID_HEADER } from "../http_mapping/mod.ts";
 import { plainAddress, type TrustedProxies } from "./trusted_proxies.ts";
 
-/** The hop-by-hop headers, which apply to one connection only (RFC 9110, 7.6.1). */
-export const HOP_BY_HOP: ReadonlySet<string> = new Set([
-  "connection",
-  "keep-alive",
-  "proxy-authenticate",
-  "proxy-authorization",
-  "proxy-connection",
-  "te",
-  "trailer",
-  "transfer-encoding",
-  "upgrade",
-]);
+/** The hop-by-hop headers, and those that concern only the next proxy. */
+export const HOP_BY_HOP: ReadonlySet<string> = OF_CONNECTION.union(
+  new Set(["proxy-authenticate", "proxy-authorization", "trailer"]),
+);
 /**
  * The request headers that are not forwarded. The runtime answers `Expect`, each hop of a WebSocket has its own
  * handshake, and under CGI `Proxy` would become the variable HTTP_PROXY.
@@ -29,7 +22,6 @@ const FROM_PROXY = /^(?:x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$/;
 const SECURE_PROTOCOL = /^(?:https|wss)\b/i;
 /** Matches the port of the first host in a list, which is the one that the client has named. */
 const PORT_OF_HOST = /^[^,]*:(\d{1,5})(?:[ ,]|$)/;
-const PORT_MAX = 65_535;
 
 /** The head that a service gets for a request. `peer` is the address at the other end of the connection. */
 export function requestHead(

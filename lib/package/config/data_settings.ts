@@ -1,7 +1,6 @@
 import { type KeyReader, type Values, valuesOrDefaults } from "../../host/toml/mod.ts";
-import { DATA_TABLE } from "../format/mod.ts";
+import { DATA_TABLE, type WrittenSettings } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
-import type { WrittenSettings } from "./release_settings.ts";
 
 /** The settings of `[cell.data]`. */
 export type DataSettings = Values<typeof CELL_KEYS.data>;

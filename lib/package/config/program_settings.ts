@@ -3,7 +3,7 @@ import type { ProgramSettings } from "../../service/proxy_protocol/mod.ts";
 import { cronProblem } from "../../schema/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { imageSettings, writtenImageSettings } from "./image_settings.ts";
-import type { WrittenSettings } from "./release_settings.ts";
+import type { WrittenSettings } from "../format/mod.ts";
 import { assertSiteSettings } from "./site_settings.ts";
 
 /** The key among the written settings which records that `[cell.http]` is present, even if it is empty. */

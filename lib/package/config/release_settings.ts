@@ -1,12 +1,10 @@
 import { type Values, valuesOrDefaults } from "../../host/toml/mod.ts";
+import type { WrittenSettings } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { dataSettings } from "./data_settings.ts";
 
 /** The defaults with `open_files`. After a failover, such a program first recovers as from a crash. */
 const WITH_OPEN_FILES: WrittenSettings = { "cell.start_timeout": "10m" };
-
-/** The settings that a `cell.toml` contains, by dotted key path, with their values as written. */
-export type WrittenSettings = { readonly [path: string]: unknown };
 
 /** The settings that belong to a release. */
 export type ReleaseSettings = Values<typeof CELL_KEYS.settings>;

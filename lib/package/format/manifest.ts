@@ -63,6 +63,9 @@ export const SCHEMA_FILE = "schema.json";
 /** The name of a package's manifest. The SHA-256 of this file identifies the package. */
 export const MANIFEST_FILE = "manifest.json";
 
+/** The settings that a `cell.toml` contains, by dotted key path, with their values as written. */
+export type WrittenSettings = { readonly [path: string]: unknown };
+
 /** The contents of `manifest.json`. */
 export interface PackageManifest {
   format: typeof PACKAGE_FORMAT | typeof TREE_FORMAT | typeof PROGRAM_FORMAT;
@@ -114,7 +117,7 @@ export interface PackageManifest {
   /** The generated secrets that the service lists. With a backup, these are all of its application's. */
   generatedSecrets?: string[];
   /** The remaining keys of the `cell.toml`, which `releaseSettings` reads. Absent if there are none. */
-  settings?: { readonly [path: string]: unknown };
+  settings?: WrittenSettings;
   /** The image that `[cell] image` named when the package was built. */
   image?: PinnedImage;
   /** The layout of an unbundled package, which holds the original files. With `parts`, it is this machine's. */

@@ -17,8 +17,10 @@ export {
   PROGRAM_FORMAT,
   SCHEMA_FILE,
   TREE_FORMAT,
+  type WrittenSettings,
 } from "./manifest.ts";
-export { assertRunsHere, hasNativeMagic, MAGIC_BYTES, ownPlatform, platformsOf, runsOn } from "./native_platform.ts";
+export { hasNativeMagic, MAGIC_BYTES, ownPlatform, platformsOf, runsOn } from "./native_platform.ts";
+export { assertRunsHere } from "./runs_here.ts";
 export {
   CONFIG_BYTES_MAX,
   ENVIRONMENT_BYTES_MAX,

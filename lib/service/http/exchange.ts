@@ -1,10 +1,10 @@
 import { CellError, errorCode, FAILURE_MARK, OUTAGE_HEADER, OUTAGE_TEXT, toCellError } from "../../base/mod.ts";
 import { ownRefusal } from "../../rpc/mod.ts";
-import type { RequestHead, ResponseHead } from "../proxy_protocol/mod.ts";
+import { headerOf, type RequestHead, type ResponseHead, withoutHeaders } from "../proxy_protocol/mod.ts";
 import type { Connection, ConnectionUser } from "./connection.ts";
 import type { ConnectionPool, ConnectionWaiter } from "./connection_pool.ts";
 import { NO_BYTES, type Reply } from "./reply.ts";
-import { describeRequest, headerOf, type RequestBody, withoutHeaders } from "./request.ts";
+import { describeRequest, type RequestBody } from "./request.ts";
 import { ResponseParser } from "./response_parser.ts";
 
 const LINE_END = Buffer.from("\r\n");

@@ -1,10 +1,10 @@
 import { CellError, failureMark, outageOf, outageResponse } from "../../base/mod.ts";
 import { thrownText } from "../errors/mod.ts";
-import type { RequestHead, SocketMessage } from "../proxy_protocol/mod.ts";
+import { headerOf, type RequestHead, type SocketMessage } from "../proxy_protocol/mod.ts";
 import { type FetchExport, hasRoutes } from "./fetch_export.ts";
 import { type PrivateServer, type RequestHandler, startPrivateServer } from "./private_server.ts";
 import type { Reply } from "./reply.ts";
-import { describeRequest, headerOf, type RequestBody, type Source } from "./request.ts";
+import { describeRequest, type RequestBody, type Source } from "./request.ts";
 import { sendResponse } from "./send_response.ts";
 
 /** Matches a host with an optional port. Other characters could change the path of the request's URL. */

@@ -4,6 +4,7 @@ import { CellError, failureMark, KeyedBuckets, LineQuota, MINUTE } from "../../b
 import { networkOf } from "../../net/tls/mod.ts";
 import { currentActiveCall, type Handler, ownRefusal } from "../../rpc/mod.ts";
 import {
+  headerOf,
   isProxyMethod,
   PASSWORD_CHALLENGE,
   PASSWORD_HEADER,
@@ -11,7 +12,6 @@ import {
   type RequestHead,
 } from "../proxy_protocol/mod.ts";
 import { Reply } from "./reply.ts";
-import { headerOf } from "./request.ts";
 
 /** The wrong passwords that an IPv4 address or a /64 of IPv6 may send at once. */
 export const GUESSES_MAX = 10;

@@ -1,6 +1,14 @@
 import { CellError, shortened } from "../../base/mod.ts";
 import { ownRefusal } from "../../rpc/mod.ts";
-import type { RequestHead, SocketMessage } from "../proxy_protocol/mod.ts";
+import {
+  HEADER_NAME,
+  HEADER_VALUE,
+  headerOf,
+  HOP_BY_HOP,
+  type RequestHead,
+  type SocketMessage,
+  withoutHeaders,
+} from "../proxy_protocol/mod.ts";
 import type { Reply } from "./reply.ts";
 
 /** The body of a request: whole, or as a stream. */
@@ -13,36 +21,11 @@ export interface Source {
   close(): void;
 }
 
-/** The hop-by-hop headers, which apply to one connection only (RFC 9110, 7.6.1). */
-export const HOP_BY_HOP: ReadonlySet<string> = new Set([
-  "connection",
-  "keep-alive",
-  "proxy-connection",
-  "te",
-  "transfer-encoding",
-  "upgrade",
-]);
-
-/** A header's name in lower case. */
-export const HEADER_NAME = /^[a-z0-9!#$%&'*+.^_`|~-]+$/;
-/** A header's value: bytes, without line breaks and other control characters. */
-export const HEADER_VALUE = /^[\t -~\x80-\xff]*$/;
 /** The value of Content-Length. */
 export const LENGTH = /^\d{1,15}$/;
 
 const METHOD = /^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/;
 const TARGET = /^(?:\/[!-~\x80-\xff]*|\*)$/;
-
-/** The first value of a header. */
-export function headerOf(headers: readonly string[], name: string): string | undefined {
-  for (let i = 0; i < headers.length; i += 2) if (headers[i] === name) return headers[i + 1];
-  return undefined;
-}
-
-/** The headers without those whose names `isDropped` accepts. */
-export function withoutHeaders(headers: readonly string[], isDropped: (name: string) => boolean): string[] {
-  return headers.filter((_, i) => !isDropped(headers[i & ~1]!));
-}
 
 /**
  * Validates a request head, removes its hop-by-hop headers, and sets the length of a complete body. Throws

@@ -1,9 +1,8 @@
 import { estimateShallowMemoryUsageOf } from "bun:jsc";
 import { isUtf8 } from "node:buffer";
-import type { RequestHead } from "../proxy_protocol/mod.ts";
+import { headerOf, HOP_BY_HOP, type RequestHead } from "../proxy_protocol/mod.ts";
 import { filePart } from "./byte_range.ts";
 import { NO_BYTES, type Reply } from "./reply.ts";
-import { headerOf, HOP_BY_HOP } from "./request.ts";
 
 const EMPTY_RESPONSE_BYTES = estimateShallowMemoryUsageOf(new Response());
 /** Matches the line in `Bun.inspect(response)` that shows a file or blob body. */

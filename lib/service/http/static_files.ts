@@ -1,10 +1,10 @@
 import { createReadStream, realpathSync } from "node:fs";
 import { CellError, KIB, MIB, orElse, tolerating } from "../../base/mod.ts";
 import { HashedAssets, keptPackagesIn, mayBeHashed } from "../assets/mod.ts";
-import type { RequestHead } from "../proxy_protocol/mod.ts";
+import { headerOf, type RequestHead } from "../proxy_protocol/mod.ts";
 import { filePart } from "./byte_range.ts";
 import type { Reply } from "./reply.ts";
-import { describeRequest, headerOf } from "./request.ts";
+import { describeRequest } from "./request.ts";
 import { type Encoding, ENCODINGS, StaticCache } from "./static_cache.ts";
 import { findStaticFile, type StaticFile } from "./static_path.ts";
 

@@ -1,6 +1,6 @@
-import type { RequestHead, ResponsePart } from "../proxy_protocol/mod.ts";
+import { headerOf, type RequestHead, type ResponsePart } from "../proxy_protocol/mod.ts";
 import { NO_BYTES, Reply } from "./reply.ts";
-import { headerOf, type Source } from "./request.ts";
+import type { Source } from "./request.ts";
 import type { StaticFiles } from "./static_files.ts";
 
 /** Matches the URL of a script, style, font or image. */

@@ -1,9 +1,9 @@
 import { CellError, SECOND } from "../../base/mod.ts";
-import type { RequestHead, SocketMessage } from "../proxy_protocol/mod.ts";
+import { headerOf, type RequestHead, type SocketMessage, withoutHeaders } from "../proxy_protocol/mod.ts";
 import type { Connection, ConnectionUser } from "./connection.ts";
 import { Exchange, type ExchangeOwner } from "./exchange.ts";
 import { NO_BYTES, type Reply } from "./reply.ts";
-import { describeRequest, headerOf, withoutHeaders } from "./request.ts";
+import { describeRequest } from "./request.ts";
 import { clientFrame, CONTROL_BYTES_MAX, FrameError, FrameReader, Opcode } from "./websocket_frames.ts";
 
 /** The GUID from which Sec-WebSocket-Accept is computed (RFC 6455, 1.3). */
