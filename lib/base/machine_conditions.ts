@@ -4,18 +4,12 @@
  * users' keys cannot.
  */
 import { type Labels, unmetCondition } from "./node_labels.ts";
+import { tooOldFor } from "./cell_versions.ts";
+import { conditionFor, FEATURE_LABELS, lackedFeatureText } from "./node_features.ts";
 
-const PROGRAMS = "_programs";
 const PLATFORM = "_platform";
 /** Names the processor and the C library on Linux, such as "x64-musl". Cell 0.2.0 lacks this label. */
 const LIBC = "_libc";
-const BEFORE_RELEASE = "_before";
-const DATA = "_data";
-const CRON = "_cron";
-const STAGE = "_stage";
-const SPECIES = "_species";
-const FORMAT_8 = "_format8";
-const FORMAT_9 = "_format9";
 const LACKS = "_lacks/";
 /** Marks a service that has at most one replica per node. Every node meets this condition. */
 const ONE_PER_NODE = "_replicas!=many";
@@ -23,25 +17,19 @@ const ONE_PER_NODE = "_replicas!=many";
 const PROGRAM_PATTERN = /^[\w./+@-]{1,100}$/;
 
 /** The placement condition that selects nodes that support `before_release`. */
-export const BEFORE_RELEASE_CONDITION: string = `${BEFORE_RELEASE}=1`;
+export const BEFORE_RELEASE_CONDITION: string = conditionFor("beforeRelease");
 
 /** The placement condition that selects nodes that support `[cell.data]`. */
-export const COPIES_CONDITION: string = `${DATA}=1`;
-
-/** The placement condition that selects nodes that support schedules. */
-export const CRON_CONDITION: string = `${CRON}=1`;
+export const COPIES_CONDITION: string = conditionFor("data");
 
 /** The placement condition that selects nodes that support stages. */
-export const STAGE_CONDITION: string = `${STAGE}=1`;
+export const STAGE_CONDITION: string = conditionFor("stages");
 
 /** The placement condition that selects nodes that can run a service's old species (schema versions) or a canary. */
-export const SPECIES_CONDITION: string = `${SPECIES}=1`;
+export const SPECIES_CONDITION: string = conditionFor("species");
 
 /** The placement condition that selects nodes that read manifests of format 8. */
-export const FORMAT_8_CONDITION: string = `${FORMAT_8}=1`;
-
-/** The placement condition that selects nodes that read manifests of format 9. */
-export const FORMAT_9_CONDITION: string = `${FORMAT_9}=1`;
+export const FORMAT_8_CONDITION: string = conditionFor("0.3.0");
 
 /** The ability to run images counts as this program. So a node tests it only while a service needs it, and repeatedly. */
 export const IMAGE_SUPPORT: string = "@images";
@@ -56,17 +44,13 @@ export const OPEN_FILES_SUPPORT: string = "@open_files";
 export const OPEN_FILES_CONDITION: string = `${LACKS}${OPEN_FILES_SUPPORT}!=1`;
 
 /** The phrase after the name of a node that runs Cell 0.2.0 or earlier. */
-export const TOO_OLD_FOR_IMAGES: string = "runs a cell that is too old for images";
+export const TOO_OLD_FOR_IMAGES: string = tooOldFor("images");
 
 /** Marks a service with `failover = "manual"`. Every node meets this condition. */
 export const MANUAL_FAILOVER_CONDITION: string = "_failover!=automatic";
 
 /** Marks a service with `stay_up = true` and without `failover`. Every node meets this condition. */
 export const STAY_UP_CONDITION: string = "_stay_up!=false";
-
-/** The phrase after the name of a node that runs Cell 0.3.0 or earlier. */
-export const TOO_OLD_FOR_STAY_UP: string =
-  "runs a cell that is too old for stay_up. Upgrade it, or remove the line `stay_up = true` from cell.toml";
 
 /** The error text for an attempt to deploy a service with `[cell.data]` as anything but exactly-one. */
 export const COPIES_TEXT: string =
@@ -90,7 +74,7 @@ export interface MachineNeeds {
 /** Returns the placement conditions that select the machines that meet these requirements. */
 export function machineConditions({ platform, program = "", isOnePerNode }: MachineNeeds): string[] {
   return [
-    `${PROGRAMS}=1`,
+    conditionFor("programs"),
     ...platform === undefined ? [] : [`${PLATFORM}=${platform}`],
     ...PROGRAM_PATTERN.test(program) ? [`${LACKS}${program}!=1`] : [],
     ...isOnePerNode ? [ONE_PER_NODE] : [],
@@ -130,16 +114,12 @@ function withoutLibc(platform: string): string {
 
 /** Returns the labels for a machine's platform, features and missing programs, the most important label first. */
 export function machineLabels(platform: string, lacking: readonly string[]): Labels {
+  const { _data, ...onAnySystem } = FEATURE_LABELS;
   return {
-    [PROGRAMS]: "1",
+    _programs: "1",
     [PLATFORM]: withoutLibc(platform),
-    ...platform.startsWith("linux-") && { [DATA]: "1" },
-    [BEFORE_RELEASE]: "1",
-    [CRON]: "1",
-    [STAGE]: "1",
-    [SPECIES]: "1",
-    [FORMAT_8]: "1",
-    [FORMAT_9]: "1",
+    ...platform.startsWith("linux-") && { _data: "1" },
+    ...onAnySystem,
     ...Object.fromEntries(lacking.map((name) => [LACKS + name, "1"])),
     ...platform !== withoutLibc(platform) && { [LIBC]: platform.replace("linux-", "") },
   };
@@ -193,26 +173,19 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   const unmet = unmetCondition(conditions, labels);
   if (unmet === undefined) return undefined;
   const hasImage = conditions.includes(IMAGES_CONDITION);
-  if (hasImage && isMachineTerm(unmet) && labels[FORMAT_8] === undefined) return TOO_OLD_FOR_IMAGES;
+  const knowsImages = unmetCondition([FORMAT_8_CONDITION], labels) === undefined;
+  if (hasImage && isMachineTerm(unmet) && !knowsImages) return TOO_OLD_FOR_IMAGES;
   if (unmet === IMAGES_CONDITION) return "cannot run images: cell doctor there says why";
-  if (unmet === OPEN_FILES_CONDITION && labels[FORMAT_8] !== undefined) {
-    return "cannot run open_files, which needs Linux 5.19 or later, and no container manager that intercepts system calls";
+  if (unmet === OPEN_FILES_CONDITION) {
+    return knowsImages
+      ? "cannot run open_files, which needs Linux 5.19 or later, and no container manager that intercepts system calls"
+      : tooOldFor("open_files");
   }
-  if (unmet.startsWith(PROGRAMS)) return "runs a cell that is too old for programs, HTTP and TCP";
-  if (unmet === BEFORE_RELEASE_CONDITION) return "runs a cell that is too old for before_release";
-  if (unmet === CRON_CONDITION) return "runs a cell that is too old for schedules";
-  if (unmet === STAGE_CONDITION) return "runs a cell that is too old for stages";
-  if (unmet === SPECIES_CONDITION) return "runs a cell that is too old for --parallel and --canary";
-  if (unmet === FORMAT_8_CONDITION || unmet === OPEN_FILES_CONDITION) {
-    return "runs a cell that is too old for the keys failover, open_files, ports, prefix, wal and writable";
+  if (unmet === COPIES_CONDITION && labels[PLATFORM]?.startsWith("linux-") === false) {
+    return `is ${labels[PLATFORM]}, and [cell.data] needs Linux`;
   }
-  if (unmet === FORMAT_9_CONDITION) return TOO_OLD_FOR_STAY_UP;
-  if (unmet === COPIES_CONDITION) {
-    const isLinux = labels[PLATFORM]?.startsWith("linux-") ?? true;
-    return isLinux
-      ? "runs a cell that is too old for [cell.data]"
-      : `is ${labels[PLATFORM]}, and [cell.data] needs Linux`;
-  }
+  const tooOld = lackedFeatureText(unmet);
+  if (tooOld !== undefined) return tooOld;
   if (unmet.startsWith(`${PLATFORM}!=`) || unmet.startsWith(LIBC)) {
     return `is ${unmet.split("=")[1]}, for which the release was not built`;
   }

@@ -66,10 +66,8 @@ export {
   type Conditions,
   COPIES_CONDITION,
   COPIES_TEXT,
-  CRON_CONDITION,
   decodeConditions,
   FORMAT_8_CONDITION,
-  FORMAT_9_CONDITION,
   IMAGE_SUPPORT,
   IMAGES_CONDITION,
   isMachineTerm,
@@ -88,7 +86,6 @@ export {
   STAGE_CONDITION,
   STAY_UP_CONDITION,
   TOO_OLD_FOR_IMAGES,
-  TOO_OLD_FOR_STAY_UP,
   unmetText,
 } from "./machine_conditions.ts";
 export { CONTROLS, escapeControl, withoutColors } from "./control_characters.ts";
@@ -168,3 +165,4 @@ export {
   templateValue,
 } from "./variable_template.ts";
 export { isSecretPlaceholder, withSecrets } from "./secret_placeholder.ts";
+export { conditionFor, GUARDS, isNodeFeature, lackedFeatureText } from "./node_features.ts";

@@ -19,6 +19,7 @@ import {
 import { deployPackage, previewPackage, sendPackage } from "../packages/mod.ts";
 import { attribute, authorOf, followRelease, othersBeside, takeoverText } from "../rollout/mod.ts";
 import { settleRole } from "./role_hooks.ts";
+import { assertAgentReads } from "./unfit_nodes.ts";
 
 /** Whether the agent of the context runs on this machine, with this home. */
 export function isLocalAgent({ remote }: Context, { on }: ReleaseOptions): boolean {
@@ -33,6 +34,7 @@ export async function previewOnNode(
 ): Promise<PreviewedRelease> {
   const { source, built, request } = prepared;
   const { service } = built;
+  await assertAgentReads(context.agent, request);
   if (!isLocalAgent(context, options)) {
     using progress = new TaskProgress(context);
     progress.update(`sending ${service} to ${options.on ?? "the server"}`);

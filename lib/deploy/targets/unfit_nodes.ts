@@ -1,13 +1,5 @@
-import {
-  CellError,
-  FORMAT_8_CONDITION,
-  FORMAT_9_CONDITION,
-  IMAGES_CONDITION,
-  TOO_OLD_FOR_IMAGES,
-  TOO_OLD_FOR_STAY_UP,
-  unmetText,
-} from "../../base/mod.ts";
-import { conditionsOfPackage, packageManifest } from "../../package/mod.ts";
+import { CellError, unmetText } from "../../base/mod.ts";
+import { conditionsOfPackage, type PackageManifest, packageManifest, versionNeeds } from "../../package/mod.ts";
 import type { DeployRequest, Member } from "../../service/agent_api/mod.ts";
 import { type AgentClient, askNodes, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { report, type Reporter } from "../model/mod.ts";
@@ -21,18 +13,16 @@ export async function ableMembers(
   members: readonly Member[],
   request: DeployRequest,
 ): Promise<Member[]> {
-  const conditions = conditionsOfPackage(packageManifest(request.package), request.env);
+  const manifest = packageManifest(request.package);
+  const conditions = conditionsOfPackage(manifest, request.env);
   if (conditions.length === 0) return [...members];
   const answers = await askNodes(members, async (agent) => {
     const reason = await unlessTooOld(
       agent.unfitFor(conditions, request.env === undefined ? request.service : undefined),
     );
-    // An agent of Cell 0.2.0 has no words for this condition, and would only quote it.
-    if (reason && conditions.includes(FORMAT_8_CONDITION) && await agent.unfitFor([FORMAT_8_CONDITION]) !== null) {
-      return conditions.includes(IMAGES_CONDITION) ? TOO_OLD_FOR_IMAGES : unmetText([FORMAT_8_CONDITION], {});
-    }
-    if (reason && await isTooOldForFormat9(agent, conditions)) return TOO_OLD_FOR_STAY_UP;
-    return reason === undefined ? unmetText(conditions, {}) : reason;
+    if (reason === undefined) return unmetText(conditions, {});
+    // An older agent has no words for a later version's condition, and would only quote it.
+    return reason && (await versionRefusal(agent, manifest) ?? reason);
   });
   const unfit = answers.flatMap(({ member, value }) => value ? [{ node: member.name, reason: value }] : []);
   if (unfit.length > 0 && unfit.length === members.length) {
@@ -47,14 +37,18 @@ export async function ableMembers(
   return answers.filter(({ value }) => !value).map(({ member }) => member);
 }
 
-/** Throws FAILED_PRECONDITION if the agent that is to record a release cannot read its package, although others may. */
+/** Throws FAILED_PRECONDITION if the agent that is to run or record a release is too old for its package. */
 export async function assertAgentReads(agent: AgentClient, { service, package: sha256 }: DeployRequest): Promise<void> {
-  if (!await isTooOldForFormat9(agent, conditionsOfPackage(packageManifest(sha256)))) return;
+  const refusal = await versionRefusal(agent, packageManifest(sha256));
+  if (refusal === undefined) return;
   const { node } = await agent.status();
-  throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${node} ${TOO_OLD_FOR_STAY_UP}`);
+  throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${node} ${refusal}`);
 }
 
-/** An agent of Cell 0.3.0 has no words for this condition, and would only quote it. */
-async function isTooOldForFormat9(agent: AgentClient, conditions: readonly string[]): Promise<boolean> {
-  return conditions.includes(FORMAT_9_CONDITION) && await unlessTooOld(agent.unfitFor([FORMAT_9_CONDITION])) !== null;
+/** Names the keys of a package for which an agent is too old; undefined if there are none. */
+async function versionRefusal(agent: AgentClient, manifest: PackageManifest): Promise<string | undefined> {
+  for (const { condition, refusal } of versionNeeds(manifest)) {
+    if (await unlessTooOld(agent.unfitFor([condition])) !== null) return refusal;
+  }
+  return undefined;
 }

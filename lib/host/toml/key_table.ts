@@ -1,4 +1,4 @@
-import { orElse } from "../../base/mod.ts";
+import { type CellVersion, orElse } from "../../base/mod.ts";
 import { parseValue, type ValueType } from "./value_types.ts";
 
 /** The help and the parser of an option that sets a key. */
@@ -28,6 +28,8 @@ interface KeyNotes<T> {
   readonly flag?: Flag;
   /** An example value in TOML syntax, for error messages. */
   readonly example?: string;
+  /** What else a user can do if a node is too old for the key. It follows "Upgrade it, or". */
+  readonly insteadOfUpgrade?: string;
 }
 
 /** The declaration of one key of a TOML file. */
@@ -41,9 +43,10 @@ export interface Key<T = unknown> extends KeyNotes<T> {
 export type KeyGroup = { readonly [field: string]: Key };
 
 /** All keys of a file. */
-export type KeyTable = { readonly [group: string]: KeyGroup };
+export type KeyTable<Row extends Key = Key> = { readonly [group: string]: { readonly [field: string]: Row } };
 
 type AlwaysSet = { readonly default: unknown } | { readonly isRequired: true };
+type Always<T> = KeyNotes<NoInfer<T>> & AlwaysSet;
 type ValueOf<Row> = Row extends { readonly type: ValueType<infer T> } ? T : never;
 
 /** The type of the settings object that a group of keys produces. */
@@ -52,14 +55,35 @@ export type Values<Group extends KeyGroup> =
   & { [Field in keyof Group as Group[Field] extends AlwaysSet ? never : Field]?: ValueOf<Group[Field]> };
 
 /** Declares a key. */
-export function key<T>(path: string, type: ValueType<T>, notes: KeyNotes<NoInfer<T>> & AlwaysSet): Key<T> & AlwaysSet;
+export function key<T>(path: string, type: ValueType<T>, notes: Always<T>): Key<T> & AlwaysSet;
 export function key<T>(path: string, type: ValueType<T>, notes: KeyNotes<NoInfer<T>>): Key<T>;
 export function key<T>(path: string, type: ValueType<T>, notes: KeyNotes<T>): Key<T> {
   return { path, type, ...notes };
 }
 
+/**
+ * The first version whose nodes obey a key. A table names it for single values instead, if older nodes behave as the
+ * other values ask.
+ */
+type Since = CellVersion | { readonly [value: string]: CellVersion };
+
+/** A key of `cell.toml`. Its value may reach nodes of an older version. */
+export type CellKey<T = unknown> = Key<T> & { readonly since: Since };
+
+/** Declares a key of `cell.toml`. */
+export function cellKey<T>(path: string, since: Since, type: ValueType<T>, notes: Always<T>): CellKey<T> & AlwaysSet;
+export function cellKey<T>(path: string, since: Since, type: ValueType<T>, notes: KeyNotes<NoInfer<T>>): CellKey<T>;
+export function cellKey<T>(path: string, since: Since, type: ValueType<T>, notes: KeyNotes<T>): CellKey<T> {
+  return { path, since, type, ...notes };
+}
+
+/** Returns the version that a node needs for a key with this parsed value; undefined if any node will do. */
+export function versionFor({ since }: CellKey, value: unknown): CellVersion | undefined {
+  return typeof since === "string" ? since : since[String(value)];
+}
+
 /** Returns the key declarations of all groups as one list. */
-export function rowsOf(keys: KeyTable): Key[] {
+export function rowsOf<Row extends Key = Key>(keys: KeyTable<NoInfer<Row>>): Row[] {
   return Object.values(keys).flatMap(Object.values);
 }
 

@@ -1,8 +1,8 @@
 /**
  * Reads the hand-written TOML files, `cell.toml` and `node.toml`, using a table that declares their keys.
  *
- * **A key is one row** (`key_table.ts`): its path, its type, its default, its description in the manual and its
- * command-line option. The rows determine the TypeScript type of the values, the "did you mean" errors for unknown keys
+ * **A key is one row** (`key_table.ts`): its path, its type, its default, its description in the manual, its
+ * command-line option and, in `cell.toml`, the version that a node needs for it. The rows determine the TypeScript type of the values, the "did you mean" errors for unknown keys
  * (`key_reader.ts`), and the pages of `docs/reference`. Rows are grouped by the object that their values form, which
  * need not match the TOML tables.
  *
@@ -16,7 +16,7 @@
 export { ambiguousAmounts, durationReading } from "./ambiguous_amounts.ts";
 export { findTomlFile, unreadTomlFiles } from "./find_toml_file.ts";
 export { KeyReader } from "./key_reader.ts";
-export { type Key, key, type KeyGroup, type KeyTable, rowsOf, type Values, valuesOrDefaults } from "./key_table.ts";
+export * from "./key_table.ts";
 export { isTable, type TomlTable, valueAt } from "./toml_file.ts";
 export { parseToml } from "./parse_toml.ts";
 export * from "./value_types.ts";

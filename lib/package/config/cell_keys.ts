@@ -15,10 +15,12 @@ import { CAPSID_DEFAULTS, NETWORK_CHOICES, SANDBOX_CHOICES } from "../../host/sa
 import {
   between,
   BOOLEAN,
+  type CellKey,
+  cellKey,
   duration,
   fromText,
   isTable,
-  key,
+  type KeyTable,
   listOf,
   numberIn,
   oneOf,
@@ -117,52 +119,60 @@ const trimmed = fromText((text) => text.trim());
 /**
  * The keys of `cell.toml`. `make reference` writes `docs/reference/cell-toml.md` from them. The order of the rows of `routing`,
  * `capsid` and `limits` is that of their fields in a manifest, so the hashes of packages depend on it.
+ *
+ * A row's second field says which nodes obey it: see `version_needs.ts`. A key that only the deploying command reads has
+ * the first version.
  */
 export const CELL_KEYS = {
   service: {
-    name: key("cell.name", SERVICE_NAME, {
+    name: cellKey("cell.name", "0.1.0", SERVICE_NAME, {
       unset: "the file's or the folder's",
       option: "deploy --name",
       doc: "The service's name.",
     }),
-    source: key("cell.source", text('a relative path in quotes such as "../.."', (path) => /^[^/~]/.test(path)), {
-      unset: "the folder of this file",
-      doc:
-        "The folder to [build and pack](../operating/applications.md#one-repository-for-several-services). The other paths are then relative to it.",
-    }),
-    entry: key("cell.entry", text("a path in quotes"), {
+    source: cellKey(
+      "cell.source",
+      "0.1.0",
+      text('a relative path in quotes such as "../.."', (path) => /^[^/~]/.test(path)),
+      {
+        unset: "the folder of this file",
+        doc:
+          "The folder to [build and pack](../operating/applications.md#one-repository-for-several-services). The other paths are then relative to it.",
+      },
+    ),
+    entry: cellKey("cell.entry", "0.1.0", text("a path in quotes"), {
       unset: "index, main or mod",
       doc: "The source file, relative to the folder. The settings then apply only to this file.",
     }),
-    swap: key("cell.swap", oneOf(["beside", "after"]), {
+    swap: cellKey("cell.swap", "0.1.0", oneOf(["beside", "after"]), {
       unset: "beside, where that works",
       doc:
         "Whether a [new release](../operating/releases.md) starts while the old release still runs, or after it has stopped.",
     }),
-    isPublic: key("cell.public", BOOLEAN, {
+    isPublic: cellKey("cell.public", "0.1.0", BOOLEAN, {
       unset: "`false`",
       doc: "Whether [other clusters](../cluster/federation.md) can find the service.",
     }),
-    external: key("cell.external", listOf(text('a list such as ["sharp"]')), {
+    external: cellKey("cell.external", "0.1.0", listOf(text('a list such as ["sharp"]')), {
       doc: "npm packages that a deploy [packs](../services/packing.md) whole instead of bundling them.",
     }),
-    files: key("cell.files", listOf(text('a list such as ["templates/**"]')), {
+    files: cellKey("cell.files", "0.1.0", listOf(text('a list such as ["templates/**"]')), {
       doc: "Patterns of further files that a deploy packs, relative to the folder.",
     }),
-    exclude: key("cell.exclude", listOf(EXCLUDED_PATTERN), {
+    exclude: cellKey("cell.exclude", "0.1.0", listOf(EXCLUDED_PATTERN), {
       doc:
         "Patterns of files that a deploy [leaves out](../services/packing.md#leaving-files-out), also of `node_modules`.",
     }),
-    writable: key("cell.writable", listOf(WRITABLE_PATH), {
+    writable: cellKey("cell.writable", "0.3.0", listOf(WRITABLE_PATH), {
       doc:
         "Paths beside the code that are [data](../services/packing.md#paths-that-are-data). The first start fills them.",
     }),
-    build: key("cell.build", COMMANDS, {
+    build: cellKey("cell.build", "0.1.0", COMMANDS, {
       example: '["npm", "run", "build"]',
       doc:
         "A command that a deploy runs in the folder before it packs the files, or a list of commands, which can build [for each platform](../services/platforms.md).",
     }),
-    env: key("cell.env", ENVIRONMENT, {
+    env: cellKey("cell.env", "0.1.0", ENVIRONMENT, {
       option: "deploy --env <name=value>",
       flag: {
         short: "-e",
@@ -173,22 +183,22 @@ export const CELL_KEYS = {
       doc:
         "Environment variables, also written as the table `[cell.env]`. They are not part of the package. A value may be a [template](../cluster/secrets.md#templates).",
     }),
-    secrets: key("cell.secrets", listOf(SECRET_NAME), {
+    secrets: cellKey("cell.secrets", "0.1.0", listOf(SECRET_NAME), {
       doc: "The secrets that the service needs. A deploy changes nothing while one of them is not set.",
     }),
-    minReplicas: key("cell.biology.min_replicas", wholeNumber(0, INSTANCES_MAX), {
+    minReplicas: cellKey("cell.biology.min_replicas", "0.1.0", wholeNumber(0, INSTANCES_MAX), {
       unset: "`--instances`, or 1",
       option: "deploy --min <count>",
       flag: { help: "the minimum of instances; 0 lets the service sleep" },
       doc: "The number of instances that stay when nobody calls. 0 lets the service sleep.",
     }),
-    maxReplicas: key("cell.biology.max_replicas", wholeNumber(1, INSTANCES_MAX), {
+    maxReplicas: cellKey("cell.biology.max_replicas", "0.1.0", wholeNumber(1, INSTANCES_MAX), {
       unset: "with a scaling target: 10, or `min_replicas` if that is greater",
       option: "deploy --max <count>",
       flag: { help: "the maximum of instances" },
       doc: "The maximum number of instances: in the cluster for a kept service, else on each node.",
     }),
-    idleMs: key("cell.biology.idle_after", IDLE_TIME, {
+    idleMs: cellKey("cell.biology.idle_after", "0.1.0", IDLE_TIME, {
       unset: '`"5m"`',
       option: "deploy --idle <duration>",
       flag: { help: "stop instances above the minimum after this idle time", parse: parseIdleOption },
@@ -197,183 +207,201 @@ export const CELL_KEYS = {
   },
   // New keys go here. The manifest holds them, so they reach every node and roll back with their release: see `releaseSettings`.
   settings: {
-    startTimeoutMs: key("cell.start_timeout", duration("1s", "1h"), {
+    startTimeoutMs: cellKey("cell.start_timeout", "0.2.0", duration("1s", "1h"), {
       default: 30 * SECOND,
       doc: "How long an instance may [take to start](../operating/releases.md#timeouts) before the agent kills it.",
     }),
-    drainTimeoutMs: key("cell.drain_timeout", duration("1s", DRAIN_TIMEOUT_MAX), {
+    drainTimeoutMs: cellKey("cell.drain_timeout", "0.2.0", duration("1s", DRAIN_TIMEOUT_MAX), {
       default: DRAIN_GRACE_MS,
       doc:
         "How long the calls and signal handlers of an instance may [take to finish](../operating/releases.md#timeouts) when it has to end.",
     }),
-    beforeRelease: key("cell.before_release", COMMAND, {
+    beforeRelease: cellKey("cell.before_release", "0.2.0", COMMAND, {
       example: '["./migrate.ts"]',
       doc:
         "A command that runs once [before a release starts](../operating/releases.md#before-a-release). Its failure stops the release.",
     }),
-    beforeReleaseTimeoutMs: key("cell.before_release_timeout", duration("1s", "1d"), {
+    beforeReleaseTimeoutMs: cellKey("cell.before_release_timeout", "0.2.0", duration("1s", "1d"), {
       default: 600 * SECOND,
       doc: "How long `before_release` may take.",
     }),
   },
   // The package's manifest also stores the groups `program`, `http` and `image`: see `programSettings`.
   program: {
-    command: key("cell.command", COMMAND, {
+    command: cellKey("cell.command", "0.2.0", COMMAND, {
       unset: "the TypeScript entry, or the image's Cmd",
       doc:
         "The [program](../services/programs.md) and its arguments. `{host}`, `{port}` and `{data}` are replaced. No shell reads it.",
     }),
-    cron: key(
+    cron: cellKey(
       "cell.cron",
+      "0.2.0",
       text('a cron expression in quotes such as "0 3 * * *" or "@daily"', ({ length }) => length <= 256),
       {
         unset: "the command keeps running",
         doc: "The [schedule](../services/schedules.md#programs) on which the command runs to its end.",
       },
     ),
-    timeZone: key("cell.time_zone", text('a time zone in quotes such as "Europe/Berlin"'), {
+    timeZone: cellKey("cell.time_zone", "0.2.0", text('a time zone in quotes such as "Europe/Berlin"'), {
       unset: '`"UTC"`',
       doc: "The time zone of `cron`.",
     }),
-    runTimeoutMs: key("cell.run_timeout", duration("1s", "7d"), {
+    runTimeoutMs: cellKey("cell.run_timeout", "0.2.0", duration("1s", "7d"), {
       unset: '`"1h"`',
       doc: "How long one run of `cron` may take.",
     }),
-    retries: key("cell.retries", wholeNumber(0, 1000), {
+    retries: cellKey("cell.retries", "0.2.0", wholeNumber(0, 1000), {
       unset: "`5`",
       doc: "How often a failed run of `cron` is tried again.",
     }),
-    stopSignal: key("cell.stop_signal", STOP_SIGNAL, {
+    stopSignal: cellKey("cell.stop_signal", "0.2.0", STOP_SIGNAL, {
       default: "SIGTERM",
       doc: "The signal that asks the program to end. An image may name another default.",
     }),
-    uses: key("cell.uses", listOf({ ...SERVICE_NAME, expected: 'a list of at most 32 services such as ["pg"]' }, 32), {
-      default: [],
-      doc:
-        "The `[cell.tcp]` and `[cell.http]` services that this service connects to. Each gets a loopback port, named in `NAME_HOST` and `NAME_PORT`.",
-    }),
-    tcp: key("cell.tcp", TCP_TABLE, {
+    uses: cellKey(
+      "cell.uses",
+      "0.2.0",
+      listOf({ ...SERVICE_NAME, expected: 'a list of at most 32 services such as ["pg"]' }, 32),
+      {
+        default: [],
+        doc:
+          "The `[cell.tcp]` and `[cell.http]` services that this service connects to. Each gets a loopback port, named in `NAME_HOST` and `NAME_PORT`.",
+      },
+    ),
+    tcp: cellKey("cell.tcp", "0.2.0", TCP_TABLE, {
       doc: "The table `[cell.tcp]` says that the service speaks another protocol than HTTP at `$PORT`.",
     }),
-    ports: key("cell.ports", PORT_TABLE, {
+    ports: cellKey("cell.ports", "0.3.0", PORT_TABLE, {
       doc:
         'Each line leads a [TCP port of the public nodes](../services/ports.md) to a port of the program. `"{port}"` means `$PORT`.',
     }),
   },
   http: {
-    hosts: key("cell.http.hosts", HOSTS, {
+    hosts: cellKey("cell.http.hosts", "0.2.0", HOSTS, {
       default: [],
       doc: "The host names under which gateways [publish the service](../services/http.md). One may begin with `*.`.",
     }),
-    redirectFrom: key("cell.http.redirect_from", HOSTS, {
+    redirectFrom: cellKey("cell.http.redirect_from", "0.3.0", HOSTS, {
       doc: "Host names that [redirect](../services/sites.md#redirects) to the first name in `hosts`.",
     }),
-    password: key("cell.http.password", { ...SECRET_NAME, expected: 'the name of a secret, such as "SITE_PASSWORD"' }, {
+    password: cellKey("cell.http.password", "0.3.0", {
+      ...SECRET_NAME,
+      expected: 'the name of a secret, such as "SITE_PASSWORD"',
+    }, {
       doc: "The name of the secret that visitors need as their [password](../services/sites.md#a-password).",
     }),
-    errorPage: key("cell.http.error_page", INNER_PATH, {
+    errorPage: cellKey("cell.http.error_page", "0.3.0", INNER_PATH, {
       doc: "An HTML file that gateways show [while the service cannot answer](../services/sites.md#an-error-page).",
     }),
-    path: key("cell.http.path", PATH_PREFIX, {
+    path: cellKey("cell.http.path", "0.2.0", PATH_PREFIX, {
       default: "/",
       doc: "The prefix of the service's paths at its hosts. The longest prefix wins. The program sees the whole path.",
     }),
-    health: key("cell.http.health", REQUEST_TARGET, {
+    health: cellKey("cell.http.health", "0.2.0", REQUEST_TARGET, {
       unset: "any answer below 500 at `path`",
       doc: "The path of the health check. It has to answer with a status below 400.",
     }),
-    static: key("cell.http.static", INNER_PATH, {
+    static: cellKey("cell.http.static", "0.2.0", INNER_PATH, {
       doc: "A folder of static files. A request that matches a file does not reach the program.",
     }),
-    spa: key("cell.http.spa", BOOLEAN, {
+    spa: cellKey("cell.http.spa", "0.2.0", BOOLEAN, {
       default: false,
       doc: "Whether `index.html` answers for pages that have no file.",
     }),
-    sticky: key("cell.http.sticky", BOOLEAN, {
+    sticky: cellKey("cell.http.sticky", { true: "0.3.0" }, BOOLEAN, {
       unset: "`false`",
       doc: "Whether a cookie keeps each visitor with one instance.",
     }),
-    methods: key("cell.http.methods", PATH_PREFIX, { doc: "The path below which browsers call the typed methods." }),
+    methods: cellKey("cell.http.methods", "0.2.0", PATH_PREFIX, {
+      doc: "The path below which browsers call the typed methods.",
+    }),
   },
   image: IMAGE_KEYS,
   // The package's manifest also stores the keys of `[cell.data]`: see `dataSettings`.
   data: {
-    copies: key("cell.data.copies", wholeNumber(1, 7), {
+    copies: cellKey("cell.data.copies", "0.2.0", wholeNumber(1, 7), {
       default: 3,
       doc: "The number of nodes that have the data folder, the service's own node included.",
     }),
-    stayUp: key("cell.data.stay_up", BOOLEAN, {
+    stayUp: cellKey("cell.data.stay_up", { true: "0.4.0" }, BOOLEAN, {
       unset: "`false`",
+      insteadOfUpgrade: "remove the line `stay_up = true` from cell.toml",
       doc:
         "Whether the owner [goes on without the other nodes](../services/data.md#a-vps-with-boards-at-home). If the only public node is lost, a person then takes over.",
     }),
-    minCopies: key("cell.data.min_copies", wholeNumber(1, 7), {
+    minCopies: cellKey("cell.data.min_copies", "0.2.0", wholeNumber(1, 7), {
       unset: "2; 1 with `stay_up`, and until a second copy has existed",
       doc: "With fewer copies in sync, answers that follow a write wait and then fail.",
     }),
-    failover: key("cell.data.failover", oneOf(["automatic", "manual"]), {
+    failover: cellKey("cell.data.failover", { manual: "0.3.0" }, oneOf(["automatic", "manual"]), {
       unset: '`"automatic"`, unless `stay_up` decides otherwise',
       doc:
         "Whether another node takes over from a lost owner by itself. With [manual failover](../services/data.md#manual-failover), the owner runs without a majority.",
     }),
-    exclude: key("cell.data.exclude", listOf(text('a list of patterns such as ["tmp/", "*.log"]'), 64), {
+    exclude: cellKey("cell.data.exclude", "0.2.0", listOf(text('a list of patterns such as ["tmp/", "*.log"]'), 64), {
       default: [],
       doc: "Files that are neither copied nor backed up, written as in `.gitignore`.",
     }),
-    openFiles: key("cell.data.open_files", BOOLEAN, {
+    openFiles: cellKey("cell.data.open_files", { true: "0.3.0" }, BOOLEAN, {
       default: false,
       doc:
         "Whether Cell copies [files that the program changes in place](../services/open-files.md), as PostgreSQL does. `start_timeout` then defaults to 10 minutes.",
     }),
-    wal: key("cell.data.wal", BOOLEAN, {
+    // Cell 0.2.0 always behaves as with `wal = true`.
+    wal: cellKey("cell.data.wal", { false: "0.3.0" }, BOOLEAN, {
       default: false,
       doc:
         "Whether Cell may [switch a busy SQLite database to WAL mode](../services/data.md#what-cell-does-to-a-database).",
     }),
-    backup: key("cell.data.backup", BACKUP_PLACE, {
+    backup: cellKey("cell.data.backup", "0.2.0", BACKUP_PLACE, {
       example: '"s3://bucket/shop"',
       doc: "The place of the continuous [backup](../operating/data-backups.md).",
     }),
-    backupKeepMs: key("cell.data.backup_keep", duration("1h", "3650d"), {
+    backupKeepMs: cellKey("cell.data.backup_keep", "0.2.0", duration("1h", "3650d"), {
       default: 30 * DAY,
       doc: "How far back a restore can go, at least.",
     }),
   },
   scaling: {
-    cpuTarget: key("cell.biology.cpu_target", CPU_TARGET, {
+    cpuTarget: cellKey("cell.biology.cpu_target", "0.1.0", CPU_TARGET, {
       doc:
         "The target for the CPU use of one instance, as a share of one core. A service with threads may exceed 100 %.",
     }),
-    inFlightTarget: key("cell.biology.in_flight_target", scalingRule("inFlightTarget", numberIn), {
+    inFlightTarget: cellKey("cell.biology.in_flight_target", "0.2.0", scalingRule("inFlightTarget", numberIn), {
       doc: "The target for concurrent calls of one instance, including queued calls.",
     }),
-    rpsTarget: key("cell.biology.rps_target", scalingRule("rpsTarget", numberIn), {
+    rpsTarget: cellKey("cell.biology.rps_target", "0.2.0", scalingRule("rpsTarget", numberIn), {
       doc: "The target for calls per second of one instance.",
     }),
-    p99TargetMs: key("cell.biology.p99_target", scalingRule("p99TargetMs", durationOrZero), {
+    p99TargetMs: cellKey("cell.biology.p99_target", "0.2.0", scalingRule("p99TargetMs", durationOrZero), {
       doc: "The target for the 99th percentile of call latency. Streams do not count.",
     }),
-    memoryTargetBytes: key("cell.biology.memory_target", scalingRule("memoryTargetBytes", fromText(parseSizeBytes)), {
-      doc: "The target for the private memory of one instance. `MB` and `MiB` both mean 1024 × 1024 bytes.",
-    }),
-    metric: key("cell.biology.metric", scalingRule("metric", trimmed), {
+    memoryTargetBytes: cellKey(
+      "cell.biology.memory_target",
+      "0.2.0",
+      scalingRule("memoryTargetBytes", fromText(parseSizeBytes)),
+      {
+        doc: "The target for the private memory of one instance. `MB` and `MiB` both mean 1024 × 1024 bytes.",
+      },
+    ),
+    metric: cellKey("cell.biology.metric", "0.2.0", scalingRule("metric", trimmed), {
       doc: "The service's own measure of its load.",
     }),
-    metricTarget: key("cell.biology.metric_target", scalingRule("metricTarget", numberIn), {
+    metricTarget: cellKey("cell.biology.metric_target", "0.2.0", scalingRule("metricTarget", numberIn), {
       doc: "The target of `metric`.",
     }),
-    cooldownMs: key("cell.biology.cooldown", scalingRule("cooldownMs", durationOrZero), {
+    cooldownMs: cellKey("cell.biology.cooldown", "0.2.0", scalingRule("cooldownMs", durationOrZero), {
       unset: '`"60s"`',
       doc: "Demand has to stay low for this long before instances end.",
     }),
-    minReplicasAt: key("cell.biology.min_replicas_at", MINIMUMS, {
+    minReplicasAt: cellKey("cell.biology.min_replicas_at", "0.2.0", MINIMUMS, {
       doc: "Higher minimums for spans of the week: days, times or both.",
     }),
-    timeZone: key("cell.biology.time_zone", scalingRule("timeZone", trimmed), {
+    timeZone: cellKey("cell.biology.time_zone", "0.2.0", scalingRule("timeZone", trimmed), {
       unset: '`"UTC"`',
       doc: "The time zone of `min_replicas_at`.",
     }),
-    nearMs: key("cell.cluster.near", scalingRule("nearMs", durationOrZero), {
+    nearMs: cellKey("cell.cluster.near", "0.2.0", scalingRule("nearMs", durationOrZero), {
       doc:
         "Callers should have an instance within this round trip: [replicas follow them](../cluster/near.md), up to `max_replicas`.",
     }),
@@ -381,114 +409,126 @@ export const CELL_KEYS = {
   access: {
     // `allow` is required in `[cell.access]`, so that omitting or misspelling it cannot leave the service open to all
     // callers.
-    allow: key("cell.access.allow", ACCESS_LIST, {
+    allow: cellKey("cell.access.allow", "0.1.0", ACCESS_LIST, {
       isRequired: true,
       doc: 'The services that may call. Add `"cell"` for `cell call`.',
     }),
   },
   routing: {
-    strategy: key("cell.routing.strategy", routingOption("strategy", strategyNamed), {
+    strategy: cellKey("cell.routing.strategy", "0.1.0", routingOption("strategy", strategyNamed), {
       unset: '`"adaptive"`',
       doc: "How callers [choose an instance](../operating/routing.md#strategies).",
     }),
-    key: key("cell.routing.key", routingOption("key", String), {
+    key: cellKey("cell.routing.key", "0.1.0", routingOption("key", String), {
       unset: "the first argument",
       doc: "The parameter or field that the strategy `consistent-hash` hashes.",
     }),
-    attempts: key("cell.routing.attempts", routingOption("attempts", Number), {
+    attempts: cellKey("cell.routing.attempts", "0.1.0", routingOption("attempts", Number), {
       unset: "`3`",
       doc: "How often a call is tried at most. 1 turns retries and hedges off.",
     }),
-    hedge: key("cell.routing.hedge", BOOLEAN, {
+    hedge: cellKey("cell.routing.hedge", "0.1.0", BOOLEAN, {
       unset: "`true`",
       doc: "Whether a slow idempotent call also goes to a second instance.",
     }),
-    priority: key("cell.routing.priority", routingOption("priority", (word) => word.toLowerCase()), {
+    priority: cellKey("cell.routing.priority", "0.1.0", routingOption("priority", (word) => word.toLowerCase()), {
       unset: '`"medium"`',
       doc: "The priority of calls that inherit none.",
     }),
-    subset: key("cell.routing.subset", routingOption("subset", Number), {
+    subset: cellKey("cell.routing.subset", "0.1.0", routingOption("subset", Number), {
       unset: "16; 256 for round-robin, random and weighted",
       doc: "How many instances one caller connects to.",
     }),
-    injectDelayMs: key("cell.routing.inject_delay", INJECTED_DELAY, {
+    injectDelayMs: cellKey("cell.routing.inject_delay", "0.1.0", INJECTED_DELAY, {
       doc: "For tests: the delay before a call is sent.",
     }),
-    injectDelayShare: key("cell.routing.inject_delay_share", routingOption("injectDelayShare", parsePercentage), {
-      unset: '`"100%"`',
-      doc: "The share of calls that `inject_delay` delays.",
-    }),
-    injectError: key(
+    injectDelayShare: cellKey(
+      "cell.routing.inject_delay_share",
+      "0.1.0",
+      routingOption("injectDelayShare", parsePercentage),
+      {
+        unset: '`"100%"`',
+        doc: "The share of calls that `inject_delay` delays.",
+      },
+    ),
+    injectError: cellKey(
       "cell.routing.inject_error",
+      "0.1.0",
       routingOption("injectError", (code) => code.toUpperCase().replace(/[- ]/g, "_")),
       {
         doc: "For tests: calls fail with this code and are not sent.",
       },
     ),
-    injectErrorShare: key("cell.routing.inject_error_share", routingOption("injectErrorShare", parsePercentage), {
-      unset: '`"100%"`',
-      doc: "The share of calls that fail with `inject_error`.",
-    }),
+    injectErrorShare: cellKey(
+      "cell.routing.inject_error_share",
+      "0.1.0",
+      routingOption("injectErrorShare", parsePercentage),
+      {
+        unset: '`"100%"`',
+        doc: "The share of calls that fail with `inject_error`.",
+      },
+    ),
   },
   overload: {
-    shed: key("cell.routing.shed", BOOLEAN, {
+    shed: cellKey("cell.routing.shed", "0.1.0", BOOLEAN, {
       default: true,
       doc:
         "Whether the service refuses calls under [overload](../operating/routing.md#overload). Not in `[cell.routing.NAME]`.",
     }),
   },
   capsid: {
-    sandbox: key("cell.capsid.sandbox", oneOf(SANDBOX_CHOICES), {
+    sandbox: cellKey("cell.capsid.sandbox", "0.1.0", oneOf(SANDBOX_CHOICES), {
       default: CAPSID_DEFAULTS.sandbox,
       example: '"auto"',
       doc:
         'The kind of sandbox. `"auto"` takes the best that the machine has. `"required"` demands bubblewrap, with every limit enforced.',
     }),
-    network: key("cell.capsid.network", oneOf(NETWORK_CHOICES), {
+    network: cellKey("cell.capsid.network", "0.1.0", oneOf(NETWORK_CHOICES), {
       default: CAPSID_DEFAULTS.network,
       example: '"all"',
       doc: "What the service reaches: every address, the services of the cluster, or those of its own node.",
     }),
-    read: key("cell.capsid.read", PATHS, {
+    read: cellKey("cell.capsid.read", "0.1.0", PATHS, {
       default: [],
       example: '["/srv/photos"]',
       doc: "Absolute paths that the service may read.",
     }),
-    write: key("cell.capsid.write", PATHS, {
+    write: cellKey("cell.capsid.write", "0.1.0", PATHS, {
       default: [],
       example: '["/srv/photos"]',
       doc: "Absolute paths that the service may read and write.",
     }),
   },
   limits: {
-    memoryBytes: key("cell.capsid.memory", MEMORY, {
+    memoryBytes: cellKey("cell.capsid.memory", "0.1.0", MEMORY, {
       example: '"256MB"',
       doc: "The memory limit of one instance, including its child processes.",
     }),
-    cpuShare: key("cell.capsid.cpu", CPU, {
+    cpuShare: cellKey("cell.capsid.cpu", "0.1.0", CPU, {
       example: '"50%"',
       doc: "The CPU limit of one instance, including its child processes.",
     }),
     // The upper bound is the maximum number of process ids on Linux.
-    processes: key("cell.capsid.processes", wholeNumber(1, 2 ** 22), {
+    processes: cellKey("cell.capsid.processes", "0.1.0", wholeNumber(1, 2 ** 22), {
       example: "64",
       doc: "The maximum number of processes of one instance.",
     }),
   },
   cluster: {
-    keep: key("cell.cluster.keep", KEEP, {
+    keep: cellKey("cell.cluster.keep", "0.1.0", KEEP, {
       option: "deploy --keep <count|mode>",
       flag: { help: "the cluster keeps this many running; or every-node, exactly-one" },
       doc: "How many replicas the cluster keeps running.",
     }),
-    spread: key("cell.cluster.spread", oneOf(["region", "zone", "node"]), {
+    spread: cellKey("cell.cluster.spread", "0.1.0", oneOf(["region", "zone", "node"]), {
       unset: '`"node"`',
       option: "deploy --spread <by>",
       flag: { help: "spread the replicas over regions, zones or nodes", hasChoices: true },
       doc: "Each region, zone or node gets a replica before any gets a second.",
     }),
-    where: key(
+    where: cellKey(
       "cell.cluster.where",
+      "0.1.0",
       refined(listOf(text('a list such as ["disk=ssd"]', () => true)), parseConditions),
       {
         option: "deploy --where <label=value>",
@@ -500,7 +540,7 @@ export const CELL_KEYS = {
         doc: "Up to 8 conditions, `key=value` or `key!=value`. A node has to meet all. `--where any` clears them.",
       },
     ),
-    replaceAfterMs: key("cell.cluster.replace_after", REPLACE_AFTER, {
+    replaceAfterMs: cellKey("cell.cluster.replace_after", "0.1.0", REPLACE_AFTER, {
       unset: '`"30s"`',
       option: "deploy --replace-after <duration>",
       flag: { help: "how long to wait for a missing node (default: 30s), or never" },
@@ -509,17 +549,22 @@ export const CELL_KEYS = {
     }),
   },
   dependency: {
-    authority: key("cell.dependencies.NAME.authority", AUTHOR_KEY, {
+    authority: cellKey("cell.dependencies.NAME.authority", "0.1.0", AUTHOR_KEY, {
       isRequired: true,
       doc: "The public key of the service's author.",
     }),
-    mirrors: key("cell.dependencies.NAME.mirrors", listOf(text('a list such as ["github.com/acme/exchange"]')), {
-      default: [],
-      doc: "Git repositories that may have the author's signed records.",
-    }),
-    service: key("cell.dependencies.NAME.service", SERVICE_NAME, {
+    mirrors: cellKey(
+      "cell.dependencies.NAME.mirrors",
+      "0.1.0",
+      listOf(text('a list such as ["github.com/acme/exchange"]')),
+      {
+        default: [],
+        doc: "Git repositories that may have the author's signed records.",
+      },
+    ),
+    service: cellKey("cell.dependencies.NAME.service", "0.1.0", SERVICE_NAME, {
       unset: "NAME",
       doc: "The author's name for the service.",
     }),
   },
-};
+} satisfies KeyTable<CellKey>;

@@ -1,9 +1,9 @@
 import { posix } from "node:path";
 import { PORT_MAX, toCellError } from "../../base/mod.ts";
 import {
+  cellKey,
   EntryError,
   isTable,
-  key,
   listOf,
   parseValue,
   refined,
@@ -108,33 +108,44 @@ const PORT_NOTES = { unset: "the image's only exposed port, else `$PORT`", doc: 
 
 /** The keys of `cell.toml` that only a service with an image has. */
 export const IMAGE_KEYS = {
-  reference: key("cell.image", text('an image in quotes such as "nginx:1.27"'), {
+  reference: cellKey("cell.image", "0.3.0", text('an image in quotes such as "nginx:1.27"'), {
     doc: "The [container image](../services/images.md): a name in a registry, `oci:FOLDER` or `docker-archive:FILE`.",
   }),
-  entrypoint: key("cell.entrypoint", ENTRYPOINT, {
+  entrypoint: cellKey("cell.entrypoint", "0.3.0", ENTRYPOINT, {
     unset: "the image's",
     doc: "Replaces the image's Entrypoint, and drops its Cmd.",
   }),
-  user: key("cell.user", USER, { unset: "the image's, else 1000", doc: "The user as whom the image's program runs." }),
-  workdir: key("cell.workdir", IMAGE_PATH, { unset: "the image's", doc: "The working directory in the image." }),
-  volumes: key("cell.volumes", VOLUMES, {
+  user: cellKey("cell.user", "0.3.0", USER, {
+    unset: "the image's, else 1000",
+    doc: "The user as whom the image's program runs.",
+  }),
+  workdir: cellKey("cell.workdir", "0.3.0", IMAGE_PATH, {
+    unset: "the image's",
+    doc: "The working directory in the image.",
+  }),
+  volumes: cellKey("cell.volumes", "0.3.0", VOLUMES, {
     unset: "the image's",
     doc: "Folders to keep in the data folder, besides the image's volumes. `[]` keeps none, not even the image's. " +
       "All other changes of files are lost at the next start.",
   }),
-  mounts: key("cell.mounts", MOUNTS, {
+  mounts: cellKey("cell.mounts", "0.3.0", MOUNTS, {
     doc: "Files and folders that a deploy packs, by their path in the image. They are read-only there.",
   }),
-  sidecars: key("cell.sidecars", SIDECARS, {
+  sidecars: cellKey("cell.sidecars", "0.3.0", SIDECARS, {
     doc:
       "Further commands of the image that [share each instance's volumes](../services/containers.md#sidecars), by name.",
   }),
-  expose: key("cell.expose", EXPOSED_PORTS, {
+  expose: cellKey("cell.expose", "0.3.0", EXPOSED_PORTS, {
     doc: "Further TCP ports of the image that other images reach through `uses`. They are not public.",
   }),
-  after: key("cell.after", listOf({ ...SERVICE_NAME, expected: 'a list of services such as ["migrate"]' }), {
-    doc: "The services that an application's deploy finishes before it deploys this image, besides those of `uses`.",
-  }),
-  httpPort: key("cell.http.port", wholeNumber(1, 65535), PORT_NOTES),
-  tcpPort: key("cell.tcp.port", wholeNumber(1, 65535), PORT_NOTES),
+  after: cellKey(
+    "cell.after",
+    "0.3.0",
+    listOf({ ...SERVICE_NAME, expected: 'a list of services such as ["migrate"]' }),
+    {
+      doc: "The services that an application's deploy finishes before it deploys this image, besides those of `uses`.",
+    },
+  ),
+  httpPort: cellKey("cell.http.port", "0.3.0", wholeNumber(1, 65535), PORT_NOTES),
+  tcpPort: cellKey("cell.tcp.port", "0.3.0", wholeNumber(1, 65535), PORT_NOTES),
 };

@@ -2,10 +2,8 @@ import { isAbsolute, join } from "node:path";
 import {
   BEFORE_RELEASE_CONDITION,
   CellError,
+  conditionFor,
   COPIES_CONDITION,
-  CRON_CONDITION,
-  FORMAT_8_CONDITION,
-  FORMAT_9_CONDITION,
   IMAGES_CONDITION,
   machineConditions,
   MANUAL_FAILOVER_CONDITION,
@@ -19,24 +17,19 @@ import {
 import { beforeReleaseOf } from "../config/before_release.ts";
 import { dataSettings } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
-import {
-  hasSchedule,
-  needsFormat8,
-  needsFormat9,
-  type PackageManifest,
-  PROGRAM_FORMAT,
-  runsOn,
-} from "../format/mod.ts";
+import { type PackageManifest, PROGRAM_FORMAT, runsOn } from "../format/mod.ts";
+import { versionNeeds } from "./version_needs.ts";
 
 /** The variables of a service. */
 type Variables = { readonly [name: string]: string } | undefined;
 
 /**
- * Returns the conditions that a node must meet to run a package. The program of a service with its own `PATH` is
+ * Returns the conditions that a node must meet to run a package. They also decide its manifest's format. The program of a service with its own `PATH` is
  * checked only when the service starts, because the agent may not find it.
  */
 export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
   const data = dataSettings(manifest);
+  const hasSchedule = Object.values(manifest.events?.handles ?? {}).some(({ cron }) => cron !== undefined);
   return [
     ...manifest.image === undefined ? [] : [IMAGES_CONDITION],
     ...conditionsOfProgram(manifest, env),
@@ -45,10 +38,9 @@ export function conditionsOfPackage(manifest: PackageManifest, env?: Variables):
     ...data?.failover === "manual" ? [MANUAL_FAILOVER_CONDITION] : [],
     ...data?.stayUp && data.failover === undefined ? [STAY_UP_CONDITION] : [],
     ...data?.openFiles ? [OPEN_FILES_CONDITION] : [],
-    ...hasSchedule(manifest) ? [CRON_CONDITION] : [],
+    ...hasSchedule ? [conditionFor("schedules")] : [],
     ...manifest.stage === undefined ? [] : [STAGE_CONDITION],
-    ...needsFormat8(manifest) ? [FORMAT_8_CONDITION] : [],
-    ...needsFormat9(manifest) ? [FORMAT_9_CONDITION] : [],
+    ...versionNeeds(manifest).map(({ condition }) => condition),
     ...conditionsOfNativeCode(manifest),
   ];
 }

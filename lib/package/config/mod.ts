@@ -41,3 +41,4 @@ export {
   stagedEvents,
   stagedServiceName,
 } from "./stage_config.ts";
+export { versionNeeds } from "./version_needs.ts";

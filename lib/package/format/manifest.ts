@@ -1,4 +1,4 @@
-import { type AppNames, assertStageName, CellError, parseBoolean, type Stage, toCellError } from "../../base/mod.ts";
+import { type AppNames, assertStageName, CellError, GUARDS, type Stage, toCellError } from "../../base/mod.ts";
 import { type CapsidSettings, parseCapsidSettings } from "../../host/sandbox/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
 import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents } from "../../schema/mod.ts";
@@ -19,41 +19,6 @@ export const TREE_FORMAT = 2;
  * those keys refuses this number.
  */
 export const PROGRAM_FORMAT = 3;
-/**
- * The manifest `format` of a package with `[cell.data]`; the manifest's `layout` then has the bundle, tree or program
- * format number. An older Cell refuses this number; it would otherwise run the service without replicating its data.
- */
-const DATA_FORMAT = 4;
-/**
- * The manifest `format` of a package with a cron schedule. An older Cell refuses this number; it would otherwise
- * restart a scheduled program endlessly.
- */
-const SCHEDULE_FORMAT = 5;
-/**
- * The manifest `format` of a package that was built for a stage. An older Cell refuses this number; it would otherwise
- * let the service call production.
- */
-const STAGE_FORMAT = 6;
-/**
- * The manifest `format` of a package with `before_release`. An older Cell refuses this number; it would otherwise start
- * the release without running that command.
- */
-const BEFORE_RELEASE_FORMAT = 7;
-/**
- * The manifest `format` of a package for which `needsFormat8` holds. An older Cell refuses this number; it would
- * otherwise ignore those settings.
- */
-const FORMAT_8 = 8;
-/** The same for `needsFormat9`. */
-const FORMAT_9 = 9;
-const GUARD_FORMATS: readonly unknown[] = [
-  DATA_FORMAT,
-  SCHEDULE_FORMAT,
-  STAGE_FORMAT,
-  BEFORE_RELEASE_FORMAT,
-  FORMAT_8,
-  FORMAT_9,
-];
 /** The key among the written settings which records that `[cell.data]` is present, even if it is empty. */
 export const DATA_TABLE = "cell.data";
 /** The name of the file with a package's bundled code. */
@@ -128,8 +93,12 @@ export interface PackageManifest {
   files: { [name: string]: string };
 }
 
-/** Serializes a manifest deterministically, with its tables sorted by name. */
-export function manifestText(manifest: PackageManifest): string {
+/**
+ * Serializes a manifest deterministically, with its tables sorted by name. If a feature among the package's `conditions`
+ * has a format, the newest such format replaces the manifest's own, which moves to `layout`. A Cell that would run the
+ * package wrongly then refuses it.
+ */
+export function manifestText(manifest: PackageManifest, conditions: readonly string[]): string {
   const { origins, remoteImports, imports, allow, swap, tree, files } = manifest;
   const ordered: PackageManifest = {
     format: manifest.format,
@@ -160,7 +129,7 @@ export function manifestText(manifest: PackageManifest): string {
     ...manifest.parts && { parts: manifest.parts },
     files: sorted(files),
   };
-  const format = guardFormat(manifest);
+  const format = GUARDS.findLast(({ condition }) => conditions.includes(condition))?.format;
   const guard = format !== undefined && { format, layout: manifest.format };
   return `${JSON.stringify({ ...ordered, ...guard }, null, 2)}\n`;
 }
@@ -185,53 +154,14 @@ export function isFileName(name: string): boolean {
   return /^[A-Za-z0-9_][A-Za-z0-9._-]{0,200}$/.test(name);
 }
 
-/** Whether a method or the program of a package has `cron`. */
-export function hasSchedule({ events }: PackageManifest): boolean {
-  return Object.values(events?.handles ?? {}).some(({ cron }) => cron !== undefined);
-}
-
-/** Whether a package has a setting that Cell 0.2.0 does not know. */
-export function needsFormat8(
-  { settings, app, tree, image, hasTemplates, generatedSecrets, parts }: PackageManifest,
-): boolean {
-  if (parts !== undefined || hasTemplates) return true;
-  if (generatedSecrets !== undefined && settings?.["cell.data.backup"] !== undefined) return true;
-  if (app?.prefixed.length || tree?.declared !== undefined || image !== undefined) return true;
-  if (/true/i.test(String(settings?.["cell.data.open_files"]))) return true;
-  if (settings?.["cell.ports"] !== undefined) return true;
-  if (["redirect_from", "password", "error_page"].some((key) => settings?.[`cell.http.${key}`])) return true;
-  if (/true/i.test(String(settings?.["cell.http.sticky"]))) return true;
-  // Cell 0.2.0 always behaves as with `wal = true`.
-  if (/false/i.test(String(settings?.["cell.data.wal"]))) return true;
-  return /manual/i.test(String(settings?.["cell.data.failover"]));
-}
-
-/** Whether a package has a setting that Cell 0.3.0 does not know. */
-export function needsFormat9({ settings }: Pick<PackageManifest, "settings">): boolean {
-  return parseBoolean(String(settings?.["cell.data.stay_up"])) === true;
-}
-
-/**
- * Returns the format number that makes older Cell versions refuse a package that they would run wrongly, if it needs
- * one.
- */
-function guardFormat(manifest: PackageManifest): number | undefined {
-  if (needsFormat9(manifest)) return FORMAT_9;
-  if (needsFormat8(manifest)) return FORMAT_8;
-  if (manifest.settings?.["cell.before_release"] !== undefined) return BEFORE_RELEASE_FORMAT;
-  if (manifest.stage !== undefined) return STAGE_FORMAT;
-  if (hasSchedule(manifest)) return SCHEDULE_FORMAT;
-  return manifest.settings?.[DATA_TABLE] === undefined ? undefined : DATA_FORMAT;
-}
-
 function checked(value: unknown, path: string): PackageManifest {
   const fields = record(value, "manifest");
-  const format = GUARD_FORMATS.includes(fields["format"]) ? fields["layout"] : fields["format"];
+  const format = GUARDS.some((guard) => guard.format === fields["format"]) ? fields["layout"] : fields["format"];
   if (format !== PACKAGE_FORMAT && format !== TREE_FORMAT && format !== PROGRAM_FORMAT) {
     throw new CellError(
       "FAILED_PRECONDITION",
       `reading ${path}: its format is ${JSON.stringify(format)}, and this version of cell reads ` +
-        `${PACKAGE_FORMAT} to ${FORMAT_9}. Use the cell that built it, or deploy it again.`,
+        `${PACKAGE_FORMAT} to ${GUARDS.at(-1)!.format}. Use the cell that built it, or deploy it again.`,
     );
   }
   const isTree = format === TREE_FORMAT || (format === PROGRAM_FORMAT && fields["tree"] !== undefined);

@@ -5,12 +5,9 @@
 export {
   CODE_FILE,
   DATA_TABLE,
-  hasSchedule,
   isFileName,
   MANIFEST_FILE,
   manifestText,
-  needsFormat8,
-  needsFormat9,
   PACKAGE_FORMAT,
   type PackageManifest,
   parseManifest,

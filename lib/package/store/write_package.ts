@@ -8,6 +8,7 @@ import {
   type PackageManifest,
   sha256Of,
 } from "../format/mod.ts";
+import { conditionsOfPackage } from "../config/mod.ts";
 import { atOnce } from "./disk_steps.ts";
 import { EarlierPackages } from "./earlier_packages.ts";
 import { type FileContent, hashing } from "./file_content.ts";
@@ -79,7 +80,7 @@ function collectGarbage({ size }: ReadonlyMap<string, FileContent>): void {
 }
 
 function encode(manifest: PackageManifest): Uint8Array {
-  return new TextEncoder().encode(manifestText(manifest));
+  return new TextEncoder().encode(manifestText(manifest, conditionsOfPackage(manifest)));
 }
 
 function assertSize(service: string, files: ReadonlyMap<string, FileContent>): void {

@@ -1,11 +1,9 @@
 import { existsSync } from "node:fs";
 import {
   abridged,
-  COPIES_CONDITION,
   FORMAT_8_CONDITION,
-  FORMAT_9_CONDITION,
   type Labels,
-  machineConditions,
+  lackedFeatureText,
   NOT_REACHABLE,
   toCellError,
   unmetCondition,
@@ -147,9 +145,7 @@ export class FleetArtifacts implements ArtifactsPort {
     }
     // Leave nodes that are too old for the package's format out of the warning about missing copies. They cannot store
     // the package, and the deploy already names them.
-    const ofFormat = [...machineConditions({}), COPIES_CONDITION, FORMAT_8_CONDITION, FORMAT_9_CONDITION].filter((
-      condition,
-    ) => release.where.includes(condition));
+    const ofFormat = release.where.filter((condition) => lackedFeatureText(condition) !== undefined);
     const able = this.options.nodes().filter(({ labels }) => unmetCondition(ofFormat, labels) === undefined);
     return { settings, warnings: [...warnings, ...shortageOf(service, spread, able)] };
   }
