@@ -166,3 +166,4 @@ export {
 } from "./variable_template.ts";
 export { isSecretPlaceholder, withSecrets } from "./secret_placeholder.ts";
 export { conditionFor, GUARDS, isNodeFeature, lackedFeatureText } from "./node_features.ts";
+export * from "./header_list.ts";

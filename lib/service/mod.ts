@@ -3,6 +3,7 @@
  * the service's name. `lib/host/home` explains how a process holds a name, and which service a process belongs to.
  *
  *     scaling_rules/  scaling rules as people write them
+ *     http_settings/  `[cell.http]` as one value, for workers and gateways
  *     proxy_protocol/ HTTP requests, WebSockets and TCP connections as calls
  *     agent_api/      the methods and types of the node agent
  *     errors/         errors of user code as text

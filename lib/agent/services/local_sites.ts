@@ -5,6 +5,7 @@ import { portClaim, portOf, type SiteClaim, SiteOwners, type SiteStatement, site
 import {
   claimedHosts,
   ERROR_PAGE_FILE,
+  type PackageManifest,
   packageManifest,
   packagePath,
   programSettings,
@@ -12,6 +13,7 @@ import {
 } from "../../package/mod.ts";
 import type { Origin } from "../../service/agent_api/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
+import { HTTP_KEYS, httpSettings, settingsForGateways } from "../../service/http_settings/mod.ts";
 
 /** Access to the HTTP hosts and paths that services claim across the cluster. */
 export interface ClusterSites {
@@ -39,7 +41,7 @@ export class LocalSites {
     return [...this.#claims.values()].flat();
   }
 
-  /** Returns a statement for each site with a password, redirects or an error page. */
+  /** Returns a statement for each site with settings that its claims lack. */
   statements(): SiteStatement[] {
     this.#statements ??= new Map(this.store.services().map((service) => [service.name, statementsOf(service)]));
     return [...this.#statements.values()].flat();
@@ -124,20 +126,25 @@ function claimsOfPackage(service: string, sha256: string, origin: Origin | undef
 
 /** Returns at most one statement. A site has a password while any release has one. The newest release decides the rest. */
 function statementsOf({ name: service, releases }: StoredService): SiteStatement[] {
-  const sites = releases.flatMap(({ package: sha256, marks }) =>
-    orElse(() => {
-      const manifest = packageManifest(sha256);
-      return [{ ...programSettings(manifest).http, marks, pageSha256: manifest.files[ERROR_PAGE_FILE] ?? "" }];
-    }, [])
+  const readable = releases.flatMap(({ package: sha256, marks }) =>
+    orElse(() => [{ ...packageManifest(sha256), marks }], [])
   );
-  if (!sites.some(({ password, redirectFrom, errorPage }) => password ?? redirectFrom ?? errorPage)) return [];
-  const { marks, pageSha256, hosts = [], redirectFrom = [] } = sites.at(-1)!;
+  if (!readable.some(hasGatewayRules)) return [];
+  const newest = readable.at(-1)!;
+  const { hosts, redirectFrom = [] } = httpSettings(newest.settings);
+  const settings = settingsForGateways(readable.map(({ settings = {} }) => settings));
   return [{
     service,
-    isKept: marks.kept !== undefined,
-    hasPassword: sites.some(({ password }) => password !== undefined),
-    pageSha256,
+    isKept: newest.marks.kept !== undefined,
+    hasPassword: httpSettings(settings).password !== undefined,
+    pageSha256: newest.files[ERROR_PAGE_FILE] ?? "",
     redirectTo: hosts[0] ?? "",
-    redirectFrom: marks.origin === undefined ? redirectFrom : [],
+    redirectFrom: newest.marks.origin === undefined ? redirectFrom : [],
+    settings,
   }];
+}
+
+/** A site's claims say all that gateways need of the keys of Cell 0.2.0. Other sites spend no records. */
+function hasGatewayRules({ settings = {} }: PackageManifest): boolean {
+  return Object.values(HTTP_KEYS).some(({ path, since }) => path in settings && since !== "0.2.0");
 }

@@ -17,6 +17,7 @@ import { withHello } from "./testing/hello_service_fixture.ts";
 import { SAMPLE_SIZE } from "./testing/sample_records.ts";
 import type { SimulatedAgent } from "./testing/simulated_agent.ts";
 import { SimulatedFleet } from "./testing/simulated_fleet.ts";
+import { SITE_SETTINGS } from "./site_rules.ts";
 
 const SHOP = "shop.example.com";
 
@@ -151,4 +152,22 @@ test("the rules of a site with the longest names fit into a record, and can be w
   expect(recordedStatements(node.core)).toEqual([{ ...rules, node: node.id }]);
   publishStatements([], node.core);
   expect(recordedStatements(node.core)).toEqual([]);
+});
+
+test("settings that are longer than a record reach every node whole, or not at all", () => {
+  const world = new SimulatedFleet({ nodes: 2 });
+  const [ann, bob] = world.nodes as [SimulatedAgent, SimulatedAgent];
+  const rules = { service: "web", isKept: false, hasPassword: false, pageSha256: "", redirectTo: "", redirectFrom: [] };
+  const settingsAtBob = (): unknown => recordedStatements(bob.core)[0]?.settings;
+  let before: unknown;
+  for (const text of ["é".repeat(3000), "a".repeat(600), "short"]) {
+    const settings = { "cell.http.later_key": text };
+    publishStatements([{ ...rules, settings }], ann.core);
+    world.until(() => {
+      expect([before, null, settings]).toContainEqual(settingsAtBob());
+      return Bun.deepEquals(settingsAtBob(), settings);
+    }, "the settings have arrived");
+    before = settings;
+  }
+  expect(ann.core.extensions.read(SITE_SETTINGS)).toHaveLength(1);
 });

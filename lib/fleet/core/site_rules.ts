@@ -1,6 +1,6 @@
-/** The records of `password`, `redirect_from` and `error_page`, which a gateway needs also while the site's nodes are away. */
-import { ByteReader, ByteWriter, ifWellFormed, tolerating } from "../../base/mod.ts";
-import { HOST_BYTES_MAX, serviceName } from "./conflict_codec.ts";
+/** The records of a site's settings, which a gateway needs also while the site's nodes are away. */
+import { ByteReader, ByteWriter, ifWellFormed, orElse, tolerating } from "../../base/mod.ts";
+import { EXTENSION_PAYLOAD_BYTES_MAX as PIECE_BYTES, HOST_BYTES_MAX, serviceName } from "./conflict_codec.ts";
 import type { ExtensionType } from "./extensions.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import type { Sha256 } from "./placement.ts";
@@ -8,10 +8,13 @@ import { isStanding, recordedClaims } from "./site_claims.ts";
 
 /**
  * The key is the service. The payload has the fields of `SiteStatement`. The names of `redirectFrom` may not fit, so it has
- * their hashes, and the site records have the names.
+ * their hashes, and the site records have the names. It ends with the hash of the settings, which Cell 0.3.0 does not read.
  */
 export const SITE_RULES: ExtensionType = { name: "site-rules", version: 1, signers: "managers" };
-const HOST_HASH_BYTES = 8;
+/** The pieces of the JSON of `SiteStatement.settings`. The key is the service, a space and the piece's index. */
+export const SITE_SETTINGS: ExtensionType = { name: "site-settings", version: 1, signers: "managers" };
+const PIECES_MAX = 64;
+const HASH_BYTES = 8;
 const SHA256_DIGITS = 64;
 
 /** A node's statement about a site that it has. */
@@ -23,6 +26,8 @@ export interface SiteStatement {
   readonly pageSha256: string;
   readonly redirectTo: string;
   readonly redirectFrom: readonly string[];
+  /** The result of `settingsForGateways`. Null until all of its pieces have arrived; absent if the writer is too old. */
+  readonly settings?: { readonly [path: string]: unknown } | null;
   /** The id of the writer; undefined unless the statement was read from a record. */
   readonly node?: string;
 }
@@ -34,26 +39,70 @@ export function recordedStatements({ self, context, extensions }: Core): SiteSta
   const records = extensions.read(SITE_RULES).filter(({ writer }) => context.membership.has(writer));
   if (records.length === 0) return [];
   const claims = Map.groupBy(recordedClaims(context, self.id), ({ service }) => service);
+  const pieces = new Map(
+    extensions.read(SITE_SETTINGS).map(({ body, writer }) => [`${writer} ${body.key}`, body.payload]),
+  );
   return records.flatMap(({ body: { key, payload }, writer }) => {
     const hosts = [...new Set(claims.get(key)?.map(({ host }) => host))].sort();
-    const statement = ifWellFormed(() => readStatement(key, new ByteReader(payload), hosts, context.sha256));
+    const statement = ifWellFormed(() => {
+      const reader = new ByteReader(payload);
+      const fields = readStatement(key, reader, hosts, context.sha256);
+      if (reader.left === 0) return fields;
+      const pieceAt = (index: number): Uint8Array | undefined => pieces.get(`${writer} ${key} ${index}`);
+      return { ...fields, settings: joinSettings(pieceAt, reader.hex(HASH_BYTES, "a hash"), context.sha256) };
+    });
     return statement && isStanding(statement, writer, context) ? [{ ...statement, node: writer }] : [];
   });
 }
 
 /** Publishes this node's statements, and withdraws its others. */
-export function publishStatements(statements: readonly SiteStatement[], { self, context, extensions }: Core): void {
-  for (const { body: { key }, writer } of extensions.read(SITE_RULES)) {
-    const isGone = writer === self.id && !statements.some(({ service }) => service === key);
-    if (isGone) extensions.write(SITE_RULES, key, new Uint8Array());
-  }
-  for (const { service, isKept, hasPassword, pageSha256, redirectTo, redirectFrom } of statements) {
+export function publishStatements(statements: readonly SiteStatement[], core: Core): void {
+  const { sha256 } = core.context;
+  const pieces = new Map<string, Uint8Array>();
+  const rules = new Map<string, Uint8Array>();
+  for (const { service, isKept, hasPassword, pageSha256, redirectTo, redirectFrom, settings } of statements) {
     const payload = new ByteWriter().uint8(Number(isKept)).uint8(Number(hasPassword));
     payload.ascii(pageSha256).ascii(redirectTo).uint8(redirectFrom.length);
-    for (const host of redirectFrom) payload.hex(hashOf(host, context.sha256));
-    // Without a free slot, a site with a password stays closed. The node's other sites must not suffer from it.
-    tolerating(["RESOURCE_EXHAUSTED"], () => extensions.write(SITE_RULES, service, payload.finish()));
+    for (const host of redirectFrom) payload.hex(hashOf(host, sha256));
+    if (settings) {
+      const json = JSON.stringify(settings);
+      payload.hex(hashOf(json, sha256));
+      for (const [index, piece] of piecesOf(json).entries()) pieces.set(`${service} ${index}`, piece);
+    }
+    rules.set(service, payload.finish());
   }
+  publishOnly(SITE_RULES, rules, core);
+  publishOnly(SITE_SETTINGS, pieces, core);
+}
+
+/** Makes these payloads, by key, this node's only extensions of a type. */
+function publishOnly(type: ExtensionType, payloads: ReadonlyMap<string, Uint8Array>, { self, extensions }: Core): void {
+  for (const { body: { key }, writer } of extensions.read(type)) {
+    if (writer === self.id && !payloads.has(key)) extensions.write(type, key, new Uint8Array());
+  }
+  // Without a free slot, the workers keep a guarded site closed. The node's other sites must not suffer from it.
+  for (const [key, payload] of payloads) tolerating(["RESOURCE_EXHAUSTED"], () => extensions.write(type, key, payload));
+}
+
+function piecesOf(json: string): Uint8Array[] {
+  const bytes = new TextEncoder().encode(json);
+  const length = Math.min(Math.ceil(bytes.length / PIECE_BYTES), PIECES_MAX);
+  return Array.from({ length }, (_, index) => bytes.subarray(index * PIECE_BYTES, (index + 1) * PIECE_BYTES));
+}
+
+/** Returns null unless the pieces are a table with this hash. Pieces of longer, earlier settings may follow them. */
+function joinSettings(
+  pieceAt: (index: number) => Uint8Array | undefined,
+  hash: string,
+  sha256: Sha256,
+): NonNullable<SiteStatement["settings"]> | null {
+  const decoder = new TextDecoder();
+  let json = "";
+  for (let index = 0; index < PIECES_MAX && pieceAt(index) !== undefined; index++) {
+    json += decoder.decode(pieceAt(index), { stream: true });
+    if (hashOf(json, sha256) === hash) return orElse(() => ({ ...JSON.parse(json) }), null);
+  }
+  return null;
 }
 
 function readStatement(key: string, reader: ByteReader, hosts: readonly string[], sha256: Sha256): SiteStatement {
@@ -64,10 +113,10 @@ function readStatement(key: string, reader: ByteReader, hosts: readonly string[]
     pageSha256: reader.ascii(SHA256_DIGITS, "the hash of the page"),
     redirectTo: reader.ascii(HOST_BYTES_MAX, "the host"),
   };
-  const hashes = Array.from({ length: reader.uint8("the count") }, () => reader.hex(HOST_HASH_BYTES, "a hash"));
+  const hashes = Array.from({ length: reader.uint8("the count") }, () => reader.hex(HASH_BYTES, "a hash"));
   return { ...fields, redirectFrom: hosts.filter((host) => hashes.includes(hashOf(host, sha256))) };
 }
 
-function hashOf(host: string, sha256: Sha256): string {
-  return new ByteReader(sha256(host)).hex(HOST_HASH_BYTES, "a hash");
+function hashOf(text: string, sha256: Sha256): string {
+  return new ByteReader(sha256(text)).hex(HASH_BYTES, "a hash");
 }

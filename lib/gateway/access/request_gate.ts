@@ -1,5 +1,5 @@
-import { type CellError, orElse } from "../../base/mod.ts";
-import { type RequestHead, withoutHeaders } from "../../service/proxy_protocol/mod.ts";
+import { type CellError, orElse, withoutHeaders } from "../../base/mod.ts";
+import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
 import { quoted, refusal } from "../http_mapping/mod.ts";
 import { EMPTY_GRANT, type Grant, OPEN_GRANT } from "./request_permissions.ts";
 import type { AllowedHosts } from "./allowed_hosts.ts";

@@ -1,7 +1,7 @@
 import { CellError, errorCode } from "../../base/mod.ts";
 import { parseNodeFile } from "../../host/home/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
-import type { HttpSettings } from "../../service/proxy_protocol/mod.ts";
+import type { HttpSettings } from "../../service/http_settings/mod.ts";
 import { Gate } from "../access/mod.ts";
 import { ClusterView } from "../cluster/mod.ts";
 import { errorResponse, refusal, RequestRecorder } from "../http_mapping/mod.ts";
@@ -56,6 +56,7 @@ export function serveLocalSite({ service, settings, port, log }: LocalSiteOption
     path: settings.path,
     methods: settings.methods ?? null,
     hasPassword: settings.password !== undefined,
+    settings,
   };
   try {
     const server = Bun.serve({
@@ -70,7 +71,7 @@ export function serveLocalSite({ service, settings, port, log }: LocalSiteOption
         const response = LOCAL_HOST.test(host) || site.hosts.includes(host.replace(/:\d+$/, ""))
           ? await handler.answer(request, server, site, true, requestTarget(request.url))
           : statusResponse(403);
-        return response && proxy.finish(request, response);
+        return response && proxy.finish(request, response, site);
       },
       websocket: SOCKET_HANDLER,
       error: errorResponse,

@@ -162,7 +162,7 @@ class Dispatcher {
       response = errorResponse(error);
     }
     this.gateway.requests.onAnswer(site.service, response?.status ?? UPGRADED);
-    return response && this.proxy.finish(request, response, site.service);
+    return response && this.proxy.finish(request, response, site);
   }
 
   async #answerOwn(request: Request, server: Server, target: RequestTarget): Promise<Response | undefined> {
@@ -179,7 +179,7 @@ class Dispatcher {
       response = errorResponse(error);
     }
     if (asked.service !== undefined) this.gateway.requests.onAnswer(asked.service, response?.status ?? UPGRADED);
-    response &&= this.proxy.finish(request, response, asked.service);
+    response &&= this.proxy.finish(request, response, asked);
     return origin === undefined || response === undefined ? response : allowOrigin(response, origin);
   }
 

@@ -44,10 +44,10 @@ export class SiteHandler {
     isPublished: boolean,
     target: RequestTarget,
   ): Promise<Response | undefined> {
-    const { service, path: sitePath, errorPage } = site;
+    const { service } = site;
     const grant = this.gate.admitToSite(request, server, service, isPublished);
     const head = this.proxy.headOf(request, server, target.text);
-    const asked = { request, server, service, sitePath, errorPage, head, signal: request.signal };
+    const asked = { request, server, service, site, head, signal: request.signal };
     if (isPublished || !this.gate.needsToken) return this.#answerVisitor(asked, site, target, grant);
     // The token has taken the Authorization header, and stands for the password.
     const own = site.hasPassword ? withProof(withoutToken(head), "trusted") : withoutToken(head);
@@ -63,8 +63,8 @@ export class SiteHandler {
     target: RequestTarget,
     head: RequestHead,
   ): Promise<Response | undefined> {
-    const { service, path: sitePath, errorPage } = site;
-    const asked = { request, server, service, sitePath, errorPage, head, signal: request.signal, compresses: true };
+    const { service } = site;
+    const asked = { request, server, service, site, head, signal: request.signal, compresses: true };
     return this.#answerVisitor(asked, site, target, this.gate.admitToSite(request, server, service, true));
   }
 

@@ -30,7 +30,7 @@ function visit(password: string, address = "192.0.2.1", service = "web"): Protec
   const head = { method: "GET", target: "/", headers: [], address };
   // By default, a visitor's wait runs out at once.
   const isOpen = (): boolean => (clock.nowMs += WAIT_MS_MAX, false);
-  return Object({ request, head, service, isOpen, server: { timeout() {} } });
+  return Object({ request, head, service, site: { path: "/" }, isOpen, server: { timeout() {} } });
 }
 
 test.each(["public, max-age=60", "no-store"])("no CDN may keep a protected page with %s", async (forBrowsers) => {

@@ -1,6 +1,6 @@
 /** The gateway's part of `[cell.http] password`. The site's workers compare it: see `lib/service/http`. */
-import { MINUTE, MS, pollWithin, setBounded } from "../../base/mod.ts";
-import { PASSWORD_CHALLENGE, type RequestHead, withoutHeaders, withProof } from "../../service/proxy_protocol/mod.ts";
+import { MINUTE, MS, pollWithin, setBounded, withoutHeaders } from "../../base/mod.ts";
+import { PASSWORD_CHALLENGE, type RequestHead, withProof } from "../../service/proxy_protocol/mod.ts";
 import { causedBy, reasonFor, requestIdOf, withRequestId } from "../http_mapping/mod.ts";
 import {
   CLIENT_CLOSED,
@@ -57,7 +57,8 @@ export class SitePasswords {
     const visitor = Bun.CryptoHasher.hash("sha256", `${asked.service} ${head.address} ${credentials}`, "base64");
     let response: Response | undefined;
     if (isTyped || performance.now() >= (this.#confirmedUntilMs.get(visitor) ?? 0)) {
-      const verdict = await this.#verdictOn({ ...asked, head, ...isTyped && { errorPage: undefined } }, credentials);
+      const { errorPage: _, ...withoutPage } = asked.site;
+      const verdict = await this.#verdictOn({ ...asked, head, ...isTyped && { site: withoutPage } }, credentials);
       if (verdict instanceof Response) response = verdict;
       else if (verdict === "right") {
         setBounded(this.#confirmedUntilMs, visitor, performance.now() + CONFIRMED_MS, VISITORS_MAX);
@@ -97,10 +98,10 @@ export class SitePasswords {
 
   /** Sends the credentials to a worker, if possible of a release with a password. */
   async #check(asked: SiteRequest, credentials: string): Promise<Verdict> {
-    const { request, service, sitePath, head: { address } } = asked;
+    const { request, service, site, head: { address } } = asked;
     const keys = (await this.proxy.releasesOf(service)).filter(({ site }) => site?.hasPassword).map(({ key }) => key);
     // A release without a password passes the check to its program, so the visitor chooses no part of it.
-    const head = { method: "GET", target: sitePath, headers: ["host", "localhost"], address };
+    const head = { method: "GET", target: site.path, headers: ["host", "localhost"], address };
     const checked = (await this.proxy.answer({
       ...asked,
       request: withRequestId(new Request("http://localhost/"), requestIdOf(request)),

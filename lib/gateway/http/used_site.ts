@@ -27,6 +27,7 @@ export function serveUsedSite(service: string, caller: string | undefined, log: 
     stopping: new AbortController().signal,
     log,
   });
+  const site = { service, path: "/" };
   const folder = makeTemporaryFolder("cell-");
   const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
   const unix = join(folder, "http");
@@ -37,8 +38,8 @@ export function serveUsedSite(service: string, caller: string | undefined, log: 
     async fetch(request, server) {
       withRequestId(request, request.headers.get(REQUEST_ID_HEADER));
       const head = withProof(proxy.headOf(request, server, requestTarget(request.url).text, CLIENT_ADDRESS), "trusted");
-      const response = await proxy.answer({ request, server, service, sitePath: "/", head, signal: request.signal });
-      return response && proxy.finish(request, response, service);
+      const response = await proxy.answer({ request, server, service, site, head, signal: request.signal });
+      return response && proxy.finish(request, response, site);
     },
     websocket: SOCKET_HANDLER,
     error: errorResponse,

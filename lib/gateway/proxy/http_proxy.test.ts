@@ -17,7 +17,7 @@ test.each([
   const span = when === "before any call" ? undefined : recorder.ofSite(request, "shop", "/cart/4711", {});
   if (when === "after a cancelled call") span?.end("CANCELLED");
   if (when === "after a failed call") span?.end("NOT_FOUND");
-  proxy.finish(request, causedBy(statusResponse(503), "too many requests"), "shop");
+  proxy.finish(request, causedBy(statusResponse(503), "too many requests"), { service: "shop" });
   if (when === "during a call") span?.end(undefined);
   expect(spansAfter(null).filter(({ id, code }) => id === requestIdOf(request) && code !== "CANCELLED"))
     .toMatchObject([{ service: "shop", name: "GET /cart/*", code }]);

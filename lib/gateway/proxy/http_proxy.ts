@@ -35,6 +35,7 @@ import { rememberInstance } from "./sticky_cookie.ts";
 import { TrustedProxies } from "./trusted_proxies.ts";
 import { type Visit, visitOf } from "./visit.ts";
 import { lacksAsset, VisitorRouter } from "./visitor_router.ts";
+import type { Site } from "./site_table.ts";
 
 /**
  * The idle timeout of a client. It exceeds the 60 s of proxies in front, so that the proxy closes first and loses no
@@ -68,16 +69,13 @@ export interface SiteRequest {
   readonly request: Request;
   readonly server: Bun.Server<ClientSocket>;
   readonly service: string;
-  /** The path below which the site is served. */
-  readonly sitePath: string;
+  readonly site: Pick<Site, "path" | "errorPage" | "settings">;
   /** The request head, from `HttpProxy.headOf`. */
   readonly head: RequestHead;
   /** Cancels the request. */
   readonly signal: AbortSignal;
   /** Whether text is compressed for a client that accepts it. @default false */
   readonly compresses?: boolean;
-  /** The body of the proxy's own 502 and 503. */
-  readonly errorPage?: Uint8Array | undefined;
   /** The releases that should answer. For a browser, `HttpProxy.answer` chooses them. */
   readonly affinity?: ReleaseAffinity;
 }
@@ -109,7 +107,8 @@ export class HttpProxy {
   }
 
   /** Returns the response with the request's id, and logs and traces a 5xx that Cell has made. */
-  finish(request: Request, response: Response, service: string = this.options.name): Response {
+  finish(request: Request, response: Response, site?: Partial<Pick<Site, "service" | "settings">>): Response {
+    const service = site?.service ?? this.options.name;
     const { status } = response;
     const id = requestIdOf(request);
     response.headers.set(REQUEST_ID_HEADER, id);
@@ -129,7 +128,7 @@ export class HttpProxy {
     const { request, server } = asked;
     try {
       const isSocket = request.method === "GET" && request.headers.get("upgrade")?.toLowerCase() === "websocket";
-      const visit = visitOf(asked.service, asked.sitePath, request, asked.head.target);
+      const visit = visitOf(asked.service, asked.site.path, request, asked.head.target);
       if (visit !== undefined) return await this.#answerVisitor(asked, visit, isSocket);
       const affinity: ReleaseAffinity = { ...asked.affinity };
       if (isSocket) return await this.#openSocket({ ...asked, affinity });
@@ -139,7 +138,7 @@ export class HttpProxy {
     } catch (thrown) {
       server.timeout(request, IDLE_SECONDS);
       if (request.signal.aborted) return new Response(null, { status: CLIENT_CLOSED });
-      const response = failureResponse(toCellError(thrown), asked.errorPage);
+      const response = failureResponse(toCellError(thrown), asked.site.errorPage);
       if (response.status < 500) this.#logFailure(asked, thrown);
       return causedBy(response, thrown);
     }

@@ -1,5 +1,5 @@
-import { PORT_MAX } from "../../base/mod.ts";
-import { HOP_BY_HOP as OF_CONNECTION, type RequestHead } from "../../service/proxy_protocol/mod.ts";
+import { HOP_BY_HOP as OF_CONNECTION, PORT_MAX } from "../../base/mod.ts";
+import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
 import { REQUEST_ID_HEADER } from "../http_mapping/mod.ts";
 import { plainAddress, type TrustedProxies } from "./trusted_proxies.ts";
 

@@ -1,7 +1,11 @@
 import type { HttpSite, SiteRules } from "../../service/agent_api/mod.ts";
+import { type HttpSettings, httpSettings } from "../../service/http_settings/mod.ts";
 
 /** A site with its rules. */
-export type Site = HttpSite & Partial<SiteRules>;
+export interface Site extends HttpSite, Partial<Omit<SiteRules, "service" | "settings">> {
+  /** Absent for a site without rules. It lacks the hosts: those of `HttpSite` count. */
+  readonly settings?: HttpSettings | undefined;
+}
 
 /** The site that a Host names. */
 export interface SiteMatch {
@@ -23,7 +27,9 @@ export class SiteTable {
   readonly #byService = new Map<string, SiteMatch>();
 
   constructor(sites: readonly HttpSite[], rules: readonly SiteRules[] = []) {
-    const rulesOf = new Map(rules.map((one) => [one.service, one]));
+    const rulesOf = new Map(
+      rules.map((one) => [one.service, { ...one, settings: httpSettings(JSON.parse(one.settings ?? "{}")) }]),
+    );
     for (const listed of sites.toSorted((one, other) => other.path.length - one.path.length)) {
       const site: Site = { ...listed, ...rulesOf.get(listed.service) };
       this.#byService.set(site.service, { site, isPublished: false });

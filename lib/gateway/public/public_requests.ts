@@ -100,7 +100,7 @@ export class PublicRequests {
     } catch (error) {
       response = causedBy(statusResponse(500), error);
     }
-    response &&= this.serving.proxy.finish(request, response, visit.match?.site?.service);
+    response &&= this.serving.proxy.finish(request, response, visit.match?.site);
     this.#record(visit, response?.status ?? UPGRADED, performance.now() - beganAtMs);
     const sending = server.pendingRequests - this.#countUnanswered(server, -1);
     if (response === undefined || head.method === "HEAD") return response;

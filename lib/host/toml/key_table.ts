@@ -45,6 +45,9 @@ export type KeyGroup = { readonly [field: string]: Key };
 /** All keys of a file. */
 export type KeyTable<Row extends Key = Key> = { readonly [group: string]: { readonly [field: string]: Row } };
 
+/** The settings that a file contains, by dotted key path, with their values as written. */
+export type WrittenSettings = { readonly [path: string]: unknown };
+
 type AlwaysSet = { readonly default: unknown } | { readonly isRequired: true };
 type Always<T> = KeyNotes<NoInfer<T>> & AlwaysSet;
 type ValueOf<Row> = Row extends { readonly type: ValueType<infer T> } ? T : never;
@@ -102,7 +105,7 @@ export function valuesOf<Group extends KeyGroup>(group: Group, valueOf: (row: Ke
  */
 export function valuesOrDefaults<Group extends KeyGroup>(
   group: Group,
-  written: { readonly [path: string]: unknown } = {},
+  written: WrittenSettings = {},
 ): Values<Group> {
   return valuesOf(
     group,

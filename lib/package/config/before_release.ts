@@ -1,6 +1,6 @@
 import { imageSettings } from "./image_settings.ts";
 import { releaseSettings } from "./release_settings.ts";
-import type { WrittenSettings } from "../format/mod.ts";
+import type { WrittenSettings } from "../../host/toml/mod.ts";
 
 /** The command of `[cell] before_release`, which runs before a release starts. */
 export interface BeforeRelease {

@@ -40,19 +40,15 @@ import {
   REPLACE_AFTER,
   routingOption,
   scalingRule,
-  SECRET_NAME,
   SERVICE_NAME,
 } from "./cell_value_types.ts";
+import { HTTP_KEYS, SECRET_NAME } from "../../service/http_settings/mod.ts";
 import { IMAGE_KEYS } from "./image_keys.ts";
 import {
   COMMAND,
   COMMANDS,
   EXCLUDED_PATTERN,
-  HOSTS,
-  INNER_PATH,
-  PATH_PREFIX,
   PORT_TABLE,
-  REQUEST_TARGET,
   STOP_SIGNAL,
   TCP_TABLE,
   WRITABLE_PATH,
@@ -276,46 +272,7 @@ export const CELL_KEYS = {
         'Each line leads a [TCP port of the public nodes](../services/ports.md) to a port of the program. `"{port}"` means `$PORT`.',
     }),
   },
-  http: {
-    hosts: cellKey("cell.http.hosts", "0.2.0", HOSTS, {
-      default: [],
-      doc: "The host names under which gateways [publish the service](../services/http.md). One may begin with `*.`.",
-    }),
-    redirectFrom: cellKey("cell.http.redirect_from", "0.3.0", HOSTS, {
-      doc: "Host names that [redirect](../services/sites.md#redirects) to the first name in `hosts`.",
-    }),
-    password: cellKey("cell.http.password", "0.3.0", {
-      ...SECRET_NAME,
-      expected: 'the name of a secret, such as "SITE_PASSWORD"',
-    }, {
-      doc: "The name of the secret that visitors need as their [password](../services/sites.md#a-password).",
-    }),
-    errorPage: cellKey("cell.http.error_page", "0.3.0", INNER_PATH, {
-      doc: "An HTML file that gateways show [while the service cannot answer](../services/sites.md#an-error-page).",
-    }),
-    path: cellKey("cell.http.path", "0.2.0", PATH_PREFIX, {
-      default: "/",
-      doc: "The prefix of the service's paths at its hosts. The longest prefix wins. The program sees the whole path.",
-    }),
-    health: cellKey("cell.http.health", "0.2.0", REQUEST_TARGET, {
-      unset: "any answer below 500 at `path`",
-      doc: "The path of the health check. It has to answer with a status below 400.",
-    }),
-    static: cellKey("cell.http.static", "0.2.0", INNER_PATH, {
-      doc: "A folder of static files. A request that matches a file does not reach the program.",
-    }),
-    spa: cellKey("cell.http.spa", "0.2.0", BOOLEAN, {
-      default: false,
-      doc: "Whether `index.html` answers for pages that have no file.",
-    }),
-    sticky: cellKey("cell.http.sticky", { true: "0.3.0" }, BOOLEAN, {
-      unset: "`false`",
-      doc: "Whether a cookie keeps each visitor with one instance.",
-    }),
-    methods: cellKey("cell.http.methods", "0.2.0", PATH_PREFIX, {
-      doc: "The path below which browsers call the typed methods.",
-    }),
-  },
+  http: HTTP_KEYS,
   image: IMAGE_KEYS,
   // The package's manifest also stores the keys of `[cell.data]`: see `dataSettings`.
   data: {

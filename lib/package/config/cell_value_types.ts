@@ -35,12 +35,6 @@ export const SERVICE_NAME: ValueType<string> = refined(
   (name) => (assertUserServiceName(name), name),
 );
 
-/** One name in a list of secrets. */
-export const SECRET_NAME: ValueType<string> = text(
-  'a list of names such as ["STRIPE_KEY"]',
-  (name) => /^[A-Za-z_]\w*$/.test(name),
-);
-
 /** An author's key as "ed25519:" and 64 hexadecimal digits in lower case. */
 export const AUTHOR_KEY: ValueType<string> = {
   expected: 'the author\'s key, "ed25519:" and 64 hexadecimal digits',

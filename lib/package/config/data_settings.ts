@@ -1,5 +1,5 @@
-import { type KeyReader, type Values, valuesOrDefaults } from "../../host/toml/mod.ts";
-import { DATA_TABLE, type WrittenSettings } from "../format/mod.ts";
+import { type KeyReader, type Values, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
+import { DATA_TABLE } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 
 /** The settings of `[cell.data]`. */

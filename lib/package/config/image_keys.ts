@@ -13,7 +13,8 @@ import {
 } from "../../host/toml/mod.ts";
 import { EXPOSED_PORTS_MAX } from "../../service/proxy_protocol/mod.ts";
 import { SERVICE_NAME } from "./cell_value_types.ts";
-import { COMMAND, INNER_PATH } from "./program_value_types.ts";
+import { COMMAND } from "./program_value_types.ts";
+import { INNER_PATH } from "../../service/http_settings/mod.ts";
 
 /** The maximum number of volumes, and of mounts. Each slows every start. */
 const MOUNTS_MAX = 64;

@@ -1,8 +1,7 @@
-import { type KeyReader, valuesOrDefaults } from "../../host/toml/mod.ts";
+import { type KeyReader, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
 import type { ImageSettings } from "../../service/proxy_protocol/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { DOCKER_SOCKET, IMAGE_KEYS, NO_DOCKER_SOCKET } from "./image_keys.ts";
-import type { WrittenSettings } from "../format/mod.ts";
 
 /** The refusal of a setting that would give an image the machine's network. */
 export const NO_HOST_NETWORK: string =

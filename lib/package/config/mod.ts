@@ -2,7 +2,8 @@
 export { isAppFolder } from "./app_folder.ts";
 export { beforeReleaseOf, scriptOf } from "./before_release.ts";
 export { CELL_KEYS } from "./cell_keys.ts";
-export { SECRET_NAME, SERVICE_NAME } from "./cell_value_types.ts";
+export { SERVICE_NAME } from "./cell_value_types.ts";
+export { parseHosts, SECRET_NAME } from "../../service/http_settings/mod.ts";
 export { type DataSettings, dataSettings, defaultDataSettings } from "./data_settings.ts";
 export { type ImageDefaults, withImageDefaults } from "./image_defaults.ts";
 export { assertHasProgram, conditionsOfPackage, hasProgram } from "./machine_needs.ts";
@@ -17,7 +18,6 @@ export {
   publicPortsOf,
   withStaticRoot,
 } from "./program_settings.ts";
-export { parseHosts } from "./program_value_types.ts";
 export { releaseSettings } from "./release_settings.ts";
 export {
   assertCapsidPaths,

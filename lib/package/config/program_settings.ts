@@ -1,9 +1,9 @@
-import { type KeyReader, valuesOrDefaults } from "../../host/toml/mod.ts";
+import { type KeyReader, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
 import type { ProgramSettings } from "../../service/proxy_protocol/mod.ts";
 import { cronProblem } from "../../schema/mod.ts";
+import { httpSettings } from "../../service/http_settings/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { imageSettings, writtenImageSettings } from "./image_settings.ts";
-import type { WrittenSettings } from "../format/mod.ts";
 import { assertSiteSettings } from "./site_settings.ts";
 
 /** The key among the written settings which records that `[cell.http]` is present, even if it is empty. */
@@ -21,7 +21,7 @@ export function programSettings({ settings }: { readonly settings?: WrittenSetti
     ...program,
     ...Object.keys(ports).length > 0 && { ports },
     isTcp: tcp === true || (!hasHttp && Object.values(ports).includes("{port}")),
-    ...hasHttp && { http: valuesOrDefaults(CELL_KEYS.http, settings) },
+    ...hasHttp && { http: httpSettings(settings) },
   };
 }
 

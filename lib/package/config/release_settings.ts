@@ -1,5 +1,4 @@
-import { type Values, valuesOrDefaults } from "../../host/toml/mod.ts";
-import type { WrittenSettings } from "../format/mod.ts";
+import { type Values, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { dataSettings } from "./data_settings.ts";
 

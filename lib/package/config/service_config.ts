@@ -3,9 +3,17 @@ import { ruleFlaw, RULES, type ScalingRules } from "../../service/scaling_rules/
 import { CellError, decodeText, publicKeyIn, toCellError } from "../../base/mod.ts";
 import { assertUserServiceName, isServiceName } from "../../host/home/mod.ts";
 import { type CapsidSettings, localPathProblem, writtenPathProblem } from "../../host/sandbox/mod.ts";
-import { findTomlFile, isTable, KeyReader, rowsOf, showValue, type Values } from "../../host/toml/mod.ts";
+import {
+  findTomlFile,
+  isTable,
+  KeyReader,
+  rowsOf,
+  showValue,
+  type Values,
+  type WrittenSettings,
+} from "../../host/toml/mod.ts";
 import type { ServiceRouting } from "../../service/mod.ts";
-import { CONFIG_BYTES_MAX, type WrittenSettings } from "../format/mod.ts";
+import { CONFIG_BYTES_MAX } from "../format/mod.ts";
 import { writtenDataSettings } from "./data_settings.ts";
 import { NO_HOST_NETWORK } from "./image_settings.ts";
 import { writtenProgramSettings } from "./program_settings.ts";

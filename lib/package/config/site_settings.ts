@@ -1,6 +1,7 @@
 /** The rules for `redirect_from` and `password` of `[cell.http]`. */
 import type { KeyReader } from "../../host/toml/mod.ts";
-import type { HttpSettings, ProgramSettings } from "../../service/proxy_protocol/mod.ts";
+import type { ProgramSettings } from "../../service/proxy_protocol/mod.ts";
+import type { HttpSettings } from "../../service/http_settings/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 
 /** The hosts that a site owns: those that it serves, and those that it redirects. */

@@ -6,8 +6,8 @@
  * `machine_needs.ts` lists as they were released.
  */
 import { CELL_VERSIONS, conditionFor, isNodeFeature, nameList, tooOldFor } from "../../base/mod.ts";
-import { type CellKey, rowsOf, valuesOrDefaults, versionFor } from "../../host/toml/mod.ts";
-import type { PackageManifest, WrittenSettings } from "../format/mod.ts";
+import { type CellKey, rowsOf, valuesOrDefaults, versionFor, type WrittenSettings } from "../../host/toml/mod.ts";
+import type { PackageManifest } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 
 /** A version that a package needs. */

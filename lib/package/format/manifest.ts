@@ -4,6 +4,7 @@ import { assertServiceName } from "../../host/home/mod.ts";
 import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents } from "../../schema/mod.ts";
 import type { MethodOrigin, RemoteImports } from "../../schema/typescript/mod.ts";
 import { type ServiceRouting, usableServiceRouting } from "../../service/mod.ts";
+import type { WrittenSettings } from "../../host/toml/mod.ts";
 import { ownPart } from "./native_platform.ts";
 import { PACKAGE_FILES_MAX } from "./package_limits.ts";
 import { parsePinnedImage, type PinnedImage } from "./pinned_image.ts";
@@ -27,9 +28,6 @@ export const CODE_FILE = "service.js";
 export const SCHEMA_FILE = "schema.json";
 /** The name of a package's manifest. The SHA-256 of this file identifies the package. */
 export const MANIFEST_FILE = "manifest.json";
-
-/** The settings that a `cell.toml` contains, by dotted key path, with their values as written. */
-export type WrittenSettings = { readonly [path: string]: unknown };
 
 /** The contents of `manifest.json`. */
 export interface PackageManifest {

@@ -14,7 +14,6 @@ export {
   PROGRAM_FORMAT,
   SCHEMA_FILE,
   TREE_FORMAT,
-  type WrittenSettings,
 } from "./manifest.ts";
 export { hasNativeMagic, MAGIC_BYTES, ownPlatform, platformsOf, runsOn } from "./native_platform.ts";
 export { assertRunsHere } from "./runs_here.ts";

@@ -21,7 +21,7 @@ export interface GatewayCluster {
   services: { name: string; state: string }[];
 }
 
-/** The `password`, `redirect_from` and `error_page` of a site. */
+/** What a gateway needs of a site besides its hosts and paths. */
 export interface SiteRules {
   service: string;
   hasPassword: boolean;
@@ -29,6 +29,8 @@ export interface SiteRules {
   redirectFrom: string[];
   redirectTo: string;
   errorPage?: Uint8Array;
+  /** The written `[cell.http]` as JSON, for `httpSettings`. Absent if the agent is too old. */
+  settings?: string;
 }
 
 /** The parts of a gateway's state that have changed, each in full. An empty update shows that the agent is alive. */

@@ -1,6 +1,15 @@
-import { CellError, errorCode, FAILURE_MARK, OUTAGE_HEADER, OUTAGE_TEXT, toCellError } from "../../base/mod.ts";
+import {
+  CellError,
+  errorCode,
+  FAILURE_MARK,
+  headerOf,
+  OUTAGE_HEADER,
+  OUTAGE_TEXT,
+  toCellError,
+  withoutHeaders,
+} from "../../base/mod.ts";
 import { ownRefusal } from "../../rpc/mod.ts";
-import { headerOf, type RequestHead, type ResponseHead, withoutHeaders } from "../proxy_protocol/mod.ts";
+import type { RequestHead, ResponseHead } from "../proxy_protocol/mod.ts";
 import type { Connection, ConnectionUser } from "./connection.ts";
 import type { ConnectionPool, ConnectionWaiter } from "./connection_pool.ts";
 import { NO_BYTES, type Reply } from "./reply.ts";

@@ -1,6 +1,6 @@
-import { CellError, failureMark, outageOf, outageResponse } from "../../base/mod.ts";
+import { CellError, failureMark, headerOf, outageOf, outageResponse } from "../../base/mod.ts";
 import { thrownText } from "../errors/mod.ts";
-import { headerOf, type RequestHead, type SocketMessage } from "../proxy_protocol/mod.ts";
+import type { RequestHead, SocketMessage } from "../proxy_protocol/mod.ts";
 import { type FetchExport, hasRoutes } from "./fetch_export.ts";
 import { type PrivateServer, type RequestHandler, startPrivateServer } from "./private_server.ts";
 import type { Reply } from "./reply.ts";

@@ -1,5 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
-import type { HttpSettings } from "../proxy_protocol/mod.ts";
+import type { HttpSettings } from "../http_settings/mod.ts";
 import { NO_BYTES, Reply } from "./reply.ts";
 import type { Source } from "./request.ts";
 

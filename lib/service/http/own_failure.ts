@@ -1,5 +1,5 @@
-import { FAILURE_MARK, orElse, OUTAGE_HEADER } from "../../base/mod.ts";
-import { headerOf, type ResponseHead, withFailure, withoutHeaders } from "../proxy_protocol/mod.ts";
+import { FAILURE_MARK, headerOf, orElse, OUTAGE_HEADER, withoutHeaders } from "../../base/mod.ts";
+import { type ResponseHead, withFailure } from "../proxy_protocol/mod.ts";
 
 /** Removes Cell's marks from a 5xx, and puts a `failureMark` into the form that no gateway passes to a visitor. */
 export function forGateway(head: ResponseHead): ResponseHead {

@@ -1,10 +1,9 @@
 import { isUtf8 } from "node:buffer";
 import { timingSafeEqual } from "node:crypto";
-import { CellError, failureMark, KeyedBuckets, LineQuota, MINUTE } from "../../base/mod.ts";
+import { CellError, failureMark, headerOf, KeyedBuckets, LineQuota, MINUTE } from "../../base/mod.ts";
 import { networkOf } from "../../net/tls/mod.ts";
 import { currentActiveCall, type Handler, ownRefusal } from "../../rpc/mod.ts";
 import {
-  headerOf,
   isProxyMethod,
   PASSWORD_CHALLENGE,
   PASSWORD_HEADER,

@@ -1,14 +1,14 @@
-import { CellError, shortened } from "../../base/mod.ts";
-import { ownRefusal } from "../../rpc/mod.ts";
 import {
+  CellError,
   HEADER_NAME,
   HEADER_VALUE,
   headerOf,
   HOP_BY_HOP,
-  type RequestHead,
-  type SocketMessage,
+  shortened,
   withoutHeaders,
-} from "../proxy_protocol/mod.ts";
+} from "../../base/mod.ts";
+import { ownRefusal } from "../../rpc/mod.ts";
+import type { RequestHead, SocketMessage } from "../proxy_protocol/mod.ts";
 import type { Reply } from "./reply.ts";
 
 /** The body of a request: whole, or as a stream. */

@@ -1,5 +1,5 @@
-import { KIB, shortened } from "../../base/mod.ts";
-import { HEADER_NAME, HEADER_VALUE, HOP_BY_HOP, type ResponseHead, withoutHeaders } from "../proxy_protocol/mod.ts";
+import { HEADER_NAME, HEADER_VALUE, HOP_BY_HOP, KIB, shortened, withoutHeaders } from "../../base/mod.ts";
+import type { ResponseHead } from "../proxy_protocol/mod.ts";
 import { LENGTH } from "./request.ts";
 
 /** The longest head of a response, and the longest line between chunks. */

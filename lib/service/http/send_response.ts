@@ -1,6 +1,7 @@
 import { estimateShallowMemoryUsageOf } from "bun:jsc";
 import { isUtf8 } from "node:buffer";
-import { headerOf, HOP_BY_HOP, type RequestHead } from "../proxy_protocol/mod.ts";
+import type { RequestHead } from "../proxy_protocol/mod.ts";
+import { headerOf, HOP_BY_HOP } from "../../base/mod.ts";
 import { filePart } from "./byte_range.ts";
 import { NO_BYTES, type Reply } from "./reply.ts";
 

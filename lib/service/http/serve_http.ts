@@ -1,6 +1,7 @@
 import { counted, LineQuota, MINUTE } from "../../base/mod.ts";
 import { type Handler, markHealthCheck } from "../../rpc/mod.ts";
-import { type HttpSettings, PROXY_METHODS, type RequestHead, type SocketMessage } from "../proxy_protocol/mod.ts";
+import { PROXY_METHODS, type RequestHead, type SocketMessage } from "../proxy_protocol/mod.ts";
+import type { HttpSettings } from "../http_settings/mod.ts";
 import { FetchSource } from "./fetch_source.ts";
 import { checkHealth } from "./health_check.ts";
 import { programSource } from "./program_source.ts";

@@ -1,7 +1,7 @@
 import { createReadStream, realpathSync } from "node:fs";
-import { CellError, KIB, MIB, orElse, tolerating } from "../../base/mod.ts";
+import { CellError, headerOf, KIB, MIB, orElse, tolerating } from "../../base/mod.ts";
 import { HashedAssets, keptPackagesIn, mayBeHashed } from "../assets/mod.ts";
-import { headerOf, type RequestHead } from "../proxy_protocol/mod.ts";
+import type { RequestHead } from "../proxy_protocol/mod.ts";
 import { filePart } from "./byte_range.ts";
 import type { Reply } from "./reply.ts";
 import { describeRequest } from "./request.ts";

@@ -1,4 +1,5 @@
-import { headerOf, type RequestHead, type ResponsePart } from "../proxy_protocol/mod.ts";
+import type { RequestHead, ResponsePart } from "../proxy_protocol/mod.ts";
+import { headerOf } from "../../base/mod.ts";
 import { NO_BYTES, Reply } from "./reply.ts";
 import type { Source } from "./request.ts";
 import type { StaticFiles } from "./static_files.ts";

@@ -1,5 +1,5 @@
-import { CellError, SECOND } from "../../base/mod.ts";
-import { headerOf, type RequestHead, type SocketMessage, withoutHeaders } from "../proxy_protocol/mod.ts";
+import { CellError, headerOf, SECOND, withoutHeaders } from "../../base/mod.ts";
+import type { RequestHead, SocketMessage } from "../proxy_protocol/mod.ts";
 import type { Connection, ConnectionUser } from "./connection.ts";
 import { Exchange, type ExchangeOwner } from "./exchange.ts";
 import { NO_BYTES, type Reply } from "./reply.ts";

@@ -3,7 +3,8 @@ import { answerWithin, CellError, holdsWithin, MS, plainVariables, SECOND, toCel
 import type { TreeWatcher } from "../../host/sys/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
-import { type HttpSettings, programEvents, type ProgramSettings } from "../proxy_protocol/mod.ts";
+import { programEvents, type ProgramSettings } from "../proxy_protocol/mod.ts";
+import type { HttpSettings } from "../http_settings/mod.ts";
 import { type ChildOptions, ChildProgram } from "./child_program.ts";
 import { withPlaceholders } from "./command_line.ts";
 import { lockDataFolder } from "./data_lock.ts";

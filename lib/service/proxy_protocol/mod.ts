@@ -12,7 +12,6 @@
  * - One method for all requests: a call with a stream parameter cannot be repeated, and `idempotent` belongs to a method.
  */
 export type {
-  HttpSettings,
   ImageSettings,
   PortTable,
   ProgramSettings,
@@ -35,4 +34,3 @@ export { EXPOSED_PORTS_MAX, OUT_MS_MAX, type ProgramReport, programReportIn } fr
 export { programEvents, programSchema } from "./program_schema.ts";
 export { failureIn, withFailure } from "./failure_header.ts";
 export { PASSWORD_CHALLENGE, PASSWORD_HEADER, withProof } from "./password_header.ts";
-export * from "./header_list.ts";

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { finishSchema, type Schema } from "../../schema/mod.ts";
-import { type HttpSettings, PROXY_METHODS, withoutProxyMethods, withProxyMethods } from "./mod.ts";
+import { PROXY_METHODS, withoutProxyMethods, withProxyMethods } from "./mod.ts";
+import type { HttpSettings } from "../http_settings/mod.ts";
 
 const HTTP: HttpSettings = { hosts: [], path: "/", spa: false };
 const schemaWith = (name: string): Schema =>

@@ -1,30 +1,8 @@
 import { KIB } from "../../base/mod.ts";
+import type { HttpSettings } from "../http_settings/mod.ts";
 
 /** The maximum size of `[cell.http] error_page`. */
 export const ERROR_PAGE_BYTES_MAX: number = 256 * KIB;
-
-/** `[cell.http]` of a `cell.toml`. */
-export interface HttpSettings {
-  /** The published host names, in lower-case ASCII. A name may begin with "*.". */
-  readonly hosts: readonly string[];
-  /** The host names that redirect to the first of `hosts`. */
-  readonly redirectFrom?: readonly string[];
-  /** The name of the secret that visitors need. */
-  readonly password?: string;
-  /** The path of the page for a gateway's own 502 and 503. */
-  readonly errorPage?: string;
-  /** The prefix of the paths that belong to the service: "/", or a path without a slash at its end. */
-  readonly path: string;
-  /** The path of the health check. Without it, any answer below 500 to `GET path` passes. */
-  readonly health?: string;
-  /** The folder of static files, relative to the service's folder. */
-  readonly static?: string;
-  readonly spa: boolean;
-  /** Whether a visitor stays with one instance. */
-  readonly sticky?: boolean;
-  /** The path below which the typed methods answer. */
-  readonly methods?: string;
-}
 
 /** The keys of a `cell.toml` that concern an image. In a manifest, `volumes` and `port` include the image's defaults. */
 export interface ImageSettings {

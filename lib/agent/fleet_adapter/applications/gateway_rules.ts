@@ -6,6 +6,7 @@ import { errorPageFile } from "../../../host/home/mod.ts";
 import { replaceFile } from "../../../host/sys/mod.ts";
 import { sha256Of } from "../../../package/mod.ts";
 import type { SiteRules } from "../../../service/agent_api/mod.ts";
+import { settingsForGateways } from "../../../service/http_settings/mod.ts";
 
 /** All pages reach a gateway in one message. The sites beyond this total get the plain text. */
 const PAGES_BYTES_MAX = 8 * MIB;
@@ -30,6 +31,8 @@ interface PageCopy {
 /** Turns the nodes' statements into the rules for this node's gateways, and keeps a copy of each error page on disk. */
 export class GatewayRules {
   readonly #copies = new Map<string, PageCopy>();
+  /** The `SiteRules.settings` that `of` has last returned, by service. */
+  #settings = new Map<string, string>();
 
   constructor(private readonly options: GatewayRulesOptions) {}
 
@@ -40,8 +43,10 @@ export class GatewayRules {
       this.#copies.delete(service);
       rmSync(errorPageFile(service), { force: true });
     }
+    const byService = [...Map.groupBy(statements, ({ service }) => service)];
+    this.#settings = new Map(byService.map(([service, all]) => [service, this.#settingsOf(service, all)]));
     let pagesBytes = 0;
-    return [...Map.groupBy(statements, ({ service }) => service)].map(([service, all]) => {
+    return byService.map(([service, all]) => {
       const { pageSha256, redirectFrom, redirectTo } = all.at(-1)!;
       const errorPage = pageSha256 ? this.#pageOf(all.filter((one) => one.pageSha256 === pageSha256)) : undefined;
       pagesBytes += errorPage?.length ?? 0;
@@ -50,9 +55,16 @@ export class GatewayRules {
         hasPassword: all.some(({ hasPassword }) => hasPassword),
         redirectFrom: [...redirectFrom],
         redirectTo,
+        settings: this.#settings.get(service)!,
         ...errorPage && pagesBytes <= PAGES_BYTES_MAX && { errorPage },
       };
     });
+  }
+
+  /** While the last statement's settings are on their way, the site keeps its previous ones. */
+  #settingsOf(service: string, statements: readonly SiteStatement[]): string {
+    const previous = statements.at(-1)!.settings === null ? this.#settings.get(service) : undefined;
+    return previous ?? JSON.stringify(settingsForGateways(statements.map(({ settings }) => settings ?? {})));
   }
 
   /** Returns the page that `sources` name, or the service's previous page until that one has arrived. */

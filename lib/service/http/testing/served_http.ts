@@ -5,7 +5,6 @@ import { createClient, createServer, type RpcClient, type RpcServer } from "../.
 import { takeLinks } from "../../../rpc/testing/test_transports.ts";
 import { finishSchema, type Schema } from "../../../schema/mod.ts";
 import {
-  type HttpSettings,
   PROXY_METHODS,
   type RequestHead,
   type ResponsePart,
@@ -13,6 +12,7 @@ import {
   type SocketPart,
   withProxyMethods,
 } from "../../proxy_protocol/mod.ts";
+import type { HttpSettings } from "../../http_settings/mod.ts";
 import type { PasswordGuard } from "../password_guard.ts";
 import { type HttpOptions, type HttpService, serveHttp } from "../serve_http.ts";
 

@@ -1,4 +1,4 @@
-/** The headers of a `RequestHead` or `ResponseHead`: alternating lower-case names and values. */
+/** HTTP headers as calls carry them: a list of alternating lower-case names and values. */
 
 /** The hop-by-hop headers, which apply to one connection only (RFC 9110, 7.6.1). */
 export const HOP_BY_HOP: ReadonlySet<string> = new Set([

@@ -1,0 +1,52 @@
+import { BOOLEAN, cellKey, type Values, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
+import { HOSTS, INNER_PATH, PATH_PREFIX, REQUEST_TARGET, SECRET_NAME } from "./value_types.ts";
+
+/** The keys of `[cell.http]`. They are a group of `CELL_KEYS`. */
+export const HTTP_KEYS = {
+  hosts: cellKey("cell.http.hosts", "0.2.0", HOSTS, {
+    default: [],
+    doc: "The host names under which gateways [publish the service](../services/http.md). One may begin with `*.`.",
+  }),
+  redirectFrom: cellKey("cell.http.redirect_from", "0.3.0", HOSTS, {
+    doc: "Host names that [redirect](../services/sites.md#redirects) to the first name in `hosts`.",
+  }),
+  password: cellKey("cell.http.password", "0.3.0", {
+    ...SECRET_NAME,
+    expected: 'the name of a secret, such as "SITE_PASSWORD"',
+  }, {
+    doc: "The name of the secret that visitors need as their [password](../services/sites.md#a-password).",
+  }),
+  errorPage: cellKey("cell.http.error_page", "0.3.0", INNER_PATH, {
+    doc: "An HTML file that gateways show [while the service cannot answer](../services/sites.md#an-error-page).",
+  }),
+  path: cellKey("cell.http.path", "0.2.0", PATH_PREFIX, {
+    default: "/",
+    doc: "The prefix of the service's paths at its hosts. The longest prefix wins. The program sees the whole path.",
+  }),
+  health: cellKey("cell.http.health", "0.2.0", REQUEST_TARGET, {
+    unset: "any answer below 500 at `path`",
+    doc: "The path of the health check. It has to answer with a status below 400.",
+  }),
+  static: cellKey("cell.http.static", "0.2.0", INNER_PATH, {
+    doc: "A folder of static files. A request that matches a file does not reach the program.",
+  }),
+  spa: cellKey("cell.http.spa", "0.2.0", BOOLEAN, {
+    default: false,
+    doc: "Whether `index.html` answers for pages that have no file.",
+  }),
+  sticky: cellKey("cell.http.sticky", { true: "0.3.0" }, BOOLEAN, {
+    unset: "`false`",
+    doc: "Whether a cookie keeps each visitor with one instance.",
+  }),
+  methods: cellKey("cell.http.methods", "0.2.0", PATH_PREFIX, {
+    doc: "The path below which browsers call the typed methods.",
+  }),
+};
+
+/** The parsed `[cell.http]`. */
+export type HttpSettings = Readonly<Values<typeof HTTP_KEYS>>;
+
+/** Parses the keys of `[cell.http]` among written settings. It ignores those that only a later version knows. */
+export function httpSettings(written: WrittenSettings | undefined): HttpSettings {
+  return valuesOrDefaults(HTTP_KEYS, written);
+}
