@@ -31,6 +31,7 @@ import { ProxyCall } from "./proxy_call.ts";
 import { mayHaveBody, requestHead } from "./request_head.ts";
 import { RequestUpload } from "./request_upload.ts";
 import { withProgramTags } from "./response_compression.ts";
+import { withSiteHeaders } from "./site_headers.ts";
 import { rememberInstance } from "./sticky_cookie.ts";
 import { TrustedProxies } from "./trusted_proxies.ts";
 import { type Visit, visitOf } from "./visit.ts";
@@ -106,13 +107,13 @@ export class HttpProxy {
     return requestHead(request, target, peer, this.#proxies, requestIdOf(request));
   }
 
-  /** Returns the response with the request's id, and logs and traces a 5xx that Cell has made. */
+  /** Returns the response with the request's id and the site's headers, and logs and traces a 5xx that Cell has made. */
   finish(request: Request, response: Response, site?: Partial<Pick<Site, "service" | "settings">>): Response {
     const service = site?.service ?? this.options.name;
     const { status } = response;
     const id = requestIdOf(request);
     response.headers.set(REQUEST_ID_HEADER, id);
-    if (status < 400) return response;
+    if (status < 400) return withSiteHeaders(response, site?.settings);
     const reason = reasonFor(response);
     if (status >= 500 && reason !== undefined) {
       // The error of a typed call is an ordinary answer, which its client can handle.
@@ -120,7 +121,7 @@ export class HttpProxy {
       this.#failures.add(request, service, reason, status, isTyped ? "info" : "warn");
       this.options.recorder.recordFailure(request, service, status);
     }
-    return withIdOnPage(response, request, id);
+    return withSiteHeaders(withIdOnPage(response, request, id), site?.settings);
   }
 
   /** Forwards a request and returns the response, or undefined after a WebSocket upgrade. Never throws. */
@@ -251,6 +252,7 @@ export class HttpProxy {
       for (const name of ["sec-websocket-accept", "sec-websocket-extensions", "content-length"]) headers.delete(name);
       headers.set(REQUEST_ID_HEADER, requestIdOf(request));
       rememberInstance(asked, asked.affinity, { headers });
+      withSiteHeaders({ status: UPGRADED, headers }, asked.site.settings);
       // Remove the client's list of WebSocket subprotocols. Otherwise the runtime would accept the first of them if the
       // service has chosen none.
       request.headers.delete("sec-websocket-protocol");

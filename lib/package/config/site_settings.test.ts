@@ -28,3 +28,22 @@ test("a stage inherits the password, and cannot have production's redirects", ()
   const overrides = { http: { hosts: ["b.example"] } };
   expect(() => parseServiceConfig("cell.toml", text, { ...stage, overrides })).toThrow("belongs to production");
 });
+
+test.each([
+  ['X-A = "a\\r\\nSet-Cookie: b"', "one line of ASCII"],
+  ['X-A = """\na\n"""', "one line of ASCII"],
+  ['X-A = "\\u0000"', "one line of ASCII"],
+  ['X-A = "\\u010d\\u010a"', "one line of ASCII"],
+  ["X-A = false", '"" to remove'],
+  ['X-A = ["a"]', "found a list"],
+  ['"X-A: b\\r\\nX-B" = "c"', "the name of a header"],
+  ['"X-A:" = "b"', "without a colon"],
+  ['"" = "b"', "the name of a header"],
+  ['"\\u212Aeep" = "b"', "the name of a header"],
+  ['X-A = "a"\nx-a = "b"', "twice"],
+  [`X-A = "${"a".repeat(4096)}"`, "at most 4096 bytes"],
+  ...["Content-Length", "TRANSFER-ENCODING", "connection", "Upgrade", "Content-Encoding", "Sec-WebSocket-Accept"]
+    .map((name) => [`${name} = ""`, "frames the message"]),
+])("the header %j is refused", (text, why) => {
+  expect(() => parseServiceConfig("cell.toml", `[cell.http.headers]\n${text}`)).toThrow(why);
+});

@@ -1,5 +1,6 @@
 import { BOOLEAN, cellKey, type Values, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
 import { HOSTS, INNER_PATH, PATH_PREFIX, REQUEST_TARGET, SECRET_NAME } from "./value_types.ts";
+import { HEADER_TABLE } from "./header_table.ts";
 
 /** The keys of `[cell.http]`. They are a group of `CELL_KEYS`. */
 export const HTTP_KEYS = {
@@ -15,6 +16,9 @@ export const HTTP_KEYS = {
     expected: 'the name of a secret, such as "SITE_PASSWORD"',
   }, {
     doc: "The name of the secret that visitors need as their [password](../services/sites.md#a-password).",
+  }),
+  headers: cellKey("cell.http.headers", "0.4.0", HEADER_TABLE, {
+    doc: 'The [headers](../services/sites.md#headers) that gateways set on each answer. `""` removes a header.',
   }),
   errorPage: cellKey("cell.http.error_page", "0.3.0", INNER_PATH, {
     doc: "An HTML file that gateways show [while the service cannot answer](../services/sites.md#an-error-page).",

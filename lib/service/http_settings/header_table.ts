@@ -1,0 +1,40 @@
+import { HEADER_NAME, HOP_BY_HOP, KIB } from "../../base/mod.ts";
+import { EntryError, isTable, showValue, type ValueType } from "../../host/toml/mod.ts";
+
+/** The maximum size of all names and values. Every node stores them, and proxies in front refuse longer heads. */
+const HEADERS_BYTES_MAX = 4 * KIB;
+/** Matches the headers, besides the hop-by-hop ones, that say where a body ends and how to read it. */
+const FRAMING = /^(?:content-(?:length|encoding|range)|trailer|sec-websocket-.*)$/;
+
+/** The value type of `[cell.http] headers`. The names are in lower case. */
+export const HEADER_TABLE: ValueType<{ readonly [name: string]: string }> = {
+  expected: `a table such as { "X-Frame-Options" = "DENY" }, of at most ${HEADERS_BYTES_MAX} bytes`,
+  read(table) {
+    if (!isTable(table)) return undefined;
+    const headers = new Map<string, string>();
+    for (const [written, value] of Object.entries(table)) {
+      const name = headerName(written);
+      if (headers.has(name)) throw new EntryError(written, "the table has this header twice");
+      headers.set(name, headerValue(written, value));
+    }
+    return [...headers].flat().join("").length <= HEADERS_BYTES_MAX ? Object.fromEntries(headers) : undefined;
+  },
+};
+
+function headerName(written: string): string {
+  // Change only ASCII letters, because `toLowerCase` turns the Kelvin sign into a "k".
+  const name = written.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+  if (!HEADER_NAME.test(name)) {
+    throw new EntryError(written, "expected the name of a header, such as X-Frame-Options, without a colon or spaces");
+  }
+  if (HOP_BY_HOP.has(name) || FRAMING.test(name)) {
+    throw new EntryError(written, "this header frames the message, so only the program and the gateway may set it");
+  }
+  return name;
+}
+
+function headerValue(name: string, value: unknown): string {
+  const text = typeof value === "number" || value === true ? String(value) : value;
+  if (typeof text === "string" && /^[\t -~]*$/.test(text)) return text.trim();
+  throw new EntryError(name, `expected one line of ASCII text, or "" to remove the header, found ${showValue(value)}`);
+}
