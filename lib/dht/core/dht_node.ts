@@ -5,9 +5,10 @@ import { type Address, type Family, mayTell, portOf, scopeOf } from "./compact_a
 import { DhtCounters } from "./dht_counters.ts";
 import type { Cryptography } from "./dht_item.ts";
 import { addressGroupOf, DEFAULTS, type DhtOptions, isLimited, K, type Limited, senderOf } from "./dht_options.ts";
+import type { OwnNode } from "./own_node.ts";
 import type { Id } from "./xor_distance.ts";
 import { ItemStore } from "./item_store.ts";
-import { IterativeLookup, type LookupHost, type LookupRequest } from "./iterative_lookup.ts";
+import { IterativeLookup, type LookupRequest } from "./iterative_lookup.ts";
 import {
   type Contact,
   decodeKrpc,
@@ -21,7 +22,7 @@ import {
 } from "./krpc.ts";
 import { PendingQueries, type QueryListener } from "./pending_queries.ts";
 import { PeerStore } from "./peer_store.ts";
-import { QueryServer, type ServerHost } from "./query_server.ts";
+import { QueryServer } from "./query_server.ts";
 import { Republisher } from "./republisher.ts";
 import { RoutingTable } from "./routing_table.ts";
 import { isSecureId, secureId } from "./secure_node_id.ts";
@@ -47,7 +48,7 @@ export interface DhtWorld {
  * One node of the DHT, at one socket. Its driver calls `receive` for each packet, and `tick` at `nextAtMs`. Callbacks run
  * inside those calls, or at once if there is nobody to ask.
  */
-export class DhtNode implements LookupHost, ServerHost {
+export class DhtNode implements OwnNode {
   readonly family: Family;
   readonly cryptography: Cryptography;
   readonly limited: Limited;

@@ -1,8 +1,8 @@
 import type { Binary } from "./binary_string.ts";
 import { type Address, ADDRESS_BYTES, mayTell } from "./compact_address.ts";
 import { isSameItem, isSigned, type Item, itemIn, targetOf, VALUE_BYTES_MAX } from "./dht_item.ts";
-import type { DhtNode } from "./dht_node.ts";
 import { K } from "./dht_options.ts";
+import type { OwnNode } from "./own_node.ts";
 import type { Id } from "./xor_distance.ts";
 import type { LookupEvent, LookupResult } from "./iterative_lookup.ts";
 
@@ -50,7 +50,7 @@ export function isNewer(one: Item, other: Item | undefined): boolean {
 
 /** Looks for an item, in the node's own store too. Forged items are ignored. */
 export function findItem(
-  node: DhtNode,
+  node: OwnNode,
   request: ItemRequest,
   nowMs: number,
   onDone: (found: ItemResult) => void,
@@ -96,7 +96,7 @@ export function findItem(
 }
 
 /** Looks for the peers of an info-hash, in the node's own store too. */
-export function findPeers(node: DhtNode, target: Id, nowMs: number, onDone: (found: PeersResult) => void): void {
+export function findPeers(node: OwnNode, target: Id, nowMs: number, onDone: (found: PeersResult) => void): void {
   const peers = new Set(node.peers.peers(target, FOUND_PEERS_MAX, nowMs));
   node.lookup({
     method: "get_peers",

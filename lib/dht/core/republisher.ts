@@ -2,8 +2,8 @@ import { MINUTE } from "../../base/mod.ts";
 import type { Binary } from "./binary_string.ts";
 import { ipOf } from "./compact_address.ts";
 import { isSameItem, type Item, saltOf, targetOf } from "./dht_item.ts";
-import type { DhtNode } from "./dht_node.ts";
 import { ITEM_LIFETIME_MS, K } from "./dht_options.ts";
+import type { OwnNode } from "./own_node.ts";
 import type { Id } from "./xor_distance.ts";
 import { findItem, findPeers, isNewer, type ItemResult } from "./item_and_peer_search.ts";
 import { announcePeer, putItem, storingNodesOf } from "./send_put_and_announce.ts";
@@ -50,7 +50,7 @@ export class Republisher {
   readonly #jobs = new Map<string, RepublishJob[]>();
   #running = 0;
 
-  constructor(private readonly node: DhtNode) {}
+  constructor(private readonly node: OwnNode) {}
 
   /**
    * Sets the entries to republish under `name`, replacing earlier entries. `copies` is the number of copies just

@@ -1,7 +1,7 @@
 import { ipOf, withPort } from "./compact_address.ts";
 import { type Item, itemFields } from "./dht_item.ts";
-import type { DhtNode } from "./dht_node.ts";
 import { K } from "./dht_options.ts";
+import type { OwnNode } from "./own_node.ts";
 import { compareDistance } from "./xor_distance.ts";
 import type { ItemResult } from "./item_and_peer_search.ts";
 import type { LookupResult, Responder } from "./iterative_lookup.ts";
@@ -22,7 +22,7 @@ type OnWritten = (written: WriteResult) => void;
  * have.
  */
 export function putItem(
-  node: DhtNode,
+  node: OwnNode,
   found: ItemResult,
   { item, cas }: { readonly item: Item; readonly cas?: number | bigint | undefined },
   nowMs: number,
@@ -45,7 +45,7 @@ export function putItem(
 }
 
 /** Announces this machine at the nodes that a search for peers has found. Port 0 stands for the node's own. */
-export function announcePeer(node: DhtNode, found: LookupResult, port: number, nowMs: number, onDone: OnWritten): void {
+export function announcePeer(node: OwnNode, found: LookupResult, port: number, nowMs: number, onDone: OnWritten): void {
   const { others, isStoringNode } = storingNodesOf(node, found);
   const peer = isStoringNode && node.address !== undefined
     ? port === 0 ? node.address : withPort(ipOf(node.address), port)
@@ -59,7 +59,7 @@ export function announcePeer(node: DhtNode, found: LookupResult, port: number, n
 
 /** Returns the nodes that should store a target. This node replaces the farthest of them if it is nearer. */
 export function storingNodesOf(
-  node: DhtNode,
+  node: OwnNode,
   { target, closest }: LookupResult,
 ): { others: Responder[]; isStoringNode: boolean } {
   const isFull = closest.length >= K;
@@ -74,7 +74,7 @@ interface Write {
 }
 
 /** Sends a write to the nodes `to`. Waits for slow nodes only while no node has answered. */
-function write(node: DhtNode, to: readonly Responder[], what: Write, own: WriteResult, onDone: OnWritten): void {
+function write(node: OwnNode, to: readonly Responder[], what: Write, own: WriteResult, onDone: OnWritten): void {
   const result = { copies: own.copies, refusals: [...own.refusals] };
   const open = new Set(to);
   const prompt = new Set(to);

@@ -2,7 +2,7 @@ import { MINUTE, SECOND, TokenBucket } from "../../base/mod.ts";
 import type { Binary } from "./binary_string.ts";
 import { type Address, familyOf, mayTell } from "./compact_address.ts";
 import { ANSWER_NODES, isLimited, K, senderOf } from "./dht_options.ts";
-import type { DhtNode } from "./dht_node.ts";
+import type { OwnNode } from "./own_node.ts";
 import { randomIdSharing, sharedBits } from "./xor_distance.ts";
 import { type Contact, contactsIn, type Reply } from "./krpc.ts";
 
@@ -44,7 +44,7 @@ export class TableRefresher {
   #refreshAtMs: number | undefined;
   #refreshMs = REFRESH_MS;
 
-  constructor(private readonly node: DhtNode, nowMs: number) {
+  constructor(private readonly node: OwnNode, nowMs: number) {
     this.#pingBacks = new TokenBucket(PING_BACKS_PER_SECOND, PING_BACKS_BURST, nowMs);
   }
 

@@ -2,7 +2,7 @@ import { answerWithin, type CellError, SECOND } from "../../base/mod.ts";
 import { DEMANDS_MAX, LOCAL } from "../core/mod.ts";
 import { type Questions, requireAnswer } from "../peers/mod.ts";
 import type { StoredTotals } from "../storage/mod.ts";
-import type { EventHub } from "./event_hub.ts";
+import type { HubParts } from "./hub_parts.ts";
 
 /**
  * The interval at which this node reports its event backlog to other nodes while events are being processed. It equals
@@ -33,7 +33,7 @@ export class BacklogReporter {
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(private readonly hub: EventHub) {}
+  constructor(private readonly hub: HubParts) {}
 
   /** Schedules a report. Call it when this node's events or the members may have changed. */
   schedule(): void {

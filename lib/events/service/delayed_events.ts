@@ -14,7 +14,8 @@ import {
   type DelayedRow,
   type Superseded,
 } from "../storage/mod.ts";
-import type { EventHub } from "./event_hub.ts";
+import type { BacklogReporter } from "./backlog_reporter.ts";
+import type { HubParts } from "./hub_parts.ts";
 
 /** The retry delay for due events that the node could not accept. */
 const AGAIN_MS = 1 * SECOND;
@@ -51,7 +52,7 @@ export class DelayedEvents {
   #lastProblem = "";
 
   constructor(
-    private readonly hub: EventHub,
+    private readonly hub: HubParts & { readonly reporter: BacklogReporter },
     private readonly cluster: EventCluster,
     private readonly log: (line: string) => void,
   ) {}

@@ -4,7 +4,9 @@ import type { EventTotals, HandOverResult } from "../../service/agent_api/mod.ts
 import { type Job, LOCAL } from "../core/mod.ts";
 import { type MovedEvent, type Questions, requireAnswer } from "../peers/mod.ts";
 import { PAGE_BYTES_MAX, PAGE_ROWS_MAX } from "../storage/mod.ts";
-import type { EventHub } from "./event_hub.ts";
+import type { BacklogReporter } from "./backlog_reporter.ts";
+import type { DelayedEvents } from "./delayed_events.ts";
+import type { HubParts } from "./hub_parts.ts";
 
 /**
  * A hand-over waits for a running event until its handler's timeout plus this margin. Then the event moves anyway, and
@@ -27,6 +29,8 @@ export interface HandOverPorts {
   /** Whether a service is a kept service, which the cluster places itself and so can start on another node. */
   isKept(service: string): boolean;
 }
+
+type HandOverHub = HubParts & { readonly reporter: BacklogReporter; readonly delayed: DelayedEvents };
 
 /**
  * Moves this node's waiting events, delayed events and dead letters to the `EventAdopter` of one other node.
@@ -51,7 +55,7 @@ export class EventHandOver {
    */
   #epoch = crypto.randomUUID();
 
-  constructor(private readonly hub: EventHub, private readonly ports: HandOverPorts) {}
+  constructor(private readonly hub: HandOverHub, private readonly ports: HandOverPorts) {}
 
   /** Starts a hand-over, or joins the one in progress. Throws if this node's events cannot be read. */
   run(): Promise<HandOverResult> {

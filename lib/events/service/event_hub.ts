@@ -11,6 +11,7 @@ import { EventHandOver, type HandOverPorts } from "./event_hand_over.ts";
 import { CpuMemoryMeter } from "./cpu_memory_meter.ts";
 import { HandlerConnectionPool, type InstanceSupervisor, type LocalParty } from "../instances/mod.ts";
 import { type EventCluster, HandlerSyncer, PeerChannels } from "../peers/mod.ts";
+import type { HubParts } from "./hub_parts.ts";
 
 /** How long `cell run` processes have to register their event declarations again after the agent restarts. */
 const OFFER_AGAIN_MS = 5 * SECOND;
@@ -32,7 +33,7 @@ export interface EventHubOptions extends InstanceSupervisor, HandOverPorts {
 }
 
 /** Connects the core to the clock, the disk, the instances of this node and the other nodes. */
-export class EventHub {
+export class EventHub implements HubParts {
   readonly store: EventStore;
   readonly syncer: HandlerSyncer;
   readonly channels: PeerChannels;
@@ -61,14 +62,12 @@ export class EventHub {
     this.channels = new PeerChannels({ link: () => this.syncer.link, tell, log });
     this.delayed = new DelayedEvents(this, cluster, log);
     this.schedules = new Scheduler({
-      ...{
-        self: options.nodeId,
-        path: join(folder, "schedules"),
-        cluster,
-        syncer: this.syncer,
-        store: this.store,
-        log,
-      },
+      self: options.nodeId,
+      path: join(folder, "schedules"),
+      cluster,
+      syncer: this.syncer,
+      store: this.store,
+      log,
       // Search the jobs too, because `EventCore.has` does not find retried dead letters.
       has: (id) => this.#core.has(id) || [...this.#core.jobs()].some(({ event }) => event.id === id),
       pidOf: (instance) => this.#handlers.pidOf(instance),
@@ -96,7 +95,7 @@ export class EventHub {
     return hub;
   }
 
-  get core(): Pick<EventCore, "counts" | "demand" | "has" | "jobs" | "queuedHandlers"> {
+  get core(): HubParts["core"] {
     return this.#core;
   }
 

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { CellError, SECOND } from "../../base/mod.ts";
-import { dialQuic, type DialQuicOptions, HANDSHAKES_MAX } from "./dial_quic.ts";
+import { dialQuic, HANDSHAKES_MAX } from "./dial_quic.ts";
+import type { DialQuicOptions } from "./outbound_handshake.ts";
 import type { QuicSession } from "./runtime_bindings.ts";
 
 /** Dials with sessions that end as they are told to, one after the other; gives the error and how many there were. */

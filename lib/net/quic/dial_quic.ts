@@ -1,9 +1,7 @@
 import { isIPv6 } from "node:net";
 import { ANY_HOSTS, CellError, formatAddress, toCellError } from "../../base/mod.ts";
-import type { Trust } from "../identity/mod.ts";
-import type { CredentialsSource, DialTlsOptions } from "../tls/mod.ts";
 import { resolveHost } from "./address.ts";
-import { OutboundHandshake } from "./outbound_handshake.ts";
+import { type DialQuicOptions, OutboundHandshake } from "./outbound_handshake.ts";
 import { withDialEndpoint } from "./dial_endpoint.ts";
 import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
 import type { QuicLink } from "./quic_link.ts";
@@ -16,21 +14,6 @@ import { checkRoute } from "./route_check.ts";
  * way if the process is paused for a second, as on an overloaded machine.
  */
 export const HANDSHAKES_MAX = 3;
-
-/** The instance to connect to, and how. */
-export interface DialQuicOptions extends Pick<DialTlsOptions, "host" | "port" | "expect" | "signal"> {
-  readonly credentials: CredentialsSource;
-  readonly trust: Trust;
-  /**
-   * The address at which this node listens. Unless that is a wildcard, the socket is bound only to the address that
-   * leads to `host`. A wildcard lets the connection survive a change of address. @default "::"
-   */
-  readonly ownHost?: string;
-  /** The timeout for the name lookup, the handshake and the introductions together. @default options.handshakeMs */
-  readonly timeoutMs?: number;
-  /** Overrides of the QUIC timeouts and limits. @default DEFAULT_QUIC_OPTIONS */
-  readonly options?: Partial<QuicOptions>;
-}
 
 /**
  * Connects to an instance over QUIC, and resolves when both sides are authenticated. Throws UNAUTHENTICATED if either

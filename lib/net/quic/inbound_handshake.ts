@@ -1,10 +1,11 @@
 import { CellError, toCellError } from "../../base/mod.ts";
-import { PROOF_BYTES_MAX, verifyProof } from "../identity/mod.ts";
+import { PROOF_BYTES_MAX, type Trust, verifyProof } from "../identity/mod.ts";
+import type { CredentialsSource } from "../tls/mod.ts";
 import { describeAddress } from "./address.ts";
 import { CloseCode, errorCodeOf, isApplicationError } from "./close_codes.ts";
+import type { QuicOptions } from "./quic_options.ts";
 import { endorse } from "./renewed_certificate_endorsement.ts";
 import { encodeIntroduction, IntroductionKind, IntroductionReader } from "./identity_introduction.ts";
-import type { ListenerContext } from "./listen_quic.ts";
 import { peerOf, QuicLink } from "./quic_link.ts";
 import { QuicByteStream, type QuicStreamOwner } from "./quic_stream.ts";
 import type { QuicHandshake, QuicSession, QuicStream } from "./runtime_bindings.ts";
@@ -30,6 +31,18 @@ const UNKNOWN_ADDRESS = "an unknown address";
 /** The streams that a client opens (RFC 9000, section 2.1). */
 const FRAMES_ID = 0n;
 const GRANTS_ID = 4n;
+
+/** The parts of the listener that an `InboundHandshake` uses. */
+export interface ListenerContext {
+  /** DER of the certificate that the handshake shows: the one that was current when listening began. */
+  readonly shownCertificate: Uint8Array;
+  readonly credentials: CredentialsSource;
+  readonly trust: Trust;
+  readonly options: QuicOptions;
+  onLink(link: QuicLink): void;
+  /** Called once for each handshake: without `error` if the client is admitted, and with it if refused. */
+  onDecided(handshake: InboundHandshake, error: CellError | undefined): void;
+}
 
 /**
  * The server side of a new connection. The client has a limited time to authenticate, and then the connection becomes a

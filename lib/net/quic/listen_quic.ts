@@ -5,7 +5,7 @@ import { ignoreDatagramErrors, shareDatagramPort } from "../../host/sys/mod.ts";
 import { FloodGate } from "./flood_gate.ts";
 import { type CredentialsSource, type ListenTlsOptions, portsOf, type TlsListener } from "../tls/mod.ts";
 import { SecondAddressSockets } from "../udp/mod.ts";
-import { InboundHandshake } from "./inbound_handshake.ts";
+import { InboundHandshake, type ListenerContext } from "./inbound_handshake.ts";
 import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
 import type { QuicLink } from "./quic_link.ts";
 import { describeAddress } from "./address.ts";
@@ -33,18 +33,6 @@ export interface ListenQuicOptions extends Pick<ListenTlsOptions, "port" | "cred
 
 /** A port that accepts connections. */
 export type QuicListener = Omit<TlsListener, "closeWhere">;
-
-/** The parts of the listener that an `InboundHandshake` uses. */
-export interface ListenerContext {
-  /** DER of the certificate that the handshake shows: the one that was current when listening began. */
-  readonly shownCertificate: Uint8Array;
-  readonly credentials: CredentialsSource;
-  readonly trust: Trust;
-  readonly options: QuicOptions;
-  onLink(link: QuicLink): void;
-  /** Called once for each handshake: without `error` if the client is admitted, and with it if refused. */
-  onDecided(handshake: InboundHandshake, error: CellError | undefined): void;
-}
 
 /**
  * Listens for instances of the cluster (QUIC, TLS 1.3, both sides show certificates). Throws INVALID_ARGUMENT for a host

@@ -74,7 +74,8 @@
  * in every error of `dialQuic`. A window bounds the bytes buffered for a peer or for a paused reader. Every connection
  * attempt ends within its timeout.
  */
-export { dialQuic, type DialQuicOptions } from "./dial_quic.ts";
+export { dialQuic } from "./dial_quic.ts";
+export type { DialQuicOptions } from "./outbound_handshake.ts";
 export { listenQuic, type ListenQuicOptions, type QuicListener } from "./listen_quic.ts";
 export { DEFAULT_QUIC_OPTIONS } from "./quic_options.ts";
 export { closeQuicLinks, closeQuicLinksOf, type QuicLink } from "./quic_link.ts";

@@ -5,12 +5,12 @@ import {
   type Credentials,
   proveIdentity,
   readCertificate,
+  type Trust,
   type VerifiedIdentity,
   verifyIdentity,
 } from "../identity/mod.ts";
-import type { Expected } from "../tls/mod.ts";
+import type { CredentialsSource, DialTlsOptions, Expected } from "../tls/mod.ts";
 import { CloseCode, errorCodeOf, isApplicationError } from "./close_codes.ts";
-import type { DialQuicOptions } from "./dial_quic.ts";
 import { verifyEndorsement } from "./renewed_certificate_endorsement.ts";
 import {
   encodeIntroduction,
@@ -25,6 +25,21 @@ import type { QuicSession } from "./runtime_bindings.ts";
 
 /** The first transport error code that represents a TLS alert (RFC 9001, section 4.8). */
 const CRYPTO_ERROR = 0x100;
+
+/** The instance to connect to, and how. */
+export interface DialQuicOptions extends Pick<DialTlsOptions, "host" | "port" | "expect" | "signal"> {
+  readonly credentials: CredentialsSource;
+  readonly trust: Trust;
+  /**
+   * The address at which this node listens. Unless that is a wildcard, the socket is bound only to the address that
+   * leads to `host`. A wildcard lets the connection survive a change of address. @default "::"
+   */
+  readonly ownHost?: string;
+  /** The timeout for the name lookup, the handshake and the introductions together. @default options.handshakeMs */
+  readonly timeoutMs?: number;
+  /** Overrides of the QUIC timeouts and limits. @default DEFAULT_QUIC_OPTIONS */
+  readonly options?: Partial<QuicOptions>;
+}
 
 /**
  * The client side of a new connection: the handshake, the certificate check and both introductions, which result in a

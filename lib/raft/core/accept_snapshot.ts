@@ -2,12 +2,6 @@ import type { MemberState } from "./member_state.ts";
 import type { SnapshotSent } from "./raft_message.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** The id of the snapshot that a member is receiving, and the number of bytes received so far. */
-export interface PartialSnapshot {
-  readonly id: string;
-  readonly offset: number;
-}
-
 /**
  * Accepts a chunk of a snapshot. The answer gives the offset to continue from: after this chunk, or the member's own
  * offset if that differs. The last chunk replaces the state machine and the log.

@@ -1,6 +1,5 @@
 import { CellError } from "../../base/mod.ts";
 import type { MemberId } from "../membership/mod.ts";
-import type { PartialSnapshot } from "./accept_snapshot.ts";
 import { ApplyQueue } from "./apply_queue.ts";
 import { ConfigurationHistory } from "./configuration_history.ts";
 import type { Entry, EntryKind } from "./log_entry.ts";
@@ -8,7 +7,7 @@ import { Log } from "./log.ts";
 import { KEPT_FOR_SNAPSHOT_FACTOR, STALLED_DISK_ELECTIONS } from "./raft_limits.ts";
 import type { RaftOptions } from "./options.ts";
 import { RaftOutbox } from "./raft_outbox.ts";
-import type { Base, Snapshot } from "./snapshot.ts";
+import type { Base, PartialSnapshot, Snapshot } from "./snapshot.ts";
 import type { StoredState } from "./stored_state.ts";
 import { type Ballot, PendingDiskWrites } from "./pending_disk_writes.ts";
 

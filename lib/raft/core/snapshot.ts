@@ -40,3 +40,9 @@ export interface SnapshotPiece {
   readonly data: Uint8Array;
   readonly isLast: boolean;
 }
+
+/** The id of the snapshot that a member is receiving, and the number of bytes received so far. */
+export interface PartialSnapshot {
+  readonly id: string;
+  readonly offset: number;
+}

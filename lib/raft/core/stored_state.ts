@@ -1,8 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { configurationOf, EMPTY_CONFIGURATION, encodeConfiguration, type MemberId } from "../membership/mod.ts";
-import type { PartialSnapshot } from "./accept_snapshot.ts";
 import type { Entry } from "./log_entry.ts";
-import type { Base } from "./snapshot.ts";
+import type { Base, PartialSnapshot } from "./snapshot.ts";
 import type { Ballot } from "./pending_disk_writes.ts";
 
 /** The state that a member loads from disk at startup: the sum of all its durable writes. */

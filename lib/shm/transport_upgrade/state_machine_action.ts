@@ -1,5 +1,5 @@
 import { CellError, type Code, toCellError } from "../../base/mod.ts";
-import type { MemoryHandle, UpgradeMessage } from "./mod.ts";
+import type { MemoryHandle, UpgradeMessage } from "./upgrade_message.ts";
 
 /** The details for sending a memory descriptor to a server that cannot open it through /proc. */
 export interface MailedMemory {

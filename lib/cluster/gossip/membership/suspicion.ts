@@ -1,16 +1,15 @@
-import type { NodeId } from "./member.ts";
-
 /**
  * The timeout of one suspicion. It starts at max and shrinks with each independent confirmation c of k expected:
  * max - (max - min) * log(c + 1) / log(k + 1), and never below min. A node that is itself slow receives no
  * confirmations, and so waits longest. Section IV.B of the Lifeguard paper.
  */
 export class Suspicion {
-  readonly #from: Set<NodeId>;
+  /** The ids of the nodes that suspect the member. */
+  readonly #from: Set<string>;
   #startMs: number;
 
   constructor(
-    first: NodeId,
+    first: string,
     readonly expected: number,
     private readonly minMs: number,
     private readonly maxMs: number,
@@ -32,7 +31,7 @@ export class Suspicion {
   }
 
   /** Counts another accuser; false when it was counted already or no more are needed. */
-  confirm(from: NodeId): boolean {
+  confirm(from: string): boolean {
     if (this.confirmations >= this.expected || this.#from.has(from)) return false;
     this.#from.add(from);
     return true;
