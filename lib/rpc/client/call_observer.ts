@@ -1,8 +1,21 @@
 import type { CellError } from "../../base/mod.ts";
-import type { FailedCall } from "./pending_call.ts";
+import type { CallOptions } from "./call_options.ts";
 
 /** The `timedAt` of a call whose start no observer has seen. */
 export const UNOBSERVED = -1;
+
+/** A failed call, with the data needed to retry it. */
+export interface FailedCall {
+  readonly name: string;
+  readonly args: readonly unknown[];
+  readonly options: CallOptions | undefined;
+  /** Whether no item of the caller's stream has been read yet. */
+  readonly isUnread: boolean;
+  /**
+   * The time of the call, in milliseconds of `performance.now`. It may be later than the true time, but never earlier.
+   */
+  readonly madeAt: number;
+}
 
 /** A call in flight to one of the service's own methods, as opposed to a reserved one. */
 export interface RunningCall extends FailedCall {

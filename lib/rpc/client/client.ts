@@ -17,7 +17,8 @@ import {
   Reflection,
   type ServerStats,
 } from "../call_conventions/mod.ts";
-import { type CallOptions, type Fallback, PendingCall, type PendingCallOwner } from "./pending_call.ts";
+import { type Fallback, PendingCall, type PendingCallOwner } from "./pending_call.ts";
+import type { CallOptions } from "./call_options.ts";
 import { RemoteStream } from "./remote_stream.ts";
 import { currentActiveCall } from "../server/mod.ts";
 import { waitSync, whyNotSync } from "./sync_call.ts";

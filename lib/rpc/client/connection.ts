@@ -25,7 +25,7 @@ import {
 import { ClientFrames, type ClientFramesOwner } from "./frame_writer.ts";
 import type { ClientMethod } from "./method_descriptor.ts";
 import { DEFAULT_LIMITS, type LoadReport, notStarted, readError } from "../call_conventions/mod.ts";
-import type { PendingCall } from "./pending_call.ts";
+import type { CallConnection, PendingCall } from "./pending_call.ts";
 
 /** The error code for calls left unanswered by a goaway, by the goaway's reason. */
 const GOAWAY_CODES: { [reason in GoawayReason]: Code } = {
@@ -46,7 +46,7 @@ export interface ClientConnectionOwner extends ClientFramesOwner {
 }
 
 /** A client's side of a link: the calls that were sent, and every frame from and to the server. */
-export class ClientConnection implements LinkReceiver, KeepAliveOwner {
+export class ClientConnection implements CallConnection, LinkReceiver, KeepAliveOwner {
   readonly deadlines = new DeadlineQueue();
   readonly load: { -readonly [field in keyof LoadReport]: number } = { inFlight: 0, latencyMicros: 0 };
   /** How many load reports have come. */

@@ -7,7 +7,8 @@
  * (`sync_call.ts`). That works only on a link in shared memory, and only between frames: a call from user code that
  * runs while a frame is being read or written is refused.
  */
-export type { CallObserver, RunningCall } from "./call_observer.ts";
+export type { CallObserver, FailedCall, RunningCall } from "./call_observer.ts";
 export { type ClientOptions, createClient, type RpcClient } from "./client.ts";
 export { isNewerCall } from "./connection.ts";
-export type { CallOptions, FailedCall, Fallback } from "./pending_call.ts";
+export type { Fallback } from "./pending_call.ts";
+export type { CallOptions } from "./call_options.ts";

@@ -1,29 +1,43 @@
 import { CellError, type Code, withReason } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
-import { CANCEL_LATE, CANCEL_OVERTAKEN, type EventStamp, type Priority } from "../../net/wire/mod.ts";
+import { CANCEL_LATE, CANCEL_OVERTAKEN, type Priority } from "../../net/wire/mod.ts";
 import { type ActiveCall, type Child, outsideCalls, runAs } from "../server/mod.ts";
 import {
   type Context,
+  type DeadlineQueue,
   IncomingStream,
   type IncomingStreamOwner,
   isStreamSource,
   OutgoingStream,
   type OutgoingStreamOwner,
   type QueueEntry,
+  type SendWindow,
   type StreamSource,
   type Swept,
   SWEPT_FROM_MS,
   UNFIXED,
 } from "../connection/mod.ts";
-import { type CallObserver, type RunningCall, UNOBSERVED } from "./call_observer.ts";
+import { type CallObserver, type FailedCall, type RunningCall, UNOBSERVED } from "./call_observer.ts";
 import { LATE, notStarted, OVERTAKEN, readTraceparent, type Span, TIMEOUT_MS_MAX } from "../call_conventions/mod.ts";
 import type { OpenSpan } from "../recording/mod.ts";
-import type { ClientConnection } from "./connection.ts";
+import type { CallOptions } from "./call_options.ts";
 import type { ClientMethod } from "./method_descriptor.ts";
+
+/** The connection that a call is sent over. `ClientConnection` implements it. */
+export interface CallConnection {
+  readonly link: Link;
+  readonly deadlines: DeadlineQueue;
+  readonly sendWindow: SendWindow | undefined;
+  whenWritable(callback: () => void): void;
+  sendItem(call: PendingCall, value: unknown): number;
+  sendEnd(call: PendingCall): void;
+  sendCredit(call: PendingCall, bytes: number): void;
+  sendCancel(call: PendingCall, reason?: number): void;
+}
 
 /** The client that a call belongs to. */
 export interface PendingCallOwner {
-  readonly connection: ClientConnection;
+  readonly connection: CallConnection;
   /** The server's name, as far as it is known. */
   readonly service: string;
   /** The deadline of every call that sets none. */
@@ -33,41 +47,6 @@ export interface PendingCallOwner {
   forget(call: PendingCall): void;
   /** Tells the server that a sent call has this much more time; Infinity for no limit. */
   extend(call: PendingCall, extraMs: number): void;
-}
-
-/** The options of one call, which override the client's. */
-export interface CallOptions {
-  timeoutMs?: number;
-  signal?: AbortSignal;
-  /** The call's priority on an overloaded server. @default that of the parent call, else "medium" */
-  priority?: Priority;
-  /** The W3C `traceparent` that the call continues. @default that of the parent call */
-  trace?: string;
-  /** Lets `RpcClient.timing` tell where this call's time went. */
-  isTimed?: boolean;
-  /** Makes the call the delivery of an event. */
-  event?: EventStamp;
-  /** The HTTP request behind the call: see `Metadata.http`. */
-  http?: Uint8Array;
-  /** See `Metadata.span`. @default a new span, if this call is part of a recorded one */
-  span?: string;
-  /** See `Metadata.requestId`. @default that of the parent call */
-  requestId?: string;
-  /** The flow control window of the result stream. @default STREAM_WINDOW_BYTES, which is also the minimum */
-  windowBytes?: number;
-}
-
-/** A failed call, with the data needed to retry it. */
-export interface FailedCall {
-  readonly name: string;
-  readonly args: readonly unknown[];
-  readonly options: CallOptions | undefined;
-  /** Whether no item of the caller's stream has been read yet. */
-  readonly isUnread: boolean;
-  /**
-   * The time of the call, in milliseconds of `performance.now`. It may be later than the true time, but never earlier.
-   */
-  readonly madeAt: number;
 }
 
 /**

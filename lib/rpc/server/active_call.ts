@@ -1,8 +1,18 @@
 import { CellError, type Code, withReason } from "../../base/mod.ts";
 import type { Link, Peer } from "../../net/mod.ts";
+import type { AsyncLocalStorage } from "node:async_hooks";
+import type { Schema } from "../../schema/mod.ts";
+import type { CallerStats } from "../stats/mod.ts";
 import { type HttpRequestContext, parseHttpRequest } from "./http_request.ts";
 import type { EventStamp, Priority } from "../../net/wire/mod.ts";
-import { continueTrace, isHttpRequest, LATE, type Span } from "../call_conventions/mod.ts";
+import {
+  type CallTiming,
+  continueTrace,
+  isHttpRequest,
+  LATE,
+  type Span,
+  type Tracer,
+} from "../call_conventions/mod.ts";
 import { hasRoomFor, type OpenSpan, type Step } from "../recording/mod.ts";
 import { callerOf } from "./caller_identity.ts";
 import {
@@ -13,13 +23,14 @@ import {
   type OutgoingStreamOwner,
   PushedStream,
   type QueueEntry,
+  type SendWindow,
   type Swept,
   UNFIXED,
 } from "../connection/mod.ts";
-import type { Delivery, Gated, Sliced } from "../admission/mod.ts";
+import type { Delivery, Gated, Sliced, TimeSlicer } from "../admission/mod.ts";
 import { type ServedMethod, UNTIMED } from "./served_method.ts";
-import { runAs, type ServerCall } from "./call_context.ts";
-import type { ServerConnection } from "./connection.ts";
+import type { ServerCall } from "./server_call.ts";
+import type { ServerLogEntry } from "./server_options.ts";
 
 /** An HTTP request counts as unanswered if its client disconnects after waiting at least this long. */
 const UNANSWERED_MS_MIN = 3000;
@@ -30,6 +41,36 @@ export interface Child {
   abort(error: CellError): void;
   /** Called when the parent call has been answered, or its deadline was extended. */
   extendDeadline(): void;
+}
+
+/** The server of a call. `Server` implements it. */
+export interface CallServer {
+  readonly schema: Schema;
+  readonly tracer: Tracer | undefined;
+  readonly slicer: TimeSlicer | undefined;
+  unanswered: number;
+  log(entry: ServerLogEntry): void;
+  requeue(call: ActiveCall, now: number): void;
+}
+
+/** The connection that a call has arrived on. `ServerConnection` implements it. */
+export interface CallConnection {
+  readonly server: CallServer;
+  readonly link: Link;
+  readonly sendWindow: SendWindow | undefined;
+  readonly caller: CallerStats | undefined;
+  timing: CallTiming | undefined;
+  endedCalls: number;
+  callerClaiming(claimed: string | undefined): ServerCall["caller"];
+  whenWritable(callback: () => void): void;
+  sendResponse(call: ActiveCall, value: unknown): void;
+  sendItem(call: ActiveCall, value: unknown): number;
+  sendEnd(call: ActiveCall): void;
+  sendCredit(call: ActiveCall, bytes: number): void;
+  sendCancel(call: ActiveCall): void;
+  failCall(call: ActiveCall, thrown: unknown): void;
+  refuseCall(call: ActiveCall, reason: CellError): void;
+  forget(call: ActiveCall, errorCode: Code | undefined): void;
 }
 
 /**
@@ -95,7 +136,7 @@ export class ActiveCall
   private args: unknown[] | undefined = undefined;
 
   constructor(
-    readonly connection: ServerConnection,
+    readonly connection: CallConnection,
     readonly served: ServedMethod,
     readonly id: number,
     /** The arrival time in milliseconds of `performance.now`; `UNTIMED` if the call is not timed. */
@@ -457,6 +498,28 @@ export class ActiveCall
     this.args = undefined;
     return args!;
   }
+}
+
+/** Holds the current call. It is created on first use, because a pure client does not need it. */
+let storage: AsyncLocalStorage<ActiveCall> | undefined;
+
+/** Runs a function with `call` as the current call, for it and all asynchronous work that it starts. */
+export function runAs<R>(call: ActiveCall, run: (call: ActiveCall) => R): R {
+  storage ??= new (process.getBuiltinModule("node:async_hooks").AsyncLocalStorage)();
+  return storage.run(call, run, call);
+}
+
+/**
+ * Runs a function without a current call. Use it for work that several callers share, which must not be cancelled with
+ * the first one's call.
+ */
+export function outsideCalls<R>(run: () => R): R {
+  return storage === undefined ? run() : storage.exit(run);
+}
+
+/** Returns the current call with its internals, for nested calls that inherit from it. */
+export function currentActiveCall(): ActiveCall | undefined {
+  return storage?.getStore();
 }
 
 function invoke(call: ActiveCall): unknown {

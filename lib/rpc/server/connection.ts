@@ -1,5 +1,5 @@
 import { CellError, type Code, orElse, unserved } from "../../base/mod.ts";
-import { countStreamGarbage, describePeer, type Link, type LinkReceiver } from "../../net/mod.ts";
+import { countStreamGarbage, describePeer, type Link, type LinkReceiver, type Peer } from "../../net/mod.ts";
 import {
   CANCEL_LATE,
   CANCEL_OVERTAKEN,
@@ -11,16 +11,17 @@ import {
   Kind,
   readUint,
 } from "../../net/wire/mod.ts";
-import { ActiveCall } from "./active_call.ts";
+import { ActiveCall, type CallConnection, type CallServer, runAs } from "./active_call.ts";
 import { deliveryError, handlerError } from "./handler_error.ts";
-import { runAs } from "./call_context.ts";
 import {
   type CallTiming,
   type Hello,
   LATE,
+  type LoadReport,
   notStarted,
   Reflection,
   REFLECTION_FIRST,
+  type ServerLimits,
 } from "../call_conventions/mod.ts";
 import {
   CallTable,
@@ -32,12 +33,13 @@ import {
   WINDOW_PING_ID,
 } from "../connection/mod.ts";
 import { type Caller, callerOf, localCallerOf } from "./caller_identity.ts";
-import type { CallerStats } from "../stats/mod.ts";
+import type { CallerStats, CallerStatsTable } from "../stats/mod.ts";
 import { recordCall } from "./record_call.ts";
+import type { ServerReflection } from "./reflection_methods.ts";
 import { RequestMetadata } from "./request_metadata.ts";
-import type { Server } from "./server.ts";
 import type { ServedMethod } from "./served_method.ts";
 import { ServerFrames } from "./frame_writer.ts";
+import type { ServerOptions } from "./server_options.ts";
 import {
   isUnauthenticated,
   messageBytesMaxOf,
@@ -51,8 +53,25 @@ const GOAWAY_LINGER_MS = 250;
 
 const OPEN = { refusal: undefined };
 
+/** The server of a connection. `Server` implements it. */
+export interface ConnectionServer extends CallServer, LoadReport {
+  readonly options: ServerOptions;
+  readonly limits: ServerLimits;
+  readonly restrict: ServerOptions["restrict"];
+  readonly sampler: ServerOptions["sampler"];
+  readonly reflection: ServerReflection;
+  readonly callers: CallerStatsTable;
+  admit(connectionCalls: number, peer: Peer, claimed: string | undefined): void;
+  methodAt(index: number): ServedMethod;
+  describe(index: number): string;
+  onCallStarted(call: ActiveCall): void;
+  onCallEnded(call: ActiveCall, errorCode: Code | undefined): void;
+  onRefused(method: number, code: Code): void;
+  onConnectionClosed(connection: ServerConnection): void;
+}
+
 /** One client of a server: its calls in flight, and every frame from and to it. */
-export class ServerConnection implements LinkReceiver, KeepAliveOwner {
+export class ServerConnection implements CallConnection, LinkReceiver, KeepAliveOwner {
   /** The timing of the last call that requested it. */
   timing: CallTiming | undefined;
   /** The statistics of the service that made this connection's first call. */
@@ -82,9 +101,9 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   private requestsLeft: number;
   private handshakeTimer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(readonly server: Server, readonly link: Link, private readonly onClosed?: () => void) {
-    const { limits, authorize } = server;
-    if (authorize === undefined) this.access = OPEN;
+  constructor(readonly server: ConnectionServer, readonly link: Link, private readonly onClosed?: () => void) {
+    const { limits, options } = server;
+    if (options.authorize === undefined) this.access = OPEN;
     this.requestsLeft = isUnauthenticated(link.peer) ? UNAUTHENTICATED_REQUESTS_MAX : Infinity;
     this.frames = new ServerFrames(link, server, limits.messageBytesMax);
     this.keepAlive = new KeepAlive(this, {
@@ -123,7 +142,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   callerClaiming(claimed: string | undefined): Caller {
     const { peer } = this.link;
     if (peer.kind !== "process") return callerOf(peer, claimed);
-    const origin = this.server.originOf?.(peer);
+    const origin = this.server.options.originOf?.(peer);
     return origin === undefined ? callerOf(peer, claimed) : localCallerOf(peer, origin, claimed);
   }
 
@@ -372,7 +391,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   /** The error for each call of this peer; undefined if it may call. The server is asked once. */
   private refusal(): CellError | undefined {
     if (this.access === undefined) {
-      const refusal = this.server.authorize?.(this.link.peer);
+      const refusal = this.server.options.authorize?.(this.link.peer);
       this.access = refusal === undefined ? OPEN : { refusal: notStarted(refusal) };
     }
     return this.access.refusal;
@@ -390,7 +409,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     served.admit();
     const { event } = metadata;
     if (event !== undefined) {
-      server.assertDeliverer?.(this.link.peer);
+      server.options.assertDeliverer?.(this.link.peer);
       served.sequencer.admit(served.abandoned);
     }
     const args = served.codec.args.decode(frame.bytes, argsStart, frame.end);

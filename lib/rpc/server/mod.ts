@@ -7,16 +7,9 @@
  * Two optimizations were turned down: reusing the objects of calls, because `currentCall()` hands them to user code;
  * and skipping validation between Cell's own processes, because the peer can write any byte into the ring.
  */
-export type { ActiveCall, Child } from "./active_call.ts";
-export {
-  currentActiveCall,
-  currentCall,
-  detached,
-  markHealthCheck,
-  openCall,
-  outsideCalls,
-  runAs,
-} from "./call_context.ts";
+export { type ActiveCall, type Child, currentActiveCall, outsideCalls, runAs } from "./active_call.ts";
+export { currentCall, detached, markHealthCheck, openCall } from "./call_context.ts";
 export type { ProcessOrigin } from "./caller_identity.ts";
 export type { Handler, HandlerOptions } from "./served_method.ts";
-export { createServer, type RpcServer, type ServerLogEntry, type ServerOptions } from "./server.ts";
+export { createServer, type RpcServer } from "./server.ts";
+export type { ServerLogEntry, ServerOptions } from "./server_options.ts";

@@ -18,11 +18,26 @@ import {
   PROTOCOL_VERSION,
   Reflection,
   REFLECTION_FIRST,
+  type ServerLimits,
+  type ServerStats,
   TIMEOUT_MS_MAX,
 } from "../call_conventions/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
-import type { Server } from "./server.ts";
+import type { ServedMethod } from "./served_method.ts";
+import type { ServerOptions } from "./server_options.ts";
 import { assertAnswered, isUnauthenticated, messageBytesMaxOf } from "./unauthenticated_peer.ts";
+
+/** The server that the reserved methods describe. `Server` implements it. */
+export interface ReflectedServer {
+  readonly options: ServerOptions;
+  readonly schema: Schema;
+  readonly limits: ServerLimits;
+  readonly startedAt: number;
+  readonly uptimeMs: number;
+  methodNamed(name: string): ServedMethod | undefined;
+  stats(): ServerStats;
+  statsWithTotals(): ServerStats;
+}
 
 /** Implements the reserved methods of every server: its identity, its schema, signature negotiation and statistics. */
 export class ServerReflection {
@@ -30,7 +45,7 @@ export class ServerReflection {
   private earlier: Schema | undefined;
   private usage: UsageMeter | undefined;
 
-  constructor(private readonly server: Server) {}
+  constructor(private readonly server: ReflectedServer) {}
 
   /**
    * Returns the result of a reserved method; a negotiation also updates `negotiated`. Throws NOT_FOUND for an unknown
@@ -89,7 +104,7 @@ export class ServerReflection {
    * expects the fields. A request with any argument also gets the CPU and memory use.
    */
   private hello(peer: Peer, wantsUsage: boolean): Hello {
-    const { schema, instance, limits, startedAt, advice, uptimeMs } = this.server;
+    const { schema, limits, startedAt, uptimeMs, options: { instance, advice } } = this.server;
     const usage = (): object => wantsUsage ? (this.usage ??= new UsageMeter()).now() : {};
     const isKnown = !isUnauthenticated(peer);
     return {
@@ -111,7 +126,9 @@ export class ServerReflection {
    * because spans name other services and their paths.
    */
   private spans(peer: Peer, lastId: unknown): RecordedSpan[] {
-    if (peer.kind === "process" && this.server.originOf?.(peer)?.isSandboxed === false) return spansAfter(lastId);
+    if (peer.kind === "process" && this.server.options.originOf?.(peer)?.isSandboxed === false) {
+      return spansAfter(lastId);
+    }
     const message = "reading spans: only processes of this machine that are in no sandbox may do that";
     throw new CellError("PERMISSION_DENIED", message, { data: { started: false } });
   }

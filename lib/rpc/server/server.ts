@@ -1,17 +1,16 @@
 import { CellError, type Code, SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
-import type { Link, LocalPeer, Peer } from "../../net/mod.ts";
+import type { Link, Peer } from "../../net/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { CallTotals } from "../../net/wire/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
-import { callerOf, type ProcessOrigin } from "./caller_identity.ts";
+import { callerOf } from "./caller_identity.ts";
 import { SLOW_MS, type TraceSampler } from "../recording/mod.ts";
 import { recordLate } from "./record_call.ts";
 import { CALLERS_MAX, CallerStatsTable } from "../stats/mod.ts";
 import { DeadlineQueue, DeadlineSweep, outputHold, UNFIXED } from "../connection/mod.ts";
 import { TimeSlicer } from "../admission/mod.ts";
 import {
-  type LoadReport,
   PROXY_LIMITS,
   proxyKindOf,
   REFLECTION_FIRST,
@@ -20,9 +19,10 @@ import {
   type Tracer,
   validateLimits,
 } from "../call_conventions/mod.ts";
-import { type Handler, ServedMethod, UNTIMED } from "./served_method.ts";
-import { drainingError, ServerConnection } from "./connection.ts";
-import { ServerReflection } from "./reflection_methods.ts";
+import { ServedMethod, UNTIMED } from "./served_method.ts";
+import { type ConnectionServer, drainingError, ServerConnection } from "./connection.ts";
+import { type ReflectedServer, ServerReflection } from "./reflection_methods.ts";
+import type { ServerLogEntry, ServerOptions } from "./server_options.ts";
 
 /** The interval at which a drain calls `mayGoOn` after its grace period. */
 const DRAIN_ASK_MS = 1000;
@@ -40,57 +40,6 @@ const LATENCY_MICROS_MAX = 0xffffffff;
  * or tries another instance.
  */
 const COUNTED_REFUSALS: ReadonlySet<Code> = new Set(["INVALID_ARGUMENT", "PERMISSION_DENIED", "RESOURCE_EXHAUSTED"]);
-
-/** An entry for the service's log. */
-export interface ServerLogEntry {
-  level: "debug" | "info" | "warn" | "error";
-  message: string;
-  method?: string;
-  /** The original error, with its stack. */
-  error?: Error;
-}
-
-/** The options of `createServer`. */
-export interface ServerOptions {
-  schema: Schema;
-  /** The handlers by method name. Every method of the schema needs one. */
-  handlers: Record<string, Handler>;
-  /** This process's name among the service's instances. */
-  instance: string;
-  limits?: Partial<ServerLimits>;
-  log?: (entry: ServerLogEntry) => void;
-  /**
-   * Returns an error if a peer may not call this server. It is called at a connection's first request, and the result
-   * applies to all its requests. Local processes may always call the reserved methods, so that operators can inspect
-   * the server. If it throws, the request fails and the next request calls it again. @default every peer may call
-   */
-  authorize?: (peer: Peer) => CellError | undefined;
-  /**
-   * Returns an error if an authorized peer may not make this particular call. It runs before the arguments are decoded.
-   * @default no restriction
-   */
-  restrict?: ((peer: Peer, method: string, claimedService?: string) => CellError | undefined) | undefined;
-  /**
-   * Identifies a local process; undefined if that is not possible yet. It is called whenever a handler reads its
-   * caller.
-   * @default each process's own claim is trusted
-   */
-  originOf?: (peer: LocalPeer) => ProcessOrigin | undefined;
-  /** Throws unless the peer may mark a call as the delivery of an event. @default every peer may */
-  assertDeliverer?: (peer: Peer) => void;
-  /**
-   * Whether the server protects itself from overload: by a limit for each method that follows its latency
-   * (`../admission/adaptive_concurrency_limit.ts`), and a queue for handlers that compute
-   * (`../admission/time_slicer.ts`). @default false
-   */
-  shedsLoad?: boolean;
-  /** Returns the routing hints to include in `hello`. */
-  advice?: () => object;
-  /** Samples calls and exports their spans. @default no call is recorded */
-  tracer?: Tracer | undefined;
-  /** Chooses the calls that begin a trace for the dashboard. @default the dashboard gets no spans */
-  sampler?: TraceSampler | undefined;
-}
 
 /** Answers calls on any number of links. */
 export interface RpcServer {
@@ -127,16 +76,11 @@ export function createServer(options: ServerOptions): RpcServer {
 }
 
 /** Implements `RpcServer`, and holds the state that its connections share. */
-export class Server implements RpcServer, LoadReport {
+export class Server implements RpcServer, ConnectionServer, ReflectedServer {
   readonly schema: Schema;
-  readonly instance: string;
   readonly limits: ServerLimits;
   readonly log: (entry: ServerLogEntry) => void;
-  readonly authorize: ServerOptions["authorize"];
   readonly restrict: ServerOptions["restrict"];
-  readonly originOf: ServerOptions["originOf"];
-  readonly assertDeliverer: ServerOptions["assertDeliverer"];
-  readonly advice: ServerOptions["advice"];
   readonly tracer: Tracer | undefined;
   readonly sampler: TraceSampler | undefined;
   readonly slicer: TimeSlicer | undefined;
@@ -161,17 +105,12 @@ export class Server implements RpcServer, LoadReport {
   private lastTimedAt = -Infinity;
   private onAllClosed: (() => void) | undefined;
 
-  constructor(options: ServerOptions) {
-    const { schema, handlers, instance, limits, log, authorize, restrict, originOf, shedsLoad = false } = options;
+  constructor(readonly options: ServerOptions) {
+    const { schema, handlers, limits, log, restrict, shedsLoad = false } = options;
     this.schema = schema;
-    this.instance = instance;
     this.limits = validateLimits({ ...Object.keys(schema.methods).some(proxyKindOf) && PROXY_LIMITS, ...limits });
     this.log = log === undefined ? () => {} : unfailing(log);
-    this.authorize = authorize;
     this.restrict = restrict;
-    this.originOf = originOf;
-    this.assertDeliverer = options.assertDeliverer;
-    this.advice = options.advice;
     this.tracer = options.tracer;
     this.sampler = options.sampler;
     this.slicer = shedsLoad ? new TimeSlicer(schema.name, this.limits.queuedCallsMax) : undefined;
@@ -254,11 +193,11 @@ export class Server implements RpcServer, LoadReport {
   }
 
   stats(): ServerStats {
-    const { schema, instance, connections, inFlight, draining, methods, uptimeMs, slicer } = this;
+    const { schema, connections, inFlight, draining, methods, uptimeMs, slicer } = this;
     const gates = methods.flatMap(({ gate }) => gate ?? []);
     return {
       service: schema.name,
-      instance,
+      instance: this.options.instance,
       uptimeMs,
       connections: connections.size,
       inFlight,

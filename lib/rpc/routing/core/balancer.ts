@@ -1,7 +1,8 @@
 import { MS, SECOND } from "../../../base/mod.ts";
 import { OPEN_FIRST_MS } from "./circuit_breaker.ts";
 import { eligibleOf, hasWeight, isHealthy } from "./eligible_instances.ts";
-import { type Outcome, PUSH_BACK_MS_MAX, REPORT_MS_MAX, type TrackedInstance } from "./tracked_instance.ts";
+import { PUSH_BACK_MS_MAX, REPORT_MS_MAX, type TrackedInstance } from "./tracked_instance.ts";
+import type { Outcome } from "./failure_penalty.ts";
 import { OutlierDetector } from "./outlier_detector.ts";
 import type { Strategy, StrategyKind } from "./strategies/strategy.ts";
 

@@ -1,5 +1,10 @@
 import { SECOND } from "../../../base/mod.ts";
-import type { Outcome } from "./tracked_instance.ts";
+
+/**
+ * How a call ended. "rejected": with an error that blames the call. "failed": with one that blames the instance. "refused":
+ * the instance had no headroom. "withdrawn": the end says nothing of the instance, as when the caller cancels.
+ */
+export type Outcome = "served" | "rejected" | "failed" | "refused" | "withdrawn";
 
 /** The maximum number of doublings. Each consecutive miss (a call that is not served) doubles the penalty. */
 const DOUBLINGS_MAX = 20;

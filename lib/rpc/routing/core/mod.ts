@@ -23,14 +23,8 @@
 export { Balancer, TICK_MS } from "./balancer.ts";
 export type { EjectionReason } from "./circuit_breaker.ts";
 export { HashRing } from "./hash_ring.ts";
-export {
-  type Distance,
-  type Health,
-  type Outcome,
-  PUSH_BACK_MS_MAX,
-  type SelfReport,
-  TrackedInstance,
-} from "./tracked_instance.ts";
+export { type Distance, type Health, PUSH_BACK_MS_MAX, type SelfReport, TrackedInstance } from "./tracked_instance.ts";
+export type { Outcome } from "./failure_penalty.ts";
 export { RetryBudget } from "./retry_budget.ts";
 export { STRATEGIES, type StrategyName, strategyNamed } from "./strategies/strategy_table.ts";
 export type { StrategyKind } from "./strategies/strategy.ts";

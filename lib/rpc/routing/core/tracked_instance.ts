@@ -1,18 +1,12 @@
 import { MS, SECOND } from "../../../base/mod.ts";
 import { CircuitBreaker } from "./circuit_breaker.ts";
 import { LatencyEstimate } from "./latency_estimate.ts";
-import { FailurePenalty } from "./failure_penalty.ts";
+import { FailurePenalty, type Outcome } from "./failure_penalty.ts";
 
 /** How far away an instance is. 0: this machine; 1: the same zone; 2: the same region; 3: anywhere else. */
 export type Distance = 0 | 1 | 2 | 3;
 /** An instance that is "degraded" answers late or not at all; one that is "down" has not answered for long. */
 export type Health = "up" | "degraded" | "down";
-
-/**
- * How a call ended. "rejected": with an error that blames the call. "failed": with one that blames the instance. "refused":
- * the instance had no headroom. "withdrawn": the end says nothing of the instance, as when the caller cancels.
- */
-export type Outcome = "served" | "rejected" | "failed" | "refused" | "withdrawn";
 
 /** How long an instance's load report stays valid. */
 export const REPORT_MS_MAX = 1 * SECOND;

@@ -74,7 +74,7 @@ export class PooledConnection extends TrackedInstance implements Versioned, Call
   constructor(
     endpoint: Omit<Endpoint, "dial">,
     { client, hello, schema }: Greeted,
-    private readonly traffic: TrafficStats,
+    private readonly traffic: TrafficStats<PooledConnection>,
   ) {
     super(endpoint.id, endpoint.distance);
     this.name = endpoint.name ?? endpoint.id;

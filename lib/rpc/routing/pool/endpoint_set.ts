@@ -17,7 +17,7 @@ export const DOUBT_MS = 3 * SECOND;
 
 /** The settings and dependencies of an `EndpointSet`. */
 export interface EndpointSetOptions {
-  readonly traffic: TrafficStats;
+  readonly traffic: TrafficStats<PooledConnection>;
   readonly unreachable: UnreachableInstances;
   /** See `SubsetOptions.seed`. */
   readonly seed: number;

@@ -56,7 +56,7 @@ const NONE: ReadonlySet<string> = new Set();
 export class Pool {
   /** Whether an instance was ever reached. */
   wasReached = false;
-  readonly traffic: TrafficStats;
+  readonly traffic: TrafficStats<PooledConnection>;
   readonly endpointSet: EndpointSet;
   readonly releases: ReleasePicker;
   readonly #connector: Connector;
@@ -89,7 +89,7 @@ export class Pool {
     const { service, directory, clock, connect, pinned, routing } = options;
     this.service = service;
     const seed = Math.floor(Math.random() * 2 ** 32);
-    const traffic = this.traffic = new TrafficStats(clock);
+    const traffic = this.traffic = new TrafficStats<PooledConnection>(clock);
     this.#connector = new Connector({ service, clock, seed, connect, adopt: (...args) => this.#adopt(...args) });
     this.endpointSet = new EndpointSet({ traffic, unreachable: this.#connector.unreachable, seed, pinned, routing });
     this.releases = new ReleasePicker(this.endpointSet, this.#connector, traffic, () => this.#list());

@@ -24,7 +24,7 @@ export class ReleasePicker {
   constructor(
     private readonly endpoints: EndpointSet,
     private readonly connector: Connector,
-    private readonly traffic: TrafficStats,
+    private readonly traffic: TrafficStats<PooledConnection>,
     private readonly list: () => Promise<void>,
   ) {}
 

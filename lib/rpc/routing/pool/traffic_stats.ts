@@ -1,6 +1,5 @@
-import { Balancer, RetryBudget, STRATEGIES } from "../core/mod.ts";
+import { Balancer, RetryBudget, STRATEGIES, type TrackedInstance } from "../core/mod.ts";
 import { DEFAULTS } from "../routing_options.ts";
-import type { PooledConnection } from "./connection.ts";
 import { MethodLatency } from "./method_latency.ts";
 
 /** The maximum number of methods whose latencies are kept, because a hostile schema can have any number. */
@@ -34,8 +33,8 @@ export interface Clock {
 }
 
 /** A client's balancer, latencies and counters, shared by all its connections. */
-export class TrafficStats {
-  readonly balancer = new Balancer<PooledConnection>(STRATEGIES[DEFAULTS.strategy], Math.random);
+export class TrafficStats<Connection extends TrackedInstance> {
+  readonly balancer = new Balancer<Connection>(STRATEGIES[DEFAULTS.strategy], Math.random);
   readonly methods = new Map<string, MethodLatency>();
   readonly counters: RouteCounters = {
     retries: 0,

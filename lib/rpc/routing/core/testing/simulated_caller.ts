@@ -1,7 +1,8 @@
 import { seededRandom } from "../../../../base/mod.ts";
 import { Timeline } from "../../../../base/sim/mod.ts";
 import { Balancer, TICK_MS } from "../balancer.ts";
-import { type Distance, type Outcome, TrackedInstance } from "../tracked_instance.ts";
+import { type Distance, TrackedInstance } from "../tracked_instance.ts";
+import type { Outcome } from "../failure_penalty.ts";
 import { STRATEGIES, type StrategyName } from "../strategies/strategy_table.ts";
 
 /** An instance whose behaviour a test sets. */
