@@ -9,8 +9,8 @@
  */
 import { CellError, compareText, DAY } from "../../base/mod.ts";
 import type { AppMember } from "../../service/agent_api/mod.ts";
-import type { FleetCore } from "./fleet_core.ts";
 import { obeys } from "./fleet_membership.ts";
+import type { FleetState } from "./fleet_state.ts";
 import type { Sha256 } from "./placement.ts";
 import type { AppRecord, Signed, Sizing } from "./record_types.ts";
 import { lifeOf } from "./secret_changes.ts";
@@ -23,7 +23,7 @@ const CONTINUE_MS_MAX = 1 * DAY;
 
 /** Reads the cluster's records of application deploys, and drafts new ones. The caller publishes the drafts. */
 export class AppJournal {
-  constructor(private readonly core: FleetCore, private readonly sha256: Sha256) {}
+  constructor(private readonly core: FleetState, private readonly sha256: Sha256) {}
 
   /** See `AppsApi.appMembers`. */
   members(): AppMember[] {

@@ -4,22 +4,14 @@
  * is lost, the next node becomes the first wave and restarts the observation.
  */
 import { SECOND } from "../../base/mod.ts";
-import type { Release } from "./record_types.ts";
 import type { Plan } from "./service_plan.ts";
-import type { LocalState } from "./supervisor_interface.ts";
+import type { Canary, LocalState } from "./supervisor_interface.ts";
 
 /**
  * How long a node observes a new release beside the previous release if `--observe` is not given, and in the waves
  * after a canary.
  */
 export const OBSERVE_MS_DEFAULT: number = 2 * SECOND;
-
-/** A release that gets only a share of the cluster's calls. */
-export interface Canary {
-  readonly share: number;
-  readonly release: Release;
-  readonly replaces: Release;
-}
 
 /** The canary of a service, until it has passed on a node or has failed. */
 export function canaryOf({ code, trial, releases: [, replaces], reports }: Plan): Canary | undefined {

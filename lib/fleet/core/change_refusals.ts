@@ -1,8 +1,8 @@
 /** The errors and phrases with which a deploy, a move and a drain are refused. */
 import type { UnfitNode } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import type { FleetCore } from "./fleet_core.ts";
 import type { MemberNode } from "./fleet_membership.ts";
+import type { FleetState } from "./fleet_state.ts";
 import { reportsOf } from "./service_plan.ts";
 
 /** Why a service without `[cell.data]` may not leave its node. */
@@ -14,7 +14,7 @@ export function stoppedText(service: string): string {
 }
 
 /** Returns the message that explains why services may not leave the nodes `left`, and what `--leave-data` does. */
-export function dataStaysText(core: FleetCore, services: readonly string[], left: readonly MemberNode[]): string {
+export function dataStaysText(core: FleetState, services: readonly string[], left: readonly MemberNode[]): string {
   const names = services.flatMap((service) => [...reportsOf(service, core.context).values()])
     .filter(({ node, status }) => status.hasData && !left.includes(node)).map(({ node }) => node.name);
   const nodes = [...new Set(names)].sort().join(" or ");

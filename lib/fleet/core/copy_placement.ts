@@ -9,28 +9,15 @@ import { readsIntermittentCopies } from "./intermittent_copies.ts";
 import { LAPTOP_LABEL } from "./node_absences.ts";
 import { scoreOf } from "./placement.ts";
 import type { SizeRecord } from "./record_types.ts";
-import type { ChoiceContext, DesiredState, Plan, PlanContext, Report } from "./service_plan.ts";
-
-/** The placement of a service with `[cell.data]`, computed from the nodes' reports on their data copies. */
-export interface CopyPlan {
-  /**
-   * The live nodes whose data copy is current enough to run the service, best first. If there is none, the service
-   * waits.
-   */
-  readonly candidates: readonly MemberNode[];
-  /** The live node to which `cell move` is moving the service. Undefined once the service has run there. */
-  readonly target: MemberNode | undefined;
-  /** Whether the service will move off its current node as soon as another node's data copy is ready. */
-  readonly isMoving: boolean;
-}
-
-/**
- * Returns the highest ownership epoch that any node reports for its copy of a service's data; -Infinity if none has a
- * copy.
- */
-export function highestEpoch(reports: Iterable<Report>): number {
-  return Math.max(...[...reports].flatMap(({ status }) => status.copy?.epoch ?? []));
-}
+import {
+  type ChoiceContext,
+  type CopyPlan,
+  type DesiredState,
+  highestEpoch,
+  type Plan,
+  type PlanContext,
+  type Report,
+} from "./service_plan.ts";
 
 /**
  * Reports whether a service's node is chosen among those with a replicated copy of its data. Otherwise it is chosen by

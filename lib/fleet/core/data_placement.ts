@@ -5,13 +5,8 @@
  */
 import { unmetCondition } from "../../base/mod.ts";
 import type { MemberNode } from "./fleet_membership.ts";
-import { DEFAULT_REPLACE_AFTER_MS, NO_VERSION, type NodeStatus, type SizeRecord } from "./record_types.ts";
+import { DEFAULT_REPLACE_AFTER_MS, isSingle, NO_VERSION, type NodeStatus, type SizeRecord } from "./record_types.ts";
 import type { Plan, Report } from "./service_plan.ts";
-
-/** Whether a service has one replica at most, and so one set of files. */
-export function isSingle({ keep }: Pick<SizeRecord, "keep">): boolean {
-  return keep === "exactly-one" || (typeof keep === "number" && keep <= 1);
-}
 
 /**
  * Reports whether a user has set `replace_after`. Records from earlier versions of Cell lack the flag, so a non-default

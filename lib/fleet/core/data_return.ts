@@ -7,6 +7,7 @@
  */
 import { DAY, MINUTE, SECOND, tolerating } from "../../base/mod.ts";
 import { areMutualManagers, moveTargetOf } from "./copy_placement.ts";
+import type { FleetState } from "./fleet_state.ts";
 import {
   mayBePreferred,
   type OwnerClaim,
@@ -15,7 +16,6 @@ import {
   publishOwnerClaim,
 } from "./preferred_owner.ts";
 import type { ExtensionType } from "./extensions.ts";
-import type { FleetCore } from "./fleet_core.ts";
 import { mayWriteFor, type MemberNode } from "./fleet_membership.ts";
 import { futileFailover } from "./futile_failover.ts";
 import type { Move, NodeStatus, VersionId } from "./record_types.ts";
@@ -49,7 +49,7 @@ export class DataReturn {
   /** The `movesId` of the last return that this agent has begun. */
   #returnId: VersionId | undefined;
 
-  constructor(private readonly core: FleetCore, private readonly options: DataReturnOptions) {}
+  constructor(private readonly core: FleetState, private readonly options: DataReturnOptions) {}
 
   /** `status` is this node's new status. The plan still has the one before. */
   step(plan: Plan, status: NodeStatus | undefined): void {

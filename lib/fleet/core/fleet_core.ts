@@ -1,4 +1,5 @@
 import { type Labels, MINUTE, programsIn, SECOND } from "../../base/mod.ts";
+import type { FleetState } from "./fleet_state.ts";
 import { RecordEndorser } from "./record_endorser.ts";
 import { DataReturn, type DataReturnOptions } from "./data_return.ts";
 import { PUBLIC_LABEL } from "./first_data_node.ts";
@@ -15,7 +16,8 @@ import { reportOf, type ServiceStatusReport } from "./service_status_report.ts";
 import { RecordStore, REFRESH_MS, type StoredEntry, UNHELD_REFRESH_MS } from "./record_store.ts";
 import { type FleetWire, RecordSpreader } from "./record_spreader.ts";
 import { type FleetMember, type MemberNode, membershipOf, obeys } from "./fleet_membership.ts";
-import { type ChoiceContext, desiredStateOf, type Plan, planOf } from "./service_plan.ts";
+import type { ChoiceContext, Plan } from "./service_plan.ts";
+import { desiredStateOf, planOf } from "./service_planner.ts";
 import { fitsIntoRecord, hasAuthor, isRecordSubject, isSameBody, serviceOf } from "./signed_record.ts";
 import { type ReconcilerOptions, ServiceReconciler, unheldStatus } from "./service_reconciler.ts";
 import { SettingsRepair } from "./settings_repair.ts";
@@ -71,7 +73,7 @@ export interface FleetCoreOptions
  * One node's state machine of the fleet, the cluster's service scheduler. It stores and replicates the desired-state
  * records, and reconciles the local services with them.
  */
-export class FleetCore {
+export class FleetCore implements FleetState {
   readonly records: RecordStore;
   readonly spreader: RecordSpreader;
   readonly extensions: Extensions;

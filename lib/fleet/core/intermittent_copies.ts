@@ -4,15 +4,12 @@
  */
 import { ByteWriter, FORMAT_8_CONDITION, tolerating, unmetCondition } from "../../base/mod.ts";
 import type { Extensions, ExtensionType } from "./extensions.ts";
-import type { ChoiceContext, Plan, Report } from "./service_plan.ts";
+import type { ChoiceContext, IntermittentCopies, Plan, Report } from "./service_plan.ts";
 
 /** The statement of an owner: the ids of the followers that come and go. Its key is the service. */
 export const INTERMITTENT_COPIES: ExtensionType = { name: "intermittent-copies", version: 1, signers: "managers" };
 /** The maximum number of nodes in a statement. */
 const NODES_MAX = 8;
-
-/** The nodes that each writer has listed for one service, by the writer's id. */
-export type IntermittentCopies = ReadonlyMap<string, readonly string[]>;
 
 /** Publishes the statement of node `self` if it owns the service's data, and otherwise withdraws it. */
 export function publishIntermittentCopies(

@@ -7,10 +7,10 @@
  *        ▲   (placement)        │
  *        └─────node status──────┘
  *
- * A plan is a pure function of the records and the members (service_plan.ts). A reconciler's only state is its timers,
- * so a node that crashes at any step resumes from its records and its running services. Settings that are deployed with
- * a release are kept or rolled back with that release (size_trial.ts). If a merge pairs a release with settings that
- * differ from it in `[cell.data]`, a node repairs them (settings_repair.ts).
+ * A plan is a pure function of the records and the members (service_planner.ts). A reconciler's only state is its
+ * timers, so a node that crashes at any step resumes from its records and its running services. Settings that are
+ * deployed with a release are kept or rolled back with that release (size_trial.ts). If a merge pairs a release with
+ * settings that differ from it in `[cell.data]`, a node repairs them (settings_repair.ts).
  */
 export { FleetCore, type FleetCoreOptions } from "./fleet_core.ts";
 export type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_interface.ts";
@@ -23,7 +23,7 @@ export type { StoredEntry } from "./record_store.ts";
 export { LISTEN_MS_MAX } from "./record_spreader.ts";
 export { type FleetMember, type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
 export { type Change, ServiceChanges } from "./service_change_commands.ts";
-export { hasWantedData, isReplaceAfterChosen, isSingle, nodesWithWantedData } from "./data_placement.ts";
+export { hasWantedData, isReplaceAfterChosen, nodesWithWantedData } from "./data_placement.ts";
 export { copyNodesOf, isCopyBeingReplaced, reachOf } from "./copy_placement.ts";
 export { AppJournal, deployedSettings } from "./app_journal.ts";
 export { canaryOf, OBSERVE_MS_DEFAULT } from "./canary.ts";

@@ -1,16 +1,16 @@
 import { areMutualManagers } from "./copy_placement.ts";
-import type { FleetCore } from "./fleet_core.ts";
 import { hasAttachedCopy } from "./data_placement.ts";
+import type { FleetState } from "./fleet_state.ts";
 import type { NodeSpec } from "./record_types.ts";
 import { unfitOf } from "./service_status_report.ts";
 import { knowsFormat8, type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
-import { desiredStateOf } from "./service_plan.ts";
+import { desiredStateOf } from "./service_planner.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 import { dataStaysText, refusal, stoppedText, unfitError } from "./change_refusals.ts";
 
 /** Checks that the kept services can leave this node, for `cell drain`. The caller publishes the record. */
 export class NodeDrain {
-  constructor(private readonly core: FleetCore) {}
+  constructor(private readonly core: FleetState) {}
 
   /**
    * Returns this node's spec, marked as drained. Throws FAILED_PRECONDITION if one of its services can run on no other

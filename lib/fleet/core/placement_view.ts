@@ -1,14 +1,15 @@
 import { unmetCondition } from "../../base/mod.ts";
 import { copyNodesOf, moveTargetOf } from "./copy_placement.ts";
-import type { FleetCore } from "./fleet_core.ts";
 import { type MemberNode, obeysAll, unfitness } from "./fleet_membership.ts";
+import type { FleetState } from "./fleet_state.ts";
 import { type FutileFailover, futileFailover } from "./futile_failover.ts";
 import { preferredOwnerOf } from "./preferred_owner.ts";
-import { type DesiredState, desiredStateOf, type Plan } from "./service_plan.ts";
+import type { DesiredState, Plan } from "./service_plan.ts";
+import { desiredStateOf } from "./service_planner.ts";
 
 /** Tells where kept services and their data belong, by the records that this node accepts. */
 export class PlacementView {
-  constructor(private readonly core: FleetCore) {}
+  constructor(private readonly core: FleetState) {}
 
   get selfId(): string {
     return this.core.self.id;

@@ -3,11 +3,11 @@
  * extension record, which keeps the owners in between from taking themselves for the preferred owner.
  */
 import { ByteReader, ByteWriter, ifWellFormed } from "../../base/mod.ts";
-import { highestEpoch, moveTargetOf } from "./copy_placement.ts";
+import { moveTargetOf } from "./copy_placement.ts";
 import type { Extensions, ExtensionType } from "./extensions.ts";
 import { type MemberNode, unfitness } from "./fleet_membership.ts";
 import type { VersionId } from "./record_types.ts";
-import type { ChoiceContext, Plan, PlanContext } from "./service_plan.ts";
+import { type ChoiceContext, highestEpoch, type Plan, type PlanContext } from "./service_plan.ts";
 
 const PREFERRED_OWNER: ExtensionType = { name: "preferred-owner", version: 1, signers: "managers" };
 /** A failover raises the epoch by one. New data and `cell data takeover` raise it by at least this much. */

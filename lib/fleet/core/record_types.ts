@@ -116,6 +116,11 @@ export interface SizeRecord extends Lineage, Conditions {
   readonly trial?: SizeTrial | undefined;
 }
 
+/** Whether a service has one replica at most, and so one set of files. */
+export function isSingle({ keep }: Pick<SizeRecord, "keep">): boolean {
+  return keep === "exactly-one" || (typeof keep === "number" && keep <= 1);
+}
+
 /** A service's replica count, placement and scaling settings: the content of a `SizeRecord`. */
 export type Sizing = Omit<SizeRecord, "kind" | keyof Lineage>;
 

@@ -1,5 +1,5 @@
-import { areFilesLeft, isSingle, nodesWithWantedData } from "./data_placement.ts";
-import type { CodeRecord, Release, SizeTrial, Sizing } from "./record_types.ts";
+import { areFilesLeft, nodesWithWantedData } from "./data_placement.ts";
+import { type CodeRecord, isSingle, type Release, type SizeTrial, type Sizing } from "./record_types.ts";
 import { isRollbackOnTrial } from "./rollback_trial.ts";
 import type { Plan } from "./service_plan.ts";
 import { askedOf, onTrial } from "./size_trial.ts";

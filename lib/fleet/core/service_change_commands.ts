@@ -12,7 +12,6 @@ import {
 import { AppJournal } from "./app_journal.ts";
 import { isPlacedByCopies } from "./copy_placement.ts";
 import { firstDataPins } from "./first_data_node.ts";
-import type { FleetCore } from "./fleet_core.ts";
 import {
   dataReportsOf,
   hasAttachedCopy,
@@ -20,11 +19,19 @@ import {
   isBackSinceMove,
   isMoveSource,
   isReplaceAfterChosen,
-  isSingle,
   isTakenOff,
   isWaitingForFiles,
 } from "./data_placement.ts";
-import type { CodeRecord, Move, Release, SizeRecord, Sizing, VersionId } from "./record_types.ts";
+import type { FleetState } from "./fleet_state.ts";
+import {
+  type CodeRecord,
+  isSingle,
+  type Move,
+  type Release,
+  type SizeRecord,
+  type Sizing,
+  type VersionId,
+} from "./record_types.ts";
 import { hasEarlierRelease } from "./secret_changes.ts";
 import { canaryOf } from "./canary.ts";
 import { runningSpeciesOf, type Succession, survivorsOf } from "./old_species.ts";
@@ -42,7 +49,8 @@ import {
   removedCode,
   withoutRepeats,
 } from "./service_record_edits.ts";
-import { desiredStateOf, type Plan, type Report, reportsOf } from "./service_plan.ts";
+import { type Plan, type Report, reportsOf } from "./service_plan.ts";
+import { desiredStateOf } from "./service_planner.ts";
 import { fitsIntoRecord, isSameBody } from "./signed_record.ts";
 import { askedOf } from "./size_trial.ts";
 import { dataStaysText, refusal, unfitError } from "./change_refusals.ts";
@@ -80,7 +88,7 @@ export class ServiceChanges {
   readonly drain: NodeDrain;
 
   constructor(
-    private readonly core: FleetCore,
+    private readonly core: FleetState,
     private readonly newId: () => VersionId,
     private readonly wallMs: () => number,
   ) {

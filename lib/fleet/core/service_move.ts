@@ -1,13 +1,14 @@
 import { NOT_REACHABLE } from "../../base/mod.ts";
 import { areMutualManagers, copyWaitText, hasUsableCopy, reachOf } from "./copy_placement.ts";
-import type { FleetCore } from "./fleet_core.ts";
-import { dataReportsOf, isSingle, leftCopiesOf } from "./data_placement.ts";
-import type { SizeRecord, Sizing, VersionId } from "./record_types.ts";
+import { dataReportsOf, leftCopiesOf } from "./data_placement.ts";
+import type { FleetState } from "./fleet_state.ts";
+import { isSingle, type SizeRecord, type Sizing, type VersionId } from "./record_types.ts";
 import { filesAtTargetText } from "./service_status_report.ts";
 import { MOVES_MAX } from "./size_codec.ts";
 import { unfitness } from "./fleet_membership.ts";
 import { movesAfter } from "./service_record_edits.ts";
-import { type Plan, planOf } from "./service_plan.ts";
+import type { Plan } from "./service_plan.ts";
+import { planOf } from "./service_planner.ts";
 import { trialAfterMove } from "./size_trial.ts";
 import { DATA_STAYS, refusal, stoppedText } from "./change_refusals.ts";
 
@@ -20,7 +21,7 @@ export interface MoveRequest {
 
 /** Returns a service's settings after a move. Throws like `ServiceChanges.move`. */
 export function movedSizing(
-  core: FleetCore,
+  core: FleetState,
   plan: Plan,
   { from, to, leavesData }: MoveRequest,
   newId: () => VersionId,

@@ -1,13 +1,21 @@
 import { MS, SECOND, unmetCondition } from "../../base/mod.ts";
 import { beforeReleaseTurn } from "./before_release_turn.ts";
-import { type Canary, canaryOf, isCanaryStopped, lacksBaseline, observeMsOf } from "./canary.ts";
+import { canaryOf, isCanaryStopped, lacksBaseline, observeMsOf } from "./canary.ts";
 import { oldSpeciesOf } from "./old_species.ts";
 import { moveTargetOf } from "./copy_placement.ts";
-import { isMoveSource, isSingle, isTakenOff, isWaitingForFiles } from "./data_placement.ts";
+import { isMoveSource, isTakenOff, isWaitingForFiles } from "./data_placement.ts";
 import { PendingAction } from "./pending_action_retry.ts";
 import { ExactlyOneFailureBackoff } from "./exactly_one_failure_backoff.ts";
-import type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_interface.ts";
-import { type Attempt, EMPTY_STATUS, HOOK_OWED, NO_VERSION, type NodeStatus, type Release } from "./record_types.ts";
+import type { Canary, Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_interface.ts";
+import {
+  type Attempt,
+  EMPTY_STATUS,
+  HOOK_OWED,
+  isSingle,
+  NO_VERSION,
+  type NodeStatus,
+  type Release,
+} from "./record_types.ts";
 import type { Sha256 } from "./placement.ts";
 import { RollingRestartTracker } from "./rolling_restart_tracker.ts";
 import { RolloutTracker } from "./rollout_tracker.ts";

@@ -28,15 +28,8 @@ import { filesWaitMs, forkedNodesOf } from "./data_placement.ts";
 import { place } from "./placement.ts";
 import { failsToRestart, type RolloutTracker } from "./rollout_tracker.ts";
 import { type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
-import {
-  areChosenUp,
-  attemptOf,
-  hasPassed,
-  isFirstTrial,
-  type Plan,
-  type PlanContext,
-  replacedAtMs,
-} from "./service_plan.ts";
+import { areChosenUp, attemptOf, hasPassed, isFirstTrial, type Plan, type PlanContext } from "./service_plan.ts";
+import { replacedAtMs } from "./service_planner.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 
 const SILENT = `it has not reported for ${SILENCE_MS_MAX / SECOND} s`;

@@ -20,14 +20,14 @@ import {
   SPECIES_CONDITION,
   tolerating,
 } from "../../base/mod.ts";
-import { highestEpoch, reachOf, usualReachOf } from "./copy_placement.ts";
-import type { FleetCore } from "./fleet_core.ts";
+import { reachOf, usualReachOf } from "./copy_placement.ts";
 import { knowsFormat8, mayWriteFor, type MemberNode, unfitness } from "./fleet_membership.ts";
+import type { FleetState } from "./fleet_state.ts";
 import { nextRecoveryNodeOf, recoveryNodeOf } from "./owner_recovery.ts";
 import type { Sizing } from "./record_types.ts";
 import { tiedTo } from "./release_settings.ts";
 import { ServiceChanges } from "./service_change_commands.ts";
-import type { Plan } from "./service_plan.ts";
+import { highestEpoch, type Plan } from "./service_plan.ts";
 import { changedSizing, undoneCode } from "./service_record_edits.ts";
 import { fitsIntoRecord } from "./signed_record.ts";
 import { derivedLineage } from "./size_trial.ts";
@@ -63,7 +63,7 @@ export class SettingsRepair {
   /** The ids of the mismatched records, and the time of the next attempt, by service. */
   readonly pending = new Map<string, { readonly ids: string; readonly nextAtMs: number }>();
 
-  constructor(private readonly core: FleetCore, private readonly options: SettingsRepairOptions) {}
+  constructor(private readonly core: FleetState, private readonly options: SettingsRepairOptions) {}
 
   step(plan: Plan): void {
     const { service, code, size, authors } = plan;

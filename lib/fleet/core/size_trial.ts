@@ -4,9 +4,9 @@
  * result as a replacement record (`RecordEndorser.endorseSize`), because earlier versions of Cell read only the new
  * settings.
  */
-import { isSingle } from "./data_placement.ts";
 import { MOVES_MAX } from "./size_codec.ts";
 import {
+  isSingle,
   type Lineage,
   type Move,
   NO_VERSION,

@@ -1,4 +1,3 @@
-import type { Canary } from "./canary.ts";
 import type { CopyHint, Release, VersionId } from "./record_types.ts";
 
 /** The state of a service on this node. */
@@ -138,4 +137,11 @@ export interface FleetLeases {
    * asynchronously, with false if the store does not answer.
    */
   askIsFree?(service: string, done: (isFree: boolean) => void): void;
+}
+
+/** A release that gets only a share of the cluster's calls. */
+export interface Canary {
+  readonly share: number;
+  readonly release: Release;
+  readonly replaces: Release;
 }
