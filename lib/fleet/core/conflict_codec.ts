@@ -1,36 +1,69 @@
 /**
- * The encoding of conflicts, and of the records that travel as conflicts. Released versions of Cell reject an unknown
- * kind, but they store and forward a conflict whose subject is none of their services, with any bytes after its fields.
+ * The encoding of a record's kind, of conflicts, and of the kinds that pose as conflicts. No other file knows of that
+ * disguise.
+ *
+ * Every version of Cell rejects a record whose kind has an unknown number, so a new kind would not get past an older
+ * node. But each stores and forwards a conflict whose subject is none of its services, with any bytes after its fields.
+ * So only the kinds of 0.1.0 have a number. A later kind takes the number of a conflict and begins with a conflict's
+ * fields, with its own name in the place of `change`.
  */
-import { type ByteReader, type ByteWriter, MalformedError, SERVICE_NAME } from "../../base/mod.ts";
+import { type ByteReader, type ByteWriter, MalformedError } from "../../base/mod.ts";
+import { isWithinBounds } from "./extension_bounds.ts";
 import {
   type AppRecord,
   type Conflict,
   type ExtensionRecord,
   NO_VERSION,
+  type RECORD_KINDS,
+  type RecordBody,
+  type RecordKind,
   type SecretRecord,
   type SecretValue,
   type SiteRecord,
 } from "./record_types.ts";
-import { bitsOf, readChoice, readFlags, readWord } from "./field_codec.ts";
+import { bitsOf, HOST_BYTES_MAX, readChoice, readFlags, readWord, serviceName } from "./field_codec.ts";
 import { readSizing, writeSizing } from "./size_codec.ts";
 
-/** These words, in the place of `Conflict.change`, mark the records that are no conflicts. */
-const SECRET_CHANGE = "secret";
-const SITE_CHANGE = "site";
-const APP_CHANGE = "app";
-const EXTENSION_CHANGE = "extension";
+/** The kinds that Cell 0.1.0 understands. */
+export type NumberedKind = {
+  [Kind in RecordKind]: (typeof RECORD_KINDS)[Kind]["since"] extends "0.1.0" ? Kind : never;
+}[RecordKind];
+type LaterKind = Exclude<RecordKind, NumberedKind>;
+
+/** A kind's index is its number on the wire. */
+const NUMBERED: readonly NumberedKind[] = ["code", "size", "node", "holding", "code-conflict", "size-conflict", "note"];
+/** The conflict that each later kind poses as. */
+const DISGUISES: Readonly<Record<LaterKind, Conflict["kind"]>> = {
+  secret: "code-conflict",
+  site: "size-conflict",
+  app: "size-conflict",
+  extension: "size-conflict",
+};
 const SECRET_PHASES = ["rolling", "undone", "done"] as const;
-/** The maximum length of a host name. */
-export const HOST_BYTES_MAX = 253;
 const PATH_BYTES_MAX = 200;
-const EXTENSION_TYPE_PATTERN = /^[a-z][a-z0-9-]{0,31}$/;
-const EXTENSION_KEY_PATTERN = /^[ -~]{0,128}$/;
-/** The maximum size of an extension's payload. With the longest type and key, the record fits into a broadcast. */
-export const EXTENSION_PAYLOAD_BYTES_MAX = 512;
 
 /** A body whose kind on the wire is that of a conflict. */
-type ConflictOnWire = Conflict | SecretRecord | SiteRecord | AppRecord | ExtensionRecord;
+type ConflictOnWire = Conflict | Extract<RecordBody, { kind: LaterKind }>;
+
+/**
+ * Records with one subject replace each other if their kinds have the same key space. All versions must agree on that,
+ * or they would offer each other the difference in every exchange. So it is the kind that the oldest nodes see.
+ */
+export function keySpaceOf(kind: RecordKind): NumberedKind {
+  return isLater(kind) ? DISGUISES[kind] : kind;
+}
+
+/** Writes the number of a kind. */
+export function writeKind(writer: ByteWriter, kind: RecordKind): void {
+  writer.uint8(NUMBERED.indexOf(keySpaceOf(kind)));
+}
+
+/** Reads the number of a kind. Only the body tells a conflict from a later kind. Throws `MalformedError`. */
+export function readKind(reader: ByteReader): NumberedKind {
+  const kind = NUMBERED[reader.uint8("the kind")];
+  if (kind === undefined) throw new MalformedError("a record has an unknown kind");
+  return kind;
+}
 
 /** Writes a conflict, or a record that travels as one. */
 export function writeConflict(writer: ByteWriter, body: ConflictOnWire): void {
@@ -54,33 +87,25 @@ export function readConflict(reader: ByteReader, kind: Conflict["kind"]): Confli
   const node = readWord(reader);
   const change = readWord(reader);
   const atMs = reader.uint48("the time");
-  if (kind === "size-conflict" && change === SITE_CHANGE) return readSite(reader, serviceName(node), atMs);
-  if (kind === "size-conflict" && change === APP_CHANGE) return readApp(reader, serviceName(node), atMs);
-  if (kind === "size-conflict" && change === EXTENSION_CHANGE) return readExtension(reader, node, atMs);
-  if (kind !== "code-conflict" || change !== SECRET_CHANGE) return { kind, winner, node, change, atMs };
-  const phase = readChoice(reader, SECRET_PHASES, "the phase");
-  const { hasEarlier } = readFlags(reader, ["hasEarlier"]);
-  const life = reader.uint32("the life");
-  const name = readWord(reader);
-  const value = readSecretValue(reader, atMs);
-  const earlier = hasEarlier ? readSecretValue(reader, reader.uint48("the earlier time")) : undefined;
-  return { kind: "secret", release: winner, phase, service: serviceName(node), life, name, value, earlier };
+  if (!isLater(change) || DISGUISES[change] !== kind) return { kind, winner, node, change, atMs };
+  switch (change) {
+    case "secret":
+      return readSecret(reader, winner, serviceName(node), atMs);
+    case "app":
+      return readApp(reader, serviceName(node), atMs);
+    case "site":
+      return readSite(reader, serviceName(node), atMs);
+    case "extension":
+      return readExtension(reader, node, atMs);
+  }
 }
 
-/** Checks the name of a service in a record's body, because the agent builds paths from such names. */
-export function serviceName(word: string): string {
-  if (!SERVICE_NAME.test(word)) throw new MalformedError("a record has no valid name of a service");
-  return word;
+function isLater(word: string): word is LaterKind {
+  return Object.hasOwn(DISGUISES, word);
 }
 
-/** Whether all fields of an extension are within their bounds. Nothing else about it is checked, whatever its type. */
-export function isWithinBounds({ type, version, key, payload }: ExtensionRecord): boolean {
-  return EXTENSION_TYPE_PATTERN.test(type) && version === (version & 0xff) && EXTENSION_KEY_PATTERN.test(key) &&
-    payload.length <= EXTENSION_PAYLOAD_BYTES_MAX;
-}
-
-function writeExtension(writer: ByteWriter, { type, version, key, atMs, payload }: ExtensionRecord): void {
-  writer.hex(NO_VERSION).ascii(type).ascii(EXTENSION_CHANGE).uint48(atMs).uint8(version).ascii(key).raw(payload);
+function writeExtension(writer: ByteWriter, { kind, type, version, key, atMs, payload }: ExtensionRecord): void {
+  writer.hex(NO_VERSION).ascii(type).ascii(kind).uint48(atMs).uint8(version).ascii(key).raw(payload);
 }
 
 /** The payload is the whole rest, so a node that refreshes the record of a later version of Cell loses nothing. */
@@ -95,7 +120,7 @@ function readExtension(reader: ByteReader, type: string, atMs: number): Extensio
 
 function writeApp(writer: ByteWriter, record: AppRecord): void {
   const { sizing } = record;
-  writer.hex(NO_VERSION).ascii(record.service).ascii(APP_CHANGE).uint48(record.deploy);
+  writer.hex(NO_VERSION).ascii(record.service).ascii(record.kind).uint48(record.deploy);
   writer.uint8(bitsOf([record.isPending, sizing !== undefined])).ascii(record.app);
   writer.uint32(record.life).uint16(record.step).uint32(record.release);
   if (sizing === undefined) return;
@@ -114,7 +139,7 @@ function readApp(reader: ByteReader, service: string, deploy: number): AppRecord
 }
 
 function writeSite(writer: ByteWriter, site: SiteRecord): void {
-  writer.hex(NO_VERSION).ascii(site.service).ascii(SITE_CHANGE).uint48(site.sinceMs);
+  writer.hex(NO_VERSION).ascii(site.service).ascii(site.kind).uint48(site.sinceMs);
   writer.uint8(bitsOf([site.isWithdrawn, site.isKept])).ascii(site.host).ascii(site.path).ascii(site.methods);
 }
 
@@ -133,11 +158,21 @@ function readSite(reader: ByteReader, service: string, sinceMs: number): SiteRec
 /** Writes a secret record so that a later phase of the same change sorts higher by bytes, and thus wins. */
 function writeSecret(writer: ByteWriter, secret: SecretRecord): void {
   const { value, earlier } = secret;
-  writer.hex(secret.release).ascii(secret.service).ascii(SECRET_CHANGE).uint48(value.atMs);
+  writer.hex(secret.release).ascii(secret.service).ascii(secret.kind).uint48(value.atMs);
   writer.uint8(SECRET_PHASES.indexOf(secret.phase)).uint8(bitsOf([earlier !== undefined]));
   writer.uint32(secret.life).ascii(secret.name);
   writeSecretValue(writer, value);
   if (earlier !== undefined) writeSecretValue(writer.uint48(earlier.atMs), earlier);
+}
+
+function readSecret(reader: ByteReader, release: string, service: string, atMs: number): SecretRecord {
+  const phase = readChoice(reader, SECRET_PHASES, "the phase");
+  const { hasEarlier } = readFlags(reader, ["hasEarlier"]);
+  const life = reader.uint32("the life");
+  const name = readWord(reader);
+  const value = readSecretValue(reader, atMs);
+  const earlier = hasEarlier ? readSecretValue(reader, reader.uint48("the earlier time")) : undefined;
+  return { kind: "secret", release, phase, service, life, name, value, earlier };
 }
 
 function writeSecretValue(writer: ByteWriter, { settings, mayAdd }: SecretValue): void {

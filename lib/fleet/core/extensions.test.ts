@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { DAY, MINUTE, SECOND } from "../../base/mod.ts";
 import { forEachFixedSeed, inLongRun, seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { sha256OfText } from "../sha256_of_text.ts";
-import { EXTENSION_PAYLOAD_BYTES_MAX } from "./conflict_codec.ts";
+import { EXTENSION_PAYLOAD_BYTES_MAX } from "./extension_bounds.ts";
 import { Extensions, type ExtensionType } from "./extensions.ts";
 import { RecordStore, REFRESH_MS, type StoredEntry } from "./record_store.ts";
 import type { RecordBody } from "./record_types.ts";

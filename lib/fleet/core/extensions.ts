@@ -1,15 +1,15 @@
 /**
  * Extensions are how the records grow: a new fact gets a named type, and no new kind of record. Nodes verify, store and
- * forward an extension without knowing its type. Released versions of Cell do so too, because they see a conflict.
+ * forward an extension without knowing its type. So do the versions of Cell that predate extensions.
  *
  * Each node has `EXTENSION_SLOTS` subjects, which only it may sign, and it puts each statement into one of them. So the
  * count is bounded by the subjects that exist, and only the writer ever finds them full. A quota at the receiver was
  * rejected: what a node keeps would depend on the order of arrival, or on a rule of eviction that released nodes lack,
  * and nodes would offer each other the difference in every exchange. For the same reason an extension is replaced and
- * expires exactly as a conflict does.
+ * expires exactly as those versions treat it (conflict_codec.ts).
  */
 import { assert, ByteReader, CellError } from "../../base/mod.ts";
-import { isWithinBounds } from "./conflict_codec.ts";
+import { isWithinBounds } from "./extension_bounds.ts";
 import type { Sha256 } from "./placement.ts";
 import { type RecordStore, REFRESH_MS } from "./record_store.ts";
 import type { ExtensionRecord, Signed } from "./record_types.ts";

@@ -1,5 +1,5 @@
 /** The fields that the bodies of records consist of. Every reader throws `MalformedError`. */
-import { type ByteReader, type ByteWriter, CONTROLS, MalformedError } from "../../base/mod.ts";
+import { type ByteReader, type ByteWriter, CONTROLS, MalformedError, SERVICE_NAME } from "../../base/mod.ts";
 import { type Lineage, NO_VERSION, type VersionId } from "./record_types.ts";
 
 const WORD_BYTES_MAX = 128;
@@ -7,6 +7,8 @@ const WORD_BYTES_MAX = 128;
 export const LIST_MAX = 255;
 /** Stands for "none" or "never" in a field of four bytes. */
 export const NONE_32 = 0xffff_ffff;
+/** The maximum length of a host name. */
+export const HOST_BYTES_MAX = 253;
 const CONTROL_PATTERN = new RegExp(`[${CONTROLS}]`, "gu");
 const ENCODER = new TextEncoder();
 const DECODER = new TextDecoder();
@@ -100,4 +102,10 @@ export function readText(reader: ByteReader): string {
  */
 function printable(text: string): string {
   return text.replace(CONTROL_PATTERN, (control) => (control === "\n" ? control : " "));
+}
+
+/** Checks the name of a service in a record's body, because the agent builds paths from such names. */
+export function serviceName(word: string): string {
+  if (!SERVICE_NAME.test(word)) throw new MalformedError("a record has no valid name of a service");
+  return word;
 }

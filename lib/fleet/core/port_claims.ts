@@ -3,7 +3,7 @@
  * order its certificate. One statement has all ports of a service, so that they need only one of the node's slots.
  */
 import { ByteReader, ByteWriter, ifWellFormed, tolerating } from "../../base/mod.ts";
-import { serviceName } from "./conflict_codec.ts";
+import { serviceName } from "./field_codec.ts";
 import type { ExtensionType } from "./extensions.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import type { SiteClaim } from "./record_types.ts";

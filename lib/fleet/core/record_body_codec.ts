@@ -8,7 +8,7 @@ import {
   type Release,
 } from "./record_types.ts";
 import { readAttempt, writeAttempt } from "./attempt_codec.ts";
-import { readConflict, writeConflict } from "./conflict_codec.ts";
+import { type NumberedKind, readConflict, writeConflict } from "./conflict_codec.ts";
 import {
   bitsOf,
   LIST_MAX,
@@ -57,9 +57,6 @@ const NODE_NAME_BYTES_MAX = 63;
 /** A canary's share is encoded in millionths. */
 const SHARE_STEPS = 1_000_000;
 
-/** The kinds that have a number on the wire. The others travel as conflicts: see conflict_codec.ts. */
-export type WireKind = Exclude<RecordBody["kind"], "secret" | "site" | "app" | "extension">;
-
 /** Writes the fields of a body. Texts that are too long are cut. */
 export function writeBody(writer: ByteWriter, body: RecordBody): void {
   switch (body.kind) {
@@ -79,7 +76,7 @@ export function writeBody(writer: ByteWriter, body: RecordBody): void {
 }
 
 /** Reads the fields of a body. A later version may append more, which are passed over. Throws `MalformedError`. */
-export function readBody(reader: ByteReader, kind: WireKind): RecordBody {
+export function readBody(reader: ByteReader, kind: NumberedKind): RecordBody {
   switch (kind) {
     case "code":
       return readCode(reader);

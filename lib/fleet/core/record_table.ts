@@ -1,4 +1,4 @@
-import type { RecordBody, Signed } from "./record_types.ts";
+import type { RecordBody, RecordKind, Signed } from "./record_types.ts";
 import { fingerprintOf, keyOf, serviceOf } from "./signed_record.ts";
 
 /** The number of buckets into which records are hashed for comparison between nodes. */
@@ -6,7 +6,7 @@ export const BUCKETS = 256;
 const SUM_END = 2 ** 48;
 
 /** The record body type of the given `Kind`. */
-export type BodyOf<Kind extends RecordBody["kind"]> = RecordBody & { readonly kind: Kind };
+export type BodyOf<Kind extends RecordKind> = RecordBody & { readonly kind: Kind };
 
 /**
  * Holds the newest record for each key, and per-bucket checksums with which two nodes find their differences. `Note`
@@ -23,16 +23,16 @@ export class RecordTable {
   readonly #buckets = new Map<number, Map<number, Signed>>();
   readonly #counts = new Map<string, number>();
 
-  get<Kind extends RecordBody["kind"]>(kind: Kind, subject: string, writer = ""): Signed<BodyOf<Kind>> | undefined {
+  get<Kind extends RecordKind>(kind: Kind, subject: string, writer = ""): Signed<BodyOf<Kind>> | undefined {
     const record = this.withKey(kind, subject, writer);
     return record?.body.kind === kind ? record as Signed<BodyOf<Kind>> : undefined;
   }
 
   /**
-   * Returns the record that a new record with this kind, subject and writer would replace. Secrets and code conflicts
-   * share a key space.
+   * Returns the record that a new record with this kind, subject and writer would replace. It may be of another kind:
+   * see `keySpaceOf`.
    */
-  withKey(kind: RecordBody["kind"], subject: string, writer: string): Signed | undefined {
+  withKey(kind: RecordKind, subject: string, writer: string): Signed | undefined {
     return this.#records.get(keyOf(kind, subject, writer));
   }
 

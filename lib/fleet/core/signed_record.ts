@@ -1,7 +1,8 @@
 import { ByteReader, ByteWriter, compareBytes, MalformedError } from "../../base/mod.ts";
+import { keySpaceOf, readKind, writeKind } from "./conflict_codec.ts";
 import type { Sha256 } from "./placement.ts";
-import type { RecordBody, Signed, SiteClaim } from "./record_types.ts";
-import { readBody, type WireKind, writeBody } from "./record_body_codec.ts";
+import type { RecordBody, RecordKind, Signed, SiteClaim } from "./record_types.ts";
+import { readBody, writeBody } from "./record_body_codec.ts";
 
 /**
  * The maximum size of a signed record. With the byte for the broadcast kind, it fits the 900 bytes of a gossip
@@ -27,8 +28,6 @@ const NODE_HEAD_BYTES = 2 + 1 + 6;
 const SERVICE_PATTERN = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 const SITE_SUBJECT_PATTERN = /^site-[0-9a-f]{32}$/;
 const SLOT_SUBJECT_PATTERN = /^slot-([0-9a-f]{32})-(0|[1-9][0-9]*)$/;
-/** The record kinds. A kind's index is its number on the wire. */
-const KINDS = ["code", "size", "node", "holding", "code-conflict", "size-conflict", "note"] as const;
 /** The domain separator that prefixes the signed bytes, so that the signature is valid for nothing else. */
 const LABEL = new TextEncoder().encode("cell fleet record 1\0");
 
@@ -41,7 +40,8 @@ export type Draft<Body extends RecordBody = RecordBody> = Omit<Signed<Body>, "by
  * signs it.
  */
 export function signRecord(draft: Draft, sign: (bytes: Uint8Array) => Uint8Array): Uint8Array {
-  const writer = new ByteWriter(256).uint8(FORMAT).uint8(KINDS.indexOf(wireKindOf(draft.body.kind)));
+  const writer = new ByteWriter(256).uint8(FORMAT);
+  writeKind(writer, draft.body.kind);
   writer.ascii(draft.subject).uint48(draft.clock);
   if (draft.author !== undefined) writer.hex(draft.author.id).ascii(draft.author.name);
   writeBody(writer, draft.body);
@@ -53,8 +53,7 @@ export function signRecord(draft: Draft, sign: (bytes: Uint8Array) => Uint8Array
 export function readRecord(bytes: Uint8Array): Signed {
   const reader = new ByteReader(bytes.subarray(0, Math.max(bytes.length - TAIL_BYTES, 0)));
   if (reader.uint8("the format") !== FORMAT) throw new MalformedError("a record has an unknown format");
-  const kind = KINDS[reader.uint8("the kind")];
-  if (kind === undefined) throw new MalformedError("a record has an unknown kind");
+  const kind = readKind(reader);
   const subject = reader.ascii(SUBJECT_BYTES_MAX, "the subject");
   if (kind === "node" ? subject !== "" : !isRecordSubject(subject)) {
     throw new MalformedError("the subject of a record is no name of a service");
@@ -120,7 +119,7 @@ export function fitsIntoRecord(body: RecordBody): boolean {
 }
 
 /** Whether each node has its own record of this kind, which no other node may replace. */
-export function isPersonal(kind: RecordBody["kind"]): boolean {
+export function isPersonal(kind: RecordKind): boolean {
   return kind === "node" || kind === "holding" || kind === "note";
 }
 
@@ -128,28 +127,19 @@ export function isPersonal(kind: RecordBody["kind"]): boolean {
  * Reports whether records of this kind come from commands, and so have an author that nodes check against their
  * managers.
  */
-export function hasAuthor(kind: RecordBody["kind"]): kind is "code" | "size" {
+export function hasAuthor(kind: RecordKind): kind is "code" | "size" {
   return kind === "code" || kind === "size";
 }
 
 /** Returns a record's key. A newer record replaces an older record with the same key. */
-export function keyOf(kind: RecordBody["kind"], subject: string, writer: string): string {
-  return isPersonal(kind) ? `${kind} ${subject} ${writer}` : `${wireKindOf(kind)} ${subject}`;
+export function keyOf(kind: RecordKind, subject: string, writer: string): string {
+  return isPersonal(kind) ? `${kind} ${subject} ${writer}` : `${keySpaceOf(kind)} ${subject}`;
 }
 
 /** The service that a record is about. It is empty for the kinds whose records are all read together. */
 export function serviceOf({ body, subject }: Signed): string {
   if (body.kind === "secret") return body.service;
   return body.kind === "site" || body.kind === "app" || body.kind === "extension" ? "" : subject;
-}
-
-/**
- * Returns the kind under which a record is encoded. Newer kinds pose as conflict records, because earlier versions of
- * Cell reject unknown kinds.
- */
-function wireKindOf(kind: RecordBody["kind"]): WireKind {
-  if (kind === "secret") return "code-conflict";
-  return kind === "site" || kind === "app" || kind === "extension" ? "size-conflict" : kind;
 }
 
 /** Above 0 if `one` replaces `other`: by the clock, then by the bytes. */

@@ -1,6 +1,7 @@
 /** The records of a site's settings, which a gateway needs also while the site's nodes are away. */
 import { ByteReader, ByteWriter, ifWellFormed, orElse, tolerating } from "../../base/mod.ts";
-import { EXTENSION_PAYLOAD_BYTES_MAX as PIECE_BYTES, HOST_BYTES_MAX, serviceName } from "./conflict_codec.ts";
+import { EXTENSION_PAYLOAD_BYTES_MAX as PIECE_BYTES } from "./extension_bounds.ts";
+import { HOST_BYTES_MAX, serviceName } from "./field_codec.ts";
 import type { ExtensionType } from "./extensions.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import type { Sha256 } from "./placement.ts";
@@ -10,9 +11,9 @@ import { isStanding, recordedClaims } from "./site_claims.ts";
  * The key is the service. The payload has the fields of `SiteStatement`. The names of `redirectFrom` may not fit, so it has
  * their hashes, and the site records have the names. It ends with the hash of the settings, which Cell 0.3.0 does not read.
  */
-export const SITE_RULES: ExtensionType = { name: "site-rules", version: 1, signers: "managers" };
+export const SITE_RULES: ExtensionType = { name: "site-rules", since: "0.3.0", version: 1, signers: "managers" };
 /** The pieces of the JSON of `SiteStatement.settings`. The key is the service, a space and the piece's index. */
-export const SITE_SETTINGS: ExtensionType = { name: "site-settings", version: 1, signers: "managers" };
+export const SITE_SETTINGS: ExtensionType = { name: "site-settings", since: "0.4.0", version: 1, signers: "managers" };
 const PIECES_MAX = 64;
 const HASH_BYTES = 8;
 const SHA256_DIGITS = 64;
