@@ -73,11 +73,15 @@ export class PeerPool {
     return this.#reverseTunnels.size > 0;
   }
 
-  /** Returns a client for another agent. The first call opens the connection. `isBulk` marks a large transfer. */
-  of(target: StreamTarget, isBulk = false): PeerApi {
+  /**
+   * Returns a client for another agent. The first call opens the connection. `isBulk` marks a large transfer. Errors
+   * call the node `name`.
+   */
+  of(target: StreamTarget, isBulk = false, name = keyOf(target)): PeerApi {
     const key = keyOf(target);
-    if (isBulk && !this.#reverseTunnels.has(key) && this.bulk?.isWanted(key)) return this.bulk.pool.of(target);
-    return peerClient(() => this.#client(target), (method, tookMs) => this.#onAnswer(target, method, tookMs));
+    const mayUseBulk = isBulk && !this.#reverseTunnels.has(key);
+    if (mayUseBulk && this.bulk?.isWanted(key)) return this.bulk.pool.of(target, false, name);
+    return peerClient(name, () => this.#client(target), (method, tookMs) => this.#onAnswer(target, method, tookMs));
   }
 
   /** Routes calls to a node's agent over `link` until the link closes. Closes the node's previous reverse tunnel. */
@@ -100,7 +104,7 @@ export class PeerPool {
   /** Returns a client that calls `node` over its reverse tunnel, or undefined if it has no tunnel to this agent. */
   overReverseTunnel(node: string): PeerApi | undefined {
     const tunnel = this.#reverseTunnels.get(node);
-    return tunnel && peerClient(() => Promise.resolve(tunnel.client));
+    return tunnel && peerClient(shortId(node), () => Promise.resolve(tunnel.client));
   }
 
   /** Closes the connections to a node that is gone, and fails their calls in flight with `why`. */

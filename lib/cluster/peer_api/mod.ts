@@ -1,8 +1,9 @@
 /**
  * The calls between agents. Every method name and field name here is part of the wire protocol.
  *
- * **One table.** A row of `peer_methods.ts` declares a method: its parameters, its result, who may call it and its
- * timeout. The schema and the types (`peer_schema.ts`) and the client (`peer_client.ts`) are derived from the table.
+ * **One table.** A row of `peer_methods.ts` declares a method: its parameters, its result, who may call it, its
+ * timeout and the first version that has it. The schema and the types (`peer_schema.ts`) and the client
+ * (`peer_client.ts`) are derived from the table.
  *
  * **One check.** The module that implements a method registers its handler with `answer` (`peer_handlers.ts`). Each
  * handler is wrapped in a check of the caller against the row's required `from` field. Registering a second handler for

@@ -39,7 +39,7 @@ function clientAs(peer: Peer, handle: (name: PeerMethodName, caller: PeerCaller)
   Object.defineProperty(there, "peer", { value: peer });
   createServer({ schema: PEER_SCHEMA, handlers: handlers.guarded(MANAGERS), instance: "nucleus" }).accept(there);
   const client = createClient(here, { schema: PEER_SCHEMA, service: "nucleus", callerService: "nucleus" });
-  return peerClient(() => Promise.resolve(client));
+  return peerClient("bob", () => Promise.resolve(client));
 }
 
 function argumentFor({ type, stream }: Pick<Param, "type" | "stream">): unknown {

@@ -1,4 +1,4 @@
-import { KIB, MIB, MINUTE, MS, SECOND } from "../../base/mod.ts";
+import { type CellVersion, KIB, MIB, MINUTE, MS, SECOND } from "../../base/mod.ts";
 import { EXCHANGE_BYTES_MAX, EXCHANGE_TIMEOUT_MS } from "../gossip/mod.ts";
 import { NODE_REQUEST_BYTES_MAX, PUBLIC_KEY_BYTES, ROOTS_BYTES_MAX } from "../../net/identity/mod.ts";
 import type { Method } from "../../schema/mod.ts";
@@ -6,6 +6,8 @@ import { ERROR_PAGE_BYTES_MAX } from "../../service/proxy_protocol/mod.ts";
 
 /** One method between agents. `params`, `result`, `resultStream` and `idempotent` are on the wire. */
 export interface PeerMethod extends Pick<Method, "params" | "result" | "resultStream" | "idempotent"> {
+  /** The first version of Cell that answers the method. */
+  readonly since: CellVersion;
   /**
    * Who may call. "member": any process with a certificate of the cluster. "agent": only a node's agent, since an instance
    * runs code that its agent does not vouch for. "manager": only the agent of a node in this node's `managers`.
@@ -110,10 +112,11 @@ const copyMessage = {
   },
 } as const;
 
-/** Every method between agents. An older agent answers NOT_FOUND to a method that it does not have. */
+/** Every method between agents. A call to an agent older than `since` throws NOT_FOUND: see `peerClient`. */
 export const PEER_METHODS = {
   /** Merges the caller's gossip state, and returns the parts of this node's state that the caller lacks. */
   exchange: {
+    since: "0.1.0",
     from: "agent",
     params: [{ name: "request", type: bytes(EXCHANGE_BYTES_MAX) }],
     result: bytes(EXCHANGE_BYTES_MAX),
@@ -121,9 +124,18 @@ export const PEER_METHODS = {
     timeoutMs: EXCHANGE_TIMEOUT_MS,
   },
   /** Confirms that this node is alive. An agent calls it when its datagrams get no answer. */
-  probe: { from: "agent", params: [], result: boolean, idempotent: true, timeoutMs: 5 * SECOND, isInstant: true },
+  probe: {
+    since: "0.1.0",
+    from: "agent",
+    params: [],
+    result: boolean,
+    idempotent: true,
+    timeoutMs: 5 * SECOND,
+    isInstant: true,
+  },
   /** The signed coordinates that this node knows, its own included. */
   coordinates: {
+    since: "0.1.0",
     from: "agent",
     params: [],
     result: { kind: "array", items: bytes(256), maxItems: 10_001 },
@@ -133,6 +145,7 @@ export const PEER_METHODS = {
 
   /** Whether a service is deployed here, even if no instance runs now. Throws FAILED_PRECONDITION if it is stopped. */
   has: {
+    since: "0.1.0",
     from: "agent",
     params: [{ name: "service", type: name }],
     result: boolean,
@@ -145,6 +158,7 @@ export const PEER_METHODS = {
    * files.
    */
   isUntrusted: {
+    since: "0.2.0",
     from: "agent",
     params: [{ name: "service", type: name }],
     result: boolean,
@@ -152,12 +166,13 @@ export const PEER_METHODS = {
     timeoutMs: 5 * SECOND,
   },
   /** Starts an instance of a sleeping service. Returns false if the service is not deployed here. */
-  wake: { from: "agent", params: [{ name: "service", type: name }], result: boolean, idempotent: true },
+  wake: { since: "0.1.0", from: "agent", params: [{ name: "service", type: name }], result: boolean, idempotent: true },
   /**
    * Starts an instance of one API version (species) of a kept service. Returns false if this node does not have that
    * version.
    */
   wakeSpecies: {
+    since: "0.2.0",
     from: "agent",
     params: [{ name: "service", type: name }, { name: "species", type: name }],
     result: boolean,
@@ -165,6 +180,7 @@ export const PEER_METHODS = {
   },
   /** Returns the call statistics of this node's instances of a kept service, while it has old species or a canary. */
   serviceCalls: {
+    since: "0.2.0",
     from: "agent",
     params: [{ name: "service", type: name }],
     result: serviceCalls,
@@ -173,6 +189,7 @@ export const PEER_METHODS = {
   },
   /** Returns, as JSON, the API schema whose fingerprint is `species`; empty if this node does not have it. */
   speciesSchema: {
+    since: "0.1.0",
     from: "agent",
     params: [{ name: "species", type: name }],
     result: text(4 * MIB),
@@ -185,6 +202,7 @@ export const PEER_METHODS = {
    * issuers as PEM.
    */
   renew: {
+    since: "0.1.0",
     from: "agent",
     params: [{ name: "request", type: bytes(NODE_REQUEST_BYTES_MAX) }],
     result: text(16 * KIB),
@@ -193,6 +211,7 @@ export const PEER_METHODS = {
   },
   /** Merges the caller's list of the cluster's root keys. Returns this node's list if the digests still differ. */
   roots: {
+    since: "0.1.0",
     from: "agent",
     params: [{ name: "message", type: roots }],
     result: roots,
@@ -200,9 +219,10 @@ export const PEER_METHODS = {
     timeoutMs: EXCHANGE_TIMEOUT_MS,
   },
   /** Makes the key that this node will hold as an authority, and returns its public half. */
-  holderKey: { from: "manager", params: [], result: bytes(PUBLIC_KEY_BYTES), timeoutMs: 10 * SECOND },
+  holderKey: { since: "0.1.0", from: "manager", params: [], result: bytes(PUBLIC_KEY_BYTES), timeoutMs: 10 * SECOND },
   /** Returns the processes of this node that are not known to support multiple root keys. */
   outdated: {
+    since: "0.1.0",
     from: "agent",
     params: [],
     result: { kind: "array", items: name, maxItems: OUTDATED_MAX },
@@ -212,6 +232,7 @@ export const PEER_METHODS = {
 
   /** Performs one step of the anti-entropy exchange that syncs the service scheduler's records. */
   records: {
+    since: "0.1.0",
     from: "agent",
     params: [{ name: "request", type: bytes(2 * MIB) }],
     result: bytes(2 * MIB),
@@ -220,6 +241,7 @@ export const PEER_METHODS = {
   },
   /** Fetches a release's package and settings from the caller, and stores them. `settings` is empty if the release has none. */
   holdLoad: {
+    since: "0.1.0",
     from: "manager",
     params: [{ name: "service", type: name }, { name: "sha256", type: name }, { name: "settings", type: name }],
     result: { kind: "undefined" },
@@ -229,9 +251,16 @@ export const PEER_METHODS = {
     isTimeoutInSchema: true,
   },
   /** The archive of a kept service's package. Throws NOT_FOUND if this node does not have it. */
-  keptPackage: { from: "agent", params: [{ name: "sha256", type: name }], result: bytes(1 * MIB), resultStream: true },
+  keptPackage: {
+    since: "0.1.0",
+    from: "agent",
+    params: [{ name: "sha256", type: name }],
+    result: bytes(1 * MIB),
+    resultStream: true,
+  },
   /** Like `keptPackage`, without the files that are the same in the package `base`. This node must have both. */
   keptChanges: {
+    since: "0.2.0",
     from: "agent",
     params: [{ name: "sha256", type: name }, { name: "base", type: name }],
     result: bytes(1 * MIB),
@@ -239,6 +268,7 @@ export const PEER_METHODS = {
   },
   /** The `[cell.http] error_page` of a service's newest release on this node; empty if it has none. */
   errorPage: {
+    since: "0.3.0",
     from: "agent",
     params: [{ name: "service", type: name }],
     result: bytes(ERROR_PAGE_BYTES_MAX),
@@ -246,6 +276,7 @@ export const PEER_METHODS = {
   },
   /** A blob of an image, from an offset on. Throws NOT_FOUND if this node does not have all of it. */
   imageBlob: {
+    since: "0.3.0",
     from: "agent",
     params: [{ name: "digest", type: name }, { name: "offset", type: count }],
     result: bytes(1 * MIB),
@@ -256,6 +287,7 @@ export const PEER_METHODS = {
    * the file includes a key for it.
    */
   sealedFile: {
+    since: "0.1.0",
     from: "agent",
     params: [{ name: "id", type: name }],
     result: bytes(SEALED_FILE_BYTES_MAX),
@@ -268,6 +300,7 @@ export const PEER_METHODS = {
    * service.
    */
   takeoverSettings: {
+    since: "0.2.0",
     from: "manager",
     params: [{ name: "service", type: name }],
     result: bytes(SEALED_FILE_BYTES_MAX),
@@ -279,6 +312,7 @@ export const PEER_METHODS = {
    * which another command holds it, or "".
    */
   leaseApp: {
+    since: "0.2.0",
     from: "manager",
     params: [{ name: "app", type: name }, { name: "token", type: name }, { name: "isWanted", type: boolean }],
     result: name,
@@ -288,13 +322,14 @@ export const PEER_METHODS = {
   /**
    * Streams an item of the package registry, such as "packages/HASH". Throws NOT_FOUND if this node does not offer it.
    */
-  lend: { from: "agent", params: [{ name: "item", type: name }], result: piece, resultStream: true },
+  lend: { since: "0.1.0", from: "agent", params: [{ name: "item", type: name }], result: piece, resultStream: true },
 
   /**
    * Returns the versions of this node's TLS certificate records, to managers only. Throws NOT_FOUND unless this node
    * has a public gateway.
    */
   certificateVersions: {
+    since: "0.2.0",
     from: "agent",
     params: [],
     result: { kind: "array", items: { kind: "object", properties: recordVersion }, maxItems: CERTIFICATE_RECORDS_MAX },
@@ -303,6 +338,7 @@ export const PEER_METHODS = {
   },
   /** Merges the caller's certificate records, and returns those with the wanted keys. They contain private keys. */
   exchangeCertificates: {
+    since: "0.2.0",
     from: "manager",
     params: [
       { name: "records", type: certificateRecords },
@@ -315,6 +351,7 @@ export const PEER_METHODS = {
 
   /** Merges the caller's state of `cell notify`, and returns this node's. Both are JSON, and contain the URLs. */
   exchangeNotify: {
+    since: "0.2.0",
     from: "manager",
     params: [{ name: "json", type: text(1 * MIB) }],
     result: text(1 * MIB),
@@ -327,6 +364,7 @@ export const PEER_METHODS = {
    * file table in pieces.
    */
   openCopy: {
+    since: "0.2.0",
     from: "manager",
     params: [...sessionParams],
     result: piece,
@@ -337,6 +375,7 @@ export const PEER_METHODS = {
    * table and of the session's changes. With the `digests` of a similar table, only the difference from it follows.
    */
   openCopyAs: {
+    since: "0.3.0",
     from: "manager",
     params: [...sessionParams, { name: "format", type: count }, { name: "digests", type: piece }],
     result: piece,
@@ -344,6 +383,7 @@ export const PEER_METHODS = {
   },
   /** Returns how far this node's copy of a service's data has come, if it is complete. It may first read all files. */
   copyPoint: {
+    since: "0.3.0",
     from: "manager",
     params: [{ name: "service", type: name }],
     result: { kind: "array", items: historyPoint, maxItems: 1 },
@@ -351,6 +391,7 @@ export const PEER_METHODS = {
   },
   /** Sets all files of this node's copy aside, if they have this checksum. */
   keepCopyHistory: {
+    since: "0.3.0",
     from: "manager",
     params: [{ name: "service", type: name }, { name: "checksum", type: name }],
     result: { kind: "undefined" },
@@ -361,6 +402,7 @@ export const PEER_METHODS = {
    * the batch is on disk, which takes long for a whole folder.
    */
   sendChanges: {
+    since: "0.2.0",
     from: "manager",
     params: [{ name: "service", type: name }, { name: "message", type: copyMessage }],
     result: { kind: "undefined" },
@@ -371,6 +413,7 @@ export const PEER_METHODS = {
    * `base` must be the checksum of the session's previous batch, or empty in the first.
    */
   sendPiece: {
+    since: "0.3.0",
     from: "manager",
     params: [
       { name: "service", type: name },
@@ -384,6 +427,7 @@ export const PEER_METHODS = {
 
   /** A query about events. `lib/events` defines the encoding, and answers queries about dead letters to managers only. */
   askEvents: {
+    since: "0.1.0",
     from: "agent",
     params: [{ name: "question", type: text(32) }, { name: "argument", type: eventBytes }],
     result: eventBytes,
@@ -391,6 +435,7 @@ export const PEER_METHODS = {
   },
   /** Delivers a stream of events to the instances of this node, and returns the outcome of each. */
   eventLine: {
+    since: "0.1.0",
     from: "agent",
     params: [{ name: "requests", type: eventBytes, stream: true }],
     result: eventBytes,
@@ -398,32 +443,68 @@ export const PEER_METHODS = {
   },
 
   /** Forwards bytes between the caller and an instance or the agent of this node. The two ends encrypt them. */
-  relay: { from: "member", params: [{ name: "instance", type: name }, pipe], result: piece, resultStream: true },
+  relay: {
+    since: "0.1.0",
+    from: "member",
+    params: [{ name: "instance", type: name }, pipe],
+    result: piece,
+    resultStream: true,
+  },
   /** Forwards a `relay` call to a node that has a reverse tunnel to this one. */
   pass: {
+    since: "0.1.0",
     from: "member",
     params: [{ name: "node", type: name }, { name: "instance", type: name }, pipe],
     result: piece,
     resultStream: true,
   },
   /** Whether the caller is evidently behind NAT. */
-  isBehindRouter: { from: "agent", params: [], result: boolean, idempotent: true, timeoutMs: 5 * SECOND },
+  isBehindRouter: {
+    since: "0.1.0",
+    from: "agent",
+    params: [],
+    result: boolean,
+    idempotent: true,
+    timeoutMs: 5 * SECOND,
+  },
   /** Whether a new connection from this node gets to the caller, which listens at `addresses` and `port`. */
   reachBack: {
+    since: "0.3.0",
     from: "agent",
     params: [{ name: "addresses", type: { kind: "array", items: name, maxItems: 8 } }, { name: "port", type: count }],
     result: boolean,
     timeoutMs: 5 * SECOND,
   },
   /** Opens a reverse tunnel, over which this agent calls the caller's methods. */
-  tether: { from: "agent", params: [pipe], result: piece, resultStream: true, windowBytes: TUNNEL_WINDOW_BYTES },
+  tether: {
+    since: "0.1.0",
+    from: "agent",
+    params: [pipe],
+    result: piece,
+    resultStream: true,
+    windowBytes: TUNNEL_WINDOW_BYTES,
+  },
   /** Carries the bytes of the caller's reverse tunnel for a while, on another connection. */
-  bypass: { from: "agent", params: [pipe], result: piece, resultStream: true, windowBytes: TUNNEL_WINDOW_BYTES },
+  bypass: {
+    since: "0.3.0",
+    from: "agent",
+    params: [pipe],
+    result: piece,
+    resultStream: true,
+    windowBytes: TUNNEL_WINDOW_BYTES,
+  },
   /**
    * Announces that the calling agent is about to restart. This agent tells the clients that it relays to that node to
    * start no more calls.
    */
-  dismissCallers: { from: "agent", params: [], result: boolean, idempotent: true, timeoutMs: 2 * SECOND },
+  dismissCallers: {
+    since: "0.2.0",
+    from: "agent",
+    params: [],
+    result: boolean,
+    idempotent: true,
+    timeoutMs: 2 * SECOND,
+  },
   /** Connects a command on the calling node to this agent's methods, as for `--on`. */
-  agent: { from: "manager", params: [pipe], result: piece, resultStream: true },
+  agent: { since: "0.1.0", from: "manager", params: [pipe], result: piece, resultStream: true },
 } as const satisfies Record<string, PeerMethod>;

@@ -108,7 +108,7 @@ export class RemoteNodes {
    */
   agentOf(node: string, isBulk = false): PeerApi {
     const member = this.gossip().member(node);
-    if (member !== undefined) return this.peers.of(targetOf(member.record), isBulk);
+    if (member !== undefined) return this.peers.of(targetOf(member.record), isBulk, member.record.name);
     const missing = this.missing(new Set()).find(({ id }) => id === node);
     const why = missing === undefined
       ? `${shortId(node)}: it is no member of the cluster`

@@ -8,7 +8,7 @@
  * and nodes would offer each other the difference in every exchange. For the same reason an extension is replaced and
  * expires exactly as those versions treat it (conflict_codec.ts).
  */
-import { assert, ByteReader, CellError } from "../../base/mod.ts";
+import { assert, ByteReader, CellError, type CellVersion } from "../../base/mod.ts";
 import { isWithinBounds } from "./extension_bounds.ts";
 import type { Sha256 } from "./placement.ts";
 import { type RecordStore, REFRESH_MS } from "./record_store.ts";
@@ -19,6 +19,8 @@ import { compareRecords, EXTENSION_SLOTS, isSameBody, slotSubject } from "./sign
 export interface ExtensionType {
   /** Up to 32 lower-case letters, digits and hyphens. It begins with a letter. */
   readonly name: string;
+  /** The first version of Cell that understands the type. Older nodes only store and forward it. */
+  readonly since: CellVersion;
   /** The version of the payload that this binary writes, and the highest that it reads. */
   readonly version: number;
   /** Whose statements count: those of all members for a report, those of the reader's managers for an instruction. */

@@ -30,7 +30,7 @@ inLongRun("odd payloads give only valid claims, and hide no statement of another
         if (writer !== bob.self.id || body.key !== "hello") continue;
         const key = random.pick(["hello", "hello", "other", "../x", ""]);
         bob.extensions.write(
-          { name: body.type, version: 1, signers: "managers" },
+          { name: body.type, since: "0.3.0", version: 1, signers: "managers" },
           key,
           mutateBytes(body.payload, random),
         );

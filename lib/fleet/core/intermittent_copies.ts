@@ -7,7 +7,12 @@ import type { Extensions, ExtensionType } from "./extensions.ts";
 import type { ChoiceContext, IntermittentCopies, Plan, Report } from "./service_plan.ts";
 
 /** The statement of an owner: the ids of the followers that come and go. Its key is the service. */
-export const INTERMITTENT_COPIES: ExtensionType = { name: "intermittent-copies", version: 1, signers: "managers" };
+export const INTERMITTENT_COPIES: ExtensionType = {
+  name: "intermittent-copies",
+  since: "0.3.0",
+  version: 1,
+  signers: "managers",
+};
 /** The maximum number of nodes in a statement. */
 const NODES_MAX = 8;
 

@@ -12,7 +12,7 @@ import type { SimulatedFleet } from "../../../lib/fleet/core/testing/simulated_f
 import { VisitingNode } from "../../../lib/fleet/core/testing/visiting_node.ts";
 import { unpackRelease, whyNoReleasedBinary } from "./released_binary.ts";
 
-const TYPE = { name: "example", version: 1, signers: "members" } as const;
+const TYPE = { name: "example", since: "0.3.0", version: 1, signers: "members" } as const;
 const SIMULATORS = [
   ["fdf4ef19", "lib/fleet/core/testing/fleet_world.ts", "FleetWorld"],
   ["cfcee229", "lib/cluster/fleet/core/testing/simulated_fleet.ts", "SimulatedFleet"],

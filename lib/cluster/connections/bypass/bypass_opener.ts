@@ -40,7 +40,7 @@ export class BypassOpener {
     this.#opensFromMs = Infinity;
     const error = await dialing.then((link) => this.#bypassOver(link), toCellError);
     this.#opensFromMs = performance.now() + backoffMs(++this.#failures, PAUSE_MS_MIN, PAUSE_MS_MAX);
-    // Agents up to version cfcee229 have no `bypass` method.
+    // An older agent has no `bypass` method.
     if (error === undefined || toCellError(error).code === "NOT_FOUND") return;
     this.log(`a large transfer continues without its own connection to the relay: ${toCellError(error).message}`);
   }
@@ -49,7 +49,7 @@ export class BypassOpener {
     const startMs = performance.now();
     const client = createClient(link, { schema: PEER_SCHEMA, service: "the relay's agent" });
     this.#idleTimer = setTimeout(() => this.tunnel.endBypass(), IDLE_MS).unref();
-    const error = await this.tunnel.bypass(peerClient(() => Promise.resolve(client)).bypass);
+    const error = await this.tunnel.bypass(peerClient("the relay", () => Promise.resolve(client)).bypass);
     clearTimeout(this.#idleTimer);
     this.#idleTimer = undefined;
     link.destroy();
