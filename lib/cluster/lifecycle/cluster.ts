@@ -70,15 +70,13 @@ export class Cluster {
   #failure: string | undefined;
 
   constructor(private readonly options: ClusterOptions) {
-    const { keys, log, settings, version, node } = options;
+    const { keys, log, settings } = options;
     this.#file = new ClusterFile(join(keys, "cluster.json"), log);
     this.#identity = new IdentityStore(keys, settings.id, log);
     this.#joinDialer = joinDialerOf(settings.network);
     this.tokens = new Tokens(this.#file, seekKeyOf);
     this.overview = new ClusterOverview({
-      settings,
-      version,
-      node,
+      ...options,
       changes: this.#changes,
       who: () => this.#identity.standing(),
       network: () => this.#network,
@@ -423,12 +421,13 @@ export class Cluster {
 
   async #turnOn(): Promise<Network> {
     if (this.#network !== undefined) return this.#network;
-    const { settings, version, node, log } = this.options;
+    const { log } = this.options;
     // A node whose network was never on is unknown to others, so it can take the name that node.toml has now.
     const isNew = this.#file.memory.nodePort === 0;
     const stored = await (isNew ? this.#identity.rename() : this.#identity.certified());
     this.#file.settle(stored.node.clusterId);
     const network = await Network.start({
+      ...this.options,
       stored,
       rootStore: await this.#identity.rootStore(),
       adopt: (identity) => this.#identity.adopt(identity),
@@ -437,14 +436,10 @@ export class Cluster {
       coordinateFile: join(this.options.keys, "coordinate.json"),
       tokens: this.tokens,
       changes: this.#changes,
-      settings,
-      version,
-      node,
       handlers: this.#handlers,
       beforeJoin: async () => await this.beforeJoin?.(),
       onRemoved: (network) => void this.#onRemoved(network),
       onOutlived: (network) => void this.#onOutlived(network),
-      log,
     });
     try {
       const { network: wasOn, departure } = this.#file.memory;

@@ -6,10 +6,9 @@ import { Admission, InvalidTokenLog } from "../joining/mod.ts";
 import { AuthorityManager } from "../authorities/mod.ts";
 import { pipeMethods } from "./pipe_methods.ts";
 import { SchemaCache } from "../service_discovery/mod.ts";
-import { startGossip } from "./start_gossip.ts";
 import { callerHost } from "../peer_api/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
-import { onHello, onMember, onRemapped, shutOut } from "./member_change_handlers.ts";
+import { shutOut } from "./member_change_handlers.ts";
 import type { NetworkContext } from "./network_context.ts";
 
 /** The maximum number of gossip contacts given to a new member. */
@@ -98,46 +97,6 @@ export function makePortHandlers(context: NetworkContext, admission: Admission):
   return handlers.guarded({
     isManager: (id) => admission.isManager(id),
     nameOf: (id) => context.remoteNodes.nameOf(id),
-  });
-}
-
-/** Starts the gossip, with its events tied to the other components. Throws as `startGossip`. */
-export function joinGossip(
-  context: NetworkContext,
-  authorities: AuthorityManager,
-  onRevoked: (node: string) => void,
-): Promise<GossipNode> {
-  const { settings, version, file, tokens, changes, log } = context.options;
-  return startGossip({
-    identity: context.identity,
-    authorities,
-    addresses: context.addresses,
-    nodePort: context.nodePort,
-    isPortPinned: context.known.hasNodeBehindRouter,
-    settings,
-    version,
-    revocations: context.revocations,
-    file,
-    tokens,
-    peers: context.peers,
-    changes,
-    onMember: (member) => onMember(context, member),
-    onHello: (sender) => onHello(context, sender),
-    onRevoked: (node) => onRevoked(node),
-    onRemapped: (node) => onRemapped(context, node),
-    onRecord: (record) => context.options.node.onRecord?.(record),
-    coordinates: {
-      onRoundTrip: (node, rttMs, sample) => {
-        context.transports.onPing(node, rttMs);
-        context.coordinates?.onRoundTrip(node, rttMs, sample);
-      },
-      onUnanswered: (node) => context.transports.onPing(node, undefined),
-      onCoordinate: (statement) => context.coordinates?.onCoordinate(statement),
-    },
-    contacts: file.memory.contacts.length > 0 ? file.memory.contacts : context.known.contacts(),
-    absent: () => context.known.absent(new Set(context.gossip === undefined ? [] : context.remoteNodes.present())),
-    hints: () => context.hints,
-    log,
   });
 }
 

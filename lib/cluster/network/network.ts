@@ -25,7 +25,6 @@ import {
 import type { CopyFacts, SkewFacts } from "./network_condition_report.ts";
 import { PeriodicRefresh } from "./published_facts_refresh.ts";
 import {
-  joinGossip,
   makeAdmission,
   makeAuthorityManager,
   makeCoordinates,
@@ -35,6 +34,7 @@ import {
 } from "./component_factories.ts";
 import { shutOut } from "./member_change_handlers.ts";
 import { NetworkContext, type NetworkInputs } from "./network_context.ts";
+import { startGossip } from "./start_gossip.ts";
 
 /** The time for other agents' calls when a relay restarts. Its tunnels never end sooner, and visitors wait meanwhile. */
 const RELAY_STOP_MS = 150 * MS;
@@ -289,7 +289,7 @@ export class Network implements CredentialsIssuer {
       join: (request, address) => this.#admission.admit(request, address),
       log,
     });
-    context.gossip = await joinGossip(context, this.authorities, (node) => this.#onRevoked(node));
+    context.gossip = await startGossip(context, this.authorities, (node) => this.#onRevoked(node));
     context.coordinates = makeCoordinates(context, context.gossip);
     const { nodePort, gossipPort } = this;
     // Save the ports best effort: a node with a full disk must still be reachable.

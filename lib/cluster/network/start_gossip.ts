@@ -1,75 +1,43 @@
 import { toCellError } from "../../base/mod.ts";
 import { LAN, LOCAL, WAN } from "../gossip/membership/mod.ts";
-import {
-  type AbsentMember,
-  type ClusterMember,
-  type GossipEvents,
-  GossipNode,
-  type GossipStreams,
-  interfacesAt,
-  type StreamTarget,
-} from "../gossip/mod.ts";
-import { GOSSIP_PORT, type NodeSettings } from "../../host/home/mod.ts";
-import type { NodeIdentity, RevocationSet } from "../../net/identity/mod.ts";
-import type { ChangeNotifier } from "../service_discovery/mod.ts";
-import type { ClusterFile } from "../persistence/mod.ts";
+import { type GossipEvents, GossipNode, type GossipStreams, interfacesAt } from "../gossip/mod.ts";
+import { GOSSIP_PORT } from "../../host/home/mod.ts";
 import type { AuthorityManager } from "../authorities/mod.ts";
 import { type PeerPool, portsToTry } from "../connections/mod.ts";
-import type { Tokens } from "../joining/mod.ts";
+import { onHello, onMember, onRemapped } from "./member_change_handlers.ts";
+import type { NetworkContext } from "./network_context.ts";
 
 const PRESETS = { lan: LAN, wan: WAN, local: LOCAL };
 
-/** The settings and dependencies of `startGossip`. */
-export interface AgentGossipOptions {
-  readonly identity: NodeIdentity;
-  readonly authorities: Pick<AuthorityManager, "signedRoots" | "own" | "sync">;
-  readonly addresses: readonly string[];
-  /** The agent's port, for both UDP and TCP. */
-  readonly nodePort: number;
-  /** Whether the node has to listen at the gossip port of its last run. */
-  readonly isPortPinned: boolean;
-  readonly settings: NodeSettings;
-  readonly version: string;
-  readonly revocations: RevocationSet;
-  readonly file: ClusterFile;
-  readonly tokens: Tokens;
-  readonly peers: Pick<PeerPool, "of" | "dropMoved">;
-  readonly changes: ChangeNotifier;
-  /** Called when another node joins, leaves or changes. */
-  onMember(member: ClusterMember): void;
-  /** See `GossipEvents.onHello`. */
-  onHello(sender: StreamTarget): void;
-  onRevoked(node: string): void;
-  /** See `GossipEvents.onRemapped`. */
-  onRemapped(node: string): void;
-  onRecord(record: Uint8Array): void;
-  readonly coordinates: Required<Pick<GossipEvents, "onRoundTrip" | "onUnanswered" | "onCoordinate">>;
-  /** Where other nodes may be found. */
-  readonly contacts: readonly string[];
-  /** Returns the absent members to dial. */
-  absent(): readonly AbsentMember[];
-  /** Returns the HOST:PORT addresses that accept join requests. */
-  hints(): string[];
-  log(line: string): void;
-}
-
 /**
- * Starts gossip on the configured port, or else the last port used, the default port, or any port. Throws UNAVAILABLE
- * if it cannot listen, and INVALID_ARGUMENT if this node's record would be invalid.
+ * Starts gossip on the configured port, or else the last port used, the default port, or any port, with its events tied
+ * to the other components. Throws UNAVAILABLE if it cannot listen, and INVALID_ARGUMENT if this node's record would be
+ * invalid.
  */
-export async function startGossip(options: AgentGossipOptions): Promise<GossipNode> {
-  const { settings: { network }, file, isPortPinned } = options;
+export async function startGossip(
+  context: NetworkContext,
+  authorities: AuthorityManager,
+  onRevoked: (node: string) => void,
+): Promise<GossipNode> {
+  const { settings: { network }, file } = context.options;
+  const isPortPinned = context.known.hasNodeBehindRouter;
+  const events = eventsOf(context, onRevoked);
   const [first = 0, ...others] = portsToTry(network.gossipPort, file.memory.gossipPort, GOSSIP_PORT, isPortPinned);
   try {
-    return await gossipAt(first, options);
+    return await gossipAt(first, context, authorities, events);
   } catch (error) {
     if (others.length === 0) throw error;
-    return await gossipAt(0, options);
+    return await gossipAt(0, context, authorities, events);
   }
 }
 
-function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode> {
-  const { identity, authorities, addresses, nodePort, settings, version, revocations, file, tokens, log } = options;
+function gossipAt(
+  port: number,
+  context: NetworkContext,
+  authorities: AuthorityManager,
+  events: GossipEvents,
+): Promise<GossipNode> {
+  const { identity, addresses, nodePort, revocations, known, options: { settings, version, file, tokens } } = context;
   const { network, region, zone } = settings;
   return GossipNode.start({
     identity,
@@ -84,22 +52,8 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
       isAuthority: authorities.own !== undefined,
       knowsRoots: true,
     },
-    streams: streamsOver(options),
-    events: {
-      onMember: (_change, member) => options.onMember(member),
-      onCatalog: (service) => options.changes.notify(service),
-      onRevoked: (node) => options.onRevoked(node),
-      onRemapped: (node) => options.onRemapped(node),
-      onHello: (target) => options.onHello(target),
-      onRoundTrip: (node, rttMs, sample) => options.coordinates.onRoundTrip(node, rttMs, sample),
-      onUnanswered: (node) => options.coordinates.onUnanswered(node),
-      onCoordinate: (statement) => options.coordinates.onCoordinate(statement),
-      onRecord: (record) => options.onRecord(record),
-      onKeys: (keys) => file.note({ gossipKeys: Buffer.from(keys).toString("base64") }),
-      onRevocations: (bytes) => file.note({ revocations: Buffer.from(bytes).toString("base64") }),
-      onContacts: (contacts) => file.note({ contacts }),
-      log,
-    },
+    streams: streamsOver(context.peers, authorities),
+    events,
     revocations,
     roots: authorities.signedRoots,
     keys: Buffer.from(file.memory.gossipKeys, "base64"),
@@ -107,16 +61,38 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
     host: network.host,
     port,
     seeds: network.seeds,
-    remembered: options.contacts,
-    absent: () => options.absent(),
+    remembered: file.memory.contacts.length > 0 ? file.memory.contacts : known.contacts(),
+    absent: () => known.absent(new Set(context.gossip === undefined ? [] : context.remoteNodes.present())),
     multicast: network.isMulticast && { port: network.multicastPort, interfaces: interfacesAt(network.host) },
     seekKeys: () => tokens.seekKeys().map(({ key }) => key),
-    joinAddresses: () => options.hints(),
+    joinAddresses: () => context.hints,
     membership: PRESETS[network.preset],
   });
 }
 
-function streamsOver({ peers, authorities }: AgentGossipOptions): GossipStreams {
+function eventsOf(context: NetworkContext, onRevoked: (node: string) => void): GossipEvents {
+  const { node: localNode, file, changes, log } = context.options;
+  return {
+    onMember: (_change, member) => onMember(context, member),
+    onCatalog: (service) => changes.notify(service),
+    onRevoked,
+    onRemapped: (node) => onRemapped(context, node),
+    onHello: (sender) => onHello(context, sender),
+    onRoundTrip: (node, rttMs, sample) => {
+      context.transports.onPing(node, rttMs);
+      context.coordinates?.onRoundTrip(node, rttMs, sample);
+    },
+    onUnanswered: (node) => context.transports.onPing(node, undefined),
+    onCoordinate: (statement) => context.coordinates?.onCoordinate(statement),
+    onRecord: (record) => localNode.onRecord?.(record),
+    onKeys: (keys) => file.note({ gossipKeys: Buffer.from(keys).toString("base64") }),
+    onRevocations: (bytes) => file.note({ revocations: Buffer.from(bytes).toString("base64") }),
+    onContacts: (contacts) => file.note({ contacts }),
+    log,
+  };
+}
+
+function streamsOver(peers: PeerPool, authorities: AuthorityManager): GossipStreams {
   return {
     async exchange(target, request, signal) {
       // Drop the connection to a node that has rebooted or moved, since it would hang until it timed out.
