@@ -2,6 +2,7 @@ import { routerOf } from "../connections/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import { type NodeIdentity, readCertificate, type Trust, verifyNode } from "../../net/identity/mod.ts";
 import type { RemoteNodes } from "../service_discovery/mod.ts";
+import { succeeds } from "../../base/mod.ts";
 
 /** The facts about a cluster member that the service scheduler (the fleet) uses. */
 export interface LinkedMember {
@@ -62,13 +63,10 @@ export class FleetTransport {
    * passes.
    */
   vouchesFor(certificate: Uint8Array): boolean {
-    try {
+    return succeeds(() => {
       const { notBeforeMs, notAfterMs } = readCertificate(certificate);
       verifyNode(certificate, this.own.trust(), Math.min(Math.max(Date.now(), notBeforeMs), notAfterMs), "a writer");
-      return true;
-    } catch {
-      return false;
-    }
+    });
   }
 
   /** Broadcasts a record to all members, replacing any queued broadcast with the same key. */

@@ -1,4 +1,4 @@
-import { CellError, MS, SECOND } from "../../base/mod.ts";
+import { CellError, MS, Notifier, SECOND } from "../../base/mod.ts";
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import type { ChangeNotifier } from "./change_notifier.ts";
 
@@ -66,7 +66,7 @@ export class InstanceWatchers {
       last = revision;
       await notifier.after(seen, signal, WATCH_POLL_MS);
       const waitMs = refreshedAtMs + (service === undefined ? WATCH_ALL_MS_MIN : WATCH_MS_MIN) - performance.now();
-      if (waitMs > 0) await pause(waitMs, signal);
+      if (waitMs > 0) await new Notifier().after(0, signal, waitMs);
     }
   }
 
@@ -112,17 +112,4 @@ export class InstanceWatchers {
     view.instances = instances;
     view.revision++;
   }
-}
-
-/** Waits for a time, or for `signal`. */
-async function pause(delayMs: number, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return;
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const onAbort = () => resolve();
-  const timer = setTimeout(resolve, delayMs);
-  timer.unref();
-  signal.addEventListener("abort", onAbort, { once: true });
-  await promise;
-  signal.removeEventListener("abort", onAbort);
-  clearTimeout(timer);
 }

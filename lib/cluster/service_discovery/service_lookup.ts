@@ -63,16 +63,8 @@ export class ServiceLookup {
   async #arrived(service: string): Promise<boolean> {
     const { remoteNodes, changes, ended } = this.options;
     using followed = changes.follow(service);
-    const { notifier } = followed;
-    const untilMs = performance.now() + ARRIVAL_MS_MAX;
-    while (!ended.aborted) {
-      const seen = notifier.count;
-      if (remoteNodes.hasInstance(service)) return true;
-      const leftMs = untilMs - performance.now();
-      if (leftMs <= 0) return false;
-      await notifier.after(seen, ended, leftMs);
-    }
-    return false;
+    const hasArrived = (): boolean => !ended.aborted && remoteNodes.hasInstance(service);
+    return await holdsWithin(ARRIVAL_MS_MAX, hasArrived, { changed: followed.notifier, signal: ended });
   }
 }
 

@@ -1,5 +1,5 @@
 import { createPublicKey, type KeyObject, verify } from "node:crypto";
-import { assert, CellError, KIB } from "../../base/mod.ts";
+import { assert, CellError, KIB, orElse } from "../../base/mod.ts";
 import { dhtKeyFile, keysDirectory } from "../../host/home/mod.ts";
 import {
   createKeyPair,
@@ -29,11 +29,7 @@ const imported = new Map<Binary, KeyObject>();
 export const CRYPTOGRAPHY: Cryptography = {
   sha1: (bytes) => toBinary(Bun.SHA1.hash(toBytes(bytes)) as Uint8Array),
   verify(publicKey, bytes, signature) {
-    try {
-      return verify(null, toBytes(bytes), importKey(publicKey), toBytes(signature));
-    } catch {
-      return false;
-    }
+    return orElse(() => verify(null, toBytes(bytes), importKey(publicKey), toBytes(signature)), false);
   },
 };
 

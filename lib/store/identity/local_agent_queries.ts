@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import type { Member as Node, NetworkState } from "../../service/agent_api/mod.ts";
+import type { ClusterStatus, Member as Node, NetworkState } from "../../service/agent_api/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { SECOND } from "../../base/mod.ts";
 import { home, keysDirectory } from "../../host/home/mod.ts";
@@ -57,12 +57,7 @@ export async function hasHeardCluster(): Promise<boolean> {
  * answer.
  */
 export async function clusterId(): Promise<string | undefined> {
-  try {
-    await using agent = await connectToAgent();
-    return (await agent.cluster()).cluster;
-  } catch {
-    return undefined;
-  }
+  return (await clusterStatus())?.cluster;
 }
 
 /**
@@ -71,23 +66,14 @@ export async function clusterId(): Promise<string | undefined> {
  */
 export async function isAlone(): Promise<boolean> {
   if (localAgent().state() === "absent") return !existsSync(join(keysDirectory(), CLUSTER_FILE));
-  try {
-    await using agent = await connectToAgent();
-    const { state } = await agent.cluster();
-    return state === "off" || ENDED.has(state);
-  } catch {
-    return false;
-  }
+  const status = await clusterStatus();
+  return status !== undefined && (status.state === "off" || ENDED.has(status.state));
 }
 
 /** Reports whether this node has left its cluster or was removed from it. */
 export async function hasLeftCluster(): Promise<boolean> {
-  try {
-    await using agent = await connectToAgent();
-    return ENDED.has((await agent.cluster()).state);
-  } catch {
-    return false;
-  }
+  const status = await clusterStatus();
+  return status !== undefined && ENDED.has(status.state);
 }
 
 /**
@@ -100,6 +86,16 @@ export async function wantedInstances(service: string): Promise<number | undefin
     const found = (await agent.status()).services.find(({ name }) => name === service);
     if (found === undefined) return 0;
     return found.replicas === 0 ? undefined : found.replicas;
+  } catch {
+    return undefined;
+  }
+}
+
+/** This node's place in its cluster; undefined if the agent does not answer. */
+async function clusterStatus(): Promise<ClusterStatus | undefined> {
+  try {
+    await using agent = await connectToAgent();
+    return await agent.cluster();
   } catch {
     return undefined;
   }

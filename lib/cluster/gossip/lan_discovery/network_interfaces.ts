@@ -1,5 +1,5 @@
 import { networkInterfaces } from "node:os";
-import { ANY_HOSTS } from "../../../base/mod.ts";
+import { ANY_HOSTS, orElse } from "../../../base/mod.ts";
 
 /** The maximum number of interfaces used. On a machine with more, most belong to containers. */
 export const INTERFACES_MAX = 16;
@@ -26,9 +26,5 @@ export function interfacesAt(host: string): string[] | undefined {
 
 /** Returns the network interfaces, or none if the call fails, as when the process is out of file descriptors. */
 function askSystem(): ReturnType<typeof networkInterfaces> {
-  try {
-    return networkInterfaces();
-  } catch {
-    return {}; // asked again with the next hello
-  }
+  return orElse(networkInterfaces, {}); // asked again with the next hello
 }
