@@ -22,6 +22,7 @@ import {
   isRecordSubject,
   MANY_NODES,
   type MemberNode,
+  noRefusals,
   whereaboutsOf,
 } from "./core/mod.ts";
 import { readRepair } from "./read_repair.ts";
@@ -93,15 +94,7 @@ export class FleetService implements Omit<FleetApi, "releases"> {
       one,
       other,
     ) => (one.name < other.name ? -1 : 1));
-    const refused = {
-      malformed: 0,
-      oversized: 0,
-      forged: 0,
-      future: 0,
-      stranger: 0,
-      surplus: 0,
-      ...core?.records.refused,
-    };
+    const refused = { ...core?.records.refused ?? noRefusals() };
     return { services, nodes, refused };
   }
 

@@ -43,9 +43,6 @@ export interface Spread {
 export class ArtifactManager {
   readonly settings: SealedSettings;
   readonly retained: RetainedSecrets;
-  readonly #cluster: ClusterPort;
-  readonly #packages: PackageStore;
-  readonly #key: SealKey;
   readonly #store: EnvelopeStore;
   readonly #fetcher: Fetcher;
   readonly #prefetcher: Prefetcher;
@@ -53,10 +50,8 @@ export class ArtifactManager {
   readonly #heldAtMs = new Map<string, number>();
   #kept: readonly KeptArtifactSet[] = [];
 
-  constructor({ cluster, packages, folder, key }: ArtifactManagerOptions) {
-    this.#cluster = cluster;
-    this.#packages = packages;
-    this.#key = key;
+  constructor(private readonly options: ArtifactManagerOptions) {
+    const { cluster, packages, folder, key } = options;
     this.#store = new EnvelopeStore(folder);
     this.#fetcher = new Fetcher(cluster, packages, this.#store, key);
     this.retained = new RetainedSecrets(folder, key);
@@ -75,13 +70,17 @@ export class ArtifactManager {
    */
   async spread(artifacts: ArtifactSet): Promise<Spread> {
     await this.hold(artifacts);
-    const waiting = rankSources(artifacts.package, this.#cluster.others());
-    const sources = [this.#cluster.self().name];
+    const waiting = rankSources(artifacts.package, this.options.cluster.others());
+    const sources = [this.options.cluster.self().name];
     const refusals: { node: string; reason: string }[] = [];
     const addSource = async (): Promise<void> => {
       for (let node; (node = waiting.shift()) !== undefined;) {
         try {
-          await this.#cluster.peer(node.id).holdLoad(artifacts.service, artifacts.package, artifacts.settings ?? "");
+          await this.options.cluster.peer(node.id).holdLoad(
+            artifacts.service,
+            artifacts.package,
+            artifacts.settings ?? "",
+          );
           return void sources.push(node.name);
         } catch (error) {
           refusals.push({ node: node.name, reason: toCellError(error).message });
@@ -128,7 +127,7 @@ export class ArtifactManager {
   /** Removes old files of settings that neither a kept release nor one on this node needs. */
   prune(): void {
     const kept = this.#kept.flatMap(({ settings }) => settings ?? []);
-    this.#store.prune(new Set([...kept, ...this.#cluster.deployedSettings()]));
+    this.#store.prune(new Set([...kept, ...this.options.cluster.deployedSettings()]));
   }
 
   close(): void {
@@ -139,11 +138,11 @@ export class ArtifactManager {
   async *servePackage(sha256: string, base?: string): AsyncGenerator<Uint8Array, void, void> {
     this.#forgetHeld();
     for (const needed of base === undefined ? [sha256] : [sha256, base]) {
-      if (!(this.#heldAtMs.has(needed) || this.#cluster.keeps(needed)) || !this.#packages.has(needed)) {
+      if (!(this.#heldAtMs.has(needed) || this.options.cluster.keeps(needed)) || !this.options.packages.has(needed)) {
         throw new CellError("NOT_FOUND", `this node has no package ${needed.slice(0, 12)}`);
       }
     }
-    yield* this.#packages.read(sha256, base);
+    yield* this.options.packages.read(sha256, base);
   }
 
   /**
@@ -153,12 +152,12 @@ export class ArtifactManager {
   serveFile(id: string, caller: string): Uint8Array {
     const bytes = this.#store.read(id);
     const envelope = asEnvelope(bytes, id);
-    const reader = envelope && this.#cluster.readersOf(envelope.service).find((node) => node.id === caller);
+    const reader = envelope && this.options.cluster.readersOf(envelope.service).find((node) => node.id === caller);
     if (envelope === undefined || reader === undefined) return bytes ?? new Uint8Array();
     const isKnown = envelope.readers.some((known) =>
       known.id === caller && Buffer.compare(known.sealKey, reader.sealKey) === 0
     );
-    if (!this.#isNeeded(envelope.service, id) || !envelope.shareWith(reader, this.#key)) return bytes!;
+    if (!this.#isNeeded(envelope.service, id) || !envelope.shareWith(reader, this.options.key)) return bytes!;
     if (!isKnown) this.#store.putEnvelope(envelope);
     return envelope.encode();
   }
@@ -166,7 +165,7 @@ export class ArtifactManager {
   /** Returns a stored package of another release of the service, if possible that of the running release. */
   #baseOf({ service, package: sha256 }: ArtifactSet): string | undefined {
     const others = this.#kept.filter((other) =>
-      other.service === service && other.package !== sha256 && this.#packages.has(other.package)
+      other.service === service && other.package !== sha256 && this.options.packages.has(other.package)
     );
     return (others.find(({ isCurrent, isFallback }) => isCurrent || isFallback) ?? others[0])?.package;
   }
@@ -195,8 +194,9 @@ export class ArtifactManager {
 
   /** Like `hold`, but does not verify a package that is already stored. */
   async #prefetch(artifacts: ArtifactSet): Promise<void> {
-    if (this.#packages.has(artifacts.package)) await this.#envelopesOf(artifacts, this.#fetcher.sourcesOf(artifacts));
-    else await this.hold(artifacts);
+    if (this.options.packages.has(artifacts.package)) {
+      await this.#envelopesOf(artifacts, this.#fetcher.sourcesOf(artifacts));
+    } else await this.hold(artifacts);
   }
 
   async #assertReadable(artifacts: ArtifactSet, pausesMs: readonly number[]): Promise<void> {

@@ -19,7 +19,7 @@ export { type Candidate, place, scoreOf } from "./placement.ts";
 export { MANAGERS_BYTES_MAX, NOTE_BYTES_MAX } from "./record_body_codec.ts";
 export { REPLICAS_MAX } from "./size_codec.ts";
 export type { PlacementView } from "./placement_view.ts";
-export type { StoredEntry } from "./record_store.ts";
+export { noRefusals, type StoredEntry } from "./record_store.ts";
 export { LISTEN_MS_MAX } from "./record_spreader.ts";
 export { type FleetMember, type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
 export { type Change, ServiceChanges } from "./service_change_commands.ts";

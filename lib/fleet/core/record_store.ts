@@ -69,7 +69,7 @@ export type TakeResult = Signed | "known" | keyof RecordRefusals;
 export class RecordStore {
   readonly table = new RecordTable();
   readonly writers: WriterCertificates;
-  readonly refused: RecordRefusals = { malformed: 0, oversized: 0, forged: 0, future: 0, stranger: 0, surplus: 0 };
+  readonly refused: RecordRefusals = noRefusals();
 
   /** Loads `stored` without verifying signatures, which were verified when the records first arrived. */
   constructor(private readonly options: RecordStoreOptions, stored: readonly StoredEntry[]) {
@@ -225,4 +225,9 @@ export class RecordStore {
     const service = body.kind === "app" ? body.service : subject;
     return (body.kind === "size" || body.kind === "app") && isOld && this.table.get("code", service) === undefined;
   }
+}
+
+/** The counts of a node that has refused no record. */
+export function noRefusals(): RecordRefusals {
+  return { malformed: 0, oversized: 0, forged: 0, future: 0, stranger: 0, surplus: 0 };
 }

@@ -1,18 +1,16 @@
 import { CellError, formatAddress, SECOND } from "../../base/mod.ts";
-import type { Trust } from "../identity/mod.ts";
 import type { RemotePeer, StreamLink } from "../link/mod.ts";
 import type { Pipe } from "./relay_byte_pipe.ts";
 import { connectPipe } from "./connect_through_relay.ts";
 import { connectTcp } from "./connect_tcp.ts";
-import type { LinkRegistry } from "./revocable_link_registry.ts";
-import { type Expected, OutboundHandshake, type Pin } from "./outbound_handshake.ts";
+import { OutboundHandshake, type OutboundOptions } from "./outbound_handshake.ts";
 import { clientOptions, type CredentialsSource } from "./secure_options.ts";
 
 /** The default timeout from the start of a dial until the server has admitted this client. */
 export const DIAL_MS = 5 * SECOND;
 
 /** The instance to connect to, and how. */
-export interface DialTlsOptions {
+export interface DialTlsOptions extends OutboundOptions {
   /** An address or a name. */
   readonly host: string;
   readonly port: number;
@@ -20,17 +18,10 @@ export interface DialTlsOptions {
   readonly pipe?: Pipe;
   /** The client's credentials. A joining machine has none, so its server must admit anonymous clients. */
   readonly credentials?: CredentialsSource;
-  readonly trust: Trust | Pin;
-  /** The instance that must answer there. @default any of the cluster */
-  readonly expect?: Expected;
   /** The timeout for the name lookup, the connect and the handshake together. @default DIAL_MS */
   readonly timeoutMs?: number;
   /** Cancels the dial. */
   readonly signal?: AbortSignal;
-  /** Called when the port has been reached and the handshake begins. */
-  readonly onConnected?: (() => void) | undefined;
-  /** The registry that tracks the open link, so that it can be closed when its node is revoked. */
-  readonly registry?: LinkRegistry;
 }
 
 /**
@@ -41,12 +32,7 @@ export interface DialTlsOptions {
 export async function dialTls(options: DialTlsOptions): Promise<StreamLink<RemotePeer>> {
   const { host, port, pipe, timeoutMs = DIAL_MS, signal } = options;
   const address = formatAddress(host, port);
-  const outgoing = new OutboundHandshake({
-    trust: options.trust,
-    expect: options.expect ?? {},
-    registry: options.registry,
-    onConnected: options.onConnected,
-  }, address);
+  const outgoing = new OutboundHandshake(options, address);
   const timer = setTimeout(() => outgoing.fail(tooLate(address, timeoutMs, outgoing.stage)), timeoutMs);
   const onAbort = () => outgoing.fail(cancelled(address, signal?.reason));
   signal?.addEventListener("abort", onAbort, { once: true });

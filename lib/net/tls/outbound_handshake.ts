@@ -24,9 +24,12 @@ export interface Pin {
 /** The options of an `OutboundHandshake`. */
 export interface OutboundOptions {
   readonly trust: Trust | Pin;
-  readonly expect: Expected;
-  readonly registry: LinkRegistry | undefined;
-  readonly onConnected: (() => void) | undefined;
+  /** The instance that must answer there. @default any of the cluster */
+  readonly expect?: Expected;
+  /** Called when the port has been reached and the handshake begins. */
+  readonly onConnected?: (() => void) | undefined;
+  /** The registry that tracks the open link, so that it can be closed when its node is revoked. */
+  readonly registry?: LinkRegistry;
 }
 
 /**
@@ -82,7 +85,7 @@ export class OutboundHandshake {
       );
     }
     try {
-      const { trust, expect } = this.options;
+      const { trust, expect = {} } = this.options;
       const identity = verifyPresented(shown, this.trustOf(trust, shown), this.address);
       checkExpected(identity, expect, this.address);
       this.peer = { kind: "instance", ...identity, address: this.address };

@@ -3,6 +3,7 @@ import type { LinkTransport } from "../../net/mod.ts";
 import type { CallTiming, Hello, ServerStats } from "../call_conventions/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { Priority } from "../../net/wire/mod.ts";
+import type { CallOptions } from "../client/mod.ts";
 import type { ReleaseAffinity, RunningRelease } from "./release_affinity.ts";
 import type { RouteView } from "./routing_state_view.ts";
 import type { RoutingOptions } from "./routing_options.ts";
@@ -35,19 +36,10 @@ export interface ConnectServiceOptions {
 export type TransportInUse = LinkTransport | "mixed";
 
 /** The options of one call, which override the client's. */
-export interface RemoteCallOptions {
-  timeoutMs?: number;
-  signal?: AbortSignal;
+export interface RemoteCallOptions
+  extends Pick<CallOptions, "timeoutMs" | "signal" | "trace" | "http" | "span" | "requestId"> {
   /** The call's priority on an overloaded server. @default that of the parent call, else the client's */
   priority?: Priority;
-  /** The W3C `traceparent` that the call continues. @default that of the parent call */
-  trace?: string;
-  /** The HTTP request behind the call: see `Metadata.http`. */
-  http?: Uint8Array;
-  /** See `Metadata.span`. @default a new span, if this call is part of a recorded one */
-  span?: string;
-  /** See `Metadata.requestId`. @default that of the parent call */
-  requestId?: string;
   /** Gets the call's waits for an instance. @default the parent call */
   stepOwner?: StepOwner;
   /** For "consistent-hash": the call's key, in place of the one in its arguments. */
