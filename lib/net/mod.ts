@@ -14,49 +14,5 @@
  * This file exports `link/` and `unix/` only, which every worker needs. The other parts are imported through their own
  * `mod.ts`.
  */
-export {
-  type AnonymousPeer,
-  ANSWERED_STAGGER_MS,
-  CANDIDATES_MAX,
-  CLOSE_LINGER_MS,
-  countStreamGarbage,
-  describePeer,
-  type Dial,
-  type DialCandidate,
-  FLUSH_BYTES,
-  type Link,
-  type LinkReceiver,
-  type LinkTransport,
-  type LocalPeer,
-  lossReason,
-  lost,
-  type OpenTunnel,
-  type Peer,
-  QUEUE_HIGH_BYTES,
-  QUEUE_LOW_BYTES,
-  refusalLogLine,
-  type RemotePeer,
-  STAGGER_MS,
-  staggeredDial,
-  type StaggeredDialOptions,
-  STALL_MS,
-  type Stallable,
-  StallWatch,
-  StreamLink,
-  type StreamLinkOptions,
-  tlsFirst,
-  transferGarbage,
-  tunnelLink,
-} from "./link/mod.ts";
-export {
-  DescriptorMailbox,
-  dialNodeSocket,
-  dialUnix,
-  type DialUnixOptions,
-  type Listener,
-  listenUnix,
-  type ListenUnixOptions,
-  nodeSocketLink,
-  postToMailbox,
-  wakeListenerAt,
-} from "./unix/mod.ts";
+export * from "./link/mod.ts";
+export * from "./unix/mod.ts";

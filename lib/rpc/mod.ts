@@ -57,15 +57,7 @@
  * A new transport must pass the suite in `testing/call_conformance.ts` before it may carry calls. Most other tests of
  * calls also run over every transport (`testing/test_transports.ts`).
  */
-export {
-  type CallObserver,
-  type ClientOptions,
-  createClient,
-  type Fallback,
-  isNewerCall,
-  type RpcClient,
-  type RunningCall,
-} from "./client/mod.ts";
+export * from "./client/mod.ts";
 export {
   continueTrace,
   DEFAULT_LIMITS,
@@ -90,18 +82,4 @@ export {
   setOutputHold,
 } from "./connection/mod.ts";
 export { LatencyHistogram, serverLatencySummary } from "./stats/mod.ts";
-export {
-  createServer,
-  currentActiveCall,
-  currentCall,
-  detached,
-  type Handler,
-  type HandlerOptions,
-  markHealthCheck,
-  openCall,
-  outsideCalls,
-  type ProcessOrigin,
-  type RpcServer,
-  type ServerLogEntry,
-  type ServerOptions,
-} from "./server/mod.ts";
+export * from "./server/mod.ts";
