@@ -102,14 +102,7 @@ export {
 } from "./key_pair.ts";
 export { readKeyFile } from "./read_key_file.ts";
 export { INSTANCE_LIFETIME_MS, NodeIdentity, verifyNodeSignature } from "./node_identity.ts";
-export {
-  type AdoptedIdentity,
-  adoptIdentity,
-  initIdentity,
-  loadIdentity,
-  refoundIdentity,
-  type StoredIdentity,
-} from "./identity_file.ts";
+export * from "./identity_file.ts";
 export { isNodeId, type NodeId, nodeIdOf, shortId } from "./node_id.ts";
 export { createNodeRequest, NODE_REQUEST_BYTES_MAX, readNodeRequest } from "./node_signing_request.ts";
 export { formatPem, readPem } from "./pem.ts";

@@ -20,17 +20,7 @@
  * **Invariants.** `onClose` is called exactly once, and last. Frames arrive in order, each exactly once, and none after
  * `destroy` or `close`. `committedBytes - queuedBytes` never counts a byte that the kernel did not accept.
  */
-export {
-  type AnonymousPeer,
-  describePeer,
-  type Link,
-  type LinkReceiver,
-  type LinkTransport,
-  type LocalPeer,
-  type Peer,
-  type RemotePeer,
-  type TcpState,
-} from "./link.ts";
+export * from "./link.ts";
 export {
   ANSWERED_STAGGER_MS,
   CANDIDATES_MAX,
@@ -42,15 +32,7 @@ export {
   tlsFirst,
 } from "./staggered_dial.ts";
 export { lost, STALL_MS, type Stallable, StallWatch } from "./stall_watch.ts";
-export {
-  type ByteStream,
-  CLOSE_LINGER_MS,
-  FLUSH_BYTES,
-  QUEUE_HIGH_BYTES,
-  QUEUE_LOW_BYTES,
-  StreamLink,
-  type StreamLinkOptions,
-} from "./stream_link.ts";
+export * from "./stream_link.ts";
 export { countStreamGarbage } from "./stream_garbage.ts";
 export { type OpenTunnel, tunnelLink } from "./tunnel_link.ts";
 export { lossReason } from "./loss_reason.ts";

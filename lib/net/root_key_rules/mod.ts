@@ -29,15 +29,7 @@
  * `statements()` in the returned order. After a demotion, no statement by its target or by an uncited root changes the
  * list.
  */
-export {
-  LINEAGE_MAX,
-  LIST_BYTES_MAX,
-  MEMBERS_GRACE_MS,
-  type Refusal,
-  RootList,
-  ROOTS_MAX,
-  STATEMENTS_MAX,
-} from "./root_list.ts";
+export * from "./root_list.ts";
 export { ballotOf, type DemotionDraft, draftDemotion } from "./demotion_draft.ts";
 export {
   type Demotion,

@@ -15,14 +15,7 @@
  * would then pass through a group of even size that a single failure can stop.
  */
 export { type Change, changeSimply, enterJoint, leaveJoint, planChange } from "./configuration_change.ts";
-export {
-  type Configuration,
-  configurationOf,
-  EMPTY_CONFIGURATION,
-  isJoint,
-  isVoter,
-  membersOf,
-} from "./configuration.ts";
+export * from "./configuration.ts";
 export { decodeConfiguration, encodeConfiguration } from "./configuration_codec.ts";
 export { MEMBER_ID_BYTES_MAX, MEMBERS_MAX } from "./membership_limits.ts";
 export { checkMemberId, type MemberId } from "./member_id.ts";

@@ -9,46 +9,13 @@
  * every layer above may retry such a call without knowing the method. A built-in service that refuses a call in its
  * handler sets the mark with `ownRefusal`.
  */
-export {
-  DEFAULT_LIMITS,
-  DEFAULT_TIMEOUT_MS,
-  type ServerLimits,
-  STREAM_WINDOW_BYTES,
-  TIMEOUT_MS_MAX,
-  validateLimits,
-} from "./call_limits.ts";
+export * from "./call_limits.ts";
 export { LATE, OVERTAKEN } from "./cancel_error_constants.ts";
 export { readError, writeError } from "./error_payload.ts";
 export { markNested, passedOn } from "./nested_call_error.ts";
 export { noMethodError } from "./no_method_error.ts";
 export { isOwnRefusal, maybeStarted, notStarted, ownRefusal } from "./not_started_error.ts";
-export {
-  type CallTiming,
-  type Hello,
-  type LoadReport,
-  type MethodStats,
-  PROTOCOL_VERSION,
-  Reflection,
-  REFLECTION_FIRST,
-  type ServerStats,
-} from "./reflection_messages.ts";
-export {
-  childContext,
-  continueTrace,
-  isSampled,
-  readTraceparent,
-  SAMPLED_SHARE,
-  type Span,
-  type TraceContext,
-  type Tracer,
-  writeTraceparent,
-} from "./trace_context.ts";
-export {
-  bodyBytesOf,
-  isHttpRequest,
-  PROXY_LIMITS,
-  type ProxyKind,
-  proxyKindOf,
-  splitProxyItem,
-} from "./proxy_calls.ts";
+export * from "./reflection_messages.ts";
+export * from "./trace_context.ts";
+export * from "./proxy_calls.ts";
 export { isTransient, markTransient, markUnserved } from "./transient_error.ts";

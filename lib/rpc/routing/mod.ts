@@ -23,13 +23,7 @@
  * may be of another version, so its options are validated and invalid ones are ignored.
  */
 export { brokenFileError } from "./errors/broken_service_source.ts";
-export {
-  type Directory,
-  type Endpoint,
-  type KeptCanary,
-  type KeptSpecies,
-  type SearchScope,
-} from "./service_directory.ts";
+export * from "./service_directory.ts";
 export { isFailure } from "./errors/call_outcome.ts";
 export { strategyNamed } from "./core/mod.ts";
 export type { Canary, InstanceAdvice, SiteAdvice } from "./instance_routing_advice.ts";
@@ -44,13 +38,7 @@ export {
   speciesInOrder,
   speciesToReach,
 } from "./pool/mod.ts";
-export {
-  type AttemptReport,
-  type ConnectServiceOptions,
-  type RemoteCallOptions,
-  type RemoteService,
-  type TransportInUse,
-} from "./remote_service_interface.ts";
+export * from "./remote_service_interface.ts";
 export type { InstanceRoute, RouteView } from "./routing_state_view.ts";
 export {
   checkedRouting,

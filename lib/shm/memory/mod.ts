@@ -21,12 +21,5 @@
  */
 export { Marker, RECORD_ALIGNMENT, RECORD_HEADER_BYTES, RING_BYTES_INITIAL, RING_BYTES_MAX, Word } from "./layout.ts";
 export { MemoryBudget, SHARED_BYTES_MAX } from "./memory_budget.ts";
-export {
-  impossibleDistance,
-  initialCapacity,
-  ownPosition,
-  recordBytes,
-  type RecordSink,
-  type RingMemory,
-} from "./ring_memory.ts";
+export * from "./ring_memory.ts";
 export { type RingIndex, Segment } from "./segment.ts";

@@ -15,16 +15,7 @@ export { chosenGroup, isRecoveryOf, isSuccessor, newGroupName, successorGroupNam
 export { isRecentSuccessor, knownRevision, noteRevision, successorRevision } from "./known_revision.ts";
 export { askStanding } from "./ask_standing.ts";
 export { describeLogEnd, isLonger } from "./log_end.ts";
-export {
-  clusterId,
-  hasHeardCluster,
-  hasLeftCluster,
-  isAlone,
-  machineName,
-  nodeId,
-  nodes,
-  wantedInstances,
-} from "./local_agent_queries.ts";
+export * from "./local_agent_queries.ts";
 export { hasMemberLog, MemberFolder, memberFolders, restoredFolders, switchStore } from "./member_folder.ts";
 export { locationOfMember, newMemberName, nodeOfMember } from "./member_name.ts";
 export {
