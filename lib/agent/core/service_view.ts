@@ -1,9 +1,23 @@
-import type { ServiceReconciler } from "./service_reconciler.ts";
+import type { CandidateTrial } from "./candidate_trial.ts";
+import type { DesiredState } from "./desired_state.ts";
+import type { Failure } from "./effect.ts";
+import type { RolloutDowntime } from "./rollout_downtime.ts";
 import type { Slot } from "./slot.ts";
+import type { SlotTable } from "./slot_table.ts";
 import type { ServiceView } from "./status_view_types.ts";
 
+/** The part of `ServiceReconciler` that the status summary reads. */
+interface ViewedService {
+  readonly name: string;
+  readonly desired: DesiredState;
+  readonly slots: SlotTable;
+  readonly trial: CandidateTrial;
+  readonly downtime: RolloutDowntime;
+  readonly failure: Failure | undefined;
+}
+
 /** Returns the status summary of a service. */
-export function serviceView(service: ServiceReconciler): ServiceView {
+export function serviceView(service: ViewedService): ServiceView {
   const { name, slots, trial, failure } = service;
   const { rollout } = trial;
   const counted = trial.answering.filter(({ isOld }) => !isOld);
@@ -33,7 +47,7 @@ export function serviceView(service: ServiceReconciler): ServiceView {
 }
 
 function stateOf(
-  { desired: { spec, isStopped, candidate } }: ServiceReconciler,
+  { desired: { spec, isStopped, candidate } }: ViewedService,
   slots: readonly Slot[],
   wanted: number,
   up: number,
@@ -46,7 +60,7 @@ function stateOf(
   return hasFailed || isIll ? "degraded" : "up";
 }
 
-function phaseOf({ slots: all, trial: { rollout } }: ServiceReconciler, slots: readonly Slot[]): ServiceView["phase"] {
+function phaseOf({ slots: all, trial: { rollout } }: ViewedService, slots: readonly Slot[]): ServiceView["phase"] {
   if (rollout !== undefined && !rollout.isDecided) return rollout.phase === "observing" ? "observing" : "starting";
   const isComing = slots.some((slot) => slot.isStale || (!slot.hasSettled && slot.phase !== "crash-looping"));
   if (isComing) return "starting";

@@ -13,7 +13,7 @@ import {
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import type { BackupStatus } from "../../service/agent_api/mod.ts";
 import { BackupLagFile, storedLagSinceMs } from "./backup_lag_file.ts";
-import type { OwnedData } from "./data_node.ts";
+import type { OwnedData } from "./owned_data.ts";
 
 /** A backup that is this far behind counts as down. */
 const DOWN_MS = 5 * MINUTE;

@@ -1,35 +1,19 @@
 import { existsSync } from "node:fs";
 import { CellError, holdsWithin, pollWithin, SECOND } from "../../base/mod.ts";
 import { LeaseManager } from "../../fleet/exactly_one/mod.ts";
-import type { CopyHint, Fleet } from "../../fleet/mod.ts";
-import type { Cluster } from "../../cluster/mod.ts";
+import type { CopyHint } from "../../fleet/mod.ts";
 import { copiesFolder, formatInstanceId, socketFile } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { type Copy, Ownership } from "../ownership/mod.ts";
 import { statsOf } from "../process/mod.ts";
-import type { LocalServices } from "../services/mod.ts";
 import type { DataNode } from "./data_node.ts";
+import type { DataOptions } from "./data_options.ts";
 import { LoneFenceFile } from "./lone_fence_file.ts";
 import { LongCalls } from "./long_calls.ts";
-import type { SecretsSource } from "./backups.ts";
 
 const NO_COPIES: ReadonlyMap<string, Copy> = new Map();
 /** How long a join waits for the leases. The joining node waits 10 s for its answer. */
 const JOIN_MS_MAX = 6 * SECOND;
-
-/** The parts of the agent that data replication uses. */
-export interface DataOptions {
-  readonly local: LocalServices;
-  readonly cluster: Cluster;
-  fleet(): Fleet;
-  /** Decrypts the variables and secrets of a release. `sealed` is the hash of the encrypted settings. */
-  openSettings(service: string, sealed: string): Readonly<Record<string, string>>;
-  /** See `BackedUpSecrets`. */
-  generatedSecrets(service: string): SecretsSource;
-  /** See `KeptImages.delaysMove`. */
-  awaitsImage(service: string): boolean;
-  log(line: string): void;
-}
 
 /** Runs `Ownership` on this agent's fleet, leases and copies. */
 export class DataLeases extends Ownership {

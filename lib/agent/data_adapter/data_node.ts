@@ -16,7 +16,7 @@ import type { KnownFinding } from "../../service/findings/mod.ts";
 import { stoppedBackupStatus } from "./backups.ts";
 import { CopyPeers } from "./copy_peers.ts";
 import { holdData } from "./data_holds.ts";
-import type { DataOptions } from "./data_leases.ts";
+import type { DataOptions } from "./data_options.ts";
 import { dataFindings, type LocalCopy, nodeDataStatus, ownedDataOf } from "./data_status.ts";
 import { RaftRecords } from "./raft_records.ts";
 import { fetchTakeovers, publishTakeover } from "./takeovers.ts";
@@ -27,24 +27,6 @@ const CLOCK: ReplicaPorts["clock"] = {
   wallMs: () => Date.now(),
   wait: (ms, notifier, seen) => notifier.after(seen, undefined, ms),
 };
-
-/** A service's data while this node owns it. */
-export interface OwnedData extends Pick<OwnerRecord, "dataId" | "epoch"> {
-  readonly service: string;
-  readonly folder: string;
-  readonly capture: Capture;
-  readonly ended: AbortSignal;
-  settings(): DataSettings;
-  /** Whether old generations of the backup may be deleted; see `BackupSource`. */
-  mayPrune(): boolean;
-  /** The backup's format of changes; see `BackupSource`. */
-  format(): number;
-  /**
-   * Stops the service and runs `work` on its data folder, which then has no SQLite `-wal` files; see
-   * `Replica.replaceFiles`. This `OwnedData` is no longer valid afterwards.
-   */
-  replaceFiles(work: () => Promise<void>): Promise<void>;
-}
 
 /** Manages this node's copies of service data. */
 export class DataNode implements DataApi {

@@ -38,9 +38,9 @@ import type {
   SchemaChanges,
 } from "../../service/agent_api/mod.ts";
 import { OwnedBackup } from "./backups.ts";
-import type { DataOptions } from "./data_leases.ts";
-import type { OwnedData } from "./data_node.ts";
+import type { DataOptions } from "./data_options.ts";
 import { migrationStart } from "./migration_start.ts";
+import type { OwnedData } from "./owned_data.ts";
 import { assertFillsVolume } from "./pushed_volumes.ts";
 
 const STAGED = "staged";

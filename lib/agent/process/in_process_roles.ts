@@ -4,8 +4,8 @@ import { roleOf } from "../../package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { RunningService } from "../../service/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
+import type { WorkerCode } from "./worker_code.ts";
 import { workerEnvironment } from "./worker_environment.ts";
-import type { WorkerCode } from "./process_manager.ts";
 
 /** How in-process roles are hosted. */
 export interface InProcessRolesOptions {

@@ -15,9 +15,9 @@ import { QUIET_ALLOCATOR, withLowPorts } from "../../host/sys/mod.ts";
 import { roleOf } from "../../package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
-import type { ReleaseMarks } from "../state/mod.ts";
 import { makeRoomForStart } from "./disk_reserve.ts";
 import { waitForAdoptedExit } from "./adopted_worker_exit.ts";
+import type { WorkerCode } from "./worker_code.ts";
 import { workerEnvironment } from "./worker_environment.ts";
 import { workerVariables } from "./image_sandbox.ts";
 import { InProcessRoles } from "./in_process_roles.ts";
@@ -31,18 +31,6 @@ const LOW_PORTS_ROLE = "gateway";
 const LOG_MODE = 0o600;
 /** The `oom_score_adj` of workers. 1000 would count as using all memory. */
 const EXPENDABLE = "500";
-
-/** The release that a worker runs. */
-export interface WorkerCode {
-  readonly release: number;
-  /** SHA-256 of the package. */
-  readonly package: string;
-  /** The variables that the service was deployed with. */
-  readonly env: { readonly [name: string]: string };
-  readonly marks: ReleaseMarks;
-  /** Whether the worker must wait for the agent's permission before it runs the service's code. */
-  readonly isHeld: boolean;
-}
 
 /** The options of `ProcessManager`. */
 export interface ProcessManagerOptions {

@@ -54,9 +54,9 @@ import {
 } from "../../package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import { containerOrder, imageWarnings, unpackedImageOf, withContainer } from "./image_sandbox.ts";
-import type { WorkerCode } from "./process_manager.ts";
 import { addViewsToLegacySandboxes, SHARED_FILES_WARNING } from "./release_mounts.ts";
 import { ipcPartners, type RunningInstance } from "./running_sandboxes.ts";
+import type { WorkerCode } from "./worker_code.ts";
 import { collectorAuthorityFiles } from "./worker_environment.ts";
 
 /**

@@ -5,9 +5,9 @@ import {
   FIRST_FORMAT,
   hashZeros,
   isZeros,
+  UNKNOWN_HASH,
   zeros,
 } from "../changes/mod.ts";
-import { UNKNOWN } from "./file_image.ts";
 
 type Write = Extract<Change, { kind: "write" }>;
 
@@ -45,7 +45,7 @@ export class BlankBlocks {
     const isBlank = this.#cut !== undefined && first >= this.#cut.first;
     const end = isBlank ? first + Math.ceil(bytes.length / blockBytes) : undefined;
     // Blocks with a hash have data, which the zeros must replace and the cut must spare.
-    if (entry.hashes.subarray(first, end).some((hash) => hash !== UNKNOWN)) return yield write;
+    if (entry.hashes.subarray(first, end).some((hash) => hash !== UNKNOWN_HASH)) return yield write;
     if (!isBlank) yield* this.#cutOff(entry, first);
     for (let at = 0, index = first; at < bytes.length; at += blockBytes, index++) {
       const hash = hashZeros(Math.min(blockBytes, bytes.length - at), index);

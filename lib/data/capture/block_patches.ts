@@ -1,6 +1,5 @@
 import { KIB, setBounded } from "../../base/mod.ts";
-import type { Change } from "../changes/mod.ts";
-import { UNKNOWN } from "./file_image.ts";
+import { type Change, UNKNOWN_HASH } from "../changes/mod.ts";
 
 const PAGE_BYTES = 4 * KIB;
 /** The number of block versions to remember. They cover 4 GiB of files, in about 12 MiB of memory. */
@@ -44,7 +43,7 @@ export class BlockPatches {
       path: write.path,
       offset: write.offset + first * PAGE_BYTES,
       bytes: Buffer.from(write.bytes.subarray(first * PAGE_BYTES, end * PAGE_BYTES)),
-      hash: index === runs.length - 1 ? hash : UNKNOWN,
+      hash: index === runs.length - 1 ? hash : UNKNOWN_HASH,
     }));
   }
 }

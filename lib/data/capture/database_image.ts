@@ -1,10 +1,10 @@
 import { fstatSync } from "node:fs";
 import { isOpenForWriting, lockOn } from "../../host/sys/file_events/mod.ts";
-import { blockBytesOf, hashBlock, PLAIN_BLOCK_BYTES, WRITE_BYTES_MAX } from "../changes/mod.ts";
+import { blockBytesOf, hashBlock, PLAIN_BLOCK_BYTES, UNKNOWN_HASH, WRITE_BYTES_MAX } from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { DATABASE_LOCK, HEADER, usesWal } from "./database_file.ts";
 import type { FileAccess, WalRemoval } from "./file_access.ts";
-import { type Contents, FileImage, UNKNOWN } from "./file_image.ts";
+import { type Contents, FileImage } from "./file_image.ts";
 import { JournalReader } from "./journal_reader.ts";
 import type { Steps } from "./steps.ts";
 import { WalReader } from "./wal_reader.ts";
@@ -76,7 +76,7 @@ export class DatabaseImage extends FileImage {
     this.hashes.set(earlier.hashes.subarray(0, count));
     // Hashes from a journal do not describe the main file.
     for (const indexes of [written.indexes, earlier.#journal?.offsets.keys() ?? []]) {
-      for (const index of indexes) if (index < count) this.hashes[index] = UNKNOWN;
+      for (const index of indexes) if (index < count) this.hashes[index] = UNKNOWN_HASH;
     }
   }
 
@@ -122,10 +122,10 @@ export class DatabaseImage extends FileImage {
   /** Hashes the next run of unknown blocks. Returns false if all hashes are known. */
   #hashUnknownRun(): boolean {
     const { hashes, blockCount } = this;
-    const unknown = hashes.indexOf(UNKNOWN, this.#knownBlocks);
+    const unknown = hashes.indexOf(UNKNOWN_HASH, this.#knownBlocks);
     const first = unknown < 0 ? blockCount : Math.min(unknown, blockCount);
     let end = first;
-    while (end < Math.min(blockCount, first + this.runBlocks) && hashes[end] === UNKNOWN) end++;
+    while (end < Math.min(blockCount, first + this.runBlocks) && hashes[end] === UNKNOWN_HASH) end++;
     this.#knownBlocks = end;
     this.hashedBytes += (end - first) * this.blockBytes;
     if (first < end) this.hashRun(first, end - first);
@@ -180,7 +180,7 @@ export class DatabaseImage extends FileImage {
       this.#explainedWrites = writes;
       this.#knownBlocks = 0;
       this.resize(fstatSync(this.file.fd()).size);
-      for (const index of wal.offsets.keys()) this.setHash(index, UNKNOWN);
+      for (const index of wal.offsets.keys()) this.setHash(index, UNKNOWN_HASH);
     }
     this.file.forgetWal();
     return true;

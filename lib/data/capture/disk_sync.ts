@@ -4,9 +4,10 @@ import { tolerating } from "../../base/mod.ts";
 import { folderOf } from "../../host/sys/file_events/mod.ts";
 import { afterLease, syncPaths } from "../changes/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
+import type { PathListener } from "./folder_context.ts";
 import { runSteps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
-import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
+import type { TrackedFolder } from "./tracked_folder.ts";
 
 /** The maximum number of sync rounds. A file that is renamed before its turn is synced in the next round. */
 const ROUNDS_MAX = 4;

@@ -6,6 +6,7 @@ import {
   isZeros,
   PLAIN_BLOCK_BYTES,
   type TableEntry,
+  UNKNOWN_HASH,
   WRITE_BYTES_MAX,
 } from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
@@ -15,9 +16,6 @@ const GROWTH = 1.125;
 /** The number of recent block changes to remember. A reader that is further behind compares all hashes. */
 const RECENT_MAX = 4096;
 const scratch = Buffer.allocUnsafeSlow(WRITE_BYTES_MAX);
-
-/** The hash of a block that has not been read yet. */
-export const UNKNOWN = 0n;
 
 /** The hashes of a file's blocks. */
 export type Contents = Pick<FileEntry, "size" | "blockBytes" | "hashes">;
@@ -47,14 +45,14 @@ export class FileImage implements Contents {
     return WRITE_BYTES_MAX / this.blockBytes;
   }
 
-  /** Sets the file's size. New blocks are `UNKNOWN`. Throws FileTooLarge. */
+  /** Sets the file's size. New blocks are `UNKNOWN_HASH`. Throws FileTooLarge. */
   resize(size: number): void {
     const count = Math.ceil(size / this.blockBytes);
     // Keep counting a shrunken file's former blocks toward `BLOCKS_MAX`, because its array of hashes does not shrink.
     const charged = Math.max(count, Math.floor(this.hashes.length / GROWTH));
     if (this.file.context.blocks - this.file.blocks + charged > BLOCKS_MAX) throw new FileTooLarge();
     this.file.charge(charged);
-    const before = this.hashes.fill(UNKNOWN, count, this.blockCount);
+    const before = this.hashes.fill(UNKNOWN_HASH, count, this.blockCount);
     if (count > before.length) (this.hashes = new BigUint64Array(Math.floor(count * GROWTH))).set(before);
     this.size = size;
   }

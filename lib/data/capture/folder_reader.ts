@@ -6,13 +6,14 @@ import { EVENT_JOURNAL } from "../watch/mod.ts";
 import type { ChangeReader, UnprotectedFile } from "./capture_interface.ts";
 import { ChangeQueue } from "./change_queue.ts";
 import { FileReplaced } from "./file_access.ts";
+import type { PathListener } from "./folder_context.ts";
 import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
 import { hasEntry } from "./initial_entry.ts";
 import { LateRenames } from "./late_renames.ts";
 import { PathCopier } from "./path_copier.ts";
 import { PAUSE, type Steps, TimeSlice } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
-import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
+import type { TrackedFolder } from "./tracked_folder.ts";
 import { TreeCopier } from "./tree_copier.ts";
 
 /**
@@ -282,14 +283,14 @@ export class FolderReader implements ChangeReader, PathListener {
     const { unverified } = this.#copier;
     tracked.mapped.addNew();
     let isVerified = true;
-    for (const [path, growing] of unverified) {
+    for (const [path, { file, growing }] of unverified) {
       try {
         if (!(yield* growing.verify())) {
           isVerified = false;
           tracked.announce(path);
         } else if (growing.isTooLarge) {
           this.#omitted.set(path, TOO_LARGE_TO_COMPARE);
-          tracked.report(growing.file, TOO_LARGE_TO_COMPARE);
+          tracked.report(file, TOO_LARGE_TO_COMPARE);
         }
       } catch (error) {
         if (!(error instanceof FileReplaced)) throw error;

@@ -3,10 +3,11 @@ import { MIB, SECOND } from "../../base/mod.ts";
 import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { HEADER } from "./database_file.ts";
+import type { FileAccess } from "./file_access.ts";
 import { type Contents, FileImage } from "./file_image.ts";
 import { isInFirstTransaction } from "./first_transaction.ts";
 import type { Steps } from "./steps.ts";
-import type { TrackedFile } from "./tracked_file.ts";
+import type { WriterState } from "./writer_state.ts";
 
 /** Up to this size, a comparison takes no longer than listing the program's descriptors. */
 const CHEAP_BYTES = MIB;
@@ -17,6 +18,9 @@ const COMPARISON_MS_MAX = 3 * SECOND;
 export const EMPTY: Contents = { size: 0, blockBytes: PLAIN_BLOCK_BYTES, hashes: new BigUint64Array(0) };
 /** The reason shown to the user for `GrowingFile.isTooLarge`. */
 export const TOO_LARGE_TO_COMPARE = "it is too large to compare before each answer, and is not open in append mode";
+
+/** The part of `TrackedFile` that a `GrowingFile` uses. */
+type WrittenFile = FileAccess & { readonly writer: WriterState; readonly events: number };
 
 /** The state of an open file at one size. It holds only if `origin.verify` succeeds afterwards. */
 export class GrowthImage extends FileImage {
@@ -47,7 +51,7 @@ export class GrowingFile {
   #overwriterAtCloses = -1;
 
   /** `start` has the contents from before the file was opened. Undefined if copies may have contents that are unknown. */
-  constructor(readonly file: TrackedFile, start: Contents | undefined) {
+  constructor(readonly file: WrittenFile, start: Contents | undefined) {
     this.#image = start && new GrowthImage(this, start, start.size);
   }
 

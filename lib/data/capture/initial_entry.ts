@@ -1,15 +1,8 @@
 import type { BigIntStats } from "node:fs";
 import { attributesOf, type FileTable, FIRST_FORMAT, identityOf, type TableEntry } from "../changes/mod.ts";
 import { stampOf } from "./file_stamp.ts";
-import type { TrackedFile } from "./tracked_file.ts";
+import type { InitialEntry, TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
-
-/** The durable state of a plain file or a folder when the capture began. */
-export interface InitialEntry {
-  readonly entry: TableEntry;
-  /** See `identityOf`. */
-  readonly identity: string;
-}
 
 /** Gives a file the hashes of its entry. Returns undefined if readers have to look at the path anyway. */
 export function adoptKnown(

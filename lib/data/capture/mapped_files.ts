@@ -3,10 +3,10 @@ import { MINUTE, orElse, SECOND, tolerating } from "../../base/mod.ts";
 import { IN, isOpenForWriting, type Mapping } from "../../host/sys/file_events/mod.ts";
 import { statusOf } from "../changes/mod.ts";
 import { FileReplaced } from "./file_access.ts";
+import type { FolderContext } from "./folder_context.ts";
 import { findOutsideMappings } from "./outside_mappings.ts";
 import type { Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
-import type { TrackedFolder } from "./tracked_folder.ts";
 
 /** The reason shown to the user for a file of `MappedFiles`. */
 export const MAPPED = "the program has mapped it into memory for writing";
@@ -25,7 +25,7 @@ export class MappedFiles {
   /** The mappings that /proc showed last, and `WriteLogs.losses` at that time. */
   #found = { mappings: [] as readonly Mapping[], atMs: 0, losses: -1 };
 
-  constructor(private readonly tracked: TrackedFolder) {}
+  constructor(private readonly tracked: FolderContext) {}
 
   /** Adds the files that are mapped now, as far as their inodes are known. */
   addNew(): void {

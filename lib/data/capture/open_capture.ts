@@ -5,12 +5,13 @@ import type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./c
 import { ConfinedFolder } from "./confined_folder.ts";
 import { isDatabase } from "./database_file.ts";
 import { DiskSync } from "./disk_sync.ts";
+import type { PathListener } from "./folder_context.ts";
 import { FolderReader } from "./folder_reader.ts";
 import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
 import { MAPPINGS_REVIEW_MS } from "./mapped_files.ts";
 import { runSteps, type Steps } from "./steps.ts";
 import { CHANGED_IN_PLACE, type TrackedFile } from "./tracked_file.ts";
-import { type PathListener, TrackedFolder } from "./tracked_folder.ts";
+import { TrackedFolder } from "./tracked_folder.ts";
 import { BEING_SEARCHED } from "./vanished_links.ts";
 
 /**

@@ -2,9 +2,9 @@ import { closeSync } from "node:fs";
 import { MIB, orElse } from "../../base/mod.ts";
 import { isOpenForWriting } from "../../host/sys/file_events/mod.ts";
 import { PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+import type { FolderContext } from "./folder_context.ts";
 import type { Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
-import type { TrackedFolder } from "./tracked_folder.ts";
 
 /** The number of files that are checked for a writer, the largest first. Each lengthens the pause of a move. */
 const CHECKED_FILES_MAX = 2000;
@@ -15,7 +15,7 @@ export const REREAD_BYTES_MAX: number = 64 * MIB;
  * Returns the plain files that a process outside the service may have changed through a mapping. The program must have
  * ended, so that any remaining writer is such a process. File times are not enough: only a page's first write sets them.
  */
-export function* findOutsideMappings(tracked: TrackedFolder): Steps<Set<TrackedFile>> {
+export function* findOutsideMappings(tracked: FolderContext): Steps<Set<TrackedFile>> {
   // A file whose inode is unknown is read anyway.
   const files = [...tracked.files.values()].filter((file) => file.inode !== undefined && !file.isDatabase);
   const checked = files.sort((a, b) => b.blocks - a.blocks).slice(0, CHECKED_FILES_MAX);

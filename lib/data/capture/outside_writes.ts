@@ -33,7 +33,9 @@ export class OutsideWrites {
     const earlierCalls = this.#calls;
     const wasWatched = this.#count?.isWatched;
     // A file without a count is read whole after each write, which costs a file of one block nothing.
-    if (!wasWatched && size > PLAIN_BLOCK_BYTES) this.#count = orElse(() => writeLogs.counts.watch(file), undefined);
+    if (!wasWatched && size > PLAIN_BLOCK_BYTES) {
+      this.#count = orElse(() => writeLogs.counts.watch(file.context.folder, file.path, file.fd()), undefined);
+    }
     file.drain();
     writeLogs.read();
     const isCounted = wasWatched && this.#count!.isWatched;

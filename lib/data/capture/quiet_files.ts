@@ -5,9 +5,9 @@ import { readJson, writeJson } from "../../host/home/mod.ts";
 import { bootId } from "../../host/sandbox/mod.ts";
 import { attributesOf, type FileTable, identityOf, PLAIN_BLOCK_BYTES, statusOf } from "../changes/mod.ts";
 import { stampOf } from "./file_stamp.ts";
+import type { FolderContext } from "./folder_context.ts";
 import type { Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
-import type { TrackedFolder } from "./tracked_folder.ts";
 
 /** The name of the list of `QuietFiles`, beside a copy's state. */
 export const QUIET_FILE = "quiet.json";
@@ -34,7 +34,7 @@ export class QuietFiles {
   #versions: ReadonlySet<string> = new Set();
 
   /** Without `metaFolder`, the list stays empty. */
-  constructor(private readonly tracked: TrackedFolder, metaFolder: string | undefined) {
+  constructor(private readonly tracked: FolderContext, metaFolder: string | undefined) {
     if (metaFolder === undefined || bootId() === undefined) return;
     this.#path = join(metaFolder, QUIET_FILE);
     const read = ({ format, boot, versions }: StoredList): Set<string> =>

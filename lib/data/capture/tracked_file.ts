@@ -1,7 +1,7 @@
 import { fstatSync } from "node:fs";
 import { MS, SECOND } from "../../base/mod.ts";
 import { awaitRunningWrite, IN } from "../../host/sys/file_events/mod.ts";
-import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+import { blockBytesOf, PLAIN_BLOCK_BYTES, type TableEntry } from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { HEADER } from "./database_file.ts";
 import { DatabaseImage } from "./database_image.ts";
@@ -10,7 +10,6 @@ import { type Contents, FileImage } from "./file_image.ts";
 import { type FileStamp, stampOf } from "./file_stamp.ts";
 import { GapControl } from "./gap_control.ts";
 import { EMPTY, GrowingFile, GrowthImage } from "./growing_file.ts";
-import type { InitialEntry } from "./initial_entry.ts";
 import { MarkedImage } from "./marked_image.ts";
 import { PAUSE, type Steps } from "./steps.ts";
 import { WriterState } from "./writer_state.ts";
@@ -37,6 +36,13 @@ const NEVER_IDLE = "the program writes the database without a pause; PRAGMA jour
 /** The hashes of a file, and its stamp from before they were computed. */
 export interface StampedContents extends Contents {
   readonly stamp: FileStamp | undefined;
+}
+
+/** The durable state of a plain file or a folder when the capture began. */
+export interface InitialEntry {
+  readonly entry: TableEntry;
+  /** See `identityOf`. */
+  readonly identity: string;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { CellError, orElse, setBounded, toCellError } from "../../base/mod.ts";
 import { IN, ProcessFiles } from "../../host/sys/file_events/mod.ts";
-import { type FileTable, isInnerPath, parentOf } from "../changes/mod.ts";
+import { isInnerPath, parentOf } from "../changes/mod.ts";
 import {
   CLOCK_TICK_MS,
   databaseOf,
@@ -12,7 +12,8 @@ import {
 } from "../watch/mod.ts";
 import type { UnprotectedFile } from "./capture_interface.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
-import { type FileAccess, type FileContext, NAME_EVENTS } from "./file_access.ts";
+import { type FileAccess, NAME_EVENTS } from "./file_access.ts";
+import type { FolderContext, PathListener } from "./folder_context.ts";
 import { MAPPED, MappedFiles } from "./mapped_files.ts";
 import { MovedContents } from "./moved_contents.ts";
 import { QuietFiles } from "./quiet_files.ts";
@@ -25,20 +26,8 @@ import { WriteLogs } from "./write_logs.ts";
 const FIRST_LISTING_STEPS = 200;
 const CONCURRENT_RENAMES_MAX = 64;
 
-/** Receives the paths that may have changed. */
-export interface PathListener {
-  /** The paths that this listener cannot copy, although others can, with the reasons. */
-  readonly unsupported?: ReadonlyMap<string, string>;
-  onChange(path: string): void;
-  /** Called when a path was added to its folder or removed from it. */
-  onNameChange?(path: string): void;
-  onRename?(from: string, to: string, isFolder: boolean): void;
-  /** Returns this listener's table, if that has all announced changes of a path. */
-  currentTable?(path: string): FileTable | undefined;
-}
-
 /** Tracks the files of a folder through its inotify events. */
-export class TrackedFolder implements FileContext, Disposable {
+export class TrackedFolder implements FolderContext, Disposable {
   readonly files = new Map<string, TrackedFile>();
   readonly opened = new Set<FileAccess>();
   readonly listeners = new Set<PathListener>();
@@ -47,7 +36,7 @@ export class TrackedFolder implements FileContext, Disposable {
   readonly vanishedLinks: VanishedLinks = new VanishedLinks(this);
   readonly processes: ProcessFiles;
   readonly mappable: MappableFiles;
-  readonly writeLogs: WriteLogs;
+  readonly writeLogs: WriteLogs<TrackedFile>;
   readonly quietFiles: QuietFiles;
   readonly watch: FolderWatch;
   /** See `Capture.incompleteBatches`. */

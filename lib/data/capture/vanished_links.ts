@@ -2,10 +2,10 @@ import { MS, orElse, SECOND } from "../../base/mod.ts";
 import { IN, isOpenForWriting } from "../../host/sys/file_events/mod.ts";
 import { statusOf } from "../changes/mod.ts";
 import { stampOf } from "./file_stamp.ts";
+import type { FolderContext } from "./folder_context.ts";
 import { InodeWatches } from "./inode_watches.ts";
 import type { Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
-import type { TrackedFolder } from "./tracked_folder.ts";
 
 /** A folder with at most so many paths needs no watches, because its search takes a few milliseconds. */
 export const SMALL_FOLDER_PATHS = 500;
@@ -42,7 +42,7 @@ export class VanishedLinks implements Disposable {
   #owesSearch = false;
   readonly #unchanged = new InodeWatches<TrackedFile>();
 
-  constructor(private readonly tracked: TrackedFolder) {}
+  constructor(private readonly tracked: FolderContext) {}
 
   get isSearching(): boolean {
     return this.#remaining.length > 0;

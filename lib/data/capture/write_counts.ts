@@ -1,7 +1,7 @@
 import { closeSync, fstatSync } from "node:fs";
 import { IN, Inotify } from "../../host/sys/file_events/mod.ts";
 import { parentOf } from "../changes/mod.ts";
-import type { FileAccess } from "./file_access.ts";
+import type { ConfinedFolder } from "./confined_folder.ts";
 
 /** Beyond this many files, the one that was written longest ago loses its watch. All of a user's watches share a limit. */
 const FILES_MAX = 2048;
@@ -22,17 +22,20 @@ export class WriteCounts implements Disposable {
   /** The counts by watch descriptor, in the order of their last writes. */
   readonly #counts = new Map<number, WriteCount>();
 
-  /** Begins to count. Throws at the system's limits, and if the file is gone. */
-  watch(file: FileAccess): WriteCount {
+  /**
+   * Begins to count the writes to the file at `path`, which is open as `fd`. Throws at the system's limits, and if the
+   * file is gone.
+   */
+  watch(root: ConfinedFolder, path: string, fd: number): WriteCount {
     const inotify = this.#inotify ??= new Inotify();
-    const folder = file.context.folder.openFolder(parentOf(file.path));
+    const folder = root.openFolder(parentOf(path));
     try {
       inotify.addWrites(folder.fd);
     } finally {
       closeSync(folder.fd);
     }
-    const watch = inotify.addWrites(file.fd());
-    const count = this.#counts.get(watch) ?? { inode: fstatSync(file.fd()).ino, writes: 0, isWatched: true };
+    const watch = inotify.addWrites(fd);
+    const count = this.#counts.get(watch) ?? { inode: fstatSync(fd).ino, writes: 0, isWatched: true };
     if (this.#counts.set(watch, count).size > FILES_MAX) this.#unwatch(this.#counts.keys().next().value!);
     return count;
   }

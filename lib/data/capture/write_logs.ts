@@ -6,8 +6,7 @@ import { bootMs } from "../../host/sys/mod.ts";
 import { DISK_FULL, LOG_SUFFIX, type LogRecord, RECORDS, WriteLogReader } from "../intercept/mod.ts";
 import { WRITE_LOGS } from "../watch/mod.ts";
 import { BlockPatches } from "./block_patches.ts";
-import type { TrackedFile } from "./tracked_file.ts";
-import type { TrackedFolder } from "./tracked_folder.ts";
+import type { ConfinedFolder } from "./confined_folder.ts";
 import { WriteCounts } from "./write_counts.ts";
 
 /** A hold lasts this long after its last renewal, so a stalled agent does not stall the program. */
@@ -18,6 +17,20 @@ const MAPPED_MAX = 4096;
 /** Two changes of a folder within this time may leave it with the same timestamp. */
 const TIMESTAMP_MS = SECOND;
 
+/** The part of `TrackedFile` that the write logs use. */
+interface LoggedFile {
+  readonly path: string;
+  readonly isSkipped: boolean;
+  readonly markedImage: { mark(record: LogRecord): boolean } | undefined;
+}
+
+/** The part of `TrackedFolder` that the write logs use. */
+interface LoggedFolder<File> {
+  readonly folder: ConfinedFolder;
+  linksOf(inode: number): readonly File[];
+  announce(path: string): void;
+}
+
 interface Log {
   readonly reader: WriteLogReader;
   /** The running call of each thread. */
@@ -25,7 +38,7 @@ interface Log {
 }
 
 /** Follows the write logs of a folder's programs (`intercept/mod.ts`), and marks their calls in the files' images. */
-export class WriteLogs implements Disposable {
+export class WriteLogs<File extends LoggedFile = LoggedFile> implements Disposable {
   /** Whether the program is intercepted, as of the last `discover`. */
   isOn = false;
   /** A number that grows whenever any block of any file may have changed without a mark. */
@@ -41,7 +54,7 @@ export class WriteLogs implements Disposable {
   #listedMs: number | undefined;
 
   /** Only the capture that `isOwner` of the program uses the logs, since it holds and deletes them. */
-  constructor(private readonly tracked: TrackedFolder, private readonly isOwner: boolean) {}
+  constructor(private readonly tracked: LoggedFolder<File>, private readonly isOwner: boolean) {}
 
   /** Looks for new logs, and returns `isOn`. */
   discover(): boolean {
@@ -94,7 +107,7 @@ export class WriteLogs implements Disposable {
   }
 
   /** Returns the files that the program has mapped for writing, under their present names. */
-  mappedFiles(): TrackedFile[] {
+  mappedFiles(): File[] {
     return [...this.#mapped].flatMap(([inode, incarnation]) => {
       const files = this.tracked.linksOf(inode);
       const found = files[0] && this.tracked.folder.stat(files[0].path);

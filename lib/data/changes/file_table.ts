@@ -65,6 +65,9 @@ export function blockBytesOf(head: Uint8Array): number {
   return pageBytes >= 512 && 64 * KIB % pageBytes === 0 ? pageBytes : PLAIN_BLOCK_BYTES;
 }
 
+/** The hash of a block that has not been read yet. */
+export const UNKNOWN_HASH = 0n;
+
 /** Hashes a block, with its index as the seed. */
 export function hashBlock(bytes: Uint8Array, index: number): bigint {
   return Bun.hash.xxHash3(bytes, BigInt(index));

@@ -46,6 +46,7 @@ export {
   hashBlock,
   PLAIN_BLOCK_BYTES,
   type TableEntry,
+  UNKNOWN_HASH,
 } from "./file_table.ts";
 export { duplicateTree } from "./duplicate_tree.ts";
 export { FolderWriter } from "./folder_writer.ts";

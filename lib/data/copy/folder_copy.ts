@@ -1,7 +1,7 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KeyedMutex, MINUTE, orElse } from "../../base/mod.ts";
-import type { Capture, CaptureOptions } from "../capture/mod.ts";
+import type { Capture } from "../capture/mod.ts";
 import { foldLogs, openCapture, PreparedCapture, QUIET_FILE } from "../capture/mod.ts";
 import { decodeChanges, type FileTable, FolderWriter, namesIn, removeTree, scanFolder } from "../changes/mod.ts";
 import {
@@ -12,8 +12,9 @@ import {
   type Position,
   reservationOf,
 } from "../replication/mod.ts";
+import type { FolderCopyOptions } from "./copy_options.ts";
 import { DamageCheck } from "./damage_check.ts";
-import { isForked, type Takeover } from "./forks.ts";
+import { isForked } from "./forks.ts";
 import { FormerOwner } from "./former_owner.ts";
 import { Journal } from "./journal.ts";
 import { APPLIED_FILE, JournalApplier } from "./journal_applier.ts";
@@ -25,20 +26,6 @@ import { ID_FILE, idIn, readCopyState, removeCopyState, type StoredCopy, writeCo
 
 /** How long a follower keeps its preparation for a takeover that does not come. */
 const PREPARED_MS = 2 * MINUTE;
-
-/** The folders and dependencies of a `FolderCopy`. */
-export interface FolderCopyOptions extends Pick<CaptureOptions, "pids"> {
-  readonly folder: string;
-  readonly metaFolder: string;
-  /** Creates the data folder. Throws if its disk is not available. */
-  prepareFolder(): void;
-  exclude(): readonly string[];
-  /** See `CaptureOptions.maySwitchToWal`. */
-  readonly maySwitchToWal?: () => boolean;
-  /** Returns the manual takeovers of this data that the cluster knows. */
-  takeovers(): Promise<readonly Takeover[]>;
-  log(line: string): void;
-}
 
 /** The open files and in-memory state of a copy that receives changes from the data's owner (a follower). */
 interface Loaded extends JournaledFiles {

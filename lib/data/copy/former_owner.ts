@@ -1,7 +1,7 @@
 import { MS, SECOND } from "../../base/mod.ts";
 import { foldLogs } from "../capture/mod.ts";
 import { type FileTable, FolderWriter, scanFolder, touchesForeignFolder } from "../changes/mod.ts";
-import type { FolderCopyOptions } from "./folder_copy.ts";
+import type { FolderCopyOptions } from "./copy_options.ts";
 import { replicatedPart } from "./replicated_part.ts";
 import { setAsideExcluded } from "./set_aside.ts";
 import type { StoredCopy } from "./state_file.ts";

@@ -3,7 +3,14 @@ import { type Link, type LinkReceiver, type LinkTransport, type Peer, QUEUE_HIGH
 import { type Frame, Kind } from "../../net/wire/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { endingFrames, frameAt, revealsNoData } from "./held_frames.ts";
-import type { OutputGate, SyncRound } from "./output_gate.ts";
+import type { SyncRound } from "./sync_round.ts";
+
+/** The part of `OutputGate` that a `GatedLink` uses. */
+interface LinkGate {
+  readonly onOutput: (() => void) | undefined;
+  check(): SyncRound | undefined;
+  syncBlocking(): void;
+}
 
 /**
  * Consecutive outgoing frames that wait for the same replication round. Without a `round`, they wait only for the
@@ -35,7 +42,7 @@ export class GatedLink implements Link, LinkReceiver {
 
   constructor(
     private readonly inner: Link,
-    private readonly gate: OutputGate,
+    private readonly gate: LinkGate,
     private readonly side: "server" | "client",
   ) {
     this.peer = inner.peer;

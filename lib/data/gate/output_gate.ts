@@ -2,6 +2,7 @@ import { CellError, toCellError, unserved } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { type OutputHold, outsideCalls } from "../../rpc/mod.ts";
 import { GatedLink } from "./gated_link.ts";
+import { SyncRound } from "./sync_round.ts";
 
 /** The dependencies of `OutputGate`. */
 export interface GatePorts {
@@ -12,20 +13,6 @@ export interface GatePorts {
   sync(): Promise<void>;
   /** Like `sync`, but blocks instead of using the event loop. */
   syncBlocking(): void;
-}
-
-/** One round of replicating the service's writes to its copies. Many held outputs wait for the same round. */
-export class SyncRound {
-  outcome: "synced" | CellError | undefined;
-  readonly #ended = Promise.withResolvers<void>();
-  /** Resolves when there is an outcome. */
-  readonly ended: Promise<void> = this.#ended.promise;
-
-  /** Sets the outcome. Later calls have no effect. */
-  end(outcome: "synced" | CellError): void {
-    this.outcome ??= outcome;
-    this.#ended.resolve();
-  }
 }
 
 /**

@@ -68,8 +68,10 @@ export type {
   MessageOrder,
   RecordStore,
   ReplicaPorts,
+  SentLog,
   SessionHeader,
+  Span,
 } from "./ports.ts";
 export { Replica } from "./replica.ts";
 export { reservationOf } from "./reservation.ts";
-export { type SentLog, type Span, SPANS_MAX } from "./sent_log.ts";
+export { SPANS_MAX } from "./sent_log.ts";

@@ -3,7 +3,6 @@ import type { LeaseState, ReservationCause } from "../../fleet/core/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type { CopySettings, CopyState, HistoryPoint, OwnerRecord, Position, StoredRecord } from "./owner_record.ts";
-import type { SentLog } from "./sent_log.ts";
 
 /** The clocks and the timer that a replica uses. */
 export interface Clock {
@@ -67,6 +66,21 @@ export interface CopyPeer {
   point(): Promise<HistoryPoint | undefined>;
   /** Makes the follower set all its files aside, if they still have this checksum. */
   keepHistory(checksum: string): Promise<void>;
+}
+
+/** The counters from `first` to `last` of one epoch. */
+export interface Span {
+  readonly epoch: number;
+  readonly first: number;
+  readonly last: number;
+}
+
+/** The log of the positions that an owner has sent (`sent_log.ts`), on the disk. */
+export interface SentLog {
+  /** The durable spans, oldest first. */
+  readonly spans: readonly Span[];
+  /** Changes the spans durably. Calls run one after the other. */
+  update(change: (spans: readonly Span[]) => readonly Span[]): Promise<void>;
 }
 
 /**

@@ -9,27 +9,12 @@
 import type { Capture } from "../capture/mod.ts";
 import type { Claim } from "./claim.ts";
 import { isReserved, type OwnerRecord, type Position } from "./owner_record.ts";
-import type { ReplicaPorts } from "./ports.ts";
+import type { ReplicaPorts, SentLog, Span } from "./ports.ts";
 
 /** The log keeps this many spans, which fit into one disk sector. */
 export const SPANS_MAX = 20;
 /** More tickets than an owner issues in one epoch. */
 const SPAN_COUNTERS = 2 ** 36;
-
-/** The counters from `first` to `last` of one epoch. */
-export interface Span {
-  readonly epoch: number;
-  readonly first: number;
-  readonly last: number;
-}
-
-/** The log on the disk. */
-export interface SentLog {
-  /** The durable spans, oldest first. */
-  readonly spans: readonly Span[];
-  /** Changes the spans durably. Calls run one after the other. */
-  update(change: (spans: readonly Span[]) => readonly Span[]): Promise<void>;
-}
 
 /** Whether a position is missing in the log. False for one from before the log began. */
 export function isUnsent({ spans }: Pick<SentLog, "spans">, { epoch, counter }: Position): boolean {

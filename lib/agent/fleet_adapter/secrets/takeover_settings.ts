@@ -3,12 +3,11 @@
  * node does not have the service, it fetches them from the nodes that do.
  */
 import { CellError, NOT_REACHABLE, toCellError } from "../../../base/mod.ts";
-import { Envelope, type Variables } from "../../../fleet/artifacts/mod.ts";
+import { type ArtifactManager, Envelope, type SealKey, type Variables } from "../../../fleet/artifacts/mod.ts";
 import { type Fleet, obeys } from "../../../fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { type ComparedManifest, comparedManifest, type LocalServices } from "../../services/mod.ts";
 import type { ReleaseMarks } from "../../state/mod.ts";
-import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { hasKeptActive } from "../orders/takeover.ts";
 
 /**
@@ -35,6 +34,9 @@ export interface TakenSettings {
   readonly warnings: readonly string[];
 }
 
+/** The part of `FleetArtifacts` that opens sealed settings. */
+type SealedArtifacts = { readonly key: SealKey; readonly manager: ArtifactManager };
+
 type Member = ReturnType<Fleet["nodes"]>[number];
 
 /** Both sides of `PeerApi.takeoverSettings`. */
@@ -42,7 +44,7 @@ export class TakeoverSettings {
   constructor(
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
-    private readonly parts: { readonly fleet: Fleet; readonly artifacts: FleetArtifacts },
+    private readonly parts: { readonly fleet: Fleet; readonly artifacts: SealedArtifacts },
   ) {
     cluster.answer({ takeoverSettings: (caller, service) => this.#serve(service, caller.node) });
   }

@@ -1,9 +1,8 @@
 import type { Capture, ChangeReader } from "../../capture/mod.ts";
 import { type Change, decodeChanges, FileTable } from "../../changes/mod.ts";
 import { type CopyState, counterOfOwner, type Position } from "../owner_record.ts";
-import type { CopyDisk } from "../ports.ts";
+import type { CopyDisk, SentLog, Span } from "../ports.ts";
 import { reservationOf } from "../reservation.ts";
-import type { SentLog, Span } from "../sent_log.ts";
 import type { World } from "./world.ts";
 
 /** A row whose batch has many pieces. */

@@ -1,0 +1,18 @@
+import type { Cluster } from "../../cluster/mod.ts";
+import type { Fleet } from "../../fleet/mod.ts";
+import type { LocalServices } from "../services/mod.ts";
+import type { SecretsSource } from "./backups.ts";
+
+/** The parts of the agent that data replication uses. */
+export interface DataOptions {
+  readonly local: LocalServices;
+  readonly cluster: Cluster;
+  fleet(): Fleet;
+  /** Decrypts the variables and secrets of a release. `sealed` is the hash of the encrypted settings. */
+  openSettings(service: string, sealed: string): Readonly<Record<string, string>>;
+  /** See `BackedUpSecrets`. */
+  generatedSecrets(service: string): SecretsSource;
+  /** See `KeptImages.delaysMove`. */
+  awaitsImage(service: string): boolean;
+  log(line: string): void;
+}
