@@ -24,6 +24,8 @@ const MASS_REMOVALS = 16;
 const REMOVAL_MS_MAX = 5 * SECOND;
 const RETRY_MS_MIN = 100 * MS;
 const RETRY_MS_MAX = 2 * SECOND;
+/** The checksum of a heartbeat, and of each piece of a batch but the last. */
+const NO_CHECKSUM = "";
 
 /** The part of `Owner` that a `CopyLink` uses. */
 export interface LinkOwner {
@@ -150,7 +152,8 @@ export class CopyLink {
         this.error = toCellError(error).message;
         this.isFull = hasReason(error, "disk-full");
         this.#synced = 0;
-        await this.owner.ports.clock.wait(backoffMs(++this.failures, RETRY_MS_MIN, RETRY_MS_MAX), this.#closed, 0);
+        this.failures++;
+        await this.owner.ports.clock.wait(backoffMs(this.failures, RETRY_MS_MIN, RETRY_MS_MAX), this.#closed, 0);
       }
     }
     this.#reader?.[Symbol.dispose]();
@@ -170,14 +173,15 @@ export class CopyLink {
       throw error;
     });
     if (this.#isClosed) return;
-    // Do not reset the lag when a session opens. A follower with a full disk opens every session but finishes no batch.
     this.id = id;
+    // Do not reset the lag when a session opens. A follower with a full disk opens every session but finishes no batch.
     this.#owesSinceMs = owedSinceMs;
     this.copied = undefined;
     this.stored = undefined;
-    const before = this.#reader;
-    const reader = this.#reader = owner.capture.reader(table);
-    before?.[Symbol.dispose]();
+    const reader = owner.capture.reader(table);
+    const previousReader = this.#reader;
+    this.#reader = reader;
+    previousReader?.[Symbol.dispose]();
     const pipeline = new Pipeline(peer, owner.ports.clock, this.#woken);
     try {
       await this.#sendBatches({ id: session, reader, pipeline, batches: 0 });
@@ -194,17 +198,22 @@ export class CopyLink {
   async #sendBatches(session: Session): Promise<void> {
     const { owner } = this;
     const { pipeline } = session;
-    for (let readTicket = 0;;) {
+    let readTicket = 0;
+    for (;;) {
       const seen = this.#woken.count;
       await pipeline.room();
       if (this.#isClosed) return;
-      const isHeartbeatDue = pipeline.isEmpty &&
-        (this.#toldInSync !== owner.isInSync(this.id!) || this.#nowMs() - this.answeredAtMs >= HEARTBEAT_MS);
+      const isHeartbeatDue = pipeline.isEmpty && this.#needsHeartbeat();
       if (readTicket < owner.ticket || isHeartbeatDue) {
         readTicket = owner.ticket;
         await this.#sendBatch(session, isHeartbeatDue);
       } else await this.#woken.after(seen);
     }
+  }
+
+  /** Whether the follower has yet to learn that it has joined or left the in-sync set, or has not answered for long. */
+  #needsHeartbeat(): boolean {
+    return this.#toldInSync !== this.owner.isInSync(this.id!) || this.#nowMs() - this.answeredAtMs >= HEARTBEAT_MS;
   }
 
   /** Keeps this owner from overwriting writes that its disk has lost. Throws if they come from a later owner. */
@@ -231,47 +240,52 @@ export class CopyLink {
     const { counter, log } = owner.counters.next(owner.record, ticket);
     const pieces: Uint8Array[] = [];
     let bytes = 0;
-    let reads = 0;
-    let removals = 0;
     let hasChanges = batch === 1;
     const send = async (checksum: string): Promise<void> => {
+      const endsBatch = checksum !== NO_CHECKSUM;
       if (hasChanges) await owner.beforeChanges();
-      if (checksum !== "" && !this.#isClosed) await log();
+      if (endsBatch && !this.#isClosed) await log();
       await pipeline.room();
       if (this.#isClosed) throw new CellError("CANCELLED", "the link is closed");
       this.#owesSinceMs ??= this.#nowMs();
-      bytes = 0;
       this.#toldInSync = owner.isInSync(this.id!);
-      if (checksum !== "") owner.recentBatches.add(this.node, { epoch: owner.header.epoch, counter, checksum });
+      if (endsBatch) owner.recentBatches.add(this.node, { epoch: owner.header.epoch, counter, checksum });
       const changes = Buffer.concat(pieces.splice(0));
+      bytes = 0;
       pipeline.send({ session: session.id, changes, counter, checksum, isInSync: this.#toldInSync }, () => {
-        const nowMs = this.answeredAtMs = this.#nowMs();
+        const nowMs = this.#nowMs();
+        this.answeredAtMs = nowMs;
         // After the last piece the follower syncs and applies the whole batch, so a long batch gets more time.
-        if (hasChanges && checksum === "") this.#progressUntilMs = nowMs + SYNC_MS_MAX + (nowMs - beganAtMs);
+        if (hasChanges && !endsBatch) this.#progressUntilMs = nowMs + SYNC_MS_MAX + (nowMs - beganAtMs);
       });
     };
     this.copied = undefined;
-    do {
-      removals = 0;
+    for (let reads = 1;; reads++) {
+      let removals = 0;
       for await (const changes of this.#read(reader)) {
-        pieces.push(encodeChanges(changes));
+        const piece = encodeChanges(changes);
+        pieces.push(piece);
+        bytes += piece.length;
         hasChanges = true;
         removals += changes.filter(({ kind }) => kind === "remove").length;
-        if ((bytes += pieces.at(-1)!.length) >= PIECE_BYTES) await send("");
+        if (bytes >= PIECE_BYTES) await send(NO_CHECKSUM);
       }
       if (removals > 0) await this.#assertFolderStays();
       // If files were deleted, read the folder again to see whether more are being deleted, as by `rm -r`.
-    } while (removals >= (++reads === 1 ? 1 : MASS_REMOVALS) && this.#nowMs() - beganAtMs < REMOVAL_MS_MAX);
+      const mayBeRemovingAll = reads === 1 ? removals > 0 : removals >= MASS_REMOVALS;
+      if (!mayBeRemovingAll || this.#nowMs() - beganAtMs >= REMOVAL_MS_MAX) break;
+    }
     if (hasChanges) await send(reader.table.checksum);
     else if (isHeartbeatDue) {
       this.copied = reader.table;
-      await send("");
+      await send(NO_CHECKSUM);
       await pipeline.drain();
     }
     const { sent } = pipeline;
     pipeline.endBatch(() => {
       if (hasChanges) this.stored = { epoch: owner.header.epoch, counter };
       if (batch === session.batches) this.copied = reader.table;
+      // The follower owes a further answer only if a later batch is in flight.
       this.#owesSinceMs = pipeline.sent > sent ? this.#nowMs() : undefined;
       this.#onDurable(ticket, beganAtMs);
     });
@@ -291,7 +305,8 @@ export class CopyLink {
       for await (const changes of reader.read(() => this.#readAtMs = this.#nowMs())) {
         endReading();
         yield changes;
-        this.#readAtMs = sinceMs = this.#nowMs();
+        sinceMs = this.#nowMs();
+        this.#readAtMs = sinceMs;
       }
     } finally {
       endReading();
