@@ -1,9 +1,11 @@
 import { expect, test } from "bun:test";
+import { skipsWithout } from "../../lib/base/testing/mod.ts";
 import { CommandMachine } from "../harness/mod.ts";
 
 /** A small file system of its own needs namespaces, which not every machine gives to everybody. */
-const canMount = process.platform === "linux" &&
+const canMount = (): boolean =>
   Bun.spawnSync(["unshare", "-Urm", "mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", "/mnt"]).success;
+const isSkipped = process.platform !== "linux" || (!canMount() && skipsWithout("a user namespace that may mount"));
 
 const SCRIPT = `
 set -eu
@@ -27,7 +29,7 @@ rm data/db/table
 report "with room again"
 `;
 
-test.skipIf(!canMount)("a disk with little room or few inodes warns, and the node stays healthy", async () => {
+test.skipIf(isSkipped)("a disk with little room or few inodes warns, and the node stays healthy", async () => {
   await using machine = new CommandMachine();
   const path = machine.write("fill.sh", `exec unshare -Urm bash ${machine.write("steps.sh", SCRIPT)}\n`);
   const { exit, stdout, stderr } = await machine.script(path);

@@ -33,7 +33,7 @@ const COMMAND = '[cell]\ncommand = ["python3", "main.py"]\n';
 
 /** A backup that was restored into a new home. */
 interface Restored extends AsyncDisposable {
-  /** What `cell backup` and `cell restore` have said. */
+  /** `cell backup` has printed the first text, and `cell restore` the second. */
   readonly said: readonly [string, string];
   pathOf(path: string): string;
 }

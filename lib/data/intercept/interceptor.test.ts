@@ -3,11 +3,15 @@ import { closeSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { holdsWithin, MINUTE } from "../../base/mod.ts";
+import { skipsWithout } from "../../base/testing/mod.ts";
 import { canInterceptWrites } from "../../host/sys/file_calls/mod.ts";
 import { Interceptor } from "./interceptor.ts";
 import { LAUNCHER } from "./testing/mod.ts";
 
-test.skipIf(!canInterceptWrites()).each([["fails", 1], ["is terminated", 1], ["outlives its program", 0]] as const)(
+const isSkipped = process.platform !== "linux" ||
+  (!canInterceptWrites() && skipsWithout("a kernel that can intercept writes"));
+
+test.skipIf(isSkipped).each([["fails", 1], ["is terminated", 1], ["outlives its program", 0]] as const)(
   "if the listener %s, the process is ended %d times",
   async (fate, expectedExits) => {
     using cleanup = new DisposableStack();
