@@ -302,6 +302,16 @@ export class SupervisorCore {
       .map(slotView);
   }
 
+  /** Returns the part of `instances` that belongs to one service. */
+  instancesOf(service: string): InstanceView[] {
+    return this.instances().filter(({ id }) => id.service === service);
+  }
+
+  /** Returns the status of an instance; undefined if it has no slot. */
+  instance({ service, number }: InstanceId): InstanceView | undefined {
+    return this.instancesOf(service).find(({ id }) => id.number === number);
+  }
+
   /** Returns the status of a service; undefined if there is no such service. */
   service(name: string): ServiceView | undefined {
     const service = this.#services.get(name);

@@ -1,6 +1,6 @@
 import type { CellError } from "../../base/mod.ts";
 import { roleOf } from "../../package/mod.ts";
-import type { StateStore, StoredService } from "../state/mod.ts";
+import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
 
 /** How many cluster release numbers are remembered per service. The instances of earlier releases have long exited. */
 const NUMBERS_KEPT = 8;
@@ -55,6 +55,10 @@ export class DeployedServices {
 
   get(name: string): StoredService | undefined {
     return this.#services.get(name);
+  }
+
+  release(name: string, number: number): StoredRelease | undefined {
+    return this.#services.get(name)?.releases.find((release) => release.number === number);
   }
 
   /** Whether a service has a candidate release; with `release`, one with that number. */

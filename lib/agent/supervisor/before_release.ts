@@ -1,19 +1,10 @@
 import { CellError } from "../../base/mod.ts";
 import { bootMs, isWorking, treeCpuMs } from "../../host/sys/mod.ts";
-import type { Effect, ServiceSpec } from "../core/mod.ts";
-import type { DeployedServices } from "../deployed/mod.ts";
-import type { NodeImages } from "../images/mod.ts";
-import type { StateStore, StoredRelease } from "../state/mod.ts";
-import { BeforeReleaseRuns, type Tasks } from "../tasks/mod.ts";
+import type { ServiceSpec } from "../core/mod.ts";
+import type { StoredRelease } from "../state/mod.ts";
+import { BeforeReleaseRuns } from "../tasks/mod.ts";
 import { setRunTimeout } from "./run_timeout.ts";
-
-/** The parts of the supervisor that are needed to hold a release back. */
-export interface Supervision {
-  readonly deployed: DeployedServices;
-  readonly tasks: Tasks;
-  apply(effects: readonly Effect[]): void;
-  reload(service: string): void;
-}
+import type { Supervision } from "./supervision.ts";
 
 /** Returns whether an unfinished or failed `before_release` hook blocks a release's instances from starting. */
 export function blockOf({ marks: { beforeRelease: mark } }: StoredRelease): ServiceSpec["releases"][0]["blocked"] {
@@ -25,8 +16,8 @@ export function blockOf({ marks: { beforeRelease: mark } }: StoredRelease): Serv
  * Creates the runner of `before_release` hooks for a supervisor. If a hook fails, a candidate release is aborted; any
  * other release stores the failure.
  */
-export function beforeReleaseRunsOf(supervisor: Supervision, store: StateStore, images: NodeImages): BeforeReleaseRuns {
-  const { deployed, tasks } = supervisor;
+export function beforeReleaseRunsOf(supervisor: Supervision): BeforeReleaseRuns {
+  const { deployed, tasks, options: { store, images } } = supervisor;
   return new BeforeReleaseRuns(tasks, deployed, {
     tell: (service, level, message) =>
       supervisor.apply([{ kind: "event", service, number: undefined, level, message }]),

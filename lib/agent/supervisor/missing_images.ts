@@ -1,15 +1,11 @@
 import { CellError, toCellError } from "../../base/mod.ts";
-import { ImageWaits, type NodeImages } from "../images/mod.ts";
-import type { StateStore, StoredRelease } from "../state/mod.ts";
-import type { Supervision } from "./before_release.ts";
+import { ImageWaits } from "../images/mod.ts";
+import type { StoredRelease } from "../state/mod.ts";
+import type { Supervision } from "./supervision.ts";
 
 /** Creates a supervisor's `ImageWaits`. A candidate whose image cannot be pulled is aborted; any other release waits. */
-export function imageWaitsOf(
-  supervisor: Supervision & { refreshSpec(service: string): void },
-  store: StateStore,
-  images: NodeImages,
-): ImageWaits {
-  const { deployed } = supervisor;
+export function imageWaitsOf(supervisor: Supervision): ImageWaits {
+  const { deployed, options: { store, images } } = supervisor;
   const releasesOf = (service: string, sha256: string): StoredRelease[] =>
     images.isClosed ? [] : deployed.get(service)?.releases.filter((release) => release.package === sha256) ?? [];
   const tell = (service: string, level: "info" | "error", message: string): void =>

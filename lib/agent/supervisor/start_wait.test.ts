@@ -4,7 +4,8 @@ import { SECOND } from "../../base/mod.ts";
 import { eachInHome } from "../../base/testing/mod.ts";
 import { RELEASE, SETTINGS } from "../state/testing/sample_state.ts";
 import { StateFolder } from "../state/testing/state_folder.ts";
-import { Supervisor, type SupervisorOptions } from "./supervisor.ts";
+import type { SupervisorOptions } from "./supervision.ts";
+import { Supervisor } from "./supervisor.ts";
 
 eachInHome((folder) => mkdirSync(`${folder}/home`, { mode: 0o700 }));
 
