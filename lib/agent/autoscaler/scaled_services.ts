@@ -6,8 +6,9 @@ import type {
   Sampling,
   ScalingReport,
 } from "../../service/agent_api/mod.ts";
+import { logFailure } from "../process/mod.ts";
 import { Autoscaler, burstOf, type Decision, type Policy, TICK_MS } from "./core/mod.ts";
-import { type CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { type CellError, SECOND } from "../../base/mod.ts";
 import { usageOf } from "../../service/inspect/mod.ts";
 import type { Effect, ScalingView, SupervisorCore } from "../core/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
@@ -197,11 +198,7 @@ export class ScaledServices {
   #tickAll(): void {
     this.#headroom!.measure();
     for (const [service, { scope, autoscaler }] of [...this.#autoscalers]) {
-      try {
-        this.#tick(service, scope, autoscaler);
-      } catch (error) {
-        this.options.log(`error: scaling ${service}: ${toCellError(error).message}`);
-      }
+      logFailure(this.options.log, `error: scaling ${service}`, () => this.#tick(service, scope, autoscaler));
     }
   }
 

@@ -10,7 +10,7 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { MIB } from "../../base/mod.ts";
+import { MIB, orElse } from "../../base/mod.ts";
 import type { FilePath } from "./non_utf8_paths.ts";
 
 const BLOCK_BYTES = 1 * MIB;
@@ -63,12 +63,7 @@ function replaced(path: FilePath): Error {
 
 /** Whether an open file is `folder` or is inside it. True on systems without /proc. */
 function liesWithin(fd: number, folder: string): boolean {
-  let path: string;
-  try {
-    path = readlinkSync(`/proc/self/fd/${fd}`);
-  } catch {
-    // There is no /proc, and so no sandbox that a service could leave.
-    return true;
-  }
-  return `${path}/`.startsWith(`${folder}/`);
+  const path = orElse(() => readlinkSync(`/proc/self/fd/${fd}`), undefined);
+  // Without /proc, there is no sandbox that a service could leave.
+  return path === undefined || `${path}/`.startsWith(`${folder}/`);
 }

@@ -1,6 +1,6 @@
 import { closeSync, fchmodSync, fsyncSync, ftruncateSync, futimesSync, mkdirSync, openSync, writeSync } from "node:fs";
 import { basename } from "node:path";
-import { CellError, KIB } from "../../base/mod.ts";
+import { CellError, KIB, orElse } from "../../base/mod.ts";
 import { runsOf } from "../../data/changes/mod.ts";
 import { ArchiveReader } from "../../package/mod.ts";
 import { unusableBackup } from "./backup_error.ts";
@@ -135,11 +135,7 @@ function isTime(value: unknown): value is number {
 }
 
 function parse(bytes: Uint8Array): { readonly [key: string]: unknown } {
-  try {
-    const value: unknown = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
-    if (typeof value === "object" && value !== null) return value as { [key: string]: unknown };
-  } catch {
-    // Fall through to the error below.
-  }
+  const value: unknown = orElse(() => JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes)), undefined);
+  if (typeof value === "object" && value !== null) return value as { [key: string]: unknown };
   throw unusableBackup("a part of it is not JSON");
 }

@@ -74,10 +74,6 @@ function lockOf(folder: string): number | "held" | "unknown" {
 }
 
 function isOurs(path: string): boolean {
-  try {
-    return lstatSync(path).isDirectory() && readdirSync(path).every((name) => OURS.test(name));
-  } catch {
-    // The folder belongs to another user or was removed.
-    return false;
-  }
+  // A folder that cannot be read belongs to another user, or was removed.
+  return orElse(() => lstatSync(path).isDirectory() && readdirSync(path).every((name) => OURS.test(name)), false);
 }

@@ -1,7 +1,7 @@
 import { CellError, stopBudget, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { notifySystemd, releaseSignals, withholdLowPorts } from "../../host/sys/mod.ts";
-import { longestDrainMs, raiseAgentPriority } from "../process/mod.ts";
+import { logFailure, longestDrainMs, raiseAgentPriority } from "../process/mod.ts";
 import { mayAgentRest, restWhenIdle } from "../rest/mod.ts";
 import { hostAgent, type HostedAgent } from "./host_agent.ts";
 import type { AgentOptions } from "./agent_options.ts";
@@ -60,9 +60,7 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
 
 /** Asks systemd for the time that this node's services need. A longer timeout of the unit stays in force. */
 function askForTimeToStop(log: (line: string) => void): void {
-  try {
+  logFailure(log, "warn: asking systemd for the time to drain", () => {
     notifySystemd(`EXTEND_TIMEOUT_USEC=${Math.ceil(stopBudget(longestDrainMs()).nodeMs * 1000)}`);
-  } catch (error) {
-    log(`warn: asking systemd for the time to drain: ${toCellError(error).message}`);
-  }
+  });
 }

@@ -4,8 +4,9 @@
  * The agent turns the watchdog on itself, and off before it executes a binary. With `WatchdogSec` in the unit, systemd
  * would kill an older binary, which never reports, once in each period. So the unit only sets `WATCHDOG_USEC`.
  */
-import { SECOND, toCellError } from "../../base/mod.ts";
+import { SECOND } from "../../base/mod.ts";
 import { notifySystemd } from "../../host/sys/mod.ts";
+import { logFailure } from "../process/mod.ts";
 
 /** The longest pause between two reports, so that a stall may last for nearly the whole period. */
 const REPORT_MS_MAX = 10 * SECOND;
@@ -32,9 +33,5 @@ function wantedPeriodMicros(): number | undefined {
 }
 
 function tell(assignments: string, log: (line: string) => void): void {
-  try {
-    notifySystemd(assignments);
-  } catch (error) {
-    log(`warn: reporting to the watchdog of systemd: ${toCellError(error).message}`);
-  }
+  logFailure(log, "warn: reporting to the watchdog of systemd", () => notifySystemd(assignments));
 }

@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import { toCellError } from "../../base/mod.ts";
 import { home, readJson, writeJson } from "../../host/home/mod.ts";
 import type { LoneFences } from "../ownership/mod.ts";
+import { logFailure } from "../process/mod.ts";
 
 const FORMAT = 1;
 
@@ -18,12 +18,10 @@ export class LoneFenceFile implements LoneFences {
   set(service: string, fence: number | undefined): void {
     if (this.all.get(service) === fence) return;
     this.all.delete(service);
-    try {
+    logFailure(this.log, `warn: ${service}: storing its fence`, () => {
       writeJson(this.#path, { format: FORMAT, fences: { ...Object.fromEntries(this.all), [service]: fence } });
       if (fence !== undefined) this.all.set(service, fence);
-    } catch (error) {
-      this.log(`warn: ${service}: storing its fence: ${toCellError(error).message}`);
-    }
+    });
   }
 }
 

@@ -1,6 +1,6 @@
 import { statfsSync } from "node:fs";
 import { join } from "node:path";
-import { MIB } from "../../base/mod.ts";
+import { MIB, orElse } from "../../base/mod.ts";
 import { home, isHomeReadOnly } from "../../host/home/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 
@@ -38,17 +38,13 @@ export function hasFullDisk(path: string): boolean {
 }
 
 function lackOf(path: string): string | undefined {
-  try {
-    const { bavail, bsize, blocks, files, ffree } = statfsSync(path);
-    // Some network file systems do not tell their size.
-    if (blocks === 0) return undefined;
-    const free = bavail * bsize;
-    const size = blocks * bsize;
-    if (free < FREE_BYTES_MIN) return `${(free / MIB).toFixed(1)} of ${Math.round(size / MIB)} MiB free`;
-    // Some file systems do not count files.
-    return files > 0 && ffree === 0 ? `it has used all of its ${files} inodes` : undefined;
-  } catch {
-    // Report no disk problem for a folder that is missing.
-    return undefined;
-  }
+  const disk = orElse(() => statfsSync(path), undefined);
+  // A missing folder is no disk problem, and some network file systems do not tell their size.
+  if (disk === undefined || disk.blocks === 0) return undefined;
+  const { bavail, bsize, blocks, files, ffree } = disk;
+  const free = bavail * bsize;
+  const size = blocks * bsize;
+  if (free < FREE_BYTES_MIN) return `${(free / MIB).toFixed(1)} of ${Math.round(size / MIB)} MiB free`;
+  // Some file systems do not count files.
+  return files > 0 && ffree === 0 ? `it has used all of its ${files} inodes` : undefined;
 }

@@ -1,7 +1,7 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DELAYED_START_VARIABLE } from "../../service/agent_api/mod.ts";
-import { orElse, toCellError } from "../../base/mod.ts";
+import { orElse, succeeds } from "../../base/mod.ts";
 import {
   type Launch,
   MACHINE_OUT_OF_MEMORY,
@@ -17,6 +17,7 @@ import type { RoleEntry } from "../../service/role/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import { makeRoomForStart } from "./disk_reserve.ts";
 import { waitForAdoptedExit } from "./adopted_worker_exit.ts";
+import { logFailure } from "./log_failure.ts";
 import type { WorkerCode } from "./worker_code.ts";
 import { workerEnvironment } from "./worker_environment.ts";
 import { workerVariables } from "./image_sandbox.ts";
@@ -85,14 +86,14 @@ export class ProcessManager {
   spawn(id: InstanceId, code: WorkerCode): number {
     if (this.inProcessRoles.admit(id, code)) return process.pid;
     makeRoomForStart();
-    const { sandboxes } = this.options;
+    const { sandboxes, log } = this.options;
     const chosen = sandboxes?.choose(code);
     const plan = chosen && sandboxes!.prepare(id, code, chosen);
     try {
       const start = (): WorkerProcesses => this.#start(id, code, plan);
       const started = plan === undefined && roleOf(code.package) === LOW_PORTS_ROLE ? withLowPorts(start) : start();
       this.#workers.set(formatInstanceId(id), started);
-      this.#attempt(`recording the sandbox of ${formatInstanceId(id)}`, () => started.store());
+      logFailure(log, `error: recording the sandbox of ${formatInstanceId(id)}`, () => started.store());
       return started.pid;
     } catch (error) {
       if (plan !== undefined) removeSandbox(plan.ownFolder);
@@ -192,19 +193,11 @@ export class ProcessManager {
     if (!ended.endRest()) await ended.untilGone();
     const instance = formatInstanceId(ended.id);
     if (this.#workers.get(instance) === ended) this.#workers.delete(instance);
-    this.#attempt(`removing the sandbox of ${instance}`, () => ended.removeFiles());
+    logFailure(this.options.log, `error: removing the sandbox of ${instance}`, () => ended.removeFiles());
     const own = ended.statusOf(status);
     const overLimit = this.options.sandboxes?.limiter.end(instance, own.signal === "SIGKILL");
     const limit = overLimit !== undefined && { overLimit, isOutOfMemory: overLimit === MACHINE_OUT_OF_MEMORY };
     this.options.onExit(ended.id, ended.pid, { ...own, ...limit });
-  }
-
-  #attempt(what: string, work: () => void): void {
-    try {
-      work();
-    } catch (error) {
-      this.options.log(`error: ${what}: ${toCellError(error).message}`);
-    }
   }
 }
 
@@ -218,11 +211,8 @@ function signalName(signal: NodeJS.Signals | number | null): string | null {
  * and is needed to restart them. The process's children inherit the score.
  */
 export function makeExpendable(pid: number): void {
-  try {
-    writeFileSync(`/proc/${pid}/oom_score_adj`, EXPENDABLE);
-  } catch {
-    // The process has exited, or this is not Linux. Linux lets every user raise the score.
-  }
+  // The write fails if the process has exited, or this is not Linux. Linux lets every user raise the score.
+  succeeds(() => writeFileSync(`/proc/${pid}/oom_score_adj`, EXPENDABLE));
 }
 
 /** Opens an instance's log. Returns undefined on failure, because a full disk must not keep a service from running. */

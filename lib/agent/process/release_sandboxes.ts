@@ -54,6 +54,7 @@ import {
 } from "../../package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import { containerOrder, imageWarnings, unpackedImageOf, withContainer } from "./image_sandbox.ts";
+import { logFailure } from "./log_failure.ts";
 import { addViewsToLegacySandboxes, SHARED_FILES_WARNING } from "./release_mounts.ts";
 import { ipcPartners, type RunningInstance } from "./running_sandboxes.ts";
 import type { WorkerCode } from "./worker_code.ts";
@@ -248,11 +249,9 @@ export class ReleaseSandboxes {
   /** A sandbox gets only folders that exist at its start. On a full disk, the site starts without this one. */
   #makeAssetFolder(service: string, code: SandboxedCode): void {
     if (programSettings(packageManifest(code.package)).http?.static === undefined) return;
-    try {
+    logFailure(this.log, `warn: ${service} will not serve the assets of its other releases`, () => {
       mkdirSync(assetFolder(service), { recursive: true, mode: 0o700 });
-    } catch (error) {
-      this.log(`warn: ${service} will not serve the assets of its other releases: ${toCellError(error).message}`);
-    }
+    });
   }
 
   #tell(service: string, warnings: string): void {

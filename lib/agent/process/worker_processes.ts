@@ -1,5 +1,5 @@
 import { constants } from "node:os";
-import { holdsWithin, MS } from "../../base/mod.ts";
+import { holdsWithin, MS, succeeds } from "../../base/mod.ts";
 import {
   InstanceProcessTree,
   removeSandbox,
@@ -133,11 +133,8 @@ export class WorkerProcesses {
   /** Keeps the log of a sandboxed worker within its size limit and at its path. */
   watchLog(): void {
     if (!this.isConfined) return;
-    try {
-      (this.#log ??= new SandboxLogWatcher(this.plan!.instance)).look();
-    } catch {
-      // On a full disk, log lines are lost, as for every worker. The next heartbeat tries again.
-    }
+    // On a full disk, log lines are lost, as for every worker. The next heartbeat tries again.
+    succeeds(() => (this.#log ??= new SandboxLogWatcher(this.plan!.instance)).look());
   }
 
   /**

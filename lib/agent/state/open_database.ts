@@ -1,7 +1,7 @@
 import { Database } from "bun:sqlite";
 import { chmodSync, linkSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { CellError, KIB, MIB, SECOND } from "../../base/mod.ts";
+import { CellError, KIB, MIB, SECOND, succeeds } from "../../base/mod.ts";
 import { restrictToOwner, syncPath } from "../../host/sys/mod.ts";
 import { assertOwnLog } from "./wal_mismatch_check.ts";
 import { verified } from "./checksum.ts";
@@ -60,11 +60,8 @@ export function formatOf(database: Database): number {
  * reader or a full disk prevents it, the next change tries again.
  */
 export function emptyLog(database: Database): void {
-  try {
-    withoutWaiting(database, () => database.run("PRAGMA wal_checkpoint(TRUNCATE)"));
-  } catch {
-    // A failed checkpoint loses nothing, because the commit is already durable in the write-ahead log.
-  }
+  // A failed checkpoint loses nothing, because the commit is already durable in the write-ahead log.
+  succeeds(() => withoutWaiting(database, () => database.run("PRAGMA wal_checkpoint(TRUNCATE)")));
 }
 
 /** Runs `work` with no busy timeout, so that it fails at once if another process has locked the file. */

@@ -11,7 +11,7 @@ import {
   statSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { CellError, isDiskFull, MIB, orElse, periodicYield } from "../../base/mod.ts";
+import { CellError, isDiskFull, MIB, periodicYield, succeeds } from "../../base/mod.ts";
 import { home, writeJson } from "../../host/home/mod.ts";
 import { jsonIfReadable, tryLockExclusive } from "../../host/sys/mod.ts";
 import type { UpgradeStatus } from "../../service/agent_api/mod.ts";
@@ -75,10 +75,7 @@ function isSameFile(one: string, other: string): boolean {
 
 /** Whether this user may rename a file to `binary`. */
 export function isReplaceable(binary: string): boolean {
-  return orElse(() => {
-    accessSync(dirname(binary), constants.W_OK);
-    return true;
-  }, false);
+  return succeeds(() => accessSync(dirname(binary), constants.W_OK));
 }
 
 /** The SHA-256 of a file. It yields to the event loop, because a board needs seconds for a binary. */

@@ -39,30 +39,25 @@ function shown(show: () => string): string {
 function substitute(format: string, values: unknown[]): string {
   return format.replace(DIRECTIVE, (directive) => {
     if (directive === "%%") return "%";
-    return values.length === 0 ? directive : directed(directive, values.shift());
+    return values.length === 0 ? directive : shown(() => directed(directive, values.shift()));
   });
 }
 
 function directed(directive: string, value: unknown): string {
-  try {
-    switch (directive) {
-      case "%s":
-        return String(value);
-      case "%d":
-        return number(value, Number);
-      case "%i":
-        return number(value, (some) => Math.trunc(Number(some)));
-      case "%f":
-        return number(value, Number);
-      case "%j":
-        return JSON.stringify(value) ?? "";
-      case "%c":
-        return "";
-      default:
-        return formatValue(value);
-    }
-  } catch (error) {
-    return `[cannot be shown: ${describe(error)}]`;
+  switch (directive) {
+    case "%s":
+      return String(value);
+    case "%d":
+    case "%f":
+      return number(value, Number);
+    case "%i":
+      return number(value, (some) => Math.trunc(Number(some)));
+    case "%j":
+      return JSON.stringify(value) ?? "";
+    case "%c":
+      return "";
+    default:
+      return formatValue(value);
   }
 }
 

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { succeeds } from "../../../base/mod.ts";
 import { home, recordsFile, stateFile } from "../../../host/home/mod.ts";
 import { MANIFEST_FILE, verifiedPackage } from "../../../package/mod.ts";
 import { neededReleases, type ReleaseMarks, SIDE_FILES, StateStore, type StoredService } from "../../state/mod.ts";
@@ -69,17 +70,10 @@ function heldPackages(scratch: string): Set<string> {
   const folder = join(home(), PACKAGES);
   if (!existsSync(folder)) return new Set();
   const remembered = stateIn(scratch).flatMap(neededReleases).map((release) => release.package);
-  return new Set(
-    (existsSync(recordsFile()) ? readdirSync(folder) : remembered).filter((name) => {
-      try {
-        return verifiedPackage(join(folder, name), name) !== undefined;
-      } catch {
-        // Skip a package that fails verification. It is still being written, or it is damaged and no release on this
-        // node needs it.
-        return false;
-      }
-    }),
-  );
+  const names = existsSync(recordsFile()) ? readdirSync(folder) : remembered;
+  // Skip a package that fails verification. It is still being written, or it is damaged and no release on this node
+  // needs it.
+  return new Set(names.filter((name) => succeeds(() => verifiedPackage(join(folder, name), name))));
 }
 
 function packagesIn(folder: string): Set<string> {

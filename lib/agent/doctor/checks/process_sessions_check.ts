@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { orElse } from "../../../base/mod.ts";
 import { plainBunSpawnOptions } from "../plain_bun_spawn_options.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 import { controlGroups, type ProcessEntry, processEntry } from "../../../host/sys/mod.ts";
@@ -30,11 +31,8 @@ export const SESSIONS: Check = {
 export const PROCESSES: Check = {
   name: "processes",
   run: () => {
-    try {
-      return examineProcesses(readFileSync("/proc/self/limits", "utf8"), readPidsMax());
-    } catch {
-      return ok("the kernel does not tell; `ulimit -u` does");
-    }
+    const unknown = ok("the kernel does not tell; `ulimit -u` does");
+    return orElse(() => examineProcesses(readFileSync("/proc/self/limits", "utf8"), readPidsMax()), unknown);
   },
 };
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
-import { MIB } from "../../../base/mod.ts";
+import { MIB, orElse } from "../../../base/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
 import { headroomIn, type Memory, tightestMemory } from "../../../host/sys/mod.ts";
 
@@ -43,11 +43,8 @@ export function examineMemory(memory: Memory, machineBytes: number): Finding {
 export const FILE_DESCRIPTORS: Check = {
   name: "file descriptors",
   run: () => {
-    try {
-      return examineFileDescriptors(readFileSync("/proc/self/limits", "utf8"));
-    } catch {
-      return ok("the kernel does not tell; `ulimit -n` does");
-    }
+    const unknown = ok("the kernel does not tell; `ulimit -n` does");
+    return orElse(() => examineFileDescriptors(readFileSync("/proc/self/limits", "utf8")), unknown);
   },
 };
 

@@ -1,3 +1,5 @@
+import { setBounded } from "../../../base/mod.ts";
+
 /** The maximum number of failure texts kept. A command asks for a text within seconds of the failure. */
 export const RECENT_FAILURES_MAX = 256;
 
@@ -13,10 +15,7 @@ export class RecentFailures {
   /** Remembers a text. Returns its first line: the supervisor's own message, which all nodes may see. */
   add(service: string, text: string): string {
     const headline = text.split("\n")[0]!;
-    const key = `${service} ${headline}`;
-    this.#texts.delete(key);
-    this.#texts.set(key, text);
-    if (this.#texts.size > RECENT_FAILURES_MAX) this.#texts.delete(this.#texts.keys().next().value!);
+    setBounded(this.#texts, `${service} ${headline}`, text, RECENT_FAILURES_MAX);
     return headline;
   }
 

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { MS, orElse, toCellError } from "../../../base/mod.ts";
+import { MS, orElse } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { canaryOf, type CodeRecord, type Fleet, type Plan, runningSpeciesOf } from "../../../fleet/mod.ts";
 import { formatInstanceId, home, NUCLEUS, runDirectory, socketFile } from "../../../host/home/mod.ts";
@@ -8,7 +8,7 @@ import { replaceFile } from "../../../host/sys/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import type { KeptCanary, KeptSpecies } from "../../../rpc/routing/mod.ts";
 import { canaryLink, KEPT_SPECIES_SUFFIX } from "../../../service/mod.ts";
-import { statsOf } from "../../process/mod.ts";
+import { logFailure, statsOf } from "../../process/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import type { StandInSockets } from "./stand_in_sockets.ts";
 import { type SpeciesCalls, SpeciesCallTable } from "./species_call_table.ts";
@@ -58,13 +58,11 @@ export class SpeciesMonitor {
     // Leave the published files unchanged while the agent starts or stops, so that callers keep their current routing.
     if (view === undefined) return;
     for (const name of service === undefined ? new Set([...view.names(), ...namesWithFile()]) : [service]) {
-      try {
+      logFailure(this.log, `warn: telling callers of the species of ${name}`, () => {
         const code = view.codeOf(name);
         const plan = code?.phase === "rolling" && code.canary !== undefined ? view.plan(name) : undefined;
         this.#publish(name, keptSpeciesOf(code, plan && keptCanaryOf(plan)));
-      } catch (error) {
-        this.log(`warn: telling callers of the species of ${name}: ${toCellError(error).message}`);
-      }
+      });
     }
     if (!this.#isPolling && this.#polled().length > 0) void outsideCalls(() => this.#poll());
   }
