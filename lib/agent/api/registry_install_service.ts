@@ -181,7 +181,7 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
   #releaseOf(request: InstallRequest): ReleaseRequest {
     const { name, package: sha256, origin, parallel, env } = request;
     const { deployed, core } = this.options.local.supervisor;
-    const isAsleep = core.instances().every(({ id, pid }) => id.service !== name || pid === undefined);
+    const isAsleep = core.instancesOf(name).every(({ pid }) => pid === undefined);
     const settings = { ...deployed.get(name) === undefined && { replicas: 0, minReplicas: 0 }, ...env && { env } };
     const release = { service: name, package: sha256, mode: "deploy", parallel, force: true } as const;
     const ports = this.#portsOf(request);

@@ -41,8 +41,7 @@ export async function autodeployGateway(
 
 /** Whether the gateway began before the last change of `node.toml`. One that is just starting has no socket yet. */
 function isOlderThanFile({ core }: Supervisor): boolean {
-  const sockets = core.instances().filter(({ id }) => id.service === GATEWAY)
-    .map(({ id }) => socketFile(formatInstanceId(id)));
+  const sockets = core.instancesOf(GATEWAY).map(({ id }) => socketFile(formatInstanceId(id)));
   return sockets.length > 0 &&
     orElse(() => sockets.every((path) => statSync(path).mtimeMs < statSync(nodeFile()).mtimeMs), false);
 }

@@ -21,9 +21,7 @@ export class DataLeases extends Ownership {
   /** The node's data replication; undefined until a service needs it. */
   node: DataNode | undefined;
   readonly #longCalls = new LongCalls(async (service) => {
-    const up = this.options.local.supervisor.core.instances().filter(({ id, upSince }) =>
-      id.service === service && upSince !== undefined
-    );
+    const up = this.options.local.supervisor.core.instancesOf(service).filter(({ upSince }) => upSince !== undefined);
     const stats = await Promise.all(up.map(({ id }) => statsOf(socketFile(formatInstanceId(id)))));
     return Math.max(0, ...stats.map(({ longestCallMs = 0 }) => longestCallMs));
   });

@@ -186,7 +186,7 @@ export class DataNode implements DataApi {
 
   #pidsOf(service: string): number[] {
     const { core, processes } = this.options.local.supervisor;
-    return core.instances().flatMap(({ id }) => id.service === service ? processes.pidOf(id) ?? [] : []);
+    return core.instancesOf(service).flatMap(({ id }) => processes.pidOf(id) ?? []);
   }
 
   #portsOf(service: string): Omit<ReplicaPorts, "disk" | "isDiskFull" | "settings" | "log"> {
@@ -197,7 +197,7 @@ export class DataNode implements DataApi {
       store: this.#records.of(service),
       peer: (node) => this.peers.of(service, node),
       isRunning: () =>
-        supervisor.core.instances().some(({ id, pid }) => id.service === service && pid !== undefined) ||
+        supervisor.core.instancesOf(service).some(({ pid }) => pid !== undefined) ||
         supervisor.tasks.has(service) || hasLeasedWorker(service),
       onOwner: (capture, record) => this.#onOwner(service, capture, record),
       randomId: () => crypto.randomUUID(),

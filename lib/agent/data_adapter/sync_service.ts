@@ -28,7 +28,6 @@ export class SyncService implements DataGateApi {
 
   #isWorker(service: string, pid: number | undefined): boolean {
     const { core, processes } = this.supervisor;
-    return pid !== undefined &&
-      core.instances().some(({ id }) => id.service === service && processes.pidOf(id) === pid);
+    return pid !== undefined && core.instancesOf(service).some(({ id }) => processes.pidOf(id) === pid);
   }
 }

@@ -51,7 +51,7 @@ export class LostPortDetector {
   /** Records the ports of an instance that is about to be drained, if another instance replaces it. */
   ending({ service, number }: InstanceId): void {
     if (this.core.service(service)?.isChanging !== true) return;
-    const all = this.#instancesOf(service);
+    const all = this.core.instancesOf(service);
     const leaving = all.find(({ id }) => id.number === number);
     const hasSuccessor = all.some((other) =>
       other.state !== "draining" && other.release >= (leaving?.release ?? Infinity)
@@ -104,7 +104,7 @@ export class LostPortDetector {
     // The service is stopped, removed or failed, which is reported elsewhere.
     if (!this.core.isUp(service)) return void this.#changes.delete(service);
     change.settledAt ??= now;
-    const instances = this.#instancesOf(service);
+    const instances = this.core.instancesOf(service);
     const isEarly = now - change.settledAt < REOPENING_MS;
     if (isEarly && isClosing(change.before, instances)) return this.#scheduleCheck();
     const lost = lostPorts(change.before, instances);
@@ -130,10 +130,6 @@ export class LostPortDetector {
       this.#timer = undefined;
       this.apply([]);
     }, POLL_MS).unref();
-  }
-
-  #instancesOf(service: string): InstanceView[] {
-    return this.core.instances().filter(({ id }) => id.service === service);
   }
 }
 

@@ -83,10 +83,8 @@ export class Supervisor implements Supervision {
   readonly usedServices: UsedServiceWaits = new UsedServiceWaits({
     isUp: (service) => this.core.isUp(service) || this.options.isUpElsewhere?.(service) === true,
     isDeployed: (service) => this.deployed.get(service) !== undefined,
-    resetFailures: (service) => {
-      const instances = this.core.instancesOf(service);
-      this.apply(instances.flatMap(({ id }) => this.core.resetFailures(id, this.now())));
-    },
+    resetFailures: (service) =>
+      this.apply(this.core.instancesOf(service).flatMap(({ id }) => this.core.resetFailures(id, this.now()))),
     log: (line) => this.options.log(line),
   });
   #onAllEnded: (() => void) | undefined;

@@ -62,7 +62,7 @@ export class BeforeReleaseRuns {
 
   /** Returns the advice for a failure of this stored release, if its `before_release` has succeeded on this node. */
   adviceAfterSuccess(service: string, number: number): string | undefined {
-    const release = this.deployed.get(service)?.releases.find((one) => one.number === number);
+    const release = this.deployed.release(service, number);
     const atMs = release?.marks.migrated?.restoreAtMs;
     return release?.marks.migrated && changedDataAdvice(service, atMs === undefined ? undefined : new Date(atMs));
   }

@@ -70,7 +70,7 @@ export function storeOldSpecies(
 ): void {
   const { releases } = store.service(service)!;
   const newest = releases.at(-1)!;
-  const running = supervisor.core.instances().filter(({ id }) => id.service === service).map(({ release }) => release);
+  const running = supervisor.core.instancesOf(service).map(({ release }) => release);
   const taken = new Set([...releases.map(({ number }) => number), ...running]);
   for (const release of releases.slice(0, -1)) {
     const code = wanted.find((one) => isSame(release, one));

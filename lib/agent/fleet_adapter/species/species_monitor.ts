@@ -8,6 +8,7 @@ import { replaceFile } from "../../../host/sys/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import type { KeptCanary, KeptSpecies } from "../../../rpc/routing/mod.ts";
 import { canaryLink, KEPT_SPECIES_SUFFIX } from "../../../service/mod.ts";
+import type { InstanceView } from "../../core/mod.ts";
 import { logFailure, statsOf } from "../../process/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import type { StandInSockets } from "./stand_in_sockets.ts";
@@ -166,9 +167,10 @@ export class SpeciesMonitor {
     core.setCallsElsewhere(service, { calls: total("calls"), errors: total("errors") });
   }
 
-  #serving(service: string): ReturnType<LocalServices["supervisor"]["core"]["instances"]> {
-    return this.local.supervisor.core.instances()
-      .filter(({ id, state }) => id.service === service && (state === "up" || state === "degraded"));
+  #serving(service: string): InstanceView[] {
+    return this.local.supervisor.core.instancesOf(service).filter(({ state }) =>
+      state === "up" || state === "degraded"
+    );
   }
 }
 

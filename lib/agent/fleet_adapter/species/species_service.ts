@@ -73,9 +73,7 @@ export class SpeciesService implements SpeciesApi {
     if (number === undefined || this.heldBack.has(service)) return false;
     supervisor.apply(supervisor.core.demandRelease(service, number, supervisor.now()));
     const has = (...states: string[]): boolean =>
-      supervisor.core.instances().some(({ id, release, state }) =>
-        id.service === service && release === number && states.includes(state)
-      );
+      supervisor.core.instancesOf(service).some(({ release, state }) => release === number && states.includes(state));
     await supervisor.followers.until(service, () => has("up", "degraded") || !has("starting"));
     return has("up", "degraded");
   }

@@ -67,12 +67,9 @@ export class StandInSockets {
   }
 
   async #place(service: string): Promise<void> {
-    const wanted = new Map(
-      this.#wanted(service).slice(0, STAND_IN_NUMBERS.count).map((
-        standIn,
-        index,
-      ) => [`${service}@${STAND_IN_NUMBERS.first + index}`, standIn]),
-    );
+    const nameAt = (index: number): string => `${service}@${STAND_IN_NUMBERS.first + index}`;
+    const standIns = this.#wanted(service).slice(0, STAND_IN_NUMBERS.count);
+    const wanted = new Map(standIns.map((standIn, index) => [nameAt(index), standIn]));
     for (const [name, placed] of this.#placed) {
       if (!name.startsWith(`${service}@`)) continue;
       // Recreate a placeholder socket whose lock file is gone. A caller with an older version of Cell mistakes it for a
@@ -97,8 +94,8 @@ export class StandInSockets {
     // would connect to an older version's placeholder.
     const sleepers = active.length > 1 ? active.map(({ species }) => ({ species })) : [];
     const hasCanary = releases.some(({ role, marks }) => role === "candidate" && marks.canary !== undefined);
-    const usual = core.instances().filter(({ id, release, state }) =>
-      hasCanary && id.service === service && release === newest.number && state !== "draining"
+    const usual = core.instancesOf(service).filter(({ release, state }) =>
+      hasCanary && release === newest.number && state !== "draining"
     );
     return [
       ...sleepers,
