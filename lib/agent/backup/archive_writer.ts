@@ -43,24 +43,20 @@ export class ArchiveWriter implements Disposable {
 
   /** Appends a file with its current content, or a folder without its entries. */
   add({ path, source, mayGo = false, within, doubt }: BackupEntry): void {
-    const file = tolerating(mayGo ? GONE : [], () => openWithin(source, within));
+    using file = tolerating(mayGo ? GONE : [], () => openWithin(source, within));
     if (file === undefined) return;
     const { fd } = file;
-    try {
-      this.#isEmpty = false;
-      const found = fstatSync(fd);
-      const kind = found.isDirectory() ? "folder" : "file";
-      const mode = found.mode & OWNER_BITS;
-      this.#writeHead({ ...written(path), kind, mode, modifiedAt: found.mtimeMs, ...doubt !== undefined && { doubt } });
-      if (kind === "folder") return;
-      for (let at = 0;;) {
-        const count = readSync(fd, this.#buffer, 0, CONTENT_BYTES_MAX, at);
-        if (count === 0) return this.#writePart(NOTHING);
-        this.#writeContent(this.#buffer.subarray(0, count));
-        at += count;
-      }
-    } finally {
-      file[Symbol.dispose]();
+    this.#isEmpty = false;
+    const found = fstatSync(fd);
+    const kind = found.isDirectory() ? "folder" : "file";
+    const mode = found.mode & OWNER_BITS;
+    this.#writeHead({ ...written(path), kind, mode, modifiedAt: found.mtimeMs, ...doubt !== undefined && { doubt } });
+    if (kind === "folder") return;
+    for (let at = 0;;) {
+      const count = readSync(fd, this.#buffer, 0, CONTENT_BYTES_MAX, at);
+      if (count === 0) return this.#writePart(NOTHING);
+      this.#writeContent(this.#buffer.subarray(0, count));
+      at += count;
     }
   }
 

@@ -32,7 +32,9 @@ export function checkFile(path: string): "present" | "missing" {
   assertWritable(path, found, OWNER_WRITES, `chmod u+w ${path}`);
   // Cell creates the file atomically, so a valid one is never empty.
   if (found.size === 0) throw notAState(path, "it is empty");
-  if (beginningOf(path) !== MAGIC) throw notAState(path, "it is not a SQLite database");
+  if (beginningOf(path, MAGIC.length).toString("latin1") !== MAGIC) {
+    throw notAState(path, "it is not a SQLite database");
+  }
   return "present";
 }
 
@@ -71,11 +73,13 @@ function assertWritable(path: string, { mode }: Stats, bits: number, advice: str
   throw new CellError("FAILED_PRECONDITION", `opening ${path}: it may not be written. Allow it: ${advice}`);
 }
 
-function beginningOf(path: string): string {
+/** Returns the first `length` bytes of a file. Zeros stand in for those that a shorter file lacks. */
+export function beginningOf(path: string, length: number): Buffer {
   const fd = openSync(path, "r");
   try {
-    const bytes = Buffer.alloc(MAGIC.length);
-    return bytes.toString("latin1", 0, readSync(fd, bytes, 0, bytes.length, 0));
+    const bytes = Buffer.alloc(length);
+    readSync(fd, bytes, 0, length, 0);
+    return bytes;
   } finally {
     closeSync(fd);
   }

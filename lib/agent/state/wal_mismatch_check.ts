@@ -1,7 +1,8 @@
 import type { Database } from "bun:sqlite";
-import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { uptime } from "node:os";
 import { MS, SECOND } from "../../base/mod.ts";
+import { beginningOf } from "./file_checks.ts";
 import { strayLog } from "./state_errors.ts";
 import { framesOf } from "./wal_frames.ts";
 
@@ -56,7 +57,7 @@ export function assertOwnLog(path: string): void {
   let seen: string | undefined;
   const startedAt = performance.now();
   for (let sameSince = startedAt; performance.now() - startedAt < CHECK_MS_MAX; Bun.sleepSync(POLL_MS)) {
-    const stored = storedMark(path);
+    const stored = markIn(beginningOf(path, HEADER_BYTES));
     const logged = marksIn(`${path}-wal`);
     const isNext = logged[0]?.previous === stored.own;
     // The log belongs to this database if it contains the database's current mark, because checkpointed changes stay in
@@ -86,17 +87,6 @@ function marksIn(log: string): Mark[] {
   const marks: Mark[] = [];
   for (const { page, content } of framesOf(log)) if (page === 1) marks.push(markIn(content));
   return marks;
-}
-
-function storedMark(path: string): Mark {
-  const fd = openSync(path, "r");
-  try {
-    const header = new Uint8Array(HEADER_BYTES);
-    readSync(fd, header, 0, HEADER_BYTES, 0);
-    return markIn(header);
-  } finally {
-    closeSync(fd);
-  }
 }
 
 function markIn(page: Uint8Array): Mark {

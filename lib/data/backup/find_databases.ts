@@ -1,13 +1,7 @@
-import { closeSync, constants, openSync, readSync } from "node:fs";
+import { readSync } from "node:fs";
 import { orElse } from "../../base/mod.ts";
-import { joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
-import { blockBytesOf, namesIn, PLAIN_BLOCK_BYTES, statusOf } from "../changes/mod.ts";
-
-/** Opens a file for reading, safely even if the program has replaced it with a link or a pipe. */
-export function openToRead(path: string): Disposable & { readonly fd: number } {
-  const fd = openSync(systemPath(path), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-  return { fd, [Symbol.dispose]: () => closeSync(fd) };
-}
+import { joinPath } from "../../host/sys/file_events/mod.ts";
+import { blockBytesOf, namesIn, openToRead, PLAIN_BLOCK_BYTES, statusOf } from "../changes/mod.ts";
 
 /** Reads a range of a file. Bytes past the end of the file are zeros. */
 export function bytesAt(fd: number, offset: number, length: number): Buffer {

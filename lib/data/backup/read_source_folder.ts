@@ -2,8 +2,8 @@ import { mkdir } from "node:fs/promises";
 import { GIB, holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import { type ByteRange, joinPath, tryLockShared } from "../../host/sys/file_events/mod.ts";
 import { NOT_UTF8, openCapture, readUnwatched, unreadable } from "../capture/mod.ts";
-import { countGarbage, encodeChanges, FileTable, removeTree } from "../changes/mod.ts";
-import { findDatabases, openToRead } from "./find_databases.ts";
+import { countGarbage, encodeChanges, FileTable, openToRead, removeTree } from "../changes/mod.ts";
+import { findDatabases } from "./find_databases.ts";
 import { endFrame, type Frame, readFrames, replayFrames } from "./frames.ts";
 
 /** The byte range of SQLite's SHARED lock. */

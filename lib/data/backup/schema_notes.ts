@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { CellError, MS, orElse, SECOND } from "../../base/mod.ts";
 import { jsonIfReadable, replaceFile } from "../../host/sys/mod.ts";
-import { blockBytesOf } from "../changes/mod.ts";
-import { bytesAt, findDatabases, openToRead } from "./find_databases.ts";
+import { blockBytesOf, openToRead } from "../changes/mod.ts";
+import { bytesAt, findDatabases } from "./find_databases.ts";
 import type { CopyFolders } from "./replace_folder.ts";
 
 const NOTES_FILE = "schemas.json";

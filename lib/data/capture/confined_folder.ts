@@ -36,10 +36,10 @@ export class ConfinedFolder implements Disposable {
     throw new CellError("UNAVAILABLE", `reading ${this.path}: the folder was deleted or replaced`);
   }
 
-  /** Opens a subfolder, or the root for "". Throws like `openSync`. */
-  openFolder(path: string): OpenFolder {
+  /** Opens a subfolder, or the root for "". Disposal closes it. Throws like `openSync`. */
+  openFolder(path: string): OpenFolder & Disposable {
     const fd = this.#resolve(path || ".", (location) => openSync(location, O_RDONLY | O_DIRECTORY | O_NOFOLLOW));
-    return { fd, location: `/proc/self/fd/${fd}` };
+    return { fd, location: `/proc/self/fd/${fd}`, [Symbol.dispose]: () => closeSync(fd) };
   }
 
   /**
@@ -71,6 +71,17 @@ export class ConfinedFolder implements Disposable {
       const fd = openSync(location, access | O_NOFOLLOW | O_NONBLOCK);
       return fstatSync(fd).isFile() ? fd : void closeSync(fd);
     });
+  }
+
+  /** Passes the descriptor of `openFile` to `use`, and closes it again. Returns undefined if there is no such file. */
+  withFile<T>(path: string, use: (fd: number) => T): T | undefined {
+    const fd = this.openFile(path);
+    if (fd === undefined) return undefined;
+    try {
+      return use(fd);
+    } finally {
+      closeSync(fd);
+    }
   }
 
   [Symbol.dispose](): void {

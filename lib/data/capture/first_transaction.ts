@@ -1,4 +1,3 @@
-import { closeSync } from "node:fs";
 import { type ByteRange, lockOn } from "../../host/sys/file_events/mod.ts";
 import { databaseOf } from "../watch/mod.ts";
 import { readAt } from "./confined_folder.ts";
@@ -15,12 +14,7 @@ const FIRST_BYTE: ByteRange = [0, 1];
 export function isInFirstTransaction(file: FileAccess): boolean {
   const database = databaseOf(file.path);
   if (database === undefined) return isUncommitted(file.fd());
-  const fd = file.context.folder.openFile(database);
-  try {
-    return fd !== undefined && isUncommitted(fd);
-  } finally {
-    if (fd !== undefined) closeSync(fd);
-  }
+  return file.context.folder.withFile(database, isUncommitted) ?? false;
 }
 
 function isUncommitted(fd: number): boolean {

@@ -26,18 +26,14 @@ export async function foldLogs(path: string): Promise<void> {
 function* findDatabases(folder: ConfinedFolder, databases: Set<string>): Steps {
   for (const parents = ["."]; parents.length > 0;) {
     const parent = parents.pop()!;
-    const fd = tolerating(["ENOENT", "EACCES"], () => folder.openFolder(parent).fd);
-    if (fd === undefined) continue;
-    try {
-      for (const { name, isFolder } of folderEntries(fd)) {
-        const path = `${parent}/${name}`;
-        const database = databaseOf(path);
-        if (isFolder ?? folder.stat(path)?.isDirectory()) parents.push(path);
-        else if (database !== undefined) databases.add(database);
-        yield;
-      }
-    } finally {
-      closeSync(fd);
+    using opened = tolerating(["ENOENT", "EACCES"], () => folder.openFolder(parent));
+    if (opened === undefined) continue;
+    for (const { name, isFolder } of folderEntries(opened.fd)) {
+      const path = `${parent}/${name}`;
+      const database = databaseOf(path);
+      if (isFolder ?? folder.stat(path)?.isDirectory()) parents.push(path);
+      else if (database !== undefined) databases.add(database);
+      yield;
     }
   }
 }

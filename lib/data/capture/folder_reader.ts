@@ -1,4 +1,3 @@
-import { closeSync } from "node:fs";
 import { CellError, MS, nameList, SECOND, tolerating } from "../../base/mod.ts";
 import { awaitRunningRename } from "../../host/sys/file_events/mod.ts";
 import { type Change, type FileTable, isWithin, parentOf } from "../changes/mod.ts";
@@ -222,10 +221,8 @@ export class FolderReader implements ChangeReader, PathListener {
 
   /** A round may have seen one name of a rename whose events are still to come. */
   #awaitRenamesIn(folder: string): void {
-    const fd = tolerating(["ENOENT", "ENOTDIR", "ELOOP", "EACCES"], () => this.tracked.folder.openFolder(folder).fd);
-    if (fd === undefined) return;
-    awaitRunningRename(fd);
-    closeSync(fd);
+    using opened = tolerating(["ENOENT", "ENOTDIR", "ELOOP", "EACCES"], () => this.tracked.folder.openFolder(folder));
+    if (opened !== undefined) awaitRunningRename(opened.fd);
   }
 
   *#readWithoutHold(): Steps {

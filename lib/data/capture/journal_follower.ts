@@ -1,4 +1,3 @@
-import { closeSync } from "node:fs";
 import { MINUTE, MS, toCellError } from "../../base/mod.ts";
 import { folderOf, Inotify, nameOf } from "../../host/sys/file_events/mod.ts";
 import type { FileAccess } from "./file_access.ts";
@@ -69,10 +68,7 @@ export class JournalFollower {
     using resources = new DisposableStack();
     resources.defer(() => this.stop());
     const inotify = this.#inotify = resources.use(new Inotify());
-    const { location } = resources.adopt(
-      file.context.folder.openFolder(folderOf(file.path)),
-      ({ fd }) => closeSync(fd),
-    );
+    const { location } = resources.use(file.context.folder.openFolder(folderOf(file.path)));
     inotify.add(location);
     const job: JournalJob = {
       inotifyFd: inotify.fd,

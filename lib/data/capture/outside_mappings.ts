@@ -1,4 +1,3 @@
-import { closeSync } from "node:fs";
 import { MIB, orElse } from "../../base/mod.ts";
 import { isOpenForWriting } from "../../host/sys/file_events/mod.ts";
 import { PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
@@ -21,22 +20,12 @@ export function* findOutsideMappings(tracked: FolderContext): Steps<Set<TrackedF
   const checked = files.sort((a, b) => b.blocks - a.blocks).slice(0, CHECKED_FILES_MAX);
   const found = new Set<TrackedFile>();
   for (const file of checked) {
-    if (orElse(() => hasWriter(file), false)) found.add(file);
+    if (orElse(() => tracked.folder.withFile(file.path, isOpenForWriting), false)) found.add(file);
     yield;
   }
   // A writer that has left meanwhile has only its event.
   tracked.drain();
   return found.union(yield* latestClosed(checked.filter((file) => !found.has(file))));
-}
-
-function hasWriter({ context, path }: TrackedFile): boolean {
-  const fd = context.folder.openFile(path);
-  if (fd === undefined) return false;
-  try {
-    return isOpenForWriting(fd) === true;
-  } finally {
-    closeSync(fd);
-  }
 }
 
 /**

@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, readlinkSync } from "node:fs";
+import { fstatSync, readlinkSync } from "node:fs";
 import { CellError, errorCode, MIB, SECOND, tolerating } from "../../base/mod.ts";
 import { decodeName } from "../../host/sys/file_events/mod.ts";
 import {
@@ -255,12 +255,7 @@ export class PathCopier {
 
   #isSideFile(path: string): boolean {
     const database = databaseOf(path);
-    const fd = database === undefined ? undefined : this.tracked.folder.openFile(database);
-    try {
-      return fd !== undefined && isDatabase(fd);
-    } finally {
-      if (fd !== undefined) closeSync(fd);
-    }
+    return database !== undefined && this.tracked.folder.withFile(database, isDatabase) === true;
   }
 
   #replace(change: Change): void {

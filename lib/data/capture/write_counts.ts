@@ -1,4 +1,4 @@
-import { closeSync, fstatSync } from "node:fs";
+import { fstatSync } from "node:fs";
 import { IN, Inotify } from "../../host/sys/file_events/mod.ts";
 import { parentOf } from "../changes/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
@@ -28,12 +28,8 @@ export class WriteCounts implements Disposable {
    */
   watch(root: ConfinedFolder, path: string, fd: number): WriteCount {
     const inotify = this.#inotify ??= new Inotify();
-    const folder = root.openFolder(parentOf(path));
-    try {
-      inotify.addWrites(folder.fd);
-    } finally {
-      closeSync(folder.fd);
-    }
+    using folder = root.openFolder(parentOf(path));
+    inotify.addWrites(folder.fd);
     const watch = inotify.addWrites(fd);
     const count = this.#counts.get(watch) ?? { inode: fstatSync(fd).ino, writes: 0, isWatched: true };
     if (this.#counts.set(watch, count).size > FILES_MAX) this.#unwatch(this.#counts.keys().next().value!);

@@ -1,4 +1,4 @@
-import { closeSync, constants, unlinkSync } from "node:fs";
+import { constants, unlinkSync } from "node:fs";
 import { MS, SECOND, setBounded, tolerating } from "../../base/mod.ts";
 import { type FileCall, incarnationOf, UNKNOWN_WRITE } from "../../host/sys/file_calls/mod.ts";
 import { folderEntries } from "../../host/sys/file_events/mod.ts";
@@ -63,16 +63,13 @@ export class WriteLogs<File extends LoggedFile = LoggedFile> implements Disposab
     const found = this.isOwner ? folder.stat(WRITE_LOGS) : undefined;
     this.isOn = found?.isDirectory() === true;
     if (!this.isOn || found!.ctimeMs === this.#listedMs) return this.isOn;
-    const { fd } = folder.openFolder(WRITE_LOGS);
-    try {
-      for (const { name } of folderEntries(fd).take(LOGS_MAX)) {
-        if (this.#logs.has(name) || !name.endsWith(LOG_SUFFIX) || this.#logs.size === LOGS_MAX) continue;
-        const log = folder.openFile(`${WRITE_LOGS}/${name}`, constants.O_RDWR);
-        if (log !== undefined) this.#logs.set(name, { reader: new WriteLogReader(log), running: new Map() });
-      }
-    } finally {
-      closeSync(fd);
+    using logs = folder.openFolder(WRITE_LOGS);
+    for (const { name } of folderEntries(logs.fd).take(LOGS_MAX)) {
+      if (this.#logs.has(name) || !name.endsWith(LOG_SUFFIX) || this.#logs.size === LOGS_MAX) continue;
+      const log = folder.openFile(`${WRITE_LOGS}/${name}`, constants.O_RDWR);
+      if (log !== undefined) this.#logs.set(name, { reader: new WriteLogReader(log), running: new Map() });
     }
+
     this.#listedMs = nowMs - found!.ctimeMs > TIMESTAMP_MS ? found!.ctimeMs : undefined;
     return true;
   }

@@ -2,9 +2,11 @@
 import {
   type BigIntStats,
   chmodSync,
+  closeSync,
   constants,
   linkSync,
   lstatSync,
+  openSync,
   readdirSync,
   readlinkSync,
   renameSync,
@@ -26,6 +28,12 @@ export function namesIn(folder: string): string[] {
   const names = readdirSync(systemPath(folder));
   if (!names.some((name) => name.includes("\ufffd"))) return names;
   return readdirSync(systemPath(folder), "buffer").map((name) => decodeName(name));
+}
+
+/** Opens a file for reading, safely even if the program has replaced it with a link or a pipe. */
+export function openToRead(path: string): Disposable & { readonly fd: number } {
+  const fd = openSync(systemPath(path), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  return { fd, [Symbol.dispose]: () => closeSync(fd) };
 }
 
 /** Reads the target of a symbolic link. */

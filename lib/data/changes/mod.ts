@@ -33,6 +33,7 @@ export {
   linkTarget,
   moveEntry,
   namesIn,
+  openToRead,
   removeTree,
   removeTreeSync,
   setAttributes,
@@ -53,6 +54,6 @@ export { FolderWriter } from "./folder_writer.ts";
 export { touchesForeignFolder } from "./foreign_folders.ts";
 export { findDamage, isCellFile, scanFolder } from "./scan_folder.ts";
 export { countGarbage } from "./garbage.ts";
-export { copyWithHoles, hashZeros, isZeros, runsOf, SECTOR_BYTES, writeWithHoles, zeros } from "./sparse_files.ts";
+export { copyWithHoles, hashZeros, isZeros, runsOf, SECTOR_BYTES, zeros } from "./sparse_files.ts";
 export { syncPaths } from "./sync_paths.ts";
 export { decodeDifference, encodeDifference } from "./table_difference.ts";

@@ -1,10 +1,10 @@
-import { accessSync, closeSync, constants, openSync, readSync, statSync } from "node:fs";
+import { accessSync, constants, readSync, statSync } from "node:fs";
 import { orElse, periodicYield, succeeds, YIELD_INTERVAL_MS } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
 import { isLinkIntoPackage } from "../../package/mod.ts";
 import { type Attributes, CHANGE_FORMAT, isInnerPath, parentOf, WRITE_BYTES_MAX } from "./change.ts";
-import { attributesOf, identityOf, linkTarget, namesIn, statusOf } from "./disk_entries.ts";
+import { attributesOf, identityOf, linkTarget, namesIn, openToRead, statusOf } from "./disk_entries.ts";
 import {
   blockBytesOf,
   type FileEntry,
@@ -138,10 +138,6 @@ function matches({ size, blockBytes, hashes }: FileEntry, offset: number, bytes:
 }
 
 function readAt(path: string, offset: number, buffer: Uint8Array): Uint8Array {
-  const fd = openSync(systemPath(path), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-  try {
-    return buffer.subarray(0, readSync(fd, buffer, 0, buffer.length, offset));
-  } finally {
-    closeSync(fd);
-  }
+  using file = openToRead(path);
+  return buffer.subarray(0, readSync(file.fd, buffer, 0, buffer.length, offset));
 }

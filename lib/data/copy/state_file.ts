@@ -1,8 +1,9 @@
-import { closeSync, constants, mkdirSync, openSync, readSync, rmSync } from "node:fs";
+import { mkdirSync, readSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { HERE_SUFFIX, readJson } from "../../host/home/mod.ts";
 import { replaceFile, syncPath } from "../../host/sys/mod.ts";
+import { openToRead } from "../changes/mod.ts";
 import type { CopyState, Position } from "../replication/mod.ts";
 import { removeSpare, replaceWithSpare } from "./spare_file.ts";
 
@@ -67,13 +68,9 @@ export function removeCopyState(metaFolder: string): void {
 /** Reads the copy's id from a data folder. It allows for a service that has replaced the file with anything else. */
 export function idIn(dataFolder: string): string | undefined {
   return orElse(() => {
-    const fd = openSync(join(dataFolder, ID_FILE), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-    try {
-      const bytes = Buffer.allocUnsafe(64);
-      return bytes.toString("latin1", 0, readSync(fd, bytes));
-    } finally {
-      closeSync(fd);
-    }
+    using file = openToRead(join(dataFolder, ID_FILE));
+    const bytes = Buffer.allocUnsafe(64);
+    return bytes.toString("latin1", 0, readSync(file.fd, bytes));
   }, undefined);
 }
 
