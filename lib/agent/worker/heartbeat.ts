@@ -10,27 +10,11 @@ import type { LoadSampler } from "./autoscaler_load_sampler.ts";
 import { isIdleGcDue } from "./idle_gc.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
-/** The reports of an instance to the agent. */
-export interface Heartbeat {
-  stop(): void;
-}
-
 /**
  * Registers with the agent and reports the load at the interval that the agent requests. Without an agent it retries at
  * that interval. The timer is unreferenced. `handlers` has the method of a custom metric.
  */
-export function startHeartbeat(
-  service: RunningService,
-  worker: WorkerArguments,
-  log: LogFile,
-  handlers: Record<string, Handler> = {},
-): Heartbeat {
-  const beat = new Beat(service, worker, log, handlers);
-  beat.start();
-  return beat;
-}
-
-class Beat implements Heartbeat {
+export class Heartbeat {
   readonly #meter = new LoadMeter();
   readonly #agent: AgentLink;
   readonly #canaryLink: string;
@@ -51,14 +35,12 @@ class Beat implements Heartbeat {
     private readonly service: RunningService,
     worker: WorkerArguments,
     private readonly log: LogFile,
-    private readonly handlers: Record<string, Handler>,
+    private readonly handlers: Record<string, Handler> = {},
   ) {
     this.#agent = new AgentLink(worker, service.schema.species);
     this.#canaryLink = canaryLink(home(), worker.service);
     this.#hasCanary = existsSync(this.#canaryLink);
-  }
 
-  start(): void {
     void this.#report(0);
   }
 

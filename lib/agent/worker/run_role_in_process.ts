@@ -1,6 +1,6 @@
 import { LogFile } from "../../host/logs/mod.ts";
 import { describeFailure, failedStart, type RunningService } from "../../service/mod.ts";
-import { startHeartbeat } from "./heartbeat.ts";
+import { Heartbeat } from "./heartbeat.ts";
 import { runRole, type RunRoleOptions } from "./run_role.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
@@ -17,7 +17,7 @@ export async function runRoleInProcess(
   const note = (line: string): void => log.line("system", line);
   try {
     const service = await runRole(worker, role, { ...options, log: note });
-    const heartbeat = startHeartbeat(service, worker, log);
+    const heartbeat = new Heartbeat(service, worker, log);
     void service.stopped.then(() => {
       heartbeat.stop();
       log.close();

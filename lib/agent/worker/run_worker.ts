@@ -54,7 +54,7 @@ import { scopeOwnSignals } from "../../host/sys/mod.ts";
 import { awaitStartPermission, mayFinish, startLeftMs } from "./agent_link.ts";
 import { WorkerChildren } from "./capture_children.ts";
 import { captureOutput } from "./capture_output.ts";
-import { startHeartbeat } from "./heartbeat.ts";
+import { Heartbeat } from "./heartbeat.ts";
 import { withSandboxAdvice } from "./sandbox_error_advice.ts";
 import { claimThroughAgent } from "./sandboxed_name_claim.ts";
 import { handleSignals, type Signals } from "./worker_signals.ts";
@@ -125,20 +125,11 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
       log: note,
     });
   };
-  const { service, handlers } = await start(
-    worker,
-    { isHeld, untilAllowed, leaseEnding: lease.signal, onEarlyStart: signals.onEarlyStart },
-    options,
-    children,
-    note,
-    guard.fail,
-  )
-    .catch(
-      guard.fail,
-    );
+  const condition = { isHeld, untilAllowed, leaseEnding: lease.signal, onEarlyStart: signals.onEarlyStart };
+  const { service, handlers } = await start(worker, condition, options, children, note, guard.fail).catch(guard.fail);
   guard.onServing();
   signals.onServing(service);
-  const heartbeat = startHeartbeat(service, worker, log, handlers);
+  const heartbeat = new Heartbeat(service, worker, log, handlers);
   await service.stopped;
   await gate?.drain();
   heartbeat.stop();
