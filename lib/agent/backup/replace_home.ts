@@ -57,7 +57,11 @@ export function* replaceHome(folder: string): Generator<void, RestoreOutcome, vo
  * name lock.
  */
 export function recoverRestore(): RestoreOutcome | undefined {
-  const steps = recoverySteps();
+  return runToEnd(recoverySteps());
+}
+
+/** Runs all steps of `replaceHome` or of its recovery, and returns their result. */
+export function runToEnd<Result>(steps: Generator<void, Result, void>): Result {
   for (;;) {
     const { done, value } = steps.next();
     if (done) return value;

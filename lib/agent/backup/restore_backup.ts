@@ -8,7 +8,7 @@ import type { StoredRelease } from "../state/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { eventsOnlyIn } from "./contents/events.ts";
 import { doubtText } from "./moment/mod.ts";
-import { recoverRestore, replaceHome, stageIn } from "./replace_home.ts";
+import { recoverRestore, replaceHome, runToEnd, stageIn } from "./replace_home.ts";
 import { checkBackup, unpackBackup } from "./read_backup.ts";
 import { keptServicesIn, servicesIn, stateIn } from "./contents/deployed_services.ts";
 import { DATA } from "./contents/service_data.ts";
@@ -87,28 +87,23 @@ async function restore(file: string): Promise<RestoredBackup> {
   // The Raft store may have been founded after the backup was made. Note that it may have existed, so that a newly
   // founded store issues higher fencing tokens.
   noteRevision(STORE, 0);
-  const steps = replaceHome(folder.path);
-  for (;;) {
-    const { done, value } = steps.next();
-    if (!done) continue;
-    const { replaced } = value;
-    const eventsSetAside = replaced === undefined ? 0 : eventsOnlyIn(replaced);
-    const warnings = [...marksDoubts || !hasData ? doubts : doubtsOfOlderBackup()].map(([name, why]) =>
-      doubtText(name, why)
-    );
-    const copied = stateIn(home()).filter(({ releases }) => releases.some(dataSettingsOf)).map(({ name }) => name);
-    return {
-      home: home(),
-      node,
-      createdAt: new Date(createdAt),
-      services,
-      kept,
-      copied,
-      replaced,
-      eventsSetAside,
-      warnings,
-    };
-  }
+  const { replaced } = runToEnd(replaceHome(folder.path));
+  const eventsSetAside = replaced === undefined ? 0 : eventsOnlyIn(replaced);
+  const warnings = [...marksDoubts || !hasData ? doubts : doubtsOfOlderBackup()].map(([name, why]) =>
+    doubtText(name, why)
+  );
+  const copied = stateIn(home()).filter(({ releases }) => releases.some(dataSettingsOf)).map(({ name }) => name);
+  return {
+    home: home(),
+    node,
+    createdAt: new Date(createdAt),
+    services,
+    kept,
+    copied,
+    replaced,
+    eventsSetAside,
+    warnings,
+  };
 }
 
 /** Cell 0.3.0 took no cuts, although `open_files` says that a service needs one. */

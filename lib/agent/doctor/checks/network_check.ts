@@ -1,6 +1,6 @@
 import { createSocket, type Socket } from "node:dgram";
 import type { ClusterStatus, Member, NetworkCondition } from "../../../service/agent_api/mod.ts";
-import { connectToAgent } from "../../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../../service/agent_client/mod.ts";
 import { answerWithin, minorityWarning, MINUTE, MS, SECOND } from "../../../base/mod.ts";
 import { DEFAULT_MULTICAST, ownInterfaces } from "../../../cluster/gossip/lan_discovery/mod.ts";
 import { nodeFile, readNodeFile } from "../../../host/home/mod.ts";
@@ -19,7 +19,7 @@ const { group: GROUP } = DEFAULT_MULTICAST;
 export const NETWORK: Check = {
   name: "network",
   run: async () => {
-    const condition = await askCondition();
+    const condition = (await askAgent((agent) => agent.status()))?.network;
     return condition === undefined
       ? examineNetwork(undefined)
       : examineCondition(condition) ?? examineNetwork((await askCluster())?.status);
@@ -118,25 +118,19 @@ function spanText(spanMs: number): string {
   return spanMs < MINUTE ? `${Math.round(spanMs / SECOND)} s` : `${Math.round(spanMs / MINUTE)} min`;
 }
 
-/**
- * Returns the agent's network condition; undefined if no agent answers in time. Unlike `askCluster`, it works with an
- * unreadable identity.
- */
-async function askCondition(): Promise<NetworkCondition | undefined> {
-  try {
-    await using agent = await connectToAgent({ timeoutMs: AGENT_MS_MAX });
-    return (await agent.status()).network;
-  } catch {
-    return undefined;
-  }
-}
-
 /** Returns the cluster's status and members; undefined if no agent answers in time. */
-async function askCluster(): Promise<{ status: ClusterStatus; members: Member[] } | undefined> {
-  try {
-    await using agent = await connectToAgent({ timeoutMs: AGENT_MS_MAX });
+function askCluster(): Promise<{ status: ClusterStatus; members: Member[] } | undefined> {
+  return askAgent(async (agent) => {
     const [status, members] = await Promise.all([agent.cluster(), agent.members()]);
     return { status, members };
+  });
+}
+
+/** Returns undefined if the agent does not run or does not answer. */
+async function askAgent<T>(question: (agent: AgentClient) => Promise<T>): Promise<T | undefined> {
+  try {
+    await using agent = await connectToAgent({ timeoutMs: AGENT_MS_MAX });
+    return await question(agent);
   } catch {
     return undefined;
   }
