@@ -90,9 +90,8 @@ export class Bridge {
     await this.directory.list(service);
     // Never bridge a sandboxed client to a local instance. The instance would see the bridge as its peer, and so trust
     // any caller name that the client puts in a request.
-    const found = (await instancesForConnection(this.directory, service, species)).filter((
-      { distance },
-    ) => distance > 0 || !isSandboxed(client.peer));
+    const instances = await instancesForConnection(this.directory, service, species);
+    const found = instances.filter(({ distance }) => distance > 0 || !isSandboxed(client.peer));
     if (found.length === 0) {
       throw new CellError("UNAVAILABLE", `${service} runs on this machine now: connect to it there`);
     }

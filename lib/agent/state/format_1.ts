@@ -12,7 +12,7 @@ import { ruleFlaw, rulesAfter, type ScalingRules } from "../../service/scaling_r
 import type { SwapMode } from "../core/mod.ts";
 import { releaseOf } from "./row_mapping.ts";
 import type { Deployment, ReleaseCode, ReleaseMarks, StoredService, StoredSettings } from "./stored_types.ts";
-import type { ReleaseRow } from "./tables.ts";
+import type { ReleaseRow, ServiceRow } from "./tables.ts";
 
 /** The files beside a database of format 1. */
 export const SIDE_FILES = ["swaps.json", "scaling.json", "takeovers.json"] as const;
@@ -23,17 +23,13 @@ export const SIDE_FILES = ["swaps.json", "scaling.json", "takeovers.json"] as co
  */
 export const PREDATES_SANDBOX_MARK = 0x5e40779;
 
-interface ServiceRow {
-  name: string;
+interface Format1Row extends Omit<ServiceRow, "settings" | "earlier"> {
   replicas: number;
   min_replicas: number;
   max_replicas: number | null;
   idle_ms: number;
   cpu_target: number | null;
   stopped: number;
-  created_at: number;
-  last_release: number;
-  failure: string | null;
 }
 
 type Scaling = Pick<StoredSettings, "rules" | "fixedAfter">;
@@ -58,7 +54,7 @@ export function readFormat1(
   const releases = database.query<Omit<ReleaseRow, "marks">, []>("SELECT * FROM releases ORDER BY number").all();
   const marks = JSON.stringify(predatesSandbox(database, folder) ? { predatesSandbox: true } : {});
   const releasesOf = Map.groupBy(releases, ({ service }) => service);
-  return database.query<ServiceRow, []>("SELECT * FROM services ORDER BY name").all().map((row) => ({
+  return database.query<Format1Row, []>("SELECT * FROM services ORDER BY name").all().map((row) => ({
     name: row.name,
     replicas: row.replicas,
     minReplicas: row.min_replicas,
@@ -92,7 +88,7 @@ export function predatesSandbox(database: Database, folder: string): boolean {
  * Returns a service's scaling settings from its row and its entry in `scaling.json`. A CPU target without an entry
  * comes from version 5e40779, which did not autoscale, so the instance count stays fixed.
  */
-function scalingOf({ cpu_target: cpuTarget, replicas }: ServiceRow, entry: Scaling | undefined): Scaling {
+function scalingOf({ cpu_target: cpuTarget, replicas }: Format1Row, entry: Scaling | undefined): Scaling {
   if (cpuTarget === null) return entry ?? { rules: {} };
   if (entry === undefined) return { rules: { cpuTarget }, fixedAfter: Math.max(1, replicas) };
   return { ...entry, rules: { cpuTarget, ...entry.rules } };

@@ -1,8 +1,8 @@
-import { mkdirSync, readdirSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
+import { mkdirSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { CellError, formatSize, orElse } from "../../base/mod.ts";
+import { CellError, formatSize } from "../../base/mod.ts";
 import { folderOf, joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
-import { syncPath } from "../../host/sys/mod.ts";
+import { namesIfReadable, syncPath } from "../../host/sys/mod.ts";
 import {
   attributesOf,
   type Change,
@@ -31,9 +31,8 @@ const FORK_SUFFIX = "-fork";
 
 /** Lists the folders in which a node saved its own files before replication overwrote them. */
 export function setAsideFolders(metaFolder: string): string[] {
-  return orElse(() => readdirSync(metaFolder), []).filter((name) => /^(?:tail|diverged)-/.test(name)).sort().map((
-    name,
-  ) => joinPath(metaFolder, name));
+  const names = namesIfReadable(metaFolder).filter((name) => /^(?:tail|diverged)-/.test(name));
+  return names.sort().map((name) => joinPath(metaFolder, name));
 }
 
 /** Whether a folder of set-aside files is of the kind "tail". */

@@ -60,9 +60,8 @@ export async function takeCut(request: CutRequest, cleanup: AsyncDisposableStack
 
 /** Returns the files that were there all the time. Each moment has them, so a cut without one of them is not whole. */
 function lastingFiles(before: FolderListing, after: FolderListing): string[] {
-  return [...after.files].filter(([path, { identity }]) => before.files.get(path)?.identity === identity).map((
-    [path],
-  ) => path);
+  const lasting = [...after.files].filter(([path, { identity }]) => before.files.get(path)?.identity === identity);
+  return lasting.map(([path]) => path);
 }
 
 /** Whether the cut has a path. It has the logs of a SQLite database within the database. */

@@ -62,9 +62,7 @@ function causeOf(
 
 function limitFacts(): LimitFacts {
   const agent = ownerOf({ service: NUCLEUS, number: undefined })?.pid;
-  const limits = instanceSandboxes().flatMap((
-    { memoryBytes, cpuShare, processes },
-  ) => [memoryBytes, cpuShare, processes]);
+  const limits = instanceSandboxes().flatMap((sandbox) => [sandbox.memoryBytes, sandbox.cpuShare, sandbox.processes]);
   return {
     platform: process.platform,
     delegation: delegationOf(agent ?? process.pid, home()),

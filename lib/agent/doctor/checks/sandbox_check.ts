@@ -44,6 +44,7 @@ export interface SandboxFacts {
 /** The advice to restart the agent, which probes bubblewrap only once. */
 const THEN = "then `cell down` and `cell up`";
 const USER_NAMESPACE_SYSCTLS = ["kernel.unprivileged_userns_clone=1", "user.max_user_namespaces=10000"];
+const CONTAINER_MARKS = ["/.dockerenv", "/run/.containerenv", "/run/systemd/container", "/run/secrets/kubernetes.io"];
 
 /** The sandbox that deployed services get, and how to get a better one. */
 export const SANDBOX: Check = {
@@ -144,9 +145,7 @@ function sandboxFacts(): SandboxFacts {
     deviceGap: deviceGap(),
     isAppArmorStrict: sysctl("kernel.apparmor_restrict_unprivileged_userns") === "1",
     closingSysctl: USER_NAMESPACE_SYSCTLS.find((setting) => sysctl(setting.split("=")[0]!) === "0"),
-    isContainer: ["/.dockerenv", "/run/.containerenv", "/run/systemd/container", "/run/secrets/kubernetes.io"].some(
-      existsSync,
-    ),
+    isContainer: CONTAINER_MARKS.some(existsSync),
     landlockAbi: landlockAbi(),
     isLandlockSwitchedOff: isLandlockSwitchedOff(),
   };

@@ -70,14 +70,13 @@ export function examineRefusal(why: string, choice: TransportChoice): Finding {
 
 /** Returns why a connection is not upgraded to shared memory, for each running service that offers it. */
 async function refusalsOfServices(): Promise<string[]> {
-  const sharing = nameOwners().filter(({ sharesMemory, socket }) => sharesMemory && existsSync(socket)).slice(
-    0,
-    DIALED_MAX,
+  const sharing = nameOwners().filter(({ sharesMemory, socket }) => sharesMemory && existsSync(socket));
+  const refusals = await Promise.all(
+    sharing.slice(0, DIALED_MAX).map(async ({ instance, pid, socket }) => {
+      const why = await refusalOf(socket);
+      return why === undefined ? [] : [`${instance} (pid ${pid ?? "unknown"}): ${why}`];
+    }),
   );
-  const refusals = await Promise.all(sharing.map(async ({ instance, pid, socket }) => {
-    const why = await refusalOf(socket);
-    return why === undefined ? [] : [`${instance} (pid ${pid ?? "unknown"}): ${why}`];
-  }));
   return refusals.flat();
 }
 

@@ -8,7 +8,7 @@ import type {
 import { decodeRules } from "../../../service/scaling_rules/mod.ts";
 import { CellError, isMachineTerm, orElse } from "../../../base/mod.ts";
 import type { Variables } from "../../../fleet/artifacts/mod.ts";
-import type { DesiredStateEditor, Fleet, ReleaseArtifacts, Sizing } from "../../../fleet/mod.ts";
+import type { ReleaseArtifacts, Sizing } from "../../../fleet/mod.ts";
 import { packageManifest } from "../../../package/mod.ts";
 import type { AgentService } from "../../api/mod.ts";
 import {
@@ -20,16 +20,13 @@ import {
   type ServiceDescription,
 } from "../../services/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
-import type { FleetArtifacts } from "./fleet_artifacts.ts";
+import type { SecretsParts } from "../secrets/secrets_service.ts";
 import { UNREADABLE } from "../secrets/local_sealed_settings.ts";
 import { deployedByHand } from "./takeover.ts";
 import type { TakeoverSettings } from "../secrets/takeover_settings.ts";
 
 /** The parts of the agent that `PreviewService` uses. */
-export interface PreviewParts {
-  readonly fleet: Fleet;
-  readonly editor: DesiredStateEditor;
-  readonly artifacts: FleetArtifacts;
+export interface PreviewParts extends SecretsParts {
   readonly takeover: TakeoverSettings;
 }
 
