@@ -32,7 +32,7 @@ export function checkFile(path: string): "present" | "missing" {
   assertWritable(path, found, OWNER_WRITES, `chmod u+w ${path}`);
   // Cell creates the file atomically, so a valid one is never empty.
   if (found.size === 0) throw notAState(path, "it is empty");
-  if (beginningOf(path, MAGIC.length).toString("latin1") !== MAGIC) {
+  if (found.size < MAGIC.length || beginningOf(path, MAGIC.length).toString("latin1") !== MAGIC) {
     throw notAState(path, "it is not a SQLite database");
   }
   return "present";

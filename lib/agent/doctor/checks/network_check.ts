@@ -19,6 +19,7 @@ const { group: GROUP } = DEFAULT_MULTICAST;
 export const NETWORK: Check = {
   name: "network",
   run: async () => {
+    // Unlike `askCluster`, this works with an unreadable identity.
     const condition = (await askAgent((agent) => agent.status()))?.network;
     return condition === undefined
       ? examineNetwork(undefined)
