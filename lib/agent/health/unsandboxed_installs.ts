@@ -17,7 +17,7 @@ export function unsandboxedInstalls({ deployed, sandboxes, core, processes }: Su
     if (installed.some((release) => orElse(() => sandboxes?.choose(release)?.level === "none", false))) {
       return found("cell doctor says what adds one");
     }
-    const isBare = core.instancesOf(name).some(({ id }) => processes.planOf(id)?.level === "none");
+    const isBare = core.instances().some(({ id }) => id.service === name && processes.planOf(id)?.level === "none");
     return isBare ? found(`This machine has one now: cell restart ${name}`) : [];
   });
 }
