@@ -3,8 +3,6 @@ import type { Definitions, Type } from "../types/mod.ts";
 import { copyBytes, grow, matches, writeBytes } from "./byte_buffer_operations.ts";
 import type { Codec } from "./codec.ts";
 import { Cursor, ELEMENTS_MAX } from "./cursor.ts";
-import { DecoderSource } from "./decoder_generator.ts";
-import { EncoderSource } from "./encoder_generator.ts";
 import {
   apart,
   chosen,
@@ -38,6 +36,8 @@ import { explainUnknown, NOTHING, readLiteral, readUnknown, writeUnknown } from 
 import { ended, overlong, wireMismatch } from "./decode_errors.ts";
 import { isMultiple, repeatedIndex } from "./unique_and_multiple_checks.ts";
 import type { ListShape } from "./wire_layout.ts";
+import { DecoderGenerator } from "./decoder_generator.ts";
+import { EncoderGenerator } from "./encoder_generator.ts";
 
 /** The input from which a codec is compiled: one type, or a list of types. */
 export type Shape = { type: Type } | { list: ListShape };
@@ -125,14 +125,14 @@ export class CompiledCodec implements Codec {
 
   private makeDecoder(explains: boolean): Decode {
     const program = new CodecSourceBuilder(this.definitions, explains, this.decodesLeniently);
-    const source = new DecoderSource(program);
+    const source = new DecoderGenerator(program);
     const entry = "type" in this.shape ? source.entry(this.shape.type) : source.entryOfList(this.shape.list);
     return program.link(entry, DECODER_RUNTIME) as Decode;
   }
 }
 
 function linkEncoder(program: CodecSourceBuilder, shape: Shape): Encode {
-  const source = new EncoderSource(program, (items) => {
+  const source = new EncoderGenerator(program, (items) => {
     // Decode leniently, because the encoder has already checked the constraints.
     const codec = new CompiledCodec({ type: { kind: "array", items } }, program.definitions, "items", true);
     return ({ bytes }, start, end) => apart(() => codec.decode(bytes, start, end) as unknown[]);

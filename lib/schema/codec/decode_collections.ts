@@ -1,7 +1,7 @@
 import { type ItemBounds, resolve, type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 import { checkItems } from "./constraint_code.ts";
 import { numberCode } from "./decode_scalars.ts";
-import type { DecoderSource } from "./decoder_generator.ts";
+import type { DecoderSource } from "./decoder_source.ts";
 import { uniqueCode } from "./unfingerprinted_constraint_code.ts";
 import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";
 import { type ListShape, requiredCount } from "./wire_layout.ts";

@@ -1,6 +1,6 @@
 import type { ResolvedType } from "../types/mod.ts";
 import { checkBytes, checkNumber } from "./constraint_code.ts";
-import type { DecoderSource } from "./decoder_generator.ts";
+import type { DecoderSource } from "./decoder_source.ts";
 import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";
 import { textBytes } from "./wire_layout.ts";
 

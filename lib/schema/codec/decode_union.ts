@@ -2,7 +2,7 @@ import { type Decision, nilMeaning, type ScalarCategory, type UnionPlan, unionPl
 import { type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 import { checkBigint, checkNumber, checkText } from "./constraint_code.ts";
 import { bigintCode, equals, numberCode, textCode } from "./decode_scalars.ts";
-import type { DecoderSource } from "./decoder_generator.ts";
+import type { DecoderSource } from "./decoder_source.ts";
 import { propertySuffix, quote } from "./codec_source_builder.ts";
 import { ListChooser, MapChooser } from "./union_member_chooser.ts";
 import { textBytes } from "./wire_layout.ts";

@@ -1,6 +1,6 @@
 import { type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 import { checkItems } from "./constraint_code.ts";
-import type { EncoderSource } from "./encoder_generator.ts";
+import type { EncoderSource } from "./encoder_source.ts";
 import { uniqueCode } from "./unfingerprinted_constraint_code.ts";
 import { HEADER_BYTES_MAX } from "./length_headers.ts";
 import { choice, NIL, type Piece, sequence } from "./encoder_fragments.ts";

@@ -1,6 +1,6 @@
 import type { ResolvedType } from "../types/mod.ts";
 import { checkNumber } from "./constraint_code.ts";
-import type { EncoderSource } from "./encoder_generator.ts";
+import type { EncoderSource } from "./encoder_source.ts";
 import { NUMBER_BYTES_MAX } from "./number_codec.ts";
 import type { Piece } from "./encoder_fragments.ts";
 import { quote } from "./codec_source_builder.ts";

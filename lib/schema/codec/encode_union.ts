@@ -2,7 +2,7 @@ import { type Alternative, type Decision, type ScalarCategory, type UnionPlan, u
 import { type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 import { propertyValue } from "./encode_object.ts";
 import { literal, storeBigint, storeNumber, storeText } from "./encode_scalars.ts";
-import type { EncoderSource } from "./encoder_generator.ts";
+import type { EncoderSource } from "./encoder_source.ts";
 import { NUMBER_BYTES_MAX } from "./number_codec.ts";
 import { choice, NIL, type Piece, sequence } from "./encoder_fragments.ts";
 import { type CodecSourceBuilder, propertySuffix, quote } from "./codec_source_builder.ts";
