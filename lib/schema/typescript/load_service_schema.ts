@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { findReading, storeReading } from "./schema_cache.ts";
-import type { Reading, ReadOptions, ReadResult, Reusable } from "./read_service_schema.ts";
+import type { Reading, ReadOptions, Reusable } from "./read_service_schema.ts";
+import type { ReadResult } from "./read_program.ts";
 
 /** Options for reading a service through the schema cache. */
 export interface LoadOptions extends Omit<ReadOptions, "texts"> {

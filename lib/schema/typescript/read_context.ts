@@ -1,10 +1,12 @@
 import type ts from "typescript";
 import type { DefinitionTable } from "./convert/definition_table.ts";
 import type { Doc } from "./constraints/jsdoc.ts";
-import { locate, type Problem } from "./problems.ts";
 import type { SourceProgram } from "./program/create_program.ts";
 import type { UnionChecks } from "./convert/union_checks.ts";
 import { isVirtual, serviceOfRemoteFile } from "./program/virtual_files.ts";
+import { ProblemList } from "./problem_list.ts";
+import type { Place } from "./place.ts";
+import type { Type } from "../types/mod.ts";
 
 /** The state shared by all steps of reading a schema. */
 export interface ReadContext {
@@ -22,94 +24,10 @@ export interface ReadContext {
    * property. See `constraint_recovery/mark_constrained_types.ts`.
    */
   readonly marks?: readonly Doc[];
+  /** `convertType`, for the converters that it calls and that call it again for the parts of their types. */
+  readonly convertType: (context: ReadContext, type: ts.Type, place: Place, written?: ts.TypeNode) => Type;
   /** Whether a name is a DOM-only global. */
   isPageOnly(name: string): boolean;
-}
-
-/** The location of a type within a signature. */
-export interface Place {
-  /** The path for error messages, such as `save → args[0].options`. */
-  path: string;
-  /** The nearest declaration in a file that the user wrote: where an editor should jump to. */
-  node: ts.Node;
-  /** The number of anonymous types that enclose this type. */
-  depth: number;
-  /** The number of instantiations of each generic type that enclose this type. */
-  generics?: ReadonlyMap<ts.Symbol, number>;
-}
-
-/** A path in a message is cut in its middle after this many characters. */
-const PATH_LENGTH_MAX = 200;
-
-/** Returns the location of a nested type, with `step` appended to the path. */
-export function inside(place: Place, step: string, node?: ts.Node): Place {
-  return { ...place, path: place.path + step, node: node ?? place.node, depth: place.depth + 1 };
-}
-
-/** Collects problems, without duplicates. */
-export class ProblemList {
-  /** Whether a type was unresolved. Loading more declarations might resolve it. */
-  hasUnknownType = false;
-  /** Whether an import was unresolved. An ambient module declaration might still cover it. */
-  hasUnknownModule = false;
-  /** Whether a type exceeded the nesting limit, as an infinitely nested type does. */
-  isTooDeep = false;
-  /** Diagnostics that do not prevent the file from being a service. */
-  readonly warnings = new Map<string, Problem>();
-  private readonly found = new Map<string, Problem>();
-
-  add(place: Place, message: string, hint: string, missing?: Problem["missing"]): void {
-    const file = place.node.getSourceFile();
-    const start = place.node.getStart(file);
-    this.addAt(file, start, place.node.getEnd() - start, {
-      path: place.path,
-      message,
-      hint,
-      ...missing && { missing },
-    });
-  }
-
-  /** Records a warning at a location. */
-  warn(place: Place, message: string): void {
-    const file = place.node.getSourceFile();
-    const start = place.node.getStart(file);
-    this.addAt(file, start, place.node.getEnd() - start, { path: place.path, message }, this.warnings);
-  }
-
-  addAt(
-    file: ts.SourceFile,
-    offset: number,
-    length: number,
-    { path = "", message, hint = "", missing }: Partial<Problem> & { message: string },
-    list = this.found,
-  ): void {
-    const key = `${file.fileName}:${offset}:${message}`;
-    if (list.has(key)) return;
-    list.set(key, {
-      file: file.fileName,
-      ...locate(file.text, offset, length),
-      path: shortened(path),
-      message,
-      hint,
-      ...missing && { missing },
-    });
-  }
-
-  /** Returns the problems in source order. */
-  sorted(list: ReadonlyMap<string, Problem> = this.found): Problem[] {
-    const order = (a: Problem, b: Problem): number =>
-      a.file < b.file ? -1 : a.file > b.file ? 1 : a.line - b.line || a.column - b.column;
-    return [...list.values()].sort(order);
-  }
-
-  get size(): number {
-    return this.found.size;
-  }
-}
-
-function shortened(path: string): string {
-  if (path.length <= PATH_LENGTH_MAX) return path;
-  return `${path.slice(0, PATH_LENGTH_MAX / 2)}...${path.slice(-PATH_LENGTH_MAX / 2)}`;
 }
 
 /** Whether a symbol is declared by TypeScript's library, the SDK, Bun or Node: not by the user or a package. */

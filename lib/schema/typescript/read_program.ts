@@ -5,21 +5,55 @@ import {
   reportSyntaxErrors,
   reportUnresolvedImports,
 } from "./report_source_errors.ts";
-import { ProblemList, type ReadContext } from "./read_context.ts";
-import { reportExcess } from "./convert/convert_type.ts";
+import type { ReadContext } from "./read_context.ts";
+import { ProblemList } from "./problem_list.ts";
+import { convertType, reportExcess } from "./convert/convert_type.ts";
 import { DefinitionTable } from "./convert/definition_table.ts";
-import { findMethods, type MethodSource } from "./methods/find_methods.ts";
-import { remoteImports } from "./methods/remote_service_imports.ts";
+import { findMethods } from "./methods/find_methods.ts";
+import type { MethodOrigin, MethodSource } from "./methods/method_source.ts";
+import { type RemoteImports, remoteImports } from "./methods/remote_service_imports.ts";
 import { type Doc, docField, docOf, fileDoc } from "./constraints/jsdoc.ts";
 import type { Draft } from "./constraint_recovery/name_constrained_versions.ts";
 import { type MarkedTypes, markTypes } from "./constraint_recovery/mark_constrained_types.ts";
 import { methodOptions } from "./methods/method_options.ts";
 import { isProgram, warnOfMainTests } from "./methods/excluded_exports.ts";
 import type { ProgramParts, SourceProgram } from "./program/create_program.ts";
-import type { ReadResult } from "./read_service_schema.ts";
-import { type EventsDraft, readEvents } from "./methods/read_events.ts";
+
+import { type EventPlaces, type EventsDraft, readEvents } from "./methods/read_events.ts";
 import { readMethod } from "./methods/signatures.ts";
 import { UnionChecks } from "./convert/union_checks.ts";
+import type { ServiceEvents } from "../events/mod.ts";
+import type { Schema } from "../types/mod.ts";
+import type { Problem } from "./problems.ts";
+import type { BunTsconfigOptions } from "./program/bun_tsconfig_options.ts";
+
+/** The schema and metadata read from a service file. */
+export interface ReadResult {
+  /** The service's schema. It has no methods if the file exports nothing callable. */
+  schema: Schema;
+  /**
+   * The absolute paths of the user's files that were read: the entry file, its imports, the declarations that `cell
+   * expand` generated for them, and tsconfig.json.
+   */
+  files: string[];
+  remoteImports: RemoteImports;
+  /** Whether the default export is a class, of which the service is an instance. */
+  defaultClass: boolean;
+  /** Set if the file has no methods but runs code when it is loaded. */
+  isProgram?: true;
+  /** Whether one of the user's files may have a tag `@expand`. */
+  mayHaveTags?: true;
+  /** Where the runtime finds the function of each method. */
+  origins: { [method: string]: MethodOrigin };
+  /** The events that the service handles and publishes; undefined if there are none. */
+  events?: ServiceEvents;
+  /** Where `events` are declared. */
+  eventPlaces?: EventPlaces;
+  /** Warnings, such as for declarations that nothing enforces; undefined if there are none. */
+  warnings?: Problem[];
+  /** The tsconfig.json options that the runtime and the bundler need; undefined if there are none. */
+  runtimeOptions?: BunTsconfigOptions;
+}
 
 /** The result of reading a program. It holds no reference to the checker, which takes most of the memory. */
 export interface ProgramReading {
@@ -52,6 +86,7 @@ export function readProgram(
     enclosing: new Set(),
     unionChecks: new UnionChecks(),
     problems: new ProblemList(),
+    convertType,
     isPageOnly: (type) => library.isPageOnly(type),
     ...(marks === undefined ? {} : { marks }),
   };

@@ -1,20 +1,15 @@
 import { resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { UntrustedPackageFilter } from "../../host/file_trust/mod.ts";
-import type { ServiceEvents } from "../events/mod.ts";
 import { finishSchema, parseSchema } from "../document/mod.ts";
-import type { Schema } from "../types/mod.ts";
-import { type ProgramReading, readProgram } from "./read_program.ts";
+import { type ProgramReading, readProgram, type ReadResult } from "./read_program.ts";
 import { loadCompiler } from "./program/load_compiler.ts";
-import type { MethodOrigin } from "./methods/find_methods.ts";
 import { type Evidence, RecordingFileSystem } from "./program/recording_file_system.ts";
-import type { RemoteImports } from "./methods/remote_service_imports.ts";
 import type { Draft } from "./constraint_recovery/name_constrained_versions.ts";
 import { loadLibrary } from "./declarations/standard_library.ts";
 import { type Problem, SchemaErrors } from "./problems.ts";
 import { createProgram, type ProgramParts, type SourceProgram } from "./program/create_program.ts";
-import { type EventPlaces, finishEvents } from "./methods/read_events.ts";
-import type { BunTsconfigOptions } from "./program/bun_tsconfig_options.ts";
+import { finishEvents } from "./methods/read_events.ts";
 import { withRecovered } from "./constraint_recovery/merge_constraints.ts";
 import { withReducedJit } from "./program/reduced_jit.ts";
 import { loadRuntimeTypes } from "./declarations/bun_and_node_declarations.ts";
@@ -32,34 +27,6 @@ export interface ReadOptions {
   remoteDeclarations: (service: string) => string | undefined;
   /** Texts that override files on disk, by absolute path. The files need not exist. @default none */
   texts?: ReadonlyMap<string, string>;
-}
-
-/** The schema and metadata read from a service file. */
-export interface ReadResult {
-  /** The service's schema. It has no methods if the file exports nothing callable. */
-  schema: Schema;
-  /**
-   * The absolute paths of the user's files that were read: the entry file, its imports, the declarations that `cell
-   * expand` generated for them, and tsconfig.json.
-   */
-  files: string[];
-  remoteImports: RemoteImports;
-  /** Whether the default export is a class, of which the service is an instance. */
-  defaultClass: boolean;
-  /** Set if the file has no methods but runs code when it is loaded. */
-  isProgram?: true;
-  /** Whether one of the user's files may have a tag `@expand`. */
-  mayHaveTags?: true;
-  /** Where the runtime finds the function of each method. */
-  origins: { [method: string]: MethodOrigin };
-  /** The events that the service handles and publishes; undefined if there are none. */
-  events?: ServiceEvents;
-  /** Where `events` are declared. */
-  eventPlaces?: EventPlaces;
-  /** Warnings, such as for declarations that nothing enforces; undefined if there are none. */
-  warnings?: Problem[];
-  /** The tsconfig.json options that the runtime and the bundler need; undefined if there are none. */
-  runtimeOptions?: BunTsconfigOptions;
 }
 
 /** The state that several `read` calls in one process may share. */

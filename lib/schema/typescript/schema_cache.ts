@@ -4,7 +4,8 @@ import { MIB, orElse } from "../../base/mod.ts";
 import { readerVersion } from "./declarations/embed_declarations.ts" with { type: "macro" };
 import { configFileOf } from "./program/find_tsconfig.ts";
 import { expansionFileOf } from "./program/macro_declaration_path.ts";
-import type { Reading, ReadResult } from "./read_service_schema.ts";
+import type { Reading } from "./read_service_schema.ts";
+import type { ReadResult } from "./read_program.ts";
 import { readSourceText } from "./program/source_text.ts";
 
 /** The maximum number of cache entries. The oldest are evicted. */

@@ -1,4 +1,5 @@
-import { type Alternative, Row } from "./decision_automaton.ts";
+import { Row } from "./decision_automaton.ts";
+import type { Alternative } from "./other_member_properties.ts";
 import { type Definitions, resolve, type Type, unionMembers } from "../types/mod.ts";
 
 /** The values that a type allows at one property or index: a bit mask of `Row` categories, plus individual literals. */

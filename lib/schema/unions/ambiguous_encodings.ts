@@ -1,5 +1,5 @@
 import { type Admission, admissionAt, admissionOf, areDisjoint, asWritten, NOTHING_THERE } from "./allowed_values.ts";
-import type { Alternative } from "./decision_automaton.ts";
+import type { Alternative } from "./other_member_properties.ts";
 import {
   admits,
   type Definitions,

@@ -1,6 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { type Admission, admissionAt, areDisjoint, areEqual, asWritten, NOTHING_THERE } from "./allowed_values.ts";
-import { type Alternative, Decision, type Test } from "./decision_automaton.ts";
+import { Decision, type Test } from "./decision_automaton.ts";
+import type { Alternative } from "./other_member_properties.ts";
 import { AmbiguousEncodings, placesOf } from "./ambiguous_encodings.ts";
 import { testAt } from "./discriminating_property_table.ts";
 import { type Definitions, partsOf, resolve, type Type, typeText, unionSize } from "../types/mod.ts";

@@ -1,5 +1,4 @@
-import { DeclaredProperties, type OtherMemberProperties } from "./other_member_properties.ts";
-import type { ResolvedType } from "../types/mod.ts";
+import { type Alternative, DeclaredProperties, type OtherMemberProperties } from "./other_member_properties.ts";
 
 /**
  * The category of the value at one property or index, used as a row of a test's tables. Each literal that a member
@@ -19,12 +18,6 @@ export const Row = {
   map: 10,
   literals: 11,
 } as const;
-
-/**
- * A union member that is encoded as an array or a map, so that its first byte may not distinguish it from other
- * members.
- */
-export type Alternative = Extract<ResolvedType, { kind: "array" | "set" | "tuple" | "map" | "object" }>;
 
 /** The lookup tables that narrow down a value's union member by one of its properties or elements. */
 export interface Test {

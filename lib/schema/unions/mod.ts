@@ -12,13 +12,6 @@
  * declares them all (`other_member_properties.ts`).
  */
 export { admissionAt, areDisjoint, NOTHING_THERE } from "./allowed_values.ts";
-export {
-  type Alternative,
-  type Choice,
-  type Decision,
-  type Finding,
-  Row,
-  rowOfPart,
-  type Test,
-} from "./decision_automaton.ts";
+export { type Choice, type Decision, type Finding, Row, rowOfPart, type Test } from "./decision_automaton.ts";
+export { type Alternative } from "./other_member_properties.ts";
 export { nilMeaning, type ScalarCategory, type UnionPlan, unionPlan } from "./union_plan.ts";

@@ -1,6 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { decide } from "./build_decision.ts";
-import type { Alternative, Decision } from "./decision_automaton.ts";
+import type { Decision } from "./decision_automaton.ts";
+import type { Alternative } from "./other_member_properties.ts";
 import {
   admits,
   type Definitions,

@@ -3,7 +3,7 @@ import { compileCheck } from "../../codec/mod.ts";
 import type { ResolvedType, TextChecks, Type } from "../../types/mod.ts";
 import type { Constraint } from "../constraints/constraint_list.ts";
 import type { ReadContext } from "../read_context.ts";
-import { isContainer } from "../convert/objects.ts";
+import { isContainer } from "../convert/builtin_types.ts";
 import { unionParts, type Written } from "../convert/source_type_nodes.ts";
 
 /*

@@ -2,9 +2,10 @@ import type ts from "typescript";
 import { symbolOf } from "../convert/source_type_nodes.ts";
 import type { TextChecks, Type } from "../../types/mod.ts";
 import { constrained, isConstraint } from "../constraints/apply_constraints.ts";
-import type { Place, ReadContext } from "../read_context.ts";
+import type { ReadContext } from "../read_context.ts";
+import type { Place } from "../place.ts";
 import { CONSTRAINT_TAGS, type Doc, docOf } from "../constraints/jsdoc.ts";
-import { isContainer } from "../convert/objects.ts";
+import { isContainer } from "../convert/builtin_types.ts";
 import { isVirtual, serviceOfRemoteFile } from "../program/virtual_files.ts";
 
 /*

@@ -12,7 +12,7 @@ import {
 import { BadConstraint } from "../constraints/constraint_values.ts";
 import { withCheck } from "../constraints/unfingerprinted_constraints.ts";
 import { NAMELESS } from "./mark_constrained_types.ts";
-import { UNREADABLE } from "../convert/convert_type.ts";
+import { UNREADABLE } from "../problem_list.ts";
 import { UnionCache } from "./union_cache.ts";
 import { type Draft, nameTypeVersions, type Version } from "./name_constrained_versions.ts";
 

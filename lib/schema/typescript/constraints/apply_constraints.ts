@@ -1,7 +1,8 @@
 import { type Definition, formatOf, FORMATS, resolve, type Type, typeText } from "../../types/mod.ts";
 import { BadConstraint } from "./constraint_values.ts";
-import { isOwnFile, type Place, type ReadContext } from "../read_context.ts";
-import { UNREADABLE } from "../convert/convert_type.ts";
+import { isOwnFile, type ReadContext } from "../read_context.ts";
+import type { Place } from "../place.ts";
+import { UNREADABLE } from "../problem_list.ts";
 import { narrowed } from "./fingerprinted_constraints.ts";
 import { possible, withCheck } from "./unfingerprinted_constraints.ts";
 import { type ConstraintTag, type Doc, type DocTag, isCounted } from "./jsdoc.ts";

@@ -1,7 +1,8 @@
 import type ts from "typescript";
 import { INTEGER_RANGES } from "../../document/mod.ts";
 import { formatOf } from "../../types/mod.ts";
-import type { Place, ReadContext } from "../read_context.ts";
+import type { ReadContext } from "../read_context.ts";
+import type { Place } from "../place.ts";
 import type { Doc } from "./jsdoc.ts";
 import { constraintNamed } from "./tag_name_suggestions.ts";
 

@@ -1,6 +1,7 @@
 import type ts from "typescript";
 import { didYouMean } from "../../../base/mod.ts";
-import { isOwnFile, type Place, type ReadContext } from "../read_context.ts";
+import { isOwnFile, type ReadContext } from "../read_context.ts";
+import type { Place } from "../place.ts";
 import { symbolOf, type Written } from "./source_type_nodes.ts";
 
 const ANYTHING = "write the type, or unknown for any value";

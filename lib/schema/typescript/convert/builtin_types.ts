@@ -1,7 +1,7 @@
 import type ts from "typescript";
 import type { Type } from "../../types/mod.ts";
-import { inside, type Place, type ReadContext } from "../read_context.ts";
-import { convertType } from "./convert_type.ts";
+import { isFromLibrary, type ReadContext } from "../read_context.ts";
+import { inside, type Place } from "../place.ts";
 import { argument, type Written } from "./source_type_nodes.ts";
 
 /** Converts a serializable standard library type, such as Date or Map; returns undefined for any other. */
@@ -14,7 +14,7 @@ export function convertBuiltin(
 ): Type | undefined {
   const parameters = context.checker.getTypeArguments(type as ts.TypeReference);
   const part = (index: number, step: string): Type =>
-    convertType(context, parameters[index]!, inside(place, step), argument(context, written, index));
+    context.convertType(context, parameters[index]!, inside(place, step), argument(context, written, index));
   switch (name) {
     case "Date":
       return { kind: "date" };
@@ -94,7 +94,7 @@ const INSTEAD: { [name: string]: string } = {
 /**
  * Whether a standard library type is refused although it is all data. Errors are, because a stack trace must not leak.
  */
-export function isRefused(name: string): boolean {
+function isRefused(name: string): boolean {
   return Object.hasOwn(INSTEAD, name) || /Error$/.test(name);
 }
 
@@ -106,4 +106,27 @@ export function hintFor(name: string): string {
   if (/^Big(Int|Uint)64Array$/.test(name)) return "write bigint[], or Uint8Array for its bytes";
   if (/Error$/.test(name)) return INSTEAD["Error"]!;
   return Object.hasOwn(INSTEAD, name) ? INSTEAD[name]! : "write an interface with the data that is needed of it";
+}
+
+/**
+ * Whether a type is an array, a tuple or a library type with behaviour. These are not sent as objects with properties.
+ */
+export function isContainer(context: ReadContext, type: ts.Type): boolean {
+  const { checker } = context;
+  if (checker.isArrayType(type) || checker.isTupleType(type)) return true;
+  return isLibraryType(type) && hasBehaviour(context, type);
+}
+
+/** Whether a type is declared by TypeScript's library, the SDK, Bun or Node. */
+export function isLibraryType(type: ts.Type): boolean {
+  const symbol = type.getSymbol();
+  return symbol !== undefined && isFromLibrary(symbol);
+}
+
+/** Whether a type of the library is more than data: its methods would be lost. */
+export function hasBehaviour(context: ReadContext, type: ts.Type): boolean {
+  const { SymbolFlags } = context.compiler;
+  return isRefused(type.symbol.name) || type.getCallSignatures().length > 0 ||
+    type.getConstructSignatures().length > 0 ||
+    context.checker.getPropertiesOfType(type).some((property) => property.flags & SymbolFlags.Method);
 }

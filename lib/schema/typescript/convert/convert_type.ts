@@ -3,20 +3,20 @@ import { BIGINT_RANGES } from "../../document/mod.ts";
 import { resolve, type Type, TYPE_DEPTH_MAX } from "../../types/mod.ts";
 import { isForeign, meansUnknown, reportAny } from "./any_type.ts";
 import { constrained } from "../constraints/apply_constraints.ts";
-import { inside, isFromLibrary, ownNode, type Place, type ReadContext } from "../read_context.ts";
+import { isFromLibrary, ownNode, type ReadContext } from "../read_context.ts";
+import { inside, type Place } from "../place.ts";
 import { convertIntersection } from "./intersections.ts";
 import { docField, docOf } from "../constraints/jsdoc.ts";
 import { NAMELESS, unmarked, withMarks } from "../constraint_recovery/mark_constrained_types.ts";
-import { ANY_OBJECT, convertObject, isContainer } from "./objects.ts";
+import { ANY_OBJECT, convertObject } from "./objects.ts";
+import { isContainer } from "./builtin_types.ts";
 import { convertNameless } from "./recursive_types.ts";
 import { docOfTypeTags } from "../constraints/typia_tags.ts";
 import { instantiationName } from "./generic_type_names.ts";
 import { convertTemplates } from "./template_literals.ts";
 import { convertUnion } from "./unions.ts";
 import { confirmed, namedAlias, type Written } from "./source_type_nodes.ts";
-
-/** The placeholder for a type that could not be read, so that reading continues and finds the other problems. */
-export const UNREADABLE: Type = { kind: "unknown" };
+import { UNREADABLE } from "../problem_list.ts";
 
 /** Converts a TypeScript type to a schema type. Types that cannot be serialized are reported as problems. */
 export function convertType(context: ReadContext, type: ts.Type, place: Place, written?: Written): Type {

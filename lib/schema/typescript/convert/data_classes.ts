@@ -1,7 +1,6 @@
 import type ts from "typescript";
-import { hintFor } from "./builtin_types.ts";
+import { hintFor, isContainer } from "./builtin_types.ts";
 import { isFromLibrary, nameNode, ownNode, type ReadContext } from "../read_context.ts";
-import { isContainer } from "./objects.ts";
 
 /** Why something cannot be sent, and what to write instead. */
 export interface Refusal {

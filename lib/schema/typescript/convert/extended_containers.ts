@@ -1,9 +1,9 @@
 import type ts from "typescript";
 import type { Type } from "../../types/mod.ts";
-import { inside, isFromLibrary, type Place, type ReadContext } from "../read_context.ts";
-import { convertType } from "./convert_type.ts";
+import { isFromLibrary, type ReadContext } from "../read_context.ts";
+import { inside, type Place } from "../place.ts";
 import { isBrandName } from "./branded_types.ts";
-import { isContainer } from "./objects.ts";
+import { isContainer } from "./builtin_types.ts";
 import type { Written } from "./source_type_nodes.ts";
 
 /**
@@ -21,9 +21,9 @@ export function convertExtended(context: ReadContext, type: ts.ObjectType, place
   const items = checker.isArrayType(base.type)
     ? checker.getIndexTypeOfType(type, compiler.IndexKind.Number)
     : undefined;
-  if (items === undefined) return convertType(context, base.type, inside(place, ""), base.written);
+  if (items === undefined) return context.convertType(context, base.type, inside(place, ""), base.written);
   const written = (base.written as ts.ExpressionWithTypeArguments).typeArguments?.[0];
-  return { kind: "array", items: convertType(context, items, inside(place, "[]"), written) };
+  return { kind: "array", items: context.convertType(context, items, inside(place, "[]"), written) };
 }
 
 /** Returns the container type, such as an array, that an interface extends directly or through other interfaces. */

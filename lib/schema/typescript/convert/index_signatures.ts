@@ -1,8 +1,9 @@
 import type ts from "typescript";
 import type { TextChecks, Type } from "../../types/mod.ts";
 import { meansUnknown } from "./any_type.ts";
-import { inside, ownNode, type Place, type ReadContext } from "../read_context.ts";
-import { convertType, UNREADABLE } from "./convert_type.ts";
+import { ownNode, type ReadContext } from "../read_context.ts";
+import { inside, type Place } from "../place.ts";
+import { UNREADABLE } from "../problem_list.ts";
 import { checksOfKey } from "../constraint_recovery/mark_constrained_types.ts";
 import { patternOfText } from "./template_literals.ts";
 import { annotationOf, type Written } from "./source_type_nodes.ts";
@@ -49,7 +50,7 @@ export function indexOf(context: ReadContext, type: ts.Type, place: Place, recor
   const isAny = (first.type.flags & TypeFlags.Any) !== 0;
   const index: Type = isAny && meansUnknown(context, written, true)
     ? { kind: "unknown" }
-    : convertType(context, first.type, inside(place, "[string]"), written);
+    : context.convertType(context, first.type, inside(place, "[string]"), written);
   // Apply a key type's constraints only if it is the only index signature. Otherwise a key may belong to another one.
   const marked = others.length === 0 ? checksOfKey(context, first.keyType, place) : {};
   const names = text !== undefined ? marked : withPattern(marked, `^(?:${patterns.join("|")})$`);

@@ -1,9 +1,11 @@
 import type ts from "typescript";
 import type { BigintFormat, IntegerFormat, Type } from "../../types/mod.ts";
 import { isBrand } from "./branded_types.ts";
-import { inside, type Place, type ReadContext } from "../read_context.ts";
-import { convertType, UNREADABLE } from "./convert_type.ts";
-import { convertProperties, isContainer } from "./objects.ts";
+import type { ReadContext } from "../read_context.ts";
+import { inside, type Place } from "../place.ts";
+import { UNREADABLE } from "../problem_list.ts";
+import { convertProperties } from "./objects.ts";
+import { isContainer } from "./builtin_types.ts";
 import type { Written } from "./source_type_nodes.ts";
 
 /** The property by which sdk/cell.d.ts tells its number types from a plain `number`. */
@@ -24,7 +26,7 @@ export function convertIntersection(
   const primitives = TypeFlags.StringLike | TypeFlags.NumberLike | TypeFlags.BigIntLike | TypeFlags.BooleanLike;
   const primitive = type.types.find((part) => part.flags & primitives);
   if (primitive !== undefined) {
-    return flavoured(context, type) ?? convertType(context, primitive, place);
+    return flavoured(context, type) ?? context.convertType(context, primitive, place);
   }
   const containers = type.types.filter((part) => isContainer(context, part));
   if (containers.length === 0) return convertProperties(context, type, place);
@@ -42,11 +44,11 @@ export function convertIntersection(
   // `string[] & unknown[]` is string[].
   const narrowest = containers.find((part) => containers.every((other) => checker.isTypeAssignableTo(part, other)));
   if (narrowest !== undefined) {
-    return convertType(context, narrowest, place, containers.length === 1 ? written : undefined);
+    return context.convertType(context, narrowest, place, containers.length === 1 ? written : undefined);
   }
   const items = checker.getIndexTypeOfType(type, compiler.IndexKind.Number);
   if (items !== undefined && containers.every((part) => checker.isArrayType(part))) {
-    return { kind: "array", items: convertType(context, items, inside(place, "[]")) };
+    return { kind: "array", items: context.convertType(context, items, inside(place, "[]")) };
   }
   const texts = containers.map((part) => checker.typeToString(part));
   problems.add(place, `no value is both ${texts.join(" and ")}`, "write the type of the values");

@@ -1,7 +1,6 @@
 import type ts from "typescript";
-import { isSentWhole } from "./builtin_types.ts";
+import { isContainer, isSentWhole } from "./builtin_types.ts";
 import { isFromLibrary, type ReadContext } from "../read_context.ts";
-import { isContainer } from "./objects.ts";
 
 /**
  * Returns the source type of a mapped type if the mapping leaves its values unchanged. `{ [Key in keyof T]?: ... }` of

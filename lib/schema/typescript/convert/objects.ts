@@ -1,12 +1,13 @@
 import type ts from "typescript";
 import type { Property, Type } from "../../types/mod.ts";
 import { brandsOf, isBrandSymbol } from "./branded_types.ts";
-import { convertBuiltin, hintFor, isRefused } from "./builtin_types.ts";
+import { convertBuiltin, hasBehaviour, hintFor, isLibraryType } from "./builtin_types.ts";
 import { isForeign } from "./any_type.ts";
 import { isBehaviourOfClass, isGetter, isPlainGetter, isWrittenAsText, refusalOfClass } from "./data_classes.ts";
 import { constrained } from "../constraints/apply_constraints.ts";
-import { inside, isFromLibrary, nameNode, ownNode, type Place, type ReadContext } from "../read_context.ts";
-import { convertType, UNREADABLE } from "./convert_type.ts";
+import { isFromLibrary, nameNode, ownNode, type ReadContext } from "../read_context.ts";
+import { inside, type Place } from "../place.ts";
+import { UNREADABLE } from "../problem_list.ts";
 import { convertExtended } from "./extended_containers.ts";
 import { indexOf } from "./index_signatures.ts";
 import { docField, docOf } from "../constraints/jsdoc.ts";
@@ -21,10 +22,13 @@ import { annotationOf, argument, type Written } from "./source_type_nodes.ts";
 export function convertObject(context: ReadContext, type: ts.ObjectType, place: Place, written: Written): Type {
   const { checker, problems } = context;
   const value = mappedValue(context, type);
-  if (value !== undefined) return convertType(context, value, place);
+  if (value !== undefined) return context.convertType(context, value, place);
   if (checker.isArrayType(type)) {
     const item = checker.getTypeArguments(type as ts.TypeReference)[0]!;
-    return { kind: "array", items: convertType(context, item, inside(place, "[]"), argument(context, written, 0)) };
+    return {
+      kind: "array",
+      items: context.convertType(context, item, inside(place, "[]"), argument(context, written, 0)),
+    };
   }
   if (checker.isTupleType(type)) return convertTuple(context, type as ts.TupleTypeReference, place, written);
   const symbol = type.getSymbol();
@@ -38,28 +42,6 @@ export function convertObject(context: ReadContext, type: ts.ObjectType, place: 
     }
   }
   return convertExtended(context, type, place) ?? convertProperties(context, type, place, written);
-}
-
-function isLibraryType(type: ts.Type): boolean {
-  const symbol = type.getSymbol();
-  return symbol !== undefined && isFromLibrary(symbol);
-}
-
-/** Whether a type of the library is more than data: its methods would be lost. */
-function hasBehaviour(context: ReadContext, type: ts.Type): boolean {
-  const { SymbolFlags } = context.compiler;
-  return isRefused(type.symbol.name) || type.getCallSignatures().length > 0 ||
-    type.getConstructSignatures().length > 0 ||
-    context.checker.getPropertiesOfType(type).some((property) => property.flags & SymbolFlags.Method);
-}
-
-/**
- * Whether a type is an array, a tuple or a library type with behaviour. These are not sent as objects with properties.
- */
-export function isContainer(context: ReadContext, type: ts.Type): boolean {
-  const { checker } = context;
-  if (checker.isArrayType(type) || checker.isTupleType(type)) return true;
-  return isLibraryType(type) && hasBehaviour(context, type);
 }
 
 /** Converts an object type, or an intersection of several, to an object with properties. */

@@ -1,6 +1,7 @@
 import type ts from "typescript";
 import type { Type } from "../../types/mod.ts";
-import type { Place, ReadContext } from "../read_context.ts";
+import type { ReadContext } from "../read_context.ts";
+import type { Place } from "../place.ts";
 import { instantiationName } from "./generic_type_names.ts";
 
 /**

@@ -1,7 +1,8 @@
 import type ts from "typescript";
 import type { Type } from "../../types/mod.ts";
-import { UNREADABLE } from "./convert_type.ts";
-import type { Place, ReadContext } from "../read_context.ts";
+import { UNREADABLE } from "../problem_list.ts";
+import type { ReadContext } from "../read_context.ts";
+import type { Place } from "../place.ts";
 
 /** Converts a template literal type such as `user-${number}`, or a union of them, to a string with a pattern. */
 export function convertTemplates(context: ReadContext, types: readonly ts.Type[], place: Place): Type {

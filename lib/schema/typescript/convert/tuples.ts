@@ -1,7 +1,8 @@
 import type ts from "typescript";
 import type { TupleElement, Type } from "../../types/mod.ts";
-import { inside, type Place, type ReadContext } from "../read_context.ts";
-import { convertType, UNREADABLE } from "./convert_type.ts";
+import type { ReadContext } from "../read_context.ts";
+import { inside, type Place } from "../place.ts";
+import { UNREADABLE } from "../problem_list.ts";
 import { convertOptional } from "./unions.ts";
 import { tupleElements, type Written } from "./source_type_nodes.ts";
 
@@ -20,10 +21,10 @@ export function convertTuple(context: ReadContext, type: ts.TupleTypeReference, 
       return UNREADABLE;
     }
     const at = inside(place, `[${index}]`);
-    if (flags & ElementFlags.Rest) rest = convertType(context, element, inside(place, "[]"), nodes[index]);
+    if (flags & ElementFlags.Rest) rest = context.convertType(context, element, inside(place, "[]"), nodes[index]);
     else if (flags & ElementFlags.Optional) {
       items.push({ type: convertOptional(context, element, at, nodes[index]).type, optional: true });
-    } else items.push({ type: convertType(context, element, at, nodes[index]) });
+    } else items.push({ type: context.convertType(context, element, at, nodes[index]) });
   }
   return { kind: "tuple", items, ...(rest === undefined ? {} : { rest }) };
 }

@@ -1,8 +1,8 @@
 import { CellError } from "../../../base/mod.ts";
 import { type Definitions, resolve, type Type, typeText, unionMembers } from "../../types/mod.ts";
 import { unionPlan } from "../../unions/mod.ts";
-import type { Place, ProblemList } from "../read_context.ts";
-import { UNREADABLE } from "./convert_type.ts";
+import { type ProblemList, UNREADABLE } from "../problem_list.ts";
+import type { Place } from "../place.ts";
 
 const ADVICE_FOR_FOREIGN =
   "it is a package's union: write a type of your own for what is needed of it, or take unknown";

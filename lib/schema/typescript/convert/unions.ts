@@ -2,8 +2,8 @@ import type ts from "typescript";
 import type { Type } from "../../types/mod.ts";
 import { separateParts } from "../constraint_recovery/absorbed_union_members.ts";
 import { isForeign } from "./any_type.ts";
-import { inside, type Place, type ReadContext } from "../read_context.ts";
-import { convertType } from "./convert_type.ts";
+import type { ReadContext } from "../read_context.ts";
+import { inside, type Place } from "../place.ts";
 import { convertTemplates } from "./template_literals.ts";
 import { unionParts, type Written } from "./source_type_nodes.ts";
 
@@ -19,7 +19,7 @@ export function convertUnion(context: ReadContext, types: readonly ts.Type[], pl
   const members: Type[] = [];
   const take = (type: ts.Type, parts: readonly ts.Type[], node?: ts.TypeNode): void => {
     for (const part of parts) left.delete(part);
-    const member = convertType(context, type, at, node);
+    const member = context.convertType(context, type, at, node);
     members.push(...(member.kind === "union" ? member.members : [member]));
   };
   const isTemplate = (type: ts.Type): boolean => (type.flags & TypeFlags.TemplateLiteral) !== 0;
@@ -83,7 +83,7 @@ export function convertOptional(
   const isNothing = (part: ts.Type): boolean => (part.flags & TypeFlags.VoidLike) !== 0;
   const present = partsOf(type).filter((part) => !isNothing(part));
   if (present.length === partsOf(type).length) {
-    return { type: convertType(context, type, place, written), optional: false };
+    return { type: context.convertType(context, type, place, written), optional: false };
   }
   if (present.length === 0) return { type: { kind: "undefined" }, optional: true };
   // If an alias covers all members except undefined, as in `name?: Alias` or `Alias | undefined`, convert the alias
@@ -93,13 +93,13 @@ export function convertOptional(
     const whole = context.checker.getTypeFromTypeNode(node);
     const parts = partsOf(whole);
     if (parts.length === present.length && parts.every((part) => present.includes(part))) {
-      return { type: convertType(context, whole, place, node), optional: true };
+      return { type: context.convertType(context, whole, place, node), optional: true };
     }
   }
   const whole = wholeEnum(context, present[0]!, new Set(present));
   if (whole !== undefined && partsOf(whole).length === present.length) {
-    return { type: convertType(context, whole, place), optional: true };
+    return { type: context.convertType(context, whole, place), optional: true };
   }
-  if (present.length === 1) return { type: convertType(context, present[0]!, place), optional: true };
+  if (present.length === 1) return { type: context.convertType(context, present[0]!, place), optional: true };
   return { type: convertUnion(context, present, place, written), optional: true };
 }

@@ -1,6 +1,7 @@
 import type ts from "typescript";
-import { isFromLibrary, nameNode, ownNode, type Place, type ReadContext } from "../read_context.ts";
-import type { MethodSource } from "./find_methods.ts";
+import { isFromLibrary, nameNode, ownNode, type ReadContext } from "../read_context.ts";
+import type { Place } from "../place.ts";
+import type { MethodSource } from "./method_source.ts";
 import { isCallableObject } from "./excluded_exports.ts";
 import { isPublisher } from "./sdk_calls.ts";
 

@@ -1,28 +1,12 @@
 import type ts from "typescript";
 import { adviceFor } from "../convert/any_type.ts";
-import { nameNode, ownNode, type Place, type ReadContext } from "../read_context.ts";
+import { nameNode, ownNode, type ReadContext } from "../read_context.ts";
+import type { Place } from "../place.ts";
 import { membersOfDefaultClass } from "./default_class.ts";
 import { addMethod } from "./method_names.ts";
 import { isCallableObject, isInternal } from "./excluded_exports.ts";
 import { isPublisher } from "./sdk_calls.ts";
-
-/** Where the runtime finds a method's function. */
-export interface MethodOrigin {
-  /** The name under which the module exports the function, or the class. */
-  export: string;
-  /** The name of the function in an instance of the default-exported class. */
-  member?: string;
-}
-
-/** An exported function or class member that becomes a service method. */
-export interface MethodSource {
-  name: string;
-  origin: MethodOrigin;
-  type: ts.Type;
-  /** The declaration that carries the documentation. */
-  declaration: ts.Node | undefined;
-  place: Place;
-}
+import type { MethodSource } from "./method_source.ts";
 
 /** The methods and the default class that a service file exports. */
 export interface ServiceSource {

@@ -1,7 +1,7 @@
 import type ts from "typescript";
 import { METHOD_NAME } from "../../types/mod.ts";
 import type { ReadContext } from "../read_context.ts";
-import type { MethodSource } from "./find_methods.ts";
+import type { MethodSource } from "./method_source.ts";
 
 /** Adds a method if its name is valid and free. One function under two names is two methods, unless one of the names is `default`. */
 export function addMethod(

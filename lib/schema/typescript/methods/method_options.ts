@@ -19,7 +19,7 @@ import {
   unknownFields,
 } from "./constant_values.ts";
 import { ownNode, type ReadContext } from "../read_context.ts";
-import type { MethodSource } from "./find_methods.ts";
+import type { MethodSource } from "./method_source.ts";
 import { sdkFunctionOf, sdkNameOf } from "./sdk_calls.ts";
 
 /** The options of a method that are written as constants. The runtime reads the others from the function. */

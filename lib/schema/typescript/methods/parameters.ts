@@ -1,8 +1,10 @@
 import type ts from "typescript";
 import type { Param } from "../../types/mod.ts";
 import { constrained } from "../constraints/apply_constraints.ts";
-import { inside, ownNode, type Place, type ReadContext } from "../read_context.ts";
-import { convertType, UNREADABLE } from "../convert/convert_type.ts";
+import { ownNode, type ReadContext } from "../read_context.ts";
+import { inside, type Place } from "../place.ts";
+import { convertType } from "../convert/convert_type.ts";
+import { UNREADABLE } from "../problem_list.ts";
 import { type Doc, docField, docOf, paramDoc } from "../constraints/jsdoc.ts";
 import { streamParameter } from "./streams.ts";
 import { convertOptional } from "../convert/unions.ts";

@@ -14,10 +14,11 @@ import {
 } from "../../events/mod.ts";
 import type { Definitions, Method } from "../../types/mod.ts";
 import { constantFields, constantValue } from "./constant_values.ts";
-import { ownNode, type Place, type ReadContext } from "../read_context.ts";
+import { ownNode, type ReadContext } from "../read_context.ts";
+import type { Place } from "../place.ts";
 import { convertType } from "../convert/convert_type.ts";
 import { DefinitionTable } from "../convert/definition_table.ts";
-import type { MethodSource } from "./find_methods.ts";
+import type { MethodSource } from "./method_source.ts";
 import type { Draft } from "../constraint_recovery/name_constrained_versions.ts";
 import { type ReadOptionsOfMethod, reportOption } from "./method_options.ts";
 import { locate, type Problem } from "../problems.ts";

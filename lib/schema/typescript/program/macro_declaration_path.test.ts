@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expansionFileOf } from "./macro_declaration_path.ts";
 import { loadCachedService, loadService, readService } from "../load_service_schema.ts";
-import type { ReadResult } from "../read_service_schema.ts";
+import type { ReadResult } from "../read_program.ts";
 import { folderWith, removeFolders } from "../testing/fixture.ts";
 
 afterAll(removeFolders);

@@ -9,7 +9,8 @@ import type { LibraryChunk } from "../declarations/library_chunks.ts";
 import { unpacked } from "../declarations/decompress_embedded.ts";
 import { type Problem, SchemaErrors } from "../problems.ts";
 import { LIBRARY_FILE } from "../program/virtual_files.ts";
-import { read, type ReadOptions, type ReadResult } from "../read_service_schema.ts";
+import { read, type ReadOptions } from "../read_service_schema.ts";
+import type { ReadResult } from "../read_program.ts";
 
 /** Files by path; the service is `service.ts`. */
 export type Files = { [path: string]: string };
