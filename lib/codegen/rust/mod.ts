@@ -9,10 +9,10 @@
  */
 import { type Language, type Lines, lines, type Model } from "../model/mod.ts";
 import { clientCode, serviceTables } from "./rust_client.ts";
-import { declarationOf, type RustDeclaration } from "./rust_declaration.ts";
+import { declarationOf } from "./rust_declaration.ts";
+import { type NamedShape, type RustDeclaration, RustTypes } from "./rust_types.ts";
 import { rustRuntime } from "./rust_runtime.ts";
 import { ALLOWED, ALLOWED_OF_SCHEMA, block } from "./rust_syntax.ts";
-import { type NamedShape, RustTypes } from "./rust_types.ts";
 
 export { rustMethodNames } from "./rust_client.ts";
 export { rustModels } from "./rust_models.ts";

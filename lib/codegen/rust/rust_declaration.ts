@@ -1,7 +1,6 @@
 import {
   type ConstantShape,
   type EnumShape,
-  type Lines,
   lines,
   type ObjectShape,
   type RecursiveShape,
@@ -9,19 +8,8 @@ import {
 } from "../model/mod.ts";
 import { RustObject } from "./rust_object.ts";
 import { block, documented, literalCode, quoted } from "./rust_syntax.ts";
-import type { NamedShape, RustTypes } from "./rust_types.ts";
+import type { NamedShape, RustDeclaration, RustTypes } from "./rust_types.ts";
 import { unionDeclaration } from "./rust_union.ts";
-
-/** The generated Rust code for one named type: its declaration and its codec. */
-export interface RustDeclaration {
-  /** The public declaration of the type. */
-  readonly type: string;
-  /** The Rust bodies of `Codec::write(w, value)` and `Codec::read(r)`. */
-  readonly write: Lines;
-  readonly read: Lines;
-  /** Further items that only the codec needs. */
-  readonly support?: Lines;
-}
 
 /** Generates the Rust declaration and codec of a named type. */
 export function declarationOf(shape: NamedShape, types: RustTypes): RustDeclaration {

@@ -2,6 +2,7 @@ import {
   type ConstantShape,
   type Declaration,
   type Declarations,
+  type Lines,
   literalName,
   pascalCase,
   Scope,
@@ -36,6 +37,17 @@ const SCALAR_TYPES: Readonly<Record<string, string>> = {
 
 /** A shape that has a name in Rust. A constant is a struct without fields. */
 export type NamedShape = Declaration | ConstantShape;
+
+/** The generated Rust code for one named type: its declaration and its codec. */
+export interface RustDeclaration {
+  /** The public declaration of the type. */
+  readonly type: string;
+  /** The Rust bodies of `Codec::write(w, value)` and `Codec::read(r)`. */
+  readonly write: Lines;
+  readonly read: Lines;
+  /** Further items that only the codec needs. */
+  readonly support?: Lines;
+}
 
 /** Assigns Rust types to a model's shapes. It records which named types are used, and only those are declared. */
 export class RustTypes {

@@ -7,10 +7,9 @@ import {
   type Shape,
   type UnionShape,
 } from "../model/mod.ts";
-import type { RustDeclaration } from "./rust_declaration.ts";
+import { isOrdered, type RustDeclaration, type RustTypes } from "./rust_types.ts";
 import { RustObject } from "./rust_object.ts";
 import { block, documented, literalCode, quoted } from "./rust_syntax.ts";
-import { isOrdered, type RustTypes } from "./rust_types.ts";
 
 /**
  * Declares a union as an enum. An anonymous object becomes a variant with fields, and a literal becomes a unit variant.

@@ -6,7 +6,8 @@ import { callRows, methodRows, ratesOf } from "./call_rows.ts";
 import { callTroubles, type InstanceWork } from "./call_troubles.ts";
 import { instanceTroubles, keptTroubles, nodeTroubles, stopTroubles } from "./find_troubles.ts";
 import { instanceRows, type Place, type PlacedInstance, placesOf } from "./instance_rows.ts";
-import type { Level, NodeRow, Overview, Rates, ServiceRow, Trouble } from "./overview_types.ts";
+import type { NodeRow, Overview, Rates, ServiceRow, Trouble } from "./overview_types.ts";
+import type { Level } from "./level.ts";
 
 /** The sources of an overview. */
 export interface OverviewSources {

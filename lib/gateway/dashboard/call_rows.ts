@@ -2,7 +2,8 @@ import { figuresOf, HistogramSum, type Work } from "../../service/inspect/mod.ts
 import type { Durations } from "../../net/wire/mod.ts";
 import type { Call } from "../poller/mod.ts";
 import { FAULT_SHARE_WARN } from "./call_troubles.ts";
-import type { CallRow, Level, MethodRow, Rates } from "./overview_types.ts";
+import type { CallRow, MethodRow, Rates } from "./overview_types.ts";
+import type { Level } from "./level.ts";
 
 /** The maximum number of methods shown per service. The busiest are chosen. */
 const METHODS_SHOWN_MAX = 20;

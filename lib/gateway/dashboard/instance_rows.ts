@@ -1,7 +1,8 @@
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import { figuresOf } from "../../service/inspect/mod.ts";
 import type { NodeFacts, NodeReport } from "../poller/mod.ts";
-import type { InstanceRow, Level, PlaceRow } from "./overview_types.ts";
+import type { InstanceRow, PlaceRow } from "./overview_types.ts";
+import type { Level } from "./level.ts";
 
 const LEVELS: { readonly [state: string]: Level } = {
   up: "ok",

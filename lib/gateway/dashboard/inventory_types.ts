@@ -1,5 +1,5 @@
 /** The types of the page's figures that change slowly. Times are epoch milliseconds. */
-import type { Level } from "./overview_types.ts";
+import type { Level } from "./level.ts";
 
 /** A state in a few words. */
 export interface Verdict {

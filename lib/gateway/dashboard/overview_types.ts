@@ -3,9 +3,7 @@
  * checked without Bun's types.
  */
 import type { Inventory } from "./inventory_types.ts";
-
-/** The health of a service, instance or node. "off" means that it does not run and need not. */
-export type Level = "ok" | "off" | "warn" | "bad";
+import type { Level } from "./level.ts";
 
 /** Rates and percentiles of the last seconds. */
 export interface Rates {

@@ -84,12 +84,8 @@ export { canOpenMemfdOf, createMemfd, receiveMemfd } from "./memory/memfd.ts";
 export { drainMicrotasks } from "./process/drain_microtasks.ts";
 export { leaveProcessor, requestShortSlices, runnableThreads, yieldProcessor } from "./process/cpu_scheduling.ts";
 export type { SharedMemoryKind } from "./ffi/platform_table.ts";
-export {
-  createSharedMemory,
-  openSharedMemory,
-  type SharedMemory,
-  type SharedMemoryHandle,
-} from "./memory/shared_memory.ts";
+export { createSharedMemory, openSharedMemory } from "./memory/shared_memory.ts";
+export type { SharedMemory, SharedMemoryHandle } from "./memory/mapped_memory.ts";
 export { execute, inheritable, releaseSignals } from "./process/execve.ts";
 export { isHungUp, isReadableWithin } from "./files/poll_descriptor.ts";
 export { jsonIfReadable, namesIfReadable, textIfReadable } from "./files/read_if_readable.ts";

@@ -1,6 +1,7 @@
 import { dirname, relative, resolve } from "node:path";
 import type { ProjectFolder } from "../proposal/mod.ts";
-import { Entry, malformed, type Origin } from "./entry.ts";
+import { Entry, type Origin } from "./entry.ts";
+import { malformed } from "./malformed.ts";
 import type { Passwords } from "./passwords.ts";
 import { readYaml } from "./read_yaml.ts";
 import type { Variables } from "./variables.ts";

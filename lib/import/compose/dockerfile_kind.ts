@@ -1,6 +1,6 @@
 import { type ProjectFolder, type ProjectKind, type Proposal, setting } from "../proposal/mod.ts";
 import { buildSettings, readDockerfile } from "./dockerfile.ts";
-import { malformed } from "./entry.ts";
+import { malformed } from "./malformed.ts";
 import { healthRequest } from "./listeners.ts";
 import { Notes } from "./notes.ts";
 import { dataSettings, isHttpPort, serverOf } from "./servers.ts";

@@ -1,5 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import type { Variables } from "./variables.ts";
+import { malformed } from "./malformed.ts";
 
 /** The origin of a value. */
 export interface Origin {
@@ -80,9 +81,4 @@ export class Entry {
   refused(why: string): CellError {
     return malformed(this.at, why);
   }
-}
-
-/** The error for a mistake at a position. `why` must not quote a value, which could be a password. */
-export function malformed(at: string, why: string): CellError {
-  return new CellError("INVALID_ARGUMENT", `${at}: ${why}`);
 }

@@ -1,6 +1,7 @@
 import type { Alias, Document, ParsedNode, Scalar, YAMLMap } from "yaml";
 import { tolerating } from "../../base/mod.ts";
-import { Entry, type EntryValue, malformed, type Origin } from "./entry.ts";
+import { Entry, type EntryValue, type Origin } from "./entry.ts";
+import { malformed } from "./malformed.ts";
 
 /** The limits of a file after its aliases are expanded. A few lines of nested aliases could otherwise fill the memory. */
 const VALUES_MAX = 20_000;

@@ -1,5 +1,5 @@
 import { MIB } from "../../base/mod.ts";
-import { malformed } from "./entry.ts";
+import { malformed } from "./malformed.ts";
 
 /** The length of all expanded texts together. Each line of a `.env` can double a value. */
 const EXPANDED_LENGTH_MAX = 4 * MIB;

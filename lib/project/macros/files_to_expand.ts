@@ -7,7 +7,7 @@ import { type FollowedImports, followImports, loadCompiler } from "../../schema/
 import { resolveSourceFile } from "../../service/mod.ts";
 import { displayPath } from "../../host/sys/mod.ts";
 import { markedRootOf } from "../../host/file_trust/mod.ts";
-import type { ExpandOptions } from "./expand.ts";
+import type { ExpandOptions } from "./expand_options.ts";
 import { type ExpandLock, readLock } from "./lock_file.ts";
 import { findTags, type TaggedType } from "./find_tags.ts";
 import { plainText } from "./text_digest.ts";

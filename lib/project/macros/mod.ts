@@ -31,6 +31,7 @@
  * A changed macro that still gives the pinned answer goes unnoticed. Turned down: pinning the hash of the source file,
  * because every edit would then need the macro's service.
  */
-export { expand, type ExpandOptions, verifyPins } from "./expand.ts";
+export { expand, verifyPins } from "./expand.ts";
+export { type ExpandOptions } from "./expand_options.ts";
 export { type ExpandReport, reportLines } from "./expand_report.ts";
 export { pinsFit } from "./lock_freshness_cache.ts";

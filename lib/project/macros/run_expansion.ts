@@ -8,7 +8,7 @@ import { displayPath } from "../../host/sys/mod.ts";
 import { realPath } from "../../host/file_trust/mod.ts";
 import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
 import { type AnswerSource, type AppliedTag, applyTags } from "./apply_tags.ts";
-import type { ExpandOptions } from "./expand.ts";
+import type { ExpandOptions } from "./expand_options.ts";
 import type { ExpandReport } from "./expand_report.ts";
 import { type ExpandScope, fileSetOf, readScope, taggedFilesIn } from "./files_to_expand.ts";
 import { LOCK_FILE, plainText } from "./text_digest.ts";

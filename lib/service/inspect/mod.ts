@@ -15,7 +15,7 @@
  * (`counter_increase.ts`), and increases add up over time, processes and machines. Percentiles come from the summed
  * histogram buckets.
  */
-export { mergeProcesses, type ProcessState, type ServiceProcess } from "./service_processes.ts";
+export * from "./service_processes.ts";
 export { compressReport, decompressReport } from "./compressed_report.ts";
 export { instanceSandboxes } from "./instance_sandboxes.ts";
 export { HistogramSum } from "./histogram_sum.ts";
@@ -23,13 +23,5 @@ export { withMeasuredRates } from "./measured_rates.ts";
 export { readSpans } from "./process_spans.ts";
 export { readProcesses } from "./process_readings.ts";
 export { type Increase, Increases } from "./counter_increase.ts";
-export {
-  figuresOf,
-  RECENT_MS_MAX,
-  RecentActivity,
-  type RecentProcess,
-  withRecentFigures,
-  type Work,
-} from "./recent_activity.ts";
+export { figuresOf, RECENT_MS_MAX, RecentActivity, type Work } from "./recent_activity.ts";
 export { type Snapshot, takeSnapshot } from "./process_snapshot.ts";
-export { usageOf } from "./service_processes.ts";

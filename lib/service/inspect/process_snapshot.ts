@@ -2,8 +2,7 @@ import type { InstanceStatus, NodeStatus } from "../agent_api/mod.ts";
 import { connectToAgent } from "../agent_client/mod.ts";
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import { listInstances } from "../discovery/mod.ts";
-import type { RecentProcess } from "./recent_activity.ts";
-import { mergeProcesses } from "./service_processes.ts";
+import { mergeProcesses, type RecentProcess } from "./service_processes.ts";
 
 /** The timeout for the agent. After it the agent is shown as silent, and the processes are still listed. */
 const AGENT_ANSWER_MS_MAX = 2 * SECOND;

@@ -2,7 +2,6 @@ import type { ProcessReading } from "../agent_api/mod.ts";
 import { SECOND } from "../../base/mod.ts";
 import { HistogramSum } from "./histogram_sum.ts";
 import { type Increase, Increases } from "./counter_increase.ts";
-import type { ServiceProcess } from "./service_processes.ts";
 
 /** The window over which `cell top` and the dashboard average. One second would flicker at low call rates. */
 export const RECENT_MS = 5 * SECOND;
@@ -94,25 +93,4 @@ export function figuresOf(work: readonly Work[]): Figures {
     for (const outcome of outcomes) if (!outcome.hasStreams) durations.add(outcome.durations);
   }
   return { ...rates, p50Micros: durations.percentileMicros(0.5), p99Micros: durations.percentileMicros(0.99) };
-}
-
-/** A process with the figures of the last seconds. */
-export interface RecentProcess extends ServiceProcess {
-  /** The error rate; absent until the process was read twice. */
-  errorsPerSecond?: number;
-}
-
-/**
- * Replaces each process's rates with recent ones. A process without work is unchanged, and one without a histogram
- * keeps its percentiles.
- */
-export function withRecentFigures(processes: readonly ServiceProcess[], work: readonly Work[]): RecentProcess[] {
-  const byInstance = Map.groupBy(work, ({ instance }) => instance);
-  return processes.map((process) => {
-    const own = byInstance.get(process.instance);
-    if (own === undefined || process.pid === null) return process;
-    const { p50Micros, p99Micros, ...rates } = figuresOf(own);
-    const lacksBuckets = own.some(({ calls, outcomes }) => calls > 0 && outcomes.length === 0);
-    return { ...process, ...rates, ...(!lacksBuckets && { p50Micros, p99Micros }) };
-  });
 }

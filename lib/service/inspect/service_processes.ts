@@ -5,7 +5,7 @@ import { type MethodStats, serverLatencySummary, type ServerStats } from "../../
 import type { Instance } from "../discovery/mod.ts";
 import { programReportIn } from "../proxy_protocol/mod.ts";
 import { descendantUsage, privateMemoryBytesOf, processEntry } from "../../host/sys/mod.ts";
-import { RECENT_MS } from "./recent_activity.ts";
+import { figuresOf, RECENT_MS, type Work } from "./recent_activity.ts";
 
 /** The state of a process. "silent" means that it is unsupervised and does not answer. */
 export type ProcessState = InstanceState | "silent";
@@ -82,6 +82,27 @@ export function mergeProcesses(
   const known = new Map(statuses.map((status) => [status.instance, status]));
   const names = new Set([...live.keys(), ...known.keys()]);
   return [...names].map((name) => describe(live.get(name), known.get(name), usage)).sort(compareInstances);
+}
+
+/** A process with the figures of the last seconds. */
+export interface RecentProcess extends ServiceProcess {
+  /** The error rate; absent until the process was read twice. */
+  errorsPerSecond?: number;
+}
+
+/**
+ * Replaces each process's rates with recent ones. A process without work is unchanged, and one without a histogram
+ * keeps its percentiles.
+ */
+export function withRecentFigures(processes: readonly ServiceProcess[], work: readonly Work[]): RecentProcess[] {
+  const byInstance = Map.groupBy(work, ({ instance }) => instance);
+  return processes.map((process) => {
+    const own = byInstance.get(process.instance);
+    if (own === undefined || process.pid === null) return process;
+    const { p50Micros, p99Micros, ...rates } = figuresOf(own);
+    const lacksBuckets = own.some(({ calls, outcomes }) => calls > 0 && outcomes.length === 0);
+    return { ...process, ...rates, ...(!lacksBuckets && { p50Micros, p99Micros }) };
+  });
 }
 
 function describe(

@@ -1,4 +1,4 @@
-import type { Level } from "../overview_types.ts";
+import type { Level } from "../level.ts";
 import { h, type Shape } from "./virtual_dom.ts";
 
 /**

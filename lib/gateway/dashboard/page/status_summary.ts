@@ -1,4 +1,5 @@
-import type { Level, Overview, Trouble } from "../overview_types.ts";
+import type { Overview, Trouble } from "../overview_types.ts";
+import type { Level } from "../level.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
 import { countText, durationText, microsText, percentText, rateText } from "./number_format.ts";
 import { nodesText } from "./card_parts.ts";

@@ -2,7 +2,32 @@ import { closeSync } from "node:fs";
 import { assert, CellError } from "../../../base/mod.ts";
 import { map, type Mapping } from "./mmap.ts";
 import { allocateFile } from "./backing_file.ts";
-import type { SharedMemory, SharedMemoryHandle } from "./shared_memory.ts";
+
+/** How a peer finds memory: the creator's descriptor of it, or its name. */
+export type SharedMemoryHandle = { readonly fd: number } | { readonly name: string };
+
+/** Memory that another process can map too. */
+export interface SharedMemory {
+  /** The whole memory, initially zero. It stays mapped as long as this buffer or a view of it is reachable. */
+  readonly buffer: ArrayBuffer;
+  /** The handle with which the peer opens the memory. It is not a secret. */
+  readonly handle: SharedMemoryHandle;
+  /**
+   * Reserves physical memory for a range; call it before the first access. Throws RESOURCE_EXHAUSTED if memory is
+   * short, and FAILED_PRECONDITION after `release`.
+   */
+  allocate(offset: number, byteCount: number): void;
+  /**
+   * Removes the memory's name, if it has one. Either side calls it once the peer has mapped the memory or never will.
+   * Idempotent.
+   */
+  unlink(): void;
+  /**
+   * Releases this process's mapping. Existing views stay usable, but become private and zero. The peer is unaffected;
+   * the kernel frees the memory when the peer has also released it or exited. Idempotent.
+   */
+  release(): void;
+}
 
 /** The parameters of `MappedMemory`, which differ between the kinds of shared memory. */
 export interface MappedMemoryOptions {

@@ -1,7 +1,7 @@
 import { closeSync, fchmodSync, ftruncateSync, openSync, readlinkSync, statSync } from "node:fs";
 import { errorCode, orElse } from "../../../base/mod.ts";
 import { attempt, errnoName, lastError } from "../ffi/errno.ts";
-import { MappedMemory } from "./mapped_memory.ts";
+import { MappedMemory, type SharedMemory } from "./mapped_memory.ts";
 import { memoryFunctions } from "./libc_bindings.ts";
 import type { Credentials } from "../sockets/peer_credentials.ts";
 import {
@@ -15,7 +15,6 @@ import {
   SEAL_SIZE,
 } from "../ffi/platform_table.ts";
 import { refusal, verifyOpen, verifyStats } from "./backing_file.ts";
-import type { SharedMemory } from "./shared_memory.ts";
 
 /** The name that `/proc` shows for a shared memory descriptor. */
 const SHARED_LABEL = "cell";

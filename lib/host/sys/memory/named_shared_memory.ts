@@ -1,10 +1,9 @@
 import { closeSync, ftruncateSync } from "node:fs";
 import { attempt, errnoName, lastError } from "../ffi/errno.ts";
-import { MappedMemory } from "./mapped_memory.ts";
+import { MappedMemory, type SharedMemory } from "./mapped_memory.ts";
 import { namedMemoryFunctions } from "./libc_bindings.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 import { allocateFile, fileBytes, refusal, verifyOpen } from "./backing_file.ts";
-import type { SharedMemory } from "./shared_memory.ts";
 
 /**
  * The number of random bytes in a shared memory name. 128 bits cannot be guessed, and the name stays within macOS's

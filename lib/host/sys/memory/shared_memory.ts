@@ -4,32 +4,7 @@ import { createNamedMemory, openNamedMemory } from "./named_shared_memory.ts";
 import type { Credentials } from "../sockets/peer_credentials.ts";
 import { currentPlatform, type SharedMemoryKind } from "../ffi/platform_table.ts";
 import { effectiveUserId } from "../process/effective_user.ts";
-
-/** How a peer finds memory: the creator's descriptor of it, or its name. */
-export type SharedMemoryHandle = { readonly fd: number } | { readonly name: string };
-
-/** Memory that another process can map too. */
-export interface SharedMemory {
-  /** The whole memory, initially zero. It stays mapped as long as this buffer or a view of it is reachable. */
-  readonly buffer: ArrayBuffer;
-  /** The handle with which the peer opens the memory. It is not a secret. */
-  readonly handle: SharedMemoryHandle;
-  /**
-   * Reserves physical memory for a range; call it before the first access. Throws RESOURCE_EXHAUSTED if memory is
-   * short, and FAILED_PRECONDITION after `release`.
-   */
-  allocate(offset: number, byteCount: number): void;
-  /**
-   * Removes the memory's name, if it has one. Either side calls it once the peer has mapped the memory or never will.
-   * Idempotent.
-   */
-  unlink(): void;
-  /**
-   * Releases this process's mapping. Existing views stay usable, but become private and zero. The peer is unaffected;
-   * the kernel frees the memory when the peer has also released it or exited. Idempotent.
-   */
-  release(): void;
-}
+import type { SharedMemory, SharedMemoryHandle } from "./mapped_memory.ts";
 
 /**
  * Creates memory that other processes of this user can open by calling `openSharedMemory` with the same `byteCount`.
