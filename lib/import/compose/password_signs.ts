@@ -1,10 +1,33 @@
 /** The signs of a password: the name of its variable, its shape, and the text before it. */
 
-const SECRET_NAME =
-  /(?:PASSPHRASE|(?<!BY|COM|PROXY_)PASS|.PWD|PW|SECRET|TOKEN|KEY|KEY_BASE|SALT|PEPPER|CRED(?:ENTIAL)?|(?:PASS|ACCESS_|INVITE_)CODE|MNEMONIC|PSWD?|KENNWORT|SENHA|CONTRASENA|(?:ERLANG|RELEASE)_COOKIE|PSK|REDIS\w*_AUTH|(?:^|_)PIN)S?(?:_HASH|_BASE64|_?\d)?$|PASSW(?:OR)?[DT]|(?:^|_)(?:PASS|PWD?|SECRET|TOKEN|API_?KEY)_/i;
+/** Patterns without flags, each under the name of what it recognizes. */
+type Signs = { readonly [name: string]: RegExp };
+
+/** The words for a secret with which a variable's name may end. */
+const SECRET_ENDINGS: Signs = {
+  // A proxy's PROXY_PASS and BYPASS are no passwords, and PWD alone is the working folder.
+  password: /PASSPHRASE|(?<!BY|COM|PROXY_)PASS|.PWD|PW|PSWD?/,
+  passwordInOtherLanguages: /KENNWORT|SENHA|CONTRASENA/,
+  credential: /SECRET|TOKEN|CRED(?:ENTIAL)?|REDIS\w*_AUTH/,
+  key: /KEY|KEY_BASE|PSK|MNEMONIC/,
+  hashIngredient: /SALT|PEPPER/,
+  code: /(?:PASS|ACCESS_|INVITE_)CODE|(?:^|_)PIN/,
+  erlangCookie: /(?:ERLANG|RELEASE)_COOKIE/,
+};
+/** Matches the names of secrets, unless `PLAIN_NAME` matches too. */
+const SECRET_NAME = anyOf({
+  // As in TOKEN, API_KEYS, PASS_HASH and SECRET_2.
+  secretWordAtEnd: new RegExp(`(?:${anyOf(SECRET_ENDINGS).source})S?(?:_HASH|_BASE64|_?\\d)?$`),
+  passwordAnywhere: /PASSW(?:OR)?[DT]/,
+  secretWordBeforeOthers: /(?:^|_)(?:PASS|PWD?|SECRET|TOKEN|API_?KEY)_/,
+}, "i");
 /** Matches the names of public values, and of settings about passwords. */
-const PLAIN_NAME =
-  /^(?!.*(?:PASS|SECRET)).*(?:PUBLI(?:C|SHABLE)|(?:SITE|PUB)_?KEY|PREFIX)|_(?:FILE|PATH|DIR|D?ID|NAME|UR[LI]|TYPE|METHOD|POLICY|LENGTH|LIMIT|USERS|REALM|HEADER|ENDPOINT|ENCRYPTION|PROVIDER|SHA|VERSION|IMAGE|TAG)$/i;
+const PLAIN_NAME = anyOf({
+  publicValue: /^(?!.*(?:PASS|SECRET)).*(?:PUBLI(?:C|SHABLE)|(?:SITE|PUB)_?KEY|PREFIX)/,
+  location: /_(?:FILE|PATH|DIR|UR[LI]|HEADER|ENDPOINT)$/,
+  identifier: /_(?:D?ID|NAME|USERS|REALM|SHA|VERSION|IMAGE|TAG)$/,
+  rule: /_(?:TYPE|METHOD|POLICY|LENGTH|LIMIT|ENCRYPTION|PROVIDER)$/,
+}, "i");
 /** Matches the names of settings that often mix letters and digits. */
 const IDENTIFIER_NAME =
   /(?:HOST|USER|NAME|DB|DATABASE|BUCKET|REGION|MODEL|CHARSET|COLLATION|DRIVER|ENGINE|CLIENT|ALGORITHM|FORMAT|COLOR|VERSION|TAG)S?$/i;
@@ -12,30 +35,51 @@ const PLAIN_WORD = /^(?:|true|false|yes|no|on|off|null|none|user_provided|[01]|0
 const PATH =
   /^(?:(?:file:\/\/)?(?:\/[a-z_.][a-z\d_.-]*){2,}|(?:\.\.?|~)\/[\w./-]+|[\w./-]+\.(?:pem|key|crt|json|txt))$/;
 const AMOUNT = /^\d{1,6}[a-z]{0,3}$/i;
-/** Matches the last word in the name of a usual setting. */
-const SETTING_NAME =
-  /(?:^|[_.])(?:ENV|ENVIRONMENT|MODE|STAGE|LEVEL|LOG|DEBUG|TZ|(?:TIME)?ZONE|LANG|LANGUAGE|LOCALE|LC_ALL|ENCODING|CURRENCY|COUNTRY|DOMAIN|SERVER|ADDR|ADDRESS|IP|PORT|ORIGIN|PROTOCOL|SCHEM[AE]|SSLMODE|CONNECTION|ADAPTER|DIALECT|BACKEND|MAILER|STOR(?:AG)?E|DISK|QUEUE|CHANNEL|TOPIC|NAMESPACE|MODULE|APP|ROLE|PROFILE|ACTIVE|FEATURE|TARGET|PLATFORM|BRANCH|TITLE|DESCRIPTION|MESSAGE|GREETING|THEME|E?MAIL|FROM|SIZE|BYTE|MS|SECOND|TIMEOUT|INTERVAL|TTL|AGE|MAX|COUNT|[UG]ID|OPT|OPTION|ARG|FLAG|LOCATION|ROOT|HOME|FOLDER|GROUP|STRATEGY|VENDOR|VARIANT|ARCH|COMPRESSION|SAME_?SITE|TERM|VERBOSITY)S?$/i;
-/** Matches the usual values of settings: stages, switches, log levels, formats, protocols, logins and stores. */
-export const SETTING_WORD: RegExp = new RegExp(
-  `^(?:${
-    [
-      "prod(?:uction)?|dev(?:elopment)?|staging|local",
-      "default|auto|enabled|disabled|always|never|all|strict|lax|required?|optional|public|private",
-      "trace|debug|verbose|info|notice|warn(?:ing)?|error|fatal|quiet",
-      "json|text|plain|yaml|xml|html|utf-?8|gzip|zstd|brotli",
-      "https?|tcp|udp|grpc|smtps?|ssl|(?:start)?tls",
-      "admin|root|user|guest|password|basic|jwt|ldap|oidc",
-      "mysql|mariadb|postgres(?:ql)?|pgsql|sqlite3?|mongo(?:db)?|redis|s3|file|memory",
-    ].join("|")
-  })$`,
-  "i",
-);
-/** Matches a URL, a host, a mail address, an IP address, a version, an amount with a unit, or a schedule. */
-const SETTING_SHAPE =
-  /^[\w+:]+:\/\/|^(?:[\w.+-]+@)?(?:[a-z\d-]+\.)+[a-z]{2,}$|^[a-z\d._-]+:\d{2,5}$|^v?\d+(?:[./]\d+)+$|^\d+(?:[kKmMgG]i?[bB]?|m?s|[hd])$|^[\d*/,-]+(?: [\d*/,-]+){4,5}$|^\/[a-z_-]+$|^localhost$/;
+/** The last words in the names of usual settings. */
+const SETTING_ENDINGS: Signs = {
+  mode: /ENV|ENVIRONMENT|MODE|STAGE|ROLE|PROFILE|ACTIVE|FEATURE|STRATEGY/,
+  logging: /LEVEL|LOG|DEBUG|VERBOSITY/,
+  locale: /TZ|(?:TIME)?ZONE|LANG|LANGUAGE|LOCALE|LC_ALL|ENCODING|CURRENCY|COUNTRY/,
+  network: /DOMAIN|SERVER|ADDR|ADDRESS|IP|PORT|ORIGIN|PROTOCOL|SCHEM[AE]|SSLMODE|COMPRESSION|SAME_?SITE/,
+  backend: /CONNECTION|ADAPTER|DIALECT|BACKEND|MAILER|STOR(?:AG)?E|DISK|QUEUE|CHANNEL|TOPIC/,
+  program: /NAMESPACE|MODULE|APP|TARGET|PLATFORM|BRANCH|VENDOR|VARIANT|ARCH/,
+  text: /TITLE|DESCRIPTION|MESSAGE|GREETING|THEME|E?MAIL|FROM/,
+  amount: /SIZE|BYTE|MS|SECOND|TIMEOUT|INTERVAL|TTL|AGE|MAX|COUNT/,
+  process: /[UG]ID|GROUP|OPT|OPTION|ARG|FLAG|TERM/,
+  folder: /LOCATION|ROOT|HOME|FOLDER/,
+};
+const SETTING_NAME = new RegExp(`(?:^|[_.])(?:${anyOf(SETTING_ENDINGS).source})S?$`, "i");
+/** The usual values of settings. */
+const SETTING_VALUES: Signs = {
+  stage: /prod(?:uction)?|dev(?:elopment)?|staging|local/,
+  choice: /default|auto|enabled|disabled|always|never|all|strict|lax|required?|optional|public|private/,
+  logLevel: /trace|debug|verbose|info|notice|warn(?:ing)?|error|fatal|quiet/,
+  format: /json|text|plain|yaml|xml|html|utf-?8|gzip|zstd|brotli/,
+  protocol: /https?|tcp|udp|grpc|smtps?|ssl|(?:start)?tls/,
+  login: /admin|root|user|guest|password|basic|jwt|ldap|oidc/,
+  store: /mysql|mariadb|postgres(?:ql)?|pgsql|sqlite3?|mongo(?:db)?|redis|s3|file|memory/,
+};
+/** Matches a usual value of a setting. */
+export const SETTING_WORD: RegExp = new RegExp(`^(?:${anyOf(SETTING_VALUES).source})$`, "i");
+/** Matches the values whose shape shows that they are settings. */
+const SETTING_SHAPE = anyOf({
+  url: /^[\w+:]+:\/\//,
+  hostOrMailAddress: /^(?:[\w.+-]+@)?(?:[a-z\d-]+\.)+[a-z]{2,}$|^localhost$/,
+  hostWithPort: /^[a-z\d._-]+:\d{2,5}$/,
+  versionOrIpAddress: /^v?\d+(?:[./]\d+)+$/,
+  amountWithUnit: /^\d+(?:[kKmMgG]i?[bB]?|m?s|[hd])$/,
+  schedule: /^[\d*/,-]+(?: [\d*/,-]+){4,5}$/,
+  shortPath: /^\/[a-z_-]+$/,
+});
 /** Matches a value that only says where the password is, or that it is still missing. */
-const REFERENCE =
-  /^(?:os\.|process\.env|env[:.([]|ENV\[|\{|%[({]|![a-z]+$|[\w.]+\((?:$|\))|[[|>(]-?$|\*+$|replace(?:config|_?me| .*)?$)/i;
+const REFERENCE = anyOf({
+  variable: /^(?:os\.|process\.env|env[:.([]|ENV\[)/,
+  template: /^(?:\{|%[({])/,
+  yamlTag: /^![a-z]+$/,
+  call: /^[\w.]+\((?:$|\))/,
+  startOfBlock: /^[[|>(]-?$/,
+  placeholder: /^(?:\*+|replace(?:config|_?me| .*)?)$/,
+}, "i");
 /** Matches a value in quotes, or a word. */
 const VALUE = /((?<=")[^"\n]+|(?<=')[^'\n]+|(?:[^\s;&,"']|[;&,](?![\w ]+=)(?=[^\s;&"']))+)/.source;
 
@@ -123,4 +167,9 @@ export function hasSecretShape(name: string, value: string): boolean {
 
 function hasKeyShape(value: string): boolean {
   return /PRIVATE KEY-|\$(?:2[aby]|apr1|argon2\w*|[56])\$|^[sr]k[-_]\w/.test(value);
+}
+
+/** Returns the pattern that matches wherever one of the signs does. */
+function anyOf(signs: Signs, flags = ""): RegExp {
+  return new RegExp(Object.values(signs).map(({ source }) => source).join("|"), flags);
 }

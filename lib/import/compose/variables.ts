@@ -4,8 +4,13 @@ import { malformed } from "./malformed.ts";
 /** The length of all expanded texts together. Each line of a `.env` can double a value. */
 const EXPANDED_LENGTH_MAX = 4 * MIB;
 const NESTING_MAX = 16;
-const ASSIGNMENT =
-  /[ \t]*(?:#[^\n]*|(?:export[ \t]+)?([\w.\[\]-]+)[ \t]*(?:[=:][ \t]*(?:'((?:\\[^]|[^'\\])*)'[^\n]*|"((?:\\[^]|[^"\\])*)"[^\n]*|(?![ \t"'])([^\n]*)))?)?(?:\n|$)/y;
+const SINGLE_QUOTED = /'((?:\\[^]|[^'\\])*)'[^\n]*/.source;
+const DOUBLE_QUOTED = /"((?:\\[^]|[^"\\])*)"[^\n]*/.source;
+const UNQUOTED = /(?![ \t"'])([^\n]*)/.source;
+const NAME = /(?:export[ \t]+)?([\w.\[\]-]+)[ \t]*/.source;
+const VALUE = String.raw`[=:][ \t]*(?:${SINGLE_QUOTED}|${DOUBLE_QUOTED}|${UNQUOTED})`;
+/** Matches a line of an env file: nothing, a comment, or a name with or without a value. */
+const ASSIGNMENT = new RegExp(String.raw`[ \t]*(?:#[^\n]*|${NAME}(?:${VALUE})?)?(?:\n|$)`, "y");
 const ESCAPES: { readonly [letter: string]: string } = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\", $: "$$" };
 
 /** A text and its position. */

@@ -3,9 +3,11 @@ import { databasesNamedIn } from "../../package/unbundled/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import type { Source } from "./sources.ts";
 
+const CODE_FOLDER = /__dirname|import\.meta\.dir(?:name)?|__DIR__|__file__|root_path|BASE_DIR|base_?dir|cwd\(\)/.source;
+const STEPS_UP = /(?:\)|\.resolve\(\)|\.parent)*/.source;
+const APPENDED_STRINGS = /(?:\s*[,+./]\s*["'`][\w./-]+["'`])+|\}\/[\w./-]+/.source;
 /** Matches an expression for the code's folder, the steps up from it, and the strings that are appended to it. */
-const BESIDE_CODE =
-  /(__dirname|import\.meta\.dir(?:name)?|__DIR__|__file__|root_path|BASE_DIR|base_?dir|cwd\(\))((?:\)|\.resolve\(\)|\.parent)*)((?:\s*[,+./]\s*["'`][\w./-]+["'`])+|\}\/[\w./-]+)/;
+const BESIDE_CODE = new RegExp(`(${CODE_FOLDER})(${STEPS_UP})(${APPENDED_STRINGS})`);
 const DATABASE = /\.(?:db3?|sqlite3?)$/;
 const UPLOADS = /^(?:.*\/)?uploads?(?=\/|$)/;
 const QUOTED_UPLOADS = /(?:dest\w*|upload\w*|cb\(null)["'\]]*\s*[:=,]\s*["'](?:\.\/)?((?:\w+\/)*uploads?)\/?["']/gi;
