@@ -1,5 +1,14 @@
 import { type AgentClient, connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
-import { abridged, answerWithin, CellError, counted, pollWithin, SECOND, stopBudget } from "../../lib/base/mod.ts";
+import {
+  abridged,
+  answerWithin,
+  CellError,
+  counted,
+  pollWithin,
+  SECOND,
+  stopBudget,
+  succeeds,
+} from "../../lib/base/mod.ts";
 import { type NameOwner, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { isRunning, longestDrainMs, processEntry } from "../../lib/agent/process/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
@@ -78,17 +87,10 @@ async function endOrphans(instances: readonly NameOwner[], limitMs: number): Pro
   if (instances.length === 0) return say("nucleus is not running, nor is any deployed service");
   say(`nucleus is not running; draining its remaining instances: ${listed(instances)}`);
   const ending = processesOf(instances);
-  for (const { pid } of instances) if (pid !== undefined) signalEnd(pid);
+  // A process may have exited already.
+  for (const { pid } of instances) if (pid !== undefined) succeeds(() => process.kill(pid, "SIGTERM"));
   await untilGone(ending, deployedOwners, limitMs);
   say(`${counted(instances.length, "instance")} drained`);
-}
-
-function signalEnd(pid: number): void {
-  try {
-    process.kill(pid, "SIGTERM");
-  } catch {
-    // The process has already exited.
-  }
 }
 
 /** A process that is being stopped, and the service name that it owns. */

@@ -1,4 +1,5 @@
 import { allPids, type ProcessEntry, processEntry } from "../../lib/host/sys/mod.ts";
+import { succeeds } from "../../lib/base/mod.ts";
 
 /**
  * A child process and its descendants. The tree is scanned at each signal, because the children of an exited shell are
@@ -15,11 +16,8 @@ export class ProcessTree {
     this.scan();
     this.command.kill(signal);
     for (const { pid } of this.#members) {
-      try {
-        process.kill(pid, signal);
-      } catch {
-        // The process has exited, or belongs to another user.
-      }
+      // This fails if the process has exited, or belongs to another user.
+      succeeds(() => process.kill(pid, signal));
     }
   }
 

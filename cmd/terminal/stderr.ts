@@ -1,6 +1,7 @@
 import { writeSync } from "node:fs";
 import { escapeControls, withStyles } from "./escape_controls.ts";
 import { notePrinted } from "./printed_text.ts";
+import { succeeds } from "../../lib/base/mod.ts";
 
 const STDERR_FD = 2;
 /** Matches suggested commands that name no service. Without `--stage` they would act on production. */
@@ -42,11 +43,8 @@ export function prompt(question: string): void {
 
 /** Writes text to stderr unchanged. The caller must have escaped untrusted control characters. */
 export function writeStderr(text: string): void {
-  try {
-    writeSync(STDERR_FD, text);
-  } catch {
-    // There is nowhere to report a failure of stderr.
-  }
+  // There is nowhere to report a failure of stderr.
+  succeeds(() => writeSync(STDERR_FD, text));
 }
 
 /**

@@ -65,12 +65,8 @@ export function passedOver(source: string): string[] {
 }
 
 function folderOf(source: string): string {
-  try {
-    if (statSync(source).isDirectory()) return source;
-  } catch {
-    // The source may not exist yet; treat it as a file then.
-  }
-  return dirname(source);
+  // The source may not exist yet; treat it as a file then.
+  return orElse(() => statSync(source).isDirectory(), false) ? source : dirname(source);
 }
 
 /** Resolves symlinks in a path. A path that does not exist is only made absolute. */

@@ -3,6 +3,7 @@ import { release } from "node:os";
 import { dirname } from "node:path";
 import { effectiveUserId } from "../sys/mod.ts";
 import { describeUser, hasOnly } from "./user_accounts.ts";
+import { orElse, succeeds } from "../../base/mod.ts";
 
 const ROOT = 0;
 /** Masks for the permission bits of the group and of others. */
@@ -33,23 +34,18 @@ export interface InspectedPath {
 /** Returns the trusted users for a source file or folder: the current user, root, and the source's owner. */
 export function usersThatCount(source: string): ReadonlySet<number> {
   const users = new Set([effectiveUserId(), ROOT]);
-  try {
-    users.add(statSync(source).uid);
-  } catch {
-    // If `stat` fails, there is no owner to trust.
-  }
+  // If `stat` fails, there is no owner to trust.
+  succeeds(() => users.add(statSync(source).uid));
   return users;
 }
 
 /** Checks whether a path is trusted. Returns undefined if it does not exist or this user cannot access it. */
 export function inspectPath(path: string, users: ReadonlySet<number>): InspectedPath | undefined {
-  try {
+  // This fails for a symlink loop, an inaccessible folder, or a file that was removed meanwhile.
+  return orElse(() => {
     const stats = statSync(path, { throwIfNoEntry: false });
     return stats && { objection: objectionTo(path, stats, users), isOwn: users.has(stats.uid) };
-  } catch {
-    // A symlink loop, an inaccessible folder, or a file that was removed meanwhile.
-    return undefined;
-  }
+  }, undefined);
 }
 
 function objectionTo(path: string, stats: Stats, users: ReadonlySet<number>): Objection | undefined {

@@ -4,6 +4,7 @@ import { namesIfReadable } from "../sys/mod.ts";
 import { foldersAbove, realPath } from "./find_trusted_upwards.ts";
 import { isShared, usersThatCount } from "./ownership.ts";
 import { type Refusal, within } from "./import_refusal.ts";
+import { orElse } from "../../base/mod.ts";
 
 /** The reason and the remedy for a refused import from a shared folder. */
 export const FOREIGN_SOURCE = "another user has put it, or a link to it, into a folder that others can write. " +
@@ -59,12 +60,10 @@ export class UntrustedImports {
 
   /** Returns the resolved target of a symlink, unless the target belongs to a trusted user. */
   #targetOf(path: string): string[] {
-    try {
+    // This fails if the link is dangling, or this user cannot follow it.
+    return orElse(() => {
       const isForeignLink = lstatSync(path).isSymbolicLink() && !this.#users.has(statSync(path).uid);
       return isForeignLink ? [realpathSync(path)] : [];
-    } catch {
-      // The link is dangling, or this user cannot follow it.
-      return [];
-    }
+    }, []);
   }
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { orElse } from "../../base/mod.ts";
 
 const ROOT = 0;
 
@@ -43,9 +44,6 @@ function accounts(): Account[] {
 
 /** The fields of each line; none where there is no such file. */
 function entriesOf(path: string): string[][] {
-  try {
-    return readFileSync(path, "utf8").split("\n").filter((line) => line !== "").map((line) => line.split(":"));
-  } catch {
-    return [];
-  }
+  const text = orElse(() => readFileSync(path, "utf8"), "");
+  return text.split("\n").filter((line) => line !== "").map((line) => line.split(":"));
 }

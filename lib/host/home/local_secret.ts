@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, lstatSync, openSync, readSync, type Stats } from "node:fs";
 import { join } from "node:path";
-import { CellError, errorCode } from "../../base/mod.ts";
+import { CellError, errorCode, orElse } from "../../base/mod.ts";
 import { createFile, effectiveUserId } from "../sys/mod.ts";
 import { home, keysDirectory } from "./home_paths.ts";
 
@@ -56,14 +56,9 @@ function make(path: string): void {
 }
 
 function isUnchanged(path: string, { inode, changedMs }: Remembered): boolean {
-  let found: Stats;
-  try {
-    found = lstatSync(path);
-  } catch {
-    // The caller then reads the file again, which reports the actual error.
-    return false;
-  }
-  return found.ino === inode && found.ctimeMs === changedMs;
+  // After an error the caller reads the file again, which reports the actual error.
+  const found = orElse(() => lstatSync(path), undefined);
+  return found?.ino === inode && found.ctimeMs === changedMs;
 }
 
 /** The secret in the file; undefined where there is none. */

@@ -6,7 +6,7 @@
  * could plant a symlink that the agent follows.
  */
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
-import { KIB } from "../../base/mod.ts";
+import { KIB, orElse } from "../../base/mod.ts";
 import { type LogPaths, logPaths } from "./log_paths.ts";
 
 /** The mode of log files: only this user may read the output of services. */
@@ -18,13 +18,11 @@ const BLOCK_BYTES = 64 * KIB;
  * lost.
  */
 export function makeLogFiles(instance: string): string[] {
-  try {
+  return orElse(() => {
     const { current, old } = logPaths(instance);
     for (const path of [current, old]) closeSync(openSync(path, "a", LOG_MODE));
     return [current, old];
-  } catch {
-    return [];
-  }
+  }, []);
 }
 
 /** Moves the last `bytesMax` of the current file into the old one. The current file is emptied on a full disk, too. */

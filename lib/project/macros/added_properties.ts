@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import { CONTROLS, escapeControl, KIB, shortened } from "../../base/mod.ts";
+import { CONTROLS, escapeControl, KIB, shortened, tolerating } from "../../base/mod.ts";
 import { type Tag, tagError } from "./find_tags.ts";
 
 /** The maximum length of the text of one property's type. */
@@ -52,14 +52,12 @@ export function addedProperties(compiler: typeof ts, tag: Tag, texts: { [name: s
 /** Parses a type. Returns undefined unless the text is exactly one type. */
 function parseType(compiler: typeof ts, text: string): ts.TypeNode | undefined {
   const whole = `type Added = (${text}\n);`;
-  let source: ts.SourceFile;
-  try {
-    source = compiler.createSourceFile("added.ts", whole, compiler.ScriptTarget.Latest, true);
-  } catch (error) {
-    // A deeply nested text can overflow the parser's stack within the length limit.
-    if (error instanceof RangeError) return undefined;
-    throw error;
-  }
+  // A deeply nested text can overflow the parser's stack within the length limit.
+  const source = tolerating(
+    RangeError,
+    () => compiler.createSourceFile("added.ts", whole, compiler.ScriptTarget.Latest, true),
+  );
+  if (source === undefined) return undefined;
   // The parser's diagnostics have no public API, and creating a program to get them would cost more than the macro.
   const isClean = "parseDiagnostics" in source && Array.isArray(source.parseDiagnostics) &&
     source.parseDiagnostics.length === 0;

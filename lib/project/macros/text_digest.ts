@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { errorCode, textEncodingOf } from "../../base/mod.ts";
+import { textEncodingOf, tolerating } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
 
 /** The path of the lock file that records the macros' answers, relative to a project. */
@@ -18,15 +18,12 @@ export function digestOf(text: string): string {
 
 /** Reads a UTF-8 or UTF-16 file and normalizes it with `plainText`. Returns undefined unless it is a regular file. */
 export function readPlainText(path: string): string | undefined {
-  try {
+  return tolerating(["ENOENT", "ENOTDIR"], () => {
     // A pipe or a device may never end.
     if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
     const bytes = readFileSync(path);
     return plainText(new TextDecoder(textEncodingOf(bytes)).decode(bytes));
-  } catch (error) {
-    if (["ENOENT", "ENOTDIR"].includes(errorCode(error) ?? "")) return undefined;
-    throw error;
-  }
+  });
 }
 
 /** The digest of a file; null if no file is there. */

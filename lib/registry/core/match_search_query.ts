@@ -1,5 +1,6 @@
 import type { History } from "./author_history.ts";
 import { type PublishedRelease, releasesByService } from "./author_releases.ts";
+import { orElse } from "../../base/mod.ts";
 
 /** How well a service matches a search query. */
 export interface Claim {
@@ -56,15 +57,13 @@ type Searched = Pick<PublishedRelease, "service" | "methods" | "description">;
 
 function claimedRelease(line: string): Searched | undefined {
   if (line === "") return undefined;
-  try {
+  // Skip a damaged line. Verifying the file reports the damage.
+  return orElse(() => {
     const { service, methods = [], description = "" } = JSON.parse(line.slice(0, line.indexOf("\t")));
     return [service, description, ...methods].every((text) => typeof text === "string")
       ? { service, methods, description }
       : undefined;
-  } catch {
-    // Skip a damaged line. Verifying the file reports the damage.
-    return undefined;
-  }
+  }, undefined);
 }
 
 function rankOf(

@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, tolerating } from "../../base/mod.ts";
 import { type Alternative, type Decision, Row, rowOfPart, type Test, unionPlan } from "../unions/mod.ts";
 import type { Definitions, Type } from "../types/mod.ts";
 import { isDate, isDecimal, isNumberWord } from "./scalar_formats.ts";
@@ -50,11 +50,6 @@ export function typeOfAny(types: readonly Type[], definitions: Definitions): Typ
   const distinct = [...new Set(types)];
   if (distinct.length < 2) return distinct[0];
   const union: Type = { kind: "union", members: distinct };
-  try {
-    unionPlan(union, definitions);
-    return union;
-  } catch (error) {
-    if (!(error instanceof CellError)) throw error;
-    return distinct.find(({ kind }) => kind === "unknown") ?? distinct[0];
-  }
+  if (tolerating(CellError, () => unionPlan(union, definitions)) !== undefined) return union;
+  return distinct.find(({ kind }) => kind === "unknown") ?? distinct[0];
 }

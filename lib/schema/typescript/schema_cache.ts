@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, statSync, unlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { MIB, orElse } from "../../base/mod.ts";
+import { MIB, orElse, succeeds } from "../../base/mod.ts";
 import { readerVersion } from "./declarations/embed_declarations.ts" with { type: "macro" };
 import { configFileOf } from "./program/find_tsconfig.ts";
 import { expansionFileOf } from "./program/macro_declaration_path.ts";
@@ -128,11 +128,8 @@ function prune(folder: string): void {
 
 /** Removes a file if it is there and may be removed. */
 function remove(path: string): void {
-  try {
-    unlinkSync(path);
-  } catch {
-    // Another process removed it first, or the cache is read-only.
-  }
+  // This fails if another process removed it first, or the cache is read-only.
+  succeeds(() => unlinkSync(path));
 }
 
 function exists(path: string): boolean {

@@ -1,5 +1,5 @@
 import { closeSync } from "node:fs";
-import { CellError, MS, SECOND } from "../../../base/mod.ts";
+import { CellError, MS, orElse, SECOND } from "../../../base/mod.ts";
 import { tryLockExclusive } from "../../sys/mod.ts";
 import { type Claim, HeldClaim, type InstanceOrigin } from "./held_claim.ts";
 import { type NameOwner, ownerOf, ownersOf } from "./name_owners.ts";
@@ -102,12 +102,8 @@ export function inheritClaim(name: string, lockFd: number): Claim {
 export function resumeClaim(name: string, lockFd: number): Claim | undefined {
   const id = { service: name, number: undefined };
   const paths = namePaths(runDirectory(), formatInstanceId(id));
-  try {
-    if (!isStillThere(lockFd, paths.lock) || !tryLockExclusive(lockFd)) return undefined;
-  } catch {
-    // `lockFd` is not an open descriptor.
-    return undefined;
-  }
+  // These calls throw if `lockFd` is not an open descriptor.
+  if (!orElse(() => isStillThere(lockFd, paths.lock) && tryLockExclusive(lockFd), false)) return undefined;
   return new HeldClaim(id, paths, lockFd, "owned", undefined);
 }
 

@@ -11,7 +11,7 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
-import { CellError, errorCode, isDiskFull, tolerating } from "../../../base/mod.ts";
+import { CellError, errorCode, isDiskFull, orElse, tolerating } from "../../../base/mod.ts";
 import { carriesSandboxMark, tryLockExclusive, unlessReadOnly } from "../../sys/mod.ts";
 import { home } from "../home_paths.ts";
 import { ownFolder } from "../sandbox_environment.ts";
@@ -102,11 +102,7 @@ export function signLock(fd: number, record: LockRecord): void {
 
 /** Reads the last owner's record from a lock file; undefined if there is none. */
 export function recordOf(path: string): LockRecord | undefined {
-  try {
-    return parseRecord(readFileSync(path, "utf8"));
-  } catch {
-    return undefined;
-  }
+  return orElse(() => parseRecord(readFileSync(path, "utf8")), undefined);
 }
 
 /** Like `recordOf`, for an open file. */
@@ -116,13 +112,8 @@ export function readRecord(fd: number): LockRecord | undefined {
 }
 
 function parseRecord(text: string): LockRecord | undefined {
-  let value: unknown;
-  try {
-    const [line = ""] = text.split("\n", 1);
-    value = JSON.parse(line);
-  } catch {
-    return undefined;
-  }
+  const [line = ""] = text.split("\n", 1);
+  const value: unknown = orElse(() => JSON.parse(line), undefined);
   if (typeof value !== "object" || value === null) return undefined;
   const { pid, species, release, transports, stages, network, broken } = value as { [field: string]: unknown };
   if (!isPositive(pid)) return undefined;
@@ -162,7 +153,7 @@ export function removeStaleFiles(paths: NamePaths): void {
 
 /** Removes a socket that nobody listens on any more. Throws FAILED_PRECONDITION when something else is in its place. */
 export function removeSocket(path: string): void {
-  try {
+  tolerating(["ENOENT"], () => {
     if (!lstatSync(path).isSocket()) {
       throw new CellError(
         "FAILED_PRECONDITION",
@@ -170,9 +161,7 @@ export function removeSocket(path: string): void {
       );
     }
     rmSync(path);
-  } catch (error) {
-    if (errorCode(error) !== "ENOENT") throw error;
-  }
+  });
 }
 
 function open(path: string, absent: "create" | "leave"): number | undefined {

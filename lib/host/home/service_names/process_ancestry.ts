@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
-import { COMMAND_SERVICE } from "../../../base/mod.ts";
+import { COMMAND_SERVICE, orElse } from "../../../base/mod.ts";
 import {
   inheritedMark,
   markAsSandboxed,
@@ -141,13 +141,8 @@ function markOfService(service: string): bigint {
 
 /** Returns a hash that tells homes apart, because one home's agent may run under another home's service. */
 function hashOfHome(): number {
-  let path = home();
-  try {
-    path = realpathSync(path);
-  } catch {
-    // Hash the unresolved path if the home does not exist. Such a home has no services to identify.
-  }
-  return hashOfPath(path);
+  // Hash the unresolved path if the home does not exist. Such a home has no services to identify.
+  return hashOfPath(orElse(() => realpathSync(home()), home()));
 }
 
 function hashOfPath(path: string): number {

@@ -4,6 +4,7 @@ import { existingRunDirectory, home, runDirectory } from "../home_paths.ts";
 import { type InstanceId, parseInstanceId } from "./instance_id.ts";
 import { openLocked } from "./name_lock.ts";
 import { ownFolder } from "../sandbox_environment.ts";
+import { orElse } from "../../../base/mod.ts";
 
 const EXTENSION = "process";
 
@@ -37,15 +38,13 @@ export function markProcess(instance: string, pid: number = process.pid): () => 
 }
 
 function tryLock(path: string): number | undefined {
-  try {
+  // Continue without a marker. A draining process creates one, and a full disk or a missing home directory must not
+  // keep it from stopping.
+  return orElse(() => {
     runDirectory();
     const fd = openLocked(path, "create");
     return typeof fd === "number" ? fd : undefined;
-  } catch {
-    // Continue without a marker. A draining process creates one, and a full disk or a missing home directory must not
-    // keep it from stopping.
-    return undefined;
-  }
+  }, undefined);
 }
 
 function unmark(path: string): void {

@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
-import { errorCode, tolerating } from "../../../base/mod.ts";
+import { errorCode, orElse, tolerating } from "../../../base/mod.ts";
 
 /** The name of a nonexistent file, which `isReadOnly` tries to unlink. */
 const NOBODY = ".no-such-file";
@@ -23,7 +23,7 @@ export function isReadOnly(folder: string): boolean {
  * option `emergency_ro`.
  */
 function hasGivenUp(folder: string): boolean {
-  try {
+  return orElse(() => {
     const path = `${realpathSync(folder)}/`;
     // Of the mounts above the folder, the innermost one holds it.
     const mount = readFileSync("/proc/self/mounts", "utf8").split("\n").map((line) => line.split(" "))
@@ -31,9 +31,7 @@ function hasGivenUp(folder: string): boolean {
         a[1]!.length - b[1]!.length
       ).at(-1);
     return mount?.[3]?.split(",").includes("emergency_ro") === true;
-  } catch {
-    return false;
-  }
+  }, false);
 }
 
 /** Decodes the octal escapes in a path from /proc/self/mounts, such as \040 for a space. */

@@ -1,4 +1,4 @@
-import { CellError } from "../../../base/mod.ts";
+import { CellError, tolerating } from "../../../base/mod.ts";
 import { textIfReadable } from "../files/read_if_readable.ts";
 import type { ProcessEntry } from "./process_table_entry.ts";
 import { systemCall } from "../ffi/system_call.ts";
@@ -21,12 +21,8 @@ export function markStart(start: Start): boolean {
   // Do not set the limits again: the soft limit may hold the mark of a `ProcessTree` by now.
   if (hasMarkOf(start, start.pid)) return true;
   const limits = BigUint64Array.of(markOf(start), markOf(start));
-  try {
-    return systemCall(`marking pid ${start.pid}`, "prlimit64", start.pid, RLIMIT_RTTIME, limits) === 0;
-  } catch (error) {
-    if (error instanceof CellError) return false;
-    throw error;
-  }
+  const attempted = `marking pid ${start.pid}`;
+  return tolerating(CellError, () => systemCall(attempted, "prlimit64", start.pid, RLIMIT_RTTIME, limits)) === 0;
 }
 
 /** Whether the process `pid` carries the mark of `start`; false if it has ended. */

@@ -15,6 +15,7 @@ import { NAMELESS } from "./mark_constrained_types.ts";
 import { UNREADABLE } from "../problem_list.ts";
 import { UnionCache } from "./union_cache.ts";
 import { type Draft, nameTypeVersions, type Version } from "./name_constrained_versions.ts";
+import { tolerating } from "../../../base/mod.ts";
 
 /** A named type, paired with its counterpart from the second type-checking pass, which recovers lost constraints. */
 interface Pair extends Version {
@@ -142,16 +143,13 @@ class Recovery {
   private narrow(type: Type, constraint: Constraint): Type {
     const [tag, value] = constraint;
     if (isEnforced(type, constraint)) return type;
-    try {
+    return tolerating(BadConstraint, () => {
       const narrowed = tag === "propertyNames"
         ? { ...type, checks: { ...(type as { checks?: object }).checks, propertyNames: value } } as Type
         : withCheck(type, tag, String(value));
       if (this.current !== undefined) this.current.isNarrowed = true;
       return narrowed;
-    } catch (error) {
-      if (error instanceof BadConstraint) return type;
-      throw error;
-    }
+    }) ?? type;
   }
 
   /**
