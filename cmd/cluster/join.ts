@@ -12,6 +12,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import type { JoinArguments } from "./join_arguments.ts";
+import { collectBytes } from "../../lib/host/sys/mod.ts";
 
 /** The timeout of a join. It allows for every address in the token to time out, followed by LAN discovery. */
 const JOIN_MS_MAX = 90 * SECOND;
@@ -114,16 +115,8 @@ function describe({ cluster }: ClusterStatus, members: readonly Member[]): strin
 }
 
 async function tokenFromStdin(): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of Bun.stdin.stream()) {
-    bytes += chunk.length;
-    if (bytes > STDIN_BYTES_MAX) {
-      throw new UsageError(`stdin: expected a token, found more than ${STDIN_BYTES_MAX} bytes`);
-    }
-    chunks.push(chunk);
-  }
-  const text = decodeText(Buffer.concat(chunks), "stdin").trim();
+  const tooLong = () => new UsageError(`stdin: expected a token, found more than ${STDIN_BYTES_MAX} bytes`);
+  const text = decodeText(await collectBytes(Bun.stdin.stream(), STDIN_BYTES_MAX, tooLong), "stdin").trim();
   if (text !== "") return text;
   throw new UsageError(
     "stdin: expected a token, found nothing; `cell token create` on a node of the cluster prints one",

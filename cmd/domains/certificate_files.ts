@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { CellError, decodeText, errorCode, KIB, orElse } from "../../lib/base/mod.ts";
 import type { CertificatePem } from "../../lib/service/agent_api/mod.ts";
-import { readBoundedFile } from "../terminal/read_bounded.ts";
+import { readBoundedFile } from "../../lib/host/sys/mod.ts";
 
 const FILE_BYTES_MAX = 256 * KIB;
 const DER_SEQUENCE = 0x30;

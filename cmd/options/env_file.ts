@@ -1,5 +1,5 @@
 import { CellError, decodeText, MIB, UsageError } from "../../lib/base/mod.ts";
-import { readBoundedFile } from "../terminal/read_bounded.ts";
+import { readBoundedFile } from "../../lib/host/sys/mod.ts";
 
 /**
  * The maximum size of an environment file. It allows for 128 KiB of variables or 256 KiB of secrets, plus comments, in

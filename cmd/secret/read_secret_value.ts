@@ -2,7 +2,8 @@ import { CellError, decodeText, nameList, UsageError } from "../../lib/base/mod.
 import { missingPasswordsIn, parseEnvironment } from "../../lib/package/mod.ts";
 import type { SecretSetting } from "../../lib/service/agent_api/mod.ts";
 import { ENV_FILE_BYTES_MAX } from "../options/env_file.ts";
-import { readBoundedFile, readStdin } from "../terminal/read_bounded.ts";
+import { readStdin } from "../terminal/read_bounded.ts";
+import { readBoundedFile } from "../../lib/host/sys/mod.ts";
 import { readUnseen } from "../terminal/unseen_input.ts";
 import { warn } from "../terminal/warn.ts";
 

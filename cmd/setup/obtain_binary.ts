@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempDisposableSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { CellError, orElse, toCellError } from "../../lib/base/mod.ts";
 import { compileProgram, embeddedProgram, fetchRuntime, unpackProgram } from "../../lib/host/executable/mod.ts";
@@ -44,14 +44,10 @@ async function makeBinary(packed: Uint8Array, platform: string, folder: string, 
   for (const name of readdirSync(folder).filter(isOutdated)) {
     rmSync(join(folder, name), { recursive: true, force: true });
   }
-  const draft = mkdtempSync(join(folder, prefix));
-  try {
-    await compileProgram(program, join(draft, "cell"), { platform, runtime });
-    const binary = findBinary(platform, join(draft, "cell"));
-    const source = join(folder, prefix + binary.sha256.slice(0, HASH_DIGITS));
-    renameSync(binary.source, source);
-    return { ...binary, source };
-  } finally {
-    rmSync(draft, { recursive: true, force: true });
-  }
+  using draft = mkdtempDisposableSync(join(folder, prefix));
+  await compileProgram(program, join(draft.path, "cell"), { platform, runtime });
+  const binary = findBinary(platform, join(draft.path, "cell"));
+  const source = join(folder, prefix + binary.sha256.slice(0, HASH_DIGITS));
+  renameSync(binary.source, source);
+  return { ...binary, source };
 }

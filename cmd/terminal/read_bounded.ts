@@ -1,4 +1,3 @@
-import { closeSync, openSync, readSync } from "node:fs";
 import { CellError } from "../../lib/base/mod.ts";
 
 /**
@@ -19,20 +18,4 @@ export async function readStdin(
     if (byteCount > bytesMax) throw new CellError("INVALID_ARGUMENT", tooLong);
   }
   return Buffer.concat(chunks);
-}
-
-/** Like `readStdin`, for a file, which may be an endless pipe or device. Also throws file system errors. */
-export function readBoundedFile(path: string, bytesMax: number, tooLong: string): Uint8Array {
-  const buffer = new Uint8Array(bytesMax + 1);
-  const fd = openSync(path, "r");
-  try {
-    for (let byteCount = 0; byteCount <= bytesMax;) {
-      const read = readSync(fd, buffer, byteCount, buffer.length - byteCount, null);
-      if (read === 0) return buffer.subarray(0, byteCount);
-      byteCount += read;
-    }
-    throw new CellError("INVALID_ARGUMENT", tooLong);
-  } finally {
-    closeSync(fd);
-  }
 }

@@ -1,4 +1,4 @@
-import { closeSync, existsSync, lstatSync, mkdirSync, openSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, openSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { CellError, toCellError } from "../base/mod.ts";
 import { assertServiceName } from "../host/home/mod.ts";
@@ -17,6 +17,7 @@ import {
 } from "./editor_setup/mod.ts";
 import { APP_MAIN_FILE, appFiles } from "./app_template.ts";
 import { DEFAULT_COMPILER_OPTIONS } from "./check/mod.ts";
+import { ownedFile } from "../host/sys/mod.ts";
 
 /**
  * The text of a new project's .gitignore. `.cell/types` is meant to be committed, so that a clone builds while the
@@ -91,13 +92,9 @@ async function writeTemplate(root: string, { files, main }: Template, created: s
   const write = (path: string, text: string): void => {
     mkdirSync(dirname(path), { recursive: true });
     // "wx" fails if another process has created the file meanwhile.
-    const fd = openSync(path, "wx");
+    using opened = ownedFile(openSync(path, "wx"));
     created.push(path);
-    try {
-      writeFileSync(fd, text);
-    } finally {
-      closeSync(fd);
-    }
+    writeFileSync(opened.fd, text);
   };
   for (const [path, text] of Object.entries(files)) write(join(root, path), text);
   // Reuse a tsconfig.json from a parent folder, which a new one would shadow.

@@ -1,5 +1,6 @@
 import { DAY, KIB, orElse, parseRetryAfterMs, SECOND } from "../../base/mod.ts";
 import { AcmeError } from "./acme_error.ts";
+import { collectBytes } from "../../host/sys/mod.ts";
 
 const REQUEST_MS_MAX = 20 * SECOND;
 const BODY_BYTES_MAX = 64 * KIB;
@@ -49,7 +50,8 @@ export class AcmeTransport {
     });
     const { headers, ok, status } = response;
     this.#note(headers);
-    const text = await boundedText(response);
+    const tooLong = () => new Error(`its answer has more than ${BODY_BYTES_MAX} bytes`);
+    const text = (await collectBytes(response.body, BODY_BYTES_MAX, tooLong)).toString();
     const json = Object(orElse(() => JSON.parse(text), {})) as Partial<Json>;
     const askedMs = parseRetryAfterMs(headers.get("retry-after"), this.nowMs ?? Date.now());
     const retryAfterMs = askedMs && Math.min(askedMs, RETRY_AFTER_MS_MAX);
@@ -67,14 +69,4 @@ export class AcmeTransport {
     const nonce = headers.get("replay-nonce");
     if (nonce !== null && this.nonces.push(nonce) > NONCES_MAX) this.nonces.shift();
   }
-}
-
-async function boundedText({ body }: Response): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of body ?? []) {
-    if ((bytes += chunk.length) > BODY_BYTES_MAX) throw new Error(`its answer has more than ${BODY_BYTES_MAX} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
 }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempDisposableSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CellError, MINUTE } from "../../base/mod.ts";
 import { runChild, syncPath } from "../sys/mod.ts";
@@ -19,14 +19,10 @@ export interface RuntimePin {
 export async function fetchRuntime(pin: RuntimePin, platform: string, path: string): Promise<void> {
   if (existsSync(path)) return;
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  const folder = mkdtempSync(`${path}-`);
-  try {
-    const installed = await installInto(folder, pin, platform);
-    syncPath(installed);
-    renameSync(installed, path);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(`${path}-`);
+  const installed = await installInto(folder.path, pin, platform);
+  syncPath(installed);
+  renameSync(installed, path);
 }
 
 /** Installs with the package manager inside this executable, which checks the hash in the lock file. */

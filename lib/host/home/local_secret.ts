@@ -1,7 +1,7 @@
-import { closeSync, constants, fstatSync, lstatSync, openSync, readSync, type Stats } from "node:fs";
+import { constants, fstatSync, lstatSync, openSync, readSync, type Stats } from "node:fs";
 import { join } from "node:path";
 import { CellError, errorCode, orElse } from "../../base/mod.ts";
-import { createFile, effectiveUserId } from "../sys/mod.ts";
+import { createFile, effectiveUserId, ownedFile } from "../sys/mod.ts";
 import { home, keysDirectory } from "./home_paths.ts";
 
 const SECRET_BYTES = 32;
@@ -71,15 +71,12 @@ function read(path: string): Remembered | undefined {
     if (errorCode(error) === "ENOENT") return undefined;
     throw unreadable(path, error);
   }
-  try {
-    const found = fstatSync(fd);
-    check(path, found);
-    const secret = new Uint8Array(SECRET_BYTES);
-    if (readSync(fd, secret) !== SECRET_BYTES) throw refused(path, `${SECRET_BYTES} bytes`, "fewer");
-    return { secret, inode: found.ino, changedMs: found.ctimeMs };
-  } finally {
-    closeSync(fd);
-  }
+  using _ = ownedFile(fd);
+  const found = fstatSync(fd);
+  check(path, found);
+  const secret = new Uint8Array(SECRET_BYTES);
+  if (readSync(fd, secret) !== SECRET_BYTES) throw refused(path, `${SECRET_BYTES} bytes`, "fewer");
+  return { secret, inode: found.ino, changedMs: found.ctimeMs };
 }
 
 /** Throws unless the file has the type, owner, mode and size that `make` gives it. */

@@ -80,14 +80,10 @@ export class PermitFile {
    * the mark. The mark outlasts the agent. Throws if the file cannot be written.
    */
   static setSoleCopy(service: string, fence: number | undefined): void {
-    const file = PermitFile.open(service);
+    using file = PermitFile.open(service);
     if (file === undefined) return;
-    try {
-      const mark = fence === undefined ? new Uint8Array(MARK.bytes) : markOf(fence);
-      if (!file.#hasMark(mark)) writeSync(file.fd, mark, 0, MARK.bytes, MARK.offset);
-    } finally {
-      file.close();
-    }
+    const mark = fence === undefined ? new Uint8Array(MARK.bytes) : markOf(fence);
+    if (!file.#hasMark(mark)) writeSync(file.fd, mark, 0, MARK.bytes, MARK.offset);
   }
 
   /**
@@ -95,14 +91,10 @@ export class PermitFile {
    * agent of an earlier version would leave the mark in place.
    */
   static isSoleCopy(service: string, fence: number): boolean {
-    const file = PermitFile.open(service);
+    using file = PermitFile.open(service);
     if (file === undefined) return false;
-    try {
-      const permit = file.#readStored();
-      return permit?.fence === fence && permit.untilMs === ENDLESS_MS && file.#hasMark(markOf(fence));
-    } finally {
-      file.close();
-    }
+    const permit = file.#readStored();
+    return permit?.fence === fence && permit.untilMs === ENDLESS_MS && file.#hasMark(markOf(fence));
   }
 
   /** Whether the file was deleted, so that its lock no longer excludes a second worker. */
@@ -193,6 +185,10 @@ export class PermitFile {
 
   close(): void {
     closeSync(this.fd);
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 }
 

@@ -1,7 +1,9 @@
-import { closeSync, constants, fstatSync, openSync, readSync, writeSync } from "node:fs";
+import { constants, fstatSync, openSync, readSync, writeSync } from "node:fs";
 import { truncateLine } from "./truncate_line.ts";
 import { endLine, linePrefix } from "./log_line.ts";
 import { logPaths } from "./log_paths.ts";
+import { ownedFile } from "../sys/mod.ts";
+import { orElse } from "../../base/mod.ts";
 
 const APPEND = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT;
 const LOG_MODE = 0o600;
@@ -13,17 +15,11 @@ const LOG_MODE = 0o600;
 export function appendSystemLine(instance: string, message: string): boolean {
   const prefix = linePrefix(Date.now(), "system");
   const text = message.split("\n").map((line) => prefix + endLine(truncateLine(line, 0, line.length))).join("");
-  try {
-    const fd = openSync(logPaths(instance).current, APPEND, LOG_MODE);
-    try {
-      const whole = endsMidLine(fd) ? `\n${text}` : text;
-      return writeSync(fd, whole) === Buffer.byteLength(whole);
-    } finally {
-      closeSync(fd);
-    }
-  } catch {
-    return false;
-  }
+  return orElse(() => {
+    using file = ownedFile(openSync(logPaths(instance).current, APPEND, LOG_MODE));
+    const whole = endsMidLine(file.fd) ? `\n${text}` : text;
+    return writeSync(file.fd, whole) === Buffer.byteLength(whole);
+  }, false);
 }
 
 /**

@@ -8,6 +8,7 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
 import { KIB, orElse } from "../../base/mod.ts";
 import { type LogPaths, logPaths } from "./log_paths.ts";
+import { ownedFile } from "../sys/mod.ts";
 
 /** The mode of log files: only this user may read the output of services. */
 export const LOG_MODE = 0o600;
@@ -29,12 +30,8 @@ export function makeLogFiles(instance: string): string[] {
 export function copyTruncate({ current, old }: LogPaths, bytesMax: number): void {
   const source = openSync(current, "r+");
   try {
-    const target = openSync(old, "w", LOG_MODE);
-    try {
-      copyLog(source, target, Math.max(0, fstatSync(source).size - bytesMax), bytesMax);
-    } finally {
-      closeSync(target);
-    }
+    using target = ownedFile(openSync(old, "w", LOG_MODE));
+    copyLog(source, target.fd, Math.max(0, fstatSync(source).size - bytesMax), bytesMax);
   } finally {
     ftruncateSync(source);
     closeSync(source);

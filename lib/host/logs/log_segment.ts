@@ -1,6 +1,7 @@
 import { tolerating } from "../../base/mod.ts";
-import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
+import { fstatSync, openSync, readSync, statSync } from "node:fs";
 import type { LogPaths } from "./log_paths.ts";
+import { ownedFile } from "../sys/mod.ts";
 
 /**
  * A snapshot of one log file's identity and size. The file is identified by its inode, since a rotation renames it, and
@@ -33,14 +34,11 @@ export function readSegment(
   for (const path of [paths.current, paths.old]) {
     const fd = tolerating(["ENOENT"], () => openSync(path, "r"));
     if (fd === undefined) continue;
-    try {
-      const { ino, birthtimeMs } = fstatSync(fd);
-      if (ino !== inode || birthtimeMs !== bornMs) continue;
-      const bytes = new Uint8Array(length);
-      return bytes.subarray(0, readSync(fd, bytes, 0, length, position));
-    } finally {
-      closeSync(fd);
-    }
+    using _ = ownedFile(fd);
+    const { ino, birthtimeMs } = fstatSync(fd);
+    if (ino !== inode || birthtimeMs !== bornMs) continue;
+    const bytes = new Uint8Array(length);
+    return bytes.subarray(0, readSync(fd, bytes, 0, length, position));
   }
   return undefined;
 }

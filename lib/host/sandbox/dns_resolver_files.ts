@@ -4,7 +4,6 @@
  * agent can only warn.
  */
 import {
-  closeSync,
   constants,
   existsSync,
   ftruncateSync,
@@ -17,6 +16,7 @@ import {
 import { basename, join } from "node:path";
 import { home } from "../home/mod.ts";
 import { isWithin, resolvedPath } from "./allowed_path_checks.ts";
+import { ownedFile } from "../sys/mod.ts";
 
 /** The files that change with the machine's network. */
 export const RESOLVER_FILES = ["/etc/resolv.conf", "/etc/hosts"];
@@ -59,14 +59,10 @@ function inodeOf(path: string): number {
 
 /** Rewrites `copy` in place and returns it. A missing original leaves it as it is: the network may not be up yet. */
 export function renewCopy(original: string, copy: string): string {
-  const fd = openSync(copy, constants.O_RDWR | constants.O_CREAT, 0o600);
-  try {
-    const content = existsSync(original) ? readFileSync(original) : undefined;
-    if (content === undefined || content.equals(readFileSync(copy))) return copy;
-    writeFileSync(fd, content);
-    ftruncateSync(fd, content.length);
-    return copy;
-  } finally {
-    closeSync(fd);
-  }
+  using file = ownedFile(openSync(copy, constants.O_RDWR | constants.O_CREAT, 0o600));
+  const content = existsSync(original) ? readFileSync(original) : undefined;
+  if (content === undefined || content.equals(readFileSync(copy))) return copy;
+  writeFileSync(file.fd, content);
+  ftruncateSync(file.fd, content.length);
+  return copy;
 }

@@ -141,6 +141,8 @@ export { refuseAmbientCapabilities, restrictBySeccomp, seccompFilter } from "./c
 export { hasMarkOf, markStart } from "./process/child_rlimit_mark.ts";
 export { displayPath } from "./files/display_path.ts";
 export { whyUnloadable } from "./files/unloadable_module_path.ts";
+export { ownedFile } from "./files/owned_file.ts";
+export { collectBytes, readBoundedFile } from "./files/read_bounded.ts";
 export { makeTemporaryFolder } from "./files/make_temporary_folder.ts";
 export { runChild } from "./process/run_child.ts";
 export { enlargePipe, makePipe, type Pipe } from "./files/make_pipe.ts";

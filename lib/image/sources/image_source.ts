@@ -1,6 +1,7 @@
 import { formatSize } from "../../base/mod.ts";
 import { DOCUMENT_BYTES_MAX, invalidImage } from "../format/mod.ts";
 import type { BlobSource } from "../store/mod.ts";
+import { collectBytes } from "../../host/sys/mod.ts";
 
 /** The place that a reference names. */
 export interface ImageSource {
@@ -14,12 +15,6 @@ export interface ImageSource {
 
 /** Reads a document into memory. Throws INVALID_ARGUMENT as soon as it exceeds the limit. */
 export async function collectDocument(chunks: AsyncIterable<Uint8Array> | null, name: string): Promise<Uint8Array> {
-  const collected: Uint8Array[] = [];
-  let size = 0;
-  for await (const chunk of chunks ?? []) {
-    size += chunk.length;
-    if (size > DOCUMENT_BYTES_MAX) throw invalidImage(`${name} exceeds the limit of ${formatSize(DOCUMENT_BYTES_MAX)}`);
-    collected.push(chunk);
-  }
-  return Buffer.concat(collected);
+  const tooLong = () => invalidImage(`${name} exceeds the limit of ${formatSize(DOCUMENT_BYTES_MAX)}`);
+  return await collectBytes(chunks, DOCUMENT_BYTES_MAX, tooLong);
 }

@@ -1,6 +1,6 @@
 import { closeSync, openSync } from "node:fs";
 import { holdsWithin } from "../../base/mod.ts";
-import { tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
+import { ownedFile, tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
 import { createStore, storeFolder } from "./paths.ts";
 
 /** Creates the store if necessary, and suspends pruning until the result is disposed. */
@@ -16,12 +16,8 @@ export function lockPartial(path: string, signal?: AbortSignal): Promise<Disposa
 
 /** Runs `work` under the exclusive lock of a folder. Returns undefined at once if the folder is locked. */
 export function unlessLocked<T>(folder: string, work: () => T): T | undefined {
-  const fd = openSync(folder, "r");
-  try {
-    return tryLockExclusive(fd) ? work() : undefined;
-  } finally {
-    closeSync(fd);
-  }
+  using lock = ownedFile(openSync(folder, "r"));
+  return tryLockExclusive(lock.fd) ? work() : undefined;
 }
 
 async function waitForLock(fd: number, tryLock: (fd: number) => boolean, signal?: AbortSignal): Promise<Disposable> {

@@ -1,8 +1,8 @@
-import { closeSync, fsyncSync, openSync, readSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, fsyncSync, openSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { CellError, decodeText, errorCode, toCellError } from "../../base/mod.ts";
 import { home, keysDirectory } from "../../host/home/mod.ts";
-import { syncPath } from "../../host/sys/mod.ts";
+import { readBoundedFile, syncPath } from "../../host/sys/mod.ts";
 import { LINE_BYTES_MAX, shortKey, type SigningKey } from "../core/mod.ts";
 import { AUTHORITY_FILE, type OwnSigner, signingKeyIn, signingKeyPem } from "./own_signer.ts";
 
@@ -64,21 +64,12 @@ export function authorityKeyOf(signer: OwnSigner, file: string | undefined): Sig
  * or UTF-16, and may be a pipe. Throws INVALID_ARGUMENT.
  */
 export function readCarriedFile(file: string): string {
-  const bytes = new Uint8Array(FILE_BYTES_MAX + 1);
-  let length = 0;
+  let bytes: Uint8Array;
   try {
-    const fd = openSync(file, "r");
-    try {
-      for (let count = 1; count > 0 && length < bytes.length; length += count) {
-        count = readSync(fd, bytes, length, bytes.length - length, null);
-      }
-    } finally {
-      closeSync(fd);
-    }
-    if (length > FILE_BYTES_MAX) throw new Error(`it has more than ${FILE_BYTES_MAX} bytes`);
+    bytes = readBoundedFile(file, FILE_BYTES_MAX, `it has more than ${FILE_BYTES_MAX} bytes`);
   } catch (error) {
     const why = errorCode(error) === "ENOENT" ? "there is no such file" : toCellError(error).message;
     throw new CellError("INVALID_ARGUMENT", `reading ${file}: ${why}`, { cause: error });
   }
-  return decodeText(bytes.subarray(0, length), `reading ${file}`);
+  return decodeText(bytes, `reading ${file}`);
 }

@@ -1,7 +1,7 @@
-import { closeSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, MS, pollWithin, SECOND } from "../../base/mod.ts";
 import { openLocked, registryDirectory } from "../../host/home/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 
 /**
  * The maximum wait for the lock. Its owner only reads and writes a file or two, so an owner that takes longer is
@@ -18,12 +18,9 @@ export async function underRegistryLock<T>(change: () => T): Promise<T> {
   const lock = await pollWithin(WAIT_MS_MAX, () => openLocked(path, "create"), (fd) => typeof fd === "number", {
     intervalMs: RETRY_MS,
   });
-  if (typeof lock === "number") {
-    try {
-      return change();
-    } finally {
-      closeSync(lock);
-    }
+  if (typeof lock !== "number") {
+    throw new CellError("ABORTED", `locking ${path}: another process has held it for ${WAIT_MS_MAX / SECOND} s`);
   }
-  throw new CellError("ABORTED", `locking ${path}: another process has held it for ${WAIT_MS_MAX / SECOND} s`);
+  using _ = ownedFile(lock);
+  return change();
 }

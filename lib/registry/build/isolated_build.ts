@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempDisposableSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { runChild } from "../../host/sys/mod.ts";
@@ -48,29 +48,26 @@ export async function buildIsolated(
   command: readonly string[],
   bundler?: string,
 ): Promise<IsolatedBuild> {
-  const folder = mkdtempSync(join(bareFolder(), "cell-build-"));
-  try {
-    if ("files" in from) writeFileSync(join(folder, SOURCE_FILE), sourceBytes(from));
-    const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !HEEDED_VARIABLE.test(name)));
-    const child = await runChild(command, {
-      env: { ...env, CELL_HOME: join(folder, HOME_FOLDER), [BUNDLER_VARIABLE]: bundler },
-      stdin: Buffer.from(JSON.stringify("files" in from ? null : from)),
-      timeout: BUILD_MS_MAX,
-    });
-    if (!existsSync(join(folder, ANSWER_FILE))) {
-      const how = child.signalCode ?? `exit code ${child.exitCode}`;
-      throw new CellError("ABORTED", `building: the process ended with ${how}. ${child.stderr.trim()}`.trim());
-    }
-    // Strip the temporary folder from messages, since it no longer exists when the user reads them.
-    const text = readFileSync(join(folder, ANSWER_FILE), "utf8").replaceAll(`${join(folder, LAYOUT_FOLDER)}/`, "");
-    const answer: Answer = JSON.parse(text);
-    if ("problems" in answer) throw new SchemaErrors(answer.problems);
-    if ("code" in answer) throw new CellError(answer.code, answer.message);
-    const files = packageFiles(answer.sha256, join(folder, HOME_FOLDER, "packages", answer.sha256));
-    return { ...answer, files, source: sourceOfBytes(readFileSync(join(folder, SOURCE_FILE))) };
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  using temporary = mkdtempDisposableSync(join(bareFolder(), "cell-build-"));
+  const folder = temporary.path;
+  if ("files" in from) writeFileSync(join(folder, SOURCE_FILE), sourceBytes(from));
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !HEEDED_VARIABLE.test(name)));
+  const child = await runChild(command, {
+    env: { ...env, CELL_HOME: join(folder, HOME_FOLDER), [BUNDLER_VARIABLE]: bundler },
+    stdin: Buffer.from(JSON.stringify("files" in from ? null : from)),
+    timeout: BUILD_MS_MAX,
+  });
+  if (!existsSync(join(folder, ANSWER_FILE))) {
+    const how = child.signalCode ?? `exit code ${child.exitCode}`;
+    throw new CellError("ABORTED", `building: the process ended with ${how}. ${child.stderr.trim()}`.trim());
   }
+  // Strip the temporary folder from messages, since it no longer exists when the user reads them.
+  const text = readFileSync(join(folder, ANSWER_FILE), "utf8").replaceAll(`${join(folder, LAYOUT_FOLDER)}/`, "");
+  const answer: Answer = JSON.parse(text);
+  if ("problems" in answer) throw new SchemaErrors(answer.problems);
+  if ("code" in answer) throw new CellError(answer.code, answer.message);
+  const files = packageFiles(answer.sha256, join(folder, HOME_FOLDER, "packages", answer.sha256));
+  return { ...answer, files, source: sourceOfBytes(readFileSync(join(folder, SOURCE_FILE))) };
 }
 
 /** The child process's side of `buildIsolated`. */

@@ -1,6 +1,7 @@
-import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync } from "node:fs";
+import { existsSync, openSync, readdirSync, readFileSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { type GitObject, HASH_BYTES, type ObjectReader, type PackBytes, Unpacker } from "./pack_entry.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 
 /**
  * The offsets in a version 2 pack index. It has a header, a fan-out table of cumulative counts by first byte, and then
@@ -55,13 +56,9 @@ export function localObjectReader(gitdir: string): ObjectReader {
 
 function bytesOf(pack: string): PackBytes {
   return (offset, length) => {
-    const fd = openSync(pack, "r");
-    try {
-      const bytes = Buffer.allocUnsafe(length);
-      return bytes.subarray(0, readSync(fd, bytes, 0, length, offset));
-    } finally {
-      closeSync(fd);
-    }
+    using file = ownedFile(openSync(pack, "r"));
+    const bytes = Buffer.allocUnsafe(length);
+    return bytes.subarray(0, readSync(file.fd, bytes, 0, length, offset));
   };
 }
 

@@ -1,9 +1,10 @@
-import { closeSync, existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { CellError, errorCode } from "../../../base/mod.ts";
 import { existingRunDirectory } from "../home_paths.ts";
 import { compareInstances, formatInstanceId, type InstanceId, isStandIn, parseInstanceId } from "./instance_id.ts";
 import { type LockRecord, namePaths, openLocked, readRecord, recordOf, removeStaleFiles } from "./name_lock.ts";
 import { markOf } from "./process_instance_marker.ts";
+import { ownedFile } from "../../sys/mod.ts";
 
 const LOCK_EXTENSION = ".lock";
 /** The errors which mean that a file is not one of this user's locks: another user's file, a directory or a symlink. */
@@ -121,11 +122,8 @@ function probe(run: string, id: InstanceId): NameOwner | undefined {
   const locked = openLocked(paths.lock, "leave", (fd) => record = readRecord(fd));
   if (locked === "missing") return undefined;
   if (locked === "held") return ownerFrom(id, paths.socket, record);
-  try {
-    removeStaleFiles(paths);
-  } finally {
-    closeSync(locked);
-  }
+  using _ = ownedFile(locked);
+  removeStaleFiles(paths);
   return undefined;
 }
 

@@ -1,7 +1,8 @@
-import { closeSync, fstatSync, openSync } from "node:fs";
+import { fstatSync, openSync } from "node:fs";
 import { CellError, errorCode } from "../../../base/mod.ts";
-import { systemError } from "../ffi/errno.ts";
+import { errnoOf, systemError } from "../ffi/errno.ts";
 import { systemCall } from "../ffi/system_call.ts";
+import { ownedFile } from "../files/owned_file.ts";
 
 /**
  * A level of access to a file, or to a folder with everything below it. "write" includes "read", and "read" includes
@@ -57,9 +58,7 @@ export function landlockAbi(): number {
 
 /** Whether the kernel is built with Landlock, and was booted without it. A kernel that is built without it answers ENOSYS. */
 export function isLandlockSwitchedOff(): boolean {
-  const answer = askForAbi();
-  return typeof answer !== "number" &&
-    ["EOPNOTSUPP", "ENOTSUP"].includes((answer.data as { errno?: string } | undefined)?.errno ?? "");
+  return ["EOPNOTSUPP", "ENOTSUP"].includes(errnoOf(askForAbi()) ?? "");
 }
 
 function askForAbi(): number | CellError {
@@ -100,14 +99,12 @@ export function scopeOwnSignals(): void {
 function restrict(handled: number, network: number, scopes: number, grants: LandlockRules["grants"]): void {
   // struct landlock_ruleset_attr { u64 handled_access_fs, handled_access_net, scoped; }; an older kernel accepts trailing zeros.
   const attributes = BigUint64Array.from([handled, network, scopes], BigInt);
-  const ruleset = systemCall("making Landlock rules", "landlock_create_ruleset", attributes, attributes.byteLength);
-  try {
-    for (const { path, access } of grants) addRule(ruleset, path, RIGHTS[access] & handled);
-    const flags = landlockAbi() >= LANDLOCK_ALL_THREADS_ABI ? RESTRICT_ALL_THREADS : 0;
-    systemCall("applying Landlock rules", "landlock_restrict_self", ruleset, flags);
-  } finally {
-    closeSync(ruleset);
-  }
+  using ruleset = ownedFile(
+    systemCall("making Landlock rules", "landlock_create_ruleset", attributes, attributes.byteLength),
+  );
+  for (const { path, access } of grants) addRule(ruleset.fd, path, RIGHTS[access] & handled);
+  const flags = landlockAbi() >= LANDLOCK_ALL_THREADS_ABI ? RESTRICT_ALL_THREADS : 0;
+  systemCall("applying Landlock rules", "landlock_restrict_self", ruleset.fd, flags);
 }
 
 function addRule(ruleset: number, path: string, rights: number): void {
@@ -119,12 +116,9 @@ function addRule(ruleset: number, path: string, rights: number): void {
     if (UNREACHABLE.has(errorCode(error))) return;
     throw systemError(attempted, errorCode(error) ?? String(error));
   }
-  try {
-    const allowed = fstatSync(fd).isDirectory() ? rights : rights & FILE_RIGHTS;
-    // struct landlock_path_beneath_attr { u64 allowed_access; s32 parent_fd; }
-    const rule = Int32Array.of(allowed, 0, fd);
-    if (allowed !== 0) systemCall(attempted, "landlock_add_rule", ruleset, RULE_PATH_BENEATH, rule);
-  } finally {
-    closeSync(fd);
-  }
+  using _ = ownedFile(fd);
+  const allowed = fstatSync(fd).isDirectory() ? rights : rights & FILE_RIGHTS;
+  // struct landlock_path_beneath_attr { u64 allowed_access; s32 parent_fd; }
+  const rule = Int32Array.of(allowed, 0, fd);
+  if (allowed !== 0) systemCall(attempted, "landlock_add_rule", ruleset, RULE_PATH_BENEATH, rule);
 }

@@ -1,7 +1,8 @@
-import { closeSync, openSync } from "node:fs";
+import { openSync } from "node:fs";
 import { orElse, SECOND } from "../../../base/mod.ts";
 import { libc } from "../ffi/libc.ts";
 import { folderEntries } from "./folder_entries.ts";
+import { ownedFile } from "../files/owned_file.ts";
 
 /** All processes are listed at this interval, because the pids may have wrapped around unnoticed. */
 const FULL_LISTING_MS = 1 * SECOND;
@@ -32,12 +33,8 @@ export class NewPidRange {
 /** Lists the processes from `firstPid` on, at no cost for the others. Undefined if /proc cannot be listed. */
 export function pidsFrom(firstPid: number): number[] | undefined {
   return orElse(() => {
-    const fd = openSync("/proc", "r");
-    try {
-      libc().lseek(fd, PID_POSITION + firstPid, SEEK_SET);
-      return Array.from(folderEntries(fd), ({ name }) => Number(name)).filter((pid) => pid >= firstPid);
-    } finally {
-      closeSync(fd);
-    }
+    using folder = ownedFile(openSync("/proc", "r"));
+    libc().lseek(folder.fd, PID_POSITION + firstPid, SEEK_SET);
+    return Array.from(folderEntries(folder.fd), ({ name }) => Number(name)).filter((pid) => pid >= firstPid);
   }, undefined);
 }

@@ -4,6 +4,7 @@ import { libc } from "../ffi/libc.ts";
 import { SEEK_FROM_CURRENT } from "../ffi/platform_table.ts";
 import { anonymousFile } from "./anonymous_file.ts";
 import { makeTemporaryFolder } from "./make_temporary_folder.ts";
+import { ownedFile } from "./owned_file.ts";
 
 /** A temporary text file, which can be read at `path` until it is disposed. */
 export interface RereadableFile extends Disposable {
@@ -15,13 +16,9 @@ let isDup: boolean | undefined;
 /** Whether opening `/dev/fd/N` is `dup(N)`, as on macOS. All readers then share one position, and only the first gets the text. */
 export function isDevFdDup(): boolean {
   if (isDup !== undefined) return isDup;
-  const fd = anonymousFile("?");
-  try {
-    readFileSync(`/dev/fd/${fd}`);
-    return isDup = positionOf(fd) > 0;
-  } finally {
-    closeSync(fd);
-  }
+  using file = ownedFile(anonymousFile("?"));
+  readFileSync(`/dev/fd/${file.fd}`);
+  return isDup = positionOf(file.fd) > 0;
 }
 
 /** Returns the current offset of an open file. */

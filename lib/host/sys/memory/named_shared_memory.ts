@@ -4,6 +4,7 @@ import { MappedMemory, type SharedMemory } from "./mapped_memory.ts";
 import { namedMemoryFunctions } from "./libc_bindings.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 import { allocateFile, fileBytes, refusal, verifyOpen } from "./backing_file.ts";
+import { ownedFile } from "../files/owned_file.ts";
 
 /**
  * The number of random bytes in a shared memory name. 128 bits cannot be guessed, and the name stays within macOS's
@@ -46,15 +47,12 @@ export function openNamedMemory(name: string, byteCount: number): SharedMemory {
     const error = errnoName(errno());
     throw refusal(what, "memory of that name", error, error === "EACCES" ? "PERMISSION_DENIED" : "FAILED_PRECONDITION");
   }
-  try {
-    verifyOpen(fd, byteCount, what);
-    // This does nothing if the creator has allocated the pages. If it has not, the first access could kill this
-    // process.
-    allocateFile(fd, 0, byteCount);
-    return mapNamed(name, fd, byteCount);
-  } finally {
-    closeSync(fd);
-  }
+  using _ = ownedFile(fd);
+  verifyOpen(fd, byteCount, what);
+  // This does nothing if the creator has allocated the pages. If it has not, the first access could kill this
+  // process.
+  allocateFile(fd, 0, byteCount);
+  return mapNamed(name, fd, byteCount);
 }
 
 function mapNamed(name: string, fd: number, byteCount: number): SharedMemory {

@@ -1,5 +1,6 @@
-import { closeSync, openSync, readlinkSync } from "node:fs";
+import { openSync, readlinkSync } from "node:fs";
 import { systemCall } from "../ffi/system_call.ts";
+import { ownedFile } from "../files/owned_file.ts";
 
 /** A kind of namespace, by its name in /proc/PID/ns. */
 type NamespaceKind = "user" | "mnt" | "pid" | "ipc" | "uts" | "net";
@@ -27,12 +28,8 @@ export function openNamespace(pid: number, kind: NamespaceKind): number {
  * `pid` runs: bubblewrap sets a sandbox up as root of one user namespace, and runs the program in a second one below it.
  */
 export function openOwnerOfNamespace(pid: number, kind: NamespaceKind): number {
-  const fd = openNamespace(pid, kind);
-  try {
-    return systemCall(`finding the owner of a namespace of pid ${pid}`, "ioctl", fd, NS_GET_USERNS);
-  } finally {
-    closeSync(fd);
-  }
+  using namespace = ownedFile(openNamespace(pid, kind));
+  return systemCall(`finding the owner of a namespace of pid ${pid}`, "ioctl", namespace.fd, NS_GET_USERNS);
 }
 
 /** Opens a process as a descriptor through which each of its namespaces can be entered. Throws if it has ended. */

@@ -1,5 +1,6 @@
-import { closeSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { systemCall } from "../ffi/system_call.ts";
+import { ownedFile } from "../files/owned_file.ts";
 
 // The constants of linux/socket.h, linux/sockios.h and linux/route.h.
 const AF_INET = 2;
@@ -42,10 +43,6 @@ function socketAddress(address: string): number[] {
 }
 
 function control(attempted: string, request: number, argument: Uint8Array): void {
-  const socket = systemCall(attempted, "socket", AF_INET, SOCK_DGRAM);
-  try {
-    systemCall(attempted, "ioctl", socket, request, argument);
-  } finally {
-    closeSync(socket);
-  }
+  using socket = ownedFile(systemCall(attempted, "socket", AF_INET, SOCK_DGRAM));
+  systemCall(attempted, "ioctl", socket.fd, request, argument);
 }

@@ -4,6 +4,7 @@ import { errnoName, lastError } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
 import { type Errno, openLibrary } from "../ffi/open_library.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
+import { ownedFile } from "../files/owned_file.ts";
 
 /** The maximum bytes and descriptors in a message. The kernel closes any further descriptors. */
 const MESSAGE_BYTES_MAX = 64;
@@ -91,13 +92,9 @@ export function sendDescriptors(to: string | number, { bytes, descriptors }: Des
 export function sendUnixDatagram(path: string, bytes: Uint8Array): void {
   // An abstract name begins with a zero, and does not end with one.
   const address = path.startsWith("@") ? addressOf(`\0${path.slice(1)}`).subarray(0, -1) : addressOf(path);
-  const fd = newSocket(SOCK_DGRAM);
-  try {
-    const isSent = functions().connect(fd, address, address.length) === 0 && sendNow(fd, bytes);
-    if (!isSent) throw lastError(`sending to ${path}`, functions().errno());
-  } finally {
-    closeSync(fd);
-  }
+  using socket = ownedFile(newSocket(SOCK_DGRAM));
+  const isSent = functions().connect(socket.fd, address, address.length) === 0 && sendNow(socket.fd, bytes);
+  if (!isSent) throw lastError(`sending to ${path}`, functions().errno());
 }
 
 /** The oldest message at a socket of `bindMessageSocket`; undefined when there is none. */
