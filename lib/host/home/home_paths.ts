@@ -1,7 +1,7 @@
 import { mkdirSync, readlinkSync, type Stats, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { CellError, errorCode, orElse } from "../../base/mod.ts";
+import { CellError, type Code, errorCode, orElse } from "../../base/mod.ts";
 import { effectiveUserId, restrictToOwner } from "../sys/mod.ts";
 import { describeUser } from "../file_trust/mod.ts";
 import { sudoCommand } from "./sudo_command.ts";
@@ -271,23 +271,18 @@ function statOf(path: string): Stats | undefined {
 
 /** The error for a system call on a directory that failed. */
 function unusable(path: string, verb: string, error: unknown): CellError {
+  const failure = (code: Code, why: string) => new CellError(code, `cannot ${verb} ${path}: ${why}`, { cause: error });
   switch (errorCode(error)) {
     case "EACCES":
     case "EPERM":
-      return new CellError("PERMISSION_DENIED", `cannot ${verb} ${path}: ${whoIsInTheWay(path)}`, { cause: error });
+      return failure("PERMISSION_DENIED", whoIsInTheWay(path));
     case "EEXIST":
     case "ENOTDIR":
-      return new CellError("FAILED_PRECONDITION", `cannot ${verb} ${path}: a file is in the way. ${ADVICE}`, {
-        cause: error,
-      });
+      return failure("FAILED_PRECONDITION", `a file is in the way. ${ADVICE}`);
     case "EROFS":
-      return new CellError("FAILED_PRECONDITION", `cannot ${verb} ${path}: the file system is read-only. ${ADVICE}`, {
-        cause: error,
-      });
+      return failure("FAILED_PRECONDITION", `the file system is read-only. ${ADVICE}`);
     default:
-      return new CellError("FAILED_PRECONDITION", `cannot ${verb} ${path}: ${String(error)}. ${ADVICE}`, {
-        cause: error,
-      });
+      return failure("FAILED_PRECONDITION", `${String(error)}. ${ADVICE}`);
   }
 }
 

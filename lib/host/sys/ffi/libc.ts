@@ -7,6 +7,7 @@ export interface Libc extends Errno {
   getsockopt(fd: number, level: number, option: number, value: Uint8Array, length: Uint8Array): number;
   setsockopt(fd: number, level: number, option: number, value: Uint8Array, byteCount: number): number;
   getsockname(fd: number, address: Uint8Array, length: Uint8Array): number;
+  socket(family: number, type: number, protocol: number): number;
   bind(fd: number, address: Uint8Array, length: number): number;
   listen(fd: number, backlog: number): number;
   connect(fd: number, address: Uint8Array, length: number): number;
@@ -48,6 +49,7 @@ function open(platform: Platform): Libc {
     flock: { args: ["int", "int"], returns: "int" },
     getsockopt: { args: ["int", "int", "int", "ptr", "ptr"], returns: "int" },
     setsockopt: { args: ["int", "int", "int", "ptr", "u32"], returns: "int" },
+    socket: { args: ["int", "int", "int"], returns: "int" },
     bind: { args: ["int", "ptr", "u32"], returns: "int" },
     listen: { args: ["int", "int"], returns: "int" },
     connect: { args: ["int", "ptr", "u32"], returns: "int" },

@@ -5,6 +5,7 @@ import { namedMemoryFunctions } from "./libc_bindings.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 import { allocateFile, fileBytes, refusal, verifyOpen } from "./backing_file.ts";
 import { ownedFile } from "../files/owned_file.ts";
+import { cString } from "../ffi/c_string.ts";
 
 /**
  * The number of random bytes in a shared memory name. 128 bits cannot be guessed, and the name stays within macOS's
@@ -23,7 +24,7 @@ export function createNamedMemory(byteCount: number): SharedMemory {
   const name = NAME_PREFIX + randomName();
   const { shm_open, errno } = namedMemoryFunctions();
   const what = `creating ${byteCount} bytes of shared memory`;
-  const fd = shm_open(bytesOf(name), currentPlatform().memory.createFlags, OWNER_READS_AND_WRITES);
+  const fd = shm_open(cString(name), currentPlatform().memory.createFlags, OWNER_READS_AND_WRITES);
   if (fd === -1) throw lastError(what, errno());
   try {
     attempt(what, () => ftruncateSync(fd, fileBytes(byteCount)));
@@ -42,7 +43,7 @@ export function openNamedMemory(name: string, byteCount: number): SharedMemory {
   if (!NAME.test(name)) throw refusal("named shared memory", `${NAME_PREFIX} and 22 characters`, "another name");
   const what = `${name} as shared memory`;
   const { shm_open, errno } = namedMemoryFunctions();
-  const fd = shm_open(bytesOf(name), currentPlatform().memory.openFlags);
+  const fd = shm_open(cString(name), currentPlatform().memory.openFlags);
   if (fd === -1) {
     const error = errnoName(errno());
     throw refusal(what, "memory of that name", error, error === "EACCES" ? "PERMISSION_DENIED" : "FAILED_PRECONDITION");
@@ -66,9 +67,5 @@ function randomName(): string {
 
 /** Removes the name. A missing name is fine, because the peer may have removed it first. */
 function unlink(name: string): void {
-  namedMemoryFunctions().shm_unlink(bytesOf(name));
-}
-
-function bytesOf(text: string): Uint8Array {
-  return new TextEncoder().encode(`${text}\0`);
+  namedMemoryFunctions().shm_unlink(cString(name));
 }

@@ -1,6 +1,7 @@
 import { closeSync, mkdirSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { systemCall } from "../ffi/system_call.ts";
+import { cString } from "../ffi/c_string.ts";
 
 // The constants of linux/mount.h.
 const MS_RDONLY = 1;
@@ -13,7 +14,14 @@ const MNT_DETACH = 2;
 
 /** Covers /proc with a new one. The kernel lets an inner sandbox mount its own only if a /proc without covers exists. */
 export function mountProc(): void {
-  systemCall("mounting /proc", "mount", text("proc"), text("/proc"), text("proc"), MS_NOSUID | MS_NODEV | MS_NOEXEC);
+  systemCall(
+    "mounting /proc",
+    "mount",
+    cString("proc"),
+    cString("/proc"),
+    cString("proc"),
+    MS_NOSUID | MS_NODEV | MS_NOEXEC,
+  );
 }
 
 /**
@@ -28,26 +36,32 @@ export function mountOverlay(lower: string, scratch: string): string {
   using files = new DisposableStack();
   // The options name descriptors, because commas and colons in a path would separate them.
   const named = (path: string): string => `/proc/self/fd/${files.adopt(openSync(path, "r"), closeSync)}`;
-  const options = text(`userxattr,volatile,lowerdir=${named(lower)},upperdir=${named(upper)},workdir=${named(work)}`);
-  systemCall(`mounting an overlay at ${view}`, "mount", text("overlay"), text(view), text("overlay"), 0, options);
+  const options = cString(
+    `userxattr,volatile,lowerdir=${named(lower)},upperdir=${named(upper)},workdir=${named(work)}`,
+  );
+  systemCall(
+    `mounting an overlay at ${view}`,
+    "mount",
+    cString("overlay"),
+    cString(view),
+    cString("overlay"),
+    0,
+    options,
+  );
   return view;
 }
 
 /** Makes an overlay read-only, with all bind mounts of it. */
 export function makeMountReadOnly(point: string): void {
-  systemCall(`making ${point} read-only`, "mount", 0, text(point), 0, MS_REMOUNT | MS_RDONLY);
+  systemCall(`making ${point} read-only`, "mount", 0, cString(point), 0, MS_REMOUNT | MS_RDONLY);
 }
 
 /** Shows `source` at `target`. The new mount is read-only if the mount of `source` is. */
 export function bindMount(source: string, target: string): void {
-  systemCall("making a bind mount", "mount", text(source), text(target), 0, MS_BIND);
+  systemCall("making a bind mount", "mount", cString(source), cString(target), 0, MS_BIND);
 }
 
 /** Detaches a mount, and all mounts below it. */
 export function unmount(point: string): void {
-  systemCall(`unmounting ${point}`, "umount2", text(point), MNT_DETACH);
-}
-
-function text(value: string): Buffer {
-  return Buffer.from(`${value}\0`);
+  systemCall(`unmounting ${point}`, "umount2", cString(point), MNT_DETACH);
 }

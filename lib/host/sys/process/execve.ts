@@ -7,6 +7,7 @@ import {
   SIGNAL_IGNORED,
   SIGNAL_SET_BYTES_MAX,
 } from "../ffi/platform_table.ts";
+import { cString } from "../ffi/c_string.ts";
 
 /** The options of `execute`. */
 export interface ExecuteOptions {
@@ -37,7 +38,7 @@ export function execute({ command, title, env, ignoredSignals, heldSignals }: Ex
   const envp = new StringTable(functions, assignments);
   const restore = ignoredSignals.map((signal) => ignore(functions, signal));
   maskSignals(heldSignals, "block");
-  functions.execve(bytesOf(path), argv.pointers, envp.pointers);
+  functions.execve(cString(path), argv.pointers, envp.pointers);
   const error = lastError(`executing ${path} with ${args.length} arguments`);
   releaseSignals(heldSignals);
   for (const undo of restore) undo();
@@ -91,12 +92,8 @@ class StringTable {
   readonly pointers: BigUint64Array;
 
   constructor({ addressOf }: Libc, texts: readonly string[]) {
-    this.strings = texts.map(bytesOf);
+    this.strings = texts.map(cString);
     this.pointers = new BigUint64Array(texts.length + 1);
     for (const [index, bytes] of this.strings.entries()) this.pointers[index] = addressOf(bytes);
   }
-}
-
-function bytesOf(text: string): Uint8Array {
-  return new TextEncoder().encode(`${text}\0`);
 }

@@ -40,10 +40,7 @@ export interface DescriptorMessage {
 }
 
 interface Functions extends Errno {
-  socket(family: number, type: number, protocol: number): number;
   socketpair(family: number, type: number, protocol: number, ends: Int32Array): number;
-  bind(fd: number, address: Uint8Array, length: number): number;
-  connect(fd: number, address: Uint8Array, length: number): number;
   send(fd: number, bytes: Uint8Array, count: number, flags: number): number;
   sendmsg(fd: number, message: Uint8Array, flags: number): number;
   recvmsg(fd: number, message: Uint8Array, flags: number): number;
@@ -64,7 +61,7 @@ export function canPassDescriptors(): boolean {
 export function bindMessageSocket(path: string): number {
   const fd = newSocket(SOCK_DGRAM);
   const address = addressOf(path);
-  if (functions().bind(fd, address, address.length) === 0) return fd;
+  if (libc().bind(fd, address, address.length) === 0) return fd;
   const error = lastError(`binding ${path}`, functions().errno());
   closeSync(fd);
   throw error;
@@ -93,7 +90,7 @@ export function sendUnixDatagram(path: string, bytes: Uint8Array): void {
   // An abstract name begins with a zero, and does not end with one.
   const address = path.startsWith("@") ? addressOf(`\0${path.slice(1)}`).subarray(0, -1) : addressOf(path);
   using socket = ownedFile(newSocket(SOCK_DGRAM));
-  const isSent = functions().connect(socket.fd, address, address.length) === 0 && sendNow(socket.fd, bytes);
+  const isSent = libc().connect(socket.fd, address, address.length) === 0 && sendNow(socket.fd, bytes);
   if (!isSent) throw lastError(`sending to ${path}`, functions().errno());
 }
 
@@ -133,7 +130,7 @@ export function sendNow(fd: number, bytes: Uint8Array): boolean {
 export function wakeListener(path: string): boolean {
   const fd = newSocket(SOCK_STREAM);
   const address = addressOf(path);
-  const isConnected = functions().connect(fd, address, address.length) === 0;
+  const isConnected = libc().connect(fd, address, address.length) === 0;
   closeSync(fd);
   return isConnected;
 }
@@ -159,7 +156,7 @@ function addressOf(path: string): Uint8Array {
 }
 
 function newSocket(type: number): number {
-  const fd = functions().socket(AF_UNIX, type | SOCKET_FLAGS, 0);
+  const fd = libc().socket(AF_UNIX, type | SOCKET_FLAGS, 0);
   if (fd === -1) throw lastError("making a Unix socket", functions().errno());
   return fd;
 }
@@ -167,10 +164,7 @@ function newSocket(type: number): number {
 function functions(): Functions {
   // Some of these functions return an `ssize_t`, but all lengths that Cell sends fit into an int.
   return opened ??= openLibrary<Functions>(currentPlatform().libraries, {
-    socket: { args: ["int", "int", "int"], returns: "int" },
     socketpair: { args: ["int", "int", "int", "ptr"], returns: "int" },
-    bind: { args: ["int", "ptr", "u32"], returns: "int" },
-    connect: { args: ["int", "ptr", "u32"], returns: "int" },
     send: { args: ["int", "ptr", "u64", "int"], returns: "int" },
     sendmsg: { args: ["int", "ptr", "int"], returns: "int" },
     recvmsg: { args: ["int", "ptr", "int"], returns: "int" },

@@ -98,15 +98,16 @@ export class DatagramRing {
     this.#ring = call("setting up io_uring", SYSTEM_CALL.setup, SUBMISSIONS, this.#address + BigInt(scratch));
     this.#eventFd = functions().eventfd(0, EVENT_FD_FLAGS);
     try {
-      const [submitTail, submitArray, doneHead, doneTail, done] = [44, 64, 80, 84, 100].map((at) => parameter(at) / 4);
+      const word = (offset: number): number => parameter(offset) / 4;
       this.#at = {
-        submitTail: submitTail!,
-        submitArray: submitArray!,
-        doneHead: doneHead!,
-        doneTail: doneTail!,
-        done: done!,
+        submitTail: word(44),
+        submitArray: word(64),
+        doneHead: word(80),
+        doneTail: word(84),
+        done: word(100),
       };
-      const byteCount = Math.max(4 * (submitArray! + SUBMISSIONS), 4 * done! + COMPLETIONS * COMPLETION_BYTES);
+      const { submitArray, done } = this.#at;
+      const byteCount = Math.max(4 * (submitArray + SUBMISSIONS), 4 * done + COMPLETIONS * COMPLETION_BYTES);
       this.#words = new Uint32Array(map(this.#ring, byteCount).buffer);
       this.#entries = new DataView(map(this.#ring, SUBMISSIONS * ENTRY_BYTES, ENTRIES_OFFSET).buffer);
       this.#register(scratch);

@@ -3,8 +3,6 @@ import { ipText, packIp } from "../../../base/mod.ts";
 import { cInt } from "./datagram_socket_lookup.ts";
 import { errnoName } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
-import { openLibrary } from "../ffi/open_library.ts";
-import { currentPlatform } from "../ffi/platform_table.ts";
 
 const AF_INET = 2;
 const AF_INET6 = 10;
@@ -15,12 +13,6 @@ const IPV6_ONLY = { level: 41, option: 26 };
 const ADDRESS_BYTES = { [AF_INET]: 16, [AF_INET6]: 28 } as const;
 const IPV4_MAPPED = packIp("::ffff:0:0").slice(0, 12);
 
-interface SocketFunctions {
-  socket(family: number, type: number, protocol: number): number;
-}
-
-let functions: SocketFunctions | undefined;
-
 /** A Linux UDP socket created outside the runtime, so that only io_uring reads from it. */
 export class RawDatagramSocket {
   readonly fd: number;
@@ -30,13 +22,10 @@ export class RawDatagramSocket {
 
   /** `host` is an IP address. Throws an error with the system's `code`, as the runtime's sockets do. */
   constructor(host: string, port: number, isIpv6Only: boolean) {
-    functions ??= openLibrary<SocketFunctions>(currentPlatform().libraries, {
-      socket: { args: ["int", "int", "int"], returns: "int" },
-    });
     this.#family = host.includes(":") ? AF_INET6 : AF_INET;
     const address = this.#address = new Uint8Array(ADDRESS_BYTES[this.#family]);
     this.#setAddress(port, host);
-    const fd = this.fd = functions.socket(this.#family, SOCKET_TYPE, 0);
+    const fd = this.fd = libc().socket(this.#family, SOCKET_TYPE, 0);
     if (fd >= 0 && this.#family === AF_INET6) {
       libc().setsockopt(fd, IPV6_ONLY.level, IPV6_ONLY.option, cInt(Number(isIpv6Only)), 4);
     }

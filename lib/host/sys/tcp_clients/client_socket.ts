@@ -1,8 +1,7 @@
 import { readSync, writeSync } from "node:fs";
 import { orElse, packIp } from "../../../base/mod.ts";
-import { openLibrary } from "../ffi/open_library.ts";
-import { currentPlatform } from "../ffi/platform_table.ts";
 import { textIfReadable } from "../files/read_if_readable.ts";
+import { libc } from "../ffi/libc.ts";
 
 /** `AF_NETLINK`, `SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC`, `NETLINK_SOCK_DIAG` */
 const NETLINK_SOCKET = [16, 2 | 0o4000 | 0o2000000, 4] as const;
@@ -55,12 +54,7 @@ export function clientSocketOf(client: Address, server: Address): ClientSocket |
 }
 
 function askNetlink(client: Address, server: Address): ClientSocket | undefined {
-  netlink ??= openLibrary<{ socket(family: number, type: number, protocol: number): number }>(
-    currentPlatform().libraries,
-    {
-      socket: { args: ["int", "int", "int"], returns: "int" },
-    },
-  ).socket(...NETLINK_SOCKET);
+  netlink ??= libc().socket(...NETLINK_SOCKET);
   const request = Buffer.alloc(REQUEST.end).fill(0xff, REQUEST.cookie);
   request.writeUInt32LE(REQUEST.end);
   request[REQUEST.type] = SOCK_DIAG_BY_FAMILY;
