@@ -34,19 +34,7 @@
  *
  * The signature library and the git library load on first use, not when this module is imported.
  */
-export {
-  addKey,
-  type Amendment,
-  type KeyChange,
-  publishRelease,
-  readProposal,
-  removeKey,
-  revokeStolenKey,
-  signAlive,
-  signAliveIfDue,
-  signProposal,
-  withdrawRelease,
-} from "./publish/mod.ts";
+export * from "./publish/mod.ts";
 export {
   authorityKeyOf,
   authorityOf,
@@ -86,15 +74,5 @@ export {
 export { layOut, serveBuild } from "./build/mod.ts";
 export { GitMirror, mirrorText, publicMirrorText, type PushedHistory } from "./mirror/mod.ts";
 export { verifyRelease } from "./verify_release.ts";
-export {
-  type DependencyOptions,
-  type DeployReleases,
-  installByName,
-  type InstallOutcome,
-  LOCK_FILE,
-  ownReleases,
-  provideDependencies,
-  renamedService,
-  writeLock,
-} from "./install/mod.ts";
+export * from "./install/mod.ts";
 export { announceToDht, peerHistorySources, serveItem, startItemServer } from "./peers/mod.ts";

@@ -49,16 +49,5 @@ export {
   typeText,
   unionMembers,
 } from "./types/mod.ts";
-export {
-  comment,
-  declareModule,
-  describeMethod,
-  describeSchema,
-  documentation,
-  methodDocumentation,
-  numberFormats,
-  RESERVED_WORDS,
-  TypePrinter,
-  USED_TYPES,
-} from "./print/mod.ts";
+export * from "./print/mod.ts";
 export { randomValue } from "./random/mod.ts";

@@ -32,6 +32,12 @@ export class ProblemList {
     });
   }
 
+  /** Records that a type cannot be read, and returns the placeholder for it. */
+  refuse(place: Place, message: string, hint: string): Type {
+    this.add(place, message, hint);
+    return UNREADABLE;
+  }
+
   /** Records a warning at a location. */
   warn(place: Place, message: string): void {
     const file = place.node.getSourceFile();

@@ -3,7 +3,7 @@ import { BIGINT_RANGES } from "../../document/mod.ts";
 import { resolve, type Type, TYPE_DEPTH_MAX } from "../../types/mod.ts";
 import { isForeign, meansUnknown, reportAny } from "./any_type.ts";
 import { constrained } from "../constraints/apply_constraints.ts";
-import { isFromLibrary, ownNode, type ReadContext } from "../read_context.ts";
+import { isFromLibrary, nameNode, ownNode, type ReadContext } from "../read_context.ts";
 import { inside, type Place } from "../place.ts";
 import { convertIntersection } from "./intersections.ts";
 import { docField, docOf } from "../constraints/jsdoc.ts";
@@ -25,12 +25,11 @@ export function convertType(context: ReadContext, type: ts.Type, place: Place, w
   if (context.problems.isTooDeep && place.depth > 1) return UNREADABLE;
   if (place.depth > TYPE_DEPTH_MAX) {
     context.problems.isTooDeep = true;
-    context.problems.add(
+    return context.problems.refuse(
       place,
       `types are nested deeper than ${TYPE_DEPTH_MAX}`,
       "give one of the inner types a name with interface or type",
     );
-    return UNREADABLE;
   }
   const node = confirmed(context, type, written);
   const alias = namedAlias(context, type, node);
@@ -105,7 +104,7 @@ function defined(
   }
   const at: Place = {
     path: place.path,
-    node: ownNode(context, nameOfNode(declaration)) ?? place.node,
+    node: ownNode(context, declaration && nameNode(declaration)) ?? place.node,
     depth: 0,
     generics: isGeneric(declaration) ? new Map(place.generics).set(symbol, nesting) : place.generics ?? new Map(),
   };
@@ -135,19 +134,11 @@ function isGeneric(declaration: ts.Node | undefined): boolean {
   return (declaration as { typeParameters?: unknown } | undefined)?.typeParameters !== undefined;
 }
 
-function nameOfNode(declaration: ts.Node | undefined): ts.Node | undefined {
-  return (declaration as { name?: ts.Node } | undefined)?.name ?? declaration;
-}
-
 /** Converts a type by its structure, ignoring its name. */
 function convertStructure(context: ReadContext, type: ts.Type, place: Place, written: Written): Type {
   const { compiler, checker, problems } = context;
   const { TypeFlags } = compiler;
   const { flags } = type;
-  const refuse = (found: string, hint: string): Type => {
-    problems.add(place, found, hint);
-    return UNREADABLE;
-  };
   if (flags & TypeFlags.Any) {
     if (meansUnknown(context, written)) return { kind: "unknown" };
     reportAny(context, place, written);
@@ -155,7 +146,11 @@ function convertStructure(context: ReadContext, type: ts.Type, place: Place, wri
   }
   if (flags & TypeFlags.Unknown) return { kind: "unknown" };
   if (flags & TypeFlags.Never) {
-    return refuse("the type is never, which has no values", "write the type of the values, such as string[] for []");
+    return problems.refuse(
+      place,
+      "the type is never, which has no values",
+      "write the type of the values, such as string[] for []",
+    );
   }
   if (flags & TypeFlags.VoidLike) return { kind: "undefined" };
   if (flags & TypeFlags.Null) return { kind: "null" };
@@ -164,14 +159,14 @@ function convertStructure(context: ReadContext, type: ts.Type, place: Place, wri
   if (type.isStringLiteral()) return { kind: "literal", value: type.value };
   if (type.isNumberLiteral()) {
     if (Number.isFinite(type.value)) return { kind: "literal", value: type.value };
-    return refuse(`the literal ${type.value} has no JSON form`, "write number");
+    return problems.refuse(place, `the literal ${type.value} has no JSON form`, "write number");
   }
   if (flags & TypeFlags.BigIntLiteral) {
     const { negative, base10Value } = (type as ts.BigIntLiteralType).value;
     const value = negative ? `-${base10Value}` : base10Value;
     const [least, greatest] = BIGINT_RANGES.any;
     if (BigInt(value) >= least && BigInt(value) <= greatest) return { kind: "bigintLiteral", value };
-    return refuse(`the literal ${value}n does not fit 64 bits`, "send it as a string");
+    return problems.refuse(place, `the literal ${value}n does not fit 64 bits`, "send it as a string");
   }
   if (flags & TypeFlags.Union) return convertUnion(context, (type as ts.UnionType).types, place, written);
   if (flags & TypeFlags.String) return { kind: "string" };
@@ -179,7 +174,7 @@ function convertStructure(context: ReadContext, type: ts.Type, place: Place, wri
   if (flags & TypeFlags.BigInt) return { kind: "bigint" };
   if (flags & (TypeFlags.TemplateLiteral | TypeFlags.StringMapping)) return convertTemplates(context, [type], place);
   if (flags & TypeFlags.ESSymbolLike) {
-    return refuse("a symbol cannot cross the wire", "use a string, or a union of string literals");
+    return problems.refuse(place, "a symbol cannot cross the wire", "use a string, or a union of string literals");
   }
   if (flags & TypeFlags.Intersection) {
     const intersection = type as ts.IntersectionType;
@@ -200,7 +195,11 @@ function convertStructure(context: ReadContext, type: ts.Type, place: Place, wri
   }
   if (flags & TypeFlags.NonPrimitive) {
     if (isForeign(context, written)) return ANY_OBJECT;
-    return refuse("object says nothing about its properties", "write an interface, or Record<string, unknown>");
+    return problems.refuse(
+      place,
+      "object says nothing about its properties",
+      "write an interface, or Record<string, unknown>",
+    );
   }
   if (isThis(type)) {
     const own = checker.getBaseConstraintOfType(type);
@@ -208,7 +207,8 @@ function convertStructure(context: ReadContext, type: ts.Type, place: Place, wri
   }
   if (flags & TypeFlags.Instantiable) {
     const text = checker.typeToString(type);
-    return refuse(
+    return problems.refuse(
+      place,
       `${text} depends on a type parameter that is only known to callers`,
       "write a type without parameters",
     );

@@ -3,7 +3,6 @@ import type { BigintFormat, IntegerFormat, Type } from "../../types/mod.ts";
 import { isBrand } from "./branded_types.ts";
 import type { ReadContext } from "../read_context.ts";
 import { inside, type Place } from "../place.ts";
-import { UNREADABLE } from "../problem_list.ts";
 import { convertProperties } from "./objects.ts";
 import { isContainer } from "./builtin_types.ts";
 import type { Written } from "./source_type_nodes.ts";
@@ -32,14 +31,13 @@ export function convertIntersection(
   if (containers.length === 0) return convertProperties(context, type, place);
   const extra = type.types.find((part) => !containers.includes(part) && !isBrand(context, part));
   if (extra !== undefined) {
-    problems.add(
+    return problems.refuse(
       place,
       `${checker.typeToString(containers[0]!)} cannot carry the properties of ${
         checker.typeToString(extra)
       } across the wire`,
       "put both into an object, each in its own property",
     );
-    return UNREADABLE;
   }
   // `string[] & unknown[]` is string[].
   const narrowest = containers.find((part) => containers.every((other) => checker.isTypeAssignableTo(part, other)));
@@ -51,8 +49,7 @@ export function convertIntersection(
     return { kind: "array", items: context.convertType(context, items, inside(place, "[]")) };
   }
   const texts = containers.map((part) => checker.typeToString(part));
-  problems.add(place, `no value is both ${texts.join(" and ")}`, "write the type of the values");
-  return UNREADABLE;
+  return problems.refuse(place, `no value is both ${texts.join(" and ")}`, "write the type of the values");
 }
 
 /** The number format of `import type { u8 } from "cell"`, however the type got here. */

@@ -7,7 +7,6 @@ import { isBehaviourOfClass, isGetter, isPlainGetter, isWrittenAsText, refusalOf
 import { constrained } from "../constraints/apply_constraints.ts";
 import { isFromLibrary, nameNode, ownNode, type ReadContext } from "../read_context.ts";
 import { inside, type Place } from "../place.ts";
-import { UNREADABLE } from "../problem_list.ts";
 import { convertExtended } from "./extended_containers.ts";
 import { indexOf } from "./index_signatures.ts";
 import { docField, docOf } from "../constraints/jsdoc.ts";
@@ -37,8 +36,7 @@ export function convertObject(context: ReadContext, type: ts.ObjectType, place: 
     if (builtin !== undefined) return builtin;
     if (isError(context, type) && isForeign(context, written)) return convertProperties(context, type, place, written);
     if (hasBehaviour(context, type)) {
-      problems.add(place, `${symbol.name} cannot cross the wire`, hintFor(symbol.name));
-      return UNREADABLE;
+      return problems.refuse(place, `${symbol.name} cannot cross the wire`, hintFor(symbol.name));
     }
   }
   return convertExtended(context, type, place) ?? convertProperties(context, type, place, written);
@@ -47,17 +45,13 @@ export function convertObject(context: ReadContext, type: ts.ObjectType, place: 
 /** Converts an object type, or an intersection of several, to an object with properties. */
 export function convertProperties(context: ReadContext, type: ts.Type, place: Place, written?: Written): Type {
   const { checker, problems } = context;
-  const refuse = (message: string, hint: string): Type => {
-    problems.add(place, message, hint);
-    return UNREADABLE;
-  };
   if (type.getCallSignatures().length > 0 || type.getConstructSignatures().length > 0) {
-    return refuse("a function cannot cross the wire", hintFor("Function"));
+    return problems.refuse(place, "a function cannot cross the wire", hintFor("Function"));
   }
   const refusal = refusalOfClass(context, type);
   if (refusal !== undefined && isWrittenAsText(context, type)) return { kind: "string" };
   const isFailure = (refusal !== undefined || isLibraryType(type)) && isErrorOfPackage(context, type);
-  if (refusal !== undefined && !isFailure) return refuse(refusal.message, refusal.hint);
+  if (refusal !== undefined && !isFailure) return problems.refuse(place, refusal.message, refusal.hint);
   const properties: { [name: string]: Property } = {};
   const brands = brandsOf(context, type);
   const hasData = checker.getPropertiesOfType(type).some((property) => !isBehaviourOfClass(context, property));

@@ -1,6 +1,5 @@
 import type ts from "typescript";
 import type { Type } from "../../types/mod.ts";
-import { UNREADABLE } from "../problem_list.ts";
 import type { ReadContext } from "../read_context.ts";
 import type { Place } from "../place.ts";
 
@@ -11,8 +10,7 @@ export function convertTemplates(context: ReadContext, types: readonly ts.Type[]
     const pattern = patternOfText(context, type);
     if (pattern === undefined) {
       const text = context.checker.typeToString(type);
-      context.problems.add(place, `${text} has no regular expression`, "write string with a @pattern");
-      return UNREADABLE;
+      return context.problems.refuse(place, `${text} has no regular expression`, "write string with a @pattern");
     }
     patterns.push(pattern);
   }

@@ -2,7 +2,6 @@ import type ts from "typescript";
 import type { TupleElement, Type } from "../../types/mod.ts";
 import type { ReadContext } from "../read_context.ts";
 import { inside, type Place } from "../place.ts";
-import { UNREADABLE } from "../problem_list.ts";
 import { convertOptional } from "./unions.ts";
 import { tupleElements, type Written } from "./source_type_nodes.ts";
 
@@ -17,8 +16,7 @@ export function convertTuple(context: ReadContext, type: ts.TupleTypeReference, 
   for (const [index, flags] of type.target.elementFlags.entries()) {
     const element = elements[index]!;
     if (rest !== undefined || flags & ElementFlags.Variadic) {
-      problems.add(place, "a tuple can have a rest element only at its end", "write an array, or an object");
-      return UNREADABLE;
+      return problems.refuse(place, "a tuple can have a rest element only at its end", "write an array, or an object");
     }
     const at = inside(place, `[${index}]`);
     if (flags & ElementFlags.Rest) rest = context.convertType(context, element, inside(place, "[]"), nodes[index]);
