@@ -1,12 +1,9 @@
 import { DHT_SERVICE, fetchRecord, type ForeignName } from "../../lib/service/federation/mod.ts";
 import { openService } from "../../lib/service/mod.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, table } from "../terminal/table.ts";
+import { leftColumns, table } from "../terminal/table.ts";
 
-const COLUMNS: readonly Column[] = ["INSTANCE", "NODE", "SPECIES", "ENDPOINTS"].map((title) => ({
-  title,
-  align: "left",
-}));
+const COLUMNS = leftColumns(["INSTANCE", "NODE", "SPECIES", "ENDPOINTS"]);
 
 /** `cell discover --cluster KEY NAME` */
 export async function discoverForeign(name: ForeignName, asJson: boolean): Promise<void> {

@@ -83,15 +83,11 @@ async function drain(
     if (canary === undefined || !holders.some((holder) => holder.node === node)) continue;
     say(`${name} leaves ${node} only when its canary has ended. To end the canary now: cell rollback ${name}`);
   }
-  const line = new ProgressLine();
+  using line = new ProgressLine();
   let last: DrainProgress = { remaining: [], byHand: [] };
-  try {
-    for await (last of agent.drain(leaveData)) {
-      if (isDetached) break;
-      if (last.remaining.length > 0) line.update(`draining ${node}: moving ${nameList(last.remaining)}`);
-    }
-  } finally {
-    line.clear();
+  for await (last of agent.drain(leaveData)) {
+    if (isDetached) break;
+    if (last.remaining.length > 0) line.update(`draining ${node}: moving ${nameList(last.remaining)}`);
   }
   return last;
 }

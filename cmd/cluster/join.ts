@@ -78,15 +78,11 @@ async function read(words: readonly string[]): Promise<JoinArguments> {
 /** Joins the cluster, and returns this node's status before and after the join. */
 async function join(joinArguments: JoinArguments | undefined): Promise<Joined> {
   await using agent = await connectToAgent({ timeoutMs: JOIN_MS_MAX });
-  const line = new ProgressLine();
+  using line = new ProgressLine();
   line.update(planOf(joinArguments));
-  try {
-    const before = await agent.cluster();
-    const status = await agent.join(joinArguments?.token, joinArguments?.address);
-    return { before, status, members: await membersSoon(agent) };
-  } finally {
-    line.clear();
-  }
+  const before = await agent.cluster();
+  const status = await agent.join(joinArguments?.token, joinArguments?.address);
+  return { before, status, members: await membersSoon(agent) };
 }
 
 /** Returns the progress message that describes how the node will join. */

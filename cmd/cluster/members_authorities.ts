@@ -8,7 +8,7 @@ import { createRecoveryFile, newRecoveryKey, readRecoveryFile } from "./recovery
 import { styleState } from "../terminal/state_color.ts";
 import { say } from "../terminal/stderr.ts";
 import { print, printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { leftColumns, titledTable } from "../terminal/table.ts";
 
 /** The interval between attempts to add an authority while some agents or workers are still outdated. */
 const POLL_MS = 500 * MS;
@@ -26,13 +26,7 @@ const REFUSALS: ReadonlySet<Code> = new Set([
   "UNIMPLEMENTED",
 ]);
 
-const COLUMNS: readonly Column[] = [
-  { title: "HOLDER", align: "left" },
-  { title: "KEY", align: "left" },
-  { title: "STATE", align: "left" },
-  { title: "PROMOTED BY", align: "left" },
-  { title: "VOTES AGAINST", align: "left" },
-];
+const COLUMNS = leftColumns(["HOLDER", "KEY", "STATE", "PROMOTED BY", "VOTES AGAINST"]);
 
 /** The options of the actions of `cell members` that change the authorities. */
 export interface AuthorityOptions {
@@ -108,17 +102,13 @@ function isRefusal(thrown: unknown): boolean {
  * ones and retries for up to `waitMs`.
  */
 async function whenUnderstood(ask: () => Promise<Promotion>, waitMs: number): Promise<Promotion> {
-  const line = new ProgressLine();
-  try {
-    return await retryWithin(waitMs, ask, (error) => {
-      const { waitsFor } = (toCellError(error).data ?? {}) as { waitsFor?: unknown };
-      if (!Array.isArray(waitsFor) || waitMs === 0) return false;
-      line.update(`waiting: ${waitsFor[0]}`);
-      return true;
-    }, { intervalMs: POLL_MS });
-  } finally {
-    line.clear();
-  }
+  using line = new ProgressLine();
+  return await retryWithin(waitMs, ask, (error) => {
+    const { waitsFor } = (toCellError(error).data ?? {}) as { waitsFor?: unknown };
+    if (!Array.isArray(waitsFor) || waitMs === 0) return false;
+    line.update(`waiting: ${waitsFor[0]}`);
+    return true;
+  }, { intervalMs: POLL_MS });
 }
 
 /** Warns if the cluster has too few authorities to survive the loss or theft of one. */

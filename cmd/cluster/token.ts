@@ -4,7 +4,7 @@ import { type AgentClient, askFleet, connectToAgent } from "../../lib/service/ag
 import { SECOND, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
-import { parseCount } from "../options/parse_count.ts";
+import { countWithin } from "../options/parse_count.ts";
 import { durationWithin, formatDuration } from "../options/duration.ts";
 import { ensureAgent } from "../node/start_agent.ts";
 import { warn } from "../terminal/warn.ts";
@@ -12,6 +12,7 @@ import { say } from "../terminal/stderr.ts";
 import { print, printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { isTerminal, STDOUT } from "../terminal/tty.ts";
+import { given } from "../options/given_options.ts";
 
 const ACTIONS = ["create", "ls", "revoke"] as const;
 const USES_MAX = 10_000;
@@ -48,7 +49,7 @@ export function command(): AnyCommand {
     .addArgument(new Argument("<action>", "what to do").choices(ACTIONS))
     .argument("[id]", "which token to revoke, as `cell token ls` shows it")
     .option("--ttl <duration>", "how long it can be used (default: 1h)", durationWithin(SECOND, Infinity))
-    .option("--uses <count>", "how many machines may join with it (default: 1)", parseUses)
+    .option("--uses <count>", "how many machines may join with it (default: 1)", countWithin(1, USES_MAX))
     .option("--json", "print { token, id, ... }, or an array of { id, ... }")
     .action(async (action, id, options) => {
       assertFits(action, id, options);
@@ -64,10 +65,7 @@ async function create({ ttl, uses, json }: TokenOptions): Promise<void> {
   await ensureAgent();
   await using agent = await connectToAgent();
   const { state: before, cluster: left } = await agent.cluster();
-  const issued = await agent.createToken({
-    ...(ttl === undefined ? {} : { ttlMs: ttl }),
-    ...(uses === undefined ? {} : { uses }),
-  });
+  const issued = await agent.createToken(given({ ttlMs: ttl, uses }));
   if (before === "left" || before === "removed") await tellOfFounding(agent, left);
   if (json) return await printJson(issued);
   await print(`${issued.token}\n`);
@@ -140,8 +138,4 @@ function assertFits(action: typeof ACTIONS[number], id: string | undefined, { tt
   if (action !== "create" && (ttl ?? uses) !== undefined) {
     throw new UsageError("--ttl and --uses belong to cell token create");
   }
-}
-
-function parseUses(text: string): number {
-  return parseCount(text, 1, USES_MAX);
 }

@@ -1,4 +1,4 @@
-import { CellError, errorCode, jsonText, OutcomeError, UsageError } from "../../lib/base/mod.ts";
+import { CellError, errorCode, jsonText, OutcomeError, shortened, UsageError } from "../../lib/base/mod.ts";
 import { isServiceAway } from "../../lib/rpc/routing/mod.ts";
 import { toJson } from "../../lib/schema/json/mod.ts";
 import { effectiveUserId } from "../../lib/host/sys/mod.ts";
@@ -58,6 +58,5 @@ function dataLines(data: unknown): string[] {
   if (data === undefined || data === null) return [];
   const text = jsonText(toJson(data, { kind: "unknown" }, {}));
   if (text === "{}") return [];
-  const cut = text.length > DATA_CHARACTERS_MAX ? `${text.slice(0, DATA_CHARACTERS_MAX)}...` : text;
-  return [`data: ${cut}`];
+  return [`data: ${shortened(text, DATA_CHARACTERS_MAX)}`];
 }

@@ -6,7 +6,7 @@ import { formatDuration } from "../options/duration.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type Column, leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { pullCommand } from "./pull.ts";
 import { pushCommand } from "./push.ts";
@@ -19,7 +19,7 @@ const FILE_COLUMNS: readonly Column[] = [{ title: "FILE", align: "left" }, { tit
   title: "NOTE",
   align: "left",
 }];
-const COPY_COLUMNS: readonly Column[] = ["NODE", "COPY", "LAG", "NOTE"].map((title) => ({ title, align: "left" }));
+const COPY_COLUMNS = leftColumns(["NODE", "COPY", "LAG", "NOTE"]);
 
 /** `cell data` */
 export function command(): AnyCommand {

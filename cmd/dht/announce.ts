@@ -2,15 +2,16 @@ import { Option } from "@commander-js/extra-typings";
 import { counted, OutcomeError, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
-import { parseCount } from "../options/parse_count.ts";
+import { countWithin } from "../options/parse_count.ts";
 import { parseName } from "../store/kv/store_options.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { bootstrapOption, given, parseTtl, withDht } from "./open_dht.ts";
+import { bootstrapOption, parseTtl, withDht } from "./open_dht.ts";
+import { given } from "../options/given_options.ts";
 
 const INFO_HASH = "an info-hash of 40 hexadecimal digits; any other text stands for its SHA-1";
 
-const parsePort = (text: string): number => parseCount(text, 1, 65_535);
+const parsePort = countWithin(1, 65_535);
 
 /** `cell dht announce` */
 export function announceCommand(program: Program): AnyCommand {

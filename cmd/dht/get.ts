@@ -8,7 +8,8 @@ import { noKey } from "../store/kv/store_options.ts";
 import { printData, printJson, StreamOutput } from "../terminal/stdout.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
 import { itemHash, itemKey, plainSaltOption } from "./item_key.ts";
-import { authorOption, bootstrapOption, given, withDht } from "./open_dht.ts";
+import { authorOption, bootstrapOption, withDht } from "./open_dht.ts";
+import { given } from "../options/given_options.ts";
 
 /**
  * The maximum number of times that `cell dht watch` reconnects, one second apart, to the DHT service, which may be

@@ -6,7 +6,8 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, table } from "../terminal/table.ts";
 import { isHash } from "./get.ts";
 import { itemKey, plainSaltOption } from "./item_key.ts";
-import { authorOption, bootstrapOption, given, withDht } from "./open_dht.ts";
+import { authorOption, bootstrapOption, withDht } from "./open_dht.ts";
+import { given } from "../options/given_options.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "NODE", align: "left" },

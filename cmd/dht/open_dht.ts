@@ -65,11 +65,6 @@ export function parseKeyText(text: string): string {
   }
 }
 
-/** Returns the object without its undefined fields. */
-export function given<T extends object>(fields: T): { [Key in keyof T]?: Exclude<T[Key], undefined> } {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
-}
-
 /**
  * Runs `act` with the `dht` role or, if `bootstrap` is given, with a temporary node that joins through that address.
  */

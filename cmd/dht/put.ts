@@ -8,7 +8,8 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { isHash } from "./get.ts";
 import { itemHash, itemKey, plainSaltOption } from "./item_key.ts";
-import { bootstrapOption, given, keyOption, parseTtl, withDht } from "./open_dht.ts";
+import { bootstrapOption, keyOption, parseTtl, withDht } from "./open_dht.ts";
+import { given } from "../options/given_options.ts";
 
 /** The maximum size of a DHT value. It repeats the limit of `lib/dht/values`, which this command does not load. */
 const STDIN_BYTES_MAX = 256 * KIB;

@@ -6,7 +6,7 @@ import { formatDuration } from "../options/duration.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { titledTable } from "../terminal/table.ts";
+import { leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { askEvents } from "./agent_query.ts";
 import { isListed } from "../options/service_name.ts";
@@ -27,7 +27,7 @@ export function delayedCommand(): AnyCommand {
         (agent) => Promise.all([agent.delayedEvents(name), agent.delayedStatus()]),
       );
       const events = all.filter(({ event }) => isListed(event));
-      const columns = ["ID", "EVENT", "KEY", "NODE", "DUE"].map((title) => ({ title, align: "left" as const }));
+      const columns = leftColumns(["ID", "EVENT", "KEY", "NODE", "DUE"]);
       const rows = events.map(({ id, event, key, node, dueAt }) => [id, event, key ?? "-", node, timeText(dueAt)]);
       if (delayed.optsWithGlobals().json) await printJson(events);
       else if (events.length === 0) say("there are no delayed events");

@@ -1,5 +1,5 @@
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, didYouMean, jsonText, UsageError } from "../../lib/base/mod.ts";
+import { CellError, counted, didYouMean, jsonText, UsageError } from "../../lib/base/mod.ts";
 import { currentStage, NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   assertEventName,
@@ -50,8 +50,9 @@ export function command(): AnyCommand {
         const delay = after === undefined ? undefined : delayOf(name, { after });
         const { id, handlers } = await publisher.publish(name, value, delay);
         handlersMax = Math.max(handlersMax ?? 0, handlers.length);
-        const count = `${handlers.length} ${handlers.length === 1 ? "handler" : "handlers"}`;
-        await printLines([json ? jsonText({ id, event: name, handlers }) : `${id}  ${count}`]);
+        await printLines([
+          json ? jsonText({ id, event: name, handlers }) : `${id}  ${counted(handlers.length, "handler")}`,
+        ]);
       };
       try {
         if (isStdin) await publishStdin(publisher, name, publish);

@@ -4,14 +4,12 @@ import { toJson } from "../../lib/schema/json/mod.ts";
 import { unknownCodec } from "../../lib/schema/mod.ts";
 import type { Style } from "../terminal/color.ts";
 import { formatDuration } from "../options/duration.ts";
-import { type Column, table, titledTable } from "../terminal/table.ts";
+import { leftColumns, table, titledTable } from "../terminal/table.ts";
 import { onOneLine } from "../terminal/escape_controls.ts";
 import type { ExplainedStatus } from "./backlog_reasons.ts";
 
 /** The maximum length of an error in a table. `cell events dead ID` shows all of it. */
 const ERROR_LENGTH_MAX = 80;
-
-const columns = (...titles: string[]): Column[] => titles.map((title) => ({ title, align: "left" }));
 
 /**
  * Formats a line for each handler, and for each event without a handler. Each figure is labelled, so that a line can be
@@ -27,7 +25,7 @@ export function statusLines(handlers: readonly ExplainedStatus[], unhandled: rea
     `oldest ${oldestMs === null ? "-" : formatDuration(oldestMs)}`,
     ...reason === null ? [] : [reason],
   ]);
-  return table(columns("", "", "", "", "", "", ""), [...rows, ...unhandled.map((event) => [event, "no handler"])])
+  return table(leftColumns(["", "", "", "", "", "", ""]), [...rows, ...unhandled.map((event) => [event, "no handler"])])
     .slice(1);
 }
 
@@ -38,7 +36,7 @@ export function deadLines(letters: readonly DeadLetter[], nowMs: number, style: 
     const cut = text.length > ERROR_LENGTH_MAX ? `${text.slice(0, ERROR_LENGTH_MAX - 3)}...` : text;
     return [id, event, handler, String(attempts), `${formatDuration(Math.max(0, nowMs - diedAt.getTime()))} ago`, cut];
   });
-  return titledTable(columns("ID", "EVENT", "HANDLER", "ATTEMPTS", "DIED", "ERROR"), rows, style);
+  return titledTable(leftColumns(["ID", "EVENT", "HANDLER", "ATTEMPTS", "DIED", "ERROR"]), rows, style);
 }
 
 /** Formats all fields of a dead letter. */

@@ -1,6 +1,2 @@
-import { runBridge } from "../../lib/agent/socket_bridge/mod.ts";
-
 /** `cell __bridge CALLER SERVICE [SPECIES]`: forwards frames from a Unix socket to other nodes. The agent starts it. */
-export async function main(args: string[]): Promise<void> {
-  await runBridge(args);
-}
+export { runBridge as main } from "../../lib/agent/socket_bridge/mod.ts";

@@ -1,15 +1,10 @@
 import type { FleetNode, FleetStatus } from "../../lib/service/agent_api/mod.ts";
-import {
-  type AgentClient,
-  answeringMembers,
-  askFleet,
-  askNodes,
-  connectToAgent,
-} from "../../lib/service/agent_client/mod.ts";
-import { CellError, nameList, SECOND } from "../../lib/base/mod.ts";
+import { type AgentClient, answeringMembers, askFleet, askNodes } from "../../lib/service/agent_client/mod.ts";
+import { nameList, SECOND } from "../../lib/base/mod.ts";
 import { type Check, type Finding, ok, warn } from "../../lib/agent/doctor/mod.ts";
 import { MIXED_ADVICE, mixedReleases, mixedText } from "../observe/mixed_releases.ts";
 import { refusedText, tooOldText } from "../observe/fleet_status_lines.ts";
+import { tryAgent } from "../options/optional_agent.ts";
 
 /** The timeout for the agent's answer. Another check reports an unresponsive agent. */
 const AGENT_MS_MAX = 2 * SECOND;
@@ -29,13 +24,8 @@ export function fleetChecks(roles: readonly string[]): Check[] {
 async function withFleet(
   examine: (fleet: FleetStatus, agent: AgentClient) => Finding | Promise<Finding>,
 ): Promise<Finding> {
-  try {
-    await using agent = await connectToAgent({ timeoutMs: AGENT_MS_MAX });
-    return await examine(await askFleet(agent), agent);
-  } catch (error) {
-    if (error instanceof CellError) return ok("not checked: no agent of this version answers");
-    throw error;
-  }
+  const finding = await tryAgent(AGENT_MS_MAX, async (agent) => await examine(await askFleet(agent), agent));
+  return finding ?? ok("not checked: no agent of this version answers");
 }
 
 /**

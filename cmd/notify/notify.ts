@@ -5,7 +5,7 @@ import { type AnyCommand, createCommand, createSubcommand } from "../command/com
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { leftColumns, titledTable } from "../terminal/table.ts";
 import { readUnseen } from "../terminal/unseen_input.ts";
 import { warn } from "../terminal/warn.ts";
 
@@ -109,7 +109,7 @@ async function showStatus(status: NotifyStatus, action: { optsWithGlobals(): obj
 }
 
 function printTargets(targets: readonly NotifyTarget[], lastTitle: string, noError: string): Promise<void> {
-  const columns = ["ID", "KIND", "DOMAIN", lastTitle].map((title): Column => ({ title, align: "left" }));
+  const columns = leftColumns(["ID", "KIND", "DOMAIN", lastTitle]);
   const rows = targets.map(({ id, kind, domain, error }) => [id, kind, domain, error ?? noError]);
   return printLines(titledTable(columns, rows, stdoutStyle()));
 }

@@ -1,14 +1,12 @@
 import { nameCell, nameList, NOT_REACHABLE } from "../../lib/base/mod.ts";
 import type { FleetNode, FleetStatus, KeptService } from "../../lib/service/agent_api/mod.ts";
 import type { Style } from "../terminal/color.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { leftColumns, titledTable } from "../terminal/table.ts";
 import { type ServiceWithSpecies, speciesLines } from "./species_status.ts";
 
-const SERVICE_COLUMNS: readonly Column[] = ["SERVICE", "KEEP", "UP", "RELEASE", "NODES", "NOTE"]
-  .map((title) => ({ title, align: "left" }));
+const SERVICE_COLUMNS = leftColumns(["SERVICE", "KEEP", "UP", "RELEASE", "NODES", "NOTE"]);
 
-const NODE_COLUMNS: readonly Column[] = ["NODE", "CAPACITY", "REPLICAS", "LABELS", "NOTE"]
-  .map((title) => ({ title, align: "left" }));
+const NODE_COLUMNS = leftColumns(["NODE", "CAPACITY", "REPLICAS", "LABELS", "NOTE"]);
 
 /**
  * Formats the output of `cell status --all`: the cluster-managed services, their API versions (species), the nodes, and

@@ -19,7 +19,7 @@ import { isAppOperand } from "../remote/app_operand.ts";
 import { onOneLine } from "../terminal/escape_controls.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { table } from "../terminal/table.ts";
+import { leftColumns, table } from "../terminal/table.ts";
 
 /** The number of lines without `--since`. */
 const LINES_DEFAULT = 200;
@@ -79,7 +79,7 @@ export function timelineLines(entries: readonly TimelineEntry[]): string[] {
     return [localTime(at).replace(` ${zone}`, ""), kind, node ?? "-", service ?? "-", describeEntry(entry) + witnesses];
   });
   const titles = [`TIME (${zone})`, "EVENT", "NODE", "SERVICE", "DETAILS"];
-  const [heading = "", ...lines] = table(titles.map((title) => ({ title, align: "left" })), rows);
+  const [heading = "", ...lines] = table(leftColumns(titles), rows);
   const followsQuiet = (index: number): boolean =>
     index > 0 && entries[index]!.at.getTime() - entries[index - 1]!.at.getTime() > QUIET_MS;
   return [heading, ...lines.flatMap((line, index) => followsQuiet(index) ? ["", line] : line)];

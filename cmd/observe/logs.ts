@@ -14,7 +14,7 @@ import { type AnyCommand, createCommand } from "../command/command.ts";
 import { assertAppOptions } from "../options/app_options.ts";
 import { isAppOperand } from "../remote/app_operand.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
-import { parseCount } from "../options/parse_count.ts";
+import { countWithin } from "../options/parse_count.ts";
 import { parseTimeRange, TIME_FORMS } from "../options/time.ts";
 import { parseObservedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
@@ -27,6 +27,7 @@ import type { NodeLine } from "./merged_logs/line_order.ts";
 import { type LogNodes, namedNode, nodesFor } from "./merged_logs/log_nodes.ts";
 import { isSelected, type LogSelection } from "./merged_logs/log_selection.ts";
 import { mergedLines } from "./merged_logs/merged_lines.ts";
+import { given } from "../options/given_options.ts";
 
 const LINES_DEFAULT = 100;
 /** The maximum number of other nodes for which `cell logs` suggests a command when the service is not on this node. */
@@ -45,10 +46,10 @@ export function command(): AnyCommand {
     .argument("[service]", "a service, nucleus, NODE/SERVICE, or . (the application)", parsePlacedName)
     .option("--all", "of all nodes; without a name, of all services")
     .option("-f, --follow", "keep printing new lines")
-    .option("-n, --lines <count>", `how many (default: ${LINES_DEFAULT}, all with --since)`, parseLines)
+    .option("-n, --lines <count>", `how many (default: ${LINES_DEFAULT}, all with --since)`, countWithin(0, LINES_MAX))
     .option("--since <time>", TIME_FORMS)
     .option("--until <time>", "only lines up to this time")
-    .option("--instance <number>", "only one instance", parseNumber)
+    .option("--instance <number>", "only one instance", countWithin(1, INSTANCE_NUMBER_MAX))
     .option("--access", "the requests at the public listeners of all nodes")
     .option("--request <id>", "the lines of one HTTP request, on all nodes", parseRequestId)
     .option("--on <node>", "of another node of the cluster, as NODE/SERVICE")
@@ -67,9 +68,7 @@ export function command(): AnyCommand {
       if (follow && until !== undefined) throw new UsageError("give either --until or --follow");
       const wanted = {
         last: lines ?? ((since ?? request) === undefined ? LINES_DEFAULT : LINES_MAX),
-        ...(since === undefined ? {} : { sinceMs: since.getTime() }),
-        ...(until === undefined ? {} : { untilMs: until.getTime() }),
-        ...(instance === undefined ? {} : { instance }),
+        ...given({ sinceMs: since?.getTime(), untilMs: until?.getTime(), instance }),
       };
       const { sinceMs, ...rest } = wanted;
       const query = {
@@ -216,12 +215,4 @@ function parseRequestId(text: string): string {
   const id = text.trim().toLowerCase();
   if (isRequestId(id)) return id;
   throw new UsageError(`expected the 16 hex digits of X-Forwarded-Cell-Request-Id, found ${jsonText(text)}`);
-}
-
-function parseLines(text: string): number {
-  return parseCount(text, 0, LINES_MAX);
-}
-
-function parseNumber(text: string): number {
-  return parseCount(text, 1, INSTANCE_NUMBER_MAX);
 }

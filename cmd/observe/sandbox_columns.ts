@@ -1,6 +1,6 @@
 import type { InstanceLimit, InstanceSandbox } from "../../lib/service/agent_api/mod.ts";
 import { counted, MIB } from "../../lib/base/mod.ts";
-import type { Column } from "../terminal/table.ts";
+import { leftColumns } from "../terminal/table.ts";
 
 /**
  * A process in `cell ps --wide`. `sandbox` is null for a built-in role, for a service under `cell run`, and for an
@@ -13,8 +13,7 @@ export interface WithSandbox {
 }
 
 /** The columns that `--wide` adds. */
-export const SANDBOX_COLUMNS: readonly Column[] = ["SANDBOX", "FILES", "NETWORK", "LIMITS"]
-  .map((title) => ({ title, align: "left" }));
+export const SANDBOX_COLUMNS = leftColumns(["SANDBOX", "FILES", "NETWORK", "LIMITS"]);
 
 const ENFORCERS: { readonly [keeper in InstanceLimit["keeper"]]: string } = {
   cgroup: "cgroup",

@@ -8,10 +8,9 @@ import { SECOND } from "../../lib/base/mod.ts";
 import { formatDuration } from "../options/duration.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
 import type { Style } from "../terminal/color.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { leftColumns, titledTable } from "../terminal/table.ts";
 
-const COLUMNS: readonly Column[] = ["SERVICE", "SPECIES", "RELEASE", "UP", "CALLERS"]
-  .map((title) => ({ title, align: "left" }));
+const COLUMNS = leftColumns(["SERVICE", "SPECIES", "RELEASE", "UP", "CALLERS"]);
 
 /**
  * A cluster-managed service. If old versions of its API (species) are still deployed, `species` has the usage of each

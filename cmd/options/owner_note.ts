@@ -8,14 +8,9 @@ import {
   tolerating,
 } from "../../lib/base/mod.ts";
 import { isServiceName, ownScope } from "../../lib/host/home/mod.ts";
-import {
-  connectToAgent,
-  ownerText,
-  type ServiceOwner,
-  serviceOwners,
-  withoutStage,
-} from "../../lib/service/agent_client/mod.ts";
+import { ownerText, serviceOwners, withoutStage } from "../../lib/service/agent_client/mod.ts";
 import { say } from "../terminal/stderr.ts";
+import { tryAgent } from "./optional_agent.ts";
 
 /** The longest delay of a command for the sake of this note. */
 const ANSWER_MS_MAX = 2 * SECOND;
@@ -30,18 +25,9 @@ export async function sayOwner(
   // A faulty cell.toml must not keep a service from being stopped.
   const here = tolerating(CellError, () => apps?.appAround("."));
   if (here === undefined && !isChanging) return;
-  const owner = await answerWithin(findOwner(fullName(name, ownScope())), ANSWER_MS_MAX);
+  const service = fullName(name, ownScope());
+  const asking = tryAgent(ANSWER_MS_MAX, (agent) => serviceOwners(agent, [service]));
+  const [owner] = await answerWithin(asking, ANSWER_MS_MAX) ?? [];
   if (owner !== undefined && withoutStage(owner.app) !== here?.name) say(`note: ${ownerText(owner)}`);
   if (here?.prefixed.includes(name)) say(`note: the ${name} of ${here.name} is named ${prefixedName(name, here)}`);
-}
-
-async function findOwner(service: string): Promise<ServiceOwner | undefined> {
-  try {
-    await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
-    return (await serviceOwners(agent, [service]))[0];
-  } catch (error) {
-    // The command itself reports an agent that is absent or refuses.
-    if (error instanceof CellError) return undefined;
-    throw error;
-  }
 }

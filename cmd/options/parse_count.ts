@@ -11,7 +11,10 @@ export function parseCount(text: string, min: number, max: number): number {
   );
 }
 
-/** Parses a number of instances, which may be 0. */
-export function parseInstances(text: string): number {
-  return parseCount(text, 0, INSTANCES_MAX);
+/** Returns a parser of a whole number from `min` to `max`, which throws a UsageError. */
+export function countWithin(min: number, max: number): (text: string) => number {
+  return (text) => parseCount(text, min, max);
 }
+
+/** Parses a number of instances, which may be 0. */
+export const parseInstances = countWithin(0, INSTANCES_MAX);

@@ -2,6 +2,7 @@ import { type InitResult, nodeFile } from "../../lib/host/home/mod.ts";
 import { ambiguousAmounts, unreadTomlFiles } from "../../lib/host/toml/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
+import { given } from "./given_options.ts";
 
 /** The help texts of `--region` and `--zone`, for commands that may create a node. */
 export const REGION = 'where this node is (default: "default")';
@@ -15,7 +16,7 @@ export interface NodeLocation {
 
 /** Returns the location from a command's options, without the parts that were not given. */
 export function locationOf({ region, zone }: { region?: string | undefined; zone?: string | undefined }): NodeLocation {
-  return { ...(region === undefined ? {} : { region }), ...(zone === undefined ? {} : { zone }) };
+  return given({ region, zone });
 }
 
 /**

@@ -1,11 +1,11 @@
 import { type AnyCommand, createSubcommand, type HelpParts } from "../command/command.ts";
-import { parseCount } from "../options/parse_count.ts";
+import { countWithin } from "../options/parse_count.ts";
 import { mirrorOption } from "./mirror_option.ts";
 
 const PUSH_HERE = "push here, beside the mirrors of earlier releases";
 const PUSHED = "print { authority, lines, mirrors }";
 const actions = () => import("./key_subcommands.ts");
-const count = (text: string): number => parseCount(text, 1, Number.MAX_SAFE_INTEGER);
+const count = countWithin(1, Number.MAX_SAFE_INTEGER);
 
 /** `cell registry key` */
 export function keyCommand(): AnyCommand {

@@ -2,7 +2,7 @@ import { CellError } from "../../lib/base/mod.ts";
 import type { SearchHit } from "../../lib/registry/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { parseCount } from "../options/parse_count.ts";
+import { countWithin } from "../options/parse_count.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
@@ -33,7 +33,7 @@ export function searchCommand(): AnyCommand {
     ],
   })
     .argument("[words...]", "parts of words match, too")
-    .option("--limit <count>", `list so many (default: ${LIMIT_DEFAULT})`, (text) => parseCount(text, 1, LIMIT_MAX))
+    .option("--limit <count>", `list so many (default: ${LIMIT_DEFAULT})`, countWithin(1, LIMIT_MAX))
     .option("--json", "print [{ service, release, author, authority, ... }]")
     .action(async (words, { limit = LIMIT_DEFAULT, json }) => {
       const { searchRegistry, shortKey, knownAuthors } = await import("../../lib/registry/mod.ts");

@@ -1,7 +1,7 @@
 import { PORT_MAX, UsageError } from "../../lib/base/mod.ts";
 import { isHost, NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
-import { parseCount } from "../options/parse_count.ts";
+import { countWithin } from "../options/parse_count.ts";
 import { say } from "../terminal/stderr.ts";
 
 const PORT = 9046;
@@ -20,7 +20,7 @@ export function serveCommand(): AnyCommand {
       "deployed from files are never offered.",
   })
     .option("--host <address>", "listen here (default: as the node)", parseHost)
-    .option("--port <number>", `TCP; 0 for any (default: ${PORT})`, (text) => parseCount(text, 0, PORT_MAX))
+    .option("--port <number>", `TCP; 0 for any (default: ${PORT})`, countWithin(0, PORT_MAX))
     .action(async ({ host = (readNodeFile(nodeFile())?.network ?? NETWORK_DEFAULTS).host, port }) => {
       const { announceToDht, startItemServer } = await import("../../lib/registry/mod.ts");
       const ending = new AbortController();

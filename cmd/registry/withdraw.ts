@@ -1,5 +1,5 @@
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
-import { parseCount } from "../options/parse_count.ts";
+import { countWithin } from "../options/parse_count.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { mirrorOption } from "./mirror_option.ts";
 
@@ -11,7 +11,7 @@ export function withdrawCommand(): AnyCommand {
     examples: [['cell registry withdraw exchange 3 --reason "rounds wrongly"', "callers get release 2 or a later one"]],
   })
     .argument("<service>", "a service that you have published", parseServiceName)
-    .argument("<release>", "its number", (text) => parseCount(text, 1, Number.MAX_SAFE_INTEGER))
+    .argument("<release>", "its number", countWithin(1, Number.MAX_SAFE_INTEGER))
     .option("--reason <text>", "for the warning")
     .addOption(mirrorOption("push here, beside the mirrors of earlier releases"))
     .option("--json", "print { authority, lines, mirrors }")

@@ -1,5 +1,6 @@
 import { answerWithin, CellError, nameList, SECOND } from "../../lib/base/mod.ts";
-import { connectToAgent, findKept, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, findKept, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
+import { tryAgent } from "../options/optional_agent.ts";
 
 /** The timeout for asking the agent. It is short because `cell run` also works without an agent. */
 const ANSWER_MS_MAX = 2 * SECOND;
@@ -9,7 +10,7 @@ const ANSWER_MS_MAX = 2 * SECOND;
  * `cell run` would get a share of that service's traffic.
  */
 export async function assertNotDeployed(service: string): Promise<void> {
-  const where = await answerWithin(deploymentOf(service), ANSWER_MS_MAX);
+  const where = await answerWithin(tryAgent(ANSWER_MS_MAX, (agent) => deploymentOf(agent, service)), ANSWER_MS_MAX);
   if (where === undefined) return;
   throw new CellError(
     "ALREADY_EXISTS",
@@ -17,14 +18,8 @@ export async function assertNotDeployed(service: string): Promise<void> {
   );
 }
 
-async function deploymentOf(service: string): Promise<string | undefined> {
-  try {
-    await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
-    const { deployedOn } = await whereaboutsOf(agent, service);
-    if (deployedOn.length > 0) return `deployed on ${nameList(deployedOn)}`;
-    return await findKept(agent, service) === null ? undefined : "kept by the cluster";
-  } catch (error) {
-    if (error instanceof CellError) return undefined;
-    throw error;
-  }
+async function deploymentOf(agent: AgentClient, service: string): Promise<string | undefined> {
+  const { deployedOn } = await whereaboutsOf(agent, service);
+  if (deployedOn.length > 0) return `deployed on ${nameList(deployedOn)}`;
+  return await findKept(agent, service) === null ? undefined : "kept by the cluster";
 }

@@ -9,10 +9,10 @@ import { ON_NODE } from "../options/on_node_option.ts";
 import { collect } from "../options/repeatable.ts";
 import { isListed, parseDeployedName } from "../options/service_name.ts";
 import { ensureAgent } from "../node/start_agent.ts";
-import { printingContext } from "../deploy_output/print_event.ts";
+import { printingContext, type PrintOptions } from "../deploy_output/print_event.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type Column, leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { assertOwnName, claimWaitingSecrets } from "./own_name.ts";
 import { assertNoMissingPassword, readSecret, readSecretsFiles, withoutErasures } from "./read_secret_value.ts";
@@ -20,9 +20,8 @@ import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 import type { SettleOptions } from "../../lib/deploy/model/mod.ts";
 import { attribute, meansCluster, requireReleases, tooOldFor } from "../../lib/deploy/rollout/mod.ts";
 import { showRelease } from "../deploy_output/show_release.ts";
-import type { PrintOptions } from "../deploy_output/print_event.ts";
 
-const COLUMNS: readonly Column[] = ["NAME", "SET", "BY", "READERS", "NOTE"].map((title) => ({ title, align: "left" }));
+const COLUMNS = leftColumns(["NAME", "SET", "BY", "READERS", "NOTE"]);
 /**
  * The maximum number of node names in the READERS column of `cell secret ls`. Beyond that, the column shows a count.
  */

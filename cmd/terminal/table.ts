@@ -13,6 +13,11 @@ export interface Column {
 
 const GAP = "  ";
 
+/** Left-aligned columns that are never left out. */
+export function leftColumns(titles: readonly string[]): Column[] {
+  return titles.map((title) => ({ title, align: "left" }));
+}
+
 /** Formats a table with a title row. Each column is as wide as its widest cell, and lines have no trailing spaces. */
 export function table(columns: readonly Column[], rows: readonly (readonly string[])[]): string[] {
   const shown = rows.map((cells) => cells.map(onOneLine));

@@ -294,12 +294,8 @@ async function ask<T>(question: (agent: AgentClient) => Promise<T>): Promise<T |
   try {
     const { connectToAgent } = await import("../../../lib/service/agent_client/mod.ts");
     const deadline = new Deadline(ANSWER_TIMEOUT_MS);
-    const agent = await deadline.within(connectToAgent({ timeoutMs: ANSWER_TIMEOUT_MS }), "connecting");
-    try {
-      return await deadline.within(question(agent), "asking the agent");
-    } finally {
-      await agent.close();
-    }
+    await using agent = await deadline.within(connectToAgent({ timeoutMs: ANSWER_TIMEOUT_MS }), "connecting");
+    return await deadline.within(question(agent), "asking the agent");
   } catch {
     return undefined;
   }

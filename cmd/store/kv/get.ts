@@ -3,6 +3,7 @@ import { printData, printJson } from "../../terminal/stdout.ts";
 import { itemJson } from "./item_format.ts";
 import { withStore } from "./open_store.ts";
 import { consistencyOption, noKey, parseName, parseRevision, timeoutOption } from "./store_options.ts";
+import { given } from "../../options/given_options.ts";
 
 /** `cell kv get` */
 export function getCommand(program: Program): AnyCommand {
@@ -22,11 +23,7 @@ export function getCommand(program: Program): AnyCommand {
     .option("--json", "print { key, value, mod_revision, ... }")
     .action(async (key, { raw, revision, consistency, timeout, json }) => {
       await withStore(program, async (store) => {
-        const item = await store.read({
-          key,
-          ...(revision === undefined ? {} : { revision }),
-          ...(consistency === undefined ? {} : { consistency }),
-        });
+        const item = await store.read({ key, ...given({ revision, consistency }) });
         if (item === null) throw noKey(key);
         if (json) return await printJson(itemJson(item));
         await printData(item.value);

@@ -8,6 +8,7 @@ import { cutToWidth, onOneLine } from "../../terminal/escape_controls.ts";
 import { itemJson, valueText } from "./item_format.ts";
 import { withStore } from "./open_store.ts";
 import { consistencyOption, parseRevision, timeoutOption } from "./store_options.ts";
+import { given } from "../../options/given_options.ts";
 
 /** `cell kv ls` */
 export function lsCommand(program: Program): AnyCommand {
@@ -27,12 +28,7 @@ export function lsCommand(program: Program): AnyCommand {
     .option("--json", "print an array of objects")
     .action(async (prefix, { keysOnly, revision, consistency, timeout, json }) => {
       await withStore(program, async (store) => {
-        const pages = store.pages({
-          prefix,
-          ...(keysOnly ? { keys_only: true } : {}),
-          ...(revision === undefined ? {} : { revision }),
-          ...(consistency === undefined ? {} : { consistency }),
-        });
+        const pages = store.pages({ prefix, ...given({ keys_only: keysOnly, revision, consistency }) });
         const output = new StreamOutput();
         if (json) await writeJson(pages, keysOnly === true, output);
         else await writeLines(pages, keysOnly === true, output);

@@ -3,7 +3,7 @@ import { MIB, MINUTE, SECOND, toCellError } from "../../../lib/base/mod.ts";
 import { type Condition, isSilence, type StoreClient, type Value } from "../../../lib/store/client/mod.ts";
 import { VALUE_BYTES_MAX } from "../../../lib/store/kv/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
-import { parseCount } from "../../options/parse_count.ts";
+import { countWithin } from "../../options/parse_count.ts";
 import { durationWithin } from "../../options/duration.ts";
 import { readStdin } from "../../terminal/read_bounded.ts";
 import { printJson } from "../../terminal/stdout.ts";
@@ -43,7 +43,7 @@ export function putCommand(program: Program): AnyCommand {
       new Option("--ttl <duration>", "the key expires after this time, such as 30s").argParser(parseTtl)
         .conflicts("lease"),
     )
-    .option("--lease <id>", "the key expires with this lease", parseLease)
+    .option("--lease <id>", "the key expires with this lease", countWithin(1, Number.MAX_SAFE_INTEGER))
     .addOption(timeoutOption())
     .option("--json", "print { revision, lease }")
     .action(async (key, text, { timeout, json, ...options }) => {
@@ -104,8 +104,4 @@ async function leaseFor(store: StoreClient, { lease, ttl }: PutOptions): Promise
   if (ttl === undefined) return lease;
   const [granted] = await Promise.all([store.ask("lease", { ttl_secs: ttl / SECOND }), store.openSession()]);
   return granted.lease;
-}
-
-function parseLease(text: string): number {
-  return parseCount(text, 1, Number.MAX_SAFE_INTEGER);
 }

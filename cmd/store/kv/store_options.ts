@@ -1,7 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { OutcomeError, UsageError } from "../../../lib/base/mod.ts";
 import { EXIT } from "../../command/exit_code.ts";
-import { parseCount } from "../../options/parse_count.ts";
+import { countWithin } from "../../options/parse_count.ts";
 import { parseDuration } from "../../options/duration.ts";
 
 /** Creates the `--consistency` option, which chooses between linearizable and stale reads. */
@@ -17,9 +17,7 @@ export function timeoutOption() {
 }
 
 /** Parses a revision number of the store. */
-export function parseRevision(text: string): number {
-  return parseCount(text, 0, Number.MAX_SAFE_INTEGER);
-}
+export const parseRevision = countWithin(0, Number.MAX_SAFE_INTEGER);
 
 /** Returns the error for a condition that did not hold. */
 export function conditionFailed(message: string): OutcomeError {
