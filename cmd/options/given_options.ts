@@ -1,5 +1,3 @@
-import type * as Api from "../../lib/dht/role_api.ts";
-
 /** Returns the object without its undefined fields. */
 export function given<T extends object>(fields: T): { [Key in keyof T]?: Exclude<T[Key], undefined> } {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
