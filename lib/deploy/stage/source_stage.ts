@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
 import { prefixedName, UsageError } from "../../base/mod.ts";
 import { currentStage, stageVariables } from "../../host/home/mod.ts";
-import { type App, appFolderAround, overridesOf, readApp } from "../../project/app/mod.ts";
+import { type App, appFolderAround, assertOwnHosts, overridesOf, readApp } from "../../project/app/mod.ts";
 import type { BuildStage } from "../../package/mod.ts";
 import type { DeploySource } from "../model/mod.ts";
 
@@ -26,7 +26,10 @@ export function stageOfSource(source: DeploySource): BuildStage | undefined {
 /** Returns a stage of an application, with the overrides for the service of this short name. */
 export function stageOfApp(app: App, name: string, service?: string): BuildStage {
   const shared = app.shared.map((one) => prefixedName(one, app));
-  return { name, shared, overrides: service === undefined ? undefined : overridesOf(app.stages, name, service) };
+  if (service === undefined) return { name, shared };
+  const overrides = overridesOf(app.stages, name, service);
+  assertOwnHosts(name, overrides, app.hosts);
+  return { name, shared, overrides };
 }
 
 /** Lets a script in a stage call the services that its application shares with production. */

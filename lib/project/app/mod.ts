@@ -13,4 +13,4 @@ export { isAppFolder } from "../../package/mod.ts";
 export { type AppPlan, planDeploy, reachableFrom, type ServiceLinks, stepsOf } from "./plan.ts";
 export { recordAppTypes } from "./sibling_types.ts";
 export { type App, appAround, readApp, readAppName } from "./read_app.ts";
-export { overridesOf } from "./stage_tables.ts";
+export { assertOwnHosts, overridesOf } from "./stage_tables.ts";

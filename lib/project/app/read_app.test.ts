@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { dirname, join } from "node:path";
 import { makeTemporaryFolder } from "../../host/sys/mod.ts";
 import { serviceSource } from "../../package/mod.ts";
-import { appAround, isAppFolder, overridesOf, readApp, readAppName } from "./mod.ts";
+import { appAround, isAppFolder, assertOwnHosts, overridesOf, readApp, readAppName } from "./mod.ts";
 
 const root = makeTemporaryFolder("cell-app-");
 afterAll(() => rmSync(root, { recursive: true }));
@@ -94,4 +94,29 @@ test("a checkout whose folder gives no name is in no application, unless it need
   const checkout = (text: string): string => join(shop({ "20261231/cell.toml": text }), "20261231");
   expect(appAround(checkout("[app]"))).toBeUndefined();
   expect(() => appAround(checkout("[app]\nprefix = true"))).toThrow("is not valid");
+});
+
+test("{stage} gives each stage hosts of its own, and never one of production", () => {
+  const tables = `[stage."*".web.http]
+hosts = ["{stage}.example.com", "*.{Stage}.example.com"]
+redirect_from = "www-{stage}.example.com"`;
+  const files = { "cell.toml": `[app]\n${tables}`, "web/cell.toml": "" };
+  const { stages, hosts } = readApp(shop({ ...files, "api/cell.toml": '[cell.http]\nhosts = "API.example.com"' }));
+  for (const stage of ["pr-1", "pr-2"]) {
+    const overrides = overridesOf(stages, stage, "web");
+    expect(overrides["http"]).toEqual({
+      hosts: [`${stage}.example.com`, `*.${stage}.example.com`],
+      redirect_from: [`www-${stage}.example.com`],
+    });
+    expect(() => assertOwnHosts(stage, overrides, hosts)).not.toThrow();
+  }
+  expect(() => assertOwnHosts("api", overridesOf(stages, "api", "web"), hosts))
+    .toThrow("the stage api would get api.example.com of production");
+});
+
+test("a wrong host with {stage} is refused before any stage exists, as is {stage} in production", () => {
+  const wrong = { "cell.toml": '[app]\n[stage."pr-*".web.http]\nhosts = ["{stage}..com"]', "web/cell.toml": "" };
+  expect(() => readApp(shop(wrong))).toThrow("cell.toml:3");
+  const inProduction = { "web/cell.toml": '[cell.http]\nhosts = ["{stage}.example.com"]' };
+  expect(() => readApp(shop(inProduction))).toThrow("{stage} works only in a table of the application");
 });

@@ -38,6 +38,8 @@ export interface App extends AppNames {
   readonly generatedSecrets: readonly string[];
   /** The application's services, sorted by name. */
   readonly services: readonly AppService[];
+  /** The hosts that its services claim in production. */
+  readonly hosts: readonly string[];
   readonly stages: StageTables;
 }
 
@@ -53,7 +55,7 @@ export function readApp(path: string): App {
   const names = services.map(({ name }) => name);
   const prefixed = prefix ? names : [];
   assertPrefixFits(reader, { name: app.name, prefixed });
-  return { ...app, prefixed, services, stages: readStageTables(reader, names, hosts, ports) };
+  return { ...app, prefixed, services, hosts, stages: readStageTables(reader, names, hosts, ports) };
 }
 
 /** Reads only an application's name, even if its services are invalid. Throws like `readApp`. */

@@ -1,12 +1,16 @@
 import { assertStageName, CellError, didYouMean, toCellError } from "../../base/mod.ts";
 import { isTable, type KeyReader, rowsOf } from "../../host/toml/mod.ts";
 import { CELL_KEYS, mergeOverrides } from "../../package/mod.ts";
+import { parseHosts } from "../../service/http_settings/mod.ts";
 
 /** The table `[stage.STAGE.SERVICE]` as it is written. It has the keys of a service's `[cell]`. */
 export type ServiceOverrides = { readonly [key: string]: unknown };
 
 /** The tables below `[stage]`, by stage and by service. In a stage's name, one `*` stands for any text. */
 export type StageTables = { readonly [stage: string]: { readonly [service: string]: ServiceOverrides } };
+
+/** The keys of `[cell.http]` in which `{stage}` stands for the stage's name. */
+const HOST_KEYS = ["hosts", "redirect_from"];
 
 /** Reads `[stage]`. Throws INVALID_ARGUMENT with the line of an unknown service, an unknown key or a wrong value. */
 export function readStageTables(
@@ -29,13 +33,14 @@ export function readStageTables(
         const advice = didYouMean(service, services) || ` Its services are ${services.join(", ")}.`;
         throw reader.refused(keys, `the application has no such service.${advice}`);
       }
+      fillInStage(reader.table(...keys)!, stage.replace("*", "any-name"));
       checkOverrides(reader, keys);
       if (stage.includes("*") && reader.table(...keys, "data")?.["backup"] !== undefined) {
         throw reader.refused([...keys, "data", "backup"], "several stages cannot share a backup. Set it for one stage");
       }
       // Refuse a host name that production uses. Even under another path prefix, the stage would get some of
       // production's requests.
-      for (const key of ["hosts", "redirect_from"]) {
+      for (const key of HOST_KEYS) {
         const place = [...keys, "http", key];
         const { hosts } = reader.read({ hosts: { ...CELL_KEYS.http.hosts, path: place.join(".") } });
         const taken = hosts.find((host) => productionHosts.includes(host));
@@ -62,7 +67,24 @@ export function overridesOf(stages: StageTables, stage: string, service: string)
   for (const key of [...patterns.sort((a, b) => a.length - b.length), stage]) {
     if (Object.hasOwn(stages, key)) mergeOverrides(merged, stages[key]![service] ?? {});
   }
+  fillInStage(merged, stage);
   return merged;
+}
+
+/** Throws INVALID_ARGUMENT if `{stage}` has given a stage, such as one named `www`, a host of production. */
+export function assertOwnHosts(stage: string, { http }: ServiceOverrides, productionHosts: readonly string[]): void {
+  const written = HOST_KEYS.flatMap((key) => isTable(http) ? http[key] ?? [] : []) as string[];
+  const taken = written.flatMap((host) => parseHosts([host], `[stage.${stage}]`))
+    .find((host) => productionHosts.includes(host));
+  if (taken === undefined) return;
+  throw new CellError("INVALID_ARGUMENT", `the stage ${stage} would get ${taken} of production. Choose another name`);
+}
+
+/** Replaces `{stage}` in the host names of a stage's table. */
+function fillInStage({ http }: ServiceOverrides, stage: string): void {
+  if (!isTable(http)) return;
+  const filled = (host: unknown): unknown => typeof host === "string" ? host.replace(/\{stage\}/gi, stage) : host;
+  for (const key of HOST_KEYS.filter((key) => key in http)) http[key] = [http[key]].flat().map(filled);
 }
 
 function assertStagePattern(pattern: string): void {

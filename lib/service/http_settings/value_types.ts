@@ -65,6 +65,9 @@ export const SECRET_NAME: ValueType<string> = text(
 
 /** Normalizes a host name. Also accepts a URL without a path, as copied from a browser. */
 function hostName(written: string): string | undefined {
+  if (/\{stage\}/i.test(written)) {
+    throw new RangeError('{stage} works only in a table of the application, such as [stage."pr-*".web.http]');
+  }
   const [, wildcard = "", rest = ""] = /^(?:https?:\/\/)?(\*\.)?([^/:@?#*\s]+?)\.?\/?$/i.exec(written.trim()) ?? [];
   const name = wildcard + (URL.parse(`http://${rest}`)?.hostname ?? "");
   if (GATEWAY_NAME.test(name)) {
