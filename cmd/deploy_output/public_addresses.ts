@@ -1,12 +1,13 @@
 import { existsSync } from "node:fs";
 import { isLocalName, SECOND } from "../../lib/base/mod.ts";
 import type { Domain, HttpSite, PublicGateway } from "../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { dayText, GO_PUBLIC, PublicNodes } from "../domains/public_nodes.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
+import { openNameWarnings } from "./open_names.ts";
 
 /**
  * The maximum wait for the other nodes to learn which service serves a host name. That usually takes a second or two.
@@ -49,6 +50,7 @@ export async function sayPublicAddresses(
     const site = sites.find((one) => one.hosts.includes(domain.host));
     if (site !== undefined) sayAddress(service, domain, site.path, nodes.first.status.gateway);
   }
+  warn(openNameWarnings(sites, nodes.nodes.map(({ status }) => status.node)));
   return true;
 }
 
@@ -57,10 +59,14 @@ export async function sayPublicPorts(agent: AgentClient, isHere: boolean): Promi
   const status = await askForAdvice("which ports are public", agent.publicNode());
   if (status === null) return;
   const { httpPort, httpsPort, acmeCa } = status.gateway;
-  if (httpPort === null || httpsPort === null) warn(["the gateway could not open a public port. cell health says why"]);
-  else {say(
+  if (httpPort === null || httpsPort === null) {
+    warn(["the gateway could not open a public port. cell health says why"]);
+  } else {
+    say(
       `${status.node} is public at ports ${httpPort} and ${httpsPort}. cell domains shows its hosts and certificates`,
-    );}
+    );
+  }
+  warn(openNameWarnings(await askForAdvice("the sites", unlessTooOld(agent.sites())) ?? [], [status.node]));
   if (isHere && acmeCa !== null && !existsSync(acmeCa)) {
     warn([`orders will fail: acme_ca names ${acmeCa}, which does not exist`]);
   }
@@ -90,9 +96,7 @@ function sayAddress(service: string, domain: Domain, path: string, { httpPort, h
     return warn([`${url} does not answer: the gateway could not open its port. cell health --all says why`]);
   }
   if (certificate === "plain") {
-    return say(
-      `${service} is deployed: ${url} (plain HTTP: no authority certifies this name. Anybody who reaches the port can ask for it)`,
-    );
+    return say(`${service} is deployed: ${url} (plain HTTP: no authority certifies this name)`);
   }
   if (expiresAt === null) {
     return warn([`${url} has no certificate yet: ${error ?? "the order is under way"}. See cell domains`]);

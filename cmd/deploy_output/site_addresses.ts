@@ -12,6 +12,11 @@ const ANSWER_MS_MAX = 5 * SECOND;
 export async function saySiteAddresses(agent: AgentClient, service: string, isDetached: boolean): Promise<void> {
   const sites = (await unlessTooOld(agent.sites()) ?? []).filter((site) => site.service === service);
   if (sites.length === 0 || (await findKept(agent, service))?.isStopped) return;
+  const { allowFrom } = sites[0]!;
+  if (allowFrom !== undefined) {
+    const who = allowFrom.length === 0 ? "all visitors" : `visitors outside ${allowFrom.join(", ")}`;
+    say(`${service} is private: ${who} get 404`);
+  }
   const hasHosts = sites.some(({ hosts }) => hosts.length > 0);
   if (hasHosts && await sayPublicAddresses(service, sites, isDetached)) return;
   const gateways = await agent.discover(GATEWAY);

@@ -1,8 +1,11 @@
 import { CAPSID_DEFAULTS } from "../../lib/host/sandbox/mod.ts";
 import { CELL_KEYS, dataSettings, programSettings, type ServiceConfig } from "../../lib/package/mod.ts";
 
+const DROPPED_KEY = /^cell\.(?:data\b|http\.allow_from$)/;
+
 /**
- * Adapts a service's configuration for `cell dev`. Its hosts end in `.localhost`, none redirects, and it is not public.
+ * Adapts a service's configuration for `cell dev`. Its hosts end in `.localhost`, none redirects, and it is neither
+ * public nor private.
  * `[cell.data]` is dropped, because its backup would write into production's backup. `inspectedEntry` is the entry file
  * if a debugger may attach to the service.
  */
@@ -12,7 +15,7 @@ export function devConfig(given: ServiceConfig, inspectedEntry?: string): Servic
   const settings = {
     // An HTTP response that never ends would hold up each save.
     [CELL_KEYS.settings.drainTimeoutMs.path]: "1s",
-    ...Object.fromEntries(Object.entries(config.settings ?? {}).filter(([path]) => !/^cell\.data\b/.test(path))),
+    ...Object.fromEntries(Object.entries(config.settings ?? {}).filter(([path]) => !DROPPED_KEY.test(path))),
     ...hosts && { [CELL_KEYS.http.hosts.path]: hosts },
     ...programSettings(config).http?.redirectFrom && { [CELL_KEYS.http.redirectFrom.path]: [] },
   };

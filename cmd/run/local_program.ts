@@ -4,6 +4,7 @@ import { PORT_MAX, UsageError } from "../../lib/base/mod.ts";
 import { dataDirectory } from "../../lib/host/home/mod.ts";
 import { TreeWatcher } from "../../lib/host/sys/mod.ts";
 import {
+  CELL_KEYS,
   ownsDataFolder,
   programSettings,
   releaseSettings,
@@ -29,7 +30,9 @@ export interface LocalProgram {
  */
 export async function localProgram(name: string, config: ServiceConfig, folder: string): Promise<LocalProgram> {
   await assertNotDeployed(name);
-  const settings = programSettings(config);
+  // Only this machine reaches the listener, and the ranges are meant for the deployed site.
+  const { [CELL_KEYS.http.allowFrom.path]: _, ...written } = config.settings ?? {};
+  const settings = programSettings({ ...config, settings: written });
   const source = sourceFolder({ folder, config });
   const { http } = settings;
   const { startTimeoutMs } = releaseSettings(config);

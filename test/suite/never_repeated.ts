@@ -67,6 +67,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/gateway/dashboard_calls",
   "test/gateway/public/going_public",
   "test/gateway/public/published_hosts",
+  "test/gateway/public/private_site",
   "test/gateway/public/site_rules",
   "test/gateway/public/tcp_ports",
   "test/ports",

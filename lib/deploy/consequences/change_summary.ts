@@ -180,6 +180,9 @@ function warningsOf(service: string, changes: readonly NamedChange[], why: strin
     ...changes.some(({ key, after }) => key === "http.password" && after === null)
       ? [`${service} ${isUnknown ? "may lose" : "loses"} its password, so that every visitor gets in`]
       : [],
+    ...changes.some(({ key, after }) => key === "http.allow_from" && after === null)
+      ? [`${service} ${isUnknown ? "may lose" : "loses"} allow_from, so that visitors from any address get in`]
+      : [],
     ...losses,
     ...isUnknown ? [] : droppedVolumeWarnings(service, changes),
   ];

@@ -18,6 +18,7 @@ export const FINDING_LEVELS = {
   "variable-replaced": "warning",
 
   // The checks
+  "allow-from-pending": "warning",
   "breaking-allowed": "warning",
   "capacity-unknown": "warning",
   "deploy-unfinished": "note",

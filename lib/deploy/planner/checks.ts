@@ -13,12 +13,12 @@ import { checkHomeMajority } from "./home_majority.ts";
 import { checkPasswords, checkSecrets } from "./missing_secrets.ts";
 import { checkJoining } from "./joining_services.ts";
 import { checkMixedMachines } from "./mixed_machines.ts";
-import { checkPasswordChange } from "./password_change.ts";
 import { checkAppName, checkLeftCallees, checkPrefix } from "./prefix_checks.ts";
 import { checkPruning } from "./prune.ts";
 import { checkPublicPorts } from "./public_ports.ts";
 import { checkSharedEvents } from "./shared_events.ts";
 import { assertOneDatabase } from "./single_database.ts";
+import { checkGuardChanges } from "./site_guards.ts";
 import { checkSticky } from "./sticky_advice.ts";
 import { checkTypes } from "./type_check.ts";
 import { checkUsedPorts, checkUses } from "./used_services.ts";
@@ -66,7 +66,7 @@ const CHECKS: readonly Check[] = [
   { run: checkSandboxPaths, alone: ["built"], inApp: [] },
   { run: checkLeftCallees, alone: [], inApp: ["previewed"] },
   { run: checkPruning, alone: [], inApp: ["previewed"] },
-  { run: checkPasswordChange, alone: ["previewed"], inApp: ["previewed"] },
+  { run: checkGuardChanges, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkData, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkStopped, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkAppName, alone: [], inApp: ["previewed"] },

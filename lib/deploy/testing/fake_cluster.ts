@@ -106,6 +106,7 @@ export class FakeCluster implements AsyncDisposable {
           return http ? [{ ...http, service }] : [];
         }),
       nodeExposures: none,
+      unfitFor: async () => null,
       releases: none,
       discover: none,
       serviceImports: none,

@@ -152,7 +152,9 @@ class Dispatcher {
     target: RequestTarget,
     { site, isPublished, redirectTo }: SiteMatch,
   ): Promise<Response | undefined> {
-    if (site === undefined) return this.proxy.finish(request, statusResponse(404));
+    if (site === undefined || !this.siteHandler.admits(request, server, site, isPublished)) {
+      return this.proxy.finish(request, statusResponse(404));
+    }
     let response: Response | undefined;
     try {
       response = redirectTo === undefined

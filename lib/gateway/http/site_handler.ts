@@ -1,11 +1,12 @@
 import { HTTP_REQUEST_BYTES_MAX, type HttpRequestStamp } from "../../net/wire/mod.ts";
 import type { ReleaseAffinity } from "../../rpc/routing/mod.ts";
-import { type RequestHead, withProof } from "../../service/proxy_protocol/mod.ts";
+import { type RequestHead, withAddressChecked, withProof } from "../../service/proxy_protocol/mod.ts";
 import { assertListAdmits, type Gate, type Grant, withoutToken } from "../access/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import { errorResponse, HttpError } from "../http_mapping/mod.ts";
 import {
   type HttpProxy,
+  makePrivate,
   redirectResponse,
   rememberInstance,
   type Site,
@@ -36,6 +37,12 @@ export class SiteHandler {
     this.#passwords = new SitePasswords(proxy);
   }
 
+  /** Whether `allow_from` lets a request in. Ask before `answer` and `redirect`. */
+  admits(request: Request, server: Bun.Server<ClientSocket>, site: Site, isPublished: boolean): boolean {
+    if (site.visitors === undefined || !this.#isVisitor(isPublished)) return true;
+    return this.proxy.admits(site, this.proxy.headOf(request, server, "/"));
+  }
+
   /** Answers a request for a site. Resolves to undefined after a WebSocket upgrade. Throws the error to answer with. */
   answer(
     request: Request,
@@ -48,14 +55,14 @@ export class SiteHandler {
     const grant = this.gate.admitToSite(request, server, service, isPublished);
     const head = this.proxy.headOf(request, server, target.text);
     const asked = { request, server, service, site, head, signal: request.signal };
-    if (isPublished || !this.gate.needsToken) return this.#answerVisitor(asked, site, target, grant);
-    // The token has taken the Authorization header, and stands for the password.
-    const own = site.hasPassword ? withProof(withoutToken(head), "trusted") : withoutToken(head);
+    if (this.#isVisitor(isPublished)) return this.#answerVisitor(asked, site, target, grant);
+    // The token has taken the Authorization header, and stands for the password and the address.
+    const own = site.hasPassword || site.visitors ? withProof(withoutToken(head), "trusted") : withoutToken(head);
     const signal = AbortSignal.any([request.signal, grant.revoked]);
     return this.#forward({ ...asked, head: own, signal }, site, target, grant);
   }
 
-  /** Like `answer`, for a published host at a public listener. `head` is from `HttpProxy.headOf`. Never throws. */
+  /** Like `answer`, for a published host at a public listener. `HttpProxy.admits` has accepted `head`. Never throws. */
   answerPublic(
     request: Request,
     server: Bun.Server<ClientSocket>,
@@ -73,7 +80,23 @@ export class SiteHandler {
     return redirectResponse(this.proxy.headOf(request, server, text), request.headers.get("host") ?? "", host);
   }
 
+  /** Anybody else has to show a token, which the site's guards accept. */
+  #isVisitor(isPublished: boolean): boolean {
+    return isPublished || !this.gate.needsToken;
+  }
+
   #answerVisitor(asked: SiteRequest, site: Site, target: RequestTarget, grant: Grant): Promise<Response | undefined> {
+    if (site.visitors === undefined) return this.#askPassword(asked, site, target, grant);
+    return this.#askPassword({ ...asked, head: withAddressChecked(asked.head) }, site, target, grant).then(
+      (response) => {
+        // A cache in front of the gateway would give a public response to everybody.
+        if (response !== undefined) makePrivate(response.headers);
+        return response;
+      },
+    );
+  }
+
+  #askPassword(asked: SiteRequest, site: Site, target: RequestTarget, grant: Grant): Promise<Response | undefined> {
     if (!site.hasPassword) return this.#forward(asked, site, target, grant);
     const isTyped = methodIn(target.path, site.methods) !== undefined;
     // A preflight never has a password. Its answer is the same for any name of a method.

@@ -1,6 +1,11 @@
 /** The gateway's part of `[cell.http] password`. The site's workers compare it: see `lib/service/http`. */
 import { MINUTE, MS, pollWithin, setBounded, withoutHeaders } from "../../base/mod.ts";
-import { PASSWORD_CHALLENGE, type RequestHead, withProof } from "../../service/proxy_protocol/mod.ts";
+import {
+  PASSWORD_CHALLENGE,
+  type RequestHead,
+  withAddressChecked,
+  withProof,
+} from "../../service/proxy_protocol/mod.ts";
 import { causedBy, reasonFor, requestIdOf, withRequestId } from "../http_mapping/mod.ts";
 import {
   CLIENT_CLOSED,
@@ -105,7 +110,7 @@ export class SitePasswords {
     const checked = (await this.proxy.answer({
       ...asked,
       request: withRequestId(new Request("http://localhost/"), requestIdOf(request)),
-      head: withProof(head, `check ${credentials}`),
+      head: withProof(site.visitors ? withAddressChecked(head) : head, `check ${credentials}`),
       affinity: { keys, isOutOfTurn: true },
     }))!;
     if (reasonFor(checked) !== undefined && !request.signal.aborted) return checked;

@@ -1,4 +1,4 @@
-import { answerWithin, type CellError, certainlyNotStarted, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, type CellError, certainlyNotStarted, headerOf, SECOND, toCellError } from "../../base/mod.ts";
 import { notStarted, type Tracer } from "../../rpc/mod.ts";
 import type { ReleaseAffinity, RemoteCallOptions, RunningRelease } from "../../rpc/routing/mod.ts";
 import { openService } from "../../service/mod.ts";
@@ -70,7 +70,7 @@ export interface SiteRequest {
   readonly request: Request;
   readonly server: Bun.Server<ClientSocket>;
   readonly service: string;
-  readonly site: Pick<Site, "path" | "errorPage" | "settings">;
+  readonly site: Pick<Site, "path" | "errorPage" | "settings" | "visitors">;
   /** The request head, from `HttpProxy.headOf`. */
   readonly head: RequestHead;
   /** Cancels the request. */
@@ -105,6 +105,13 @@ export class HttpProxy {
     peer: string = server.requestIP(request)?.address ?? "",
   ): RequestHead {
     return requestHead(request, target, peer, this.#proxies, requestIdOf(request));
+  }
+
+  /** Whether `allow_from` lets in the visitor of this head, which is from `headOf`. */
+  admits({ visitors }: Site, { address, headers }: RequestHead): boolean {
+    if (visitors === undefined) return true;
+    // The proxy's own address may well be in the list.
+    return visitors.has(address) && !this.#proxies.hidesClient(headerOf(headers, "x-forwarded-for")!);
   }
 
   /** Returns the response with the request's id and the site's headers, and logs and traces a 5xx that Cell has made. */

@@ -1,10 +1,12 @@
 import type { HttpSite, SiteRules } from "../../service/agent_api/mod.ts";
-import { type HttpSettings, httpSettings } from "../../service/http_settings/mod.ts";
+import { AddressRanges, type HttpSettings, httpSettings } from "../../service/http_settings/mod.ts";
 
 /** A site with its rules. */
 export interface Site extends HttpSite, Partial<Omit<SiteRules, "service" | "settings">> {
   /** Absent for a site without rules. It lacks the hosts: those of `HttpSite` count. */
   readonly settings?: HttpSettings | undefined;
+  /** The addresses of `allow_from`; absent if everybody may visit. */
+  readonly visitors?: AddressRanges | undefined;
 }
 
 /** The site that a Host names. */
@@ -27,9 +29,7 @@ export class SiteTable {
   readonly #byService = new Map<string, SiteMatch>();
 
   constructor(sites: readonly HttpSite[], rules: readonly SiteRules[] = []) {
-    const rulesOf = new Map(
-      rules.map((one) => [one.service, { ...one, settings: httpSettings(JSON.parse(one.settings ?? "{}")) }]),
-    );
+    const rulesOf = new Map(rules.map((one) => [one.service, parsedRules(one)]));
     for (const listed of sites.toSorted((one, other) => other.path.length - one.path.length)) {
       const site: Site = { ...listed, ...rulesOf.get(listed.service) };
       this.#byService.set(site.service, { site, isPublished: false });
@@ -56,6 +56,11 @@ export class SiteTable {
     }
     return host.endsWith(LOCALHOST) ? this.ofService(host.slice(0, -LOCALHOST.length)) : undefined;
   }
+}
+
+function parsedRules(rules: SiteRules): Partial<Site> {
+  const settings = httpSettings(JSON.parse(rules.settings ?? "{}"));
+  return { ...rules, settings, visitors: settings.allowFrom && new AddressRanges(settings.allowFrom) };
 }
 
 /** The name in a Host header, in lower case, without its port and a final dot; empty if it is none. */

@@ -100,7 +100,7 @@ export class PublicRequests {
     } catch (error) {
       response = causedBy(statusResponse(500), error);
     }
-    response &&= this.serving.proxy.finish(request, response, visit.match?.site);
+    response &&= this.serving.proxy.finish(request, response, this.#isOutsider(visit) ? undefined : visit.match?.site);
     this.#record(visit, response?.status ?? UPGRADED, performance.now() - beganAtMs);
     const sending = server.pendingRequests - this.#countUnanswered(server, -1);
     if (response === undefined || head.method === "HEAD") return response;
@@ -126,13 +126,18 @@ export class PublicRequests {
       }
       visit.match = this.#published(authority, target);
     }
-    if (visit.match === undefined) return statusResponse(404);
+    if (visit.match === undefined || this.#isOutsider(visit)) return statusResponse(404);
     const { redirectTo } = visit.match;
     const host = redirectTo ?? hostName(authority);
     if (!visit.isSecure && !cameByHttps(head) && !this.feed.isPlain(host)) return this.#redirectToHttps(visit, host);
     if (redirectTo !== undefined) return redirectResponse(head, authority, redirectTo);
     if (visit.match.site === undefined) return statusResponse(404);
     return await this.#handler.answerPublic(request, server, visit.match.site, target, head);
+  }
+
+  /** Whether `allow_from` keeps the visitor out. Such a visitor gets the same answer as for an unknown host. */
+  #isOutsider({ match, head }: Visit): boolean {
+    return match?.site !== undefined && !this.serving.proxy.admits(match.site, head);
   }
 
   #published(authority: string, { path }: RequestTarget): SiteMatch | undefined {

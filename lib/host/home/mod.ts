@@ -97,7 +97,7 @@ export {
   REGISTRY_DEFAULTS,
   type RegistrySettings,
 } from "./node_config/node_keys.ts";
-export type { ListenAddress } from "./node_config/node_value_types.ts";
+export { ADDRESS_RANGE, type ListenAddress } from "./node_config/node_value_types.ts";
 export { isHost, meaningsOf, parseHostPort } from "./node_config/host_port.ts";
 export { initHome, type InitResult, isHomeReadOnly, nodeIdOfHost } from "./init_home.ts";
 export {

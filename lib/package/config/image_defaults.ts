@@ -8,7 +8,7 @@ import { dataSettings } from "./data_settings.ts";
 import { IMAGE_KEYS } from "./image_keys.ts";
 import { programSettings } from "./program_settings.ts";
 import type { ServiceConfig } from "./service_config.ts";
-import { passwordBypass } from "./site_settings.ts";
+import { guardBypass } from "./site_settings.ts";
 
 /** The parts of an image's configuration that a deploy needs. */
 export interface ImageDefaults {
@@ -66,7 +66,7 @@ export function withImageDefaults(
 
   const config = { ...written, settings };
   assertOneInstance(config);
-  const bypass = passwordBypass(programSettings(config));
+  const bypass = guardBypass(programSettings(config));
   if (bypass !== undefined) throw new CellError("INVALID_ARGUMENT", bypass);
   return { config, warnings: [...warnings, ...checkCopiedData(written, programSettings(config).image!.volumes)] };
 }

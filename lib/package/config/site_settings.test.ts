@@ -10,6 +10,11 @@ test.each([
   ['http.password = "open sesame"', "the name of a secret"],
   ['http.password = "WORD"\nports.8000 = "{port}"', "port 8000 of [cell.ports] leads to the site"],
   ['http.password = "WORD"\npublic = true', "other clusters"],
+  ['http.allow_from = ["192.168.0.0/33"]', "addresses or ranges"],
+  ['http.allow_from = ["office.example"]', "addresses or ranges"],
+  ['http.allow_from = [""]', "addresses or ranges"],
+  ['http.allow_from = []\nports.8000 = "{port}"', "leads to the site without its allow_from"],
+  ['http.allow_from = ["10.0.0.0/8"]\npublic = true', "other clusters"],
 ])("%j is refused", (text, why) => {
   expect(() => parseServiceConfig("cell.toml", `[cell]\n${text}`)).toThrow(why);
 });
@@ -18,6 +23,11 @@ test("a public port may not lead to the port that a protected image exposes", ()
   const config = parseServiceConfig("cell.toml", '[cell]\nimage = "nginx"\nhttp.password = "WORD"\nports.8000 = 80');
   expect(() => withImageDefaults(config, { volumes: [], ports: [80] })).toThrow("without its password");
   expect(withImageDefaults(config, { volumes: [], ports: [81] }).warnings).toEqual([]);
+});
+
+test("a stage of a private site is private", () => {
+  const config = parseServiceConfig("cell.toml", '[cell.http]\nallow_from = "10.0.0.0/8"', { name: "a", shared: [] });
+  expect(programSettings(config).http?.allowFrom).toEqual(["10.0.0.0/8"]);
 });
 
 test("a stage inherits the password, and cannot have production's redirects", () => {

@@ -8,6 +8,8 @@ export interface HttpSite {
   path: string;
   /** The URL path under which the service's RPC methods can be called over HTTP. */
   methods: string | null;
+  /** `[cell.http] allow_from`, if the site is private. */
+  allowFrom?: string[];
 }
 
 /** A TCP port of the public nodes, and the service that owns it. */

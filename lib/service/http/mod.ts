@@ -9,8 +9,8 @@
  * An export is called directly (`fetch_source.ts`). Its WebSockets and `routes` need a `Bun.serve`, which the same
  * client reaches at a Unix socket (`private_server.ts`).
  *
- * **The worker checks a site's password** (`password_guard.ts`), before it looks at host or path. The gateway moves the
- * visitor's credentials into a header of its own. A request without that header, as from an older gateway, is refused.
+ * **The worker checks a site's `allow_from` and password** (`site_guard.ts`), before it looks at host or path. The gateway
+ * adds a header of its own for each. A request without that header, as from an older gateway, is refused.
  * The gateway has a new visitor's credentials confirmed first, because another release may have no guard.
  *
  * **Rejected alternatives.**
@@ -20,3 +20,4 @@
  */
 export { type FetchExport, isFetchExport } from "./fetch_export.ts";
 export { type HttpOptions, type HttpService, serveHttp } from "./serve_http.ts";
+export type { SiteGuard } from "./site_guard.ts";

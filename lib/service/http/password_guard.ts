@@ -1,16 +1,9 @@
 import { isUtf8 } from "node:buffer";
 import { timingSafeEqual } from "node:crypto";
-import { CellError, failureMark, headerOf, KeyedBuckets, LineQuota, MINUTE } from "../../base/mod.ts";
+import { failureMark, KeyedBuckets, LineQuota, MINUTE } from "../../base/mod.ts";
 import { networkOf } from "../../net/tls/mod.ts";
-import { currentActiveCall, type Handler, ownRefusal } from "../../rpc/mod.ts";
-import {
-  isProxyMethod,
-  PASSWORD_CHALLENGE,
-  PASSWORD_HEADER,
-  PROXY_METHODS,
-  type RequestHead,
-} from "../proxy_protocol/mod.ts";
-import { Reply } from "./reply.ts";
+import { PASSWORD_CHALLENGE } from "../proxy_protocol/mod.ts";
+import type { GuardAnswer, SiteGuard, Visitor } from "./site_guard.ts";
 
 /** The wrong passwords that an IPv4 address or a /64 of IPv6 may send at once. */
 export const GUESSES_MAX = 10;
@@ -18,25 +11,27 @@ export const GUESSES_MAX = 10;
 const GUESS_SECONDS = 5;
 const CLIENTS_MAX = 10_000;
 
-/** A response that the guard gives in place of the site. */
-interface Answer {
-  readonly status: number;
-  readonly text: string;
-  readonly headers?: readonly string[];
-}
-
 /** The header tells this answer from the 204 of a program without a guard. */
-const RIGHT: Answer = { status: 204, text: "", headers: ["www-authenticate", PASSWORD_CHALLENGE] };
-const WRONG: Answer = { status: 401, text: "401 Unauthorized\n", headers: ["www-authenticate", PASSWORD_CHALLENGE] };
-const LIMITED: Answer = { status: 429, text: "429 Too Many Requests\n", headers: ["retry-after", `${GUESS_SECONDS}`] };
-const CLOSED: Answer = {
+const RIGHT: GuardAnswer = { status: 204, text: "", headers: ["www-authenticate", PASSWORD_CHALLENGE] };
+const WRONG: GuardAnswer = {
+  status: 401,
+  text: "401 Unauthorized\n",
+  headers: ["www-authenticate", PASSWORD_CHALLENGE],
+};
+const LIMITED: GuardAnswer = {
+  status: 429,
+  text: "429 Too Many Requests\n",
+  headers: ["retry-after", `${GUESS_SECONDS}`],
+};
+const CLOSED: GuardAnswer = {
   status: 503,
   text: "503 Service Unavailable\n",
   headers: failureMark("the secret with its password is missing, or the gateway did not know of the password"),
 };
 
 /** Enforces `[cell.http] password` for one instance. */
-export class PasswordGuard {
+export class PasswordGuard implements SiteGuard {
+  readonly refusal = { code: "UNAUTHENTICATED", message: "this site needs its password" } as const;
   readonly #digest: Uint8Array | undefined;
   readonly #guesses = new KeyedBuckets(1 / GUESS_SECONDS, GUESSES_MAX, CLIENTS_MAX);
   readonly #logQuota = new LineQuota(1, MINUTE);
@@ -47,42 +42,7 @@ export class PasswordGuard {
     else log(`warn: the site is closed, because its password, the secret ${name}, is missing or empty`);
   }
 
-  /** Puts the check before the handlers of HTTP requests, and before the typed methods. */
-  protect(handlers: Record<string, Handler>): Record<string, Handler> {
-    return Object.fromEntries(
-      Object.entries(handlers).map(([name, handler]) => {
-        const fn = (...args: never[]): unknown => {
-          const refusal = isProxyMethod(name) ? this.#replyTo(name, args[0]!) : this.#assertCall();
-          return refusal ?? handler.fn.apply(handler.self, args);
-        };
-        return [name, { ...handler, fn }];
-      }),
-    );
-  }
-
-  #replyTo(method: string, head: RequestHead): Reply | undefined {
-    const answer = this.#answerTo(headerOf(head.headers, PASSWORD_HEADER), head.address);
-    if (answer === undefined) return undefined;
-    const reply = new Reply(method === PROXY_METHODS.webSocket);
-    // Errors would roll the release back, perhaps to one without a password.
-    reply.mayCountAsError = false;
-    reply.sendText(head.method, answer.status, answer.text, ["cache-control", "no-store", ...answer.headers ?? []]);
-    return reply;
-  }
-
-  /** Throws UNAUTHENTICATED if a visitor without the password has caused the current call. */
-  #assertCall(): undefined {
-    const call = currentActiveCall();
-    if (call?.http === undefined) return;
-    const { headers, address = "" } = call.request ?? {};
-    const answer = this.#answerTo(headers?.get(PASSWORD_HEADER) ?? undefined, address);
-    if (answer !== undefined) throw ownRefusal(new CellError("UNAUTHENTICATED", "this site needs its password"));
-    headers?.delete(PASSWORD_HEADER);
-  }
-
-  /** Returns undefined if the site may answer. */
-  #answerTo(proof: string | undefined, address: string): Answer | undefined {
-    if (proof === "trusted") return undefined;
+  answerTo({ proof, address }: Visitor): GuardAnswer | undefined {
     const nowMs = performance.now();
     if (proof === undefined && this.#logQuota.take(nowMs) !== undefined) {
       this.log(

@@ -2,7 +2,7 @@ import type { WrittenSettings } from "../../host/toml/mod.ts";
 import { HTTP_KEYS } from "./http_keys.ts";
 
 /** The rows that keep visitors out. */
-export const GUARD_KEYS = [HTTP_KEYS.password];
+const GUARD_KEYS = [HTTP_KEYS.password, HTTP_KEYS.allowFrom];
 
 /** The rows that gateways learn from the cluster's claims instead, because two services may ask for the same host. */
 const CLAIMED_KEYS = [HTTP_KEYS.hosts, HTTP_KEYS.redirectFrom];

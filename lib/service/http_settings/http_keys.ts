@@ -1,4 +1,5 @@
-import { BOOLEAN, cellKey, type Values, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
+import { ADDRESS_RANGE } from "../../host/home/mod.ts";
+import { BOOLEAN, cellKey, listOf, type Values, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
 import { HOSTS, INNER_PATH, PATH_PREFIX, REQUEST_TARGET, SECRET_NAME } from "./value_types.ts";
 import { HEADER_TABLE } from "./header_table.ts";
 
@@ -16,6 +17,11 @@ export const HTTP_KEYS = {
     expected: 'the name of a secret, such as "SITE_PASSWORD"',
   }, {
     doc: "The name of the secret that visitors need as their [password](../services/sites.md#a-password).",
+  }),
+  allowFrom: cellKey("cell.http.allow_from", "0.4.0", listOf(ADDRESS_RANGE, 256), {
+    unset: "everybody",
+    doc:
+      "The addresses and ranges that may visit a [private site](../services/sites.md#a-private-site). Others get 404.",
   }),
   headers: cellKey("cell.http.headers", "0.4.0", HEADER_TABLE, {
     doc: 'The [headers](../services/sites.md#headers) that gateways set on each answer. `""` removes a header.',

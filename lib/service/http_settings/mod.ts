@@ -7,6 +7,7 @@
  *
  * **Turned down:** asking a worker for the value. A gateway needs it also while the site sleeps or its node is away.
  */
-export { GUARD_KEYS, settingsForGateways } from "./for_gateways.ts";
+export { AddressRanges } from "./address_ranges.ts";
+export { settingsForGateways } from "./for_gateways.ts";
 export { HTTP_KEYS, type HttpSettings, httpSettings } from "./http_keys.ts";
 export { INNER_PATH, parseHosts, SECRET_NAME } from "./value_types.ts";

@@ -14,6 +14,7 @@ import { ProgramPort } from "./program_port.ts";
 import type { Sidecar } from "./sidecar.ts";
 import { openTunnels, type TunnelsOptions } from "./used_services.ts";
 import { fillTemplates } from "../process/mod.ts";
+import type { SiteGuard } from "../http/mod.ts";
 
 /** A program without a port counts as ready after running for this long. */
 const SETTLE_MS = 1 * SECOND;
@@ -155,17 +156,23 @@ async function startSidecars(
   return sidecars;
 }
 
-/** Returns the function that puts `[cell.http] password` before handlers. It reads the secret before the entry can change it. */
+/** Returns the function that puts the site's guards before handlers. It reads the secret before the entry can change it. */
 async function protectionOf(
   { settings: { http }, container }: ProgramOptions,
   log: (line: string) => void,
 ): Promise<(handlers: Front["handlers"]) => Front["handlers"]> {
-  const name = http?.password;
-  if (name === undefined) return (handlers) => handlers;
-  const { PasswordGuard } = await import("../http/password_guard.ts");
-  const variables = container?.secrets ?? plainVariables({ [name]: process.env[name] ?? "" });
-  const guard = new PasswordGuard(name, variables[name], log);
-  return (handlers) => guard.protect(handlers);
+  const { allowFrom, password: name } = http ?? {};
+  const guards: SiteGuard[] = [];
+  // The address comes first, so that an outsider cannot guess passwords.
+  if (allowFrom !== undefined) guards.push(new (await import("../http/address_guard.ts")).AddressGuard(allowFrom, log));
+  if (name !== undefined) {
+    const { PasswordGuard } = await import("../http/password_guard.ts");
+    const variables = container?.secrets ?? plainVariables({ [name]: process.env[name] ?? "" });
+    guards.push(new PasswordGuard(name, variables[name], log));
+  }
+  if (guards.length === 0) return (handlers) => handlers;
+  const { guarded } = await import("../http/site_guard.ts");
+  return (handlers) => guarded(handlers, guards);
 }
 
 /** Returns `[cell] command` with its placeholders replaced, and behind the entrypoint of an image. */

@@ -33,4 +33,4 @@ export {
 export { EXPOSED_PORTS_MAX, OUT_MS_MAX, type ProgramReport, programReportIn } from "./program_report.ts";
 export { programEvents, programSchema } from "./program_schema.ts";
 export { failureIn, withFailure } from "./failure_header.ts";
-export { PASSWORD_CHALLENGE, PASSWORD_HEADER, withProof } from "./password_header.ts";
+export * from "./guard_headers.ts";

@@ -1,9 +1,10 @@
 import { CellError, DAY, IMAGES_CONDITION, Notifier, programsIn, unmetText } from "../../../base/mod.ts";
 import { imageProblem } from "../../../image/container/mod.ts";
-import { type Fleet, ownMachineLabels, type SiteClaim } from "../../../fleet/mod.ts";
+import { type Fleet, ownMachineLabels, type SiteClaim, type SiteStatement } from "../../../fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { hasProgram } from "../../../package/mod.ts";
 import type { HttpSite, Machine, PortRoute, SiteRules, SitesApi } from "../../../service/agent_api/mod.ts";
+import { httpSettings, settingsForGateways } from "../../../service/http_settings/mod.ts";
 import type { ClusterSites, LocalServices } from "../../services/mod.ts";
 import { GatewayRules } from "./gateway_rules.ts";
 
@@ -51,15 +52,19 @@ export class SitesService implements SitesApi, ClusterSites {
 
   async sites(): Promise<HttpSite[]> {
     await this.fleet.loaded();
-    return this.local.sites.owners().sites();
+    const statements = Map.groupBy(this.#statements(), ({ service }) => service);
+    return this.local.sites.owners().sites().map((site) => {
+      const written = settingsForGateways(statements.get(site.service)?.map(({ settings }) => settings ?? {}) ?? []);
+      const { allowFrom } = httpSettings(written);
+      return allowFrom === undefined ? site : { ...site, allowFrom: [...allowFrom] };
+    });
   }
 
   /** Returns the rules of `sites` for a gateway. Throws UNAVAILABLE once the agent has dropped the other nodes' records. */
   async rules(): Promise<SiteRules[]> {
     await this.fleet.loaded();
     if (this.local.isEnding) throw new CellError("UNAVAILABLE", "the agent is ending");
-    this.#publish();
-    return this.#rules.of(this.fleet.view?.siteStatements() ?? this.local.sites.statements());
+    return this.#rules.of(this.#statements());
   }
 
   async publicPorts(): Promise<PortRoute[]> {
@@ -81,6 +86,11 @@ export class SitesService implements SitesApi, ClusterSites {
 
   async machine(interpreters: string[]): Promise<Machine> {
     return await (await import("../../../project/build/mod.ts")).ownMachine(interpreters);
+  }
+
+  #statements(): SiteStatement[] {
+    this.#publish();
+    return this.fleet.view?.siteStatements() ?? this.local.sites.statements();
   }
 
   /** Schedules republishing the HTTP hosts that this node's services claim. */

@@ -13,7 +13,7 @@ import {
   withProxyMethods,
 } from "../../proxy_protocol/mod.ts";
 import type { HttpSettings } from "../../http_settings/mod.ts";
-import type { PasswordGuard } from "../password_guard.ts";
+import { guarded, type SiteGuard } from "../site_guard.ts";
 import { type HttpOptions, type HttpService, serveHttp } from "../serve_http.ts";
 
 /** `[cell.http]` without a key. */
@@ -66,13 +66,13 @@ export class ServedHttp {
     source: HttpOptions["source"],
     settings: Partial<HttpSettings>,
     staticFolder: string | undefined,
-    guard?: PasswordGuard,
+    guard?: SiteGuard,
   ) {
     const log = (line: string) => void this.lines.push(line);
     this.http = serveHttp({ source, settings: { ...SETTINGS, ...settings }, staticFolder, log });
     this.server = createServer({
       schema: SCHEMA,
-      handlers: guard?.protect(this.http.handlers) ?? this.http.handlers,
+      handlers: guarded(this.http.handlers, guard ? [guard] : []),
       instance: "web@1",
       shedsLoad: true,
       log: ({ level, message }) => level === "debug" || log(message),
@@ -119,7 +119,7 @@ export function httpFixtures() {
       source: HttpOptions["source"],
       settings: Partial<HttpSettings> = {},
       staticFolder?: string,
-      guard?: PasswordGuard,
+      guard?: SiteGuard,
     ): ServedHttp {
       const served = new ServedHttp(source, settings, staticFolder, guard);
       cleanUps.push(() => served.http.close(), () => served.client.close());
