@@ -1,4 +1,4 @@
-import { CellError, unmetText } from "../../base/mod.ts";
+import { CellError, tooOldFor, unmetText } from "../../base/mod.ts";
 import { conditionsOfPackage, type PackageManifest, packageManifest, versionNeeds } from "../../package/mod.ts";
 import type { DeployRequest, Member } from "../../service/agent_api/mod.ts";
 import { type AgentClient, askNodes, unlessTooOld } from "../../service/agent_client/mod.ts";
@@ -50,5 +50,12 @@ async function versionRefusal(agent: AgentClient, manifest: PackageManifest): Pr
   for (const { condition, refusal } of versionNeeds(manifest)) {
     if (await unlessTooOld(agent.unfitFor([condition])) !== null) return refusal;
   }
-  return undefined;
+  const wantsSandbox = manifest.capsid !== undefined && manifest.capsid.sandbox !== "off";
+  return wantsSandbox && await predatesSandbox(agent) ? `${tooOldFor("[cell.capsid]")}. Upgrade it` : undefined;
+}
+
+/** Such an agent reads the same format of packages as its successor, and would run the service without any limit. */
+async function predatesSandbox(agent: AgentClient): Promise<boolean> {
+  // A deploy-only key may not call `sandboxes`, but all agents that have such keys have `unfitFor`.
+  return await unlessTooOld(agent.unfitFor([])) === undefined && await unlessTooOld(agent.sandboxes()) === undefined;
 }
