@@ -63,8 +63,8 @@
  * This module also parses `cell.toml` (`config/cell_keys.ts`), `--env` and `--env-file`
  * (`environment/parse_environment.ts`). Any value in them can be wrong, and the error has to give its position.
  *
- * **A new key of `cell.toml`** is one row in `CELL_KEYS.settings`. The manifest's `settings` hold its value as it was
- * written, and `releaseSettings` parses it where it is needed. An older node ignores the keys that it does not know.
+ * **A new key of `cell.toml`** is one row of `CELL_KEYS`, with the first version that obeys it. The manifest's
+ * `settings` hold its value as it was written. An older node refuses the package (`config/version_needs.ts`).
  *
  * **The parts.** Each imports only parts that stand above it in this list.
  *

@@ -324,37 +324,37 @@ export const CELL_KEYS = {
       doc:
         "The target for the CPU use of one instance, as a share of one core. A service with threads may exceed 100 %.",
     }),
-    inFlightTarget: cellKey("cell.biology.in_flight_target", "0.2.0", scalingRule("inFlightTarget", numberIn), {
+    inFlightTarget: cellKey("cell.biology.in_flight_target", "0.1.0", scalingRule("inFlightTarget", numberIn), {
       doc: "The target for concurrent calls of one instance, including queued calls.",
     }),
-    rpsTarget: cellKey("cell.biology.rps_target", "0.2.0", scalingRule("rpsTarget", numberIn), {
+    rpsTarget: cellKey("cell.biology.rps_target", "0.1.0", scalingRule("rpsTarget", numberIn), {
       doc: "The target for calls per second of one instance.",
     }),
-    p99TargetMs: cellKey("cell.biology.p99_target", "0.2.0", scalingRule("p99TargetMs", durationOrZero), {
+    p99TargetMs: cellKey("cell.biology.p99_target", "0.1.0", scalingRule("p99TargetMs", durationOrZero), {
       doc: "The target for the 99th percentile of call latency. Streams do not count.",
     }),
     memoryTargetBytes: cellKey(
       "cell.biology.memory_target",
-      "0.2.0",
+      "0.1.0",
       scalingRule("memoryTargetBytes", fromText(parseSizeBytes)),
       {
         doc: "The target for the private memory of one instance. `MB` and `MiB` both mean 1024 × 1024 bytes.",
       },
     ),
-    metric: cellKey("cell.biology.metric", "0.2.0", scalingRule("metric", trimmed), {
+    metric: cellKey("cell.biology.metric", "0.1.0", scalingRule("metric", trimmed), {
       doc: "The service's own measure of its load.",
     }),
-    metricTarget: cellKey("cell.biology.metric_target", "0.2.0", scalingRule("metricTarget", numberIn), {
+    metricTarget: cellKey("cell.biology.metric_target", "0.1.0", scalingRule("metricTarget", numberIn), {
       doc: "The target of `metric`.",
     }),
-    cooldownMs: cellKey("cell.biology.cooldown", "0.2.0", scalingRule("cooldownMs", durationOrZero), {
+    cooldownMs: cellKey("cell.biology.cooldown", "0.1.0", scalingRule("cooldownMs", durationOrZero), {
       unset: '`"60s"`',
       doc: "Demand has to stay low for this long before instances end.",
     }),
-    minReplicasAt: cellKey("cell.biology.min_replicas_at", "0.2.0", MINIMUMS, {
+    minReplicasAt: cellKey("cell.biology.min_replicas_at", "0.1.0", MINIMUMS, {
       doc: "Higher minimums for spans of the week: days, times or both.",
     }),
-    timeZone: cellKey("cell.biology.time_zone", "0.2.0", scalingRule("timeZone", trimmed), {
+    timeZone: cellKey("cell.biology.time_zone", "0.1.0", scalingRule("timeZone", trimmed), {
       unset: '`"UTC"`',
       doc: "The time zone of `min_replicas_at`.",
     }),
