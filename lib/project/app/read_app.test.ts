@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { dirname, join } from "node:path";
 import { makeTemporaryFolder } from "../../host/sys/mod.ts";
 import { serviceSource } from "../../package/mod.ts";
-import { appAround, isAppFolder, assertOwnHosts, overridesOf, readApp, readAppName } from "./mod.ts";
+import { appAround, assertOwnHosts, isAppFolder, overridesOf, readApp, readAppName } from "./mod.ts";
 
 const root = makeTemporaryFolder("cell-app-");
 afterAll(() => rmSync(root, { recursive: true }));
