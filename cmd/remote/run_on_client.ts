@@ -1,6 +1,6 @@
 import { existsSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, toCellError, tolerating } from "../../lib/base/mod.ts";
+import { CellError, notStartedError, toCellError, tolerating } from "../../lib/base/mod.ts";
 import { cacheDirectory, home, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { makeTemporaryFolder } from "../../lib/host/sys/mod.ts";
 import type { Link } from "../../lib/net/mod.ts";
@@ -23,7 +23,7 @@ export function useServerNode(session: RpcClient, host: string): void {
   const find = async (service: string): Promise<Endpoint[]> => {
     await session.call("find", [service]).catch((error: unknown) => {
       const { code, message } = toCellError(error);
-      throw new CellError(code, `${host}: ${message}`, { data: { started: false }, retryable: false, cause: error });
+      throw notStartedError(code, `${host}: ${message}`, { retryable: false, cause: error });
     });
     // Use one endpoint for the whole service, since the server chooses among its instances.
     const endpoint = { id: `${host}/${service}`, species: undefined, release: undefined, distance: 1 } as const;

@@ -1,4 +1,4 @@
-import { CellError } from "./errors.ts";
+import { type CellError, notStartedError } from "./errors.ts";
 
 /** The limits of a `ConnectionQuota`. */
 export interface ConnectionQuotaOptions {
@@ -48,5 +48,5 @@ export class ConnectionQuota {
 }
 
 function tooMany(message: string): CellError {
-  return new CellError("RESOURCE_EXHAUSTED", message, { retryable: true, data: { started: false } });
+  return notStartedError("RESOURCE_EXHAUSTED", message, { retryable: true });
 }

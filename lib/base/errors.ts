@@ -67,6 +67,15 @@ export function toCellError(thrown: unknown, code: Code = "UNKNOWN"): CellError 
   return new CellError(code, message, typeof thrown === "object" ? { cause: thrown } : {});
 }
 
+/** Returns an error which guarantees that the call was not executed, so that even a call with side effects may be repeated. */
+export function notStartedError(
+  code: Code,
+  message: string,
+  options: CellErrorOptions & { data?: object } = {},
+): CellError {
+  return new CellError(code, message, { ...options, data: { started: false, ...options.data } });
+}
+
 /** Whether the error of a call guarantees that the call was not executed: its data has `started: false`. */
 export function certainlyNotStarted({ data }: { readonly data?: unknown }): boolean {
   return (data as { started?: unknown } | null | undefined)?.started === false;

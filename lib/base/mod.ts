@@ -94,7 +94,7 @@ export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
 export { amended, hasReason, outageOf, reasonOf, unserved, withReason } from "./error_reason.ts";
 export { type Reason, REASON_KINDS } from "./reason_kinds.ts";
-export { assert, CellError, certainlyNotStarted, type Code, CODES, toCellError } from "./errors.ts";
+export { assert, CellError, certainlyNotStarted, type Code, CODES, notStartedError, toCellError } from "./errors.ts";
 export { ANY_HOSTS, formatAddress, ipText, isPrivateAddress, packIp, plainHost, PORT_MAX } from "./ip_text.ts";
 export { jsonText } from "./escaped_json_text.ts";
 export { ifWellFormed, MalformedError } from "./malformed_error.ts";

@@ -1,4 +1,4 @@
-import { CellError } from "../base/mod.ts";
+import { notStartedError } from "../base/mod.ts";
 import type { KeepRequest, ScalingChange } from "../service/agent_api/mod.ts";
 import {
   decodeRules,
@@ -50,7 +50,7 @@ export function assertMayFollowCallers(
     : undefined;
   if (why === undefined) return;
   const message = `keeping ${service} near its callers: ${why}. Remove near from [cell.cluster] in cell.toml`;
-  throw new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
+  throw notStartedError("FAILED_PRECONDITION", message);
 }
 
 /** Returns the settings with the replica count fixed at `keep`. An autoscaled service remembers its previous count. */

@@ -1,5 +1,5 @@
 import type { KeepAnswer, KeepRequest, ScalingChange } from "../service/agent_api/mod.ts";
-import { CellError, decodeConditions, isMachineTerm, KeyedMutex, nameList } from "../base/mod.ts";
+import { CellError, decodeConditions, isMachineTerm, KeyedMutex, nameList, notStartedError } from "../base/mod.ts";
 import {
   canaryOf,
   type Change,
@@ -180,7 +180,7 @@ export class DesiredStateEditor {
     // settings from before the trial, which would not fit the restored release.
     if (before !== undefined && earlier.id !== trial?.id && conditions.hasCopies !== asked.hasCopies) {
       const why = `release ${earlier.number} differs in [cell.data], and a roll-out is under way. Roll that back first`;
-      throw new CellError("FAILED_PRECONDITION", `rolling ${service} back: ${why}`, { data: { started: false } });
+      throw notStartedError("FAILED_PRECONDITION", `rolling ${service} back: ${why}`);
     }
     const release = { service, package: earlier.package, settings: earlier.settings, where };
     const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });

@@ -1,5 +1,14 @@
 import { existsSync } from "node:fs";
-import { answerWithin, CellError, holdsWithin, MS, Notifier, SECOND, toCellError } from "../base/mod.ts";
+import {
+  answerWithin,
+  CellError,
+  holdsWithin,
+  MS,
+  Notifier,
+  notStartedError,
+  SECOND,
+  toCellError,
+} from "../base/mod.ts";
 import type { Cluster } from "../cluster/lifecycle/mod.ts";
 import type { NodeSettings } from "../host/home/mod.ts";
 import {
@@ -188,7 +197,7 @@ export class FleetDriver {
     if (session !== undefined) return session;
     const why = this.ended.aborted ? "the nucleus is going down" : this.#failure?.message ??
       "this node has left its cluster. cell join brings it back; cell token create founds a new one";
-    throw new CellError("FAILED_PRECONDITION", `${what}: ${why}`, { data: { started: false } });
+    throw notStartedError("FAILED_PRECONDITION", `${what}: ${why}`);
   }
 
   onRecord(bytes: Uint8Array): void {

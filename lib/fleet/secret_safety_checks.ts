@@ -1,6 +1,6 @@
 /** The checks that keep a deploy from losing secrets, or from giving them to more nodes than anybody has asked for. */
 import type { KeepRequest } from "../service/agent_api/mod.ts";
-import { CellError, MS, SECOND } from "../base/mod.ts";
+import { CellError, MS, notStartedError, SECOND } from "../base/mod.ts";
 import { obeys } from "./core/mod.ts";
 import type { FleetDriver } from "./fleet_driver.ts";
 import type { FleetSession } from "./core_io_session.ts";
@@ -57,10 +57,9 @@ export function inheritedSettings(
   // Inherit nothing if the service was removed or its first release failed: this node is about to remove it.
   if (plan.authors.every((author) => obeys(core.self, author))) return undefined;
   if (where !== undefined) return sealed.settings;
-  throw new CellError(
+  throw notStartedError(
     "FAILED_PRECONDITION",
     `keeping ${service}: a node that is not among this node's managers has replaced its records. Say again which nodes ` +
       "may read its variables and secrets: --where LABEL=VALUE, or --where any",
-    { data: { started: false } },
   );
 }

@@ -1,5 +1,5 @@
 import type { Keep, KeepRequest } from "../service/agent_api/mod.ts";
-import { CellError, COPIES_TEXT, parseConditions, SECOND, TIMER_MS_MAX } from "../base/mod.ts";
+import { type CellError, COPIES_TEXT, notStartedError, parseConditions, SECOND, TIMER_MS_MAX } from "../base/mod.ts";
 import { REPLICAS_MAX, type Sizing } from "./core/mod.ts";
 
 /** The minimum `replace_after`. A shorter time would replace a node that only restarts its agent. */
@@ -83,5 +83,5 @@ export function assertReplicas(service: string, count: number, minimum: number):
 }
 
 function invalid(service: string, why: string): CellError {
-  return new CellError("INVALID_ARGUMENT", `keeping ${service}: ${why}`, { data: { started: false } });
+  return notStartedError("INVALID_ARGUMENT", `keeping ${service}: ${why}`);
 }

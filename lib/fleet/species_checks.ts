@@ -2,8 +2,9 @@
 import type { KeepRequest } from "../service/agent_api/mod.ts";
 import {
   BEFORE_RELEASE_CONDITION,
-  CellError,
+  type CellError,
   isMachineTerm,
+  notStartedError,
   ONE_PER_NODE_TEXT,
   SPECIES_CONDITION,
 } from "../base/mod.ts";
@@ -90,5 +91,5 @@ export function assertPlainTakeover({ service, parallel, canary }: KeepRequest):
 }
 
 function refusal(what: string, why: string): CellError {
-  return new CellError("FAILED_PRECONDITION", `${what}: ${why}`, { data: { started: false } });
+  return notStartedError("FAILED_PRECONDITION", `${what}: ${why}`);
 }

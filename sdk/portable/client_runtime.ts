@@ -1,5 +1,5 @@
 /** The part of the npm module that a generated TypeScript client holds. `lib/codegen/typescript/runtime` declares it there. */
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, notStartedError } from "../../lib/base/mod.ts";
 import type { RemoteCallOptions, ServiceClient } from "../../lib/rpc/routing/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import { openPortably } from "../../lib/service/mod.ts";
@@ -45,6 +45,6 @@ class GeneratedRemote {
 
   #closed(): CellError {
     const message = `calling ${this.client.service}: this client is closed`;
-    return new CellError("CANCELLED", message, { data: { started: false } });
+    return notStartedError("CANCELLED", message);
   }
 }

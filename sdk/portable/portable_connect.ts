@@ -1,5 +1,5 @@
 import type { ClientOf, ConnectOptions } from "cell";
-import { CellError } from "../../lib/base/mod.ts";
+import { notStartedError } from "../../lib/base/mod.ts";
 import { openPortably } from "../../lib/service/mod.ts";
 import { type Callee, clientOf } from "../dynamic_client.ts";
 import { mockOf } from "./mock.ts";
@@ -34,10 +34,9 @@ export function mockable(service: string, remote: Callee): Callee {
     callSync(method, args) {
       const mocked = mockOf(service);
       if (mocked !== undefined) return mocked.callSync(method, args);
-      throw new CellError(
+      throw notStartedError(
         "FAILED_PRECONDITION",
         `calling ${service}.${method} synchronously: that needs shared memory, which only cell run has; await call() instead`,
-        { data: { started: false } },
       );
     },
   };

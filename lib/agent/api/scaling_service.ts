@@ -1,6 +1,6 @@
 import type { CallsByNode, LoadSample, ScalingApi, ScalingChange, ScalingReport } from "../../service/agent_api/mod.ts";
 import { isScaling, rulesAfter, type ScalingRules } from "../../service/scaling_rules/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { CellError, notStartedError } from "../../base/mod.ts";
 import type { DesiredStateEditor, Fleet, RuleCheck } from "../../fleet/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { assertOwnSandbox } from "../../service/mod.ts";
@@ -109,9 +109,8 @@ export class ScalingService implements ScalingApi {
 
 function assertTarget(what: string, rules: ScalingRules): void {
   if (isScaling(rules)) return;
-  throw new CellError(
+  throw notStartedError(
     "FAILED_PRECONDITION",
     `${what}: it has no target. Write one below [cell.biology] in cell.toml, such as cpu_target = "70%", and deploy it again.`,
-    { data: { started: false } },
   );
 }

@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { ruleFlaw, RULES, type ScalingRules } from "../../service/scaling_rules/mod.ts";
-import { CellError, counted, didYouMean, MIB } from "../../base/mod.ts";
+import { type CellError, counted, didYouMean, MIB, notStartedError } from "../../base/mod.ts";
 import type { Schema, Type } from "../../schema/mod.ts";
 
 /** The service against which scaling rules are validated. */
@@ -39,7 +39,7 @@ export function assertRulesFit(rules: ScalingRules, subject: RuleSubject): void 
 export function assertNotNear(service: string, { nearMs }: ScalingRules): void {
   if (nearMs === undefined) return;
   const message = `deploying ${service}: near is for a service that the cluster keeps. Write keep = 1 beside it`;
-  throw new CellError("INVALID_ARGUMENT", message, { data: { started: false } });
+  throw notStartedError("INVALID_ARGUMENT", message);
 }
 
 /** The error for a memory target that a fresh instance exceeds: it would start instances up to the maximum. */
@@ -67,5 +67,5 @@ function isMetric({ methods, types }: Schema, name: string): boolean {
 
 function refused(name: keyof ScalingRules, expected: string, found: string): CellError {
   const message = `cell.toml: [cell.biology] ${RULES[name].key}: expected ${expected}, found ${found}`;
-  return new CellError("INVALID_ARGUMENT", message, { data: { started: false } });
+  return notStartedError("INVALID_ARGUMENT", message);
 }

@@ -1,5 +1,5 @@
 import { AGENT_SCHEMA, METHOD_LISTS } from "../../service/agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { type CellError, notStartedError } from "../../base/mod.ts";
 import type { Cluster, Condition, LocalNode } from "../../cluster/mod.ts";
 import type { Health } from "../../cluster/gossip/catalog/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
@@ -92,11 +92,8 @@ export class PeerAgentAdapter implements LocalNode {
 }
 
 function notForOthers(method: string): CellError {
-  return new CellError(
+  return notStartedError(
     "PERMISSION_DENIED",
     `calling nucleus.${method} from another node: only this node's own processes may`,
-    {
-      data: { started: false },
-    },
   );
 }

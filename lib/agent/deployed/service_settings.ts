@@ -1,6 +1,6 @@
 import { IDLE_MS_MIN, type ScaledDeployRequest } from "../../service/agent_api/mod.ts";
 import { CPU_TARGET_MAX, isScaling, rulesAfterDeploy } from "../../service/scaling_rules/mod.ts";
-import { CellError, MINUTE, SECOND } from "../../base/mod.ts";
+import { type CellError, MINUTE, notStartedError, SECOND } from "../../base/mod.ts";
 import { INSTANCES_MAX } from "../../host/home/mod.ts";
 import { checkEnvironment } from "../../package/mod.ts";
 import type { StoredSettings } from "../state/mod.ts";
@@ -108,5 +108,5 @@ function assertWhole(what: string, value: number, minimum: number, maximum: numb
 }
 
 function invalid(message: string): CellError {
-  return new CellError("INVALID_ARGUMENT", message, { data: { started: false } });
+  return notStartedError("INVALID_ARGUMENT", message);
 }

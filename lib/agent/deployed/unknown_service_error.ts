@@ -1,4 +1,4 @@
-import { CellError, didYouMean } from "../../base/mod.ts";
+import { type CellError, didYouMean, notStartedError } from "../../base/mod.ts";
 import { servedNames } from "../../host/home/mod.ts";
 import type { DeployedServices } from "./deployed_services.ts";
 
@@ -11,7 +11,5 @@ export function unknownServiceError(
 ): CellError {
   const names = [...deployed.all().map(({ name }) => name), ...servedNames()];
   const near = didYouMean(service, new Set(names.filter((name) => name !== service)));
-  return new CellError("NOT_FOUND", `${attempted}no service named ${service} is deployed here.${near || advice}`, {
-    data: { started: false },
-  });
+  return notStartedError("NOT_FOUND", `${attempted}no service named ${service} is deployed here.${near || advice}`);
 }

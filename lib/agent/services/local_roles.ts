@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import type { DeployRequest } from "../../service/agent_api/mod.ts";
-import { CellError, holdsWithin, MIB, orElse, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, holdsWithin, MIB, notStartedError, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { packageManifest, packRole, roleOf } from "../../package/mod.ts";
 import { findRole, type RoleEntry, roleSchema } from "../../service/role/mod.ts";
 import type { StoredService } from "../state/mod.ts";
@@ -132,5 +132,5 @@ function runsThisProgram(pid: number): boolean {
 }
 
 function refused(service: string, why: string): CellError {
-  return new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}`, { data: { started: false } });
+  return notStartedError("FAILED_PRECONDITION", `deploying ${service}: ${why}`);
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, orElse } from "../../base/mod.ts";
+import { notStartedError, orElse } from "../../base/mod.ts";
 import { portClaim, portOf, type SiteClaim, SiteOwners, type SiteStatement, siteText } from "../../fleet/mod.ts";
 import {
   claimedHosts,
@@ -92,12 +92,11 @@ export class LocalSites {
     if (taken === undefined) return;
     const owner = owners.rivalOf(taken);
     const kind = portOf(taken) === undefined ? "host or path" : "port";
-    throw new CellError(
+    throw notStartedError(
       "ALREADY_EXISTS",
       `deploying ${service}: ${
         siteText(taken)
       } belongs to ${owner}. Choose another ${kind}, or deploy ${owner} without it first.`,
-      { data: { started: false } },
     );
   }
 }

@@ -4,7 +4,7 @@
  */
 import type { KeepAnswer } from "../../service/agent_api/mod.ts";
 import { isScaling } from "../../service/scaling_rules/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { CellError, notStartedError } from "../../base/mod.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 import { OBSERVE_MS_DEFAULT, unknownServiceError } from "../deployed/mod.ts";
 import { remembered, type RememberedRelease, type StoredService } from "../state/mod.ts";
@@ -76,9 +76,7 @@ export function earlierRelease(service: StoredService, to: number | undefined): 
     history.map((one) => one.number).join(", ")
   }`;
   const advice = `The node remembers ${known}. See cell history ${service.name}`;
-  throw new CellError("NOT_FOUND", `rolling ${service.name} back: there is ${missing}. ${advice}`, {
-    data: { started: false },
-  });
+  throw notStartedError("NOT_FOUND", `rolling ${service.name} back: there is ${missing}. ${advice}`);
 }
 
 /** Deploys a remembered release again. A stopped service stays stopped, and gets the release without a trial. */

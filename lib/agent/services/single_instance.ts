@@ -2,7 +2,7 @@
  * Limits a package with `isSingle` in its manifest to one instance per node, because two database processes must never
  * share a data folder.
  */
-import { CellError, ONE_PER_NODE_TEXT, orElse } from "../../base/mod.ts";
+import { type CellError, notStartedError, ONE_PER_NODE_TEXT, orElse } from "../../base/mod.ts";
 import { packageManifest } from "../../package/mod.ts";
 import { isScaling } from "../../service/scaling_rules/mod.ts";
 import type { Settings } from "../deployed/mod.ts";
@@ -23,5 +23,5 @@ export function assertSingle(what: string, settings: Pick<Settings, "replicas" |
 
 /** The refusal of `what`, because it would start a second instance. */
 export function singleInstanceError(what: string): CellError {
-  return new CellError("FAILED_PRECONDITION", `${what}: ${ONE_PER_NODE_TEXT}`, { data: { started: false } });
+  return notStartedError("FAILED_PRECONDITION", `${what}: ${ONE_PER_NODE_TEXT}`);
 }

@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, notStartedError } from "../../base/mod.ts";
 import { type Link, lossReason } from "../../net/mod.ts";
 import { DeadPeerDetector, DEFAULT_LIMITS, isNewerCall, writeError } from "../../rpc/mod.ts";
 import { beginFrame, endFrame, type Frame, type GoawayReason, Kind, writeGoaway } from "../../net/wire/mod.ts";
@@ -123,7 +123,7 @@ export class BridgedConnection {
   #fromClient(frame: Frame): void {
     if (frame.kind === Kind.request) {
       if (this.#refusal !== undefined) {
-        return this.#fail(frame.callId, new CellError("UNAVAILABLE", this.#refusal, { data: { started: false } }));
+        return this.#fail(frame.callId, notStartedError("UNAVAILABLE", this.#refusal));
       }
       if (this.#newestCallId === 0 || isNewerCall(frame.callId, this.#newestCallId)) this.#newestCallId = frame.callId;
       this.#calls.add(frame.callId);

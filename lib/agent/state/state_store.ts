@@ -1,7 +1,7 @@
 import type { Database } from "bun:sqlite";
 import { closeSync, openSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { CellError, didYouMean } from "../../base/mod.ts";
+import { CellError, didYouMean, notStartedError } from "../../base/mod.ts";
 import { verified, withChecksum } from "./checksum.ts";
 import { PREDATES_SANDBOX_MARK, predatesSandbox, readFormat1, SIDE_FILES } from "./format_1.ts";
 import { markChange } from "./wal_mismatch_check.ts";
@@ -371,7 +371,7 @@ export class StateStore implements Disposable {
     if (row !== undefined) return verified("services", row);
     const names = this.database.query<{ name: string }, []>("SELECT name FROM services").all();
     const near = didYouMean(name, names.map((other) => other.name));
-    throw new CellError("NOT_FOUND", `no service named ${name} is deployed here.${near}`, { data: { started: false } });
+    throw notStartedError("NOT_FOUND", `no service named ${name} is deployed here.${near}`);
   }
 
   #remove(name: string): void {

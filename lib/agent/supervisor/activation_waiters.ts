@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, notStartedError } from "../../base/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 
 /** The maximum number of callers that wait for one service. Each holds a call open. */
@@ -35,10 +35,10 @@ export class ActivationWaiters {
   wait(service: string, signal: AbortSignal | undefined): Promise<number> {
     const waiters = this.#waiters.get(service) ?? new Set();
     if (waiters.size >= WAITERS_MAX) {
-      throw new CellError(
+      throw notStartedError(
         "RESOURCE_EXHAUSTED",
         `waiting for ${service}: ${WAITERS_MAX} callers wait for it already`,
-        { retryable: true, data: { started: false } },
+        { retryable: true },
       );
     }
     this.#waiters.set(service, waiters);
@@ -74,7 +74,7 @@ export class ActivationWaiters {
 
 /** The error for a request that arrives or is still waiting while the agent shuts down. */
 export function endingError(what: string): CellError {
-  return new CellError("FAILED_PRECONDITION", `${what}: the nucleus is going down`, { data: { started: false } });
+  return notStartedError("FAILED_PRECONDITION", `${what}: the nucleus is going down`);
 }
 
 /** Whether a service is stopped and has no candidate. A release that is deployed after a stop does run. */
@@ -84,7 +84,5 @@ export function isStopped({ stopped, releases }: StoredService): boolean {
 
 /** The error for calling or waking a service that `cell stop` has stopped. */
 export function stoppedError(service: string): CellError {
-  return new CellError("FAILED_PRECONDITION", `${service} is stopped: cell restart ${service} starts it again`, {
-    data: { started: false },
-  });
+  return notStartedError("FAILED_PRECONDITION", `${service} is stopped: cell restart ${service} starts it again`);
 }

@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { notStartedError } from "../../base/mod.ts";
 import { storeArchive } from "../../package/mod.ts";
 
 /** The maximum number of concurrent uploads. Each can use a package's worth of disk space before it is verified. */
@@ -14,13 +14,10 @@ let receiving = 0;
  */
 export async function receivePackage(sha256: string, archive: AsyncIterable<Uint8Array>, base?: string): Promise<void> {
   if (receiving >= RECEIVING_MAX) {
-    throw new CellError(
+    throw notStartedError(
       "RESOURCE_EXHAUSTED",
       `storing a package: ${RECEIVING_MAX} are being received already. Try again.`,
-      {
-        retryable: true,
-        data: { started: false, limit: "RECEIVING_MAX" },
-      },
+      { retryable: true, data: { limit: "RECEIVING_MAX" } },
     );
   }
   receiving++;

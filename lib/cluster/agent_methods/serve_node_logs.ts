@@ -1,5 +1,5 @@
 import type { LogQuery, RequestLogLine } from "../../service/agent_api/mod.ts";
-import { CellError, didYouMean } from "../../base/mod.ts";
+import { CellError, didYouMean, notStartedError } from "../../base/mod.ts";
 import { assertServiceName, INSTANCE_NUMBER_MAX } from "../../host/home/mod.ts";
 import {
   ALL_SERVICES,
@@ -66,7 +66,7 @@ async function* followed(
 ): AsyncGenerator<RequestLogLine, void, void> {
   if (following >= FOLLOWERS_OF_LOGS_MAX) {
     const message = `following the log of ${service}: ${FOLLOWERS_OF_LOGS_MAX} logs are being followed here already`;
-    throw new CellError("RESOURCE_EXHAUSTED", message, { data: { started: false, limit: "FOLLOWERS_OF_LOGS_MAX" } });
+    throw notStartedError("RESOURCE_EXHAUSTED", message, { data: { limit: "FOLLOWERS_OF_LOGS_MAX" } });
   }
   following++;
   try {

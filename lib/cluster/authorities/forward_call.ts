@@ -5,6 +5,7 @@ import {
   CellError,
   certainlyNotStarted,
   type Code,
+  notStartedError,
   ONLY_IF_GONE,
   SECOND,
   toCellError,
@@ -99,7 +100,7 @@ async function callAt<T>(network: AuthorityNetwork, authority: Member, call: Aut
     await client.hello().catch(async (error: unknown) => {
       // Prefer the tunnel's error, which is more informative than "connection closed".
       const { code, message } = toCellError(await answerWithin(ended, END_MS_MAX) ?? error);
-      throw new CellError(code, message, { data: { started: false } });
+      throw notStartedError(code, message);
     });
     return await call(agentCalls<AgentMethods>(AGENT_SCHEMA, client), authority);
   } finally {

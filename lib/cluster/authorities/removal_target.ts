@@ -1,5 +1,5 @@
 import { findMember, isIdOf, type Member } from "../../service/agent_api/mod.ts";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, notStartedError, toCellError } from "../../base/mod.ts";
 import { isNodeId, shortId } from "../../net/identity/mod.ts";
 
 type Remembered = Pick<Member, "id" | "name">;
@@ -29,7 +29,7 @@ function assertUnambiguous(node: string, members: readonly Member[]): void {
   if (named.length < 2 || named.every(({ state }) => state !== "failed")) return;
   const ids = named.map(({ id, state }) => `${shortId(id)} (${state})`).join(", ");
   const message = `removing ${node}: ${named.length} nodes have this name. Write one of their ids: ${ids}`;
-  throw new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
+  throw notStartedError("FAILED_PRECONDITION", message);
 }
 
 /** Finds a member by name or id. Accepts the full id of an unknown node too, since a stolen node may stay silent. */

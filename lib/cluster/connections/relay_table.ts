@@ -1,4 +1,4 @@
-import { CellError, holdsWithin, MS, Notifier, SECOND } from "../../base/mod.ts";
+import { holdsWithin, MS, Notifier, notStartedError, SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { Link } from "../../net/mod.ts";
 
@@ -37,10 +37,7 @@ export class RelayTable {
   /** Registers a relayed connection until the result is disposed. Throws a retryable UNAVAILABLE during a drain. */
   add(relay: Relay): Disposable {
     if (this.#isDraining && isDrained(relay)) {
-      throw new CellError("UNAVAILABLE", `relaying to ${relay.instance}: the agent is restarting`, {
-        retryable: true,
-        data: { started: false },
-      });
+      throw notStartedError("UNAVAILABLE", `relaying to ${relay.instance}: the agent is restarting`);
     }
     this.#relays.add(relay);
     return { [Symbol.dispose]: () => (this.#relays.delete(relay), this.#removed.notify()) };

@@ -1,5 +1,5 @@
 import { closeSync, constants, fstatSync, openSync } from "node:fs";
-import { CellError } from "../../base/mod.ts";
+import { notStartedError } from "../../base/mod.ts";
 import { storedSandboxes, workerNetwork } from "../../host/sandbox/mod.ts";
 import { ownerOf, parseInstanceId, relaySocket } from "../../host/home/mod.ts";
 import { pipeToTcp } from "../../net/tls/mod.ts";
@@ -20,7 +20,7 @@ export async function* relayToSandbox(bytes: AsyncIterable<Uint8Array>, path: st
   const fd = openSync(path, O_PATH | constants.O_NOFOLLOW);
   try {
     if (!fstatSync(fd).isSocket()) {
-      throw new CellError("UNAVAILABLE", `relaying to ${path}: it is no socket`, { data: { started: false } });
+      throw notStartedError("UNAVAILABLE", `relaying to ${path}: it is no socket`);
     }
     yield* pipeToTcp(bytes, { port: 0, path: `/proc/self/fd/${fd}` });
   } finally {

@@ -1,4 +1,4 @@
-import { CellError, MINUTE, type Notifier } from "../../base/mod.ts";
+import { type CellError, MINUTE, type Notifier, notStartedError } from "../../base/mod.ts";
 import { INSTANCE_LIFETIME_MS, type NodeIdentity } from "../../net/identity/mod.ts";
 import type { CredentialsRequest, IssuedCredentials } from "../../service/agent_api/mod.ts";
 import type { ProcessAttestor } from "./process_attestor.ts";
@@ -72,5 +72,5 @@ export async function* issueCredentials(
 function tooOld(instance: string): CellError {
   const why = "it runs a version of cell that supports only one authority, and another one has certified this node";
   const message = `certifying ${instance.slice(0, 128)}: ${why}. Start it with this version.`;
-  return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
+  return notStartedError("FAILED_PRECONDITION", message);
 }

@@ -1,4 +1,4 @@
-import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
+import { type CellError, COMMAND_SERVICE, notStartedError } from "../../base/mod.ts";
 import { formatInstanceId, instanceOfProcess, NUCLEUS, ownersOf, serviceOfProcess } from "../../host/home/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { isSandboxed } from "../../service/mod.ts";
@@ -86,5 +86,5 @@ export class ProcessAttestor {
 }
 
 function denied(what: string, why: string): CellError {
-  return new CellError("PERMISSION_DENIED", `${what}: ${why}`, { data: { started: false } });
+  return notStartedError("PERMISSION_DENIED", `${what}: ${why}`);
 }

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { CatalogInstance, IssuedToken, NetworkCondition, TokenRequest } from "../../service/agent_api/mod.ts";
-import { CellError, type Notifier, toCellError } from "../../base/mod.ts";
+import { CellError, type Notifier, notStartedError, toCellError } from "../../base/mod.ts";
 import { seekKeyOf } from "../gossip/lan_discovery/mod.ts";
 import { nodeIdOfHost, type NodeSettings, parseHostPort } from "../../host/home/mod.ts";
 import {
@@ -153,7 +153,7 @@ export class Cluster {
     this.assertRunning(what);
     const why = this.condition.problem ??
       "the network of this node is off. Turn it on with cell token create, or join others with cell join TOKEN.";
-    throw new CellError("FAILED_PRECONDITION", `${what}: ${why}`, { data: { started: false } });
+    throw notStartedError("FAILED_PRECONDITION", `${what}: ${why}`);
   }
 
   /** See `ClusterApi.lookup`. Throws UNAVAILABLE while the agent starts or ends: it cannot ask the other nodes then. */
@@ -167,8 +167,10 @@ export class Cluster {
 
   /** Throws a retryable UNAVAILABLE while the agent starts, restarts or ends: it sees no other node then. */
   assertRunning(what: string): void {
-    if (this.#queue.closing.aborted) throw closing(`${what}: ${toCellError(this.#queue.closing.reason).message}`);
-    if (!this.#hasBegun) throw closing(`${what}: the node agent is starting`);
+    if (this.#queue.closing.aborted) {
+      throw notStartedError("UNAVAILABLE", `${what}: ${toCellError(this.#queue.closing.reason).message}`);
+    }
+    if (!this.#hasBegun) throw notStartedError("UNAVAILABLE", `${what}: the node agent is starting`);
   }
 
   /** Returns the stored list of the cluster's root keys. Works while the network is off, too. */
@@ -203,7 +205,7 @@ export class Cluster {
    */
   end(): Promise<void> {
     this.#retryTimer.stop();
-    return this.#queue.end(closing("the agent is going down"), () => this.#turnOff("goodbye"));
+    return this.#queue.end(notStartedError("UNAVAILABLE", "the agent is going down"), () => this.#turnOff("goodbye"));
   }
 
   /**
@@ -212,7 +214,7 @@ export class Cluster {
   pause(): Promise<void> {
     this.#retryTimer.stop();
     const why = "the agent is being replaced by its new binary; try again in a moment";
-    return this.#queue.close(closing(why), () => this.#turnOff("silently"));
+    return this.#queue.close(notStartedError("UNAVAILABLE", why), () => this.#turnOff("silently"));
   }
 
   /**
@@ -496,8 +498,4 @@ export class Cluster {
       this.options.log(`error: telling this node's processes of its network: ${toCellError(error).message}`);
     }
   }
-}
-
-function closing(why: string): CellError {
-  return new CellError("UNAVAILABLE", why, { retryable: true, data: { started: false } });
 }

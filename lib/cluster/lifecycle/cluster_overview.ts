@@ -1,5 +1,5 @@
 import type { CatalogInstance, ClusterStatus, Member, NetworkCondition } from "../../service/agent_api/mod.ts";
-import { CellError, compareText } from "../../base/mod.ts";
+import { compareText, notStartedError } from "../../base/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import type { StoredIdentity } from "../../net/identity/mod.ts";
 import {
@@ -100,12 +100,9 @@ export class ClusterOverview {
     const network = this.options.network();
     const schema = await (network === undefined ? this.options.node.schemaOf(species) : network.schemas.find(species));
     if (schema !== undefined) return schema;
-    throw new CellError(
+    throw notStartedError(
       "NOT_FOUND",
       `looking for the schema of species ${species.slice(0, 16)}: no instance on this node has it`,
-      {
-        data: { started: false },
-      },
     );
   }
 

@@ -1,4 +1,4 @@
-import { ANY_HOSTS, CellError, formatAddress, holdsWithin, MS, Notifier, SECOND } from "../../base/mod.ts";
+import { ANY_HOSTS, formatAddress, holdsWithin, MS, Notifier, notStartedError, SECOND } from "../../base/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
@@ -182,10 +182,7 @@ export class NetworkContext {
    */
   startedGossip(): GossipNode {
     if (this.gossip !== undefined) return this.gossip;
-    throw new CellError("UNAVAILABLE", "the network of this node is being turned on. Try again.", {
-      retryable: true,
-      data: { started: false },
-    });
+    throw notStartedError("UNAVAILABLE", "the network of this node is being turned on. Try again.");
   }
 
   /** Resolves when this machine has a network address, or after a while: an interface may be coming up. */

@@ -1,5 +1,5 @@
 import { type OpenTunnel, type RemotePeer, tunnelLink } from "../../net/mod.ts";
-import { CellError, ConnectionQuota, holdsWithin } from "../../base/mod.ts";
+import { CellError, ConnectionQuota, holdsWithin, notStartedError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { pipeToTcp } from "../../net/tls/mod.ts";
 import { currentCall, IncomingStream } from "../../rpc/mod.ts";
@@ -51,9 +51,7 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
       const port = instance === NUCLEUS ? ends.nodePort() : ends.advertisements.of(instance)?.tlsPort;
       const socket = port === 0 ? sandboxSocketOf(instance) : undefined;
       if (!port && socket === undefined) {
-        throw new CellError("NOT_FOUND", `relaying to ${instance.slice(0, 128)}: it does not listen on this node`, {
-          data: { started: false },
-        });
+        throw notStartedError("NOT_FOUND", `relaying to ${instance.slice(0, 128)}: it does not listen on this node`);
       }
       using _slot = relays.take(caller.node, `relaying to ${instance}`);
       using _entry = ends.relayTable.add({ peer: currentCall()!.peer, instance });
@@ -69,9 +67,7 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
       await holdsWithin(Infinity, isDecided, { signal });
       const agent = ends.peers.overReverseTunnel(node);
       if (agent === undefined) {
-        throw new CellError("UNAVAILABLE", `${what}: that node has no connection to this one`, {
-          data: { started: false },
-        });
+        throw notStartedError("UNAVAILABLE", `${what}: that node has no connection to this one`);
       }
       using _entry = ends.relayTable.add({ peer, instance, node });
       widenBetweenAgents(instance, bytes);

@@ -1,4 +1,4 @@
-import { assert, CellError } from "../../base/mod.ts";
+import { assert, CellError, notStartedError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import { currentCall, type Handler } from "../../rpc/mod.ts";
@@ -63,7 +63,7 @@ function admit(method: string, from: PeerMethod["from"], managers: Managers): Pe
     const message = `calling ${method} of a node's agent: only agents may, and ${
       service ?? "a command"
     } is not an agent`;
-    throw new CellError("PERMISSION_DENIED", message, { data: { started: false } });
+    throw notStartedError("PERMISSION_DENIED", message);
   };
   const assertManager = (): void => {
     const id = agentNode();

@@ -1,4 +1,4 @@
-import { CellError, MS, Notifier, SECOND } from "../../base/mod.ts";
+import { MS, Notifier, notStartedError, SECOND } from "../../base/mod.ts";
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import type { ChangeNotifier } from "./change_notifier.ts";
 
@@ -49,9 +49,9 @@ export class InstanceWatchers {
    */
   async *watch(service: string | undefined, signal: AbortSignal): AsyncGenerator<CatalogInstance[], void, void> {
     if (this.#count >= WATCHERS_MAX) {
-      throw new CellError("RESOURCE_EXHAUSTED", `following instances: ${WATCHERS_MAX} are followed already`, {
+      throw notStartedError("RESOURCE_EXHAUSTED", `following instances: ${WATCHERS_MAX} are followed already`, {
         retryable: true,
-        data: { started: false, limit: "WATCHERS_MAX" },
+        data: { limit: "WATCHERS_MAX" },
       });
     }
     using followed = this.changes.follow(service);

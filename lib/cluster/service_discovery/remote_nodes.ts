@@ -1,4 +1,4 @@
-import { CellError, sum } from "../../base/mod.ts";
+import { notStartedError, sum } from "../../base/mod.ts";
 import { type ClusterMember, type GossipNode, type NodeRecord, targetOf } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
@@ -113,7 +113,7 @@ export class RemoteNodes {
     const why = missing === undefined
       ? `${shortId(node)}: it is no member of the cluster`
       : `${missing.name}: it has not been seen since this agent started`;
-    throw new CellError("UNAVAILABLE", `reaching node ${why}`, { data: { started: false } });
+    throw notStartedError("UNAVAILABLE", `reaching node ${why}`);
   }
 
   #idsIn(...states: ClusterMember["state"][]): string[] {

@@ -1,5 +1,5 @@
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
-import { CellError, holdsWithin, SECOND, toCellError } from "../../base/mod.ts";
+import { type CellError, holdsWithin, notStartedError, SECOND, toCellError } from "../../base/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
 import type { ChangeNotifier } from "./change_notifier.ts";
 import type { LocalNode } from "../peer_api/mod.ts";
@@ -70,7 +70,5 @@ export class ServiceLookup {
 
 function stoppedThere(service: string, node: string): CellError {
   const advice = `cell restart ${service} --on ${node} starts it again`;
-  return new CellError("FAILED_PRECONDITION", `${service} is stopped on node ${node}: ${advice}`, {
-    data: { started: false },
-  });
+  return notStartedError("FAILED_PRECONDITION", `${service} is stopped on node ${node}: ${advice}`);
 }

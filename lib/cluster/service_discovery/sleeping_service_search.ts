@@ -1,4 +1,4 @@
-import { CellError, SECOND, setBounded, toCellError } from "../../base/mod.ts";
+import { CellError, notStartedError, SECOND, setBounded, toCellError } from "../../base/mod.ts";
 
 /**
  * The maximum number of nodes asked in one search. In a larger cluster a sleeping service may be missed; deploying it
@@ -111,5 +111,5 @@ function stoppedAmong({ errors }: AggregateError): unknown {
 
 function tooMany(service: string): CellError {
   const message = `looking for ${service}: ${SEARCHES_MAX} names are being looked for on other nodes already`;
-  return new CellError("RESOURCE_EXHAUSTED", message, { retryable: true, data: { started: false } });
+  return notStartedError("RESOURCE_EXHAUSTED", message, { retryable: true });
 }

@@ -5,7 +5,7 @@ import {
   type Member,
   type NodeCoordinate,
 } from "../../service/agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { type CellError, notStartedError } from "../../base/mod.ts";
 import { type Coordinate, distanceMs, errorBetween, nearestOf } from "../../vivaldi/mod.ts";
 
 /** An estimated round trip, and the relative error to expect of it. */
@@ -70,9 +70,8 @@ export class CoordinateSnapshot {
 
   /** The error for a member without a coordinate. */
   noCoordinate(member: Member): CellError {
-    return new CellError("UNAVAILABLE", `node ${member.name} has no coordinate: ${this.#whyNone(member)}`, {
+    return notStartedError("UNAVAILABLE", `node ${member.name} has no coordinate: ${this.#whyNone(member)}`, {
       retryable: false,
-      data: { started: false },
     });
   }
 

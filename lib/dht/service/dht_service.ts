@@ -1,4 +1,4 @@
-import { CellError, formatPublicKey, MINUTE, PORT_MAX, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, formatPublicKey, MINUTE, notStartedError, PORT_MAX, SECOND, toCellError } from "../../base/mod.ts";
 import type { KeyPair } from "../../net/identity/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { addressText, type Id, isNewer, type Item, targetOf, toBinary, toHex } from "../core/mod.ts";
@@ -188,7 +188,7 @@ export function noAnswer(bootstrapNodes: readonly string[]): CellError {
   const advice =
     "cell dht stats shows there where it listens (UDP), and whether it has banned a sender for too many packets.";
   const message = `no node of a DHT answers at ${bootstrapNodes.join(", ")}. ${advice}`;
-  return new CellError("UNAVAILABLE", message, { data: { started: false }, retryable: false });
+  return notStartedError("UNAVAILABLE", message, { retryable: false });
 }
 
 function unlessUnavailable(error: unknown): undefined {

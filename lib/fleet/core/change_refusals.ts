@@ -1,6 +1,6 @@
 /** The errors and phrases with which a deploy, a move and a drain are refused. */
 import type { UnfitNode } from "../../service/agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { type CellError, notStartedError } from "../../base/mod.ts";
 import type { MemberNode } from "./fleet_membership.ts";
 import type { FleetState } from "./fleet_state.ts";
 import { reportsOf } from "./service_plan.ts";
@@ -24,13 +24,13 @@ export function dataStaysText(core: FleetState, services: readonly string[], lef
 
 /** The FAILED_PRECONDITION of a command that has changed nothing. */
 export function refusal(message: string): CellError {
-  return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
+  return notStartedError("FAILED_PRECONDITION", message);
 }
 
 /** A refusal that lists why each node cannot run a service. */
 export function unfitError(headline: string, unfit: readonly UnfitNode[]): CellError {
   const lines = unfit.map(({ node, reason }) => `\n  ${node} ${reason}`).join("");
-  return new CellError("FAILED_PRECONDITION", `${headline}${lines === "" ? ". It is the only node" : `:${lines}`}`, {
-    data: { started: false, unfit },
+  return notStartedError("FAILED_PRECONDITION", `${headline}${lines === "" ? ". It is the only node" : `:${lines}`}`, {
+    data: { unfit },
   });
 }

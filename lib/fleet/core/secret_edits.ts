@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { notStartedError } from "../../base/mod.ts";
 import { canaryOf, observeMsOf } from "./canary.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import {
@@ -68,11 +68,10 @@ export class SecretEdits {
     const canary = plan && canaryOf(plan);
     if (canary === undefined) return;
     const advice = plan!.size.isStopped ? "End it" : "Wait for its end, or end it";
-    throw new CellError(
+    throw notStartedError(
       "FAILED_PRECONDITION",
       `changing the secrets of ${service}: release ${canary.release.number} is a canary, so most calls would go on with ` +
         `the old values. ${advice} with cell rollback ${service}`,
-      { data: { started: false } },
     );
   }
 

@@ -5,6 +5,7 @@ import {
   counted,
   didYouMean,
   isMachineTerm,
+  notStartedError,
   ONE_PER_NODE_TEXT,
   SPECIES_CONDITION,
   unmetCondition,
@@ -125,7 +126,7 @@ export class ServiceChanges {
     const why = others.includes(service)
       ? `${service} was last changed on a node that is not among this node's managers. Change it there, or take it back with cell deploy FILE --keep COUNT.`
       : `the cluster keeps no service named ${service}.${didYouMean(service, others)}`;
-    throw new CellError("NOT_FOUND", why, { data: { started: false } });
+    throw notStartedError("NOT_FOUND", why);
   }
 
   /**
@@ -323,9 +324,7 @@ export class ServiceChanges {
     const rest = running.filter((release) => release.species !== species);
     if (rest.length === running.length) {
       const known = running.map((release) => release.species).join(", ");
-      throw new CellError("NOT_FOUND", `${what}: it has none like that. It has ${known}.`, {
-        data: { started: false },
-      });
+      throw notStartedError("NOT_FOUND", `${what}: it has none like that. It has ${known}.`);
     }
     if (rest.length === 0) throw refusal(`${what}: it has no other one. cell rm ${service} removes the service`);
     return rest;
@@ -366,12 +365,9 @@ export class ServiceChanges {
     const missing = to === undefined
       ? "no release before the one that runs, with other code or variables"
       : `no release ${to}`;
-    throw new CellError(
+    throw notStartedError(
       "NOT_FOUND",
       `rolling ${service} back: there is ${missing}. ${known} See cell history ${service}`,
-      {
-        data: { started: false },
-      },
     );
   }
 
@@ -479,11 +475,10 @@ export class ServiceChanges {
     const names = replicaNodesOf(service, context).map(({ node }) => node)
       .filter((node) => !obeys(node, self) && obeysAll(node, authors)).map(({ name }) => name);
     if (names.length === 0) return;
-    throw new CellError(
+    throw notStartedError(
       "PERMISSION_DENIED",
       `changing ${service}: it runs on ${names.sort().join(", ")}, where ${self.name} is not among the managers in ` +
         "node.toml. Make the change on a node that is.",
-      { data: { started: false } },
     );
   }
 }

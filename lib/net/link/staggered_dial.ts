@@ -1,4 +1,4 @@
-import { CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { type CellError, type Code, MS, notStartedError, SECOND, toCellError } from "../../base/mod.ts";
 import type { Link } from "./link.ts";
 
 /** One transport and address at which an instance may be reachable. */
@@ -117,10 +117,7 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
   private timer: ReturnType<typeof setTimeout> | undefined;
   private readonly onAbort = () =>
     this.fail(
-      new CellError("CANCELLED", `${this.attempted()}: it was cancelled`, {
-        cause: this.options.signal?.reason,
-        data: { started: false },
-      }),
+      notStartedError("CANCELLED", `${this.attempted()}: it was cancelled`, { cause: this.options.signal?.reason }),
     );
 
   constructor(
@@ -218,21 +215,17 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
     const failures = this.failures.filter((error) => error !== undefined);
     const [first] = failures;
     if (first === undefined) {
-      return new CellError("UNAVAILABLE", `${this.attempted()}: no address is known`, { data: { started: false } });
+      return notStartedError("UNAVAILABLE", `${this.attempted()}: no address is known`);
     }
     const refusal = failures.find(({ code }) => !ABSENT.has(code));
     const each = this.candidates.flatMap(({ transport }, index) => {
       const error = this.failures[index];
       return error === undefined ? [] : [`By ${transport}: ${error.message.replace(/\.$/, "")}.`];
     });
-    return new CellError(
+    return notStartedError(
       refusal?.code ?? "UNAVAILABLE",
       `${this.attempted()}: every address failed. ${each.join(" ")}`,
-      {
-        retryable: refusal === undefined || failures.some(({ retryable }) => retryable),
-        cause: first,
-        data: { started: false },
-      },
+      { retryable: refusal === undefined || failures.some(({ retryable }) => retryable), cause: first },
     );
   }
 }

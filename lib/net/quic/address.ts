@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
-import { CellError, formatAddress } from "../../base/mod.ts";
+import { formatAddress, notStartedError } from "../../base/mod.ts";
 import type { QuicAddress } from "./runtime_bindings.ts";
 
 /** Formats one of the runtime's QUIC addresses as `HOST:PORT`. */
@@ -14,13 +14,10 @@ export async function resolveHost(host: string): Promise<string> {
   try {
     return (await lookup(host)).address;
   } catch (error) {
-    throw new CellError(
+    throw notStartedError(
       "UNAVAILABLE",
       `connecting to ${host}: the host name does not resolve (${(error as Error).message})`,
-      {
-        cause: error,
-        data: { started: false },
-      },
+      { cause: error },
     );
   }
 }

@@ -1,5 +1,5 @@
 import { isIPv6 } from "node:net";
-import { ANY_HOSTS, CellError, formatAddress, toCellError } from "../../base/mod.ts";
+import { ANY_HOSTS, formatAddress, notStartedError, toCellError } from "../../base/mod.ts";
 import { resolveHost } from "./address.ts";
 import { type DialQuicOptions, OutboundHandshake } from "./outbound_handshake.ts";
 import { withDialEndpoint } from "./dial_endpoint.ts";
@@ -54,10 +54,9 @@ async function connect(given: DialQuicOptions, options: QuicOptions, handshake: 
   const route = await checkRoute(host, given.port);
   if (handshake.isSettled) return;
   if ("problem" in route) {
-    throw new CellError(
+    throw notStartedError(
       "UNAVAILABLE",
       `connecting to ${formatAddress(host, given.port)} by QUIC: this machine cannot send there (${route.problem})`,
-      { data: { started: false } },
     );
   }
   const credentials = given.credentials();

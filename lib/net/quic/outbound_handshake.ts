@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { CellError, formatAddress, toCellError } from "../../base/mod.ts";
+import { CellError, formatAddress, notStartedError, toCellError } from "../../base/mod.ts";
 import {
   alertError,
   type Credentials,
@@ -104,9 +104,7 @@ export class OutboundHandshake implements QuicStreamOwner {
 
   cancel(): void {
     this.fail(
-      new CellError("CANCELLED", `connecting to ${this.address}: cancelled by the caller`, {
-        data: { started: false },
-      }),
+      notStartedError("CANCELLED", `connecting to ${this.address}: cancelled by the caller`),
     );
   }
 
@@ -115,7 +113,7 @@ export class OutboundHandshake implements QuicStreamOwner {
     this.isSettled = true;
     this.session?.destroy(undefined, { code: CloseCode.destroyed, type: "application" });
     const { code, message, data, cause } = error;
-    this.outcome.reject(data === undefined ? new CellError(code, message, { data: { started: false }, cause }) : error);
+    this.outcome.reject(data === undefined ? notStartedError(code, message, { cause }) : error);
   }
 
   private async onOpened(session: QuicSession, credentials: Credentials): Promise<void> {
@@ -213,10 +211,10 @@ export class OutboundHandshake implements QuicStreamOwner {
   }
 
   private unavailable(why: string): CellError {
-    return new CellError("UNAVAILABLE", `connecting to ${this.address} by QUIC: ${why}`, { data: { started: false } });
+    return notStartedError("UNAVAILABLE", `connecting to ${this.address} by QUIC: ${why}`);
   }
 
   private unauthenticated(why: string): CellError {
-    return new CellError("UNAUTHENTICATED", `connecting to ${this.address}: ${why}`, { data: { started: false } });
+    return notStartedError("UNAUTHENTICATED", `connecting to ${this.address}: ${why}`);
   }
 }

@@ -1,4 +1,4 @@
-import { CellError, GrowableBuffer } from "../../base/mod.ts";
+import { type CellError, GrowableBuffer, notStartedError } from "../../base/mod.ts";
 import { beginFrame, endFrame, GOAWAY_BYTES_MAX, HEADER_BYTES, Kind, readGoaway, writeGoaway } from "../wire/mod.ts";
 
 /**
@@ -58,16 +58,14 @@ export class AdmissionReader {
     } catch {
       return this.strange();
     }
-    return new CellError("UNAUTHENTICATED", `connecting to ${this.server}: it refused this side: ${message}`, {
-      data: { started: false },
-    });
+    return notStartedError("UNAUTHENTICATED", `connecting to ${this.server}: it refused this side: ${message}`);
   }
 
   private strange(): CellError {
-    return new CellError(
+    return notStartedError(
       "UNAVAILABLE",
       `connecting to ${this.server}: its answer to the handshake is not in Cell's protocol. Is another version there?`,
-      { data: { started: false }, retryable: false },
+      { retryable: false },
     );
   }
 }

@@ -1,4 +1,4 @@
-import { CellError, formatAddress, SECOND } from "../../base/mod.ts";
+import { type CellError, formatAddress, notStartedError, SECOND } from "../../base/mod.ts";
 import type { RemotePeer, StreamLink } from "../link/mod.ts";
 import type { Pipe } from "./relay_byte_pipe.ts";
 import { connectPipe } from "./connect_through_relay.ts";
@@ -53,11 +53,9 @@ async function connect({ host, port, pipe, credentials }: DialTlsOptions, outgoi
 }
 
 function tooLate(address: string, timeoutMs: number, stage: string): CellError {
-  return new CellError("UNAVAILABLE", `connecting to ${address}: ${stage} within ${timeoutMs} ms`, {
-    data: { started: false },
-  });
+  return notStartedError("UNAVAILABLE", `connecting to ${address}: ${stage} within ${timeoutMs} ms`);
 }
 
 function cancelled(address: string, cause: unknown): CellError {
-  return new CellError("CANCELLED", `connecting to ${address}: it was cancelled`, { cause, data: { started: false } });
+  return notStartedError("CANCELLED", `connecting to ${address}: it was cancelled`, { cause });
 }

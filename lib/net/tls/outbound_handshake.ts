@@ -1,4 +1,4 @@
-import { CellError, certainlyNotStarted, toCellError } from "../../base/mod.ts";
+import { CellError, certainlyNotStarted, notStartedError, toCellError } from "../../base/mod.ts";
 import { alertError, alertOfErrorCode, createPinnedTrust, type Identity, type Trust } from "../identity/mod.ts";
 import { type ByteStream, type RemotePeer, StreamLink } from "../link/mod.ts";
 import { AdmissionReader } from "./admission_frame.ts";
@@ -147,10 +147,10 @@ export class OutboundHandshake {
     const refused = alert === undefined ? undefined : alertError(alert, address);
     if (refused !== undefined) return refused;
     const why = error === null ? "it closed the connection" : reasonOf(error);
-    return new CellError(
+    return notStartedError(
       "UNAVAILABLE",
       `connecting to ${address}: the handshake failed: ${why}. It takes no more connections now, or is another program.`,
-      { cause: error ?? undefined, data: { started: false } },
+      { cause: error ?? undefined },
     );
   }
 }
@@ -159,13 +159,12 @@ function checkExpected(found: Identity, expected: Expected, address: string): vo
   for (const field of ["node", "service", "instance"] as const) {
     const wanted = expected[field];
     if (wanted === undefined || wanted === found[field]) continue;
-    throw new CellError(
+    throw notStartedError(
       "UNAVAILABLE",
       `connecting to ${address}: expected ${field} ${wanted} there, found ${found.instance} of node ${
         found.node.slice(0, 8)
       }. ` +
         "The known address is out of date.",
-      { data: { started: false } },
     );
   }
 }
@@ -178,5 +177,5 @@ function notStarted(error: CellError): CellError {
 }
 
 function refusal(address: string, why: string): CellError {
-  return new CellError("UNAUTHENTICATED", `connecting to ${address}: ${why}`, { data: { started: false } });
+  return notStartedError("UNAUTHENTICATED", `connecting to ${address}: ${why}`);
 }

@@ -1,4 +1,4 @@
-import { answerWithin, CellError, formatAddress, MINUTE, SECOND } from "../../base/mod.ts";
+import { answerWithin, CellError, formatAddress, MINUTE, notStartedError, SECOND } from "../../base/mod.ts";
 import { transferGarbage } from "../link/mod.ts";
 import { piecesOf, PIPE_BYTES } from "./relay_pipe_outbox.ts";
 import { prepare } from "./tcp_tuning.ts";
@@ -84,7 +84,7 @@ class RelayedConnection {
         : Bun.connect<RelayedConnection>({ unix: path, data: this, socket: EVENTS });
       await answerWithin(connected, RELAY_CONNECT_MS, () => {
         const error = `${attempted}: nobody accepted within ${RELAY_CONNECT_MS} ms`;
-        throw new CellError("UNAVAILABLE", error, { data: { started: false } });
+        throw notStartedError("UNAVAILABLE", error);
       });
     } catch (error) {
       throw networkError(attempted, error);

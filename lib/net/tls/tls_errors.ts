@@ -1,4 +1,4 @@
-import { CellError, type Code, errorCode } from "../../base/mod.ts";
+import { CellError, type Code, errorCode, notStartedError } from "../../base/mod.ts";
 
 /** The words of an error of the TLS stack without the numbers around them, such as "wrong version number". */
 export function reasonOf(error: Error): string {
@@ -13,7 +13,7 @@ export function networkError(attempted: string, error: unknown): CellError {
   if (error instanceof CellError) return error;
   const errno = errorCode(error) ?? "no errno";
   const [code, why] = MEANINGS[errno] ?? ["UNAVAILABLE", (error as Error).message];
-  return new CellError(code, `${attempted}: ${why} (${errno})`, { cause: error, data: { errno, started: false } });
+  return notStartedError(code, `${attempted}: ${why} (${errno})`, { cause: error, data: { errno } });
 }
 
 const MEANINGS: { [errno: string]: [Code, string] } = {

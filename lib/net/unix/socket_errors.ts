@@ -1,4 +1,4 @@
-import { CellError, type Code } from "../../base/mod.ts";
+import { CellError, type Code, notStartedError } from "../../base/mod.ts";
 
 /** Whether a process of `uid` may talk to one of `own`: the same user may, and root may. */
 export function isTrusted(uid: number, own: number): boolean {
@@ -13,10 +13,7 @@ export async function attempt<T>(verb: string, path: string, run: () => T | Prom
     if (error instanceof CellError) throw error;
     const code = codeOf(error);
     const [cellCode, why] = MEANINGS[code] ?? ["INTERNAL", (error as Error).message];
-    throw new CellError(cellCode, `${verb} ${path}: ${why} (${code})`, {
-      cause: error,
-      data: { errno: code, started: false },
-    });
+    throw notStartedError(cellCode, `${verb} ${path}: ${why} (${code})`, { cause: error, data: { errno: code } });
   }
 }
 
@@ -39,5 +36,5 @@ function codeOf(error: unknown): string {
 
 /** The error for a connection with a process of another user. */
 export function refused(attempted: string, why: string): CellError {
-  return new CellError("PERMISSION_DENIED", `${attempted}: ${why}`, { data: { started: false } });
+  return notStartedError("PERMISSION_DENIED", `${attempted}: ${why}`);
 }

@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { notStartedError } from "../../base/mod.ts";
 
 /** An instance holds this many events of one handler at most, running or waiting. The others stay on disk. */
 export const EVENTS_AHEAD_MAX = 64;
@@ -31,13 +31,10 @@ export class EventSequencer {
    */
   admit(abandoned: number): void {
     if (this.#keys.size - abandoned < EVENTS_AHEAD_MAX) return;
-    throw new CellError(
+    throw notStartedError(
       "RESOURCE_EXHAUSTED",
       `delivering to ${this.method}: it has ${EVENTS_AHEAD_MAX} events already`,
-      {
-        retryable: true,
-        data: { started: false, limit: "EVENTS_AHEAD_MAX" },
-      },
+      { retryable: true, data: { limit: "EVENTS_AHEAD_MAX" } },
     );
   }
 

@@ -1,4 +1,4 @@
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError, notStartedError, SECOND } from "../../base/mod.ts";
 import type { Link, LinkTransport } from "../../net/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { MetadataWriter } from "../../net/wire/mod.ts";
@@ -258,7 +258,7 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
     const reason = whyNotSync(link, isBusyWithFrame, method);
     if (reason !== undefined) {
       const message = `calling ${this.service}.${name} synchronously: ${reason}`;
-      throw new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
+      throw notStartedError("FAILED_PRECONDITION", message);
     }
     const parent = currentActiveCall();
     const ahead = options === undefined && parent === undefined ? this.sendAhead(name, args) : undefined;
@@ -372,13 +372,10 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
       if (waiting.size === 1) queueMicrotask(() => this.onCapacity());
     } else {
       call.fail(
-        new CellError(
+        notStartedError(
           "RESOURCE_EXHAUSTED",
           `calling ${this.service}: ${WAITING_CALLS_MAX} calls wait for room already`,
-          {
-            retryable: true,
-            data: { started: false, limit: "WAITING_CALLS_MAX" },
-          },
+          { retryable: true, data: { limit: "WAITING_CALLS_MAX" } },
         ),
       );
     }

@@ -1,4 +1,4 @@
-import { CellError, hashText, toCellError } from "../../base/mod.ts";
+import { type CellError, hashText, notStartedError, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { outputHold } from "../connection/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
@@ -218,7 +218,7 @@ export class ServiceClient implements RemoteService {
         .find(([, problem]) => problem !== undefined) ?? [];
     if (problem === undefined) return undefined;
     const message = `calling ${this.service}.${method}: the option ${name}: ${problem}`;
-    return new CellError("INVALID_ARGUMENT", message, { data: { started: false } });
+    return notStartedError("INVALID_ARGUMENT", message);
   }
 
   /**
@@ -234,12 +234,12 @@ export class ServiceClient implements RemoteService {
   #noArray(method: string): CellError {
     const message =
       `calling ${this.service}.${method}: expected the arguments as an array, such as [{ name: "World" }]`;
-    return new CellError("INVALID_ARGUMENT", message, { data: { started: false } });
+    return notStartedError("INVALID_ARGUMENT", message);
   }
 
   #cannotCallSync(method: string, why: string): CellError {
     const message = `calling ${this.service}.${method} synchronously: ${why}`;
-    return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
+    return notStartedError("FAILED_PRECONDITION", message);
   }
 
   /** Explains why a client that is restricted to Unix sockets cannot call synchronously. */

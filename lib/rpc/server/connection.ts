@@ -1,4 +1,4 @@
-import { CellError, type Code, orElse, unserved } from "../../base/mod.ts";
+import { CellError, type Code, notStartedError, orElse, unserved } from "../../base/mod.ts";
 import { countStreamGarbage, describePeer, type Link, type LinkReceiver, type Peer } from "../../net/mod.ts";
 import {
   CANCEL_LATE,
@@ -440,11 +440,11 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
     const gene = this.negotiated.get(served.index);
     if (gene?.low === low && gene.high === high) return;
     const { name, method } = served;
-    throw new CellError(
+    throw notStartedError(
       "FAILED_PRECONDITION",
       `calling ${this.server.schema.name}.${name}: the caller was compiled against another signature; ` +
         `it has to ask whether the two are compatible`,
-      { data: { started: false, reason: "gene", name, method, types: this.server.schema.types } },
+      { data: { reason: "gene", name, method, types: this.server.schema.types } },
     );
   }
 
@@ -527,7 +527,5 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
 
 /** Returns the error for a request that arrives after the goaway. */
 export function drainingError(service: string): CellError {
-  return new CellError("UNAVAILABLE", `${service} is stopping and takes no further calls`, {
-    data: { started: false },
-  });
+  return notStartedError("UNAVAILABLE", `${service} is stopping and takes no further calls`);
 }

@@ -1,4 +1,4 @@
-import { CellError, type GrowableBuffer } from "../../base/mod.ts";
+import { CellError, type GrowableBuffer, notStartedError } from "../../base/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import {
   type Codec,
@@ -72,12 +72,11 @@ export class ServerReflection {
       case Reflection.spans:
         return this.spans(peer, this.args(bytes, start, end)[0]);
       default:
-        throw new CellError(
+        throw notStartedError(
           "NOT_FOUND",
           `method 0x${method.toString(16)} is not defined; from 0x${
             REFLECTION_FIRST.toString(16)
           } on they are reserved`,
-          { data: { started: false } },
         );
     }
   }
@@ -130,7 +129,7 @@ export class ServerReflection {
       return spansAfter(lastId);
     }
     const message = "reading spans: only processes of this machine that are in no sandbox may do that";
-    throw new CellError("PERMISSION_DENIED", message, { data: { started: false } });
+    throw notStartedError("PERMISSION_DENIED", message);
   }
 
   /** Returns the schema in a version that a client can read, given the `forms` of types that it supports. */
@@ -154,11 +153,11 @@ export class ServerReflection {
       const differences = breaking.map(({ path, message }) => `${path}: ${message}`).join("; ");
       const isHidden = method.gene === this.earlierSchema().methods[name]!.gene;
       const advice = isHidden ? ". An earlier version of Cell cannot read these types: update the caller" : "";
-      throw new CellError(
+      throw notStartedError(
         "FAILED_PRECONDITION",
         `calling ${schema.name}.${name}: the caller was compiled against a signature that does not fit: ` +
           `${differences}${advice}`,
-        { data: { started: false, reason: "gene", name, changes, method: served.method, types: schema.types } },
+        { data: { reason: "gene", name, changes, method: served.method, types: schema.types } },
       );
     }
     negotiated.set(served.index, geneOf(method.gene));

@@ -1,4 +1,4 @@
-import { CellError, type Code } from "../../base/mod.ts";
+import { CellError, type Code, notStartedError } from "../../base/mod.ts";
 import { compileMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
 import { type Gene, geneOf, type OutcomeTotals } from "../../net/wire/mod.ts";
 import { EventSequencer, MethodLimiter } from "../admission/mod.ts";
@@ -122,10 +122,10 @@ export class ServedMethod {
   /** Throws RESOURCE_EXHAUSTED if too many abandoned handlers are still running. */
   admit(): void {
     if (this.abandoned < this.limits.abandonedCallsMax) return;
-    throw new CellError(
+    throw notStartedError(
       "RESOURCE_EXHAUSTED",
       `calling ${this.name}: ${this.abandoned} calls of it were given up by their callers and still run`,
-      { data: { started: false, limit: "abandonedCallsMax" } },
+      { data: { limit: "abandonedCallsMax" } },
     );
   }
 

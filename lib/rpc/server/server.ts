@@ -1,4 +1,4 @@
-import { CellError, type Code, SECOND } from "../../base/mod.ts";
+import { CellError, type Code, notStartedError, SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { Link, Peer } from "../../net/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -262,20 +262,19 @@ export class Server implements RpcServer, ConnectionServer, ReflectedServer {
       ? "callsMax"
       : undefined;
     if (limit === undefined) return;
-    throw new CellError(
+    throw notStartedError(
       "RESOURCE_EXHAUSTED",
       `calling ${this.schema.name}: ${this.limits[limit]} calls are in flight, its limit ${limit}`,
-      { retryable: true, data: { started: false, limit } },
+      { retryable: true, data: { limit } },
     );
   }
 
   methodAt(index: number): ServedMethod {
     const served = this.methods[index];
     if (served !== undefined) return served;
-    throw new CellError(
+    throw notStartedError(
       "NOT_FOUND",
       `calling method ${index} of ${this.schema.name}: it has ${this.methods.length}, from 0 on`,
-      { data: { started: false } },
     );
   }
 

@@ -1,4 +1,4 @@
-import { CellError, KIB } from "../../base/mod.ts";
+import { CellError, KIB, notStartedError } from "../../base/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import { Reflection, REFLECTION_FIRST, type ServerLimits } from "../call_conventions/mod.ts";
 
@@ -32,10 +32,9 @@ export function messageBytesMaxOf(peer: Peer, { messageBytesMax }: ServerLimits)
 /** Throws PERMISSION_DENIED if an unauthenticated peer calls a reserved method that it may not. */
 export function assertAnswered(peer: Peer, method: number): void {
   if (!isUnauthenticated(peer) || method < REFLECTION_FIRST || ANSWERED.has(method)) return;
-  throw new CellError(
+  throw notStartedError(
     "PERMISSION_DENIED",
     `calling the reserved method 0x${method.toString(16)}: without a certificate hello and schema alone are answered`,
-    { data: { started: false } },
   );
 }
 

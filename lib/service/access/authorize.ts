@@ -1,4 +1,4 @@
-import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
+import { type CellError, COMMAND_SERVICE, notStartedError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { describePeer, type Peer } from "../../net/mod.ts";
 import { isAllowed, parseAccessList } from "./access_list.ts";
@@ -28,13 +28,12 @@ export function authorizer(
     const remedy = `add "${
       caller ?? COMMAND_SERVICE
     }" to ${ACCESS_KEY} in the cell.toml of ${service}, and deploy or run it again`;
-    return new CellError(
+    return notStartedError(
       "PERMISSION_DENIED",
       `calling ${service}: ${who} may not, since its access list does not have ${
         caller === COMMAND_SERVICE ? "them" : "it"
       }. ` +
         `If that is wrong, ${remedy}.`,
-      { data: { started: false } },
     );
   };
 }
@@ -45,12 +44,12 @@ export function authorizer(
  */
 export function assertDeliverer(peer: Peer): void {
   if (peer.kind === "process" && originOf(peer)?.service() === NUCLEUS) return;
-  throw new CellError(
+  throw notStartedError(
     "PERMISSION_DENIED",
     `only the agent of this node delivers events, and ${
       describePeer(peer)
     } is not it: publish the event, or make a plain call`,
-    { retryable: true, data: { started: false } },
+    { retryable: true },
   );
 }
 
@@ -74,10 +73,9 @@ function serviceOf(called: string, peer: Peer): string | undefined {
   if (peer.kind !== "process") return peer.kind === "instance" ? peer.service : undefined;
   const origin = originOf(peer);
   if (origin !== undefined) return origin.service();
-  throw new CellError(
+  throw notStartedError(
     "UNAVAILABLE",
     `calling ${called}: it has an access list, and in its sandbox only the node agent can tell it who calls. ` +
       "No agent answers: start it with cell up.",
-    { data: { started: false } },
   );
 }

@@ -1,4 +1,4 @@
-import { CellError, plainName, prefixedName, stageSuffix } from "../../base/mod.ts";
+import { type CellError, notStartedError, plainName, prefixedName, stageSuffix } from "../../base/mod.ts";
 import { hasPrefixes, recordedPrefix } from "../../host/home/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import { originOf } from "./local_caller_identity.ts";
@@ -11,10 +11,9 @@ export function prefixRefusal(service: string, peer: Peer | undefined): CellErro
   const app = peer?.kind === "process" && hasPrefixes() ? recordedPrefix(originOf(peer)?.service()) : undefined;
   const name = plainName(service, stageSuffix(service));
   if (!app?.prefixed.includes(name)) return undefined;
-  return new CellError(
+  return notStartedError(
     "PERMISSION_DENIED",
     `calling ${service}: the caller belongs to the application ${app.name}, whose ${name} is ` +
       `${prefixedName(name, app)}. Generate its client again, and pass $CELL_APP and $CELL_APP_SERVICES on to it.`,
-    { data: { started: false } },
   );
 }

@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { type CellError, notStartedError } from "../../base/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { isSandboxed, originOf } from "./local_caller_identity.ts";
@@ -13,11 +13,10 @@ export function assertOwnSandbox(attempted: string, service: string | undefined)
 /** The error for a sandboxed caller that has `attempted` something outside of its own work. */
 function sandboxRefusal(attempted: string, peer: Peer): CellError {
   const service = peer.kind === "process" ? originOf(peer)?.service() : undefined;
-  return new CellError(
+  return notStartedError(
     "PERMISSION_DENIED",
     `${attempted}: ${service ?? "the caller"} runs in a sandbox, which may not. If it is meant to manage this node, ` +
       `write sandbox = "off" below [cell.capsid] in its cell.toml, and deploy it again. See cell help guide sandbox.`,
-    { data: { started: false } },
   );
 }
 

@@ -3,7 +3,7 @@
  * normally map service names into their stage; these checks refuse one that is too old or has lost its environment.
  * They run on the caller's node, so the callee's node may have any version.
  */
-import { CellError, COMMAND_SERVICE, serviceInStage, type Stage } from "../../base/mod.ts";
+import { type CellError, COMMAND_SERVICE, notStartedError, serviceInStage, type Stage } from "../../base/mod.ts";
 import { hasStages, recordedStage } from "../../host/home/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
@@ -21,11 +21,10 @@ export function stageOfPeer(peer: Peer | undefined): Stage | undefined {
 export function stageRefusal(service: string, stage: Stage | undefined): CellError | undefined {
   const meant = serviceInStage(service, stage);
   if (stage === undefined || meant === service) return undefined;
-  return new CellError(
+  return notStartedError(
     "PERMISSION_DENIED",
     `calling ${service}: the caller belongs to the stage ${stage.name}, and ${service} does not. ` +
       `Call ${meant} ($CELL_STAGE has the stage), or list ${service} in [app] shared.`,
-    { data: { started: false } },
   );
 }
 
@@ -41,7 +40,7 @@ export function hiddenCallerRefusal(service: string, peer: Peer, claimed = COMMA
     if (origin === undefined && claimed === COMMAND_SERVICE) {
       const why =
         "in its sandbox only the node agent can tell it whether a stage calls. No agent answers: start it with cell up.";
-      return new CellError("UNAVAILABLE", `calling ${service}: ${why}`, { retryable: true, data: { started: false } });
+      return notStartedError("UNAVAILABLE", `calling ${service}: ${why}`);
     }
     const refusal = stageRefusal(service, recordedStage(origin?.service() ?? claimed));
     if (refusal !== undefined) return refusal;

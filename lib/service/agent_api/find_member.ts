@@ -1,4 +1,4 @@
-import { CellError, didYouMean } from "../../base/mod.ts";
+import { didYouMean, notStartedError } from "../../base/mod.ts";
 import type { Member } from "./cluster_api.ts";
 
 /** The minimum length of an id prefix that identifies a node. It is also the displayed length. */
@@ -18,12 +18,10 @@ export function findMember(members: readonly Member[], node: string): Member {
   if (found.length > 1) {
     const ids = found.map(({ name, id }) => `${id.slice(0, ID_DIGITS_MIN)} (${name})`).slice(0, LISTED_MAX).join(", ");
     const message = `${found.length} nodes are meant by "${node}": write one of their ids: ${ids}`;
-    throw new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
+    throw notStartedError("FAILED_PRECONDITION", message);
   }
   if (found[0] !== undefined) return found[0];
-  throw new CellError("NOT_FOUND", `there is no node "${node}" in the cluster.${adviceFor(members, node)}`, {
-    data: { started: false },
-  });
+  throw notStartedError("NOT_FOUND", `there is no node "${node}" in the cluster.${adviceFor(members, node)}`);
 }
 
 /** The id as it is shown: its first 8 digits. */

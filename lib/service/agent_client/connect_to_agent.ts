@@ -9,7 +9,7 @@ import {
   type Signatures,
 } from "../agent_api/mod.ts";
 import { lacksOnlyUnusedProperties } from "./older_agents.ts";
-import { CellError, MINUTE, SERVICE_STOP_MS_MAX } from "../../base/mod.ts";
+import { CellError, MINUTE, notStartedError, SERVICE_STOP_MS_MAX } from "../../base/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { connectService } from "../client/mod.ts";
 import { connectRemoteAgent } from "./connect_to_other_node.ts";
@@ -145,8 +145,7 @@ function isNotRunning(error: unknown): boolean {
 function toldAbsent(error: unknown): unknown {
   if (!isNotRunning(error)) return error;
   const advice = "start it with cell up. For another machine, add --remote USER@HOST";
-  return new CellError("UNAVAILABLE", `the nucleus is not running in ${home()}: ${advice}`, {
-    data: { started: false },
+  return notStartedError("UNAVAILABLE", `the nucleus is not running in ${home()}: ${advice}`, {
     retryable: false,
     cause: error,
   });

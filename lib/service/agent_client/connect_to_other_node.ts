@@ -7,7 +7,7 @@ import {
   type Signatures,
 } from "../agent_api/mod.ts";
 import { lossReason, tunnelLink } from "../../net/mod.ts";
-import { answerWithin, CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, MINUTE, notStartedError, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 
@@ -121,5 +121,5 @@ function assertThere({ name, state, sinceMs }: Member): void {
   const why = state === "failed"
     ? `it has not answered the other nodes for ${forMs}. Look at that machine: cell up there brings it back`
     : `it was shut down or left the cluster ${forMs} ago. Run cell up there, or cell join if it has left`;
-  throw new CellError("UNAVAILABLE", `reaching the nucleus of node ${name}: ${why}`, { data: { started: false } });
+  throw notStartedError("UNAVAILABLE", `reaching the nucleus of node ${name}: ${why}`);
 }

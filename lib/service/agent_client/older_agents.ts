@@ -1,4 +1,4 @@
-import { CellError, hasReason, isUnknownProperty, toCellError } from "../../base/mod.ts";
+import { CellError, hasReason, isUnknownProperty, notStartedError, toCellError } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 
 /** Whether an error says that the agent is of an earlier version, which lacks the method that was called. */
@@ -35,7 +35,7 @@ export function lacksOnlyUnusedProperties(error: unknown, args: readonly unknown
   const used = breaking.find(({ path }) => isSet(args, path.match(/\[\d*\]|(?<=\.)\w+/g) ?? []));
   if (used === undefined) return true;
   const message = `the agent is too old for ${used.path.split(".").at(-1)}. Upgrade it first: cell upgrade`;
-  throw new CellError("FAILED_PRECONDITION", message, { data: { started: false }, cause: error });
+  throw notStartedError("FAILED_PRECONDITION", message, { cause: error });
 }
 
 interface GeneRefusal {

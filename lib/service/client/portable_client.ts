@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { CellError, fullName } from "../../base/mod.ts";
+import { CellError, fullName, notStartedError } from "../../base/mod.ts";
 import { home as ownHome, LocklessOwners, ownScope } from "../../host/home/mod.ts";
 import { dialNodeSocket } from "../../net/mod.ts";
 import {
@@ -40,7 +40,7 @@ function outOfReach(name: string): Directory {
   const message = `connecting to ${name}: only what cell runs or deploys can call another cluster. In a test, mock it.`;
   return {
     list: () => Promise.resolve([]),
-    find: () => Promise.reject(new CellError("FAILED_PRECONDITION", message, { data: { started: false } })),
+    find: () => Promise.reject(notStartedError("FAILED_PRECONDITION", message)),
   };
 }
 

@@ -1,5 +1,5 @@
 import { basename, join } from "node:path";
-import { CellError, hasReason } from "../../base/mod.ts";
+import { type CellError, hasReason, notStartedError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { dialNodeSocket } from "../../net/mod.ts";
 import type { Directory, Endpoint, KeptSpecies } from "../../rpc/routing/mod.ts";
@@ -102,5 +102,5 @@ export class BridgedDirectory implements Directory {
 }
 
 function noAgent(service: string): CellError {
-  return new CellError("UNAVAILABLE", `reaching ${service}: the node agent does not run`, { data: { started: false } });
+  return notStartedError("UNAVAILABLE", `reaching ${service}: the node agent does not run`);
 }

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { assert, CellError, didYouMean, errorCode } from "../../base/mod.ts";
+import { assert, CellError, didYouMean, errorCode, notStartedError } from "../../base/mod.ts";
 import {
   assertServiceName,
   existingRunDirectory,
@@ -119,8 +119,7 @@ export class MachineDirectory implements Directory {
       const code = errorCode(error instanceof CellError ? error.cause : error);
       if (code !== "EMFILE" && code !== "ENFILE") throw error;
       const who = code === "EMFILE" ? "process" : "machine";
-      throw new CellError("RESOURCE_EXHAUSTED", `looking for ${service}: this ${who} has too many open files`, {
-        data: { started: false },
+      throw notStartedError("RESOURCE_EXHAUSTED", `looking for ${service}: this ${who} has too many open files`, {
         cause: error,
       });
     }
@@ -160,8 +159,7 @@ function notAccepting(owner: NameOwner, cause?: CellError): CellError {
   const { instance, pid, broken } = owner;
   if (broken !== undefined) return brokenFileError(instance, pid, broken);
   const who = pid === undefined ? "its process" : `its process (pid ${pid})`;
-  return new CellError("UNAVAILABLE", `${instance} does not accept connections: ${who} is starting or stopping`, {
-    data: { started: false },
+  return notStartedError("UNAVAILABLE", `${instance} does not accept connections: ${who} is starting or stopping`, {
     cause,
   });
 }
@@ -173,17 +171,14 @@ function notAccepting(owner: NameOwner, cause?: CellError): CellError {
 function cannotShare(owner: NameOwner): CellError {
   if (owner.pid === undefined) return notAccepting(owner);
   const { instance, pid } = owner;
-  return new CellError(
+  return notStartedError(
     "FAILED_PRECONDITION",
     `connecting to ${instance} in shared memory: its process (pid ${pid}) runs a version of cell that has none. Restart it.`,
-    { data: { started: false } },
   );
 }
 
 function goneAgain(service: string): CellError {
-  return new CellError("UNAVAILABLE", `${service} was started, but its instance has already ended`, {
-    data: { started: false },
-  });
+  return notStartedError("UNAVAILABLE", `${service} was started, but its instance has already ended`);
 }
 
 /** The error for a service that is not running, when there is no agent to start it. */
@@ -191,7 +186,7 @@ function notRunning(access: MachineAccess, service: string): CellError {
   const message = service === NUCLEUS
     ? "the nucleus is not running here: start it with cell up"
     : `no service named ${service} is running here.${adviceFor(access, service)}`;
-  return new CellError("NOT_FOUND", message, { data: { started: false } });
+  return notStartedError("NOT_FOUND", message);
 }
 
 function adviceFor(access: MachineAccess, service: string): string {

@@ -1,5 +1,5 @@
 import { type AgentMethods, PROCESS_SCHEMA } from "../agent_api/mod.ts";
-import { CellError, formatExactDuration, MINUTE, toCellError } from "../../base/mod.ts";
+import { CellError, formatExactDuration, MINUTE, notStartedError, toCellError } from "../../base/mod.ts";
 import { notStarted, outsideCalls } from "../../rpc/mod.ts";
 import { type MachineAccess, MachineDirectory, NATIVE_ACCESS } from "./local_directory.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
@@ -49,5 +49,5 @@ export async function callAgent<Method extends "activate" | "activateSpecies" | 
 function aboutTheService(service: string, error: CellError): CellError {
   if (error.code !== "DEADLINE_EXCEEDED") return notStarted(error);
   const message = `${service} did not start within ${formatExactDuration(ACTIVATION_MS_MAX)}`;
-  return notStarted(new CellError("UNAVAILABLE", message, { cause: error }));
+  return notStartedError("UNAVAILABLE", message, { cause: error });
 }

@@ -1,4 +1,4 @@
-import { CellError, parsePublicKey, toCellError } from "../../base/mod.ts";
+import { notStartedError, parsePublicKey, toCellError } from "../../base/mod.ts";
 import { fingerprintOf, shortId } from "../../net/identity/mod.ts";
 import { type Dial, type DialCandidate, type Link, staggeredDial } from "../../net/mod.ts";
 import { dialTls } from "../../net/tls/mod.ts";
@@ -17,7 +17,7 @@ export async function dialForeign(
 ): Promise<Link> {
   if (choice !== "auto" && choice !== "tls") {
     const message = `connecting to ${service} of another cluster: only the transport tls leads there, not ${choice}`;
-    throw new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
+    throw notStartedError("FAILED_PRECONDITION", message);
   }
   const state = localAgent().state();
   if (state !== "online") throw offlineError(service, state);

@@ -1,6 +1,5 @@
-import { CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { notStartedError, SECOND, toCellError } from "../../base/mod.ts";
 import type { Directory, Endpoint, RemoteService, TransportChoice } from "../../rpc/routing/mod.ts";
-import { notStarted } from "../../rpc/mod.ts";
 import type { NetworkDialer } from "../network/mod.ts";
 import type { ForeignName } from "./foreign_name.ts";
 import { parseRecord, type ServiceRecord } from "./service_record.ts";
@@ -23,9 +22,9 @@ export async function fetchRecord(
   const found = await dht.call("get", [{ key: service, author: cluster, plain_salt: true }]).catch(
     (thrown: unknown) => {
       const { code, message } = toCellError(thrown);
-      if (code !== "NOT_FOUND") throw notStarted(new CellError("UNAVAILABLE", `${attempted}: ${message}`));
+      if (code !== "NOT_FOUND") throw notStartedError("UNAVAILABLE", `${attempted}: ${message}`);
       const advice = "`cell deploy dht --bootstrap HOST:PORT` starts one";
-      throw notStarted(new CellError("FAILED_PRECONDITION", `${attempted}: no node of the DHT runs here: ${advice}`));
+      throw notStartedError("FAILED_PRECONDITION", `${attempted}: no node of the DHT runs here: ${advice}`);
     },
   ) as { value: unknown } | null;
   const record = typeof found?.value === "string" ? parseRecord(found.value) : undefined;
@@ -34,7 +33,7 @@ export async function fetchRecord(
     ? "its record cannot be read. Update cell on this node."
     : "the DHT has no record of it. It has to run there with public = true in its cell.toml, and both clusters' dht " +
       "roles have to be in one network. See cell help guide federation.";
-  throw notStarted(new CellError("NOT_FOUND", `${attempted}: ${why}`));
+  throw notStartedError("NOT_FOUND", `${attempted}: ${why}`);
 }
 
 /** The instances of a service of another cluster. */

@@ -1,5 +1,5 @@
 import type { CatalogInstance } from "../agent_api/mod.ts";
-import { answerWithin, CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, type Code, MS, notStartedError, SECOND, toCellError } from "../../base/mod.ts";
 import { notStarted } from "../../rpc/mod.ts";
 import {
   type Directory,
@@ -140,15 +140,13 @@ export class ClusterDirectory implements Directory {
     const running = await this.#endpointsOf(agent.discover(service)).catch((thrown: unknown) => {
       const error = toCellError(thrown);
       const message = `asking the node agent where ${service} listens: ${error.message}`;
-      throw notStarted(new CellError(ABSENT.has(error.code) ? "UNAVAILABLE" : error.code, message, { cause: error }));
+      throw notStartedError(ABSENT.has(error.code) ? "UNAVAILABLE" : error.code, message, { cause: error });
     });
     if (running.length > 0) return running;
     const found = await this.#startHere(service, this.#lookUp(service));
     const elsewhere = found.filter(({ distance }) => distance > 0);
     if (elsewhere.length > 0) return elsewhere;
-    throw new CellError("UNAVAILABLE", `${service} runs here and does not listen to the network yet`, {
-      data: { started: false },
-    });
+    throw notStartedError("UNAVAILABLE", `${service} runs here and does not listen to the network yet`);
   }
 
   async #lookUp(service: string): Promise<Answer> {
@@ -240,7 +238,7 @@ export class ClusterDirectory implements Directory {
 /** The error for a service that is not local, when the agent did not answer whether another node has it. */
 function unasked(here: CellError, silence: CellError): CellError {
   const message = `${here.message} The agent could not check the other nodes: ${silence.message}`;
-  return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false }, cause: silence });
+  return notStartedError("UNAVAILABLE", message, { cause: silence });
 }
 
 /** The agent's answer, or its error as a value. Any other exception is a fault of this program, and is thrown. */

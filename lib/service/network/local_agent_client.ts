@@ -8,7 +8,7 @@ import {
   type Member,
   PROCESS_SCHEMA,
 } from "../agent_api/mod.ts";
-import { CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { notStartedError, SECOND, toCellError } from "../../base/mod.ts";
 import { isListening, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { dialUnix, type Link } from "../../net/mod.ts";
 import { createClient, DEFAULT_LIMITS, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
@@ -168,7 +168,9 @@ async function whoIsSelf(client: RpcClient): Promise<OwnNode> {
 
 async function connect(prepare: (link: Link) => Link = (link) => link): Promise<RpcClient> {
   const agent = agentHere();
-  if (agent === undefined) throw absent("the node agent does not run here: start it with cell up");
+  if (agent === undefined) {
+    throw notStartedError("UNAVAILABLE", "the node agent does not run here: start it with cell up");
+  }
   const link = await dialUnix(agent.socket);
   const callerService = ownService();
   return createClient(prepare(link), {
@@ -188,8 +190,4 @@ function lettingGo(link: Link): Link {
 function agentHere(): { socket: string; isOnline: boolean | undefined } | undefined {
   const owner = ownerOf({ service: NUCLEUS, number: undefined });
   return owner !== undefined && isListening(owner) ? owner : undefined;
-}
-
-function absent(message: string): CellError {
-  return new CellError("UNAVAILABLE", message, { data: { started: false } });
 }

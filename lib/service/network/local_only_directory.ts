@@ -1,4 +1,4 @@
-import { abbreviatedList, CellError, toCellError } from "../../base/mod.ts";
+import { abbreviatedList, type CellError, notStartedError, toCellError } from "../../base/mod.ts";
 import type { Directory, Endpoint, KeptSpecies } from "../../rpc/routing/mod.ts";
 import type { NodeAgent } from "./local_agent_client.ts";
 
@@ -46,6 +46,6 @@ export class LocalOnlyDirectory implements Directory {
     const message =
       `connecting to ${service}: the transport ${transport} reaches this machine only, and ${service} runs on ` +
       `${nodes}. Use the transport auto, quic or tls.`;
-    return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
+    return notStartedError("FAILED_PRECONDITION", message);
   }
 }

@@ -1,5 +1,5 @@
 import type { CatalogInstance } from "../agent_api/mod.ts";
-import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
+import { CellError, COMMAND_SERVICE, notStartedError } from "../../base/mod.ts";
 import { type Link, staggeredDial, tlsFirst } from "../../net/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import { ownInstance, ownService } from "../process/mod.ts";
@@ -75,9 +75,7 @@ export class NetworkDialer {
   /** Returns this process's credentials. Until the dialer is closed, it also closes connections to removed nodes. */
   async credentials(): Promise<ProcessCredentials> {
     if (this.#isClosed) {
-      throw new CellError("CANCELLED", "connecting over the network: this client is closed", {
-        data: { started: false },
-      });
+      throw notStartedError("CANCELLED", "connecting over the network: this client is closed");
     }
     const hold = this.#hold ??= holdCredentials(this.agent, this.who ?? whoAmI());
     this.#stopListening ??= hold.credentials.then((credentials) => credentials.listen({ onRevoked: closeLinks }));

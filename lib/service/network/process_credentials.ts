@@ -1,5 +1,12 @@
 import type { IssuedCredentials } from "../agent_api/mod.ts";
-import { answerWithin, CellError, type Code, formatExactDuration, SECOND } from "../../base/mod.ts";
+import {
+  answerWithin,
+  type CellError,
+  type Code,
+  formatExactDuration,
+  notStartedError,
+  SECOND,
+} from "../../base/mod.ts";
 import type { Credentials, Trust } from "../../net/identity/mod.ts";
 import type { NodeAgent } from "./local_agent_client.ts";
 import { ReconnectingStream } from "./reconnecting_stream.ts";
@@ -103,8 +110,7 @@ export class ProcessCredentials {
     const error = this.#lastError;
     const isLate = error === undefined || error.code === "DEADLINE_EXCEEDED";
     const why = isLate ? `it has not given one within ${formatExactDuration(CERTIFIED_MS_MAX)}` : error.message;
-    const options = { data: { started: false }, cause: error };
-    throw new CellError(isLate ? "UNAVAILABLE" : error.code, `${WHAT}: ${why}`, options);
+    throw notStartedError(isLate ? "UNAVAILABLE" : error.code, `${WHAT}: ${why}`, { cause: error });
   }
 
   /**

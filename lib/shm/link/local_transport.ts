@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { CellError, SECOND } from "../../base/mod.ts";
+import { type CellError, notStartedError, SECOND } from "../../base/mod.ts";
 import {
   dialUnix,
   type DialUnixOptions,
@@ -87,7 +87,5 @@ export function listenLocal(path: string, options: ListenLocalOptions): Promise<
 }
 
 function tooLate(path: string): CellError {
-  return new CellError("UNAVAILABLE", `connecting to ${path}: it did not answer within ${MOVE_MS_MAX} ms`, {
-    data: { started: false },
-  });
+  return notStartedError("UNAVAILABLE", `connecting to ${path}: it did not answer within ${MOVE_MS_MAX} ms`);
 }

@@ -1,4 +1,4 @@
-import { CellError, type Code, SECOND } from "../../base/mod.ts";
+import { CellError, type Code, notStartedError, SECOND } from "../../base/mod.ts";
 import type { LocalPeer, StreamLink } from "../../net/mod.ts";
 import { canOpenMemfdOf, canPassDescriptors, effectiveUserId } from "../../host/sys/mod.ts";
 import { postSegment, SegmentMailbox } from "./segment_fd_mailbox.ts";
@@ -239,7 +239,5 @@ export class UpgradeDriver {
 }
 
 function stays(reason: string, code: Code = "FAILED_PRECONDITION"): CellError {
-  return new CellError(code, `moving a connection into shared memory: ${reason}`, {
-    data: { started: false },
-  });
+  return notStartedError(code, `moving a connection into shared memory: ${reason}`);
 }

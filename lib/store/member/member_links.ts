@@ -1,4 +1,4 @@
-import { alignedDelayMs, answerWithin, CellError, holdsWithin, SECOND } from "../../base/mod.ts";
+import { alignedDelayMs, answerWithin, holdsWithin, notStartedError, SECOND } from "../../base/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { type Message, REST_ROUND } from "../../raft/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -166,9 +166,7 @@ export class MemberLinks {
   call(member: string, method: keyof typeof Api, ...args: unknown[]): Promise<unknown> {
     const link = this.of(member);
     if (link !== undefined) return outsideCalls(() => link.client.call(method, args));
-    const error = new CellError("UNAVAILABLE", `calling member ${member}: it is not reachable`, {
-      data: { started: false },
-    });
+    const error = notStartedError("UNAVAILABLE", `calling member ${member}: it is not reachable`);
     return Promise.reject(error);
   }
 

@@ -1,4 +1,4 @@
-import { CellError, holdsWithin, MS, SECOND } from "../../../base/mod.ts";
+import { holdsWithin, MS, notStartedError, SECOND } from "../../../base/mod.ts";
 import type { Fleet, Plan } from "../../../fleet/mod.ts";
 
 /** The maximum wait for another node to get the lease: enough for the old lease to expire, and for an election. */
@@ -84,9 +84,7 @@ export class FailoverWait {
         performance.now() - this.#createdAtMs > MAJORITY_MS_MAX;
       if (haveAllFailed || isCutOff || performance.now() - startedAtMs > limitMs || fleet.ended.aborted) {
         const why = problems.length === 0 ? "See cell status --all" : problems.join("; ");
-        throw new CellError("FAILED_PRECONDITION", `${service} is kept as exactly-one, and no instance runs: ${why}`, {
-          data: { started: false },
-        });
+        throw notStartedError("FAILED_PRECONDITION", `${service} is kept as exactly-one, and no instance runs: ${why}`);
       }
       return false;
     }, { changed: fleet.stepped, intervalMs: POLL_MS });

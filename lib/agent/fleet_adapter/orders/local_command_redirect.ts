@@ -8,7 +8,7 @@ import type {
   Progress,
   ScaledDeployRequest,
 } from "../../../service/agent_api/mod.ts";
-import { CellError, toCellError } from "../../../base/mod.ts";
+import { CellError, notStartedError, toCellError } from "../../../base/mod.ts";
 import { serviceAway } from "../../../rpc/routing/mod.ts";
 import { type Absence, type DesiredStateEditor, type Fleet, type FleetService } from "../../../fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
@@ -105,12 +105,12 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
         if (code === "NOT_FOUND") throw await this.#absenceError(service) ?? thrown;
         // The lease has ended during the call. Once the service has stopped here, a retry waits for the failover.
         const isFailingOver = lacksLease(service) && fleet.plan(service)?.size.isStopped === false;
-        throw code === "FAILED_PRECONDITION" && isFailingOver ? retryableError(message) : thrown;
+        throw code === "FAILED_PRECONDITION" && isFailingOver ? notStartedError("UNAVAILABLE", message) : thrown;
       });
     }
     const absence = fleet.view?.absenceOf(service);
     if (absence?.isAway) throw this.#errorOf(service, absence);
-    throw retryableError(`the one instance of ${service} runs on another node`);
+    throw notStartedError("UNAVAILABLE", `the one instance of ${service} runs on another node`);
   }
 
   /**
@@ -186,7 +186,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
   #errorOf(service: string, { message, isAway }: Absence): CellError {
     this.#assertSeesOthers(service);
     if (isAway && !this.options.fleet.view?.isListening) return serviceAway(message);
-    return retryableError(message);
+    return notStartedError("UNAVAILABLE", message);
   }
 
   /** Returns the error for a kept service if it is stopped. */
@@ -195,16 +195,12 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     if (!fleet.plan(service)?.size.isStopped) return undefined;
     const error = stoppedError(service);
     // A node that has just started may have missed a restart of the service, so its callers retry.
-    return fleet.view?.isListening ? retryableError(error.message) : error;
+    return fleet.view?.isListening ? notStartedError("UNAVAILABLE", error.message) : error;
   }
 
   #isKept(service: string): Promise<boolean> {
     return this.options.fleet.isKept(service);
   }
-}
-
-function retryableError(message: string): CellError {
-  return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false } });
 }
 
 /** Throws ABORTED if a cluster-wide deploy was rolled back or failed on a node, as `follow` does for a single node. */

@@ -2,7 +2,7 @@
  * Transfers a service's variables and secrets when the cluster takes over its single-node deployments. If the deploying
  * node does not have the service, it fetches them from the nodes that do.
  */
-import { CellError, NOT_REACHABLE, toCellError } from "../../../base/mod.ts";
+import { CellError, NOT_REACHABLE, notStartedError, toCellError } from "../../../base/mod.ts";
 import { type ArtifactManager, Envelope, type SealKey, type Variables } from "../../../fleet/artifacts/mod.ts";
 import { type Fleet, obeys } from "../../../fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
@@ -145,5 +145,5 @@ export class TakeoverSettings {
 function refused(service: string, why: string, isCuredByVariables: boolean): CellError {
   const advice = "Nothing was replaced. Run this command on the node whose settings you want to keep" +
     (isCuredByVariables ? ", or give the variables with --env or --env-file (/dev/null for none)" : "");
-  return new CellError("FAILED_PRECONDITION", `taking ${service} over: ${why}${advice}`, { data: { started: false } });
+  return notStartedError("FAILED_PRECONDITION", `taking ${service} over: ${why}${advice}`);
 }

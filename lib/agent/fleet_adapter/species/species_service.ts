@@ -1,5 +1,5 @@
 import type { SpeciesApi, SpeciesUse } from "../../../service/agent_api/mod.ts";
-import { CellError, SECOND, sum } from "../../../base/mod.ts";
+import { notStartedError, SECOND, sum } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { type Fleet, type Plan, runningSpeciesOf } from "../../../fleet/mod.ts";
 import { assertStageReaches } from "../../../service/mod.ts";
@@ -62,7 +62,7 @@ export class SpeciesService implements SpeciesApi {
     if (await this.wakeHere(service, species) || this.#runsElsewhere(service, species)) return true;
     if (await this.#wakeElsewhere(plan!, species)) return true;
     const message = `the species ${species} of ${service} does not start on any node now. See cell status --all`;
-    throw new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false } });
+    throw notStartedError("UNAVAILABLE", message);
   }
 
   /** Wakes a species on this node. Returns false if the node lacks the species or its start fails. */

@@ -1,4 +1,4 @@
-import { CellError } from "../../../base/mod.ts";
+import { type CellError, notStartedError } from "../../../base/mod.ts";
 
 const REASON = "broken file";
 
@@ -8,9 +8,11 @@ const REASON = "broken file";
  */
 export function brokenFileError(instance: string, pid: number | undefined, why: string): CellError {
   const watcher = `cell run --watch${pid === undefined ? "" : ` (pid ${pid})`}`;
-  return new CellError("UNAVAILABLE", `${instance} does not run: ${why}. ${watcher} starts it when its file changes`, {
-    data: { started: false, reason: REASON },
-  });
+  return notStartedError(
+    "UNAVAILABLE",
+    `${instance} does not run: ${why}. ${watcher} starts it when its file changes`,
+    { data: { reason: REASON } },
+  );
 }
 
 /** Whether the error is one of `brokenFileError`. */

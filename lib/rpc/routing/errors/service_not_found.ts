@@ -1,4 +1,4 @@
-import { abbreviatedList, CellError, didYouMean } from "../../../base/mod.ts";
+import { abbreviatedList, CellError, didYouMean, notStartedError } from "../../../base/mod.ts";
 
 /** The `data.reason` of an error when nodes that may have the service are unreachable. */
 const REASON = "silent nodes";
@@ -24,7 +24,7 @@ export function serviceNotFound({ service, here, services, wasAsked, silent }: S
   const near = didYouMean(service, services.filter((name) => !here.message.includes(name)));
   if (silent.length === 0) {
     const message = `${here.message} No other node of the cluster has it either.${near}`;
-    return new CellError("NOT_FOUND", message, { data: { started: false }, cause: here });
+    return notStartedError("NOT_FOUND", message, { cause: here });
   }
   const asked = wasAsked ? " Nor has any other node that answers." : "";
   const one = silent.length === 1;
@@ -37,7 +37,7 @@ export function serviceNotFound({ service, here, services, wasAsked, silent }: S
 
 /** Returns the error for a service whose node is unreachable. Callers give up as quickly as for an unknown name. */
 export function serviceAway(message: string): CellError {
-  return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false, reason: REASON } });
+  return notStartedError("UNAVAILABLE", message, { data: { reason: REASON } });
 }
 
 /** Whether the error means that no reachable node has the service, so that a short wait is unlikely to help. */

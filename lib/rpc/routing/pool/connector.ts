@@ -1,4 +1,4 @@
-import { answerWithin, CellError, MS, SECOND, toCellError } from "../../../base/mod.ts";
+import { answerWithin, type CellError, MS, notStartedError, SECOND, toCellError } from "../../../base/mod.ts";
 import { notStarted } from "../../call_conventions/mod.ts";
 import type { RpcClient } from "../../client/mod.ts";
 import { bandOf, rankOf } from "../core/mod.ts";
@@ -96,9 +96,7 @@ export class Connector {
   /** Throws FAILED_PRECONDITION after `close`. */
   refuseIfClosed(): void {
     if (!this.isClosed) return;
-    throw new CellError("FAILED_PRECONDITION", `calling ${this.options.service}: this client is closed`, {
-      data: { started: false },
-    });
+    throw notStartedError("FAILED_PRECONDITION", `calling ${this.options.service}: this client is closed`);
   }
 
   /**
@@ -171,5 +169,5 @@ export class Connector {
 }
 
 function notReady(why: string): CellError {
-  return new CellError("UNAVAILABLE", `connecting to a further instance: ${why}`, { data: { started: false } });
+  return notStartedError("UNAVAILABLE", `connecting to a further instance: ${why}`);
 }

@@ -1,4 +1,4 @@
-import { backoffMs, CellError, formatExactDuration, MS, SECOND } from "../../../base/mod.ts";
+import { backoffMs, type CellError, formatExactDuration, MS, notStartedError, SECOND } from "../../../base/mod.ts";
 import { isBrokenFile } from "../errors/broken_service_source.ts";
 import { isServiceNotFound } from "../errors/service_not_found.ts";
 
@@ -52,13 +52,10 @@ export class DiscoveryBackoff {
     const timeoutMs = this.bounds.timeoutMs();
     const remainingMs = Math.max(0, timeoutMs - elapsedMs);
     if (remainingMs === 0) {
-      throw new CellError(
+      throw notStartedError(
         "DEADLINE_EXCEEDED",
         `${what}: no answer within ${formatExactDuration(timeoutMs)}. ${error.message}`,
-        {
-          cause: error,
-          data: { started: false },
-        },
+        { cause: error },
       );
     }
     return Math.min(backoffMs(this.#count++, WAIT_FIRST_MS, WAIT_MS_MAX) * random, remainingMs);

@@ -1,4 +1,4 @@
-import { CellError } from "../../../base/mod.ts";
+import { type CellError, notStartedError } from "../../../base/mod.ts";
 import type { Pool } from "../pool/mod.ts";
 
 /** The delay and the error to inject into one call before it is sent. */
@@ -17,6 +17,6 @@ export function drawFaults({ endpointSet: { policy }, traffic: { counters } }: P
   const message = `${what}: this error is injected, by inject_error of the routing options`;
   return {
     delayMs: isDelayed ? injectDelayMs : 0,
-    error: fails ? new CellError(injectError, message, { data: { started: false, injected: true } }) : undefined,
+    error: fails ? notStartedError(injectError, message, { data: { injected: true } }) : undefined,
   };
 }

@@ -1,10 +1,11 @@
 import {
   amended,
-  CellError,
+  type CellError,
   certainlyNotStarted,
   type Code,
   formatExactDuration,
   MS,
+  notStartedError,
   reasonOf,
   toCellError,
 } from "../../../base/mod.ts";
@@ -248,7 +249,7 @@ export class RetriedCall<T> {
       const message = `${what}: no answer within ${formatExactDuration(this.#time.limitMs)}: a delay of ${
         formatExactDuration(delayMs)
       } is injected`;
-      throw new CellError("DEADLINE_EXCEEDED", message, { data: { started: false, injected: true } });
+      throw notStartedError("DEADLINE_EXCEEDED", message, { data: { injected: true } });
     }
     if (error !== undefined) throw error;
   }
@@ -292,7 +293,7 @@ export class RetriedCall<T> {
   #late(): never {
     const why = this.#lastError === undefined ? "" : `. ${this.#lastError.message}`;
     const message = `${this.request.what}: no instance within ${formatExactDuration(this.#time.limitMs)}${why}`;
-    throw new CellError("DEADLINE_EXCEEDED", message, { data: { started: false }, cause: this.#lastError });
+    throw notStartedError("DEADLINE_EXCEEDED", message, { cause: this.#lastError });
   }
 
   async #attempt(connection: PooledConnection): Promise<T> {

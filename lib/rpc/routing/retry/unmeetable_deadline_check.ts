@@ -1,4 +1,4 @@
-import { CellError, withReason } from "../../../base/mod.ts";
+import { type CellError, notStartedError, withReason } from "../../../base/mod.ts";
 import type { Pool } from "../pool/mod.ts";
 
 /** Returns an error if a call cannot meet its deadline and so should not be sent; otherwise undefined. */
@@ -13,5 +13,5 @@ export function checkDeadline(
   traffic.counters.hopeless++;
   const [left, fastest] = [leftMs, latency.fastestMs].map((ms) => `${Number(ms.toPrecision(3))} ms`);
   const message = `${what}: it was not sent, because ${left} are left and its fastest recent answer took ${fastest}`;
-  return withReason(new CellError("DEADLINE_EXCEEDED", message, { data: { started: false } }), { kind: "late" });
+  return withReason(notStartedError("DEADLINE_EXCEEDED", message), { kind: "late" });
 }

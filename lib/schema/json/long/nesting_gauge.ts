@@ -1,4 +1,4 @@
-import { CellError } from "../../../base/mod.ts";
+import { type CellError, notStartedError } from "../../../base/mod.ts";
 
 /** Deeper JSON than this is refused; no codec takes it either. */
 export const DEPTH_MAX = 500;
@@ -16,9 +16,7 @@ export const [QUOTE, BACKSLASH, COMMA, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE
 
 /** The error for JSON beyond `DEPTH_MAX`. */
 export function tooDeep(what: string): CellError {
-  return new CellError("INVALID_ARGUMENT", `${what}: values are nested deeper than ${DEPTH_MAX}`, {
-    data: { started: false },
-  });
+  return notStartedError("INVALID_ARGUMENT", `${what}: values are nested deeper than ${DEPTH_MAX}`);
 }
 
 /** Follows the depth of JSON in UTF-8 while its bytes arrive. */
