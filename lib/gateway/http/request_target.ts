@@ -1,3 +1,5 @@
+import { orElse } from "../../base/mod.ts";
+
 const MAY_NEED_RESOLVING = /^\/(?:\.|%2e|[^?]*(?:\\|\t|\/\.|\/%2e))/i;
 
 /** The part of a request's URL after the host. */
@@ -27,9 +29,5 @@ export function requestTarget(url: string): RequestTarget {
 
 /** Percent-decodes a path segment. Returns a malformed one unchanged. */
 export function decodedSegment(segment: string): string {
-  try {
-    return segment.includes("%") ? decodeURIComponent(segment) : segment;
-  } catch {
-    return segment;
-  }
+  return segment.includes("%") ? orElse(() => decodeURIComponent(segment), segment) : segment;
 }

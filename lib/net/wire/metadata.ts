@@ -191,22 +191,26 @@ const SERVICE_KEY = keyBytes("service");
 const TRACE_KEY = keyBytes("trace");
 const REQUEST_KEY = keyBytes("request");
 
+/** Resets each field, so that no request inherits one of the previous request. */
+export function clearMetadata(metadata: Metadata): void {
+  metadata.deadlineMs = undefined;
+  metadata.trace = undefined;
+  metadata.service = undefined;
+  metadata.priority = undefined;
+  metadata.isTimed = undefined;
+  metadata.event = undefined;
+  metadata.http = undefined;
+  metadata.span = undefined;
+  metadata.requestId = undefined;
+}
+
 /**
  * Reads the metadata map at [start, end) into `into` and returns where it ends. Keys that are not known are skipped.
  * Throws INVALID_ARGUMENT.
  */
 export function readMetadata(bytes: Uint8Array, start: number, end: number, into: Metadata): number {
   const previousService = into.service;
-  into.deadlineMs =
-    into.trace =
-    into.service =
-    into.priority =
-    into.isTimed =
-    into.event =
-    into.http =
-    into.span =
-    into.requestId =
-      undefined;
+  clearMetadata(into);
   const cursor = new Cursor(bytes, start, Math.min(end, start + METADATA_BYTES_MAX));
   try {
     for (let entries = readMapHead(cursor); entries > 0; entries--) {

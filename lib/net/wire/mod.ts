@@ -31,12 +31,4 @@ export { type Goaway, type GoawayReason, readGoaway, writeGoaway } from "./goawa
 export { beginFrame, endFrame, GOAWAY_BYTES_MAX, readHeader, UPGRADE_BYTES_MAX } from "./frame_header.ts";
 export { Cursor, readUint, writeUint } from "./message_pack.ts";
 export { PRIORITIES, type Priority } from "./priority.ts";
-export {
-  type EventStamp,
-  HTTP_REQUEST_BYTES_MAX,
-  type HttpRequestStamp,
-  type Metadata,
-  METADATA_BYTES_MAX,
-  MetadataWriter,
-  readMetadata,
-} from "./metadata.ts";
+export * from "./metadata.ts";

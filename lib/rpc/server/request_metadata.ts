@@ -1,4 +1,12 @@
-import { type EventStamp, Flag, type Frame, type Metadata, type Priority, readMetadata } from "../../net/wire/mod.ts";
+import {
+  clearMetadata,
+  type EventStamp,
+  Flag,
+  type Frame,
+  type Metadata,
+  type Priority,
+  readMetadata,
+} from "../../net/wire/mod.ts";
 
 /** The maximum size of a cached metadata map. Longer maps are parsed every time. */
 const REMEMBERED_BYTES_MAX = 64;
@@ -25,28 +33,11 @@ export class RequestMetadata implements Metadata {
   /** Reads the metadata of a request and returns where its arguments begin. Throws INVALID_ARGUMENT. */
   read({ flags, bytes, start, end }: Frame): number {
     if ((flags & Flag.metadata) === 0) {
-      this.deadlineMs =
-        this.trace =
-        this.service =
-        this.priority =
-        this.isTimed =
-        this.event =
-        this.http =
-        this.span =
-        this.requestId =
-          undefined;
+      clearMetadata(this);
       return start;
     }
     if (this.isRemembered(bytes, start, end)) {
-      this.deadlineMs =
-        this.trace =
-        this.priority =
-        this.isTimed =
-        this.event =
-        this.http =
-        this.span =
-        this.requestId =
-          undefined;
+      clearMetadata(this);
       this.service = this.rememberedService;
       return start + this.rememberedBytes.length;
     }
