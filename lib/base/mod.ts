@@ -37,57 +37,14 @@ export { nameCell, nameList, nodesText } from "./name_list.ts";
 export { maskInstanceNumbers } from "./mask_instance_numbers.ts";
 export { onNode, onOption } from "./node_phrases.ts";
 export { periodicYield, YIELD_INTERVAL_MS } from "./periodic_yield.ts";
-export {
-  DRAIN_GRACE_MS,
-  DRAIN_TIMEOUT_MAX,
-  DRAIN_TIMEOUT_MS_MAX,
-  programStopMs,
-  SERVICE_STOP_MS_MAX,
-  stopBudget,
-} from "./stop_budget.ts";
+export * from "./stop_budget.ts";
 export { SPARED_MS_MAX } from "./spared_time.ts";
 export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";
 export { ByteWriter } from "./byte_writer.ts";
 export { CELL_VERSIONS, type CellVersion, tooOldFor } from "./cell_versions.ts";
-export {
-  BUILT_IN_LABELS,
-  LABEL_RULE,
-  type Labels,
-  LABELS_BYTES_MAX,
-  LABELS_MAX,
-  labelWord,
-  parseConditions,
-  unmetCondition,
-  withBuiltInLabels,
-} from "./node_labels.ts";
-export {
-  BEFORE_RELEASE_CONDITION,
-  type Conditions,
-  COPIES_CONDITION,
-  COPIES_TEXT,
-  decodeConditions,
-  FORMAT_8_CONDITION,
-  IMAGE_SUPPORT,
-  IMAGES_CONDITION,
-  isMachineTerm,
-  machineConditions,
-  machineLabels,
-  MANUAL_FAILOVER_CONDITION,
-  NODE_PLATFORMS,
-  ONE_PER_NODE_TEXT,
-  OPEN_FILES_CONDITION,
-  OPEN_FILES_SUPPORT,
-  platformConditions,
-  programCondition,
-  programOn,
-  programsIn,
-  SPECIES_CONDITION,
-  STAGE_CONDITION,
-  STAY_UP_CONDITION,
-  TOO_OLD_FOR_IMAGES,
-  unmetText,
-} from "./machine_conditions.ts";
+export * from "./node_labels.ts";
+export * from "./machine_conditions.ts";
 export { CONTROLS, escapeControl, withoutColors } from "./control_characters.ts";
 export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
@@ -134,36 +91,10 @@ export { backoffMs } from "./backoff.ts";
 export { LineQuota } from "./line_quota.ts";
 export { isLocalName, wildcardOf } from "./host_names.ts";
 export { parseRetryAfterMs } from "./parse_retry_after.ts";
-export {
-  assertStageName,
-  CLUSTER_SERVICES,
-  plainName,
-  serviceInStage,
-  type Stage,
-  STAGE_KEYS,
-  stagedName,
-  stageKeyPrefix,
-  stageSuffix,
-} from "./stage_names.ts";
+export * from "./stage_names.ts";
 export { type AppNames, fullName, type NameScope, prefixedName, shortName } from "./app_names.ts";
-export {
-  isMajority,
-  isMinority,
-  minorityWarning,
-  NOT_REACHABLE,
-  ONLY_IF_GONE,
-  type Reach,
-  takeoverAdvice,
-} from "./unreachable_nodes.ts";
-export {
-  addressPrefix,
-  filledTemplates,
-  isHiddenFromTemplates,
-  namesInTemplate,
-  plainVariables,
-  templateIn,
-  templateValue,
-} from "./variable_template.ts";
+export * from "./unreachable_nodes.ts";
+export * from "./variable_template.ts";
 export { isSecretPlaceholder, withSecrets } from "./secret_placeholder.ts";
 export { conditionFor, GUARDS, isNodeFeature, lackedFeatureText } from "./node_features.ts";
 export * from "./header_list.ts";

@@ -85,16 +85,7 @@ export * from "./format/mod.ts";
 export * from "./environment/mod.ts";
 export * from "./bundler/mod.ts";
 export { packRole, roleOf } from "./built_in_role_package.ts";
-export {
-  configIn,
-  configOf,
-  type ServiceIdentity,
-  serviceIdentity,
-  type ServiceSource,
-  serviceSource,
-  type SourceEntry,
-  sourceEntry,
-} from "./find_source_entry.ts";
+export * from "./find_source_entry.ts";
 export { sourceFolder } from "./source_folder.ts";
 export * from "./working_directory/mod.ts";
 export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";

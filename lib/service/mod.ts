@@ -61,17 +61,7 @@ export {
   setOwnService,
   watchSignalHandlers,
 } from "./process/mod.ts";
-export {
-  addMethodOptions,
-  assertOptions,
-  assertRunnable,
-  handlersOf,
-  methodOptionsOf,
-  readSchema,
-  runFile,
-  serveDefaultExport,
-  setMethodOptions,
-} from "./runner/mod.ts";
+export * from "./runner/mod.ts";
 export {
   aliasOf,
   bundlerMode,

@@ -5,15 +5,5 @@
  * their settings.
  */
 export { DeployedServices } from "./deployed_services.ts";
-export {
-  ALWAYS_ALL,
-  assertCount,
-  assertTogether,
-  checkBounds,
-  IDLE_MS_DEFAULT,
-  OBSERVE_MS_DEFAULT,
-  scalingModeOf,
-  type Settings,
-  settingsAfter,
-} from "./service_settings.ts";
+export * from "./service_settings.ts";
 export { unknownServiceError } from "./unknown_service_error.ts";

@@ -22,14 +22,7 @@
  * parser, compiler or database, and it reports its load over one connection with the codecs of a few methods.
  */
 export { runRoleInProcess } from "./run_role_in_process.ts";
-export {
-  enterPackage,
-  openRelease,
-  prepareTree,
-  protectOtherReleases,
-  runWorker,
-  type WorkerOptions,
-} from "./run_worker.ts";
+export * from "./run_worker.ts";
 export { serveSite } from "./lazy_used_site.ts";
 export { openContainer } from "./open_container.ts";
 export { type CallFilters, ioUringAdvice } from "./io_uring_advice.ts";

@@ -39,16 +39,7 @@ export {
   setAttributes,
   statusOf,
 } from "./disk_entries.ts";
-export {
-  blockBytesOf,
-  BLOCKS_MAX,
-  type FileEntry,
-  FileTable,
-  hashBlock,
-  PLAIN_BLOCK_BYTES,
-  type TableEntry,
-  UNKNOWN_HASH,
-} from "./file_table.ts";
+export * from "./file_table.ts";
 export { duplicateTree } from "./duplicate_tree.ts";
 export { FolderWriter } from "./folder_writer.ts";
 export { touchesForeignFolder } from "./foreign_folders.ts";

@@ -60,18 +60,7 @@ export {
   type StoredRecord,
 } from "./owner_record.ts";
 export type { Owner } from "./owner.ts";
-export type {
-  CheckPace,
-  CopyDisk,
-  CopyMessage,
-  CopyPeer,
-  MessageOrder,
-  RecordStore,
-  ReplicaPorts,
-  SentLog,
-  SessionHeader,
-  Span,
-} from "./ports.ts";
+export type * from "./ports.ts";
 export { Replica } from "./replica.ts";
 export { reservationOf } from "./reservation.ts";
 export { SPANS_MAX } from "./sent_log.ts";

@@ -6,14 +6,5 @@
 export { FolderWatch, FOUND, isGone, type OpenFolder } from "./folder_watch.ts";
 export { CLOCK_TICK_MS, MappableFiles } from "./mappable_files.ts";
 export { MappingWatch } from "./mapping_watch.ts";
-export {
-  CACHE_TAG,
-  databaseOf,
-  EVENT_JOURNAL,
-  isCacheTag,
-  isNeverCopied,
-  PathFilter,
-  SIDE_SUFFIXES,
-  WRITE_LOGS,
-} from "./path_filter.ts";
+export * from "./path_filter.ts";
 export { WriteWatch } from "./write_watch.ts";

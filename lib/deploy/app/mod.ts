@@ -8,15 +8,7 @@
  * which a copied project would share and a fresh checkout could lack.
  */
 export { type AppLock, lockApp } from "./app_lock.ts";
-export {
-  type AppScope,
-  deployedMembers,
-  enterApp,
-  membersOf,
-  scopedName,
-  scopedRelease,
-  shownPath,
-} from "./app_scope.ts";
+export * from "./app_scope.ts";
 export { checkApp, checkEntries, entriesOf, readAppTypes } from "./app_types.ts";
 export { findFiles, folderText, moveAdvice } from "./data_folders.ts";
 export { findByHand, keepAsItRuns } from "./hand_deployments.ts";

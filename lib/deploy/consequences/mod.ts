@@ -12,13 +12,7 @@ export {
 } from "./change_summary.ts";
 export { droppedTableWarning, fewNodesWarnings, neededCopyWarnings } from "./copy_warnings.ts";
 export { backlogWarnings, knownParties, removalWarnings, rollbackWarnings } from "./event_warnings.ts";
-export {
-  lostFilesWarnings,
-  warnOfFiles,
-  warnOfFilesElsewhere,
-  warnOfSeparateFiles,
-  warnOfUnmigratedFiles,
-} from "./file_warnings.ts";
+export * from "./file_warnings.ts";
 export { downtimeOf, warnOfNodes, warnOfPorts } from "./node_warnings.ts";
 export { warnOfBareNodes, warnOfTakeoverLosses, warnOfUnchangedNodes } from "./other_deployments.ts";
 export { replacedSecretWarnings, replacedVariableWarnings } from "./replaced_variables.ts";

@@ -5,18 +5,6 @@ export type { DeployEvent } from "./events.ts";
 export { type DeployFinding, FINDING_LEVELS } from "./findings.ts";
 export type { DeployOptions, ReleaseOptions, SettleOptions } from "./options.ts";
 export { type AbsentNode, type KeptOutcome, type RepeatOutcome, RolloutError, type ShareOutcome } from "./outcomes.ts";
-export type {
-  DeploySource,
-  NamedChange,
-  NodePreview,
-  Prepared,
-  PreviewedRelease,
-  Release,
-  SettingChange,
-  Share,
-  Spreading,
-  SpreadPlacement,
-  Target,
-} from "./release.ts";
+export type * from "./release.ts";
 export { queryAdvice, report, TaskProgress } from "./reporting.ts";
 export type { HandDeployment, Step } from "./step.ts";

@@ -29,14 +29,6 @@ export type { Demand } from "./demand.ts";
 export { type BacklogCounts, EventCore, jobsFor } from "./event_core.ts";
 export type { EventHost, EventJournal, StoreChange, StoredJob, WaitingEvent } from "./driver_interfaces.ts";
 export * from "./event_limits.ts";
-export {
-  type Declaration,
-  handlerId,
-  handlerParts,
-  HandlerRegistry,
-  type KnownHandler,
-  type Party,
-  type SyncMessage,
-} from "./handler_registry.ts";
+export * from "./handler_registry.ts";
 export type { NewEvent } from "./job_tracker.ts";
 export * from "./peer_channel_messages.ts";

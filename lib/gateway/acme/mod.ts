@@ -7,12 +7,6 @@
  *
  * Turned down: npm's `acme-client`, which has no ARI and brings its own HTTP and crypto libraries.
  */
-export {
-  AcmeClient,
-  type CertificateAuthority,
-  type Orders,
-  type PendingOrder,
-  type RenewalInfo,
-} from "./acme_client.ts";
+export * from "./acme_client.ts";
 export { AcmeError } from "./acme_error.ts";
 export { newPrivateKey } from "./keys.ts";

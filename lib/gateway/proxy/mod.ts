@@ -29,14 +29,7 @@
 export { makePrivate } from "./canary_cookie.ts";
 export { redirectResponse } from "./client_response.ts";
 export { statusResponse } from "./error_page.ts";
-export {
-  CLIENT_CLOSED,
-  FIRST_HEADERS_SECONDS,
-  HttpProxy,
-  IDLE_SECONDS,
-  RETRY_AFTER,
-  type SiteRequest,
-} from "./http_proxy.ts";
+export * from "./http_proxy.ts";
 export { ClientWaits, heldBytesOf } from "./client_waits.ts";
 export { CALLS_MAX } from "./lanes.ts";
 export { GZIP_BYTES_MIN, takesGzip } from "./response_compression.ts";

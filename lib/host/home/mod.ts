@@ -40,12 +40,7 @@
 export { claimInstance, claimName, inheritClaim, resumeClaim } from "./service_names/claim_name.ts";
 export { checkDataDisk, isDataDiskMissing } from "./data_disk.ts";
 export { restrictSecretFiles } from "./restrict_secret_files.ts";
-export {
-  markDescendants,
-  markSandboxed,
-  sandboxOfProcess,
-  serviceOfProcess,
-} from "./service_names/process_ancestry.ts";
+export * from "./service_names/process_ancestry.ts";
 export type { Claim, ClaimState, InstanceOrigin } from "./service_names/held_claim.ts";
 export {
   instanceOfProcess,
@@ -85,41 +80,15 @@ export {
   stateFile,
   volumeFolder,
 } from "./home_paths.ts";
-export {
-  EVERY_NODE,
-  GATEWAY_DEFAULTS,
-  type GatewaySettings,
-  GOSSIP_PORT,
-  NETWORK_DEFAULTS,
-  type NetworkSettings,
-  NODE_KEYS,
-  NODE_PORT,
-  REGISTRY_DEFAULTS,
-  type RegistrySettings,
-} from "./node_config/node_keys.ts";
+export * from "./node_config/node_keys.ts";
 export { ADDRESS_RANGE, type ListenAddress } from "./node_config/node_value_types.ts";
 export { isHost, meaningsOf, parseHostPort } from "./node_config/host_port.ts";
 export { initHome, type InitResult, isHomeReadOnly, nodeIdOfHost } from "./init_home.ts";
-export {
-  compareInstances,
-  formatInstanceId,
-  INSTANCE_NUMBER_MAX,
-  type InstanceId,
-  INSTANCES_MAX,
-  isStandIn,
-  parseInstanceId,
-  STAND_IN_NUMBERS,
-} from "./service_names/instance_id.ts";
+export * from "./service_names/instance_id.ts";
 export { readJson, writeJson } from "./json_file.ts";
 export { localSecret } from "./local_secret.ts";
 export { ClaimMonitor } from "./service_names/claim_monitor.ts";
-export {
-  assertServiceName,
-  assertUserServiceName,
-  isServiceName,
-  NUCLEUS,
-  serviceNameOf,
-} from "./service_names/name_validation.ts";
+export * from "./service_names/name_validation.ts";
 export { openLocked } from "./service_names/name_lock.ts";
 export { withSetting } from "./node_config/insert_setting.ts";
 export { nodeFileText, type NodeSettings, parseNodeFile, readNodeFile } from "./node_config/node_file.ts";
@@ -128,24 +97,8 @@ export { ENDLESS_MS, type Permit, PermitFile, UNACKNOWLEDGED_MS } from "./single
 export { markProcess } from "./service_names/process_instance_marker.ts";
 export { systemHomes } from "./system_agent_homes.ts";
 export { LocklessOwners } from "./service_names/lockless_owner_lookup.ts";
-export {
-  hideSocket,
-  holdOwnLock,
-  isNameShown,
-  ownLock,
-  ownSocket,
-  publishName,
-  showSocket,
-  withdrawName,
-} from "./service_names/sandboxed_name_files.ts";
-export {
-  NETWORK_VARIABLE,
-  OWN_FOLDER_VARIABLE,
-  ownFolder,
-  ownNetwork,
-  relaySocket,
-  SANDBOX_VARIABLE,
-} from "./sandbox_environment.ts";
+export * from "./service_names/sandboxed_name_files.ts";
+export * from "./sandbox_environment.ts";
 export { currentStage, ownStage, STAGE_VARIABLE, stageVariables } from "./own_stage.ts";
 export { appVariables, ownApp, ownScope, PREFIXED_VARIABLE } from "./own_app.ts";
 export { hasPrefixes, recordedPrefix, recordPrefix } from "./prefix_records.ts";

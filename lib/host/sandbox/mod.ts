@@ -32,14 +32,7 @@
  * **Turned down.** An image for every service, which needs a build step. A user account for each service, which needs
  * root.
  */
-export {
-  CAPSID_DEFAULTS,
-  type CapsidSettings,
-  NETWORK_CHOICES,
-  parseCapsidSettings,
-  type ResourceLimits,
-  SANDBOX_CHOICES,
-} from "./capsid_settings.ts";
+export * from "./capsid_settings.ts";
 export { type Confiner, type Launch, type SandboxPlan, type SandboxView, workerNetwork } from "./sandbox_plan.ts";
 export { landlockConfiner, landlockGaps } from "./landlock_confiner.ts";
 export { FIRST_FILE, launchConfined } from "./landlock_launcher.ts";
@@ -54,20 +47,7 @@ export { localPathProblem, writtenPathProblem } from "./allowed_path_checks.ts";
 export { canLauncherMount, mayLauncherMount, withMounts } from "./launcher_mounts.ts";
 export { planSandbox } from "./plan_sandbox.ts";
 export { renewResolverCopies, replacedFiles } from "./dns_resolver_files.ts";
-export {
-  aliasFolderOf,
-  bootId,
-  makeOwnFolder,
-  removeSandbox,
-  removeSandboxesBut,
-  removeSandboxFiles,
-  SANDBOXES_FOLDER,
-  storedPlansOf,
-  type StoredSandbox,
-  storedSandboxes,
-  storeSandbox,
-  temporaryFolderOf,
-} from "./running_sandbox_records.ts";
+export * from "./running_sandbox_records.ts";
 export { removeTree } from "./remove_tree.ts";
 export { connectOutbound, hasOutboundEnded, outboundProblem } from "./outbound_network.ts";
 export { installCommand, ownDistributions, systemProgram } from "./system_programs.ts";

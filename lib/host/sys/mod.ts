@@ -57,14 +57,7 @@ export { ignoreDatagramErrors } from "./sockets/ignore_datagram_errors.ts";
 export { shareDatagramPort } from "./sockets/share_datagram_port.ts";
 export { DatagramRing } from "./sockets/io_uring_datagram_ring.ts";
 export { datagramDescriptors, enlargeReceiveBuffer, setSegmentBytes } from "./sockets/datagram_tuning.ts";
-export {
-  abandonConnect,
-  canAbandonConnect,
-  hasPeerClosed,
-  nextDescriptor,
-  resendSooner,
-  tcpBacklog,
-} from "./sockets/tcp_tuning.ts";
+export * from "./sockets/tcp_tuning.ts";
 export { descriptorOf, enlargeAcceptQueue } from "./sockets/accept_queue.ts";
 export { RawDatagramSocket } from "./sockets/raw_datagram_socket.ts";
 export {
@@ -94,14 +87,7 @@ export { reapChild, reapChildren } from "./process/reap_children.ts";
 export { leadSession } from "./process/session_leader.ts";
 export { LockRegister } from "./files/lock_register.ts";
 export { tryLockExclusive, tryLockShared } from "./files/file_lock.ts";
-export {
-  mentionsPort,
-  type OpenPort,
-  openPorts,
-  socketsOf,
-  type TcpListener,
-  tcpListeners,
-} from "./sockets/listening_ports.ts";
+export * from "./sockets/listening_ports.ts";
 export { DRAINING_NAME, setProcessName } from "./process/process_name.ts";
 export { type ProcessEntry, processEntry } from "./process/process_table_entry.ts";
 export { allPids, commandOf, environmentOf, ownArgumentBytes } from "./process/process_list.ts";
@@ -110,29 +96,12 @@ export { type Credentials, hasPeerEnded, peerCredentials } from "./sockets/peer_
 export { carriesSandboxMark, isMarkedAsSandboxed, markAsSandboxed, sandboxMarkOf } from "./confinement/sandbox_mark.ts";
 export { flushDriveCache, syncFile, syncFileSystem, syncPath } from "./files/sync_path.ts";
 export { isDevFdDup, positionOf, rereadableFile } from "./files/rereadable_file.ts";
-export {
-  headroomIn,
-  machineMemory,
-  type Memory,
-  memoryLimits,
-  outOfMemoryKills,
-  tightestMemory,
-  tightestOf,
-} from "./memory/available_memory.ts";
+export * from "./memory/available_memory.ts";
 export { isReadOnly, unlessReadOnly } from "./files/read_only_disk.ts";
 export { effectiveUserId } from "./process/effective_user.ts";
 export { createFile, replaceFile } from "./files/atomic_write.ts";
 export { privateMemoryBytes, privateMemoryBytesOf } from "./memory/private_memory_usage.ts";
-export {
-  isLandlockSwitchedOff,
-  LANDLOCK_ALL_THREADS_ABI,
-  landlockAbi,
-  type LandlockAccess,
-  type LandlockRules,
-  restrictByLandlock,
-  restrictSignals,
-  scopeOwnSignals,
-} from "./confinement/landlock.ts";
+export * from "./confinement/landlock.ts";
 export { type Capability, closeToOtherProcesses, dropPrivileges } from "./confinement/drop_privileges.ts";
 export { passesOnLowPorts, withholdLowPorts, withLowPorts } from "./confinement/low_port_capability.ts";
 export { type FolderMount, mountPrivately } from "./confinement/private_mounts.ts";

@@ -5,14 +5,7 @@
 export { serveMacroRun } from "./bun_macros/bundler_child.ts";
 export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
 export { bundle, bundledFiles } from "./bundle.ts";
-export {
-  BUNDLER_VARIABLE,
-  type Edge,
-  type ImportGraph,
-  importGraph,
-  isInstalled,
-  isPackageName,
-} from "./import_graph.ts";
+export * from "./import_graph.ts";
 export { killProcessGroup } from "./kill_process_group.ts";
 export { locationDependence, SCRIPT_NAME } from "./location_dependence.ts";
 export { workingPathWarnings } from "./relative_path_warnings.ts";

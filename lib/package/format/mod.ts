@@ -2,29 +2,10 @@
  * The layout of a package: its manifest, its limits, its platforms and its tree of files.
  * Every worker loads this part.
  */
-export {
-  CODE_FILE,
-  DATA_TABLE,
-  isFileName,
-  MANIFEST_FILE,
-  manifestText,
-  PACKAGE_FORMAT,
-  type PackageManifest,
-  parseManifest,
-  PROGRAM_FORMAT,
-  SCHEMA_FILE,
-  TREE_FORMAT,
-} from "./manifest.ts";
+export * from "./manifest.ts";
 export { hasNativeMagic, MAGIC_BYTES, ownPlatform, platformsOf, runsOn } from "./native_platform.ts";
 export { assertRunsHere } from "./runs_here.ts";
-export {
-  CONFIG_BYTES_MAX,
-  ENVIRONMENT_BYTES_MAX,
-  MANIFEST_BYTES_MAX,
-  PACKAGE_BYTES_MAX,
-  PACKAGE_FILES_MAX,
-  VARIABLES_MAX,
-} from "./package_limits.ts";
+export * from "./package_limits.ts";
 export type { PinnedImage } from "./pinned_image.ts";
 export { duplicatesIn, type PlatformPart } from "./platform_parts.ts";
 export { CODE_NAME, serverFileIn } from "./server_files.ts";

@@ -18,21 +18,8 @@ export {
 } from "./open_package.ts";
 export { allowsLinks, isStoredWhole, type StoredPackage } from "./package_draft.ts";
 export { packageFiles, storeFiles } from "./package_file_contents.ts";
-export {
-  isOffered,
-  offeredPackages,
-  offerPackage,
-  storedSourceFile,
-  storeSource,
-  trimOffered,
-} from "./packages_offered_to_peers.ts";
-export {
-  FORGOTTEN_AGE_MS_MIN,
-  hasPackagesBesides,
-  isShortOfRoom,
-  prunePackages,
-  usePackage,
-} from "./prune_packages.ts";
+export * from "./packages_offered_to_peers.ts";
+export * from "./prune_packages.ts";
 export { protectsPackages, unshareFiles } from "./unshare_files.ts";
 export { packageHash, writePackage } from "./write_package.ts";
 export { assertStaysWritable } from "./writable_paths.ts";

@@ -19,17 +19,7 @@
  * (`types_reference_file.ts`). For Node, `cell new` writes the module of the npm package into `node_modules/cell`
  * (`sdk_package.ts`). That module is embedded when Cell is built (`embed_sdk.ts`), and loaded on demand (`embedded_sdk.ts`).
  */
-export {
-  hasInstalledRuntimeTypes,
-  installedPackages,
-  readServiceSchema,
-  recordServices,
-  writeFileDeclaration,
-  writeRuntimeTypes,
-  writeSdkDeclaration,
-  writeServiceDeclaration,
-  writeTestDeclaration,
-} from "./declaration_files.ts";
+export * from "./declaration_files.ts";
 export { expansionDeclarations } from "./find_macro_declarations.ts";
 export { projectFolder, typesFolder } from "./project_folder.ts";
 export { type ProjectConfig, readProjectConfig } from "./read_tsconfig.ts";

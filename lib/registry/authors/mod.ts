@@ -29,14 +29,7 @@ export {
   requireHistory,
   signRecord,
 } from "./own_signer.ts";
-export {
-  forgetOwnMirrors,
-  notedServices,
-  notePendingMirrors,
-  notePushedMirror,
-  pendingMirrors,
-  unconfirmedMirrors,
-} from "./own_mirrors.ts";
+export * from "./own_mirrors.ts";
 export { isNamedMirror, type MirrorContents } from "./named_mirror.ts";
 export { bytesIfThere, readJsonFile } from "./read_registry_file.ts";
 export { registrySettings } from "./registry_settings.ts";

@@ -12,13 +12,4 @@
 export type { WorkingSource } from "./collect_source.ts";
 export { earlierRuntime, hadEarlierRuntime } from "./earlier_runtime.ts";
 export { buildIsolated, type IsolatedBuild, serveBuild } from "./isolated_build.ts";
-export {
-  layOut,
-  type PackageSource,
-  SOURCE_BYTES_MAX,
-  sourceBytes,
-  sourceOfBytes,
-  sourceOfTree,
-  type SourceProvider,
-  sourceTree,
-} from "./source_archive_format.ts";
+export * from "./source_archive_format.ts";

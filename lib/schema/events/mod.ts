@@ -10,17 +10,7 @@
  */
 export { cronProblem, type CronRule, nextOccurrenceMs } from "./cron.ts";
 export { eventKey, isForHandler, keyRuleOf } from "./event_routing_key.ts";
-export {
-  CRON_EVENT,
-  type EventHandler,
-  type EventType,
-  type Handling,
-  type Level,
-  LEVELS,
-  NO_EVENTS,
-  RETRIES,
-  type ServiceEvents,
-} from "./service_events.ts";
+export * from "./service_events.ts";
 export { type DecoratorName, decoratorOptions, DECORATORS } from "./decorator_options.ts";
 export { eventTypeOf, misfits, shardingProblem } from "./handler_type_compatibility.ts";
 export {

@@ -23,26 +23,6 @@ export {
 } from "./limits.ts";
 export { MACRO_SIGNATURE, type MacroAnswer, type MacroInput } from "./macro_signature.ts";
 export { admits, partsOf, resolve, type ResolvedType, unionMembers, unionSize } from "./resolve_type.ts";
-export {
-  type Annotations,
-  type BigintChecks,
-  type BigintFormat,
-  type Definition,
-  type Definitions,
-  type IntegerFormat,
-  type ItemBounds,
-  type ItemChecks,
-  type LengthBounds,
-  type Method,
-  type NumberChecks,
-  type ObjectChecks,
-  type Param,
-  type Property,
-  type Schema,
-  SCHEMA_FORMAT,
-  type TextChecks,
-  type TupleElement,
-  type Type,
-} from "./schema.ts";
+export * from "./schema.ts";
 export { formatOf, FORMATS } from "./string_formats.ts";
 export { indexType, propertyName, typeLine, typeText } from "./type_text_for_messages.ts";

@@ -53,16 +53,7 @@ export type { AgentMethods } from "./agent_methods.ts";
 export { PROCESS_SCHEMA } from "./process_schema_subset.ts";
 export { AGENT_SCHEMA, METHOD_LISTS, schemaOption, type Signatures } from "./agent_schema.ts";
 export type * from "./registry_api.ts";
-export {
-  CANARY_SPECIES_VARIABLE,
-  CANARY_VARIABLE,
-  DEV_VARIABLE,
-  FENCE_VARIABLE,
-  INSTALLED_VARIABLE,
-  KEPT_RELEASE_VARIABLE,
-  MIGRATION_VARIABLE,
-  originIn,
-} from "./release_variables.ts";
+export * from "./release_variables.ts";
 export type * from "./generated_secrets_api.ts";
 export type * from "./secrets_api.ts";
 export type * from "./sites_api.ts";

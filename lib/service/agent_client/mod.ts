@@ -17,24 +17,9 @@ export { ANSWER_MS_MAX, answeringMembers, askNodes, type NodeAnswer, NODES_AT_ON
 export { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 export { AgentBackedRole } from "./agent_backed_role.ts";
 export { connectToOwner, type DataSurvey, noOwnerText, placedOwner, surveyData } from "./data_nodes.ts";
-export {
-  askFleet,
-  connectFleet,
-  findKept,
-  keptAtOnce,
-  keptNames,
-  requireKept,
-  whereaboutsOf,
-} from "./fleet_queries.ts";
+export * from "./fleet_queries.ts";
 export { assertNotAway, otherNodesWith, runsOn, sayingWhere, servicesElsewhere } from "./service_elsewhere_hints.ts";
 export { startDetached, waitForAgent } from "./start_detached.ts";
 export { LOCK_VARIABLE, PROCESS_TITLE, setProcessTitle } from "./process_title.ts";
 export { ignoreOlderServer, isTooOld, unlessTooOld } from "./older_agents.ts";
-export {
-  nameOwners,
-  ownerText,
-  packagedApps,
-  type ServiceOwner,
-  serviceOwners,
-  withoutStage,
-} from "./service_owners.ts";
+export * from "./service_owners.ts";

@@ -23,13 +23,7 @@ export type {
 } from "./types.ts";
 export { ERROR_PAGE_BYTES_MAX } from "./types.ts";
 export { compareServedSchemas } from "./compare_served_schemas.ts";
-export {
-  INLINE_BODY_BYTES_MAX,
-  isProxyMethod,
-  PROXY_METHODS,
-  withoutProxyMethods,
-  withProxyMethods,
-} from "./proxy_methods.ts";
+export * from "./proxy_methods.ts";
 export { EXPOSED_PORTS_MAX, OUT_MS_MAX, type ProgramReport, programReportIn } from "./program_report.ts";
 export { programEvents, programSchema } from "./program_schema.ts";
 export { failureIn, withFailure } from "./failure_header.ts";

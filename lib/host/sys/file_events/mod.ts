@@ -8,13 +8,5 @@ export { decodeName, folderOf, joinPath, nameBytes, nameOf, systemPath } from ".
 export { setFileTime } from "./file_times.ts";
 export { awaitRunningRename, folderEntries } from "./folder_entries.ts";
 export { IN, Inotify } from "./inotify.ts";
-export {
-  awaitRunningWrite,
-  type ByteRange,
-  isOpenForWriting,
-  lockOn,
-  tryLeaseExclusive,
-  tryLeaseShared,
-  tryLockShared,
-} from "./other_writers.ts";
+export * from "./other_writers.ts";
 export { type Mapping, ProcessFiles, SHARED_MEMORY } from "./process_files.ts";
