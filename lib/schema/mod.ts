@@ -32,6 +32,7 @@ export {
   READER_FORMS,
   type SchemaDraft,
   schemaForEarlier,
+  sortedByName,
 } from "./document/mod.ts";
 export * from "./events/mod.ts";
 export {

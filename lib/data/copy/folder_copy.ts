@@ -1,8 +1,7 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KeyedMutex, MINUTE, orElse } from "../../base/mod.ts";
-import type { Capture } from "../capture/mod.ts";
-import { foldLogs, openCapture, PreparedCapture, QUIET_FILE } from "../capture/mod.ts";
+import { type Capture, foldLogs, openCapture, PreparedCapture, QUIET_FILE } from "../capture/mod.ts";
 import { decodeChanges, type FileTable, FolderWriter, namesIn, removeTree, scanFolder } from "../changes/mod.ts";
 import {
   type CheckPace,

@@ -1,4 +1,4 @@
-import { abridged, didYouMean } from "../../base/mod.ts";
+import { abridged, didYouMean, succeeds } from "../../base/mod.ts";
 import {
   argumentsFromJson,
   fieldsParam,
@@ -37,9 +37,7 @@ export function argumentsOfBody(text: string, method: Method, types: Definitions
 
 /** Parses a query into its names and values, omitting `NO_ARGUMENTS`. */
 export function valuesOfQuery(query: string): Map<string, string[]> {
-  try {
-    decodeURIComponent(query.replace(/%(?![0-9a-f]{2})/gi, "%25"));
-  } catch {
+  if (!succeeds(() => decodeURIComponent(query.replace(/%(?![0-9a-f]{2})/gi, "%25")))) {
     throw refusal("INVALID_ARGUMENT", "the query: expected UTF-8, found %XX of another encoding");
   }
   const params = new URLSearchParams(query);

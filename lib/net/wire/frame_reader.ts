@@ -1,5 +1,4 @@
-import { KIB, MIB, SpareBuffer, toCellError } from "../../base/mod.ts";
-import type { CellError } from "../../base/mod.ts";
+import { type CellError, KIB, MIB, SpareBuffer, toCellError } from "../../base/mod.ts";
 import { type Frame, HEADER_BYTES } from "./frame.ts";
 import { checkHeader, readHeader } from "./frame_header.ts";
 

@@ -1,7 +1,7 @@
 import { type AppNames, assertStageName, CellError, GUARDS, type Stage, toCellError } from "../../base/mod.ts";
 import { type CapsidSettings, parseCapsidSettings } from "../../host/sandbox/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
-import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents } from "../../schema/mod.ts";
+import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents, sortedByName } from "../../schema/mod.ts";
 import type { MethodOrigin, RemoteImports } from "../../schema/typescript/mod.ts";
 import { type ServiceRouting, usableServiceRouting } from "../../service/mod.ts";
 import type { WrittenSettings } from "../../host/toml/mod.ts";
@@ -106,9 +106,9 @@ export function manifestText(manifest: PackageManifest, conditions: readonly str
     entry: manifest.entry,
     species: manifest.species,
     defaultClass: manifest.defaultClass,
-    origins: sorted(origins),
-    remoteImports: sorted(remoteImports),
-    imports: sorted(imports),
+    origins: sortedByName(origins),
+    remoteImports: sortedByName(remoteImports),
+    imports: sortedByName(imports),
     ...(allow === undefined ? {} : { allow }),
     ...(manifest.isPublic && { isPublic: true }),
     ...(manifest.routing === undefined ? {} : { routing: manifest.routing }),
@@ -119,13 +119,18 @@ export function manifestText(manifest: PackageManifest, conditions: readonly str
     ...(manifest.secrets === undefined ? {} : { secrets: manifest.secrets }),
     ...(manifest.hasTemplates && { hasTemplates: true }),
     ...manifest.generatedSecrets && { generatedSecrets: manifest.generatedSecrets },
-    ...(manifest.settings === undefined ? {} : { settings: sorted(manifest.settings) }),
+    ...(manifest.settings === undefined ? {} : { settings: sortedByName(manifest.settings) }),
     ...manifest.image && { image: manifest.image },
-    ...(tree === undefined
-      ? {}
-      : { tree: { ...tree, links: sorted(tree.links), native: sorted(tree.native), shown: sorted(tree.shown) } }),
+    ...(tree === undefined ? {} : {
+      tree: {
+        ...tree,
+        links: sortedByName(tree.links),
+        native: sortedByName(tree.native),
+        shown: sortedByName(tree.shown),
+      },
+    }),
     ...manifest.parts && { parts: manifest.parts },
-    files: sorted(files),
+    files: sortedByName(files),
   };
   const format = GUARDS.findLast(({ condition }) => conditions.includes(condition))?.format;
   const guard = format !== undefined && { format, layout: manifest.format };
@@ -258,8 +263,4 @@ function text(fields: { [name: string]: unknown }, name: string): string {
 
 function wrong(where: string, expected: string, found: unknown): CellError {
   return new CellError("INVALID_ARGUMENT", `${where}: expected ${expected}, found ${JSON.stringify(found)}`);
-}
-
-function sorted<T>(table: { [name: string]: T }): { [name: string]: T } {
-  return Object.fromEntries(Object.keys(table).sort().map((name) => [name, table[name]!]));
 }

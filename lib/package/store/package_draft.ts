@@ -270,12 +270,7 @@ export function allowsLinks(packageFolder: string): boolean {
 
 /** Removes a damaged package, unless another process has already done so. */
 function* moveAway(path: string, trash: string): DiskSteps<void> {
-  try {
-    renameSync(path, trash);
-  } catch {
-    return;
-  }
-  yield removal(trash);
+  if (succeeds(() => renameSync(path, trash))) yield removal(trash);
 }
 
 function unwritable(packages: string, error: unknown): CellError {

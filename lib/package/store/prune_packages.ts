@@ -1,6 +1,6 @@
 import { closeSync, openSync, readdirSync, renameSync, statfsSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
-import { MINUTE, orElse } from "../../base/mod.ts";
+import { MINUTE, orElse, succeeds } from "../../base/mod.ts";
 import { packagesDirectory } from "../../host/home/mod.ts";
 import { tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
 import { MANIFEST_FILE, PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/mod.ts";
@@ -65,11 +65,8 @@ export async function prunePackages(keep: ReadonlySet<string>, { isUrgent = fals
 /** Refreshes a package's timestamp, and returns it. If that fails, the package may be pruned as soon as it is no longer needed. */
 function renew(path: string): number {
   const now = new Date();
-  try {
-    utimesSync(path, now, now);
-  } catch {
-    // The package was removed. Opening it will report that.
-  }
+  // If the package was removed, opening it will report that.
+  succeeds(() => utimesSync(path, now, now));
   return now.getTime();
 }
 

@@ -44,11 +44,7 @@ export class TreeContent {
     let real = this.#realPaths.get(path);
     if (real !== undefined) return real;
     const near = join(this.follow(dirname(path)), path.slice(path.lastIndexOf("/") + 1));
-    try {
-      real = lstatSync(near).isSymbolicLink() ? realpathSync(near) : near;
-    } catch {
-      real = near;
-    }
+    real = orElse(() => lstatSync(near).isSymbolicLink() ? realpathSync(near) : near, near);
     if (real !== near) this.links.set(near, real);
     this.#realPaths.set(path, real);
     return real;

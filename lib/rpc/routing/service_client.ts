@@ -1,7 +1,6 @@
 import { type CellError, hashText, notStartedError, toCellError } from "../../base/mod.ts";
-import { NUCLEUS } from "../../host/home/mod.ts";
+import { assertServiceName, NUCLEUS } from "../../host/home/mod.ts";
 import { outputHold } from "../connection/mod.ts";
-import { assertServiceName } from "../../host/home/mod.ts";
 import { createClient, type Fallback, type RpcClient } from "../client/mod.ts";
 import type { Hello, ServerStats } from "../call_conventions/mod.ts";
 import { openCall } from "../server/mod.ts";

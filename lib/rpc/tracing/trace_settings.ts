@@ -1,4 +1,4 @@
-import { orElse, SECOND, TIMER_MS_MAX } from "../../base/mod.ts";
+import { orElse, SECOND, succeeds, TIMER_MS_MAX } from "../../base/mod.ts";
 import { SAMPLED_SHARE } from "../call_conventions/mod.ts";
 import type { PemFile, TlsFiles } from "./tls_files.ts";
 
@@ -117,11 +117,7 @@ function headersOf(url: URL, list: string, onWrong: () => void): Headers {
     url.username = url.password = "";
   }
   for (const [name, value] of pairsOf(list)) {
-    try {
-      headers.set(name, value);
-    } catch {
-      onWrong();
-    }
+    if (!succeeds(() => headers.set(name, value))) onWrong();
   }
   return headers;
 }

@@ -1,3 +1,4 @@
+import { counted } from "../../base/mod.ts";
 import { BIGINT_RANGES, INTEGER_RANGES } from "../document/mod.ts";
 import { compilePattern } from "../regex/mod.ts";
 import type { ItemBounds, ResolvedType, TextChecks } from "../types/mod.ts";
@@ -10,7 +11,13 @@ type TextType = Extract<ResolvedType, { kind: "string" }>;
 type BytesType = Extract<ResolvedType, { kind: "bytes" }>;
 
 /** Returns a statement that refuses a value outside a bound. */
-function bound(program: CodecSourceBuilder, condition: string, expected: string, found: string, at: string): string {
+function bound(
+  program: CodecSourceBuilder,
+  condition: string,
+  expected: string,
+  found: string,
+  at: string,
+): string {
   return program.refuseIf(condition, () => `failure(${at}, ${quote(`expected ${expected}, found `)} + ${found})`);
 }
 
@@ -130,14 +137,10 @@ function checkLength(
 ): string {
   let code = "";
   if (least !== undefined && least > 0) {
-    code += bound(program, `${found} < ${least}`, `at least ${amount(least, unit)}`, found, at);
+    code += bound(program, `${found} < ${least}`, `at least ${counted(least, unit)}`, found, at);
   }
   if (greatest !== undefined) {
-    code += bound(program, `${found} > ${greatest}`, `at most ${amount(greatest, unit)}`, found, at);
+    code += bound(program, `${found} > ${greatest}`, `at most ${counted(greatest, unit)}`, found, at);
   }
   return code;
-}
-
-function amount(count: number, unit: string): string {
-  return `${count} ${unit}${count === 1 ? "" : "s"}`;
 }

@@ -1,3 +1,4 @@
+import { counted } from "../../base/mod.ts";
 import { type ItemBounds, resolve, type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 import { checkItems } from "./constraint_code.ts";
 import { numberCode } from "./decode_scalars.ts";
@@ -118,10 +119,9 @@ export function listFunction(source: DecoderSource, name: string, list: ListShap
   const kind = list.unit === "argument" ? "an array of arguments" : "a tuple";
   let code = countCode(source, "arrayCount", 1, quote(kind), "at");
   if (list.rest === undefined) {
-    const plural = count === 1 ? "" : "s";
     code += program.refuseIf(
       `n > ${count}`,
-      () => `failure(at, "expected at most ${count} ${list.unit}${plural}, found " + n)`,
+      () => `failure(at, "expected at most ${counted(count, list.unit)}, found " + n)`,
     );
   } else if (!isPlain(list.rest, program)) code += chargeCode(source, "at");
   if (required > 0) {

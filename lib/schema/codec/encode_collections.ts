@@ -1,3 +1,4 @@
+import { counted } from "../../base/mod.ts";
 import { type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 import { checkItems } from "./constraint_code.ts";
 import type { EncoderSource } from "./encoder_source.ts";
@@ -128,8 +129,7 @@ export function listFunction(source: EncoderSource, name: string, list: ListShap
 }
 
 function tooMany(at: string, unit: string, count: number, found: string): string {
-  const plural = count === 1 ? "" : "s";
-  return `failure(${at}, "expected at most ${count} ${unit}${plural}, found " + ${found})`;
+  return `failure(${at}, "expected at most ${counted(count, unit)}, found " + ${found})`;
 }
 
 /** Returns a piece that writes nil for undefined, and `piece` otherwise. */

@@ -60,6 +60,7 @@ export function fingerprints(
   return { species: fingerprint(`{"format":${SCHEMA_FORMAT},"methods":{${texts.join(",")}}}`), genes };
 }
 
-function sortedByName<T>(table: { [name: string]: T }): { [name: string]: T } {
+/** Returns a table with its names in ascending order, so that equal tables give the same JSON. */
+export function sortedByName<T>(table: { [name: string]: T }): { [name: string]: T } {
   return Object.fromEntries(Object.keys(table).sort().map((name) => [name, table[name]!]));
 }

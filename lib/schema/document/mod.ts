@@ -19,5 +19,5 @@
 export { BIGINT_RANGES, INTEGER_RANGES } from "./check_schema.ts";
 export { READER_FORMS, schemaForEarlier } from "./downgrade_schema.ts";
 export { fail, namesOf, record } from "./field_parsers.ts";
-export { canonicalMethod, finishSchema, type SchemaDraft } from "./fingerprint.ts";
+export { canonicalMethod, finishSchema, type SchemaDraft, sortedByName } from "./fingerprint.ts";
 export { parseMethod, parseSchema } from "./parse_schema.ts";

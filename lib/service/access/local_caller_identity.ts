@@ -1,3 +1,4 @@
+import { orElse } from "../../base/mod.ts";
 import { sandboxOfProcess, serviceOfProcess } from "../../host/home/mod.ts";
 import type { LocalPeer, Peer } from "../../net/mod.ts";
 import type { ProcessOrigin } from "../../rpc/mod.ts";
@@ -56,11 +57,6 @@ function inspectPeer({ pid, uid, descriptor }: LocalPeer): ProcessOrigin {
 }
 
 function serviceOrNobody(pid: number): string | undefined {
-  try {
-    return serviceOfProcess(pid);
-  } catch {
-    // Treat the caller as unknown if Cell's home directory is unreadable. That must not fail a handler that asks who
-    // called it.
-    return undefined;
-  }
+  // An unreadable home makes the caller unknown. It must not fail a handler that asks who called it.
+  return orElse(() => serviceOfProcess(pid), undefined);
 }

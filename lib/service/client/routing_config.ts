@@ -1,4 +1,4 @@
-import { SECOND } from "../../base/mod.ts";
+import { orElse, SECOND } from "../../base/mod.ts";
 import { nodeFile, readNodeWeight } from "../../host/home/mod.ts";
 import { type InstanceAdvice, type RoutingOptions, usableRouting } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -76,10 +76,6 @@ export function adviser(
 }
 
 function nodeWeight(): number | undefined {
-  try {
-    return readNodeWeight(nodeFile());
-  } catch {
-    // Keep the previous weight. The agent and `cell doctor` report the broken file.
-    return undefined;
-  }
+  // If the file is broken, keep the previous weight. The agent and `cell doctor` report it.
+  return orElse(() => readNodeWeight(nodeFile()), undefined);
 }

@@ -1,3 +1,4 @@
+import { orElse } from "../../base/mod.ts";
 import { userFrames, withoutPackagePath } from "./user_stack_frames.ts";
 
 /** The maximum depth of causes shown. */
@@ -37,11 +38,7 @@ export function errorDetails(error: Error, causes = CAUSES_MAX, told: readonly s
 
 /** Formats any thrown value for a log. Never throws. */
 export function thrownText(thrown: unknown): string {
-  try {
-    return textOf(thrown, CAUSES_MAX);
-  } catch {
-    return "something that cannot be shown";
-  }
+  return orElse(() => textOf(thrown, CAUSES_MAX), "something that cannot be shown");
 }
 
 function textOf(thrown: unknown, causes: number): string {

@@ -1,4 +1,4 @@
-import { MS, toCellError } from "../../base/mod.ts";
+import { MS, succeeds, toCellError } from "../../base/mod.ts";
 import { encodeCommand, type KeyValueStore } from "../kv/mod.ts";
 import {
   type Change,
@@ -128,12 +128,8 @@ export class Replica {
   /** Appends a tagged command to the log, if this member leads and has room. Returns whether it did. */
   propose(data: Uint8Array): boolean {
     if (!this.isLeader) return false;
-    try {
-      this.raft.propose([data]);
-    } catch {
-      // Raft refuses a proposal while leadership is being transferred, or while too much of the log is uncommitted.
-      return false;
-    }
+    // Raft refuses a proposal while leadership is being transferred, or while too much of the log is uncommitted.
+    if (!succeeds(() => this.raft.propose([data]))) return false;
     this.wake();
     return true;
   }
