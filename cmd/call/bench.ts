@@ -61,31 +61,27 @@ export function command(): AnyCommand {
     .action(async (serviceName, methodName, words, { duration, concurrency, transport, json, ...flags }) => {
       if (serviceName === undefined) throw await whichService();
       if (methodName === undefined) throw await whichMethod(serviceName);
-      const service = await connectService(serviceName, { ...routingOf(flags), ...(transport && { transport }) });
-      try {
-        const invocation = await Invocation.prepare(service, methodName, words);
-        if (invocation.stdin !== "unused") throw new UsageError('"-" reads stdin once; give the arguments themselves');
-        // The trial call reveals invalid arguments before anything is measured.
-        await firstCall(invocation);
-        const call = invocation.repeated();
-        const table = json ? undefined : new BenchTable(`${serviceName}.${methodName}`, duration);
-        const measured: (LoadResult & { transport: TransportInUse | undefined })[] = [];
-        for (const callers of concurrency) {
-          const load = { concurrency: callers, durationMs: duration, call, isCold: measured.length === 0 };
-          // Connections switch to shared memory during the warm-up.
-          const onWarm = () => table?.announce(service.transport());
-          const result = await measureLoad({ ...load, onWarm }).catch((error: unknown) => {
-            throw markAnswered(error);
-          });
-          measured.push({ transport: service.transport(), ...result });
-          await table?.add(result);
-        }
-        table?.end(service.transport());
-        if (json) {
-          await printJson(measured.map((row) => ({ service: serviceName, method: methodName, ...rounded(row) })));
-        }
-      } finally {
-        await service.close();
+      await using service = await connectService(serviceName, { ...routingOf(flags), ...(transport && { transport }) });
+      const invocation = await Invocation.prepare(service, methodName, words);
+      if (invocation.stdin !== "unused") throw new UsageError('"-" reads stdin once; give the arguments themselves');
+      // The trial call reveals invalid arguments before anything is measured.
+      await firstCall(invocation);
+      const call = invocation.repeated();
+      const table = json ? undefined : new BenchTable(`${serviceName}.${methodName}`, duration);
+      const measured: (LoadResult & { transport: TransportInUse | undefined })[] = [];
+      for (const callers of concurrency) {
+        const load = { concurrency: callers, durationMs: duration, call, isCold: measured.length === 0 };
+        // Connections switch to shared memory during the warm-up.
+        const onWarm = () => table?.announce(service.transport());
+        const result = await measureLoad({ ...load, onWarm }).catch((error: unknown) => {
+          throw markAnswered(error);
+        });
+        measured.push({ transport: service.transport(), ...result });
+        await table?.add(result);
+      }
+      table?.end(service.transport());
+      if (json) {
+        await printJson(measured.map((row) => ({ service: serviceName, method: methodName, ...rounded(row) })));
       }
     });
 }

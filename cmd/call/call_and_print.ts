@@ -30,7 +30,7 @@ export async function callAndPrint(
   { timeoutMs, raw, reporterOf, routing = {} }: CallFlags,
 ): Promise<void> {
   const deadline = new Deadline(timeoutMs);
-  const service = await deadline.within(
+  await using service = await deadline.within(
     connectService(serviceName, { ...deadline.options, routing }),
     `connecting to ${serviceName}`,
   );
@@ -46,8 +46,6 @@ export async function callAndPrint(
     if (!(error instanceof CellError) || error.code !== "INVALID_ARGUMENT" || isAnswered(error)) throw error;
     await (await import("./explain_invalid_argument.ts")).explainInvalidArgument(error, service, methodName);
     process.exitCode = exitCodeOf(error);
-  } finally {
-    await service.close();
   }
 }
 

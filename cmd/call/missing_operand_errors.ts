@@ -21,13 +21,9 @@ export async function whichService(): Promise<UsageError> {
 
 /** Returns the error for a missing method name. It lists the service's methods. */
 export async function whichMethod(serviceName: string): Promise<UsageError> {
-  const service = await connectService(serviceName);
-  try {
-    const names = Object.keys(withoutProxyMethods(await service.schema()).methods);
-    return new UsageError(`which method? ${serviceName} has ${list(names)}.`);
-  } finally {
-    await service.close();
-  }
+  await using service = await connectService(serviceName);
+  const names = Object.keys(withoutProxyMethods(await service.schema()).methods);
+  return new UsageError(`which method? ${serviceName} has ${list(names)}.`);
 }
 
 function list(names: readonly string[]): string {

@@ -37,23 +37,19 @@ export function command(): AnyCommand {
     .option("--json", "print an object; with --watch one line for each second")
     .action(async (serviceName, methodName, words, { watch, json, ...flags }) => {
       if (serviceName === undefined) throw await whichService();
-      const service = await connectService(serviceName, {
+      await using service = await connectService(serviceName, {
         routing: { ...routingOf(flags).routing, subset: SHOWN_MAX },
       });
-      try {
-        const invocation = methodName === undefined ? undefined : await Invocation.prepare(service, methodName, words);
-        if (invocation !== undefined && invocation.stdin !== "unused") {
-          throw new UsageError('"-" reads stdin once; give the arguments themselves');
-        }
-        const values = routeSamples(service, invocation?.repeated());
-        if (watch) {
-          return await watchFrames({ values, lines: routeLines, changeKey: JSON.stringify, asJson: json === true });
-        }
-        const { value: sample } = await values.next();
-        await values.return();
-        await (json ? printJson(sample) : printLines(routeLines(sample!, stdoutWidth(), stdoutStyle())));
-      } finally {
-        await service.close();
+      const invocation = methodName === undefined ? undefined : await Invocation.prepare(service, methodName, words);
+      if (invocation !== undefined && invocation.stdin !== "unused") {
+        throw new UsageError('"-" reads stdin once; give the arguments themselves');
       }
+      const values = routeSamples(service, invocation?.repeated());
+      if (watch) {
+        return await watchFrames({ values, lines: routeLines, changeKey: JSON.stringify, asJson: json === true });
+      }
+      const { value: sample } = await values.next();
+      await values.return();
+      await (json ? printJson(sample) : printLines(routeLines(sample!, stdoutWidth(), stdoutStyle())));
     });
 }

@@ -40,10 +40,6 @@ export async function saySiteAddresses(agent: AgentClient, service: string, isDe
 
 /** Asks the nearest gateway for its HTTP address. */
 async function gatewayStatus(): Promise<{ http: string | null }> {
-  const client = openService(GATEWAY, { timeoutMs: ANSWER_MS_MAX });
-  try {
-    return await client.call("status", []) as { http: string | null };
-  } finally {
-    await client.close();
-  }
+  await using client = openService(GATEWAY, { timeoutMs: ANSWER_MS_MAX });
+  return await client.call("status", []) as { http: string | null };
 }

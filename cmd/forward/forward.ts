@@ -38,15 +38,11 @@ export function command(): AnyCommand {
 
 /** Throws early if connections to the service would fail. */
 async function assertReachable(service: string): Promise<void> {
-  const client = await connectService(service);
-  try {
-    assertSpeaksTcp(await client.schema());
-    if (!(await client.hello()).isRefused) return;
-    const remedy = `If that is wrong, add "${COMMAND_SERVICE}" to [cell.access] allow in its cell.toml`;
-    throw new CellError("PERMISSION_DENIED", `the access list of ${service} does not admit this command. ${remedy}`);
-  } finally {
-    await client.close();
-  }
+  await using client = await connectService(service);
+  assertSpeaksTcp(await client.schema());
+  if (!(await client.hello()).isRefused) return;
+  const remedy = `If that is wrong, add "${COMMAND_SERVICE}" to [cell.access] allow in its cell.toml`;
+  throw new CellError("PERMISSION_DENIED", `the access list of ${service} does not admit this command. ${remedy}`);
 }
 
 async function untilSignal(): Promise<void> {

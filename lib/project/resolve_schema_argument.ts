@@ -37,12 +37,8 @@ export interface SchemaSource {
 export async function schemaOf(reference: string, schemaCommand: readonly string[]): Promise<SchemaSource> {
   if (DOCUMENT_NAME.test(reference)) return { kind: "document", schema: readDocument(reference), path: reference };
   if (isFile(reference)) return await readSource(reference, schemaCommand);
-  const service = await connectService(reference, { timeoutMs: CONNECT_TIMEOUT_MS });
-  try {
-    return { kind: "service", schema: withoutProxyMethods(await service.schema()) };
-  } finally {
-    await service.close();
-  }
+  await using service = await connectService(reference, { timeoutMs: CONNECT_TIMEOUT_MS });
+  return { kind: "service", schema: withoutProxyMethods(await service.schema()) };
 }
 
 /** Whether a reference means a TypeScript file, or the folder of one. */

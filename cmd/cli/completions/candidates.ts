@@ -328,12 +328,8 @@ async function schemaOf(name: string | undefined): Promise<Schema | undefined> {
   const { connectService } = await import("../../../lib/service/mod.ts");
   try {
     const deadline = new Deadline(ANSWER_TIMEOUT_MS);
-    const service = await deadline.within(connectService(name ?? ""), "connecting");
-    try {
-      return withoutProxyMethods(await deadline.within(service.schema(), "asking for types"));
-    } finally {
-      await service.close();
-    }
+    await using service = await deadline.within(connectService(name ?? ""), "connecting");
+    return withoutProxyMethods(await deadline.within(service.schema(), "asking for types"));
   } catch {
     return undefined;
   }

@@ -11,10 +11,6 @@ const ASK_MS_MAX = 2 * SECOND;
 export async function askGatewayRequests(): Promise<SiteRequests[]> {
   const gateway = ownersOf(GATEWAY).at(-1);
   if (gateway === undefined) return [];
-  const client = createClient(await dialUnix(gateway.socket), { timeoutMs: ASK_MS_MAX });
-  try {
-    return await client.call("recentRequests", []) as SiteRequests[];
-  } finally {
-    await client.close();
-  }
+  await using client = createClient(await dialUnix(gateway.socket), { timeoutMs: ASK_MS_MAX });
+  return await client.call("recentRequests", []) as SiteRequests[];
 }

@@ -41,13 +41,9 @@ function askWithin(role: string, timeoutMs: number): Promise<Finding[] | undefin
 }
 
 async function ask(role: string, timeoutMs: number): Promise<Finding[]> {
-  const client = openService(role, { timeoutMs });
-  try {
-    // Skip a user's service that only has the role's name.
-    if ((await client.schema()).role !== role) return [];
-    const findings = await askRoleFindings((method) => client.call(method, []));
-    return findings.map((finding) => ({ ...finding, service: role }));
-  } finally {
-    await client.close();
-  }
+  await using client = openService(role, { timeoutMs });
+  // Skip a user's service that only has the role's name.
+  if ((await client.schema()).role !== role) return [];
+  const findings = await askRoleFindings((method) => client.call(method, []));
+  return findings.map((finding) => ({ ...finding, service: role }));
 }

@@ -30,12 +30,8 @@ export async function ping(socket: string): Promise<Pong> {
 }
 
 async function ask<T>(socket: string, question: (client: RpcClient) => Promise<T>): Promise<T> {
-  const client = createClient(await dialUnix(socket));
-  try {
-    return await answerWithin(question(client), PING_MS_MAX, () => {
-      throw new CellError("DEADLINE_EXCEEDED", `no answer from ${socket} within ${PING_MS_MAX} ms`);
-    });
-  } finally {
-    await client.close();
-  }
+  await using client = createClient(await dialUnix(socket));
+  return await answerWithin(question(client), PING_MS_MAX, () => {
+    throw new CellError("DEADLINE_EXCEEDED", `no answer from ${socket} within ${PING_MS_MAX} ms`);
+  });
 }

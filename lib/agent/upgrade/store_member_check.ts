@@ -45,11 +45,7 @@ export class StoreMemberCheck {
  * because a call by service name could reach another node.
  */
 async function askMember(instance: string): Promise<[string | undefined, MemberStatus[]]> {
-  const client = createClient(await dialUnix(socketFile(instance)), { service: STORE });
-  try {
-    const { member } = await client.call("status", [], { timeoutMs: ANSWER_MS_MAX }) as { member?: string };
-    return [member, await client.call("members", [], { timeoutMs: ANSWER_MS_MAX }) as MemberStatus[]];
-  } finally {
-    await client.close();
-  }
+  await using client = createClient(await dialUnix(socketFile(instance)), { service: STORE });
+  const { member } = await client.call("status", [], { timeoutMs: ANSWER_MS_MAX }) as { member?: string };
+  return [member, await client.call("members", [], { timeoutMs: ANSWER_MS_MAX }) as MemberStatus[]];
 }

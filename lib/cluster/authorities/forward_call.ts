@@ -95,17 +95,13 @@ async function probe(network: AuthorityNetwork, authority: Member): Promise<{ au
 async function callAt<T>(network: AuthorityNetwork, authority: Member, call: AuthorityCall<T>): Promise<T> {
   const peer = agentPeer(network.identity.clusterId, authority.id, authority.name);
   const { link, ended } = tunnelLink((bytes) => network.remoteNodes.agentOf(authority.id).agent(bytes), peer);
-  const client = createClient(link, { schema: AGENT_SCHEMA, service: NUCLEUS, timeoutMs: CALL_MS_MAX });
-  try {
-    await client.hello().catch(async (error: unknown) => {
-      // Prefer the tunnel's error, which is more informative than "connection closed".
-      const { code, message } = toCellError(await answerWithin(ended, END_MS_MAX) ?? error);
-      throw notStartedError(code, message);
-    });
-    return await call(agentCalls<AgentMethods>(AGENT_SCHEMA, client), authority);
-  } finally {
-    await client.close();
-  }
+  await using client = createClient(link, { schema: AGENT_SCHEMA, service: NUCLEUS, timeoutMs: CALL_MS_MAX });
+  await client.hello().catch(async (error: unknown) => {
+    // Prefer the tunnel's error, which is more informative than "connection closed".
+    const { code, message } = toCellError(await answerWithin(ended, END_MS_MAX) ?? error);
+    throw notStartedError(code, message);
+  });
+  return await call(agentCalls<AgentMethods>(AGENT_SCHEMA, client), authority);
 }
 
 function reasonOf(network: AuthorityNetwork, { name }: Member, { code, message }: CellError): string {

@@ -111,35 +111,31 @@ async function dialOrTell(dial: () => Promise<Link>, failures: CellError[]): Pro
 
 async function ask(link: Link, attempt: JoinAttempt): Promise<Joined> {
   const { token, token: { fingerprint }, name, isChosen = true, key = createKeyPair() } = attempt;
-  const client = createClient(link, { schema: JOIN_SCHEMA, service: "the cluster", timeoutMs: ANSWER_MS_MAX });
-  try {
-    const askWith = (secret: Uint8Array, name: string) =>
-      client.call("join", [{ secret, request: createNodeRequest(key, name) }]) as Promise<JoinAnswer>;
-    const marked = Uint8Array.of(...token.secret, KNOWS_ROOTS);
-    let secret = token.node === undefined ? token.secret : marked;
-    const askAs = (name: string) =>
-      askWith(secret, name).catch((error: unknown) => {
-        // If the cluster has gained more authorities since the token was created, ask again and declare support for
-        // them.
-        const { needsRoots } = (toCellError(error).data ?? {}) as { needsRoots?: unknown };
-        if (needsRoots !== true || secret === marked) throw error;
-        return askWith(secret = marked, name);
-      });
-    const answer = isChosen ? await askAs(name) : await askAsNext(name, askAs);
-    const { certificate: certificatePem, authority: authorityPem, gossipKeys, contacts } = answer;
-    const { trust, certificate } = new NodeIdentity(key, certificatePem, authorityPem);
-    if (Buffer.compare(fingerprintOf(trust.caCertificate.publicKey), fingerprint) !== 0) {
-      throw new CellError(
-        "UNAUTHENTICATED",
-        "joining: the certificate and the token belong to different clusters. Do not join.",
-      );
-    }
-    // The certificate was just issued, backdated by the clock tolerance, so it reveals the cluster's time.
-    assertSameTime(Date.now(), certificate.notBeforeMs + CLOCK_TOLERANCE_MS);
-    return { identity: { key, certificatePem, authorityPem }, gossipKeys: new Uint8Array(gossipKeys), contacts };
-  } finally {
-    await client.close();
+  await using client = createClient(link, { schema: JOIN_SCHEMA, service: "the cluster", timeoutMs: ANSWER_MS_MAX });
+  const askWith = (secret: Uint8Array, name: string) =>
+    client.call("join", [{ secret, request: createNodeRequest(key, name) }]) as Promise<JoinAnswer>;
+  const marked = Uint8Array.of(...token.secret, KNOWS_ROOTS);
+  let secret = token.node === undefined ? token.secret : marked;
+  const askAs = (name: string) =>
+    askWith(secret, name).catch((error: unknown) => {
+      // If the cluster has gained more authorities since the token was created, ask again and declare support for
+      // them.
+      const { needsRoots } = (toCellError(error).data ?? {}) as { needsRoots?: unknown };
+      if (needsRoots !== true || secret === marked) throw error;
+      return askWith(secret = marked, name);
+    });
+  const answer = isChosen ? await askAs(name) : await askAsNext(name, askAs);
+  const { certificate: certificatePem, authority: authorityPem, gossipKeys, contacts } = answer;
+  const { trust, certificate } = new NodeIdentity(key, certificatePem, authorityPem);
+  if (Buffer.compare(fingerprintOf(trust.caCertificate.publicKey), fingerprint) !== 0) {
+    throw new CellError(
+      "UNAUTHENTICATED",
+      "joining: the certificate and the token belong to different clusters. Do not join.",
+    );
   }
+  // The certificate was just issued, backdated by the clock tolerance, so it reveals the cluster's time.
+  assertSameTime(Date.now(), certificate.notBeforeMs + CLOCK_TOLERANCE_MS);
+  return { identity: { key, certificatePem, authorityPem }, gossipKeys: new Uint8Array(gossipKeys), contacts };
 }
 
 /** Calls `ask` with `name`, and retries with numbered names while the name is taken. */

@@ -46,13 +46,9 @@ export class SchemaCache {
     if (kept !== undefined) return this.#keep(species, kept);
     const service = this.sources.servedHere(species);
     if (service === undefined) return undefined;
-    const client = await connectService(service, { transport: "uds" });
-    try {
-      const schema = await client.schema();
-      return schema.species === species ? this.#keep(species, JSON.stringify(schema)) : undefined;
-    } finally {
-      await client.close();
-    }
+    await using client = await connectService(service, { transport: "uds" });
+    const schema = await client.schema();
+    return schema.species === species ? this.#keep(species, JSON.stringify(schema)) : undefined;
   }
 
   async #fromOthers(species: string): Promise<string | undefined> {

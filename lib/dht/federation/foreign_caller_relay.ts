@@ -85,14 +85,10 @@ async function* pass(
     return { link, through: route.through, destroy: () => link.destroy() };
   }, { target: `the agent of node ${shortId(node)}` });
   const method = through === undefined ? "relay" : "pass";
-  const client = createClient(link, { schema: relaySchema(method) });
-  try {
-    yield* client.stream(method, [...through === undefined ? [] : [node], instance, bytes]) as AsyncGenerator<
-      Uint8Array,
-      void,
-      void
-    >;
-  } finally {
-    await client.close();
-  }
+  await using client = createClient(link, { schema: relaySchema(method) });
+  yield* client.stream(method, [...through === undefined ? [] : [node], instance, bytes]) as AsyncGenerator<
+    Uint8Array,
+    void,
+    void
+  >;
 }

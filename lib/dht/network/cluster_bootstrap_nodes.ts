@@ -47,11 +47,7 @@ export async function clusterBootstrapNodes(who: CertificateSubject): Promise<st
 
 async function ask(endpoint: Endpoint, service: string): Promise<OtherRole> {
   const link = await endpoint.dial(endpoint.distance === 0 ? "uds" : "auto");
-  const client = createClient(link, { service });
-  try {
-    const stats = await client.call("stats", []) as Stats;
-    return { stats, host: link.peer.kind === "process" ? "127.0.0.1" : link.peer.address.replace(/:\d+$/, "") };
-  } finally {
-    await client.close();
-  }
+  await using client = createClient(link, { service });
+  const stats = await client.call("stats", []) as Stats;
+  return { stats, host: link.peer.kind === "process" ? "127.0.0.1" : link.peer.address.replace(/:\d+$/, "") };
 }

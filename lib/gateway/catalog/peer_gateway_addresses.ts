@@ -80,12 +80,8 @@ export class PeerGateways {
     this.#directory ??= chooseDirectory(service, "auto");
     const endpoint = (await this.#directory.list(service)).find(({ id }) => id === `${nodeId}/${instance}`);
     if (endpoint === undefined) throw new CellError("UNAVAILABLE", `${instance} is not in the directory yet`);
-    const client = createClient(await endpoint.dial("auto"), { timeoutMs: ASK_MS_MAX });
-    try {
-      const { http } = await client.call("status", []) as Status;
-      return parseHostPort(http ?? "");
-    } finally {
-      await client.close();
-    }
+    await using client = createClient(await endpoint.dial("auto"), { timeoutMs: ASK_MS_MAX });
+    const { http } = await client.call("status", []) as Status;
+    return parseHostPort(http ?? "");
   }
 }

@@ -132,12 +132,8 @@ function importsCell(file: string): boolean {
 }
 
 async function liveSchema(name: string): Promise<Schema> {
-  const service = await connectService(name, { timeoutMs: CONNECT_TIMEOUT_MS });
-  try {
-    return withoutProxyMethods(await service.schema());
-  } finally {
-    await service.close();
-  }
+  await using service = await connectService(name, { timeoutMs: CONNECT_TIMEOUT_MS });
+  return withoutProxyMethods(await service.schema());
 }
 
 function recordedSchema(project: string, name: string): Schema {

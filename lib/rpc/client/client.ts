@@ -43,7 +43,7 @@ export interface ClientOptions {
 }
 
 /** One connection to one instance. It does not reconnect: that is the service layer's business. */
-export interface RpcClient {
+export interface RpcClient extends AsyncDisposable {
   hello(): Promise<Hello>;
   /** The schema that calls are made with: the pinned one, else the server's. */
   schema(): Promise<Schema>;
@@ -283,6 +283,10 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
       this.submit(call, Infinity);
       return call.incoming;
     });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   async close(): Promise<void> {

@@ -68,7 +68,7 @@ export interface AttemptReport {
  * The client of a service, addressed by name. It finds an instance at the first call, and reconnects after a restart.
  * It retries calls that certainly did not start, and idempotent calls whose connection broke.
  */
-export interface RemoteService {
+export interface RemoteService extends AsyncDisposable {
   readonly service: string;
   /** The schema that calls are made with: the pinned one, else the server's. */
   schema(): Promise<Schema>;

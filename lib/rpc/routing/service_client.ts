@@ -153,6 +153,10 @@ export class ServiceClient implements RemoteService {
     return new InstanceProber(this.#pool);
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   async close(): Promise<void> {
     await this.#pool.close();
     this.directory.close?.();

@@ -35,12 +35,8 @@ async function schemaOf(endpoint: Endpoint): Promise<Schema | undefined> {
     undefined
   );
   if (known !== undefined) return known;
-  const client = createClient(await endpoint.dial(endpoint.distance === 0 ? "uds" : "auto"));
-  try {
-    return await answerWithin(client.schema(), ANSWER_MS_MAX);
-  } finally {
-    await client.close();
-  }
+  await using client = createClient(await endpoint.dial(endpoint.distance === 0 ? "uds" : "auto"));
+  return await answerWithin(client.schema(), ANSWER_MS_MAX);
 }
 
 async function newestInstance(

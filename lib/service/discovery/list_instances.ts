@@ -32,13 +32,9 @@ async function instanceOf(owner: NameOwner, options: ListOptions): Promise<Insta
 
 async function ask(socket: string, { detail, withinMs = ANSWER_MS_MAX }: ListOptions): Promise<Instance["answer"]> {
   try {
-    const client = createClient(await dialUnix(socket));
-    try {
-      const [hello, stats] = await answerWithin(Promise.all([client.hello(), client.stats(detail)]), withinMs) ?? [];
-      return hello === undefined || stats === undefined ? undefined : { hello, stats };
-    } finally {
-      await client.close();
-    }
+    await using client = createClient(await dialUnix(socket));
+    const [hello, stats] = await answerWithin(Promise.all([client.hello(), client.stats(detail)]), withinMs) ?? [];
+    return hello === undefined || stats === undefined ? undefined : { hello, stats };
   } catch {
     return undefined;
   }

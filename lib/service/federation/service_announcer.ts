@@ -51,12 +51,8 @@ export class ServiceAnnouncer {
 
   async #tell(endpoint: Endpoint): Promise<void> {
     const link = await endpoint.dial(endpoint.distance === 0 ? "uds" : "auto");
-    const client = createClient(link, { service: DHT_SERVICE, callerService: this.service });
+    await using client = createClient(link, { service: DHT_SERVICE, callerService: this.service });
     this.#told.set(endpoint.id, client);
-    try {
-      if (!this.#isClosed) await Array.fromAsync(client.stream("expose", [{ clusters: this.clusters }]));
-    } finally {
-      await client.close();
-    }
+    if (!this.#isClosed) await Array.fromAsync(client.stream("expose", [{ clusters: this.clusters }]));
   }
 }

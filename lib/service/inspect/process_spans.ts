@@ -28,12 +28,8 @@ export async function readSpans(cursors: SpanCursors): Promise<ProcessSpans[]> {
 }
 
 async function ask(socket: string, lastId: string | undefined): Promise<unknown> {
-  const client = createClient(await dialUnix(socket));
-  try {
-    return await answerWithin(client.spans(lastId), ANSWER_MS_MAX);
-  } finally {
-    await client.close();
-  }
+  await using client = createClient(await dialUnix(socket));
+  return await answerWithin(client.spans(lastId), ANSWER_MS_MAX);
 }
 
 /** The well-formed spans in a process's answer. The process runs a user's code, so it may answer anything. */

@@ -52,20 +52,16 @@ export async function admitStore(service: string): Promise<boolean> {
 /** Waits until the newly deployed members form a store, founding it if needed. Returns warnings for the operator. */
 export async function settleStore(service: string, instances: number): Promise<string[]> {
   assertNotRestoring(service);
-  const client = await connectService(service);
-  try {
-    const hasBegunEmpty = await found(service, () => client.call("found", []));
-    const members = () => client.call("members", []) as Promise<Api.MemberStatus[]>;
-    const warnings = await settledWarnings({ members, standing: () => askStanding(client) }, instances);
-    const { member, revision, bytes } = await client.call("status", []) as Api.StoreStatus;
-    if (member !== undefined) noteRevision(service, revision);
-    // Also detect an empty store that this deploy did not found explicitly, because the member on a standalone machine
-    // founds one by itself.
-    const isEmpty = hasBegunEmpty || (bytes === 0 && isRecentSuccessor(revision, NEW_MS_MAX));
-    return isEmpty ? [BEGAN_EMPTY, ...warnings] : warnings;
-  } finally {
-    await client.close();
-  }
+  await using client = await connectService(service);
+  const hasBegunEmpty = await found(service, () => client.call("found", []));
+  const members = () => client.call("members", []) as Promise<Api.MemberStatus[]>;
+  const warnings = await settledWarnings({ members, standing: () => askStanding(client) }, instances);
+  const { member, revision, bytes } = await client.call("status", []) as Api.StoreStatus;
+  if (member !== undefined) noteRevision(service, revision);
+  // Also detect an empty store that this deploy did not found explicitly, because the member on a standalone machine
+  // founds one by itself.
+  const isEmpty = hasBegunEmpty || (bytes === 0 && isRecentSuccessor(revision, NEW_MS_MAX));
+  return isEmpty ? [BEGAN_EMPTY, ...warnings] : warnings;
 }
 
 /** Founds a store if there is none. Returns whether an empty store has replaced an earlier store. */

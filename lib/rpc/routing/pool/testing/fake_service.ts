@@ -230,6 +230,10 @@ export class FakeClient implements RpcClient {
     this.#resolveClosed(undefined);
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   close(): Promise<void> {
     this.isClosed = true;
     this.#questions.reject(new CellError("CANCELLED", "the client was closed"));
