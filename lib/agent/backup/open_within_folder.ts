@@ -12,6 +12,7 @@ import {
 } from "node:fs";
 import { MIB, orElse } from "../../base/mod.ts";
 import type { FilePath } from "./non_utf8_paths.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 
 const BLOCK_BYTES = 1 * MIB;
 const OWNER_BITS = 0o700;
@@ -47,14 +48,11 @@ export function copyOpenFile({ fd }: OpenFile, target: string): void {
   if (!found.isFile()) throw replaced(target);
   rmSync(target, { force: true });
   const copy = openSync(target, "wx", OWNER_BITS);
-  try {
-    const block = Buffer.allocUnsafe(BLOCK_BYTES);
-    for (let count; (count = readSync(fd, block)) > 0;) writeFileSync(copy, block.subarray(0, count));
-    fchmodSync(copy, found.mode & OWNER_BITS);
-    futimesSync(copy, found.atime, found.mtime);
-  } finally {
-    closeSync(copy);
-  }
+  using _ = ownedFile(copy);
+  const block = Buffer.allocUnsafe(BLOCK_BYTES);
+  for (let count; (count = readSync(fd, block)) > 0;) writeFileSync(copy, block.subarray(0, count));
+  fchmodSync(copy, found.mode & OWNER_BITS);
+  futimesSync(copy, found.atime, found.mtime);
 }
 
 function replaced(path: FilePath): Error {

@@ -1,4 +1,4 @@
-import { closeSync, fchmodSync, fsyncSync, ftruncateSync, futimesSync, mkdirSync, openSync, writeSync } from "node:fs";
+import { fchmodSync, fsyncSync, ftruncateSync, futimesSync, mkdirSync, openSync, writeSync } from "node:fs";
 import { basename } from "node:path";
 import { CellError, KIB, orElse } from "../../base/mod.ts";
 import { runsOf } from "../../data/changes/mod.ts";
@@ -16,6 +16,7 @@ import {
   HOLE_BASE,
 } from "./backup_format.ts";
 import { STORES } from "./contents/store_list.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 
 const OWNER_BITS = 0o700;
 const FILE_MODE = 0o600;
@@ -78,23 +79,20 @@ export async function unpackBackup(path: string, folder: string): Promise<Unpack
 /** Extracts one file. It never overwrites a file, and follows no symlink, because a backup contains none. */
 async function writeFile(reader: ArchiveReader, { path, mode, modifiedAt }: EntryHead, target: Buffer): Promise<void> {
   const fd = openSync(target, "wx", FILE_MODE);
-  try {
-    let size = 0;
-    for (let length; (length = await reader.length(path, HOLE_BASE + CONTENT_BYTES_MAX)) > 0;) {
-      if (length > HOLE_BASE) size += length - HOLE_BASE;
-      else if (length <= CONTENT_BYTES_MAX) {
-        writeWithoutZeros(fd, Buffer.concat(await Array.fromAsync(reader.chunks(path, length))), size);
-        size += length;
-      } else throw unusableBackup(`a part of ${path} has ${length} bytes`);
-    }
-    // A hole at the end has not extended the file.
-    ftruncateSync(fd, size);
-    futimesSync(fd, modifiedAt / 1000, modifiedAt / 1000);
-    fchmodSync(fd, mode);
-    fsyncSync(fd);
-  } finally {
-    closeSync(fd);
+  using _ = ownedFile(fd);
+  let size = 0;
+  for (let length; (length = await reader.length(path, HOLE_BASE + CONTENT_BYTES_MAX)) > 0;) {
+    if (length > HOLE_BASE) size += length - HOLE_BASE;
+    else if (length <= CONTENT_BYTES_MAX) {
+      writeWithoutZeros(fd, Buffer.concat(await Array.fromAsync(reader.chunks(path, length))), size);
+      size += length;
+    } else throw unusableBackup(`a part of ${path} has ${length} bytes`);
   }
+  // A hole at the end has not extended the file.
+  ftruncateSync(fd, size);
+  futimesSync(fd, modifiedAt / 1000, modifiedAt / 1000);
+  fchmodSync(fd, mode);
+  fsyncSync(fd);
 }
 
 function writeWithoutZeros(fd: number, part: Uint8Array, offset: number): void {

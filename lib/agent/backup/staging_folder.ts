@@ -4,6 +4,7 @@ import { CellError, orElse } from "../../base/mod.ts";
 import { removeTreeSync } from "../../data/changes/mod.ts";
 import { openLocked } from "../../host/home/mod.ts";
 import { TemporaryFolder } from "./temporary_folder.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 
 const LOCK = "lock";
 /** The names that a staging folder may contain. A folder with any other name in it is never removed. */
@@ -55,12 +56,9 @@ function removeAbandoned(file: string): void {
     if (!isOurs(path)) continue;
     const lock = lockOf(path);
     if (typeof lock !== "number") continue;
-    try {
-      // A cut may have folders without write permission.
-      removeTreeSync(path);
-    } finally {
-      closeSync(lock);
-    }
+    using _ = ownedFile(lock);
+    // A cut may have folders without write permission.
+    removeTreeSync(path);
   }
 }
 

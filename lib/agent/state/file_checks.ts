@@ -1,7 +1,7 @@
-import { accessSync, closeSync, constants, openSync, readSync, type Stats, statSync } from "node:fs";
+import { accessSync, constants, openSync, readSync, type Stats, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { effectiveUserId } from "../../host/sys/mod.ts";
+import { effectiveUserId, ownedFile } from "../../host/sys/mod.ts";
 import { notAState } from "./state_errors.ts";
 
 /** The first bytes of a SQLite database. */
@@ -76,11 +76,8 @@ function assertWritable(path: string, { mode }: Stats, bits: number, advice: str
 /** Returns the first `length` bytes of a file. Zeros stand in for those that a shorter file lacks. */
 export function beginningOf(path: string, length: number): Buffer {
   const fd = openSync(path, "r");
-  try {
-    const bytes = Buffer.alloc(length);
-    readSync(fd, bytes, 0, length, 0);
-    return bytes;
-  } finally {
-    closeSync(fd);
-  }
+  using _ = ownedFile(fd);
+  const bytes = Buffer.alloc(length);
+  readSync(fd, bytes, 0, length, 0);
+  return bytes;
 }

@@ -1,5 +1,6 @@
-import { closeSync, openSync, readSync } from "node:fs";
+import { openSync, readSync } from "node:fs";
 import { tolerating } from "../../base/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 
 /** The format of SQLite's log: https://sqlite.org/fileformat.html#the_write_ahead_log */
 const HEADER_BYTES = 32;
@@ -24,24 +25,21 @@ export interface WalFrame {
 export function* framesOf(path: string): Generator<WalFrame, void, void> {
   const fd = tolerating(["ENOENT"], () => openSync(path, "r"));
   if (fd === undefined) return;
-  try {
-    const header = new DataView(new ArrayBuffer(HEADER_BYTES));
-    if (!fill(fd, header, 0) || header.getUint32(0) >>> 1 !== MAGIC >>> 1) return;
-    const pageBytes = header.getUint32(8);
-    const sum = new LogSum((header.getUint32(0) & 1) === 0);
-    sum.add(header, 0, HEADER_SUM_OFFSET);
-    if (!sum.isAt(header, HEADER_SUM_OFFSET) || pageBytes < PAGE_BYTES_MIN || PAGE_BYTES_MAX % pageBytes !== 0) return;
-    const frame = new DataView(new ArrayBuffer(FRAME_HEADER_BYTES + pageBytes));
-    for (let at = HEADER_BYTES; fill(fd, frame, at); at += frame.byteLength) {
-      // A frame with different salts is left over from the previous log.
-      if (frame.getBigUint64(8) !== header.getBigUint64(16)) return;
-      sum.add(frame, 0, FRAME_SUMMED_BYTES);
-      sum.add(frame, FRAME_HEADER_BYTES, pageBytes);
-      if (!sum.isAt(frame, FRAME_SUM_OFFSET)) return;
-      yield { page: frame.getUint32(0), content: new Uint8Array(frame.buffer, FRAME_HEADER_BYTES) };
-    }
-  } finally {
-    closeSync(fd);
+  using _ = ownedFile(fd);
+  const header = new DataView(new ArrayBuffer(HEADER_BYTES));
+  if (!fill(fd, header, 0) || header.getUint32(0) >>> 1 !== MAGIC >>> 1) return;
+  const pageBytes = header.getUint32(8);
+  const sum = new LogSum((header.getUint32(0) & 1) === 0);
+  sum.add(header, 0, HEADER_SUM_OFFSET);
+  if (!sum.isAt(header, HEADER_SUM_OFFSET) || pageBytes < PAGE_BYTES_MIN || PAGE_BYTES_MAX % pageBytes !== 0) return;
+  const frame = new DataView(new ArrayBuffer(FRAME_HEADER_BYTES + pageBytes));
+  for (let at = HEADER_BYTES; fill(fd, frame, at); at += frame.byteLength) {
+    // A frame with different salts is left over from the previous log.
+    if (frame.getBigUint64(8) !== header.getBigUint64(16)) return;
+    sum.add(frame, 0, FRAME_SUMMED_BYTES);
+    sum.add(frame, FRAME_HEADER_BYTES, pageBytes);
+    if (!sum.isAt(frame, FRAME_SUM_OFFSET)) return;
+    yield { page: frame.getUint32(0), content: new Uint8Array(frame.buffer, FRAME_HEADER_BYTES) };
   }
 }
 

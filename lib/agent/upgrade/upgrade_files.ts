@@ -13,7 +13,7 @@ import {
 import { basename, dirname, join } from "node:path";
 import { CellError, isDiskFull, MIB, periodicYield, succeeds } from "../../base/mod.ts";
 import { home, writeJson } from "../../host/home/mod.ts";
-import { jsonIfReadable, tryLockExclusive } from "../../host/sys/mod.ts";
+import { jsonIfReadable, ownedFile, tryLockExclusive } from "../../host/sys/mod.ts";
 import type { UpgradeStatus } from "../../service/agent_api/mod.ts";
 
 /** Returns a path in the home's `upgrade` folder, and creates the folder. */
@@ -100,11 +100,8 @@ export function lockUpgrade(): Disposable & { fd: number } {
 /** Whether any process holds the upgrade lock. */
 export function isUpgrading(): boolean {
   const fd = openSync(upgradeFile("lock"), "a+", 0o600);
-  try {
-    return !tryLockExclusive(fd);
-  } finally {
-    closeSync(fd);
-  }
+  using _ = ownedFile(fd);
+  return !tryLockExclusive(fd);
 }
 
 /** Stores the result of an upgrade; null for success. */

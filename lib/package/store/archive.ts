@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KIB, periodicYield, toCellError } from "../../base/mod.ts";
 import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
@@ -15,6 +15,7 @@ import { type DiskSteps, inTurns } from "./disk_steps.ts";
 import { BasePackage, EarlierPackages } from "./earlier_packages.ts";
 import { packageManifest, packagePath, verification } from "./open_package.ts";
 import { isStoredWhole, PackageDraft, type StoredPackage } from "./package_draft.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 
 /** The size of the chunks in which a package is read and sent. */
 const CHUNK_BYTES = 64 * KIB;
@@ -127,22 +128,19 @@ function receivedManifest(manifestBytes: Uint8Array): PackageManifest {
 
 function* part(folder: string, name: string): Generator<Uint8Array, void, void> {
   const fd = openSync(join(folder, name), "r");
-  try {
-    const byteCount = fstatSync(fd).size;
-    const prefix = new Uint8Array(PREFIX_BYTES);
-    new DataView(prefix.buffer).setUint32(0, byteCount);
-    yield prefix;
-    for (let sent = 0; sent < byteCount;) {
-      const chunk = new Uint8Array(Math.min(CHUNK_BYTES, byteCount - sent));
-      const count = readSync(fd, chunk, 0, chunk.length, sent);
-      if (count === 0) {
-        throw new CellError("DATA_LOSS", `sending the package ${folder}: ${name} became shorter meanwhile`);
-      }
-      sent += count;
-      yield chunk.subarray(0, count);
+  using _ = ownedFile(fd);
+  const byteCount = fstatSync(fd).size;
+  const prefix = new Uint8Array(PREFIX_BYTES);
+  new DataView(prefix.buffer).setUint32(0, byteCount);
+  yield prefix;
+  for (let sent = 0; sent < byteCount;) {
+    const chunk = new Uint8Array(Math.min(CHUNK_BYTES, byteCount - sent));
+    const count = readSync(fd, chunk, 0, chunk.length, sent);
+    if (count === 0) {
+      throw new CellError("DATA_LOSS", `sending the package ${folder}: ${name} became shorter meanwhile`);
     }
-  } finally {
-    closeSync(fd);
+    sent += count;
+    yield chunk.subarray(0, count);
   }
 }
 

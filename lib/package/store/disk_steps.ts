@@ -1,6 +1,6 @@
-import { closeSync, fsync, fsyncSync, openSync, rm, rmSync } from "node:fs";
+import { fsync, fsyncSync, openSync, rm, rmSync } from "node:fs";
 import { periodicYield } from "../../base/mod.ts";
-import { flushDriveCache } from "../../host/sys/mod.ts";
+import { flushDriveCache, ownedFile } from "../../host/sys/mod.ts";
 
 /** A disk operation that may take seconds, in a blocking and a non-blocking form. */
 interface DiskWait {
@@ -23,21 +23,15 @@ export function flush(path: string, { isLast }: { readonly isLast: boolean }): D
   return {
     blocking: () => {
       const fd = openSync(path, "r");
-      try {
-        fsyncSync(fd);
-        if (isLast) flushDriveCache(fd);
-      } finally {
-        closeSync(fd);
-      }
+      using _ = ownedFile(fd);
+      fsyncSync(fd);
+      if (isLast) flushDriveCache(fd);
     },
     inBackground: async () => {
       const fd = openSync(path, "r");
-      try {
-        await untilCalledBack((done) => fsync(fd, done));
-        if (isLast) flushDriveCache(fd);
-      } finally {
-        closeSync(fd);
-      }
+      using _ = ownedFile(fd);
+      await untilCalledBack((done) => fsync(fd, done));
+      if (isLast) flushDriveCache(fd);
     },
   };
 }

@@ -1,8 +1,8 @@
-import { closeSync, openSync, readdirSync, renameSync, statfsSync, statSync, utimesSync } from "node:fs";
+import { openSync, readdirSync, renameSync, statfsSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE, orElse, succeeds } from "../../base/mod.ts";
 import { packagesDirectory } from "../../host/home/mod.ts";
-import { tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
+import { ownedFile, tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
 import { MANIFEST_FILE, PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/mod.ts";
 import { removal } from "./disk_steps.ts";
 import { isTemporaryName, temporaryName } from "./temporary_name.ts";
@@ -77,11 +77,8 @@ function prunableNames(): string[] {
 /** Whether a running process has called `usePackage`. Throws if the folder has no manifest. */
 function isInUse(path: string): boolean {
   const fd = openSync(join(path, MANIFEST_FILE), "r");
-  try {
-    return !tryLockExclusive(fd);
-  } finally {
-    closeSync(fd);
-  }
+  using _ = ownedFile(fd);
+  return !tryLockExclusive(fd);
 }
 
 function moveIfForgotten(path: string, trash: string, renewedAtMsMax: number): boolean {

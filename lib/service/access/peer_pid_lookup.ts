@@ -10,7 +10,7 @@ import { MS, SECOND, toCellError } from "../../base/mod.ts";
 import { home, NUCLEUS } from "../../host/home/mod.ts";
 import { DescriptorMailbox, type LocalPeer, postToMailbox, wakeListenerAt } from "../../net/mod.ts";
 import type { ProcessOrigin } from "../../rpc/mod.ts";
-import { isReadableWithin, peerCredentials, sendNow, socketPair } from "../../host/sys/mod.ts";
+import { isReadableWithin, ownedFile, peerCredentials, sendNow, socketPair } from "../../host/sys/mod.ts";
 
 /**
  * How long a sandboxed worker blocks while it asks the agent to identify a caller. A healthy agent answers within a
@@ -77,15 +77,12 @@ export function askAgentAbout({ descriptor }: LocalPeer): ProcessOrigin | undefi
     overdue = ours;
     return undefined;
   }
-  try {
-    const bytes = Buffer.alloc(ANSWER_BYTES_MAX);
-    const byteCount = isPosted ? readSync(ours, bytes) : 0;
-    if (byteCount === 0) return undefined;
-    const { pid, isSandboxed, service } = JSON.parse(bytes.toString("utf8", 0, byteCount)) as Answer;
-    return { pid, isSandboxed, service: () => service };
-  } finally {
-    closeSync(ours);
-  }
+  using _ = ownedFile(ours);
+  const bytes = Buffer.alloc(ANSWER_BYTES_MAX);
+  const byteCount = isPosted ? readSync(ours, bytes) : 0;
+  if (byteCount === 0) return undefined;
+  const { pid, isSandboxed, service } = JSON.parse(bytes.toString("utf8", 0, byteCount)) as Answer;
+  return { pid, isSandboxed, service: () => service };
 }
 
 /**

@@ -1,8 +1,8 @@
-import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KIB, MS, retryWithin } from "../../base/mod.ts";
 import { home, logsDirectory, PREFIXED_VARIABLE, STAGE_VARIABLE } from "../../host/home/mod.ts";
-import { QUIET_ALLOCATOR } from "../../host/sys/mod.ts";
+import { ownedFile, QUIET_ALLOCATOR } from "../../host/sys/mod.ts";
 import type { NodeStatus } from "../agent_api/mod.ts";
 import { askStatus } from "./connect_to_agent.ts";
 import { PROCESS_TITLE } from "./process_title.ts";
@@ -33,33 +33,30 @@ export interface StartedAgent {
 export function startDetached(command: readonly string[]): StartedAgent {
   const path = join(logsDirectory(), "nucleus.log");
   const log = openSync(path, "a", LOG_MODE);
-  try {
-    const { size } = fstatSync(log);
-    const child = Bun.spawn([...command], {
-      argv0: PROCESS_TITLE,
-      cwd: "/",
-      // Pass an absolute CELL_HOME, since the agent runs in a different directory.
-      env: {
-        ...QUIET_ALLOCATOR,
-        ...process.env,
-        CELL_HOME: home(),
-        [STAGE_VARIABLE]: undefined,
-        [PREFIXED_VARIABLE]: undefined,
-      },
-      stdin: "ignore",
-      stdout: log,
-      stderr: log,
-      detached: true,
-    });
-    child.unref();
-    return {
-      pid: child.pid,
-      hasEnded: () => child.exitCode !== null || child.signalCode !== null,
-      output: () => child.signalCode === "SIGKILL" ? KILLED : textFrom(path, size),
-    };
-  } finally {
-    closeSync(log);
-  }
+  using _ = ownedFile(log);
+  const { size } = fstatSync(log);
+  const child = Bun.spawn([...command], {
+    argv0: PROCESS_TITLE,
+    cwd: "/",
+    // Pass an absolute CELL_HOME, since the agent runs in a different directory.
+    env: {
+      ...QUIET_ALLOCATOR,
+      ...process.env,
+      CELL_HOME: home(),
+      [STAGE_VARIABLE]: undefined,
+      [PREFIXED_VARIABLE]: undefined,
+    },
+    stdin: "ignore",
+    stdout: log,
+    stderr: log,
+    detached: true,
+  });
+  child.unref();
+  return {
+    pid: child.pid,
+    hasEnded: () => child.exitCode !== null || child.signalCode !== null,
+    output: () => child.signalCode === "SIGKILL" ? KILLED : textFrom(path, size),
+  };
 }
 
 /**
@@ -91,12 +88,9 @@ export async function waitForAgent(timeoutMs: number, started?: StartedAgent): P
  */
 function textFrom(path: string, offset: number): string {
   const fd = openSync(path, "r");
-  try {
-    const { size } = fstatSync(fd);
-    const start = Math.max(size < offset ? 0 : offset, size - COMPLAINT_BYTES_MAX);
-    const bytes = new Uint8Array(size - start);
-    return new TextDecoder().decode(bytes.subarray(0, readSync(fd, bytes, 0, bytes.length, start))).trim();
-  } finally {
-    closeSync(fd);
-  }
+  using _ = ownedFile(fd);
+  const { size } = fstatSync(fd);
+  const start = Math.max(size < offset ? 0 : offset, size - COMPLAINT_BYTES_MAX);
+  const bytes = new Uint8Array(size - start);
+  return new TextDecoder().decode(bytes.subarray(0, readSync(fd, bytes, 0, bytes.length, start))).trim();
 }

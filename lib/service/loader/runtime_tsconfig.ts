@@ -1,7 +1,7 @@
 import { closeSync } from "node:fs";
 import { CellError, MS, SECOND } from "../../base/mod.ts";
 import type { BunTsconfigOptions } from "../../schema/typescript/mod.ts";
-import { anonymousFile, isDevFdDup, positionOf, redirect } from "../../host/sys/mod.ts";
+import { anonymousFile, isDevFdDup, ownedFile, positionOf, redirect } from "../../host/sys/mod.ts";
 import { compilePlugin } from "./compile_plugin.ts";
 
 /**
@@ -38,11 +38,8 @@ export function setRuntimeOptions(options: BunTsconfigOptions): void {
   current = options;
   const fd = anonymousFile(tsconfigText(options));
   if (fd === DESCRIPTOR) return;
-  try {
-    putInPlace(fd, Object.keys(options).length > 0);
-  } finally {
-    closeSync(fd);
-  }
+  using _ = ownedFile(fd);
+  putInPlace(fd, Object.keys(options).length > 0);
 }
 
 /**

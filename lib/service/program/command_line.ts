@@ -1,8 +1,9 @@
-import { closeSync, existsSync, openSync, readSync } from "node:fs";
+import { existsSync, openSync, readSync } from "node:fs";
 import { basename, delimiter, isAbsolute, join, resolve } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
 import { assertMountExecutes } from "./noexec_mount.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 
 /** Linux reads this much of the first line of a script. */
 const SHEBANG_BYTES_MAX = 256;
@@ -70,9 +71,6 @@ export function assertInterpreter(path: string, folder: string): void {
 function headOf(path: string): string {
   const file = openSync(path, "r");
   const head = Buffer.alloc(SHEBANG_BYTES_MAX);
-  try {
-    return head.toString("utf8", 0, readSync(file, head));
-  } finally {
-    closeSync(file);
-  }
+  using _ = ownedFile(file);
+  return head.toString("utf8", 0, readSync(file, head));
 }

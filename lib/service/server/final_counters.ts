@@ -4,7 +4,6 @@
  * fresh, so a node without a gateway collects no files.
  */
 import {
-  closeSync,
   constants,
   mkdirSync,
   openSync,
@@ -22,6 +21,7 @@ import type { ProcessCounters, ProcessReading } from "../agent_api/mod.ts";
 import { HOUR, MIB, MINUTE } from "../../base/mod.ts";
 import { cacheDirectory, type Claim, home, ownFolder } from "../../host/home/mod.ts";
 import type { RpcServer, ServerStats } from "../../rpc/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 
 const FOLDER = "last-readings";
 const MARK = "wanted";
@@ -71,12 +71,9 @@ export function forwardFinalCounters(folder: string, worker: ReadProcess): void 
   save(worker, () => {
     // Read defensively: the sandboxed worker controls this file, which may be a symlink, a pipe or huge.
     const fd = openSync(join(folder, OWN_FILE), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-    try {
-      const bytes = Buffer.allocUnsafe(OWN_BYTES_MAX);
-      return JSON.parse(bytes.toString("utf8", 0, readSync(fd, bytes))) as ProcessCounters;
-    } finally {
-      closeSync(fd);
-    }
+    using _ = ownedFile(fd);
+    const bytes = Buffer.allocUnsafe(OWN_BYTES_MAX);
+    return JSON.parse(bytes.toString("utf8", 0, readSync(fd, bytes))) as ProcessCounters;
   });
 }
 
