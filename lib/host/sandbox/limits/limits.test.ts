@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { until } from "../../../../test/harness/until.ts";
 import { MIB } from "../../../base/mod.ts";
 import { lacksTools, skipsWithout } from "../../../base/testing/mod.ts";
+import { commandOf } from "../../sys/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
 import { type Delegation, delegationOf } from "./cgroup_delegation.ts";
 import { InstanceCgroup, limitFiles, workerThreadsMax } from "./instance_cgroup.ts";
@@ -75,6 +76,8 @@ test("a group with another program, one that systemd manages, and version 1 are 
   expect(problemOn(machineWith(terminal, [process.pid], { "run/systemd/system/x": "" }))).toBe("not delegated");
   await using agent = Bun.spawn(["cat"], { stdin: "pipe", detached: true });
   await using other = Bun.spawn(["cat"], { stdin: "pipe", detached: true });
+  // In the middle of its `exec`, a process has no command line, like one that is exiting.
+  await until(() => commandOf(other.pid)[0] === "cat", "the other program to start");
   const root = machineWith("/cell", [agent.pid, other.pid], { [`proc/${agent.pid}/cgroup`]: "0::/cell\n" });
   expect(delegationOf(agent.pid, scratch, root).problem).toBe("shared");
 });
