@@ -97,18 +97,23 @@ function* cutEntries(root: string, path: FilePath, warn: Warn): Generator<Backup
 function* liveServiceEntries(service: string, source: LiveFolder, walk: Walk): Generator<BackupEntry, void, void> {
   const path = `${FOLDER}/${service}`;
   const before = listFolder(join(home(), path), source.exclude);
-  yield* pathEntries(path, [], walk);
+  const warnings: string[] = [];
+  yield* pathEntries(path, [], { ...walk, warn: (warning) => warnings.push(warning) });
   const after = listFolder(join(home(), path), source.exclude);
   const inner = (saved: string): string => saved.slice(path.length + 1);
-  const doubt = doubtOf(source, {
+  const reading = {
     changed: changedFiles(before, after),
     databases: new Set(walk.databases.map(inner)),
     // The service does not need its excluded files to start.
     torn: walk.torn.map(inner).filter((file) => before.files.has(file) || after.files.has(file)),
-  });
-  if (doubt === undefined) return;
-  walk.warn(doubtText(service, doubt));
-  yield { ...original(path), doubt: doubt.slice(0, DOUBT_LENGTH_MAX) };
+  };
+  const doubt = doubtOf(source, reading);
+  // If the doubt only repeats the one warning about a torn file, a single line says both.
+  const isRepeated = warnings.length === 1 && source.obstacle === undefined &&
+    doubtOf(source, { ...reading, torn: [] }) === undefined;
+  if (doubt !== undefined) warnings.push(doubtText(service, isRepeated ? warnings.pop()! : doubt));
+  for (const warning of warnings) walk.warn(warning);
+  if (doubt !== undefined) yield { ...original(path), doubt: doubt.slice(0, DOUBT_LENGTH_MAX) };
 }
 
 /** Yields a file, or a folder with all that it has. `siblings` are the names beside it. */
