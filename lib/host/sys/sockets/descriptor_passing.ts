@@ -62,7 +62,7 @@ export function bindMessageSocket(path: string): number {
   const fd = newSocket(SOCK_DGRAM);
   const address = addressOf(path);
   if (libc().bind(fd, address, address.length) === 0) return fd;
-  const error = lastError(`binding ${path}`, functions().errno());
+  const error = lastError(`binding ${path}`);
   closeSync(fd);
   throw error;
 }
@@ -91,7 +91,7 @@ export function sendUnixDatagram(path: string, bytes: Uint8Array): void {
   const address = path.startsWith("@") ? addressOf(`\0${path.slice(1)}`).subarray(0, -1) : addressOf(path);
   using socket = ownedFile(newSocket(SOCK_DGRAM));
   const isSent = libc().connect(socket.fd, address, address.length) === 0 && sendNow(socket.fd, bytes);
-  if (!isSent) throw lastError(`sending to ${path}`, functions().errno());
+  if (!isSent) throw lastError(`sending to ${path}`);
 }
 
 /** The oldest message at a socket of `bindMessageSocket`; undefined when there is none. */
@@ -157,7 +157,7 @@ function addressOf(path: string): Uint8Array {
 
 function newSocket(type: number): number {
   const fd = libc().socket(AF_UNIX, type | SOCKET_FLAGS, 0);
-  if (fd === -1) throw lastError("making a Unix socket", functions().errno());
+  if (fd === -1) throw lastError("making a Unix socket");
   return fd;
 }
 
