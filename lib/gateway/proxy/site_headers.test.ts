@@ -16,8 +16,21 @@ test("a site's header replaces the program's in any letter case, and an empty on
 test.each([
   [200, "no-cache", { "cache-control": "public, max-age=60", "cdn-cache-control": "max-age=60" }],
   [200, "private", { "cache-control": "private, max-age=60" }],
+  [200, "no-store", { "cache-control": "private, no-store" }],
+  [404, "", { "cache-control": "private, no-store" }],
   [503, "no-store", { "cache-control": "private, no-store" }],
 ])("a site's Cache-Control lets no shared cache keep what it must not (%d, %s)", (status, own, expected) => {
   const table = { "Cache-Control": "public, max-age=60", "CDN-Cache-Control": "max-age=60" };
   expect(headersAfter(table, status, { "cache-control": own })).toEqual(expected);
+});
+
+test("no shared cache keeps an answer with a cookie", () => {
+  expect(headersAfter({ "Cache-Control": "public, max-age=60" }, 200, { "set-cookie": "session=1" }))
+    .toMatchObject({ "cache-control": "private, max-age=60" });
+});
+
+test("a site's Vary adds to that of the compression", () => {
+  expect(headersAfter({ Vary: "Origin" }, 200, { vary: "Accept-Encoding" })).toEqual({
+    vary: "Accept-Encoding, Origin",
+  });
 });

@@ -52,6 +52,9 @@ test.each([
   ['"\\u212Aeep" = "b"', "the name of a header"],
   ['X-A = "a"\nx-a = "b"', "twice"],
   [`X-A = "${"a".repeat(4096)}"`, "at most 4096 bytes"],
+  ['password = "WORD"', "this is a key of [cell.http]"],
+  ['allow_from = ["10.0.0.0/8"]', "this is a key of [cell.http]"],
+  ['Set-Cookie = "banner=1"', "would break logins"],
   ...["Content-Length", "TRANSFER-ENCODING", "connection", "Upgrade", "Content-Encoding", "Sec-WebSocket-Accept"]
     .map((name) => [`${name} = ""`, "frames the message"]),
 ])("the header %j is refused", (text, why) => {

@@ -1,7 +1,10 @@
 import { ADDRESS_RANGE } from "../../host/home/mod.ts";
 import { BOOLEAN, cellKey, listOf, type Values, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
 import { HOSTS, INNER_PATH, PATH_PREFIX, REQUEST_TARGET, SECRET_NAME } from "./value_types.ts";
-import { HEADER_TABLE } from "./header_table.ts";
+import { headerTable } from "./header_table.ts";
+
+/** The maximum length of `allow_from`. */
+export const ALLOWED_RANGES_MAX = 256;
 
 /** The keys of `[cell.http]`. They are a group of `CELL_KEYS`. */
 export const HTTP_KEYS = {
@@ -18,12 +21,12 @@ export const HTTP_KEYS = {
   }, {
     doc: "The name of the secret that visitors need as their [password](../services/sites.md#a-password).",
   }),
-  allowFrom: cellKey("cell.http.allow_from", "0.4.0", listOf(ADDRESS_RANGE, 256), {
+  allowFrom: cellKey("cell.http.allow_from", "0.4.0", listOf(ADDRESS_RANGE, ALLOWED_RANGES_MAX), {
     unset: "everybody",
     doc:
       "The addresses and ranges that may visit a [private site](../services/sites.md#a-private-site). Others get 404.",
   }),
-  headers: cellKey("cell.http.headers", "0.4.0", HEADER_TABLE, {
+  headers: cellKey("cell.http.headers", "0.4.0", headerTable(isHttpKey), {
     doc: 'The [headers](../services/sites.md#headers) that gateways set on each answer. `""` removes a header.',
   }),
   errorPage: cellKey("cell.http.error_page", "0.3.0", INNER_PATH, {
@@ -58,5 +61,11 @@ export type HttpSettings = Readonly<Values<typeof HTTP_KEYS>>;
 
 /** Parses the keys of `[cell.http]` among written settings. It ignores those that only a later version knows. */
 export function httpSettings(written: WrittenSettings | undefined): HttpSettings {
-  return valuesOrDefaults(HTTP_KEYS, written);
+  const settings = valuesOrDefaults(HTTP_KEYS, written);
+  // A list that only a later version can read must not open the site.
+  return HTTP_KEYS.allowFrom.path in (written ?? {}) ? { allowFrom: [], ...settings } : settings;
+}
+
+function isHttpKey(name: string): boolean {
+  return Object.values(HTTP_KEYS).some(({ path }) => path === `cell.http.${name}`);
 }
