@@ -85,7 +85,14 @@ export function byStagedEvent<T>(table: Record<string, T>, stage: string | undef
 export function mergeOverrides(target: TomlTable, overrides: TomlTable): void {
   for (const [key, value] of Object.entries(overrides)) {
     const old = Object.hasOwn(target, key) ? target[key] : undefined;
+    if (key === "headers" && isTable(old) && isTable(value)) dropHeaders(old, Object.keys(value));
     if (isTable(old) && isTable(value)) mergeOverrides(old, value);
     else target[key] = structuredClone(value);
   }
+}
+
+/** Removes headers in any letter case, so that a stage can replace one that it spells differently. */
+function dropHeaders(table: TomlTable, names: readonly string[]): void {
+  const dropped = new Set(names.map((name) => name.toLowerCase()));
+  for (const name of Object.keys(table)) if (dropped.has(name.toLowerCase())) delete table[name];
 }

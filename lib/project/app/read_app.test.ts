@@ -114,6 +114,12 @@ redirect_from = "www-{stage}.example.com"`;
     .toThrow("the stage api would get api.example.com of production");
 });
 
+test("a stage's header replaces one in another letter case, and may have {stage}", () => {
+  const tables = '[stage."*".web.http.headers]\nX-Stage = "any"\n[stage."pr-*".web.http.headers]\nx-stage = "{stage}"';
+  const { stages } = readApp(shop({ "cell.toml": `[app]\n${tables}`, "web/cell.toml": "" }));
+  expect(overridesOf(stages, "pr-1", "web")).toEqual({ http: { headers: { "x-stage": "pr-1" } } });
+});
+
 test("a wrong host with {stage} is refused before any stage exists, as is {stage} in production", () => {
   const wrong = { "cell.toml": '[app]\n[stage."pr-*".web.http]\nhosts = ["{stage}..com"]', "web/cell.toml": "" };
   expect(() => readApp(shop(wrong))).toThrow("cell.toml:3");

@@ -80,11 +80,13 @@ export function assertOwnHosts(stage: string, { http }: ServiceOverrides, produc
   throw new CellError("INVALID_ARGUMENT", `the stage ${stage} would get ${taken} of production. Choose another name`);
 }
 
-/** Replaces `{stage}` in the host names of a stage's table. */
+/** Replaces `{stage}` in the host names and headers of a stage's table. */
 function fillInStage({ http }: ServiceOverrides, stage: string): void {
   if (!isTable(http)) return;
-  const filled = (host: unknown): unknown => typeof host === "string" ? host.replace(/\{stage\}/gi, stage) : host;
+  const filled = (text: unknown): unknown => typeof text === "string" ? text.replace(/\{stage\}/gi, stage) : text;
   for (const key of HOST_KEYS.filter((key) => key in http)) http[key] = [http[key]].flat().map(filled);
+  const { headers } = http;
+  if (isTable(headers)) { for (const [name, value] of Object.entries(headers)) headers[name] = filled(value); }
 }
 
 function assertStagePattern(pattern: string): void {

@@ -3,6 +3,7 @@ import { listOf, refined, text, type ValueType } from "../../host/toml/mod.ts";
 
 /** The maximum number of hosts of a service. Each is part of a record that all nodes store. */
 const HOSTS_MAX = 16;
+const LABEL_LENGTH_MAX = 63;
 const PATH_BYTES_MAX = 200;
 const HOST_NAME = /^(?:\*\.)?(?:[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9])?\.)*[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 /**
@@ -65,6 +66,10 @@ export const SECRET_NAME: ValueType<string> = text(
 
 /** Normalizes a host name. Also accepts a URL without a path, as copied from a browser. */
 function hostName(written: string): string | undefined {
+  const label = written.split(".").find(({ length }) => length > LABEL_LENGTH_MAX);
+  if (label !== undefined) {
+    throw new RangeError(`a name has at most ${LABEL_LENGTH_MAX} characters between its dots, found ${label.length}`);
+  }
   if (/\{stage\}/i.test(written)) {
     throw new RangeError('{stage} works only in a table of the application, such as [stage."pr-*".web.http]');
   }
