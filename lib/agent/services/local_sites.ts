@@ -123,19 +123,23 @@ function claimsOfPackage(service: string, sha256: string, origin: Origin | undef
   return ["", ...hosts].map((host) => ({ service, host, path: http.path, methods: http.methods ?? "" })).concat(ports);
 }
 
-/** Returns at most one statement. A site has a password while any release has one. The newest release decides the rest. */
+/** Returns at most one statement. A site has a guard while any release has one. */
 function statementsOf({ name: service, releases }: StoredService): SiteStatement[] {
-  const readable = releases.flatMap(({ package: sha256, marks }) =>
-    orElse(() => [{ ...packageManifest(sha256), marks }], [])
+  const readable = releases.flatMap(({ package: sha256, marks, role }) =>
+    orElse(() => [{ ...packageManifest(sha256), marks, role }], [])
   );
   if (!readable.some(hasGatewayRules)) return [];
   const newest = readable.at(-1)!;
   const { hosts, redirectFrom = [] } = httpSettings(newest.settings);
-  const settings = settingsForGateways(readable.map(({ settings = {} }) => settings));
+  // The active release decides, or the headers of a canary or of a failing release would reach every visitor.
+  const { candidate = [], active = [] } = Object.groupBy(readable, ({ role }) => role);
+  const settings = settingsForGateways([...candidate, ...active].map(({ settings = {} }) => settings));
+  const { password, allowFrom } = httpSettings(settings);
   return [{
     service,
     isKept: newest.marks.kept !== undefined,
-    hasPassword: httpSettings(settings).password !== undefined,
+    hasPassword: password !== undefined,
+    ...allowFrom && { isPrivate: true },
     pageSha256: newest.files[ERROR_PAGE_FILE] ?? "",
     redirectTo: hosts[0] ?? "",
     redirectFrom: newest.marks.origin === undefined ? redirectFrom : [],
@@ -143,7 +147,7 @@ function statementsOf({ name: service, releases }: StoredService): SiteStatement
   }];
 }
 
-/** A site's claims say all that gateways need of the keys of Cell 0.2.0. Other sites spend no records. */
+/** Whether a site has a key that its claims do not carry. Only such a site gets a record. */
 function hasGatewayRules({ settings = {} }: PackageManifest): boolean {
   return Object.values(HTTP_KEYS).some(({ path, since }) => path in settings && since !== "0.2.0");
 }

@@ -18,7 +18,7 @@ import { checkPruning } from "./prune.ts";
 import { checkPublicPorts } from "./public_ports.ts";
 import { checkSharedEvents } from "./shared_events.ts";
 import { assertOneDatabase } from "./single_database.ts";
-import { checkGuardChanges } from "./site_guards.ts";
+import { checkGuardChanges, checkOlderNodes } from "./site_guards.ts";
 import { checkSticky } from "./sticky_advice.ts";
 import { checkTypes } from "./type_check.ts";
 import { checkUsedPorts, checkUses } from "./used_services.ts";
@@ -51,6 +51,7 @@ const CHECKS: readonly Check[] = [
   { run: checkHosts, alone: [], inApp: ["built"] },
   { run: checkPublicPorts, alone: ["built"], inApp: ["built"] },
   { run: checkPasswords, alone: ["built"], inApp: ["built"] },
+  { run: checkOlderNodes, alone: ["built"], inApp: ["built"] },
   { run: checkSticky, alone: ["built"], inApp: ["built"] },
   { run: checkUses, alone: ["built"], inApp: ["built"] },
   { run: checkJoining, alone: [], inApp: ["previewed"] },

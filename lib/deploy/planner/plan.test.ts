@@ -149,10 +149,10 @@ test("a release that drops the password does not stay beside one that has it", a
   expect(planned.findings.map(({ code }) => code)).not.toContain("password-pending");
 });
 
-test("allow_from does not come or go beside another release", async () => {
+test("allow_from does not come, go or change beside another release", async () => {
   await using cluster = new FakeCluster();
   const site = cluster.service("web", "", { kind: "cluster" });
-  for (const [before, after] of [[null, "[]"], ["[]", null]] as const) {
+  for (const [before, after] of [[null, "[]"], ["[]", null], ["[]", '["::1"]']] as const) {
     const changes = [{ key: "http.allow_from", before, after }];
     cluster.context.agent.previewKeep = async ({ service }) => ({ service, isNew: false, changes });
     await expect(plan(cluster.context, site, { canary: 0.1 })).rejects.toThrow(/allow_from.*without --canary/);

@@ -1,8 +1,10 @@
 /** The checks of `password` and `allow_from`. Each worker applies those of its release, and the gateway those of any release. */
-import { CellError } from "../../base/mod.ts";
+import { CellError, conditionFor, tooOldFor } from "../../base/mod.ts";
 import { mergedChanges } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
+import { programSettings } from "../../package/mod.ts";
+import { askNodes, findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
 
 const GUARDS = [
   { name: "password", pending: "password-pending" },
@@ -14,19 +16,57 @@ export function checkGuardChanges(context: Context, { services, options }: Draft
   for (const { previews, built: { service } } of services) {
     const changes = mergedChanges(previews.filter(({ preview }) => !preview?.isNew));
     for (const { name, pending } of GUARDS) {
-      const change = changes.find(({ key, before, after }) =>
-        key === `http.${name}` && (before === null || after === null)
-      );
-      if (change === undefined) continue;
-      const isFirst = change.before === null;
-      const fact = isFirst
-        ? `${service} gets its first ${name}, and its earlier releases cannot check it`
-        : `${service} drops its ${name}, but it applies to visitors while an earlier release still has it`;
+      const change = changes.find(({ key }) => key === `http.${name}`);
+      const fact = change && factOf(service, name, change);
+      if (fact === undefined) continue;
       if (options.parallel || options.canary !== undefined) {
         const flag = options.parallel ? "--parallel" : "--canary";
         throw new CellError("FAILED_PRECONDITION", `${fact}. Deploy this change without ${flag}`);
       }
-      if (isFirst) report(context, pending, service, `${fact}. If this release fails, the site is open again`);
+      if (change!.before === null) {
+        report(context, pending, service, `${fact}. If this release fails, the site is open again`);
+      }
     }
+  }
+}
+
+/** Says why the releases before and after a change cannot share the visitors; undefined if they can. */
+function factOf(
+  service: string,
+  name: string,
+  { before, after }: { before: unknown; after: unknown },
+): string | undefined {
+  if (before === null) return `${service} gets its first ${name}, and its earlier releases cannot check it`;
+  if (after === null) {
+    return `${service} drops its ${name}, but it applies to visitors while an earlier release still has it`;
+  }
+  return name === "allow_from"
+    ? `${service} changes its ${name}, and each release refuses the other's visitors`
+    : undefined;
+}
+
+/**
+ * Refuses `allow_from` while a node that is too old for it runs the site. The deploy would pass that node over, and its
+ * gateway would go on serving everybody. The cluster removes the replicas of a kept service from such a node by itself.
+ */
+export async function checkOlderNodes({ agent }: Context, { packages }: Draft): Promise<void> {
+  for (const { service, config } of packages) {
+    if (programSettings(config).http?.allowFrom === undefined || await findKept(agent, service) !== null) continue;
+    const members = (await unlessTooOld(agent.members()) ?? []).filter(({ isSelf, state }) =>
+      !isSelf && state === "alive"
+    );
+    const answers = await askNodes(
+      members,
+      async (other) =>
+        await unlessTooOld(other.unfitFor([conditionFor("0.4.0")])) !== null &&
+        (await other.status()).services.some(({ name }) => name === service),
+    );
+    const node = answers.find(({ value }) => value)?.member.name;
+    if (node === undefined) continue;
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `deploying ${service}: it would stay open on ${node}, which ${tooOldFor("allow_from")}. ` +
+        `Upgrade that node, or run: cell rm ${service} --on ${node}`,
+    );
   }
 }

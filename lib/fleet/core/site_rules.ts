@@ -9,7 +9,8 @@ import { isStanding, recordedClaims } from "./site_claims.ts";
 
 /**
  * The key is the service. The payload has the fields of `SiteStatement`. The names of `redirectFrom` may not fit, so it has
- * their hashes, and the site records have the names. It ends with the hash of the settings, which Cell 0.3.0 does not read.
+ * their hashes, and the site records have the names. The hash of the settings follows, which Cell 0.3.0 does not read.
+ * A private site has its page and redirects only after that, because such a gateway would show them to everybody.
  */
 export const SITE_RULES: ExtensionType = { name: "site-rules", since: "0.3.0", version: 1, signers: "managers" };
 /** The pieces of the JSON of `SiteStatement.settings`. The key is the service, a space and the piece's index. */
@@ -23,6 +24,8 @@ export interface SiteStatement {
   readonly service: string;
   readonly isKept: boolean;
   readonly hasPassword: boolean;
+  /** Whether it has `allow_from`. A gateway has to know that also before `settings` have arrived. */
+  readonly isPrivate?: boolean;
   /** The SHA-256 of the error page; empty for none. */
   readonly pageSha256: string;
   readonly redirectTo: string;
@@ -32,6 +35,10 @@ export interface SiteStatement {
   /** The id of the writer; undefined unless the statement was read from a record. */
   readonly node?: string;
 }
+
+/** The fields for the answers that a gateway makes without asking a worker. */
+type OwnAnswers = Pick<SiteStatement, "pageSha256" | "redirectTo" | "redirectFrom">;
+const NO_OWN_ANSWERS: OwnAnswers = { pageSha256: "", redirectTo: "", redirectFrom: [] };
 
 type Core = Pick<FleetCore, "self" | "context" | "extensions">;
 
@@ -47,10 +54,17 @@ export function recordedStatements({ self, context, extensions }: Core): SiteSta
     const hosts = [...new Set(claims.get(key)?.map(({ host }) => host))].sort();
     const statement = ifWellFormed(() => {
       const reader = new ByteReader(payload);
-      const fields = readStatement(key, reader, hosts, context.sha256);
+      const fields = {
+        service: serviceName(key),
+        isKept: reader.uint8("a flag") === 1,
+        hasPassword: reader.uint8("a flag") === 1,
+        ...readOwnAnswers(reader, hosts, context.sha256),
+      };
       if (reader.left === 0) return fields;
       const pieceAt = (index: number): Uint8Array | undefined => pieces.get(`${writer} ${key} ${index}`);
-      return { ...fields, settings: joinSettings(pieceAt, reader.hex(HASH_BYTES, "a hash"), context.sha256) };
+      const settings = joinSettings(pieceAt, reader.hex(HASH_BYTES, "a hash"), context.sha256);
+      const isPrivate = reader.uint8("a flag") === 1;
+      return { ...fields, settings, ...isPrivate && { isPrivate, ...readOwnAnswers(reader, hosts, context.sha256) } };
     });
     return statement && isStanding(statement, writer, context) ? [{ ...statement, node: writer }] : [];
   });
@@ -61,13 +75,14 @@ export function publishStatements(statements: readonly SiteStatement[], core: Co
   const { sha256 } = core.context;
   const pieces = new Map<string, Uint8Array>();
   const rules = new Map<string, Uint8Array>();
-  for (const { service, isKept, hasPassword, pageSha256, redirectTo, redirectFrom, settings } of statements) {
+  for (const statement of statements) {
+    const { service, isKept, hasPassword, isPrivate = false, settings } = statement;
     const payload = new ByteWriter().uint8(Number(isKept)).uint8(Number(hasPassword));
-    payload.ascii(pageSha256).ascii(redirectTo).uint8(redirectFrom.length);
-    for (const host of redirectFrom) payload.hex(hashOf(host, sha256));
+    writeOwnAnswers(payload, isPrivate ? NO_OWN_ANSWERS : statement, sha256);
     if (settings) {
       const json = JSON.stringify(settings);
-      payload.hex(hashOf(json, sha256));
+      payload.hex(hashOf(json, sha256)).uint8(Number(isPrivate));
+      if (isPrivate) writeOwnAnswers(payload, statement, sha256);
       for (const [index, piece] of piecesOf(json).entries()) pieces.set(`${service} ${index}`, piece);
     }
     rules.set(service, payload.finish());
@@ -106,11 +121,17 @@ function joinSettings(
   return null;
 }
 
-function readStatement(key: string, reader: ByteReader, hosts: readonly string[], sha256: Sha256): SiteStatement {
+function writeOwnAnswers(
+  payload: ByteWriter,
+  { pageSha256, redirectTo, redirectFrom }: OwnAnswers,
+  sha256: Sha256,
+): void {
+  payload.ascii(pageSha256).ascii(redirectTo).uint8(redirectFrom.length);
+  for (const host of redirectFrom) payload.hex(hashOf(host, sha256));
+}
+
+function readOwnAnswers(reader: ByteReader, hosts: readonly string[], sha256: Sha256): OwnAnswers {
   const fields = {
-    service: serviceName(key),
-    isKept: reader.uint8("a flag") === 1,
-    hasPassword: reader.uint8("a flag") === 1,
     pageSha256: reader.ascii(SHA256_DIGITS, "the hash of the page"),
     redirectTo: reader.ascii(HOST_BYTES_MAX, "the host"),
   };

@@ -80,7 +80,7 @@ export class SiteHandler {
     return redirectResponse(this.proxy.headOf(request, server, text), request.headers.get("host") ?? "", host);
   }
 
-  /** Anybody else has to show a token, which the site's guards accept. */
+  /** Whether the site's guards apply. They do not apply to a request that needs a gateway token. */
   #isVisitor(isPublished: boolean): boolean {
     return isPublished || !this.gate.needsToken;
   }

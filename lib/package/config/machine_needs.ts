@@ -24,8 +24,8 @@ import { versionNeeds } from "./version_needs.ts";
 type Variables = { readonly [name: string]: string } | undefined;
 
 /**
- * Returns the conditions that a node must meet to run a package. They also decide its manifest's format. The program of a service with its own `PATH` is
- * checked only when the service starts, because the agent may not find it.
+ * Returns the conditions that a node must meet to run a package. They also decide its manifest's format. The
+ * program of a service with its own `PATH` is checked only when the service starts, because the agent may not find it.
  */
 export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
   const data = dataSettings(manifest);

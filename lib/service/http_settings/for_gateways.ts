@@ -1,21 +1,23 @@
 import type { WrittenSettings } from "../../host/toml/mod.ts";
-import { HTTP_KEYS } from "./http_keys.ts";
-
-/** The rows that keep visitors out. */
-const GUARD_KEYS = [HTTP_KEYS.password, HTTP_KEYS.allowFrom];
+import { ALLOWED_RANGES_MAX, HTTP_KEYS, httpSettings } from "./http_keys.ts";
 
 /** The rows that gateways learn from the cluster's claims instead, because two services may ask for the same host. */
 const CLAIMED_KEYS = [HTTP_KEYS.hosts, HTTP_KEYS.redirectFrom];
 
 /**
- * Returns the settings of a site whose releases, the oldest first, have these settings. The newest decides. But a
- * guard holds while any release has it, because a visitor may still reach that release.
+ * Returns the settings of a site whose releases have these settings. The last one decides. But a guard holds while any
+ * release has it, because a visitor may still reach that release.
  */
 export function settingsForGateways(releases: readonly WrittenSettings[]): WrittenSettings {
-  const rows = Object.values(HTTP_KEYS).filter((row) => !CLAIMED_KEYS.some(({ path }) => path === row.path));
-  return Object.fromEntries(rows.flatMap(({ path }) => {
-    const isGuard = GUARD_KEYS.some((guard) => guard.path === path);
-    const source = (isGuard ? releases : releases.slice(-1)).findLast((settings) => path in settings);
-    return source === undefined ? [] : [[path, source[path]]];
-  }));
+  const paths = Object.values(HTTP_KEYS).filter((row) => !CLAIMED_KEYS.some(({ path }) => path === row.path))
+    .map(({ path }) => path);
+  const parsed = releases.map(httpSettings);
+  const password = parsed.findLast((one) => one.password !== undefined)?.password;
+  // Each worker applies its own list. With only the newest here, a release that never starts would lock everybody out.
+  const lists = parsed.flatMap(({ allowFrom }) => allowFrom === undefined ? [] : [allowFrom]);
+  return {
+    ...Object.fromEntries(Object.entries(releases.at(-1) ?? {}).filter(([path]) => paths.includes(path))),
+    ...password !== undefined && { [HTTP_KEYS.password.path]: password },
+    ...lists.length > 0 && { [HTTP_KEYS.allowFrom.path]: [...new Set(lists.flat())].slice(-ALLOWED_RANGES_MAX) },
+  };
 }

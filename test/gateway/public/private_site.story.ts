@@ -12,7 +12,8 @@ const SOURCE = `import { context } from "cell";
 export function inside(): string { return "inside " + [...context().request?.headers.keys() ?? []]; }
 export default {
   fetch: (request: Request, server: { upgrade(request: Request): boolean }) =>
-    server.upgrade(request) ? undefined
+    request.url.endsWith("/down") ? new Response(null, { status: 503 })
+      : server.upgrade(request) ? undefined
       : new Response("inside " + [...request.headers.keys()], { headers: { "X-Powered-By": "web", "X-Frame-Options": "none" } }),
   websocket: { message() {} },
 };`;
@@ -174,8 +175,28 @@ describe.skipIf(process.platform !== "linux" && skipsWithout("more addresses of 
         const answers = await Promise.all(PATHS.map((path) => send(INSIDER, [...requestFor(path), ...lines], at)));
         expect(answers.map(statusIn).filter((status) => status < 400)).toEqual([]);
       }
+      expect(statusIn(await send(OUTSIDER, requestFor("/", `www.${HOST}`), at))).toBe(404);
     });
   }
+
+  test.skipIf(OLD_COMMITS.length === 0)("a site does not become private while an older node serves it", async () => {
+    const old = cluster.node(`old-${OLD_COMMITS.at(-1)}`);
+    old.write("notes/cell.toml", '[cell.http]\nstatic = "."');
+    old.write("notes/index.html", "open");
+    await old.ok(["deploy", "notes"]);
+    board.write("notes/cell.toml", `[cell.http]\nstatic = "."\n${PRIVATE}`);
+    board.write("notes/index.html", "private");
+    expect((await board.cell(["deploy", "notes"])).stderr).toContain(`it would stay open on ${old.name}`);
+  });
+
+  test("a release that does not start changes neither the visitors nor the headers", async () => {
+    await deploy(`allow_from = ["${OUTSIDER}"]\nheaders = { X-Frame-Options = "other" }\nhealth = "/down"`, "--detach");
+    await until(async () => statusIn(await send(OUTSIDER, requestFor("/", `www.${HOST}`))) === 308, "the new list");
+    expect(await send(INSIDER, requestFor("/"))).toMatch(/^HTTP\S+ 200 .*x-frame-options: DENY/is);
+    expect(statusIn(await send(OUTSIDER, requestFor("/")))).toBe(404);
+    await deploy(PRIVATE.replace("DENY", "SAMEORIGIN"));
+    await until(async () => /SAMEORIGIN/.test(await send(INSIDER, requestFor("/"))), "the new headers");
+  });
 
   test("with a password too, an outsider cannot try it, and an insider needs it", async () => {
     await board.ok(["secret", "set", "wiki", "WORD"], { stdin: "sesame" });

@@ -22,3 +22,15 @@ test("a site keeps its settings while the pieces of new ones arrive", () => {
   expect(settingsFrom(null)).toEqual({ "cell.http.sticky": true });
   expect(settingsFrom({})).toEqual({});
 });
+
+test("a gateway admits the visitors of each release, and nobody for a list that it cannot read", () => {
+  const withList = (...list: string[]): Record<string, string[]> => ({ "cell.http.allow_from": list });
+  expect(gateway()(withList("::1"), withList("10.0.0.0/8"), {})).toEqual(withList("::1", "10.0.0.0/8"));
+  expect(gateway()(withList("10.0.0.0/8", "a later spelling"))).toEqual(withList());
+});
+
+test("a private site admits nobody until its list has arrived", () => {
+  const rules = new GatewayRules({ fetchPage: () => Promise.reject(), onFetched() {}, log() {} });
+  rules.of([{ ...SITE, settings: {} }]);
+  expect(rules.of([{ ...SITE, isPrivate: true, settings: null }])[0]!.settings).toBe('{"cell.http.allow_from":[]}');
+});

@@ -6,7 +6,8 @@ import { errorPageFile } from "../../../host/home/mod.ts";
 import { replaceFile } from "../../../host/sys/mod.ts";
 import { sha256Of } from "../../../package/mod.ts";
 import type { SiteRules } from "../../../service/agent_api/mod.ts";
-import { settingsForGateways } from "../../../service/http_settings/mod.ts";
+import { HTTP_KEYS, settingsForGateways } from "../../../service/http_settings/mod.ts";
+import { type WrittenSettings } from "../../../host/toml/mod.ts";
 
 /** All pages reach a gateway in one message. The sites beyond this total get the plain text. */
 const PAGES_BYTES_MAX = 8 * MIB;
@@ -64,7 +65,7 @@ export class GatewayRules {
   /** While the last statement's settings are on their way, the site keeps its previous ones. */
   #settingsOf(service: string, statements: readonly SiteStatement[]): string {
     const previous = statements.at(-1)!.settings === null ? this.#settings.get(service) : undefined;
-    return previous ?? JSON.stringify(settingsForGateways(statements.map(({ settings }) => settings ?? {})));
+    return JSON.stringify(settingsOfSite(statements, previous === undefined ? [] : [JSON.parse(previous)]));
   }
 
   /** Returns the page that `sources` name, or the service's previous page until that one has arrived. */
@@ -96,6 +97,15 @@ export class GatewayRules {
     }
     copy.retryAtMs = performance.now() + RETRY_MS;
   }
+}
+
+/** Joins the settings of a site's statements, and then `more`. A private site admits nobody until its list arrives. */
+export function settingsOfSite(statements: readonly SiteStatement[], more: WrittenSettings[] = []): WrittenSettings {
+  const closed = { [HTTP_KEYS.allowFrom.path]: [] };
+  return settingsForGateways([
+    ...statements.map(({ settings, isPrivate }) => settings ?? (isPrivate ? closed : {})),
+    ...more,
+  ]);
 }
 
 function storedCopy(service: string): PageCopy {

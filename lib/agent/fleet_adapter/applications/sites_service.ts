@@ -4,9 +4,9 @@ import { type Fleet, ownMachineLabels, type SiteClaim, type SiteStatement } from
 import type { Cluster } from "../../../cluster/mod.ts";
 import { hasProgram } from "../../../package/mod.ts";
 import type { HttpSite, Machine, PortRoute, SiteRules, SitesApi } from "../../../service/agent_api/mod.ts";
-import { httpSettings, settingsForGateways } from "../../../service/http_settings/mod.ts";
+import { httpSettings } from "../../../service/http_settings/mod.ts";
 import type { ClusterSites, LocalServices } from "../../services/mod.ts";
-import { GatewayRules } from "./gateway_rules.ts";
+import { GatewayRules, settingsOfSite } from "./gateway_rules.ts";
 
 /** Publishes the HTTP hosts that this node's services claim, and answers queries for the hosts of all nodes. */
 export class SitesService implements SitesApi, ClusterSites {
@@ -54,8 +54,7 @@ export class SitesService implements SitesApi, ClusterSites {
     await this.fleet.loaded();
     const statements = Map.groupBy(this.#statements(), ({ service }) => service);
     return this.local.sites.owners().sites().map((site) => {
-      const written = settingsForGateways(statements.get(site.service)?.map(({ settings }) => settings ?? {}) ?? []);
-      const { allowFrom } = httpSettings(written);
+      const { allowFrom } = httpSettings(settingsOfSite(statements.get(site.service) ?? []));
       return allowFrom === undefined ? site : { ...site, allowFrom: [...allowFrom] };
     });
   }
