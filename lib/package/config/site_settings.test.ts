@@ -60,3 +60,9 @@ test.each([
 ])("the header %j is refused", (text, why) => {
   expect(() => parseServiceConfig("cell.toml", `[cell.http.headers]\n${text}`)).toThrow(why);
 });
+
+test("allow_from does not admit all of IPv4 through a range of IPv6", () => {
+  const parse = (list: string): unknown => parseServiceConfig("cell.toml", `[cell.http]\nallow_from = [${list}]`);
+  for (const list of ['"::/0"', '"10.0.0.0/8", "0::/64"']) expect(() => parse(list)).toThrow("admits all of IPv4 too");
+  for (const list of ['"0.0.0.0/0", "::/0"', '"2000::/3", "::1/128"']) expect(() => parse(list)).not.toThrow();
+});

@@ -1,5 +1,13 @@
 import { ADDRESS_RANGE } from "../../host/home/mod.ts";
-import { BOOLEAN, cellKey, listOf, type Values, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
+import {
+  BOOLEAN,
+  cellKey,
+  listOf,
+  refined,
+  type Values,
+  valuesOrDefaults,
+  type WrittenSettings,
+} from "../../host/toml/mod.ts";
 import { HOSTS, INNER_PATH, PATH_PREFIX, REQUEST_TARGET, SECRET_NAME } from "./value_types.ts";
 import { headerTable } from "./header_table.ts";
 
@@ -21,11 +29,16 @@ export const HTTP_KEYS = {
   }, {
     doc: "The name of the secret that visitors need as their [password](../services/sites.md#a-password).",
   }),
-  allowFrom: cellKey("cell.http.allow_from", "0.4.0", listOf(ADDRESS_RANGE, ALLOWED_RANGES_MAX), {
-    unset: "everybody",
-    doc:
-      "The addresses and ranges that may visit a [private site](../services/sites.md#a-private-site). Others get 404.",
-  }),
+  allowFrom: cellKey(
+    "cell.http.allow_from",
+    "0.4.0",
+    refined(listOf(ADDRESS_RANGE, ALLOWED_RANGES_MAX), withoutHiddenIpv4),
+    {
+      unset: "everybody",
+      doc:
+        "The addresses and ranges that may visit a [private site](../services/sites.md#a-private-site). Others get 404.",
+    },
+  ),
   headers: cellKey("cell.http.headers", "0.4.0", headerTable(isHttpKey), {
     doc: 'The [headers](../services/sites.md#headers) that gateways set on each answer. `""` removes a header.',
   }),
@@ -68,4 +81,11 @@ export function httpSettings(written: WrittenSettings | undefined): HttpSettings
 
 function isHttpKey(name: string): boolean {
   return Object.values(HTTP_KEYS).some(({ path }) => path === `cell.http.${name}`);
+}
+
+/** Throws RangeError for "::/0" alone. It looks like all of IPv6, but has every IPv4 address in its mapped form. */
+function withoutHiddenIpv4(ranges: string[]): string[] {
+  const wide = ranges.find((range) => /^[0:]*:[0:]*\/(?:[0-7]?\d|80)$/.test(range));
+  if (wide === undefined || ranges.includes("0.0.0.0/0")) return ranges;
+  throw new RangeError(`${wide} admits all of IPv4 too. Write "2000::/3" for the IPv6 internet, or add "0.0.0.0/0"`);
 }
