@@ -1,4 +1,4 @@
-/** What nodes have learned since the first version of Cell. A node has a label for each feature that it knows. */
+/** The features that Cell has gained since its first version. A node has a label for each feature that it knows. */
 import { tooOldFor } from "./cell_versions.ts";
 
 interface Feature {

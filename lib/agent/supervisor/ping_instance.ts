@@ -8,6 +8,7 @@ import type { Supervision } from "./supervision.ts";
 export async function pingInstance(supervisor: Supervision, id: InstanceId): Promise<void> {
   const { core, processes } = supervisor;
   const pid = processes.pidOf(id);
+  // Any error means that the instance has not answered, which the core learns below.
   const pong = await Promise.try(() => ping(socketFile(formatInstanceId(id)))).catch(() => undefined);
   // Ignore the result if the process has exited meanwhile, so that it does not count for its successor.
   if (pid === undefined || processes.pidOf(id) !== pid) return;

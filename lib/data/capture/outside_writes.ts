@@ -8,7 +8,7 @@ import type { WriteCount } from "./write_counts.ts";
 interface Tally {
   /** The logged calls that no earlier check has matched with a write. */
   readonly calls: number;
-  /** Those of `calls` that were known before this check read the logs. */
+  /** The part of `calls` that earlier checks have read from the logs. */
   readonly earlierCalls: number;
   /** The calls that had not ended before this check read the logs. */
   readonly runningCalls: number;

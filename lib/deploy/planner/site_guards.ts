@@ -1,10 +1,10 @@
 /** The checks of `password` and `allow_from`. Each worker applies those of its release, and the gateway those of any release. */
 import { CellError, conditionFor, tooOldFor } from "../../base/mod.ts";
+import { programSettings } from "../../package/mod.ts";
+import { askNodes, findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { mergedChanges } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
-import { programSettings } from "../../package/mod.ts";
-import { askNodes, findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
 
 const GUARDS = [
   { name: "password", pending: "password-pending" },
@@ -17,7 +17,7 @@ export function checkGuardChanges(context: Context, { services, options }: Draft
     const changes = mergedChanges(previews.filter(({ preview }) => !preview?.isNew));
     for (const { name, pending } of GUARDS) {
       const change = changes.find(({ key }) => key === `http.${name}`);
-      const fact = change && factOf(service, name, change);
+      const fact = change && conflictOf(service, name, change);
       if (fact === undefined) continue;
       if (options.parallel || options.canary !== undefined) {
         const flag = options.parallel ? "--parallel" : "--canary";
@@ -31,7 +31,7 @@ export function checkGuardChanges(context: Context, { services, options }: Draft
 }
 
 /** Says why the releases before and after a change cannot share the visitors; undefined if they can. */
-function factOf(
+function conflictOf(
   service: string,
   name: string,
   { before, after }: { before: unknown; after: unknown },

@@ -5,7 +5,7 @@ import type { RecordStore } from "./record_store.ts";
 import type { ChoiceContext, Plan } from "./service_plan.ts";
 import type { ServiceStatusReport } from "./service_status_report.ts";
 
-/** What one node knows of the fleet, for the commands and repairs that work on it. `FleetCore` implements it. */
+/** One node's copy of the fleet's state, on which commands and repairs work. `FleetCore` implements it. */
 export interface FleetState {
   readonly records: RecordStore;
   readonly spreader: RecordSpreader;

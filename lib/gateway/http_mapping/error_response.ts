@@ -1,4 +1,4 @@
-import { CellError, type Code, jsonText, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, type Code, jsonText, notStartedError, SECOND, toCellError } from "../../base/mod.ts";
 import { toJson } from "../../schema/json/mod.ts";
 import { causedBy } from "./failure_reason.ts";
 
@@ -38,7 +38,7 @@ export class HttpError extends CellError {
 
 /** The error for a request that reached no method. */
 export function refusal(code: Code, message: string, data: object = {}): CellError {
-  return new CellError(code, message, { data: { started: false, ...data } });
+  return notStartedError(code, message, { data });
 }
 
 /** An error as clients get it. */

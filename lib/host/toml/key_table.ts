@@ -28,7 +28,7 @@ interface KeyNotes<T> {
   readonly flag?: Flag;
   /** An example value in TOML syntax, for error messages. */
   readonly example?: string;
-  /** What else a user can do if a node is too old for the key. It follows "Upgrade it, or". */
+  /** The advice besides an upgrade, if a node is too old for the key. It follows "Upgrade it, or". */
   readonly insteadOfUpgrade?: string;
 }
 

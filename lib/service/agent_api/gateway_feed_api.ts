@@ -21,7 +21,7 @@ export interface GatewayCluster {
   services: { name: string; state: string }[];
 }
 
-/** What a gateway needs of a site besides its hosts and paths. */
+/** The settings of a site that a gateway applies, besides its hosts and paths. */
 export interface SiteRules {
   service: string;
   hasPassword: boolean;

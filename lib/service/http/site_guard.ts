@@ -9,7 +9,7 @@ import {
 } from "../proxy_protocol/mod.ts";
 import { Reply } from "./reply.ts";
 
-/** What the gateway says about a visitor. */
+/** A visitor's address and proofs, as the gateway has sent them. */
 export interface Visitor {
   readonly address: string;
   /** The value of `PASSWORD_HEADER`. */
