@@ -96,5 +96,6 @@ export { type AppNames, fullName, type NameScope, prefixedName, shortName } from
 export * from "./unreachable_nodes.ts";
 export * from "./variable_template.ts";
 export { isSecretPlaceholder, withSecrets } from "./secret_placeholder.ts";
+export * from "./host_mount.ts";
 export { conditionFor, GUARDS, isNodeFeature, lackedFeatureText } from "./node_features.ts";
 export * from "./header_list.ts";

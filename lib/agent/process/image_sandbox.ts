@@ -47,15 +47,27 @@ export function imageWarnings(network: SandboxPlan["network"]): string[] {
 }
 
 /** Extends a plan for the worker of an image, and creates its scratch folder. */
-export function withContainer(plan: SandboxPlan, imageRoot: string): SandboxPlan {
+export function withContainer(plan: SandboxPlan, sha256: string): SandboxPlan {
+  const roots = [unpackedImageOf(sha256)!, ...Object.values(sidecarImagesOf(sha256))].map(({ root }) => root);
   const scratch = temporaryFolderOf(plan.ownFolder);
   mkdirSync(scratch, { recursive: true, mode: 0o700 });
   return {
     ...plan,
-    read: [...plan.read, imageRoot, ...[bubblewrapPath(), PROCESSORS_FOLDER].filter(existsSync)],
+    read: [...plan.read, ...roots, ...[bubblewrapPath(), PROCESSORS_FOLDER].filter(existsSync)],
     write: [...plan.write, scratch],
     container: { hasOutbound: plan.network === "all" && outboundProblem() === undefined },
   };
+}
+
+/** The unpacked images of a package's sidecars. Throws NOT_FOUND if this node lacks one. */
+function sidecarImagesOf(sha256: string): NonNullable<ContainerOrder["sidecars"]> {
+  return Object.fromEntries(
+    Object.entries(packageManifest(sha256).sidecarImages ?? {}).map(([name, { digest }]) => {
+      const unpacked = unpackedImage(digest);
+      if (unpacked !== undefined) return [name, unpacked];
+      throw new CellError("NOT_FOUND", `this node has not unpacked the image of the sidecar ${name} yet`);
+    }),
+  );
 }
 
 /** The unpacked image of a package; undefined for a package without one. Throws NOT_FOUND if this node lacks it. */
@@ -75,6 +87,7 @@ export function workerVariables(plan: SandboxPlan | undefined, env: Variables): 
 export function containerOrder(plan: SandboxPlan, sha256: string, env: Variables, worker: Launch): ContainerOrder {
   return {
     ...unpackedImageOf(sha256)!,
+    sidecars: sidecarImagesOf(sha256),
     env: {
       ...filtered(env, (name) => !OF_WORKER.includes(name)),
       ...filtered(worker.env, (name) => SHARED.includes(name)),

@@ -176,7 +176,7 @@ export class ReleaseSandboxes {
       copies: chosen.level === "bubblewrap" && chosen.view === "own" ? this.#resolverCopies() : undefined,
       ownFolder: makeOwnFolder(),
     });
-    return image === undefined ? plan : withContainer(plan, image.root);
+    return image === undefined ? plan : withContainer(plan, code.package);
   }
 
   /** The launch that runs `worker` under `plan`. */

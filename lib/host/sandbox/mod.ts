@@ -52,3 +52,4 @@ export { removeTree } from "./remove_tree.ts";
 export { connectOutbound, hasOutboundEnded, outboundProblem } from "./outbound_network.ts";
 export { installCommand, ownDistributions, systemProgram } from "./system_programs.ts";
 export { homePlaces, isWithin, resolvedPath } from "./allowed_path_checks.ts";
+export * from "./host_path_rules.ts";

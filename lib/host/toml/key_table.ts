@@ -66,22 +66,33 @@ export function key<T>(path: string, type: ValueType<T>, notes: KeyNotes<T>): Ke
 
 /**
  * The first version whose nodes obey a key. A table names it for single values instead, if older nodes behave as the
- * other values ask.
+ * other values ask. A function names it for a key that has gained new kinds of values.
  */
-type Since = CellVersion | { readonly [value: string]: CellVersion };
+type Since<T = never> = CellVersion | { readonly [value: string]: CellVersion } | ((value: T) => CellVersion);
 
 /** A key of `cell.toml`. Its value may reach nodes of an older version. */
 export type CellKey<T = unknown> = Key<T> & { readonly since: Since };
 
 /** Declares a key of `cell.toml`. */
-export function cellKey<T>(path: string, since: Since, type: ValueType<T>, notes: Always<T>): CellKey<T> & AlwaysSet;
-export function cellKey<T>(path: string, since: Since, type: ValueType<T>, notes: KeyNotes<NoInfer<T>>): CellKey<T>;
-export function cellKey<T>(path: string, since: Since, type: ValueType<T>, notes: KeyNotes<T>): CellKey<T> {
+export function cellKey<T>(
+  path: string,
+  since: Since<NoInfer<T>>,
+  type: ValueType<T>,
+  notes: Always<T>,
+): CellKey<T> & AlwaysSet;
+export function cellKey<T>(
+  path: string,
+  since: Since<NoInfer<T>>,
+  type: ValueType<T>,
+  notes: KeyNotes<NoInfer<T>>,
+): CellKey<T>;
+export function cellKey<T>(path: string, since: Since<NoInfer<T>>, type: ValueType<T>, notes: KeyNotes<T>): CellKey<T> {
   return { path, since, type, ...notes };
 }
 
 /** Returns the version that a node needs for a key with this parsed value; undefined if any node will do. */
 export function versionFor({ since }: CellKey, value: unknown): CellVersion | undefined {
+  if (typeof since === "function") return since(value as never);
   return typeof since === "string" ? since : since[String(value)];
 }
 

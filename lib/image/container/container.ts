@@ -16,7 +16,7 @@ import {
 import { CONTAINER_ADDRESS, networkFiles, setUpNetwork, tunnelAddress } from "./container_network.ts";
 import type { ContainerOrder } from "./container_order.ts";
 import { mountRoot, type RootOptions, type RootView } from "./container_root.ts";
-import { killInRoot, signalJoined, signalProgram } from "./container_signals.ts";
+import { killInRoot, signalJoined, signalNamed, signalProgram } from "./container_signals.ts";
 import { canTakeTerminal, joinProcesses, recordRunningContainer } from "./running_container.ts";
 import { mentionsUsers, userHint } from "./user_hint.ts";
 
@@ -25,14 +25,19 @@ const HOSTNAME_LENGTH_MAX = 63;
 /** Makes bubblewrap pid 1 and the owner of the terminal. As any other process, it would die of the user's Ctrl-C. */
 const TERMINAL_LAUNCHER: readonly string[] = ["unshare", "--pid", "--kill-child", "--mount-proc", "setsid", "--ctty"];
 
+/** The settings that replace those of an image. */
+interface ImageOverrides {
+  readonly entrypoint?: readonly string[] | undefined;
+  readonly user?: string | undefined;
+  readonly workdir?: string | undefined;
+}
+
 /** The settings of a release that concern its container. */
-export interface ContainerSettings extends Pick<RootOptions, "dataFolder" | "filesFolder" | "volumes" | "mounts"> {
+export interface ContainerSettings
+  extends ImageOverrides, Pick<RootOptions, "dataFolder" | "filesFolder" | "volumes" | "mounts"> {
   readonly service: string;
   /** The name without a prefix or a stage, by which a sidecar reaches the program. */
   readonly shortName: string;
-  readonly entrypoint?: readonly string[];
-  readonly user?: string;
-  readonly workdir?: string;
   /** The port at which the program listens, unless it reads `$PORT`. */
   readonly port?: number;
   readonly expose?: readonly number[];
@@ -73,7 +78,7 @@ export class Container {
     if (container.isShared) return container;
     // Images expect Docker's mask, whichever one the agent has.
     process.umask(0o022);
-    holdRoot(order.root);
+    for (const { root } of [order, ...Object.values(order.sidecars ?? {})]) holdRoot(root);
     mountProc();
     // Under an agent of root, the image's user owns the machine's devices.
     if (ownsDevices()) remountDevicesReadOnly();
@@ -82,12 +87,22 @@ export class Container {
     return container;
   }
 
-  /** Returns a container with the same network, volumes and variables. `renewRoot` gives it a root of its own. */
-  sibling(): Container {
-    const sibling = new Container(this.order, this.settings, this.log);
+  /**
+   * Returns the container of a sidecar, with the same network, volumes and variables. `renewRoot` gives it a root of its
+   * own. A sidecar with an image has `own` settings in place of the program's.
+   */
+  sibling(name: string, own: ImageOverrides | undefined): Container {
+    const { entrypoint, user, workdir } = own ?? this.settings;
+    const order = { ...this.order, ...own && this.order.sidecars![name]! };
+    const sibling = new Container(order, { ...this.settings, entrypoint, user, workdir }, this.log);
     const { HOST: _host, PORT: _port, ...ofUses } = this.addresses;
     Object.assign(sibling.addresses, ofUses);
     return sibling;
+  }
+
+  /** The signal that the image asks for at a stop. */
+  get stopSignal(): NodeJS.Signals {
+    return signalNamed(this.order.config.stopSignal) ?? "SIGTERM";
   }
 
   /** Whether the root, the processes and the network belong to a running instance, which also has the tunnels of `uses`. */
@@ -171,7 +186,7 @@ export class Container {
 
   /** Discards all changes outside of the volumes. No program may run. */
   async renewRoot(): Promise<void> {
-    const { order: { root, scratchFolder, config }, settings } = this;
+    const { order: { root, scratchFolder, config, sidecars = {} }, settings } = this;
     const used = this.#mounted;
     this.#mounted = undefined;
     used?.[Symbol.dispose]();
@@ -182,7 +197,7 @@ export class Container {
       scratchFolder,
       user: settings.user ?? config.user,
       workdir: this.#workdir,
-      settingsFiles: networkFiles(this.#hostname, settings.shortName, settings.uses),
+      settingsFiles: networkFiles(this.#hostname, [settings.shortName, ...Object.keys(sidecars)], settings.uses),
     });
   }
 

@@ -30,12 +30,16 @@ export function tunnelAddress(uses: readonly string[], used: string): string {
 }
 
 /** The files in /etc that name the container, the services that it uses, and its name server. */
-export function networkFiles(hostname: string, shortName: string, uses: readonly string[]): Record<string, string> {
+export function networkFiles(
+  hostname: string,
+  otherNames: readonly string[],
+  uses: readonly string[],
+): Record<string, string> {
   const hosts = [
     "127.0.0.1 localhost",
     "::1 localhost",
     ...uses.map((used) => `${tunnelAddress(uses, used)} ${used}`),
-    `${CONTAINER_ADDRESS} ${hostname}${shortName === hostname ? "" : ` ${shortName}`}`,
+    `${CONTAINER_ADDRESS} ${[...new Set([hostname, ...otherNames])].join(" ")}`,
   ];
   const domains = textIfReadable("/etc/resolv.conf")?.match(/^search\s.*/gm) ?? [];
   const lines = (texts: readonly string[]): string => `${texts.join("\n")}\n`;

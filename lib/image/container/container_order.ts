@@ -8,11 +8,17 @@ import type { RunningContainer } from "./running_container.ts";
 /** An agent may start workers of a newer binary, so the order names its format. */
 const VERSION = 1;
 
-/** The agent's instructions for the worker of an image. */
-export interface ContainerOrder {
-  /** The folder of the unpacked image. */
+/** An image that this node has unpacked. */
+export interface OrderedImage {
+  /** The folder of its files. */
   readonly root: string;
   readonly config: ImageConfig;
+}
+
+/** The agent's instructions for the worker of an image. */
+export interface ContainerOrder extends OrderedImage {
+  /** The images of `sidecars`, by the name of the sidecar. */
+  readonly sidecars?: { readonly [name: string]: OrderedImage };
   /** The service's variables and secrets. In the worker's own environment, `LD_PRELOAD` could run code. */
   readonly env: Readonly<Record<string, string>>;
   /** An empty folder for the changes of the root. The agent removes it. */

@@ -41,6 +41,13 @@ export function signalJoined(processes: readonly ProcessEntry[], signal: NodeJS.
   return send(others.filter(({ group }) => group === command.group), signal);
 }
 
+/** Reads an image's stop signal, such as "SIGQUIT", "quit" or "3"; undefined if there is no such signal. */
+export function signalNamed(written: string): NodeJS.Signals | undefined {
+  const name = `SIG${written.toUpperCase().replace(/^SIG/, "")}`;
+  const found = Object.entries(constants.signals).find(([one, number]) => one === name || String(number) === written);
+  return found?.[0] as NodeJS.Signals | undefined;
+}
+
 /** Kills the processes whose root is the overlay at `root`, orphans too. Returns their pids. */
 export function killInRoot(processes: readonly ProcessEntry[], root: string): number[] {
   const { dev } = statSync(root);

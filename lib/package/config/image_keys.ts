@@ -1,6 +1,7 @@
 import { posix } from "node:path";
-import { PORT_MAX, toCellError } from "../../base/mod.ts";
+import { hostMountOf, hostMountsIn, PORT_MAX, toCellError } from "../../base/mod.ts";
 import {
+  BOOLEAN,
   cellKey,
   EntryError,
   isTable,
@@ -8,13 +9,15 @@ import {
   parseValue,
   refined,
   text,
+  type TomlTable,
   type ValueType,
   wholeNumber,
 } from "../../host/toml/mod.ts";
-import { EXPOSED_PORTS_MAX } from "../../service/proxy_protocol/mod.ts";
+import { EXPOSED_PORTS_MAX, type SidecarImage } from "../../service/proxy_protocol/mod.ts";
 import { SERVICE_NAME } from "./cell_value_types.ts";
 import { COMMAND } from "./program_value_types.ts";
 import { INNER_PATH } from "../../service/http_settings/mod.ts";
+import { DEVICES, parseHostMount } from "./host_paths.ts";
 
 /** The maximum number of volumes, and of mounts. Each slows every start. */
 const MOUNTS_MAX = 64;
@@ -49,6 +52,11 @@ const VOLUMES: ValueType<string[]> = refined(
   (paths) => [...new Set(paths)].sort(),
 );
 
+const PACKED_PATH: ValueType<string> = {
+  ...INNER_PATH,
+  expected: `${INNER_PATH.expected}, or a folder of the machine such as "{host:/mnt/photos}"`,
+};
+
 const MOUNTS: ValueType<Record<string, string>> = {
   expected: `a table of at most ${MOUNTS_MAX} paths such as { "/etc/app.conf" = "app.conf" }`,
   read(value) {
@@ -59,7 +67,7 @@ const MOUNTS: ValueType<Record<string, string>> = {
       try {
         const target = parseValue(MOUNT_TARGET, written);
         if (target in mounts) throw new RangeError(`${target} is named twice`);
-        mounts[target] = parseValue(INNER_PATH, source);
+        mounts[target] = hostMountOf(String(source)) ? parseHostMount(String(source)) : parseValue(PACKED_PATH, source);
       } catch (error) {
         throw new EntryError(written, toCellError(error).message);
       }
@@ -89,14 +97,25 @@ const EXPOSED_PORTS: ValueType<number[]> = refined(
   (ports) => [...new Set(ports)],
 );
 
-const SIDECARS: ValueType<Record<string, string[]>> = {
+const IMAGE = text('an image in quotes such as "nginx:1.27"');
+
+/** The keys of a sidecar with an image. They mean what they mean below `[cell]`. */
+const SIDECAR_KEYS: Record<keyof SidecarImage, ValueType<unknown>> = {
+  image: IMAGE,
+  command: COMMAND,
+  entrypoint: ENTRYPOINT,
+  user: USER,
+  workdir: IMAGE_PATH,
+};
+
+const SIDECARS: ValueType<Record<string, string[] | SidecarImage>> = {
   expected: `a table of at most ${SIDECARS_MAX} commands such as { jobs = ["bin/jobs"] }`,
   read(value) {
     if (!isTable(value) || Object.keys(value).length > SIDECARS_MAX) return undefined;
     return Object.fromEntries(
-      Object.entries(value).map(([name, command]) => {
+      Object.entries(value).map(([name, one]) => {
         try {
-          return [parseValue(SERVICE_NAME, name), parseValue(COMMAND, command)];
+          return [parseValue(SERVICE_NAME, name), isTable(one) ? parseSidecarImage(one) : parseValue(COMMAND, one)];
         } catch (error) {
           throw new EntryError(name, toCellError(error).message);
         }
@@ -105,11 +124,20 @@ const SIDECARS: ValueType<Record<string, string[]>> = {
   },
 };
 
+function parseSidecarImage(table: TomlTable): SidecarImage {
+  const fields = Object.entries(table).map(([key, value]) => {
+    if (Object.hasOwn(SIDECAR_KEYS, key)) return [key, parseValue(SIDECAR_KEYS[key as keyof SidecarImage], value)];
+    throw new RangeError(`a sidecar has no key ${key}. Expected ${Object.keys(SIDECAR_KEYS).join(", ")}`);
+  });
+  if ("image" in table) return Object.fromEntries(fields);
+  throw new RangeError('expected a command such as ["bin/jobs"], or an image such as { image = "nginx:1.27" }');
+}
+
 const PORT_NOTES = { unset: "the image's only exposed port, else `$PORT`", doc: "The port at which an image listens." };
 
 /** The keys of `cell.toml` that only a service with an image has. */
 export const IMAGE_KEYS = {
-  reference: cellKey("cell.image", "0.3.0", text('an image in quotes such as "nginx:1.27"'), {
+  reference: cellKey("cell.image", "0.3.0", IMAGE, {
     doc: "The [container image](../services/images.md): a name in a registry, `oci:FOLDER` or `docker-archive:FILE`.",
   }),
   entrypoint: cellKey("cell.entrypoint", "0.3.0", ENTRYPOINT, {
@@ -129,12 +157,21 @@ export const IMAGE_KEYS = {
     doc: "Folders to keep in the data folder, besides the image's volumes. `[]` keeps none, not even the image's. " +
       "All other changes of files are lost at the next start.",
   }),
-  mounts: cellKey("cell.mounts", "0.3.0", MOUNTS, {
-    doc: "Files and folders that a deploy packs, by their path in the image. They are read-only there.",
+  mounts: cellKey("cell.mounts", (mounts) => hostMountsIn(mounts).length > 0 ? "0.4.0" : "0.3.0", MOUNTS, {
+    doc: "Files and folders that a deploy packs, by their path in the image. They are read-only there. " +
+      "`{host:PATH}` is a [folder of the machine](../services/images.md#folders-and-devices-of-the-machine).",
   }),
-  sidecars: cellKey("cell.sidecars", "0.3.0", SIDECARS, {
+  devices: cellKey("cell.devices", "0.4.0", DEVICES, {
     doc:
-      "Further commands of the image that [share each instance's volumes](../services/containers.md#sidecars), by name.",
+      "The [devices of the machine](../services/images.md#folders-and-devices-of-the-machine) that the image may use.",
+  }),
+  hasPortVariables: cellKey("cell.port_variables", { false: "0.4.0" }, BOOLEAN, {
+    unset: "`true`",
+    doc: "Whether Cell sets `HOST` and `PORT` for an image with `[cell.http]` or `[cell.tcp]`. Docker does not.",
+  }),
+  sidecars: cellKey("cell.sidecars", (all) => Object.values(all).every(Array.isArray) ? "0.3.0" : "0.4.0", SIDECARS, {
+    doc:
+      "Further commands or images that [share each instance's volumes](../services/containers.md#sidecars), by name.",
   }),
   expose: cellKey("cell.expose", "0.3.0", EXPOSED_PORTS, {
     doc: "Further TCP ports of the image that other images reach through `uses`. They are not public.",

@@ -83,6 +83,8 @@ export interface PackageManifest {
   settings?: WrittenSettings;
   /** The image that `[cell] image` named when the package was built. */
   image?: PinnedImage;
+  /** The images of `sidecars`, by the name of the sidecar. */
+  sidecarImages?: { [name: string]: PinnedImage };
   /** The layout of an unbundled package, which holds the original files. With `parts`, it is this machine's. */
   tree?: TreeManifest;
   /** The only platforms that the package runs on, if it was built for its nodes. */

@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, counted, formatSize, isSecretPlaceholder, MIB, orElse } from "../../base/mod.ts";
+import { CellError, counted, formatSize, hostMountOf, isSecretPlaceholder, MIB, orElse } from "../../base/mod.ts";
 import { CONFIG_FILE, missingPasswordAdvice, programSettings, type ServiceConfig } from "../config/mod.ts";
 import type { PackedCode } from "./packed_code.ts";
 import { sourceFile } from "../store/mod.ts";
@@ -23,9 +23,9 @@ export function packMounts(folder: string, config: ServiceConfig, imagePath: str
   const isUnwanted = matcherOf(folder, [...exclusionsOf(patterns), ...exclude]);
   const isExcluded = (path: string): boolean => path === imagePath || isUnwanted(path);
   const content = new TreeContent();
-  const sources = Object.values(image!.mounts).filter((name) => !isSecretPlaceholder(name)).map((name) =>
-    sourceOf(content, folder, name)
-  );
+  const sources = Object.values(image!.mounts).filter((name) => !isSecretPlaceholder(name) && !hostMountOf(name)).map((
+    name,
+  ) => sourceOf(content, folder, name));
   const { file: files = [], folder: folders = [] } = Object.groupBy(sources, (path) => kindOf(path)!);
   const listings = folders.map((path) => listOwnFiles(path, isExcluded, []));
   if (http?.static !== undefined) {

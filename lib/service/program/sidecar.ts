@@ -1,12 +1,13 @@
 import { answerWithin, CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
 import { type ChildOptions, ChildProgram } from "./child_program.ts";
+import { type SidecarImage } from "../proxy_protocol/mod.ts";
 
 /** The pause before a restart. It doubles until a run lasts longer than `max`. */
 const PAUSE_MS = { min: 1 * SECOND, max: 1 * MINUTE };
 
 /**
- * A command of `[cell] sidecars`. A data folder has one owner, so programs that share files have to be one service. A
+ * A command or an image of `[cell] sidecars`. A data folder has one owner, so programs that share files have to be one service. A
  * sidecar restarts alone, because many queue workers exit regularly, and the site should stay up meanwhile.
  */
 export class Sidecar {
@@ -14,13 +15,14 @@ export class Sidecar {
   #child: ChildProgram | undefined;
   #isStopping = false;
 
-  /** `options` are those of the image's program, with the sidecar's command. */
+  /** `options` are those of the service's own program. */
   constructor(
     private readonly name: string,
+    private readonly written: readonly string[] | SidecarImage,
     private readonly options: ChildOptions,
     private readonly log: (line: string) => void,
   ) {
-    this.#container = options.container!.sibling();
+    this.#container = options.container!.sibling(name, "image" in written ? written : undefined);
   }
 
   /** Throws FAILED_PRECONDITION if the command cannot start, or ends within `settleMs`. */
@@ -62,6 +64,7 @@ export class Sidecar {
 
   /** Runs the command in a new root, and resolves to a description of its end. */
   async #run(): Promise<string> {
+    const { written } = this;
     const container = this.#container;
     const tree: ChildOptions["tree"] = {
       descendants: () => this.options.tree.descendants(),
@@ -70,7 +73,10 @@ export class Sidecar {
     try {
       await container.renewRoot();
       if (this.#isStopping) return "its instance stops";
-      this.#child = new ChildProgram({ ...this.options, container, tree });
+      const own = "image" in written
+        ? { command: container.withEntrypoint(written.command ?? []), stopSignal: container.stopSignal }
+        : { command: written };
+      this.#child = new ChildProgram({ ...this.options, ...own, container, tree });
       return await this.#child.ended;
     } catch (error) {
       return toCellError(error).message;

@@ -148,8 +148,8 @@ async function startSidecars(
   log: (line: string) => void,
 ): Promise<Sidecar[]> {
   const { Sidecar } = await import("./sidecar.ts");
-  const sidecars = Object.entries(settings.image!.sidecars!).map(([name, command]) =>
-    new Sidecar(name, { ...ofProgram, command }, log)
+  const sidecars = Object.entries(settings.image!.sidecars!).map(([name, written]) =>
+    new Sidecar(name, written, ofProgram, log)
   );
   for (const sidecar of sidecars) lastChance?.addEventListener("abort", () => sidecar.askToStop());
   await Promise.all(sidecars.map((sidecar) => sidecar.start(SETTLE_MS))).finally(flushOutput);

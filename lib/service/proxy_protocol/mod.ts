@@ -18,6 +18,7 @@ export type {
   RequestHead,
   ResponseHead,
   ResponsePart,
+  SidecarImage,
   SocketMessage,
   SocketPart,
 } from "./types.ts";

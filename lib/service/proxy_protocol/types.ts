@@ -15,16 +15,30 @@ export interface ImageSettings {
   readonly workdir?: string;
   /** The absolute paths in the image that lie in the data folder, sorted. */
   readonly volumes: readonly string[];
-  /** The packed files and folders, relative to the service's folder, by their absolute path in the image. */
+  /**
+   * The sources of mounts, by their absolute path in the image. A source is a packed path relative to the service's
+   * folder, `{secret:NAME}`, or a `HostMount`.
+   */
   readonly mounts: { readonly [target: string]: string };
   /** The port of `[cell.http]` or `[cell.tcp]`. Without it the program listens at `$PORT`. */
   readonly port?: number;
   /** Further ports that other images reach through `uses`. */
   readonly expose?: readonly number[];
-  /** The commands that run beside the program, by name. */
-  readonly sidecars?: { readonly [name: string]: readonly string[] };
+  /** The commands of this image, and the other images, that run beside the program, by name. */
+  readonly sidecars?: { readonly [name: string]: readonly string[] | SidecarImage };
+  /** The machine's devices, or folders of them, by their path there and in the image. */
+  readonly devices?: readonly string[];
+  /** Whether Cell sets `HOST` and `PORT`. @default true */
+  readonly hasPortVariables?: boolean;
   /** The services that an application's deploy finishes first. */
   readonly after?: readonly string[];
+}
+
+/** A sidecar with an image of its own. */
+export interface SidecarImage extends Pick<ImageSettings, "entrypoint" | "user" | "workdir"> {
+  /** The reference, as it was written. */
+  readonly image: string;
+  readonly command?: readonly string[];
 }
 
 /** `[cell.ports]`: the program's port for each public port. "{port}" is that of `[cell.http]` or `[cell.tcp]`. */

@@ -4,7 +4,7 @@
  */
 import { expect, test } from "bun:test";
 import { CELL_VERSIONS, type CellVersion, mapConcurrent } from "../../../lib/base/mod.ts";
-import { type CellKey, rowsOf } from "../../../lib/host/toml/mod.ts";
+import { type CellKey, parseValue, rowsOf, versionFor } from "../../../lib/host/toml/mod.ts";
 import { CELL_KEYS } from "../../../lib/package/mod.ts";
 import { BINARY, type ClusterNode, TestCluster } from "../../harness/mod.ts";
 import { KEY_SAMPLES } from "./key_samples.ts";
@@ -50,9 +50,9 @@ async function outcomeOf(node: ClusterNode, path: string): Promise<string> {
   return TOO_OLD.test(stderr) ? "refused" : stderr;
 }
 
-function claimsToBeIn({ since }: CellKey, version: CellVersion): boolean {
-  const versions = typeof since === "string" ? [since] : Object.values(since);
-  return versions.every((one) => CELL_VERSIONS.indexOf(one) <= CELL_VERSIONS.indexOf(version));
+function claimsToBeIn(row: CellKey, version: CellVersion): boolean {
+  const value = parseValue(row.type, Object.values(Bun.TOML.parse(`value = ${KEY_SAMPLES[row.path]![0]}`))[0]);
+  return CELL_VERSIONS.indexOf(versionFor(row, value)!) <= CELL_VERSIONS.indexOf(version);
 }
 
 test("each key has a sample", () => {

@@ -49,6 +49,8 @@ export const KEY_SAMPLES: Readonly<Record<string, readonly [value: string, compa
   "cell.volumes": ['["/data"]', IMAGE],
   "cell.mounts": ['{ "/index.html" = "site/index.html" }', IMAGE],
   "cell.sidecars": ['{ jobs = ["true"] }', IMAGE],
+  "cell.devices": ['["/dev/zero"]', IMAGE],
+  "cell.port_variables": ["false", IMAGE],
   "cell.expose": ["[9000]", `${IMAGE}\ncell.http.port = 80`],
   "cell.after": ['["migrate"]', IMAGE],
   "cell.http.port": ["80", IMAGE],
