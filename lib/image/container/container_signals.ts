@@ -5,7 +5,7 @@ import { type ProcessEntry, textIfReadable } from "../../host/sys/mod.ts";
 
 /**
  * Sends a signal to the program of a container, and returns the pids that got it. `processes` are bubblewrap and all
- * below it, and `programPid` is the program's pid in its own namespace. If the program has no handler, its group gets
+ * below it, and `programPid` is the program's pid in its own namespace. If the program neither catches nor blocks it, its group gets
  * the signal in any case, because a shell may stand before a server. A container without its program is killed.
  */
 export function signalProgram(
@@ -17,7 +17,10 @@ export function signalProgram(
   const inside = processes.flatMap(({ pid, group }) => {
     const status = textIfReadable(`/proc/${pid}/status`) ?? "";
     const innerPid = Number(/^NSpid:\s\d+\s(\d+)$/m.exec(status)?.[1] ?? 0);
-    const handlers = BigInt(`0x${/^SigCgt:\s(\w+)/m.exec(status)?.[1] ?? 0}`);
+    const maskOf = (name: string): bigint =>
+      BigInt(`0x${new RegExp(`^${name}:\\s(\\w+)`, "m").exec(status)?.[1] ?? 0}`);
+    // s6 blocks the signal, and reads it from a signalfd.
+    const handlers = maskOf("SigCgt") | maskOf("SigBlk");
     return innerPid < programPid ? [] : [{ pid, group, innerPid, handlers }];
   });
   const program = inside.find(({ innerPid }) => innerPid === programPid);
