@@ -24,3 +24,13 @@ test("only missing accounts are added", () => {
 test.each(["nobody", "app:staff", "4294967295", "-1"])("the user %j is refused", (written) => {
   expect(() => chooseUser(written, ACCOUNTS)).toThrow("the image has no");
 });
+
+test.each([
+  [["/root/.app"], "/root"],
+  [[], "/root"],
+  [["/home"], "/home/node"],
+  [["/home/node/.n8n"], "/home/node"],
+])("with the volumes %j, the default user's home in /etc/passwd is %s", (volumes, home) => {
+  const { user, accounts } = chooseUser("", { passwd: "node:x:1000:1000::/home/node:/bin/sh\n", group: "" }, volumes);
+  expect([user.home, accounts.passwd]).toEqual(["/root", `node:x:1000:1000::${home}:/bin/sh\n`]);
+});
