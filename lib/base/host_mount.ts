@@ -18,3 +18,14 @@ export function hostMountOf(source: string): HostMount | undefined {
 export function hostMountsIn(mounts: { readonly [target: string]: string }): HostMount[] {
   return Object.values(mounts).flatMap((source) => hostMountOf(source) ?? []);
 }
+
+/** The settings of an image that name paths of the machine. */
+export interface HostSettings {
+  readonly mounts: { readonly [target: string]: string };
+  readonly devices?: readonly string[];
+}
+
+/** Lists the folders and devices that an image's machine has to have. */
+export function hostPathsOf({ mounts, devices = [] }: HostSettings): string[] {
+  return [...new Set([...hostMountsIn(mounts).map(({ path }) => path), ...devices])];
+}

@@ -3,6 +3,7 @@
  * needs no extra rule, and nodes of an earlier release compute the same placement. The keys begin with "_", which
  * users' keys cannot.
  */
+import { orElse } from "./tolerate_errors.ts";
 import { type Labels, unmetCondition } from "./node_labels.ts";
 import { tooOldFor } from "./cell_versions.ts";
 import { conditionFor, FEATURE_LABELS, lackedFeatureText } from "./node_features.ts";
@@ -42,6 +43,11 @@ export const OPEN_FILES_SUPPORT: string = "@open_files";
 
 /** The placement condition that selects nodes whose kernels support `open_files`. */
 export const OPEN_FILES_CONDITION: string = `${LACKS}${OPEN_FILES_SUPPORT}!=1`;
+
+/** A folder or a device of the machine counts as the program with this prefix and its path. */
+const HOST_PATH = "@host";
+/** The conditions for an image's paths have to fit into the service's record, beside all others. */
+const HOST_PATHS_BYTES_MAX = 320;
 
 /** The phrase after the name of a node that runs Cell 0.2.0 or earlier. */
 export const TOO_OLD_FOR_IMAGES: string = tooOldFor("images");
@@ -99,6 +105,26 @@ export function platformConditions(platforms: readonly string[]): string[] {
 /** Returns the condition that the nodes of one platform have a program. */
 export function programCondition(program: string, platform: string): string {
   return `${LACKS}${program}@${platform}!=1`;
+}
+
+/** Returns the conditions that a node has these paths, as far as they fit. A node that lacks another one waits for it. */
+export function hostPathConditions(paths: readonly string[]): string[] {
+  const escaped = (path: string): string =>
+    path.split("/").map(encodeURIComponent).join("/").replace(
+      /[!'()*~]/g,
+      (one) => `%${one.charCodeAt(0).toString(16)}`,
+    );
+  let bytes = 0;
+  return paths.map((path) => HOST_PATH + escaped(path).replaceAll("%", "+"))
+    .filter((program) => PROGRAM_PATTERN.test(program))
+    .map((program) => `${LACKS}${program}!=1`)
+    .filter(({ length }) => (bytes += length) <= HOST_PATHS_BYTES_MAX);
+}
+
+/** Returns the path that a result of `programsIn` stands for; undefined for a real program. */
+export function hostPathIn(program: string): string | undefined {
+  if (!program.startsWith(`${HOST_PATH}/`)) return undefined;
+  return orElse(() => decodeURIComponent(program.slice(HOST_PATH.length).replaceAll("+", "%")), undefined);
 }
 
 /** Returns the program that a result of `programsIn` requires on a platform; undefined if it concerns another one. */
@@ -194,6 +220,8 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   }
   if (unmet.startsWith("arch=") && labels["arch"]) return `does not meet ${unmet}: it has arch=${labels["arch"]}`;
   const [program] = programsIn([unmet]);
+  const path = program && hostPathIn(program);
+  if (path) return `lacks ${path}, or has not mounted it`;
   return program === undefined
     ? `does not meet ${unmet}`
     : `lacks the program ${program.replace(/@(?:linux|darwin)-[\w-]+$/, "")}`;

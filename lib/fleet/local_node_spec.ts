@@ -1,8 +1,16 @@
 import { readdirSync } from "node:fs";
-import { IMAGE_SUPPORT, type Labels, machineLabels, OPEN_FILES_SUPPORT, orElse, programOn } from "../base/mod.ts";
+import {
+  hostPathIn,
+  IMAGE_SUPPORT,
+  type Labels,
+  machineLabels,
+  OPEN_FILES_SUPPORT,
+  orElse,
+  programOn,
+} from "../base/mod.ts";
 import type { NodeSettings } from "../host/home/mod.ts";
 import { canInterceptChildren } from "../host/sys/file_calls/mod.ts";
-import { imageProblem } from "../image/container/mod.ts";
+import { hostPathAbsence, imageProblem } from "../image/container/mod.ts";
 import { hasProgram, ownPlatform } from "../package/mod.ts";
 import { type FleetCoreOptions, LAPTOP_LABEL, MANAGERS_BYTES_MAX, ROLLBACK_LABEL } from "./core/mod.ts";
 
@@ -53,6 +61,8 @@ function isLaptop(): boolean {
 }
 
 function isProvided(required: string): boolean {
+  const path = hostPathIn(required);
+  if (path !== undefined) return hostPathAbsence(path) === undefined;
   const program = programOn(ownPlatform(), required);
   return program === undefined || hasProgram(program);
 }

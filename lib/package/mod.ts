@@ -92,3 +92,4 @@ export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
 export type { NativeCode, NativeFile } from "./native_code.ts";
 export * from "./npm_trial/mod.ts";
 export { hasSqliteHeader } from "./sqlite_header.ts";
+export { imageOfPackage } from "./image_of_package.ts";

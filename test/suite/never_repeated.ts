@@ -69,6 +69,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/gateway/public/published_hosts",
   "test/gateway/public/private_site",
   "test/gateway/public/site_rules",
+  "test/images/host_paths",
   "test/gateway/public/tcp_ports",
   "test/ports",
   "test/https/first_domain",

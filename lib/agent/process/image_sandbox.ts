@@ -1,17 +1,18 @@
 /** The agent's side of a container: the additions to its worker's sandbox, and the worker's order. */
 import { existsSync, mkdirSync } from "node:fs";
-import { CellError } from "../../base/mod.ts";
+import { CellError, hostMountsIn } from "../../base/mod.ts";
 import { STAGE_VARIABLE } from "../../host/home/mod.ts";
 import {
+  freeSubnet,
   type Launch,
   outboundProblem,
   type SandboxPlan,
   systemProgram,
   temporaryFolderOf,
 } from "../../host/sandbox/mod.ts";
-import { type ContainerOrder, imageProblem, PROCESSORS_FOLDER } from "../../image/container/mod.ts";
+import { type ContainerOrder, imageProblem, resolveHostPaths } from "../../image/container/mod.ts";
 import { unpackedImage } from "../../image/store/mod.ts";
-import { packageManifest } from "../../package/mod.ts";
+import { imageOfPackage, packageManifest } from "../../package/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
 import {
@@ -51,11 +52,16 @@ export function withContainer(plan: SandboxPlan, sha256: string): SandboxPlan {
   const roots = [unpackedImageOf(sha256)!, ...Object.values(sidecarImagesOf(sha256))].map(({ root }) => root);
   const scratch = temporaryFolderOf(plan.ownFolder);
   mkdirSync(scratch, { recursive: true, mode: 0o700 });
+  const image = imageOfPackage(sha256)!;
+  const { folders, devices } = resolveHostPaths(image);
+  const foldersIf = (isReadOnly: boolean): string[] =>
+    hostMountsIn(image.mounts).filter((mount) => mount.isReadOnly === isReadOnly).map(({ path }) => folders[path]!);
+  const hasOutbound = plan.network === "all" && outboundProblem() === undefined;
   return {
     ...plan,
-    read: [...plan.read, ...roots, ...[bubblewrapPath(), PROCESSORS_FOLDER].filter(existsSync)],
-    write: [...plan.write, scratch],
-    container: { hasOutbound: plan.network === "all" && outboundProblem() === undefined },
+    read: [...plan.read, ...roots, ...[bubblewrapPath(), "/sys"].filter(existsSync), ...foldersIf(true)],
+    write: [...plan.write, scratch, ...foldersIf(false), ...Object.values(devices)],
+    container: { hasOutbound, ...hasOutbound && { subnet: freeSubnet() } },
   };
 }
 
@@ -94,7 +100,8 @@ export function containerOrder(plan: SandboxPlan, sha256: string, env: Variables
     },
     scratchFolder: temporaryFolderOf(plan.ownFolder),
     bubblewrap: bubblewrapPath(),
-    hasOutbound: plan.container!.hasOutbound,
+    ...plan.container!,
+    hostPaths: resolveHostPaths(imageOfPackage(sha256)!),
   };
 }
 

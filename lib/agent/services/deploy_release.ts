@@ -15,6 +15,7 @@ import {
   assertStaysWritable,
   beforeReleaseOf,
   dataSettings,
+  imageOfPackage,
   isLargeAndFresh,
   openPackage,
   packageManifest,
@@ -31,6 +32,7 @@ import type { LocalServices } from "./local_services.ts";
 import { waitForSecretsTrial } from "./trial_wait.ts";
 import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
 import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
+import { pendingHostPaths, resolveHostPaths } from "../../image/container/mod.ts";
 
 /**
  * Opens and verifies the package of a deploy request. `use` is "here" for a deploy to this node alone, which refuses
@@ -114,6 +116,10 @@ async function checkedPlan(
   { supervisor, sealed, sites }: LocalServices,
 ): Promise<{ before: StoredService | undefined; plan: DeployPlan; sandboxWarnings: readonly string[] }> {
   const { service } = request;
+  // A mistyped path would otherwise end the running release, and let the new one wait for ever.
+  const image = imageOfPackage(code.sha256);
+  await pendingHostPaths(image);
+  if (image !== undefined) resolveHostPaths(image);
   refuseTaken(service);
   // Skip the compatibility check if the service has never answered a call, since it has no callers to break.
   const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };

@@ -14,6 +14,7 @@ import type { ProgressFollowers } from "./progress_followers.ts";
 import type { RestartCounts } from "./restart_counts.ts";
 import type { ServiceErrors } from "./service_errors.ts";
 import type { UsedServiceWaits } from "./used_service_waits.ts";
+import { type HostPathWaits } from "./host_path_waits.ts";
 
 /** The dependencies and options of `Supervisor`. */
 export interface SupervisorOptions extends ScalingOptions {
@@ -54,6 +55,7 @@ export interface Supervision {
   readonly tasks: Tasks;
   readonly followers: ProgressFollowers;
   readonly imageWaits: ImageWaits;
+  readonly hostPathWaits: HostPathWaits;
   readonly errors: ServiceErrors;
   readonly restarts: RestartCounts;
   readonly listings: ListingConflicts;

@@ -38,6 +38,7 @@ import type { ImageWaits } from "../images/mod.ts";
 import { imageWaitsOf } from "./missing_images.ts";
 import { PendingSyncs } from "./pending_syncs.ts";
 import { updateSharedView } from "./shared_view.ts";
+import { HostPathWaits } from "./host_path_waits.ts";
 
 /** How long the agent waits after SIGKILL. A process that is still there is blocked in the kernel. */
 const KILLED_MS_MAX = 2 * SECOND;
@@ -64,6 +65,7 @@ export class Supervisor implements Supervision {
   readonly sparedLogs = new Set<string>();
   beforeRelease: BeforeReleaseRuns | undefined;
   readonly imageWaits: ImageWaits;
+  readonly hostPathWaits: HostPathWaits = new HostPathWaits((service) => this.isEnding || this.refreshSpec(service));
   readonly errors: ServiceErrors;
   readonly restarts: RestartCounts;
   readonly #starts: StartMonitor;
@@ -158,7 +160,9 @@ export class Supervisor implements Supervision {
     const spec = specOf(service, {
       swap: this.listings.swapOf(service),
       isRole: this.deployed.isRole(service.name),
-      blockOf: (release) => this.imageWaits.blockOf(service.name, release) ?? blockOf(release),
+      blockOf: (release) =>
+        this.imageWaits.blockOf(service.name, release) ?? this.hostPathWaits.blockOf(service.name, release.package) ??
+          blockOf(release),
     });
     this.apply(this.core.setSpec(spec, this.now()));
   }

@@ -20,7 +20,7 @@ export async function openContainer(
     dataFolder: dataDirectory(service),
     filesFolder: serviceFiles(opened).folder,
     uses,
-    hasMemoryLimit: manifest.capsid?.limits.memoryBytes !== undefined,
+    limits: manifest.capsid?.limits ?? {},
     isTask: purpose === "task",
   }, log);
 }

@@ -10,6 +10,9 @@ const MISSING = "does not exist on this machine";
 /** A problem with a path in `read` or `write` of `[cell.capsid]`. */
 export interface PathProblem {
   readonly key: "read" | "write";
+  readonly path: string;
+  /** The words that follow the path in `message`. */
+  readonly problem: string;
   /** The error message. It begins with the table and the key, and ends with advice. */
   readonly message: string;
 }
@@ -111,7 +114,7 @@ function firstProblem(
       const problem = problemOf(path);
       if (problem === undefined) continue;
       const advice = problem === MISSING ? "Create it, or leave it out" : `Write for example ${key} = ["/srv/photos"]`;
-      return { key, message: `[cell.capsid] ${key}: ${JSON.stringify(path)} ${problem}. ${advice}` };
+      return { key, path, problem, message: `[cell.capsid] ${key}: ${JSON.stringify(path)} ${problem}. ${advice}` };
     }
   }
   return undefined;

@@ -78,7 +78,9 @@ export function tryBubblewrap(
  * the worker's variables, and in bubblewrap's own environment `LD_PRELOAD` would run code outside the sandbox.
  */
 function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
-  const helper = plan.container?.hasOutbound ? outboundHelper() : { command: [], options: [], files: [] };
+  const helper = plan.container?.hasOutbound
+    ? outboundHelper(plan.container.subnet)
+    : { command: [], options: [], files: [] };
   const optionsFd = FIRST_FILE + worker.files.length + helper.files.length;
   // The worker of an image has to mount. It applies the filter to the image.
   const isFiltered = plan.container === undefined;

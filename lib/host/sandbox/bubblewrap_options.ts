@@ -62,6 +62,8 @@ function ownView(plan: BubblewrapSetup): string[] {
   return [
     ...["--unshare-user", "--unshare-pid", ...plan.sharesIpc ? [] : ["--unshare-ipc"], "--unshare-uts"],
     ...plan.container === undefined ? [...user, "--cap-drop", "ALL"] : ["--uid", "0", "--gid", "0", "--cap-add", "ALL"],
+    // The worker of an image mounts its control group, which takes a namespace of its own.
+    ...plan.container === undefined ? [] : ["--unshare-cgroup-try"],
     ...workerNetwork(plan) === "all" ? [] : ["--unshare-net"],
     // Make /proc/sys read-only: the machine's root could write there by its uid alone, without any capability.
     ...["--proc", "/proc", "--ro-bind", "/proc/sys", "/proc/sys"],

@@ -53,3 +53,4 @@ export { connectOutbound, hasOutboundEnded, outboundProblem } from "./outbound_n
 export { installCommand, ownDistributions, systemProgram } from "./system_programs.ts";
 export { homePlaces, isWithin, resolvedPath } from "./allowed_path_checks.ts";
 export * from "./host_path_rules.ts";
+export * from "./container_subnet.ts";

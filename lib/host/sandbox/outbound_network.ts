@@ -10,6 +10,7 @@ import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import { errorCode, MINUTE } from "../../base/mod.ts";
 import { isHungUp, isReadableWithin, makePipe } from "../sys/mod.ts";
 import { installCommand, systemProgram } from "./system_programs.ts";
+import { USUAL_SUBNET } from "./container_subnet.ts";
 
 /** The worker's ends of the pipes. They follow its one other file, and the helper's ends follow them. */
 const ORDERS_FD = 4;
@@ -18,12 +19,13 @@ const READY_FD = 5;
 const READY_MS_MAX = 5 * MINUTE;
 const TUN_DEVICE = "/dev/net/tun";
 
-const SCRIPT = `slirp=$1; shift
+const SCRIPT = `slirp=$1 cidr=$2; shift 2
 (
   exec <&6 >/dev/null 2>&1 3<&- 4>&- 5<&- 8<&-
   while read -r key value; do case $key in
     '"child-pid":') pid=\${value%,};;
-    start) exec "$slirp" -c -m 65520 --disable-host-loopback --enable-sandbox --enable-seccomp -e 6 -r 7 "$pid" tap0;;
+    start) exec "$slirp" -c -m 65520 --cidr "$cidr" --disable-host-loopback --enable-sandbox --enable-seccomp \\
+      -e 6 -r 7 "$pid" eth0;;
   esac; done
 ) &
 exec "$@" 9>&4 6<&- 7>&-`;
@@ -49,11 +51,11 @@ export interface OutboundHelper {
 }
 
 /** Prepares slirp4netns for one sandbox. The caller closes the files. */
-export function outboundHelper(): OutboundHelper {
+export function outboundHelper(subnet: string = USUAL_SUBNET): OutboundHelper {
   const orders = makePipe();
   const ready = makePipe();
   return {
-    command: ["/bin/sh", "-c", SCRIPT, "cell-network", systemProgram("slirp4netns") ?? "slirp4netns"],
+    command: ["/bin/sh", "-c", SCRIPT, "cell-network", systemProgram("slirp4netns") ?? "slirp4netns", `${subnet}.0/24`],
     options: ["--info-fd", "9"],
     files: [orders.writeFd, ready.readFd, orders.readFd, ready.writeFd],
   };

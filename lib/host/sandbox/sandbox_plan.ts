@@ -43,7 +43,11 @@ export interface SandboxPlan {
    * Set if the worker runs an image (`lib/image/container`). The sandbox then has its own network, and the worker is root
    * in it, without a seccomp filter.
    */
-  readonly container?: { readonly hasOutbound: boolean };
+  readonly container?: {
+    readonly hasOutbound: boolean;
+    /** The result of `freeSubnet`. @default USUAL_SUBNET */
+    readonly subnet?: string;
+  };
   /** Under bubblewrap in the view "own": whether it keeps the IPC namespace in which it starts. See `shareIpc`. */
   readonly sharesIpc?: boolean;
   /** In the view "machine": whether it may signal other sandboxes. Landlock cannot let it into only one of them. */

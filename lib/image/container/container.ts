@@ -1,7 +1,7 @@
 import { lstatSync } from "node:fs";
 import { join, posix } from "node:path";
 import { filledTemplates, plainVariables, toCellError, withSecrets } from "../../base/mod.ts";
-import { FIRST_FILE, type Launch } from "../../host/sandbox/mod.ts";
+import { FIRST_FILE, type Launch, type ResourceLimits, USUAL_SUBNET } from "../../host/sandbox/mod.ts";
 import { anonymousFile, ownsDevices, type ProcessEntry, seccompFilter } from "../../host/sys/mod.ts";
 import { mountProc, remountDevicesReadOnly } from "../../host/sys/namespaces/mod.ts";
 import { holdRoot } from "../store/mod.ts";
@@ -13,12 +13,13 @@ import {
   identityOptions,
   withImageEntrypoint,
 } from "./container_command.ts";
-import { CONTAINER_ADDRESS, networkFiles, setUpNetwork, tunnelAddress } from "./container_network.ts";
+import { containerAddress, networkFiles, setUpNetwork, tunnelAddress } from "./container_network.ts";
 import type { ContainerOrder } from "./container_order.ts";
 import { mountRoot, type RootOptions, type RootView } from "./container_root.ts";
 import { killInRoot, signalJoined, signalNamed, signalProgram } from "./container_signals.ts";
 import { canTakeTerminal, joinProcesses, recordRunningContainer } from "./running_container.ts";
 import { mentionsUsers, userHint } from "./user_hint.ts";
+import { kernelFileOptions } from "./kernel_files.ts";
 
 const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const HOSTNAME_LENGTH_MAX = 63;
@@ -42,7 +43,7 @@ export interface ContainerSettings
   readonly port?: number;
   readonly expose?: readonly number[];
   readonly uses: readonly string[];
-  readonly hasMemoryLimit: boolean;
+  readonly limits: ResourceLimits;
   /** Whether the container runs a command of `cell exec` or `before_release`. */
   readonly isTask: boolean;
 }
@@ -50,11 +51,14 @@ export interface ContainerSettings
 /** The root and the network in which a worker runs the programs of an image, one at a time. It starts none itself. */
 export class Container {
   /** The address at which the worker reaches the program. */
-  readonly host: string = CONTAINER_ADDRESS;
+  readonly host: string;
   /** The variables with the program's own address and those of `uses`. The caller adds them before `launch`. */
   readonly addresses: Record<string, string>;
   readonly #hostname: string;
   readonly #workdir: string;
+  readonly #subnet: string;
+  /** See `RootView.machineOptions`. */
+  #machineOptions: readonly string[] = [];
   #mounted: (RootView & Disposable) | undefined;
   #output: "none" | "other" | "about users" = "none";
 
@@ -63,6 +67,8 @@ export class Container {
     private readonly settings: ContainerSettings,
     private readonly log: (line: string) => void,
   ) {
+    this.#subnet = order.subnet ?? USUAL_SUBNET;
+    this.host = containerAddress(this.#subnet);
     this.addresses = { ...order.running?.addresses };
     this.#hostname = settings.service.slice(0, HOSTNAME_LENGTH_MAX);
     this.#workdir = posix.resolve("/", settings.workdir ?? order.config.workdir);
@@ -82,7 +88,11 @@ export class Container {
     mountProc();
     // Under an agent of root, the image's user owns the machine's devices.
     if (ownsDevices()) remountDevicesReadOnly();
-    setUpNetwork(order.hasOutbound, log);
+    setUpNetwork(container.#subnet, order.hasOutbound, log);
+    const devices = Object.entries(order.hostPaths?.devices ?? {}).flatMap((
+      [path, real],
+    ) => ["--dev-bind", real, path]);
+    container.#machineOptions = [...kernelFileOptions(settings.limits), ...devices];
     await container.renewRoot();
     return container;
   }
@@ -95,6 +105,7 @@ export class Container {
     const { entrypoint, user, workdir } = own ?? this.settings;
     const order = { ...this.order, ...own && this.order.sidecars![name]! };
     const sibling = new Container(order, { ...this.settings, entrypoint, user, workdir }, this.log);
+    sibling.#machineOptions = this.#machineOptions;
     const { HOST: _host, PORT: _port, ...ofUses } = this.addresses;
     Object.assign(sibling.addresses, ofUses);
     return sibling;
@@ -186,7 +197,7 @@ export class Container {
 
   /** Discards all changes outside of the volumes. No program may run. */
   async renewRoot(): Promise<void> {
-    const { order: { root, scratchFolder, config, sidecars = {} }, settings } = this;
+    const { order: { root, scratchFolder, config, sidecars = {}, hostPaths }, settings } = this;
     const used = this.#mounted;
     this.#mounted = undefined;
     used?.[Symbol.dispose]();
@@ -194,10 +205,16 @@ export class Container {
       ...settings,
       imageRoot: root,
       secrets: this.secrets,
+      hostFolders: hostPaths?.folders,
       scratchFolder,
       user: settings.user ?? config.user,
       workdir: this.#workdir,
-      settingsFiles: networkFiles(this.#hostname, [settings.shortName, ...Object.keys(sidecars)], settings.uses),
+      settingsFiles: networkFiles(
+        this.#subnet,
+        this.#hostname,
+        [settings.shortName, ...Object.keys(sidecars)],
+        settings.uses,
+      ),
     });
   }
 
@@ -223,7 +240,7 @@ export class Container {
   }
 
   #view(): RootView {
-    return this.order.running?.view ?? this.#mounted!;
+    return this.order.running?.view ?? { ...this.#mounted!, machineOptions: this.#machineOptions };
   }
 
   /** bubblewrap is pid 1, unless the image has the `/init` of s6-overlay. */
@@ -247,6 +264,12 @@ export class Container {
       ...chosenPort,
       ...ofRun,
     };
-    return { view, hostname, workdir: this.#workdir, env, hasMemoryLimit: this.settings.hasMemoryLimit };
+    return {
+      view,
+      hostname,
+      workdir: this.#workdir,
+      env,
+      hasMemoryLimit: this.settings.limits.memoryBytes !== undefined,
+    };
   }
 }

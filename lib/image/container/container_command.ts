@@ -5,9 +5,6 @@ import type { ImageConfig } from "../format/mod.ts";
 import { resolveInRoot } from "../store/mod.ts";
 import type { RootView } from "./container_root.ts";
 
-/** Runtimes count the processors here. */
-export const PROCESSORS_FOLDER = "/sys/devices/system/cpu";
-
 /** One process to start in a container. */
 export interface ContainerProcess {
   readonly view: RootView;
@@ -69,8 +66,9 @@ export function containerOptions({ view, workdir, env, hasMemoryLimit }: Contain
     ...["--bind", view.path, "/"],
     // The machine's root could write to /proc/sys by its uid alone.
     ...["--proc", "/proc", "--ro-bind", "/proc/sys", "/proc/sys"],
-    ...["--dev", "/dev", "--bind", view.sharedMemory, "/dev/shm", ...hasMemoryLimit ? ["--remount-ro", "/dev"] : []],
-    ...["--tmpfs", "/sys", "--ro-bind-try", PROCESSORS_FOLDER, PROCESSORS_FOLDER, "--remount-ro", "/sys"],
+    ...["--dev", "/dev", "--bind", view.sharedMemory, "/dev/shm"],
+    ...view.machineOptions ?? ["--ro-bind-try", "/sys", "/sys"],
+    ...hasMemoryLimit ? ["--remount-ro", "/dev"] : [],
     ...["--chdir", workdir],
     ...Object.entries(env).flatMap(([name, value]) => ["--setenv", name, value]),
   ];

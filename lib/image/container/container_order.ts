@@ -4,6 +4,7 @@ import { FIRST_FILE, type Launch } from "../../host/sandbox/mod.ts";
 import { anonymousFile } from "../../host/sys/mod.ts";
 import type { ImageConfig } from "../format/mod.ts";
 import type { RunningContainer } from "./running_container.ts";
+import { type ResolvedHostPaths } from "./host_paths.ts";
 
 /** An agent may start workers of a newer binary, so the order names its format. */
 const VERSION = 1;
@@ -26,6 +27,9 @@ export interface ContainerOrder extends OrderedImage {
   /** The path of bubblewrap. */
   readonly bubblewrap: string;
   readonly hasOutbound: boolean;
+  /** See `freeSubnet`. @default USUAL_SUBNET */
+  readonly subnet?: string | undefined;
+  readonly hostPaths?: ResolvedHostPaths;
   /** For `cell exec`: the instance whose sandbox this process has entered. */
   readonly running?: RunningContainer;
 }

@@ -6,10 +6,19 @@ import {
   realpathSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { join, relative } from "node:path";
-import { CellError, isSecretPlaceholder, MIB, toCellError, withSecrets } from "../../base/mod.ts";
+import {
+  CellError,
+  hostMountOf,
+  isSecretPlaceholder,
+  MIB,
+  toCellError,
+  tolerating,
+  withSecrets,
+} from "../../base/mod.ts";
 import { isWithin, removeTree } from "../../host/sandbox/mod.ts";
 import { bindMount, makeMountReadOnly, mountOverlay, unmount } from "../../host/sys/namespaces/mod.ts";
 import { resolveInRoot } from "../store/mod.ts";
@@ -32,6 +41,8 @@ export interface RootOptions {
   readonly mounts: { readonly [target: string]: string };
   /** The values for `{secret:NAME}` in `mounts`. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** The real paths of the machine's folders in `mounts`, by their written ones. */
+  readonly hostFolders?: Readonly<Record<string, string>> | undefined;
   readonly user: string;
   readonly workdir: string;
   /** Files to replace in /etc, by name, even if /etc is a volume or a mount. */
@@ -44,6 +55,8 @@ export interface RootView {
   /** The folder that becomes /dev/shm. */
   readonly sharedMemory: string;
   readonly user: ContainerUser;
+  /** bubblewrap's options for /sys and the devices. Absent in the record of a worker that shows only the processors. */
+  readonly machineOptions?: readonly string[];
 }
 
 /** Mounts a writable view of an image, with its volumes and packed files. Disposing of it discards all other changes. */
@@ -80,12 +93,15 @@ function writeSystemFiles(root: string, options: RootOptions): ContainerUser {
   }
   makeFolder(root, "/tmp");
   const found = { passwd: readAccounts(root, "/etc/passwd"), group: readAccounts(root, "/etc/group") };
-  const { user, accounts } = chooseUser(options.user, found);
+  const { user, accounts } = chooseUser(options.user, found, options.volumes);
   using etc = pinTarget(root, "/etc", "folder");
   for (const [name, text] of Object.entries({ ...accounts, ...options.settingsFiles })) {
     rmSync(join(etc.path, name), { recursive: true, force: true });
     writeFileSync(join(etc.path, name), text, { flag: "wx", encoding: "latin1" });
   }
+  // Programs look for these two to learn their mounts, and that they run in a container.
+  tolerating(["EEXIST"], () => symlinkSync("/proc/mounts", join(etc.path, "mtab")));
+  tolerating(["EEXIST"], () => writeFileSync(join(root, ".dockerenv"), "", { flag: "wx" }));
   return user;
 }
 
@@ -108,12 +124,13 @@ async function mountTargets(root: string, options: RootOptions, overlay: (lower:
       const packed = mounts[target];
       if (packed && isSecretPlaceholder(packed)) return mountSecret(root, target, withSecrets(packed, options.secrets));
       using volume = packed === undefined ? await openVolume(dataFolder, target, imageRoot, volumes) : undefined;
-      const source = volume?.path ?? packedPath(filesFolder, packed!);
+      const ofHost = packed && hostMountOf(packed);
+      const source = volume?.path ?? (ofHost ? options.hostFolders![ofHost.path]! : packedPath(filesFolder, packed!));
       using point = pinTarget(root, target, statSync(source).isDirectory() ? "folder" : "file");
       const kept = place === placeOf(root, "/etc") ? Object.keys(options.settingsFiles) : [];
       // A packed folder is read-only, so the mount points in it are made in an overlay.
       const hasPoints = kept.length > 0 || targets.some((other) => other.place.startsWith(`${place}/`));
-      bindMount(!volume && hasPoints ? overlay(source) : source, point.path);
+      bindMount(!volume && !ofHost && hasPoints ? overlay(source) : source, point.path);
       for (const name of kept) {
         // `point` still leads to the folder beneath the mount.
         using hidden = pinPath(point.path, name, "file");

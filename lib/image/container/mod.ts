@@ -9,12 +9,15 @@
  * The worker shares only the network and the IPC with the image, so nothing has to reach in. It makes the mounts itself, so the
  * second bubblewrap needs no `--overlay`.
  *
+ * **Docker is the specification.** `test/images/like_docker.story.ts` compares a container with podman's, and lists each
+ * difference with its reason.
+ *
  * **Invariants.**
  * - The worker has capabilities and no seccomp filter. So it runs no code of the user, and the variables of the service
  *   reach it only as data (`container_order.ts`).
  * - No link in an image or a volume leads a mount or a write out of the root, even if a running program changes it
  *   meanwhile (`pinned_path.ts`).
- * - Cell connects to the program from `CONTAINER_ADDRESS`, because images trust 127.0.0.1.
+ * - Cell connects to the program from `containerAddress`, because images trust 127.0.0.1.
  * - One user is mapped, and changes of user and owner do nothing. All files stay the agent's.
  *
  * **Turned down.**
@@ -28,5 +31,6 @@ export { type ContainerOrder, takeContainerOrder, withContainerOrder } from "./c
 export { findRunningContainer } from "./running_container.ts";
 export { imageProblem } from "./machine_support.ts";
 export { outboundProblem } from "../../host/sandbox/mod.ts";
-export { PROCESSORS_FOLDER } from "./container_command.ts";
+export * from "./host_path_presence.ts";
+export { resolveHostPaths } from "./host_paths.ts";
 export { hasUserHint } from "./user_hint.ts";

@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { hostMountOf, hostMountsIn, PORT_MAX, toCellError } from "../../base/mod.ts";
+import { hostMountsIn, PORT_MAX, toCellError } from "../../base/mod.ts";
 import {
   BOOLEAN,
   cellKey,
@@ -16,8 +16,7 @@ import {
 import { EXPOSED_PORTS_MAX, type SidecarImage } from "../../service/proxy_protocol/mod.ts";
 import { SERVICE_NAME } from "./cell_value_types.ts";
 import { COMMAND } from "./program_value_types.ts";
-import { INNER_PATH } from "../../service/http_settings/mod.ts";
-import { DEVICES, parseHostMount } from "./host_paths.ts";
+import { DEVICES, parseMountSource } from "./host_paths.ts";
 
 /** The maximum number of volumes, and of mounts. Each slows every start. */
 const MOUNTS_MAX = 64;
@@ -52,11 +51,6 @@ const VOLUMES: ValueType<string[]> = refined(
   (paths) => [...new Set(paths)].sort(),
 );
 
-const PACKED_PATH: ValueType<string> = {
-  ...INNER_PATH,
-  expected: `${INNER_PATH.expected}, or a folder of the machine such as "{host:/mnt/photos}"`,
-};
-
 const MOUNTS: ValueType<Record<string, string>> = {
   expected: `a table of at most ${MOUNTS_MAX} paths such as { "/etc/app.conf" = "app.conf" }`,
   read(value) {
@@ -67,7 +61,7 @@ const MOUNTS: ValueType<Record<string, string>> = {
       try {
         const target = parseValue(MOUNT_TARGET, written);
         if (target in mounts) throw new RangeError(`${target} is named twice`);
-        mounts[target] = hostMountOf(String(source)) ? parseHostMount(String(source)) : parseValue(PACKED_PATH, source);
+        mounts[target] = parseMountSource(source);
       } catch (error) {
         throw new EntryError(written, toCellError(error).message);
       }

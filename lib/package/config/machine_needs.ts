@@ -4,6 +4,8 @@ import {
   CellError,
   conditionFor,
   COPIES_CONDITION,
+  hostPathConditions,
+  hostPathsOf,
   IMAGES_CONDITION,
   machineConditions,
   MANUAL_FAILOVER_CONDITION,
@@ -29,6 +31,7 @@ type Variables = { readonly [name: string]: string } | undefined;
  */
 export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
   const data = dataSettings(manifest);
+  const { image } = programSettings(manifest);
   const hasSchedule = Object.values(manifest.events?.handles ?? {}).some(({ cron }) => cron !== undefined);
   return [
     ...manifest.image === undefined ? [] : [IMAGES_CONDITION],
@@ -42,6 +45,7 @@ export function conditionsOfPackage(manifest: PackageManifest, env?: Variables):
     ...manifest.stage === undefined ? [] : [STAGE_CONDITION],
     ...versionNeeds(manifest).map(({ condition }) => condition),
     ...conditionsOfNativeCode(manifest),
+    ...image === undefined ? [] : hostPathConditions(hostPathsOf(image)),
   ];
 }
 

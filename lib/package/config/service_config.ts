@@ -65,9 +65,10 @@ const ADVICE: readonly (readonly [path: RegExp, advice: string])[] = [
   ],
   [/^cell\.routing\..+\.shed$/, "It belongs to the service that is called."],
   [
-    /^cell\.(?:capsid\.)?(?:privileged|privileges|cap_add|capabilities|devices|security_opt|sysctls)$/,
-    "Privileges are not supported: an image runs as one user, without capabilities and devices.",
+    /^cell\.(?:capsid\.)?(?:privileged|privileges|cap_add|capabilities|security_opt|sysctls)$/,
+    "Privileges are not supported: an image runs as one user, without capabilities.",
   ],
+  [/^cell\.capsid\.devices$/, "An image has devices below [cell]. Another service names them in write."],
   [/^cell\.(?:capsid\.)?(?:network_mode|host_network)$/, NO_HOST_NETWORK],
   [/^cell\.working_dir$/, "Write workdir."],
   // The `autoscaler` role's name for cpu_target is target_cpu.

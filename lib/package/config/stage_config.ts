@@ -3,6 +3,7 @@ import {
   CLUSTER_SERVICES,
   COMMAND_SERVICE,
   fullName,
+  hostMountOf,
   type NameScope,
   prefixedName,
   type Stage,
@@ -35,7 +36,8 @@ export function stagedServiceName(service: string, stage: Stage): string {
 
 /**
  * Applies a stage's overrides to a service's `cell.toml`. The stage does not inherit the hosts, the ports, the backup
- * destination or `public`. Throws INVALID_ARGUMENT if the overrides name a host, port or destination of production.
+ * destination, the machine's folders and devices, or `public`. Throws INVALID_ARGUMENT if the overrides name a host,
+ * port or destination of production.
  */
 export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildStage): void {
   const ports = (): PortTable => reader.read(CELL_KEYS.program).ports ?? {};
@@ -50,6 +52,10 @@ export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildSta
   delete reader.table("cell", "http")?.["hosts"];
   delete reader.table("cell", "http")?.["redirect_from"];
   delete reader.table("cell", "data")?.["backup"];
+  // A preview must not delete the photos of production, nor take its devices.
+  delete reader.table("cell")?.["devices"];
+  const mounts = reader.table("cell", "mounts") ?? {};
+  for (const [target, source] of Object.entries(mounts)) if (hostMountOf(String(source))) delete mounts[target];
   mergeOverrides(reader.table()!, { cell: overrides });
   const taken = claims().find((claim) => ofProduction.includes(claim));
   if (taken === undefined) return;

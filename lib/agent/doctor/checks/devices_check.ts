@@ -4,7 +4,7 @@ import { orElse, succeeds } from "../../../base/mod.ts";
 import { stateFile } from "../../../host/home/mod.ts";
 import { isWithin, resolvedPath } from "../../../host/sandbox/mod.ts";
 import { textIfReadable } from "../../../host/sys/mod.ts";
-import { packageManifest } from "../../../package/mod.ts";
+import { packageManifest, programSettings } from "../../../package/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
 
 /** A device in `read` or `write` of a service's `[cell.capsid]`. */
@@ -60,7 +60,9 @@ async function listedDevices(): Promise<ListedDevice[]> {
 }
 
 function devicesOf(service: string, sha256: string): ListedDevice[] {
-  const capsid = orElse(() => packageManifest(sha256).capsid, undefined);
+  const manifest = orElse(() => packageManifest(sha256), undefined);
+  const ofImage = manifest && programSettings(manifest).image?.devices;
+  const capsid = ofImage ? { read: [], write: ofImage } : manifest?.capsid;
   return (["read", "write"] as const).flatMap((key) =>
     (capsid?.[key] ?? []).flatMap(devicesAt).map((path) => ({ service, path, rights: RIGHTS[key] }))
   );

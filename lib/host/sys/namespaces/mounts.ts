@@ -10,6 +10,7 @@ const MS_NODEV = 4;
 const MS_NOEXEC = 8;
 const MS_REMOUNT = 32;
 const MS_BIND = 4096;
+const MS_REC = 16384;
 const MNT_DETACH = 2;
 
 /** Covers /proc with a new one. The kernel lets an inner sandbox mount its own only if a /proc without covers exists. */
@@ -22,6 +23,12 @@ export function mountProc(): void {
     cString("proc"),
     MS_NOSUID | MS_NODEV | MS_NOEXEC,
   );
+}
+
+/** Mounts sysfs or a hierarchy of control groups read-only, as the namespaces of this process show it. */
+export function mountKernelFiles(type: "sysfs" | "cgroup" | "cgroup2", point: string, options: string = ""): void {
+  const flags = MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC;
+  systemCall(`mounting ${type}`, "mount", cString(type), cString(point), cString(type), flags, cString(options));
 }
 
 /**
@@ -56,9 +63,9 @@ export function makeMountReadOnly(point: string): void {
   systemCall(`making ${point} read-only`, "mount", 0, cString(point), 0, MS_REMOUNT | MS_RDONLY);
 }
 
-/** Shows `source` at `target`. The new mount is read-only if the mount of `source` is. */
+/** Shows `source` at `target`, with the mounts below it. The new mount is read-only if the mount of `source` is. */
 export function bindMount(source: string, target: string): void {
-  systemCall("making a bind mount", "mount", cString(source), cString(target), 0, MS_BIND);
+  systemCall("making a bind mount", "mount", cString(source), cString(target), 0, MS_BIND | MS_REC);
 }
 
 /** Detaches a mount, and all mounts below it. */

@@ -38,6 +38,11 @@ export function allowLowPorts(): void {
   writeFileSync("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0");
 }
 
+/** Lets the group of this process open ICMP sockets in this network namespace, which `ping` needs without privileges. */
+export function allowPings(): void {
+  writeFileSync("/proc/sys/net/ipv4/ping_group_range", `${process.getgid!()} ${process.getgid!()}`);
+}
+
 function socketAddress(address: string): number[] {
   return [AF_INET, 0, 0, 0, ...address.split(".").map(Number)];
 }
