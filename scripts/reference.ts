@@ -1,6 +1,7 @@
 /** Writes the generated pages of `docs/reference`. `make reference` runs it. */
 import { join } from "node:path";
 import { commandsPage } from "./reference/commands_page.ts";
+import { dockerDifferencesPage } from "./reference/docker_differences.ts";
 import { findingsPage } from "./reference/findings_page.ts";
 import { KEY_PAGES, keysPage } from "./reference/keys_page.ts";
 import { modulePage } from "./reference/module_page.ts";
@@ -11,6 +12,7 @@ const ROOT = join(import.meta.dir, "..");
 export const PAGES: { readonly [path: string]: () => string[] | Promise<string[]> } = {
   ...Object.fromEntries(Object.entries(KEY_PAGES).map(([path, page]) => [path, () => keysPage(page)])),
   "docs/reference/commands.md": commandsPage,
+  "docs/reference/docker-differences.md": dockerDifferencesPage,
   "docs/reference/findings.md": findingsPage,
   "docs/reference/module.md": modulePage,
 };

@@ -17,18 +17,22 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "git": ["git"],
   "golang-go": ["go", "gofmt"],
   "iproute2": ["ip", "ss"],
+  "iptables": ["iptables"],
   "libarchive-tools": ["bsdtar"],
   "libc6-arm64-cross": ["/usr/aarch64-linux-gnu"],
   "libnss3-tools": ["certutil"],
   "linux-libc-dev": ["/usr/include/asm-generic/unistd.h"],
   "maven": ["mvn"],
+  "netavark": ["/usr/lib/podman/netavark"],
   "nftables": ["nft"],
   "openssh-client": ["ssh"],
   "openssh-server": ["/usr/sbin/sshd"],
   "openssl": ["openssl"],
+  "podman": ["podman"],
   "postgresql": ["pg_ctlcluster"],
   "python3-venv": ["python3", PYTHON_VENV],
   "qemu-user-static": ["/usr/bin/qemu-aarch64-static"],
+  "runc": ["runc"],
   "rust-clippy": ["clippy-driver"],
   "rustc": ["rustc"],
   "rustfmt": ["rustfmt"],
@@ -42,7 +46,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** An init system, and servers that Debian starts at once. Only CI installs these; a developer has to ask for them. */
-const ONLY_IN_CI = ["systemd", "openssh-server", "postgresql", "docker-registry"];
+const ONLY_IN_CI = ["systemd", "openssh-server", "postgresql", "docker-registry", "podman", "netavark", "runc"];
 
 /** Installs the absent packages, on Debian and its relatives, if this user may. Otherwise their tests skip or fail. */
 export function installSystemPackages(): void {

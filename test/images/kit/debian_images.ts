@@ -19,15 +19,18 @@ export function lacksDebianImages(): boolean {
   return !existsSync(join(FOLDER, "installed")) && skipsWithout("the images of test/images/install_tools.ts");
 }
 
-/** Builds the images with apt-get, dpkg-deb and umoci, unless they exist. It installs no package, and needs no root. */
-export async function installDebianImages(): Promise<void> {
+/** Builds images with apt-get, dpkg-deb and umoci, unless they exist. It installs no package, and needs no root. */
+export async function installDebianImages(
+  recipes: Record<string, Recipe> = RECIPES,
+  path: string = FOLDER,
+): Promise<void> {
   if (lacksTools("apt-get")) return;
-  await installTool(FOLDER, "umoci", [JSON.stringify([BASE, RECIPES]), UNNEEDED.source], async (folder) => {
+  await installTool(path, "umoci", [JSON.stringify([BASE, recipes]), UNNEEDED.source], async (folder) => {
     const base = join(folder, "base");
     await run(["umoci", "init", "--layout", base], folder);
     await run(["umoci", "new", "--image", `${base}:latest`], folder);
     const inBase = await addLayer(base, BASE, []);
-    for (const [name, recipe] of Object.entries(RECIPES)) {
+    for (const [name, recipe] of Object.entries(recipes)) {
       cpSync(base, join(folder, name), { recursive: true });
       await addLayer(join(folder, name), recipe, inBase);
     }

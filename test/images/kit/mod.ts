@@ -2,3 +2,5 @@
 export { busyboxImage, busyboxLayer } from "./busybox_image.ts";
 export { debianImage, installDebianImages, lacksDebianImages } from "./debian_images.ts";
 export { lacksRegistry, REGISTRY_LOGIN, startRegistry, type TestRegistry } from "./docker_registry.ts";
+export { lacksPodman, Podman } from "./podman.ts";
+export type { Recipe } from "./debian_recipes.ts";

@@ -1,0 +1,98 @@
+/** The one list of what differs from Docker. `test/images/like_docker.story.ts` fails for a difference that it lacks. */
+
+/** One way in which a container differs from Docker's. */
+export interface DockerDifference {
+  readonly subject: string;
+  readonly docker: string;
+  readonly cell: string;
+  readonly reason: string;
+  /** The names among the story's probes that show it. */
+  readonly probes: readonly string[];
+}
+
+/** The differences, the most important one first. */
+export const DOCKER_DIFFERENCES: readonly DockerDifference[] = [
+  {
+    subject: "user",
+    docker: "root, unless the image names one",
+    cell: "1000, in one group",
+    reason: "As the only user, root would make many entrypoints start themselves for ever",
+    probes: ["user"],
+  },
+  {
+    subject: "owners of files",
+    docker: "as in the image",
+    cell: "the one user",
+    reason: "The agent has to read, copy and delete volumes without root",
+    probes: ["owners"],
+  },
+  {
+    subject: "capabilities",
+    docker: "14",
+    cell: "none; `ping` needs ICMP sockets",
+    reason: "The image shares its network with Cell's worker",
+    probes: ["capabilities", "raw sockets"],
+  },
+  {
+    subject: "changes outside of volumes",
+    docker: "kept until the container is replaced",
+    cell: "lost at each start",
+    reason: "A restart and a failover give the same result",
+    probes: [],
+  },
+  {
+    subject: "pid 1",
+    docker: "the program",
+    cell: "an init, unless the image has `/init`",
+    reason: "Few programs reap orphans, and the kernel drops a stop signal that pid 1 does not handle",
+    probes: ["pid 1"],
+  },
+  {
+    subject: "variables",
+    docker: "the image's and yours",
+    cell: "[a few more](../services/containers.md#variables)",
+    reason: "They name the instance and the used services, and keep Python's log current",
+    probes: ["added variables"],
+  },
+  {
+    subject: "names of other services",
+    docker: "in DNS",
+    cell: "in `/etc/hosts`",
+    reason: "The image asks the machine's name server, which does not know them",
+    probes: [],
+  },
+  {
+    subject: "`HEALTHCHECK`",
+    docker: "runs",
+    cell: "is ignored",
+    reason: "Cell checks the port that visitors reach",
+    probes: [],
+  },
+  {
+    subject: "`/dev/shm`",
+    docker: "64 MB",
+    cell: "the memory limit",
+    reason: "64 MB is too little for PostgreSQL and for browsers",
+    probes: ["/dev/shm"],
+  },
+  {
+    subject: "`/dev/mqueue`",
+    docker: "mounted",
+    cell: "absent, but queues work",
+    reason: "Only the owner of the IPC may mount it, and a service's instances share that",
+    probes: ["/dev/mqueue"],
+  },
+];
+
+/** Returns the Markdown blocks of the manual's page. */
+export function dockerDifferencesPage(): string[] {
+  const rows = DOCKER_DIFFERENCES.map(({ subject, docker, cell, reason }) => [subject, docker, cell, reason]);
+  const table = [["subject", "Docker", "Cell", "reason"], ["-", "-", "-", "-"], ...rows];
+  return [
+    "# Differences from Docker",
+    "<!-- `make reference` writes this page from the list of differences. Change that list. -->",
+    "A test runs one image under podman and under Cell, and compares what its program sees. These differences remain. " +
+    "[Inside a container](../services/containers.md) has the details.",
+    table.map((row) => `| ${row.join(" | ")} |`).join("\n"),
+  ];
+}

@@ -1,0 +1,67 @@
+/** podman as the judge of what a container may expect. It runs as root, in namespaces without a route to the outside. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { lacksTools, skipsWithout } from "../../../lib/base/testing/mod.ts";
+import { canMount } from "../../../lib/host/sys/mod.ts";
+
+const SET_UP = "ip link set lo up && mount -t tmpfs none /run && mkdir /run/lock && echo ready && exec cat";
+
+/** Whether tests are skipped because podman cannot run here. */
+export function lacksPodman(): boolean {
+  return lacksTools("podman", "runc", "/usr/lib/podman/netavark", "iptables", "ip", "nsenter") ||
+    (!canMount() && skipsWithout("root that may mount"));
+}
+
+/** A podman with a storage of its own. */
+export class Podman implements AsyncDisposable {
+  readonly #folder = mkdtempSync(join(tmpdir(), "podman-"));
+  /** Keeps the namespaces alive. */
+  readonly #holder = Bun.spawn(["unshare", "-nm", "--propagation", "private", "sh", "-c", SET_UP], { stdin: "pipe" });
+
+  static async start(): Promise<Podman> {
+    const podman = new Podman();
+    const networks = join(podman.#folder, "networks");
+    mkdirSync(networks);
+    // Debian's podman 4.3 leaves ping sockets closed, and Docker opens them.
+    const settings = `[containers]
+      default_ulimits = []
+      default_sysctls = ["net.ipv4.ping_group_range=0 2147483647", "net.ipv4.ip_unprivileged_port_start=0"]
+      [network]
+      network_backend = "netavark"
+      network_config_dir = "${networks}"
+      [engine]
+      runtime = "runc"
+      cgroup_manager = "cgroupfs"
+      events_logger = "none"`;
+    writeFileSync(join(podman.#folder, "containers.conf"), settings);
+    await podman.#holder.stdout.getReader().read();
+    return podman;
+  }
+
+  /** Runs a command of podman, which has to succeed. Returns its standard output. */
+  async ok(...args: string[]): Promise<string> {
+    const places = ["--root", join(this.#folder, "root"), "--runroot", "/run/storage", "--tmpdir", "/run/libpod"];
+    const env = { PATH: process.env["PATH"], CONTAINERS_CONF: join(this.#folder, "containers.conf") };
+    const command = ["nsenter", `--target=${this.#holder.pid}`, "--net", "--mount", "podman", ...places, ...args];
+    const child = Bun.spawn(command, { env, stderr: "pipe" });
+    const [stdout, stderr, exit] = await Promise.all([child.stdout.text(), child.stderr.text(), child.exited]);
+    if (exit === 0) return stdout;
+    throw new Error(`podman ${args.join(" ")} exited with ${exit}:\n${stderr}`);
+  }
+
+  /** Starts a container of an OCI folder. The host name is the container's name, as it is the service's under Cell. */
+  async run(name: string, image: string, ...options: string[]): Promise<void> {
+    // podman names an image after its path, and a name has no capital letters.
+    const bind = ["sh", "-c", 'mkdir -p "$2" && mount --bind "$1" "$2"', "-", image, `/run/images/${name}`];
+    await Bun.spawn(["nsenter", `--target=${this.#holder.pid}`, "--mount", ...bind]).exited;
+    await this.ok("run", "--detach", "--name", name, "--hostname", name, ...options, `oci:/run/images/${name}:latest`);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.ok("rm", "--all", "--force", "--time", "0");
+    this.#holder.kill();
+    await this.#holder.exited;
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+}
