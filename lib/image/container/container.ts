@@ -204,6 +204,7 @@ export class Container {
     this.#mounted = await mountRoot({
       ...settings,
       imageRoot: root,
+      sidecarRoots: Object.values(sidecars).map((one) => one.root),
       secrets: this.secrets,
       hostFolders: hostPaths?.folders,
       scratchFolder,

@@ -44,6 +44,15 @@ test.skipIf(cannotMount)("a volume or a mount at /etc does not hide the network'
   expect(read({ volumes: ["/etc"], mounts: { "/etc/hosts": "own" } })).toBe("own\nserver\n");
 });
 
+test.skipIf(cannotMount)("an empty volume gets the files of the first image that has any", async () => {
+  for (const path of ["image/a/own", "side/a/own", "side/b/page", "last/b/page", "files/conf"]) {
+    await Bun.write(at(path), path);
+  }
+  mkdirSync(at("image/b"));
+  const options = { volumes: ["/a", "/b"], mounts: { "/b/conf": "conf" }, sidecarRoots: [at("side"), at("last")] };
+  expect(readInRoot(options, "/a/own", "/b/page")).toBe("image/a/own\nside/b/page\n");
+});
+
 test.skipIf(cannotMount).each([
   { link: "/config", used: "/config" },
   { link: "/config", used: "/data" },

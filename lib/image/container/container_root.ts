@@ -33,6 +33,8 @@ const ACCOUNTS_BYTES_MAX = 1 * MIB;
 /** The options of `mountRoot`. */
 export interface RootOptions {
   readonly imageRoot: string;
+  /** The images that fill a volume which `imageRoot` leaves empty. @default [] */
+  readonly sidecarRoots?: readonly string[];
   readonly scratchFolder: string;
   readonly dataFolder: string;
   /** The folder of the packed files. It is mounted read-only. */
@@ -114,7 +116,7 @@ function readAccounts(root: string, name: string): string {
 }
 
 async function mountTargets(root: string, options: RootOptions, overlay: (lower: string) => string): Promise<void> {
-  const { mounts, dataFolder, filesFolder, imageRoot } = options;
+  const { mounts, dataFolder, filesFolder, imageRoot, sidecarRoots } = options;
   const volumes = distinctVolumes(root, options);
   // A folder is mounted before the targets that lie in it.
   const targets = [...volumes, ...Object.keys(mounts)].map((target) => ({ target, place: placeOf(root, target) }))
@@ -123,7 +125,9 @@ async function mountTargets(root: string, options: RootOptions, overlay: (lower:
     await explaining(`mounting ${target}`, async () => {
       const packed = mounts[target];
       if (packed && isSecretPlaceholder(packed)) return mountSecret(root, target, withSecrets(packed, options.secrets));
-      using volume = packed === undefined ? await openVolume(dataFolder, target, imageRoot, volumes) : undefined;
+      using volume = packed === undefined
+        ? await openVolume(dataFolder, target, imageRoot, volumes, sidecarRoots)
+        : undefined;
       const ofHost = packed && hostMountOf(packed);
       const source = volume?.path ?? (ofHost ? options.hostFolders![ofHost.path]! : packedPath(filesFolder, packed!));
       using point = pinTarget(root, target, statSync(source).isDirectory() ? "folder" : "file");

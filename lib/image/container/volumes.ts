@@ -21,18 +21,21 @@ const DRAFT = `.volume${HERE_SUFFIX}`;
 
 /**
  * Opens the folder of a volume. If it is missing or empty, it first gets the files that the image has at `target`. The
- * files of other `volumes` within it do not count, because a push may have brought only those.
+ * files of other `volumes` within it do not count, because a push may have brought only those. The images of the
+ * sidecars fill it here too, because a mount point or a file of the program would make it count as used.
  */
 export async function openVolume(
   dataFolder: string,
   target: string,
   imageRoot: string,
   volumes: readonly string[],
+  sidecarRoots: readonly string[] = [],
 ): Promise<PinnedPath> {
   using undo = new DisposableStack();
   const volume = undo.use(pinPath(dataFolder, volumeFolder(target), "folder"));
-  const seed = resolveInRoot(imageRoot, target);
-  if (lstatSync(seed, { throwIfNoEntry: false })?.isDirectory()) {
+  for (const root of [imageRoot, ...sidecarRoots]) {
+    const seed = resolveInRoot(root, target);
+    if (!lstatSync(seed, { throwIfNoEntry: false })?.isDirectory()) continue;
     await fillIfEmpty(volume.path, target, seed, dataFolder, pathsBelow(target, volumes));
   }
   undo.move();
