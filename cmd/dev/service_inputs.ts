@@ -2,7 +2,13 @@ import { fstatSync, readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { orElse } from "../../lib/base/mod.ts";
 import { parseImageReference } from "../../lib/image/format/mod.ts";
-import { configFile, programSettings, type ServiceIdentity, sourceFolder } from "../../lib/package/mod.ts";
+import {
+  configFile,
+  programSettings,
+  type ServiceIdentity,
+  sidecarReferences,
+  sourceFolder,
+} from "../../lib/package/mod.ts";
 import { filesMatching, gitignoreFilter } from "../../lib/package/unbundled/mod.ts";
 import { scanImports } from "../../lib/service/loader/mod.ts";
 import type { ImageSettings } from "../../lib/service/proxy_protocol/mod.ts";
@@ -80,7 +86,7 @@ export class ServiceInputs {
     // writes them.
     const patterns = isBuilt ? [] : [
       ...config.files ?? [],
-      ...image ? imageInputs(image) : command.slice(0, 1),
+      ...image ? imageInputs(image, config) : command.slice(0, 1),
       ...config.entry ? [config.entry] : [],
     ];
     const named = patterns.flatMap((pattern) => orElse(() => filesMatching(resolve(folder, pattern)), []));
@@ -94,13 +100,15 @@ export class ServiceInputs {
   }
 }
 
-/** Returns the mounted paths, and the file that changes with a local image. The whole folder is listed anyway. */
-function imageInputs({ reference, mounts }: ImageSettings): string[] {
-  // The build reports a malformed reference.
-  const parsed = orElse(() => parseImageReference(reference), undefined);
-  const mounted = Object.values(mounts).filter((path) => path !== ".");
-  if (parsed === undefined || parsed.kind === "registry") return mounted;
-  return [...mounted, parsed.kind === "oci" ? join(parsed.path, "index.json") : parsed.path];
+/** Returns the mounted paths, and the files that change with local images. The whole folder is listed anyway. */
+function imageInputs(image: ImageSettings, config: ServiceIdentity["config"]): string[] {
+  const ofImages = [image, ...sidecarReferences(config)].flatMap(({ reference }) => {
+    // The build reports a malformed reference.
+    const parsed = orElse(() => parseImageReference(reference), undefined);
+    if (parsed === undefined || parsed.kind === "registry") return [];
+    return parsed.kind === "oci" ? join(parsed.path, "index.json") : parsed.path;
+  });
+  return [...Object.values(image.mounts).filter((path) => path !== "."), ...ofImages];
 }
 
 /** Returns the other files that the scripts import by relative paths, including the paths of unresolved imports. */

@@ -38,6 +38,7 @@ import type { ImageRuntime } from "../image/format/mod.ts";
 import { recordImports } from "./record_imports.ts";
 import { programEvents, programSchema, withProxyMethods } from "../service/proxy_protocol/mod.ts";
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
+import { findSidecarImages, type FoundSidecar, sidecarWarnings } from "./sidecar_images.ts";
 import { sourceFolder } from "./source_folder.ts";
 import { withErrorPage } from "./error_page.ts";
 
@@ -80,7 +81,7 @@ export interface BuildOptions {
   deployedPackageOf?: (service: string) => Promise<string | undefined>;
   /** Changes the configuration that the package gets. */
   configure?: (config: ServiceConfig) => ServiceConfig;
-  /** Finds the image that `[cell] image` names now. Without this option, a source with an image is refused. */
+  /** Finds the image that `[cell] image` or a sidecar names now. Without this option, a source with an image is refused. */
   findImage?: (reference: string, source: ServiceIdentity) => Promise<FoundImage>;
 }
 
@@ -187,13 +188,15 @@ function programNotes(file: string, config: ServiceConfig): string[] {
 /** Builds the package of a foreign program or a site. Its only methods come from `[cell.http]` or `[cell.tcp]`. */
 async function buildFolder(source: ServiceIdentity, options: BuildOptions): Promise<BuiltPackage> {
   const { name, folder } = source;
-  const { code, config, image } = await packProgram(source, options);
+  const { code, config, image, sidecars = [] } = await packProgram(source, options);
   const settings = programSettings(config);
   const schema = programSchema(name, settings);
   const events = programEvents(settings);
   const stored = await store(name, options, config, schema, withErrorPage(code, source), {
     entry: settings.image?.reference ?? settings.command?.[0] ?? "",
     ...image && { image: image.pinned },
+    ...sidecars.length > 0 &&
+      { sidecarImages: Object.fromEntries(sidecars.map(({ sidecar, pinned }) => [sidecar, pinned])) },
     defaultClass: false,
     origins: {},
     remoteImports: {},
@@ -220,7 +223,7 @@ async function buildFolder(source: ServiceIdentity, options: BuildOptions): Prom
 async function packProgram(
   source: ServiceIdentity,
   { findImage }: BuildOptions,
-): Promise<{ code: PackedCode; config: ServiceConfig; image?: FoundImage }> {
+): Promise<{ code: PackedCode; config: ServiceConfig; image?: FoundImage; sidecars?: FoundSidecar[] }> {
   const { packFolder, packMounts } = await import("./unbundled/mod.ts");
   const folder = realpathSync(sourceFolder(source));
   const reference = programSettings(source.config).image?.reference;
@@ -229,10 +232,12 @@ async function packProgram(
     throw new CellError("INVALID_ARGUMENT", `${source.name} has an image. Only cell deploy and cell dev take one`);
   }
   const image = await findImage(reference, source);
-  const { defaults, path } = image;
-  const { config, warnings } = withImageDefaults(source.config, defaults);
-  const code = packMounts(folder, config, path);
-  return { code: { ...code, warnings: [...warnings, ...code.warnings] }, config, image };
+  const { sidecars, notes } = await findSidecarImages(source.config, image, (other) => findImage(other, source));
+  const { config, warnings } = withImageDefaults(source.config, image.defaults);
+  warnings.push(...sidecars.flatMap((one) => sidecarWarnings(source.config, config, one)));
+  const packed = packMounts(folder, config, [image, ...sidecars].flatMap(({ path }) => path ?? []));
+  const code = { ...packed, warnings: [...warnings, ...packed.warnings], notes: [...notes, ...packed.notes] };
+  return { code, config, image, sidecars };
 }
 
 async function store(
@@ -243,7 +248,7 @@ async function store(
   code: PackedCode,
   ofEntry: Pick<
     PackageManifest,
-    "entry" | "defaultClass" | "origins" | "remoteImports" | "imports" | "events" | "image"
+    "entry" | "defaultClass" | "origins" | "remoteImports" | "imports" | "events" | "image" | "sidecarImages"
   >,
 ): Promise<StoredPackage & Pick<BuiltPackage, "nativeCode">> {
   const files = new Map(code.files);

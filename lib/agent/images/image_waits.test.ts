@@ -36,3 +36,14 @@ test("a release shows why its image is missing, and starts when that arrives", a
 test("the pulls end with the release", async () => {
   expect((await blocksOf(Infinity, 5)).pulls).toBe(5);
 });
+
+test("a release waits until all its images are there", async () => {
+  const missing = [IMAGE, { ...IMAGE, reference: "php", digest: "sha256:2" }];
+  const missingAtEnd = Promise.withResolvers<number>();
+  const waits = new ImageWaits(
+    { missingFor: () => missing[0], pull: () => Promise.resolve(void missing.shift()) },
+    { isNeeded: () => true, tell: () => {}, settle: () => missingAtEnd.resolve(missing.length) },
+  );
+  expect(waits.blockOf("web", ACTIVE)).toEqual({});
+  expect(await missingAtEnd.promise).toBe(0);
+});

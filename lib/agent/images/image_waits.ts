@@ -11,11 +11,11 @@ export interface ImageWaitsHost {
   /** Whether the service still has a release with this package. */
   isNeeded(service: string, sha256: string): boolean;
   tell(service: string, level: "info" | "error", message: string): void;
-  /** Called when the image of a package has arrived, and when its pull counts as failed. */
+  /** Called when all images of a package have arrived, and when a pull counts as failed. */
   settle(service: string, sha256: string, failure: string | undefined): void;
 }
 
-/** Keeps a release from starting while its image is missing, and pulls the image until it is there. */
+/** Keeps a release from starting while one of its images is missing, and pulls until all are there. */
 export class ImageWaits {
   /** The packages whose image is being pulled. */
   readonly #waits = new Map<string, { failure?: string }>();
@@ -41,11 +41,15 @@ export class ImageWaits {
 
   async #pull(service: string, sha256: string): Promise<void> {
     const { host, images } = this;
+    const pulled = new Set<string>();
     for (let attempt = 1, image; host.isNeeded(service, sha256) && (image = images.missingFor(sha256)); attempt++) {
+      // If a pulled image is missing again, the supervisor starts a new wait. This loop would never pause.
+      if (pulled.has(image.digest)) break;
       if (attempt === 1) host.tell(service, "info", `pulling ${image.reference}`);
       try {
         await images.pull(image);
-        break;
+        pulled.add(image.digest);
+        attempt = 0;
       } catch (error) {
         if (attempt >= ATTEMPTS) this.#fail(service, sha256, `its image is missing: ${toCellError(error).message}`);
         if (host.isNeeded(service, sha256)) await this.pause(pullRetryMs(attempt));

@@ -16,4 +16,4 @@
  */
 export { ImageWaits } from "./image_waits.ts";
 export { NodeImages, pullRetryMs } from "./node_images.ts";
-export { imageOf } from "./release_image.ts";
+export { imagesOf } from "./release_image.ts";

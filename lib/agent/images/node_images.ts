@@ -9,7 +9,7 @@ import { REGISTRY_LOGIN_SECRET } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ImageBlob, ImageProgress, ImageRequest, ImageSummary } from "../../service/agent_api/mod.ts";
 import { credentialsFor, registryOf } from "./registry_login.ts";
-import { imageOf, imagesOf, type ReleaseImage } from "./release_image.ts";
+import { digestsOf, imagesOf, type ReleaseImage } from "./release_image.ts";
 
 /** The dependencies of `NodeImages`. */
 export interface NodeImagesOptions {
@@ -44,11 +44,9 @@ export class NodeImages {
     this.#closed.abort(new CellError("UNAVAILABLE", "pulling an image: the nucleus is going down"));
   }
 
-  /** Returns the image of a package, if it has one that is not ready to run here. */
+  /** Returns the first image of a package that is not ready to run here. */
   missingFor(sha256: string): ReleaseImage | undefined {
-    const image = imageOf(sha256);
-    // The pull reports why an image cannot be read.
-    return image && orElse(() => unpackedImage(image.digest), undefined) ? undefined : image;
+    return this.#missing(sha256)[0];
   }
 
   /** The state of a pull or download that is under way. */
@@ -80,6 +78,11 @@ export class NodeImages {
     );
   }
 
+  /** Makes all images of a package ready to run. Throws like `pull`. */
+  async pullAll(sha256: string): Promise<void> {
+    for (const image of this.#missing(sha256)) await this.pull(image);
+  }
+
   /** See `ImagesApi.downloadImage`. */
   download(image: ReleaseImage, names: readonly string[]): Promise<void> {
     const platforms = names.map((name) => platformOf(name.split("-")[1]));
@@ -101,7 +104,7 @@ export class NodeImages {
    */
   async prune(kept: Iterable<string>, ready: Iterable<string>, isUrgent: boolean): Promise<boolean> {
     if (!existsSync(join(home(), "images"))) return false;
-    const { digests, unreadable } = imagesOf(kept);
+    const { digests, unreadable } = digestsOf(kept);
     // An unreadable package may name any image, and this node may have the only copy of its layers.
     const keepsAllBlobs = unreadable.length > 0;
     if (keepsAllBlobs) {
@@ -109,9 +112,14 @@ export class NodeImages {
         `warn: keeping the layers of all images until ${nameList(unreadable)} can be read or is deleted`,
       );
     }
-    const removed = await pruneImages(digests, { isUrgent, unpacked: imagesOf(ready).digests, keepsAllBlobs });
+    const removed = await pruneImages(digests, { isUrgent, unpacked: digestsOf(ready).digests, keepsAllBlobs });
     for (const digest of removed) this.options.log(`removed the unpacked image ${digest}`);
     return true;
+  }
+
+  #missing(sha256: string): ReleaseImage[] {
+    // The pull reports why an image cannot be read.
+    return imagesOf(sha256)?.filter(({ digest }) => !orElse(() => unpackedImage(digest), undefined)) ?? [];
   }
 
   /** Runs `work`, or joins the transfer of the same image for the same `goal`. */

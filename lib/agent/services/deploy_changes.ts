@@ -4,6 +4,7 @@ import { orElse, parseBoolean } from "../../base/mod.ts";
 import {
   dataSettings,
   packageManifest,
+  type PinnedImage,
   programSettings,
   releaseSettings,
   roleOf,
@@ -20,7 +21,10 @@ const SHORT_DIGEST_LENGTH = "sha256:".length + 12;
 /** The part of a package's manifest that a preview compares. */
 export type ComparedManifest =
   & Partial<
-    Pick<ReturnType<typeof packageManifest>, "isPublic" | "settings" | "allow" | "routing" | "capsid" | "image">
+    Pick<
+      ReturnType<typeof packageManifest>,
+      "isPublic" | "settings" | "allow" | "routing" | "capsid" | "image" | "sidecarImages"
+    >
   >
   & { readonly writable?: string[] };
 
@@ -48,7 +52,7 @@ export interface PreviewNotes {
 export function comparedManifest(sha256: string): ComparedManifest | undefined {
   const manifest = orElse(() => packageManifest(sha256), undefined);
   if (manifest === undefined) return undefined;
-  const { isPublic, settings, allow, routing, capsid, image, tree } = manifest;
+  const { isPublic, settings, allow, routing, capsid, image, sidecarImages, tree } = manifest;
   return {
     ...isPublic && { isPublic },
     ...settings && { settings },
@@ -56,6 +60,7 @@ export function comparedManifest(sha256: string): ComparedManifest | undefined {
     ...routing && { routing },
     ...capsid && { capsid },
     ...image && { image },
+    ...sidecarImages && { sidecarImages },
     ...tree?.declared && { writable: tree.declared.toSorted() },
   };
 }
@@ -119,7 +124,13 @@ function textsOf(description: ServiceDescription): Map<string, string> {
     program: { ...program, command: program.command?.length ? program.command : undefined },
     image: image && {
       ...image,
-      reference: `${image.reference} (${manifest?.image?.digest.slice(0, SHORT_DIGEST_LENGTH)})`,
+      reference: pinnedText(image.reference, manifest?.image),
+      sidecars: image.sidecars && Object.fromEntries(
+        Object.entries(image.sidecars).map(([name, one]) => [
+          name,
+          "image" in one ? { ...one, image: pinnedText(one.image, manifest?.sidecarImages?.[name]) } : one,
+        ]),
+      ),
       volumes: image.volumes.length > 0 ? image.volumes : undefined,
       mounts: Object.keys(image.mounts).length > 0 ? image.mounts : undefined,
       [isTcp ? "tcpPort" : "httpPort"]: image.port,
@@ -144,6 +155,11 @@ function textsOf(description: ServiceDescription): Map<string, string> {
     ...data === undefined ? [] : [["data", "copied"] as const],
     ...texts,
   ]);
+}
+
+/** A reference with the start of its digest, so that a tag that has moved shows as a change. */
+function pinnedText(reference: string, pinned: PinnedImage | undefined): string {
+  return `${reference} (${pinned?.digest.slice(0, SHORT_DIGEST_LENGTH)})`;
 }
 
 /**

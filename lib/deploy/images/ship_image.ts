@@ -1,8 +1,8 @@
 import { amended, type CellError, formatSize, machineConditions, mapConcurrent, toCellError } from "../../base/mod.ts";
 import { parseImageReference } from "../../image/format/mod.ts";
-import { conditionsOfPackage, packageManifest } from "../../package/mod.ts";
+import { conditionsOfPackage, imagesOfPackage, packageManifest, sharedPlatforms } from "../../package/mod.ts";
 import type { ImageProgress, Member } from "../../service/agent_api/mod.ts";
-import { askNodes, connectToAgent, NODES_AT_ONCE_MAX } from "../../service/agent_client/mod.ts";
+import { type AgentClient, askNodes, connectToAgent, NODES_AT_ONCE_MAX } from "../../service/agent_client/mod.ts";
 import { type Context, type PreviewedRelease, report, type Reporter, TaskProgress } from "../model/mod.ts";
 import { onFirstNode } from "./first_node.ts";
 import { uploadImage } from "./upload_image.ts";
@@ -14,27 +14,25 @@ const PROGRESS_LINES = 5;
 type Receiver = Member & { readonly isChosen: boolean };
 
 /**
- * Makes a release's image ready on the nodes that will run it or may take over. Throws if the image is bad, or if a
+ * Makes a release's images ready on the nodes that will run it or may take over. Throws if an image is bad, or if a
  * node on which the service is placed cannot store it.
  */
 export async function shipImage(context: Context, release: PreviewedRelease): Promise<void> {
   const { agent } = context;
-  const { service, entry: reference, image } = packageManifest(release.built.sha256);
-  const { digest, platforms } = image!;
-  const isLocal = parseImageReference(reference).kind !== "registry";
-  const subject = `${service}: pulling ${reference}`;
-  if (isLocal) await uploadImage(context, service, digest);
-  if (release.placement.kind === "node") {
-    return await showingProgress(context, subject, agent.pullImage({ service, reference }, digest));
-  }
+  const { service, sha256 } = release.built;
+  const images = imagesOfPackage(packageManifest(sha256));
+  const ofRegistries = images.filter(({ reference }) => parseImageReference(reference).kind === "registry");
+  for (const image of images) if (!ofRegistries.includes(image)) await uploadImage(context, service, image.digest);
+  if (release.placement.kind === "node") return await pullAll(context, agent, release, service);
   const receivers = await receiversOf(context, release);
-  if (!isLocal && receivers.length > 0) {
-    const needed = await platformsOf(receivers, platforms);
-    await onFirstNode(
-      agent,
-      service,
-      (first) => showingProgress(context, subject, first.downloadImage({ service, reference }, digest, needed)),
-    );
+  if (ofRegistries.length > 0 && receivers.length > 0) {
+    const needed = await platformsOf(receivers, sharedPlatforms(images)!);
+    await onFirstNode(agent, service, async (first) => {
+      for (const { reference, digest } of ofRegistries) {
+        const download = first.downloadImage({ service, reference }, digest, needed);
+        await showingProgress(context, `${service}: pulling ${reference}`, download);
+      }
+    });
   }
   const failures = await pullOn(context, release, receivers);
   const fatal = failures.find(({ node }) => node.isChosen || failures.length === receivers.length);
@@ -91,22 +89,27 @@ async function platformsOf(nodes: readonly Member[], platforms: readonly string[
   return needed;
 }
 
-/** Has the nodes pull a release's image, and returns their failures. */
+/** Has the nodes pull a release's images, and returns their failures. */
 async function pullOn(
   context: Context,
-  { built }: PreviewedRelease,
+  release: PreviewedRelease,
   nodes: readonly Receiver[],
 ): Promise<{ node: Receiver; error: CellError }[]> {
-  const { service, entry: reference, image } = packageManifest(built.sha256);
   const failures = await mapConcurrent(nodes, NODES_AT_ONCE_MAX, async (node) => {
     try {
       await using agent = await connectToAgent({ node: node.id });
-      const subject = `${service} on ${node.name}: pulling ${reference}`;
-      await showingProgress(context, subject, agent.pullImage({ service, reference }, image!.digest));
+      await pullAll(context, agent, release, `${release.built.service} on ${node.name}`);
       return [];
     } catch (error) {
       return [{ node, error: toCellError(error) }];
     }
   });
   return failures.flat();
+}
+
+async function pullAll(context: Context, agent: AgentClient, { built }: PreviewedRelease, who: string): Promise<void> {
+  const { service, sha256 } = built;
+  for (const { reference, digest } of imagesOfPackage(packageManifest(sha256))) {
+    await showingProgress(context, `${who}: pulling ${reference}`, agent.pullImage({ service, reference }, digest));
+  }
 }

@@ -188,7 +188,7 @@ async function pack(
     ...carriesOver("guards", { hasConfig: false, isInApp }) && { guardsOf: (service: string) => guards.of(service) },
     deployedPackageOf: (service) => deployedPackage(context.agent, service),
     findImage: async (reference, { name: service }) =>
-      image ??
+      (reference === programSettings(source.config).image?.reference ? image : undefined) ??
         (await import("../images/mod.ts")).findImage(context.agent, { service, reference }, sourceFolder(source)),
     stage,
     app,

@@ -20,6 +20,7 @@ import { beforeReleaseOf } from "../config/before_release.ts";
 import { dataSettings } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { type PackageManifest, PROGRAM_FORMAT, runsOn } from "../format/mod.ts";
+import { imagesOfPackage, sharedPlatforms } from "./package_images.ts";
 import { versionNeeds } from "./version_needs.ts";
 
 /** The variables of a service. */
@@ -63,8 +64,9 @@ function conditionsOfNativeCode({ parts, tree, entry }: PackageManifest): string
 
 function conditionsOfProgram(manifest: PackageManifest, env: Variables): string[] {
   if (manifest.format !== PROGRAM_FORMAT) return [];
-  const { tree, entry, isSingle, image, parts } = manifest;
-  const [platform, ...others] = image?.platforms ?? (tree?.entry === undefined ? tree?.native[entry] ?? [] : []);
+  const { tree, entry, isSingle, parts } = manifest;
+  const [platform, ...others] = sharedPlatforms(imagesOfPackage(manifest)) ??
+    (tree?.entry === undefined ? tree?.native[entry] ?? [] : []);
   const program = machineProgramOf(manifest);
   return machineConditions({
     platform: others.length === 0 && parts === undefined ? platform?.split("-", 2).join("-") : undefined,

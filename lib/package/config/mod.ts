@@ -6,6 +6,7 @@ export { SERVICE_NAME } from "./cell_value_types.ts";
 export { parseHosts, SECRET_NAME } from "../../service/http_settings/mod.ts";
 export { type DataSettings, dataSettings, defaultDataSettings } from "./data_settings.ts";
 export { type ImageDefaults, withImageDefaults } from "./image_defaults.ts";
+export * from "./package_images.ts";
 export { assertHasProgram, conditionsOfPackage, hasProgram } from "./machine_needs.ts";
 export { missingPassword, missingPasswordAdvice, missingPasswordsIn } from "./missing_password.ts";
 export { portWarnings } from "./port_warnings.ts";

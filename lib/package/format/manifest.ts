@@ -123,6 +123,7 @@ export function manifestText(manifest: PackageManifest, conditions: readonly str
     ...manifest.generatedSecrets && { generatedSecrets: manifest.generatedSecrets },
     ...(manifest.settings === undefined ? {} : { settings: sortedByName(manifest.settings) }),
     ...manifest.image && { image: manifest.image },
+    ...manifest.sidecarImages && { sidecarImages: sortedByName(manifest.sidecarImages) },
     ...(tree === undefined ? {} : {
       tree: {
         ...tree,
@@ -213,6 +214,8 @@ function checked(value: unknown, path: string): PackageManifest {
       { generatedSecrets: nameList(fields["generatedSecrets"], "generatedSecrets") }),
     ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),
     ...(fields["image"] === undefined ? {} : { image: parsePinnedImage(fields["image"]) }),
+    ...(fields["sidecarImages"] !== undefined &&
+      { sidecarImages: table(fields["sidecarImages"], "sidecarImages", parsePinnedImage) }),
     ...tree && { tree: ownPart(parts ?? [])?.tree ?? tree },
     ...parts && { parts },
     files,

@@ -8,11 +8,11 @@ export interface PinnedImage {
   readonly platforms: readonly string[];
 }
 
-/** Reads the `image` of a package's manifest. Throws INVALID_ARGUMENT if it is malformed. */
-export function parsePinnedImage(value: unknown): PinnedImage {
+/** Reads an image of a package's manifest. Throws INVALID_ARGUMENT if it is malformed. */
+export function parsePinnedImage(value: unknown, where = "image"): PinnedImage {
   const { digest, platforms }: PinnedImage = Object(value);
   const isDigest = typeof digest === "string" && /^sha256:[0-9a-f]{64}$/.test(digest);
   const isPlatform = (name: unknown): boolean => typeof name === "string" && /^linux-\w+$/.test(name);
   if (isDigest && Array.isArray(platforms) && platforms.every(isPlatform)) return { digest, platforms };
-  throw new CellError("INVALID_ARGUMENT", "image: expected a digest and a list of platforms");
+  throw new CellError("INVALID_ARGUMENT", `${where}: expected a digest and a list of platforms`);
 }

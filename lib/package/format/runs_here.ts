@@ -3,13 +3,15 @@ import type { PackageManifest } from "./manifest.ts";
 import { ownPart, ownPlatform, runsOn } from "./native_platform.ts";
 
 /** Throws FAILED_PRECONDITION, which names the npm packages, the program or the image, if they are for other machines. */
-export function assertRunsHere({ service, tree, image, entry, parts }: PackageManifest): void {
+export function assertRunsHere({ service, tree, image, sidecarImages = {}, entry, parts }: PackageManifest): void {
   if (parts !== undefined && ownPart(parts) === undefined) {
     const why = `it was built for ${parts.map(({ platform }) => platform).join(" and ")}. Deploy it again`;
     throw new CellError("FAILED_PRECONDITION", `running ${service} on ${ownPlatform()}: ${why}`);
   }
-  if (image !== undefined && !runsOn(ownPlatform(), image.platforms)) {
-    const why = `the image ${entry} is for ${image.platforms.join(" and ")}`;
+  const ofSidecars = Object.entries(sidecarImages).map(([name, one]) => [`of the sidecar ${name}`, one] as const);
+  for (const [name, pinned] of [[entry, image] as const, ...ofSidecars]) {
+    if (pinned === undefined || runsOn(ownPlatform(), pinned.platforms)) continue;
+    const why = `the image ${name} is for ${pinned.platforms.join(" and ")}`;
     throw new CellError("FAILED_PRECONDITION", `running ${service} on ${process.platform}-${process.arch}: ${why}`);
   }
   const native = Object.entries(tree?.native ?? {});

@@ -14,14 +14,14 @@ import { assertSize } from "./tree_size.ts";
 const IMPORTED_BYTES_MAX = 4 * MIB;
 
 /**
- * Packs the `mounts` and the static files of a service with an image. `folder` must be a real path. The local image at
- * `imagePath` stays out. Throws like `packFolder`.
+ * Packs the `mounts` and the static files of a service with an image. `folder` must be a real path. The local images at
+ * `imagePaths` stay out. Throws like `packFolder`.
  */
-export function packMounts(folder: string, config: ServiceConfig, imagePath: string | undefined): PackedCode {
+export function packMounts(folder: string, config: ServiceConfig, imagePaths: readonly string[]): PackedCode {
   const { image, http } = programSettings(config);
   const { files: patterns = [], exclude = [] } = config;
   const isUnwanted = matcherOf(folder, [...exclusionsOf(patterns), ...exclude]);
-  const isExcluded = (path: string): boolean => path === imagePath || isUnwanted(path);
+  const isExcluded = (path: string): boolean => imagePaths.includes(path) || isUnwanted(path);
   const content = new TreeContent();
   const sources = Object.values(image!.mounts).filter((name) => !isSecretPlaceholder(name) && !hostMountOf(name)).map((
     name,

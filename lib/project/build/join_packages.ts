@@ -2,8 +2,8 @@ import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import {
   type BuiltPackage,
+  type PackageManifest,
   packageManifest,
-  type PinnedImage,
   type PlatformPart,
   PLATFORMS_FOLDER,
   PROJECT_FOLDER,
@@ -21,10 +21,13 @@ export interface TargetPackage {
 }
 
 /**
- * Stores one package with a part for each target. `image` replaces the images of the packages. Throws INVALID_ARGUMENT
+ * Stores one package with a part for each target. `images` replace those of the packages. Throws INVALID_ARGUMENT
  * if they differ in more than their trees and images.
  */
-export function joinPackages(packages: readonly TargetPackage[], image?: PinnedImage): BuiltPackage {
+export function joinPackages(
+  packages: readonly TargetPackage[],
+  images?: Pick<PackageManifest, "image" | "sidecarImages">,
+): BuiltPackage {
   const builds = packages.map(({ built }) => built);
   const first = builds[0]!;
   // Equal packages without native code also run on a platform that joins later.
@@ -37,7 +40,7 @@ export function joinPackages(packages: readonly TargetPackage[], image?: PinnedI
       const why = "its bundled code, its methods, or the ports and volumes of its image differ between the platforms";
       throw new CellError("INVALID_ARGUMENT", `packing ${first.service}: ${why}`);
     }
-    const platform = image === undefined ? target.platform : target.platform.split("-", 2).join("-");
+    const platform = images === undefined ? target.platform : target.platform.split("-", 2).join("-");
     const program = target.python?.versionedName;
     const part = { platform, ...program && { program } };
     if (Bun.deepEquals([tree, hashes], [base.tree, base.files])) return part;
@@ -47,7 +50,7 @@ export function joinPackages(packages: readonly TargetPackage[], image?: PinnedI
     }
     return { ...part, tree: movedTree(tree, moved) };
   });
-  const stored = writePackage({ ...base, ...image && { image }, parts }, files);
+  const stored = writePackage({ ...base, ...images, parts }, files);
   // Each part has been compared with its own nodes.
   return { ...first, ...stored, nativeCode: [], warnings: [...new Set(builds.flatMap(({ warnings }) => warnings))] };
 }

@@ -3,7 +3,7 @@ import { join, relative } from "node:path";
 import { home } from "../../../host/home/mod.ts";
 import { parseImageReference } from "../../../image/format/mod.ts";
 import { blobPath, hasBlob, storedImage } from "../../../image/store/mod.ts";
-import { imageOf } from "../../images/mod.ts";
+import { imagesOf } from "../../images/mod.ts";
 import type { BackupEntry, BackupStore } from "./store_interface.ts";
 
 /** The part of a backup with the blobs of images from folders and archives. A node can pull other images again. */
@@ -23,8 +23,9 @@ export const LOCAL_IMAGES: BackupStore = {
 };
 
 function localBlobsOf(sha256: string): string[] {
-  const image = imageOf(sha256);
-  if (image === undefined || parseImageReference(image.reference).kind === "registry") return [];
-  const { documents = [], platforms = [] } = storedImage(image.digest) ?? {};
-  return [...documents, ...platforms.flatMap(({ layers }) => layers)].map(({ digest }) => digest).filter(hasBlob);
+  return (imagesOf(sha256) ?? []).flatMap((image) => {
+    if (parseImageReference(image.reference).kind === "registry") return [];
+    const { documents = [], platforms = [] } = storedImage(image.digest) ?? {};
+    return [...documents, ...platforms.flatMap(({ layers }) => layers)].map(({ digest }) => digest).filter(hasBlob);
+  });
 }

@@ -2,7 +2,7 @@ import { IMAGES_CONDITION, SECOND, toCellError } from "../../../base/mod.ts";
 import { type Fleet, type ReleaseArtifacts, unfitness } from "../../../fleet/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import type { KnownFinding } from "../../../service/findings/mod.ts";
-import { imageOf, type NodeImages, pullRetryMs } from "../../images/mod.ts";
+import { imagesOf, type NodeImages, pullRetryMs } from "../../images/mod.ts";
 import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { type FittingNode, imageNodesOf } from "./image_nodes.ts";
 
@@ -90,7 +90,7 @@ export class KeptImages {
   }
 
   #lacks({ package: sha256 }: ReleaseArtifacts): boolean {
-    return imageOf(sha256) === undefined || this.images.missingFor(sha256) !== undefined;
+    return imagesOf(sha256) === undefined || this.images.missingFor(sha256) !== undefined;
   }
 
   /** The releases with an image that run, or that come back if a trial fails. */
@@ -105,9 +105,8 @@ export class KeptImages {
     if (performance.now() < before.retryAtMs) return;
     this.#prefetches.set(sha256, { ...before, retryAtMs: Infinity });
     try {
-      if (imageOf(sha256) === undefined) await this.artifacts.manager.hold({ service, package: sha256 });
-      const image = this.images.missingFor(sha256);
-      if (image !== undefined) await this.images.pull(image);
+      if (imagesOf(sha256) === undefined) await this.artifacts.manager.hold({ service, package: sha256 });
+      await this.images.pullAll(sha256);
       this.#prefetches.delete(sha256);
       this.fleet.requestReconcile(service);
     } catch (error) {
