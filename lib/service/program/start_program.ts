@@ -120,16 +120,14 @@ export async function startProgram(
   const typed = entry?.handlersOf?.(exports!);
   const front = await frontOf(exports, checked, options, log);
   const errors = new StartErrors();
-  try {
-    await untilReady(front, child, checked, errors, options);
-  } finally {
-    options.flushOutput();
-  }
+  const ready = untilReady(front, child, checked, errors, options);
+  const [sidecars] = await Promise.all([startSidecars(ready, childOptions, options, log), ready])
+    .finally(() => options.flushOutput());
   for (const mistake of await targets?.mistakes() ?? []) log(`warn: a public port leads nowhere: ${mistake}`);
   const exposed = image?.expose && (await import("../tcp/mod.ts")).exposedHandlers(image.expose, container!.host);
   return {
     ...front,
-    ...image?.sidecars && { sidecars: await startSidecars(childOptions!, options, log) },
+    sidecars,
     hadCleanStart: !errors.hasAny,
     handlers: {
       ...protect({ ...typed, ...front.handlers }),
@@ -141,19 +139,17 @@ export async function startProgram(
   };
 }
 
-/** Call it when the program is ready, since sidecars often need the files and tables that its first start makes. */
+/** See `startWithSidecars`. A service without sidecars does not load their code. */
 async function startSidecars(
-  ofProgram: ChildOptions,
-  { settings, lastChance, flushOutput }: ProgramOptions,
+  ready: Promise<void>,
+  ofProgram: ChildOptions | undefined,
+  { settings, lastChance }: ProgramOptions,
   log: (line: string) => void,
 ): Promise<Sidecar[]> {
-  const { Sidecar } = await import("./sidecar.ts");
-  const sidecars = Object.entries(settings.image!.sidecars!).map(([name, written]) =>
-    new Sidecar(name, written, ofProgram, log)
-  );
-  for (const sidecar of sidecars) lastChance?.addEventListener("abort", () => sidecar.askToStop());
-  await Promise.all(sidecars.map((sidecar) => sidecar.start(SETTLE_MS))).finally(flushOutput);
-  return sidecars;
+  const written = settings.image?.sidecars;
+  if (written === undefined) return [];
+  const { startWithSidecars } = await import("./sidecar.ts");
+  return await startWithSidecars(ready, { written, ofProgram: ofProgram!, settleMs: SETTLE_MS, lastChance, log });
 }
 
 /** Returns the function that puts the site's guards before handlers. It reads the secret before the entry can change it. */
