@@ -85,5 +85,25 @@ export const RECIPES = {
       "stopsignal=SIGINT",
     ],
   },
+  php: {
+    packages: ["php-fpm"],
+    // Like WordPress's image, it brings the site's files in a volume.
+    setUp: String.raw`
+      mkdir -p usr/local/bin var/www/html && ln -s /usr/sbin/$(cd usr/sbin && echo php-fpm*) usr/local/bin/php-fpm
+      for folder in etc/php/*/fpm; do
+        printf '[global]\nerror_log = /proc/self/fd/2\n[www]\nuser = www-data\nlisten = 9000\n' >$folder/php-fpm.conf
+        printf 'pm = static\npm.max_children = 2\n' >>$folder/php-fpm.conf
+      done
+      echo '<?php echo "PHP says ", 6 * 7;' >var/www/html/index.php
+      echo 'body { color: green }' >var/www/html/style.css`,
+    config: [
+      "cmd=php-fpm",
+      "cmd=--nodaemonize",
+      "exposedports=9000/tcp",
+      "volume=/var/www/html",
+      "workingdir=/var/www/html",
+      "stopsignal=SIGQUIT",
+    ],
+  },
   python: { packages: ["python3"], setUp: "", config: ["cmd=python3"] },
 } as const satisfies Record<string, Recipe>;
