@@ -5,14 +5,7 @@ import { assertUserServiceName } from "../host/home/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import { problemLines, type ReadResult } from "../schema/typescript/mod.ts";
 import { assertRunnable, keyWarnings, readSourceSchema } from "../service/mod.ts";
-import {
-  PACKAGE_FORMAT,
-  type PackageManifest,
-  type PinnedImage,
-  PROGRAM_FORMAT,
-  SCHEMA_FILE,
-  TREE_FORMAT,
-} from "./format/mod.ts";
+import { PACKAGE_FORMAT, type PackageManifest, PROGRAM_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./format/mod.ts";
 import {
   type BuildStage,
   byStagedEvent,
@@ -21,7 +14,6 @@ import {
   fullAccessList,
   hasBuildListOrSource,
   hasFixedPort,
-  type ImageDefaults,
   needsProgramFormat,
   ownsDataFolder,
   programSettings,
@@ -34,7 +26,7 @@ import { packCode } from "./pack_bundle_or_tree.ts";
 import type { PackedCode } from "./unbundled/mod.ts";
 import { checkoutWarnings } from "./checkout_warnings.ts";
 import type { NativeCode } from "./native_code.ts";
-import type { ImageRuntime } from "../image/format/mod.ts";
+import type { FoundImage } from "./found_image.ts";
 import { recordImports } from "./record_imports.ts";
 import { programEvents, programSchema, withProxyMethods } from "../service/proxy_protocol/mod.ts";
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
@@ -83,15 +75,6 @@ export interface BuildOptions {
   configure?: (config: ServiceConfig) => ServiceConfig;
   /** Finds the image that `[cell] image` or a sidecar names now. Without this option, a source with an image is refused. */
   findImage?: (reference: string, source: ServiceIdentity) => Promise<FoundImage>;
-}
-
-/** The image that a reference leads to. */
-export interface FoundImage {
-  readonly pinned: PinnedImage;
-  readonly defaults: ImageDefaults;
-  readonly runtime?: ImageRuntime | undefined;
-  /** The real path of a local image's folder or archive. */
-  readonly path?: string;
 }
 
 /** A package that has been built and stored. */

@@ -79,7 +79,8 @@
  */
 export * from "./config/mod.ts";
 export * from "./store/mod.ts";
-export { type BuildOptions, buildPackage, type BuiltPackage, type FoundImage } from "./build_package.ts";
+export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_package.ts";
+export type { FoundImage } from "./found_image.ts";
 export { ERROR_PAGE_FILE } from "./error_page.ts";
 export * from "./format/mod.ts";
 export * from "./environment/mod.ts";

@@ -1,8 +1,8 @@
 /** Finds the images of a service's sidecars, and compares them with the program's. */
 import { posix } from "node:path";
 import { CellError } from "../base/mod.ts";
-import type { FoundImage } from "./build_package.ts";
 import { CELL_KEYS, programSettings, type ServiceConfig, sharedPlatforms, sidecarReferences } from "./config/mod.ts";
+import type { FoundImage } from "./found_image.ts";
 
 /** The image of a sidecar, as it is now. */
 export interface FoundSidecar extends FoundImage {
