@@ -1,4 +1,4 @@
-import { answerWithin, CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, holdsWithin, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { socketsOf, tcpListeners } from "../../host/sys/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
 import { type ChildOptions, ChildProgram } from "./child_program.ts";
@@ -76,7 +76,8 @@ export class Sidecar {
       const how = await answerWithin(ended, settleMs);
       if (how === undefined) return void this.#keepRunning(ended);
       if (!mayFail || this.#isStopping) throw new CellError("FAILED_PRECONDITION", `the sidecar ${this.name}: ${how}`);
-      await this.#pause(EARLY_PAUSE_MS, how);
+      await this.#prepareRestart(EARLY_PAUSE_MS, how);
+      await holdsWithin(EARLY_PAUSE_MS, () => this.#isStopping);
     }
   }
 
@@ -102,15 +103,15 @@ export class Sidecar {
       if (this.#isStopping) return;
       if (performance.now() - startedAtMs > PAUSE_MS.max) pauseMs = 0;
       pauseMs = Math.min(2 * pauseMs || PAUSE_MS.min, PAUSE_MS.max);
-      await this.#pause(pauseMs, how);
+      await this.#prepareRestart(pauseMs, how);
+      await Bun.sleep(pauseMs);
     }
   }
 
-  async #pause(pauseMs: number, how: string): Promise<void> {
+  async #prepareRestart(pauseMs: number, how: string): Promise<void> {
     this.log(`warn: the sidecar ${this.name} starts again in ${pauseMs / SECOND} s: ${how}`);
     await this.#child?.stop(0);
     this.#child = undefined;
-    await Bun.sleep(pauseMs);
   }
 
   /** Runs the command in a new root, and resolves to a description of its end. */
