@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import type { NodeDataStatus } from "../../lib/service/agent_api/mod.ts";
+import { NodeMachine } from "../agent/harness/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
 import { startNamespaceRelay } from "../harness/namespace_relay.ts";
@@ -67,4 +68,31 @@ test.skipIf(whyNoHomeStage() !== undefined || lacksTools("bwrap") || lacksRegist
     expect([await ask("/style.css"), await ask("/upload.txt")]).toEqual(["body { color: green }\n", "a photo"]);
   },
   8 * MINUTE,
+);
+
+test.skipIf(process.platform !== "linux" || lacksTools("bwrap") || lacksRegistry() || lacksDebianImages())(
+  "a Compose file of nginx and php-fpm runs as it is imported, with either as the program",
+  async () => {
+    await using registry = await startRegistry();
+    await using machine = new NodeMachine();
+    await machine.ok(["up"]);
+    const nginx = await registry.push(debianImage("nginx"), "public/nginx:1");
+    const php = await registry.push(debianImage("php"), "public/php:8");
+    const request = String.raw`exec 3<>/dev/tcp/localhost/80; printf 'GET / HTTP/1.0\r\n\r\n' >&3; cat <&3`;
+    for (const [project, needs, program] of [["blog", "[site]", "site"], ["wiki", "[]", "web"]] as const) {
+      const volumes = '["html:/var/www/html", "./site.conf:/etc/nginx/conf.d/default.conf:ro"]';
+      machine.write(`${project}/site.conf`, NGINX);
+      machine.write(
+        `${project}/compose.yaml`,
+        `services:
+  web: { image: "${nginx}", ports: ["8080:80"], volumes: ${volumes}, depends_on: ${needs} }
+  site: { image: "${php}", volumes: ["html:/var/www/html"] }`,
+      );
+      const cwd = join(machine.folder, project);
+      expect((await machine.ok(["import"], { cwd })).stderr).not.toContain("before a deploy");
+      await machine.ok(["deploy", "."], { cwd });
+      expect((await machine.ok(["exec", program, "--", "bash", "-c", request])).stdout).toEndWith("PHP says 42");
+    }
+  },
+  4 * MINUTE,
 );

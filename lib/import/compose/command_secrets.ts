@@ -19,7 +19,9 @@ export function commandWithSecrets(
   words: readonly string[],
   names: Secrets["names"],
 ): string[] {
-  const entrypoint = key === "command" ? service.commands.get("entrypoint") ?? [] : [];
+  const entrypoint =
+    [...service.commands].find(([other]) => other !== key && other === key.replace(/command$/, "entrypoint"))?.[1] ??
+      [];
   return words.map((word, index) =>
     passwords.replace(word, (password, offset) => {
       const name = names.get(password);

@@ -319,7 +319,6 @@ test("a worker that shares a volume with its site becomes a sidecar, with its ow
 });
 
 test.each([
-  "image: b",
   "image: a, user: ann",
   "image: a, expose: [80]",
   "image: a, environment: [A_KEY=hidden]",

@@ -1,7 +1,7 @@
 import { addressPrefix } from "../../base/mod.ts";
 import type { Context } from "./context.ts";
 import type { Mention } from "./host_names.ts";
-import { chooseListener, type Listener } from "./listeners.ts";
+import { chooseJoinedListener, type Listener } from "./listeners.ts";
 import { folderOf, type Service, textsOf, waitsFor } from "./service.ts";
 
 /** Matches the images that tell clients their own IP address, which is the same in every container. */
@@ -22,8 +22,9 @@ export function connect(
   mentions: readonly Mention[],
 ): Map<Service, Connections> {
   const isNeeded = (to: Service): boolean => services.some(({ needs }) => needs.has(to.key));
-  const mentionsOf = (service: Service): Mention[] => mentions.filter(({ to }) => to === service);
-  const listeners = new Map(services.map((one) => [one, chooseListener(context, one, mentionsOf(one), isNeeded(one))]));
+  const mentionsOf = (service: Service): Mention[] =>
+    mentions.filter(({ to }) => to === service || service.guests.includes(to));
+  const listeners = new Map(services.map((one) => [one, chooseJoinedListener(context, one, mentions, isNeeded(one))]));
 
   /** In Compose a host needs no declaration, so it may stand only in code, or be an image's default. */
   function mayConnect(from: Service, to: Service): boolean {

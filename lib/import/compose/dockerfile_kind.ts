@@ -3,7 +3,7 @@ import { buildSettings, readDockerfile } from "./dockerfile.ts";
 import { malformed } from "./malformed.ts";
 import { healthRequest } from "./listeners.ts";
 import { Notes } from "./notes.ts";
-import { dataSettings, isHttpPort, serverOf } from "./servers.ts";
+import { dataSettings, isHttpPort, portSettings, serverOf } from "./servers.ts";
 
 /** A lone Dockerfile becomes a service that builds its image at each deploy. */
 export const DOCKERFILE: ProjectKind = {
@@ -58,7 +58,7 @@ function propose(project: ProjectFolder, marker: string): Proposal {
     ...setting("cell", "name", project.name),
     ...buildSettings(project.name, "cell-image.tar", marker === "Dockerfile" ? ["."] : ["-f", marker, "."]),
     { table },
-    ...setting(table, "port", port),
+    ...portSettings(table, port),
     ...setting(table, "health", path),
     ...hasData ? dataSettings(server) : [],
   ];

@@ -29,11 +29,14 @@ export interface Mention {
 }
 
 /** Finds the hosts in variables, commands and mounted settings. In the first two, it writes their names in Cell. */
-export function findHosts(context: Context, storage: ReadonlyMap<Service, Storage>): Mention[] {
-  const services = [...storage.keys()];
+export function findHosts(
+  context: Context,
+  storage: ReadonlyMap<Service, Storage>,
+  hostsOf: (from: Service) => ReadonlyMap<string, Service> = (from) => hostsFor(from, [...storage.keys()]),
+): Mention[] {
   const mentions: Mention[] = [];
   for (const [from, { mounts }] of storage) {
-    const hosts = hostsFor(from, services);
+    const hosts = hostsOf(from);
     const search = ({ text, at }: Placed, label: string): string =>
       text.replace(ADDRESS, (all, host: string, written: string | undefined, index: number) => {
         const to = hosts.get(host);

@@ -29,7 +29,34 @@ interface Site {
   readonly at: string;
 }
 
-/** Chooses the port of a service, and notes all others. Returns undefined if nothing suggests that it listens. */
+/**
+ * Chooses the port of a service among those of its images, and notes all others. The main ports of the other images
+ * are exposed, which also keeps a tunnel of `uses` from taking them.
+ */
+export function chooseJoinedListener(
+  context: Context,
+  service: Service,
+  mentions: readonly Mention[],
+  isNeeded: boolean,
+): Listener | undefined {
+  const members = [service, ...service.guests].map((one) => ({
+    one,
+    listener: chooseListener(context, one, mentions.filter(({ to }) => to === one), isNeeded),
+  }));
+  const listeners = members.flatMap(({ listener }) => listener ?? []);
+  const main = listeners.find(({ isSite }) => isSite) ?? listeners[0];
+  const ports = new Set(listeners.flatMap(({ port, expose }) => [port ?? [], expose].flat()));
+  const joined = main && { ...main, expose: [...ports].filter((port) => port !== main.port) };
+  for (const { one, listener } of members) {
+    const named = { ...one, name: service.name };
+    const isMain = listener === main;
+    notePorts(context, named, joined && { ...joined, isSite: isMain && joined.isSite }, sitesOf(context, one));
+    noteHealth(context, named, joined && { ...joined, health: isMain ? joined.health : undefined });
+  }
+  return joined;
+}
+
+/** Chooses the port of one image. Returns undefined if nothing suggests that it listens. */
 export function chooseListener(
   context: Context,
   service: Service,
@@ -66,7 +93,7 @@ export function chooseListener(
     (!server && published.includes(port!) && isHttpPort(port));
   const isChecked = check !== undefined && check.port === port;
   const isHttp = isSite || (!server && (isChecked || (isHttpPort(port) && mentions.some((one) => one.isHttp))));
-  const listener: Listener | undefined = !service.isJob && (port !== undefined || isSite || mentions.length > 0)
+  return !service.isJob && (port !== undefined || isSite || mentions.length > 0)
     ? {
       table: isHttp ? "cell.http" : "cell.tcp",
       port,
@@ -75,9 +102,6 @@ export function chooseListener(
       isSite,
     }
     : undefined;
-  notePorts(context, service, listener, sites);
-  noteHealth(context, service, listener);
-  return listener;
 }
 
 /** The request of a health check's command. It has no `path` if Cell's plain GET might get another answer, or if that has a password. */

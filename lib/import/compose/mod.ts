@@ -8,6 +8,9 @@
  * which words are hosts, or which folders are data. Each step guesses one of these, without asking a registry, and adds
  * to `Notes` whatever it does not carry over.
  *
+ * **Services that share a volume become one**, because a volume has one owner: a worker of the same image becomes a
+ * command (`sidecars.ts`), and another image a sidecar with that image (`image_sidecars.ts`).
+ *
  * **A password is replaced by a mark** as soon as it is found (`passwords.ts`), so later steps cannot write or print it.
  * The mark finally becomes a reference to a secret.
  *

@@ -3,11 +3,9 @@ import type { Entry } from "./entry.ts";
 
 /** The meaning of the keys that are not carried over. The first matching row counts. */
 const MEANINGS: readonly [keys: RegExp, meaning: string, isEssential?: true][] = [
-  [
-    /^(?:privileged|cap_add|devices|device_cgroup_rules|gpus|runtime|use_api_socket)$/,
-    "an image gets no privileges and no devices",
-    true,
-  ],
+  [/^(?:privileged|cap_add|runtime)$/, "an image gets no privileges", true],
+  [/^use_api_socket$/, "the Docker socket is not supported", true],
+  [/^(?:devices|device_cgroup_rules|gpus)$/, "an image gets only the devices whose paths are in devices", true],
   [/^network_mode$/, "each instance has its own network, and reaches other services through uses", true],
   [/^(?:pid|ipc|uts|cgroup|userns_mode)$/, "an image shares no namespace with the machine or another service", true],
   [/^(?:volumes_from|subpath)$/, "each service has only its own volumes", true],
@@ -23,6 +21,7 @@ const MEANINGS: readonly [keys: RegExp, meaning: string, isEssential?: true][] =
   [/^(?:read_only|tmpfs)$/, "the image's files are writable, and changes outside of volumes are lost at each start"],
   [/^(?:labels|label_file|annotations)$/, "nothing reads them, so a proxy's routes and logins in them do not apply"],
   [/^healthcheck$/, "Cell checks only whether the command runs"],
+  [/^stop_(?:signal|grace_period)$/, "a sidecar has no such setting of its own"],
   [/^logging$/, "Cell keeps and rotates the output. See cell logs"],
   [/^(?:tty|stdin_open)$/, "the program has no terminal and no input. cell exec has both"],
   [/^init$/, "Cell always starts an init process"],
@@ -70,6 +69,13 @@ export class Notes {
   /** Withdraws the notes that have this among their lines to paste. */
   withdraw(line: string): void {
     for (const [key, { lines }] of this.#todos) if (lines?.includes(line)) this.#todos.delete(key);
+  }
+
+  /** Changes the lines to paste of the notes that have this among them. */
+  rewriteWith(line: string, change: (line: string) => string): void {
+    for (const [key, todo] of this.#todos) {
+      if (todo.lines?.includes(line)) this.#todos.set(key, { ...todo, lines: todo.lines.map(change) });
+    }
   }
 
   /** Withdraws the notes about a place. */

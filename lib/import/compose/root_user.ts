@@ -1,6 +1,6 @@
 /** Docker runs most images as root, and Cell does not. A cron daemon without root keeps running, but starts no job. */
 import type { Context } from "./context.ts";
-import { folderOf, type Service } from "./service.ts";
+import { folderOf, IMAGE_COMMAND, type Service } from "./service.ts";
 import type { Storage } from "./storage.ts";
 
 /** Matches a script's call of a program that works only as root. */
@@ -25,7 +25,7 @@ export function chooseUser(
   const own = [...commands.get("entrypoint") ?? [], ...commands.get("command") ?? []];
   if (callsRoot(own)) return "root";
   // The program shares its user with the other commands, and may refuse root.
-  const others = [...commands].filter(([key]) => key !== "entrypoint" && key !== "command");
+  const others = [...commands].filter(([key]) => !IMAGE_COMMAND.test(key));
   for (const [key, words] of [[name, own] as const, ...others]) {
     const subject = key.replace("sidecars.", "");
     if (!callsRoot(words) && !(CRON_NAME.test(subject) && UNKNOWN_CRON.test(words.join(" ")))) continue;

@@ -21,6 +21,9 @@ export const HOSTED_KEYS: readonly string[] =
   "image build entrypoint command environment env_file depends_on volumes configs secrets working_dir restart extends"
     .split(" ");
 
+/** Matches the keys in `commands` that start an image: the program's, or that of a sidecar. */
+export const IMAGE_COMMAND: RegExp = /^(?:sidecars\.[^.]+\.)?(?:command|entrypoint)$/;
+
 /** A service on its way from Compose to Cell. The steps of the import rewrite its texts. */
 export interface Service {
   /** The name in the Compose file. */
@@ -35,6 +38,8 @@ export interface Service {
   readonly isJob?: true;
   readonly env: Map<string, Placed>;
   readonly commands: Map<"entrypoint" | "command" | "before_release" | `sidecars.${string}`, string[]>;
+  /** The services of other images that run as its sidecars. Their commands are among its own. */
+  readonly guests: Service[];
   /** The marks of the passwords that the program reads from files, by their paths. */
   readonly secretFiles: Map<string, string>;
   /** The entries of `depends_on` and `links`, by the Compose name of the other service. */
@@ -180,7 +185,7 @@ function readService(context: Context, key: string, name: string, entry: Entry):
   const script = [...commands.values()].flat().join(" ");
   const isClient = CLIENT_COMMAND.test(script) && !/entrypoint\.sh|\b(?:mongod|server)\b/.test(script);
   const server = isClient ? undefined : serverOf(build?.dockerfile.base ?? image ?? "");
-  return { key, name, entry, image, build, server, env, commands, needs, secretFiles: new Map() };
+  return { key, name, entry, image, build, server, env, commands, needs, guests: [], secretFiles: new Map() };
 }
 
 function readEnvironment({ project, notes, passwords }: Context, service: string, entry: Entry): Map<string, Placed> {

@@ -9,11 +9,12 @@ import type { Context } from "./context.ts";
 import { SITE_VARIABLE, UNCHOSEN_DOMAIN } from "./coolify.ts";
 import { buildSettings } from "./dockerfile.ts";
 import type { Entry } from "./entry.ts";
+import { demandMachinePaths } from "./machine_paths.ts";
 import { hasMark } from "./passwords.ts";
 import { chooseUser } from "./root_user.ts";
 import type { Secrets } from "./secrets.ts";
-import { dataSettings } from "./servers.ts";
-import { folderOf, replicasOf, type Service, textsOf } from "./service.ts";
+import { dataSettings, portSettings } from "./servers.ts";
+import { folderOf, IMAGE_COMMAND, replicasOf, type Service, textsOf } from "./service.ts";
 import type { Storage } from "./storage.ts";
 import { problemOf } from "./value_problem.ts";
 
@@ -21,8 +22,10 @@ import { problemOf } from "./value_problem.ts";
 const HANDLED_KEYS = [
   ...["image", "build", "entrypoint", "command", "user", "working_dir", "stop_signal", "stop_grace_period", "scale"],
   ...["environment", "env_file", "secrets", "volumes", "configs", "ports", "expose", "healthcheck", "depends_on"],
-  ...["links", "profiles", "extends", "deploy"],
+  ...["links", "profiles", "extends", "deploy", "devices"],
 ];
+/** The handled keys that a sidecar with an image cannot have. */
+const PROGRAM_KEYS = ["stop_signal", "stop_grace_period"];
 /** Compose sets no limit, and many images migrate a database at their first start. */
 const START_MINUTES = { min: 5, max: 60 };
 
@@ -60,8 +63,22 @@ export function serviceSettings(context: Context, service: Service, translated: 
     passwords.replace(text, (one) => names.has(one) ? `{secret:${names.get(one)}}` : "");
   const files = [...mounts, ...service.secretFiles].map(([target, source]) => [target, withSecrets(source)]);
   const { image, program, settings } = CELL_KEYS;
-  const rowOf = (key: string): Row =>
-    key === "entrypoint" ? image.entrypoint : { ...program.command, path: `cell.${key}` };
+  const rowOf = (key: string): Row => ({
+    ...isEntrypoint(key) ? image.entrypoint : program.command,
+    path: `cell.${key}`,
+  });
+  const ofGuest = (guest: Service): Setting[] => {
+    const table = `cell.sidecars.${guest.name}`;
+    const given = (row: Row, key: string, value: string | undefined): Setting[] =>
+      value ? checked({ ...row, path: row.path.replace("cell", table) }, `${key} of ${guest.name}`, value) : [];
+    noteOtherKeys(context, guest, HANDLED_KEYS.filter((key) => !PROGRAM_KEYS.includes(key)));
+    return [
+      ...imageSettings(context, guest, undefined).map((one) => ({ ...one, table })),
+      ...given(image.user, "user", chooseUser(context, guest, translated)),
+      ...given(image.workdir, "working_dir", guest.entry.get("working_dir").text()),
+    ];
+  };
+  demandMachinePaths(context, service, translated, Object.fromEntries(files));
   const replicas = Number(replicasOf(entry).text() ?? 1);
   const canScale = volumes.size === 0 && listener?.table !== "cell.tcp";
   if (replicas > 1 && !canScale) {
@@ -70,7 +87,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
       `${name} has one instance instead of ${replicas} replicas, because it has volumes or [cell.tcp]`,
     );
   }
-  noteOtherKeys(context, service);
+  noteOtherKeys(context, service, HANDLED_KEYS);
   if (volumes.size > 0) noteDataRisks(context, service);
   else if (service.server?.openFiles !== undefined) {
     notes.mention(
@@ -89,7 +106,8 @@ export function serviceSettings(context: Context, service: Service, translated: 
       "Paths start in the project's folder.",
     ),
     ...imageSettings(context, service, builder),
-    ...[...commands].filter(([key, words]) => words.length > 0 || key === "entrypoint").flatMap(([key, words]) =>
+    ...service.guests.flatMap(ofGuest),
+    ...[...commands].filter(([key, words]) => words.length > 0 || isEntrypoint(key)).flatMap(([key, words]) =>
       checked(rowOf(key), key, commandWithSecrets(context, service, key, words, names))
     ),
     ...checked(image.user, "user", chooseUser(context, service, translated)),
@@ -113,6 +131,10 @@ export function serviceSettings(context: Context, service: Service, translated: 
     ),
     ...replicas > 1 && canScale ? checked(CELL_KEYS.cluster.keep, "deploy", replicas) : [],
   ];
+}
+
+function isEntrypoint(key: string): boolean {
+  return IMAGE_COMMAND.test(key) && key.endsWith("entrypoint");
 }
 
 function imageSettings(
@@ -189,7 +211,7 @@ function listenerSettings({ entry, server }: Service, { listener, volumes }: Tra
         ? "Not public until it has hosts."
         : "Not public. Other services connect through uses.",
     },
-    ...setting(table, "port", port),
+    ...portSettings(table, port),
     ...setting(table, "health", health),
   ];
 }
@@ -215,15 +237,17 @@ function archOf(service: Entry): string | undefined {
   );
 }
 
-function noteOtherKeys({ notes }: Context, { name, entry, commands }: Service): void {
+function noteOtherKeys({ notes }: Context, { name, entry, commands }: Service, handled: readonly string[]): void {
   for (const [key, words] of commands) {
+    // A sidecar with an image notes its own commands.
+    if (key.includes(".") && IMAGE_COMMAND.test(key)) continue;
     const [found] = /\{(?:host|port|data|secret:\w+)\}/.exec(words.join(" ")) ?? [];
     if (found) notes.demand(entry.get(key).at, `${name}: Cell replaces ${found} in ${key}. Write it in another way`);
   }
   const isRestarted = /^(?:always|unless-stopped)$/.test(entry.get("restart").text() ?? "");
   const isNamedSo = entry.get("container_name").text() === name;
   notes.otherKeys(name, entry, [
-    ...HANDLED_KEYS,
+    ...handled,
     ...archOf(entry) ? ["platform"] : [],
     ...isRestarted ? ["restart"] : [],
     ...isNamedSo ? ["container_name"] : [],

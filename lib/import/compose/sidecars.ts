@@ -2,7 +2,6 @@ import type { Context } from "./context.ts";
 import { SITE_VARIABLE } from "./coolify.ts";
 import type { Mention } from "./host_names.ts";
 import { chooseListener } from "./listeners.ts";
-import { Notes } from "./notes.ts";
 import { hasMark } from "./passwords.ts";
 import { canHost, HOSTED_KEYS, ownVariables, replicasOf, type Service, wholeCommand } from "./service.ts";
 import { pushCommand, type Storage } from "./storage.ts";
@@ -24,7 +23,7 @@ export function withoutSidecars(
     new Set(storage.get(one)!.volumes.values().filter((id) => id !== ""));
   const isWorker = (one: Service): boolean =>
     !one.commands.has("before_release") && !all.some(({ needs }) => needs.has(one.key)) &&
-    !chooseListener({ ...context, notes: new Notes() }, one, mentions.filter(({ to }) => to === one), false);
+    !chooseListener(context, one, mentions.filter(({ to }) => to === one), false);
   const workers = all.filter(isWorker);
   const hosts = new Map<Service, Service>();
   for (const worker of workers) {

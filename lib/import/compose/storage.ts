@@ -5,6 +5,7 @@ import { nameList, orElse } from "../../base/mod.ts";
 import { CELL_KEYS, CONFIG_FILE } from "../../package/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
+import { addDevice, hostSourceOf, type MachinePaths, readDevices } from "./machine_paths.ts";
 import { hasMark } from "./passwords.ts";
 import { POSTGRES_PORT } from "./servers.ts";
 import { folderOf, type Service } from "./service.ts";
@@ -21,11 +22,13 @@ const DATABASE_PATH = /^\/(?:var\/lib|data|bitnami)\/|data$/;
 const SETTINGS_PATH = /^\/docker-entrypoint|\/etc\/(?!letsencrypt)/;
 const DATA_FILE = /\.(?:db|sqlite3?)$|acme\.json$/;
 const SYSTEM_PATH = /^\/(?:$|(?:etc|proc|sys|dev|run|lib|usr|var\/(?:run|log|lib\/docker))(?:\/|$))/;
+const OUTSIDE_PROBLEM =
+  'it lies outside of the project. Copy the files here and add them to mounts, or write "{host:ABSOLUTE_PATH}" there';
 /** Such a name and a counter fit into the 255 bytes that file systems allow. */
 const FILE_NAME_LENGTH_MAX = 75;
 
 /** The files of a service, by their paths in the image. */
-export interface Storage {
+export interface Storage extends MachinePaths {
   /** The value identifies the volume among all services, and is empty for an anonymous one. */
   readonly volumes: Map<string, string>;
   /** The value is a path in the project. */
@@ -37,15 +40,22 @@ export function readStorage(context: Context, services: readonly Service[]): Map
   return new Map(services.map((service) => [service, storageOf(context, service)]));
 }
 
-/** Notes the volumes that several of `services` have, or that one has at several paths. */
+/** Whether the value of a volume in `Storage` stands for a folder outside of the project. */
+export function isOfMachine(id: string): boolean {
+  return id.startsWith("/");
+}
+
+/** Notes the volumes that several of `services` have, with their `obstacles`, or that one has at several paths. */
 export function noteSharedVolumes(
   context: Context,
   services: readonly Service[],
   all: ReadonlyMap<Service, Storage>,
+  obstacles: ReadonlyMap<Service, string>,
 ): void {
   const uses = [...all].filter(([service]) => services.includes(service)).flatMap(([service, { volumes, mounts }]) =>
-    volumesOf(service.entry).map(({ target, entry }) => ({
+    targetsOf(service).map(({ target, entry }) => ({
       name: service.name,
+      obstacle: obstacles.get(service),
       at: entry.at,
       id: volumes.get(target) ?? `./${mounts.get(target)}`,
       isData: volumes.has(target),
@@ -65,19 +75,27 @@ export function noteSharedVolumes(
         `${names[0]} has ${id} at several paths, and each is now a folder of its own`,
       );
     } else {
+      const advice = isOfMachine(id)
+        ? "Mount that folder of the machine in each"
+        : group.find(({ obstacle }) => obstacle)?.obstacle ??
+          "Run them as one service, or keep shared files in a database or a bucket";
       context.notes.demand(
         group[1]!.at,
-        `${
-          nameList(names)
-        } share ${id}, but in Cell each has its own files. Run them as one service, or keep shared files in a database or a bucket`,
+        `${nameList(names)} share ${id}, but in Cell each has its own files. ${advice}`,
       );
     }
   }
 }
 
+/** The items of `volumes` of a service and its sidecars, one for each path. */
+function targetsOf(service: Service): Volume[] {
+  const all = [service, ...service.guests].flatMap(({ entry }) => volumesOf(entry));
+  return [...Map.groupBy(all, ({ target }) => target).values()].map((same) => same[0]!);
+}
+
 function storageOf(context: Context, service: Service): Storage {
   const { notes, root } = context;
-  const storage: Storage = { volumes: new Map(), mounts: new Map() };
+  const storage: Storage = { volumes: new Map(), mounts: new Map(), hostMounts: new Map(), devices: new Set() };
   const volumes = volumesOf(service.entry);
   for (const volume of volumes) {
     const { type, source, target, entry } = volume;
@@ -103,6 +121,8 @@ function storageOf(context: Context, service: Service): Storage {
       notes.mention(entry.at, `${subject} is not mounted, because every image has it`);
     } else if (/^\/etc\/(?:localtime|timezone)$/.test(target)) {
       notes.mention(entry.at, `${subject} is not mounted. For another time zone than UTC, set TZ below [cell.env]`);
+    } else if (type === "bind" && source.startsWith("/dev/") && source !== "/dev/null" && !hasMark(target)) {
+      addDevice(context, service, volume, storage);
     } else if (problem !== undefined) notes.demand(entry.at, `${subject} is left out: ${problem}`);
     else if (typeof content === "string") storage.mounts.set(target, addFile(context, service, target, content));
     else if (type === "bind") addBind(context, service, volume, storage);
@@ -128,6 +148,7 @@ function storageOf(context: Context, service: Service): Storage {
     }
   }
   addConfigs(context, service, storage);
+  readDevices(context, service, storage);
   addPostgresFolder(service, volumes, storage);
   noteUnhiddenFiles(context, service, volumes);
   return storage;
@@ -168,12 +189,13 @@ function addBind(context: Context, service: Service, volume: Volume, storage: St
   const subject = `${service.name}: ${source}`;
   const looksLikeFile = /[^./]\.[a-z]{2,7}$|file$|\.env$/.test(source) && /\.|file$/.test(basename(target));
   if (/^\.\.(?:\/|$)/.test(path) || /^~|^\w:/.test(source)) {
+    const ofHost = source.startsWith("/") ? hostSourceOf(volume) : { problem: OUTSIDE_PROBLEM };
+    if ("source" in ofHost) storage.hostMounts.set(target, ofHost.source);
     if (isReadOnly || looksLikeFile || SYSTEM_PATH.test(source)) {
-      return notes.demand(
-        at,
-        `${subject} is left out: an image sees no path outside of the project. Copy the files here, and add them to mounts`,
-      );
+      if ("problem" in ofHost) notes.demand(at, `${subject} is left out: ${ofHost.problem}`);
+      return;
     }
+    // Until the user allows the folder, a volume keeps what the program writes there.
     storage.volumes.set(target, posix.join(source, "."));
     if (project.hasFolder(source.startsWith("~") ? homedir() + source.slice(1) : path)) {
       return demandData(context, service, volume, source);
