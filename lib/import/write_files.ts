@@ -17,14 +17,16 @@ export function planFiles(project: ProjectFolder, { files, otherFiles = [] }: Pr
   const formatted = files.map(({ folder, settings }) => ({
     path: relative(project.path, configFile(join(project.path, folder))),
     text: tomlText(settings),
-    earlierText: tomlText(settings.filter(({ isNewer }) => !isNewer)),
+    // Each newer setting came with another version, so a file may lack any of them.
+    earlierText: (found: string): string =>
+      tomlText(settings.filter(({ isNewer, key }) => !isNewer || found.includes(`\n${key} = `))),
   }));
-  const others = otherFiles.map((file) => ({ ...file, earlierText: file.text }));
+  const others = otherFiles.map((file) => ({ ...file, earlierText: (): string => file.text }));
   return [...formatted, ...others].map(({ path, text, earlierText }) => {
     const file = join(project.path, path);
     if (orElse(() => lstatSync(file), undefined) === undefined) return { path, text, state: "new" };
     const found = tolerating(CellError, () => project.text(path));
-    return found === text || found === earlierText
+    return found !== undefined && (found === text || found === earlierText(found))
       ? { path, text: found, state: "same" }
       : { path, text, state: "differs" };
   });

@@ -174,3 +174,11 @@ test("services that share a folder of the machine stay apart, and each gets its 
   const { lines } = imported('a: { image: a, volumes: &v ["/mnt/zz:/media"] }\n  b: { image: b, volumes: *v }');
   expect(lines).toEqual(Array(2).fill('mounts = { "/media" = "{host:/mnt/zz}" }'));
 });
+
+test("a file that has only some of the newer settings is accepted", () => {
+  const services = 'a: { image: a, ports: [80], volumes: ["v:/v"] }';
+  write({ "c.yml": `services: { ${services} }` });
+  const { settings } = COMPOSE.propose(new ProjectFolder(folder), "c.yml")!.files[1]!;
+  const text = tomlText(settings.filter(({ key }) => key !== "port_variables"));
+  expect(imported(services, { "cells/a/cell.toml": text }).states).toEqual(["same"]);
+});
