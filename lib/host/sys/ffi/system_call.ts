@@ -13,6 +13,7 @@ const NUMBERS = {
   getpeername: [52, 205],
   ioctl: [16, 29],
   socket: [41, 198],
+  socketpair: [53, 199],
   mount: [165, 40],
   umount2: [166, 39],
   syncfs: [306, 267],

@@ -58,24 +58,31 @@ export class ListeningSocket {
     );
     assert(placeholder !== undefined && others.length === 0, "one server listens at the placeholder's port");
     const { fd } = placeholder;
-    const { epollFd, data } = epollEntryOf(fd);
-    const event = Buffer.alloc(EVENT_DATA_AT + 8);
-    event.writeUInt32LE(EPOLL.readable);
-    event.writeBigUInt64LE(data, EVENT_DATA_AT);
-    const replaceBy = (other: number): void => {
-      systemCall(what, "epoll_ctl", epollFd, EPOLL.delete, fd);
-      systemCall(what, "dup3", other, fd, O_CLOEXEC);
-    };
-    replaceBy(this.fd);
-    systemCall(what, "epoll_ctl", epollFd, EPOLL.add, fd, event);
+    const epollFd = replacePolled(what, fd, this.fd);
     // The server closes its descriptor when it stops, so the number must stay in use. Any file but a socket will do.
-    return () => replaceBy(epollFd);
+    return () => replace(what, epollFd, fd, epollFd);
   }
 
   /** Closes this descriptor. The port stays open while a server is attached or another process has the socket. */
   close(): void {
     closeSync(this.fd);
   }
+}
+
+/** Puts the socket `other` under the number `fd`, and under its entry in the event loop. Returns the loop's descriptor. */
+export function replacePolled(what: string, fd: number, other: number): number {
+  const { epollFd, data } = epollEntryOf(fd);
+  const event = Buffer.alloc(EVENT_DATA_AT + 8);
+  event.writeUInt32LE(EPOLL.readable);
+  event.writeBigUInt64LE(data, EVENT_DATA_AT);
+  replace(what, epollFd, fd, other);
+  systemCall(what, "epoll_ctl", epollFd, EPOLL.add, fd, event);
+  return epollFd;
+}
+
+function replace(what: string, epollFd: number, fd: number, other: number): void {
+  systemCall(what, "epoll_ctl", epollFd, EPOLL.delete, fd);
+  systemCall(what, "dup3", other, fd, O_CLOEXEC);
 }
 
 function epollEntryOf(fd: number): { epollFd: number; data: bigint } {
