@@ -69,6 +69,11 @@ export class Connection {
     else this.#socket.resume();
   }
 
+  /** Tells the program that no more bytes follow. Call it when the kernel has all bytes. */
+  halfClose(): void {
+    if (!this.isClosed) this.#socket.shutdown();
+  }
+
   /** Closes the connection without notifying its user. */
   close(): void {
     this.user = undefined;

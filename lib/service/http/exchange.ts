@@ -26,7 +26,7 @@ export interface ExchangeOwner {
 }
 
 /** Takes over a connection after status 101. `rest` has the bytes after the head. Throws if the head is invalid. */
-export type Upgrade = (head: ResponseHead, connection: Connection, rest: Buffer) => void;
+export type Upgrade = (head: ResponseHead, connection: Connection, rest: Buffer, protocol?: string) => void;
 
 /** One request to a program, and its response. Both directions stream at once. */
 export class Exchange implements ConnectionWaiter, ConnectionUser {
@@ -84,7 +84,7 @@ export class Exchange implements ConnectionWaiter, ConnectionUser {
       bytes = parser.read(chunk);
       if (parser.head?.status === 101) {
         if (this.upgrade === undefined) throw new Error("it has the status 101, and no upgrade was asked for");
-        return this.upgrade(parser.head, connection, parser.rest);
+        return this.upgrade(parser.head, connection, parser.rest, parser.protocol);
       }
     } catch (error) {
       return this.#break((error as Error).message);

@@ -6,6 +6,7 @@
  * generator, so a small response is one part and needs no promise, and a source is notified of a cancellation at once.
  *
  * The client to a program speaks HTTP/1.1 on plain sockets (`exchange.ts`, `response_parser.ts`, `connection_pool.ts`).
+ * After status 101 its connection carries a WebSocket (`websocket_bridge.ts`) or raw bytes (`upgrade_bridge.ts`).
  * An export is called directly (`fetch_source.ts`). Its WebSockets and `routes` need a `Bun.serve`, which the same
  * client reaches at a Unix socket (`private_server.ts`).
  *

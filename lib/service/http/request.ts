@@ -18,6 +18,8 @@ export type RequestBody = Uint8Array | AsyncIterable<Uint8Array>;
 export interface Source {
   request(head: RequestHead, body: RequestBody, reply: Reply): void;
   webSocket(head: RequestHead, messages: AsyncIterable<SocketMessage>, reply: Reply): void;
+  /** Only a program can switch to another protocol. It gets a head from `asUpgrade`, and checks that itself. */
+  readonly upgrade?: Source["webSocket"] | undefined;
   close(): void;
 }
 

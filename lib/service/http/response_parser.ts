@@ -23,6 +23,8 @@ export class ResponseParser {
   head: ResponseHead | undefined;
   /** Whether the connection may carry another request after this response. */
   keepsAlive = false;
+  /** The value of `Upgrade`, which `head` lacks. */
+  protocol: string | undefined;
   /** The bytes that are not read yet. When the response is complete, those that came after it. */
   rest: Buffer = EMPTY;
 
@@ -103,6 +105,7 @@ export class ResponseParser {
         if (!LENGTH.test(value) || (length ?? value) !== value) throw malformed("it has the content-length", value);
         if (length === undefined) headers.push(name, length = value);
       } else if (!HOP_BY_HOP.has(name)) headers.push(name, value);
+      else if (name === "upgrade") this.protocol = value;
       else if (name === "connection") connection += connection === "" ? value : `,${value}`;
       else if (name === "transfer-encoding") encoding = encoding === undefined ? value : `${encoding},${value}`;
     }

@@ -1,6 +1,6 @@
 import { counted, LineQuota, MINUTE } from "../../base/mod.ts";
 import { type Handler, markHealthCheck } from "../../rpc/mod.ts";
-import { PROXY_METHODS, type RequestHead, type SocketMessage } from "../proxy_protocol/mod.ts";
+import { PROXY_METHODS, type RequestHead, type SocketMessage, upgradeMethodOf } from "../proxy_protocol/mod.ts";
 import type { HttpSettings } from "../http_settings/mod.ts";
 import { FetchSource } from "./fetch_source.ts";
 import { checkHealth } from "./health_check.ts";
@@ -70,7 +70,10 @@ export function serveHttp(options: HttpOptions): HttpService {
     },
     [PROXY_METHODS.webSocket]: (head: RequestHead, messages: AsyncIterable<SocketMessage>) => {
       const reply = new Reply(true);
-      source.webSocket(checkedHead(head, "none"), messages, reply);
+      if (upgradeMethodOf(head) === undefined) source.webSocket(checkedHead(head, "none"), messages, reply);
+      else if (source.upgrade !== undefined) source.upgrade(head, messages, reply);
+      // The gateway then sends an ordinary request. With an error, any visitor could have the release rolled back.
+      else reply.end();
       return reply;
     },
   };

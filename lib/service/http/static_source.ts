@@ -1,7 +1,7 @@
 import type { RequestHead, ResponsePart } from "../proxy_protocol/mod.ts";
 import { headerOf } from "../../base/mod.ts";
-import { NO_BYTES, Reply } from "./reply.ts";
-import type { Source } from "./request.ts";
+import { Reply } from "./reply.ts";
+import type { RequestBody, Source } from "./request.ts";
 import type { StaticFiles } from "./static_files.ts";
 
 /** Matches the URL of a script, style, font or image. */
@@ -30,15 +30,17 @@ export function withStaticFiles(source: Source, files: StaticFiles, isSpa: boole
       if (files.answer(head, reply)) return;
       if (!isSpa && source === NO_SOURCE && files.answerWithPage(head, reply)) return;
       if (isSpa && source === NO_SOURCE && !ASSET.test(head.target)) files.answerWithIndex(head, reply);
-      else if (isSpa && headerOf(head.headers, "accept")?.includes("text/html")) answerPage(source, files, head, reply);
-      else source.request(head, body, reply);
+      else if (isSpa && headerOf(head.headers, "accept")?.includes("text/html")) {
+        answerPage(source, files, head, body, reply);
+      } else source.request(head, body, reply);
     },
     webSocket: (head, messages, reply) => source.webSocket(head, messages, reply),
+    upgrade: source.upgrade,
     close: () => source.close(),
   };
 }
 
-function answerPage(source: Source, files: StaticFiles, head: RequestHead, reply: Reply): void {
+function answerPage(source: Source, files: StaticFiles, head: RequestHead, body: RequestBody, reply: Reply): void {
   const answer = new Reply();
   reply.onCancel = () => answer.cancel();
   reply.onDrain = answer.onReady = () => {
@@ -54,5 +56,5 @@ function answerPage(source: Source, files: StaticFiles, head: RequestHead, reply
     if (answer.isEmpty && answer.isOver) reply.end(answer.error);
     else reply.flush();
   };
-  source.request(head, NO_BYTES, answer);
+  source.request(head, body, answer);
 }

@@ -29,3 +29,4 @@ export { EXPOSED_PORTS_MAX, OUT_MS_MAX, type ProgramReport, programReportIn } fr
 export { programEvents, programSchema } from "./program_schema.ts";
 export { failureIn, withFailure } from "./failure_header.ts";
 export * from "./guard_headers.ts";
+export * from "./upgrades.ts";
