@@ -7,7 +7,8 @@
  * before the client has sent anything, so a server may speak first.
  */
 export { ownProcesses, ownUser } from "./admission.ts";
-export { reset } from "./socket_streams.ts";
+export { type HeldClient, type RawClient, relayedParts } from "./relayed_requests.ts";
+export { received, reset, send } from "./socket_streams.ts";
 export { connectToPort, exposedHandlers, portHandlers, tcpHandlers } from "./tcp_handlers.ts";
 export { assertSpeaksTcp, speaksHttp, Tunnel, type TunnelOptions } from "./tunnel.ts";
 export { listenAtUsualPorts } from "./usual_port.ts";
