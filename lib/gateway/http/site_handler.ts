@@ -59,7 +59,7 @@ export class SiteHandler {
     // The token has taken the Authorization header, and stands for the password and the address.
     const own = site.hasPassword || site.visitors ? withProof(withoutToken(head), "trusted") : withoutToken(head);
     const signal = AbortSignal.any([request.signal, grant.revoked]);
-    return this.#forward({ ...asked, head: own, signal }, site, target, grant);
+    return this.#forward({ ...asked, head: own, signal, revoked: grant.revoked }, site, target, grant);
   }
 
   /** Like `answer`, for a published host at a public listener. `HttpProxy.admits` has accepted `head`. Never throws. */

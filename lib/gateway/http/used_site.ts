@@ -8,6 +8,7 @@ import { HttpProxy } from "../proxy/mod.ts";
 import { SOCKET_HANDLER } from "../websocket/mod.ts";
 import { requestTarget } from "./request_target.ts";
 import { withProof } from "../../service/proxy_protocol/mod.ts";
+import { relayedParts } from "../../service/tcp/mod.ts";
 
 const O_PATH = 0o10000000;
 /** The client's address that the site is told. It is not loopback, which programs trust. */
@@ -37,8 +38,12 @@ export function serveUsedSite(service: string, caller: string | undefined, log: 
     maxRequestBodySize: Number.MAX_SAFE_INTEGER,
     async fetch(request, server) {
       withRequestId(request, request.headers.get(REQUEST_ID_HEADER));
-      const head = withProof(proxy.headOf(request, server, requestTarget(request.url).text, CLIENT_ADDRESS), "trusted");
-      const response = await proxy.answer({ request, server, service, site, head, signal: request.signal });
+      const { method, client } = relayedParts(request);
+      const seen = proxy.headOf(request, server, requestTarget(request.url).text, CLIENT_ADDRESS);
+      const head = withProof({ ...seen, method }, "trusted");
+      // The log and the traces would name the method that the relay has put in.
+      if (method !== request.method) Object.defineProperty(request, "method", { value: method });
+      const response = await proxy.answer({ request, server, service, site, head, signal: request.signal, client });
       return response && proxy.finish(request, response, site);
     },
     websocket: SOCKET_HANDLER,

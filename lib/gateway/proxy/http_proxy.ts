@@ -1,14 +1,17 @@
-import { answerWithin, type CellError, certainlyNotStarted, headerOf, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, certainlyNotStarted, headerOf, SECOND, toCellError } from "../../base/mod.ts";
 import { notStarted, type Tracer } from "../../rpc/mod.ts";
 import type { ReleaseAffinity, RemoteCallOptions, RunningRelease } from "../../rpc/routing/mod.ts";
 import { openService } from "../../service/mod.ts";
 import {
+  asUpgrade,
   INLINE_BODY_BYTES_MAX,
   PROXY_METHODS,
   type RequestHead,
+  type ResponseHead,
   type ResponsePart,
   type SocketPart,
 } from "../../service/proxy_protocol/mod.ts";
+import type { HeldClient } from "../../service/tcp/mod.ts";
 import type { BusyClient } from "../context/mod.ts";
 import {
   causedBy,
@@ -25,10 +28,12 @@ import { ClientWaits } from "./client_waits.ts";
 import { afterUpload } from "./early_response.ts";
 import { errorPage, statusResponse, withIdOnPage } from "./error_page.ts";
 import { FailureLog, type FailureLogOptions } from "./failure_log.ts";
+import { bodyLength, holdClient, isBodyHidden, tunnelledProtocol } from "./hidden_parts.ts";
 import { type LaneKind, Lanes } from "./lanes.ts";
 import { ProxiedSocket } from "./proxied_socket.ts";
+import { ProxiedTunnel } from "./proxied_tunnel.ts";
 import { ProxyCall } from "./proxy_call.ts";
-import { mayHaveBody, requestHead } from "./request_head.ts";
+import { requestHead } from "./request_head.ts";
 import { RequestUpload } from "./request_upload.ts";
 import { withProgramTags } from "./response_compression.ts";
 import { withSiteHeaders } from "./site_headers.ts";
@@ -53,6 +58,7 @@ export const RETRY_AFTER: Record<string, string> = { "Retry-After": "5" };
 /** How long a 404 waits for each further release that may have the asset. */
 const OTHER_RELEASE_MS_MAX = 5 * SECOND;
 const UPGRADED = 101;
+const NO_BODY = new Uint8Array(0);
 /** The status recorded for a request whose client has disconnected. No client receives it. */
 export const CLIENT_CLOSED = 499;
 
@@ -75,6 +81,10 @@ export interface SiteRequest {
   readonly head: RequestHead;
   /** Cancels the request. */
   readonly signal: AbortSignal;
+  /** The part of `signal` that still counts when the connection has left the server. */
+  readonly revoked?: AbortSignal;
+  /** The client's connection, if a relay in front of the server offers it for an upgrade. */
+  readonly client?: HeldClient | undefined;
   /** Whether text is compressed for a client that accepts it. @default false */
   readonly compresses?: boolean;
   /** The releases that should answer. For a browser, `HttpProxy.answer` chooses them. */
@@ -87,7 +97,7 @@ export class HttpProxy {
   readonly #visitors = new VisitorRouter();
   readonly #responses = new ClientResponses();
   readonly #bodies = new ClientWaits();
-  readonly #sockets = new Set<ProxiedSocket>();
+  readonly #sockets = new Set<ProxiedSocket | ProxiedTunnel>();
   readonly #failures: FailureLog;
   readonly #proxies: TrustedProxies;
 
@@ -204,11 +214,24 @@ export class HttpProxy {
   async #request(asked: SiteRequest): Promise<Response> {
     const { request } = asked;
     const head = asked.compresses ? withProgramTags(asked.head, request.headers) : asked.head;
-    const isGet = head.method === "GET" || head.method === "HEAD";
     const length = bodyLength(request);
-    if (length > INLINE_BODY_BYTES_MAX) return await this.#upload(asked, head);
-    const args = isGet ? [head] : [head, await this.#bodies.during(request.bytes(), length)];
-    if (args.includes(undefined)) return incompleteBody(asked);
+    const isGet = length === 0 && (head.method === "GET" || head.method === "HEAD");
+    const protocol = tunnelledProtocol(request);
+    if (isBodyHidden(request)) this.#logDropped(asked, "the body", "the runtime hides it with this method");
+    if (length > INLINE_BODY_BYTES_MAX) {
+      if (protocol !== undefined) {
+        this.#logDropped(asked, "Upgrade", "the request's body is too long, or has no length");
+      }
+      return await this.#upload(asked, head);
+    }
+    const body = isGet ? NO_BODY : await this.#bodies.during(request.bytes(), length);
+    if (body === undefined) return incompleteBody(asked);
+    const upgraded = protocol === undefined
+      ? undefined
+      : await this.#openTunnel(asked, asUpgrade(head, protocol), body);
+    if (upgraded instanceof Response) return upgraded;
+    if (upgraded !== undefined) this.#logDropped(asked, "Upgrade", upgraded);
+    const args = isGet ? [head] : [head, body];
     const call = this.#callOf<ResponsePart>(asked, isGet ? PROXY_METHODS.get : PROXY_METHODS.request, "request");
     const first = await call.begin(args).catch((error: CellError) => {
       // A GET was retried on the other instances, so this error means that none is available.
@@ -248,18 +271,11 @@ export class HttpProxy {
     const call: ProxyCall<SocketPart> = this.#callOf(asked, PROXY_METHODS.webSocket, "stream");
     const socket = new ProxiedSocket(call, (error) => this.#logFailure(asked, error));
     const response = (await call.beginWith(head, socket))?.response;
-    if (response?.head?.status !== UPGRADED) {
-      const next = async (): Promise<ResponsePart | undefined> => (await call.next())?.response;
-      return await this.#respond(asked, response, { next, finish: () => call.finish(), cancel: () => call.cancel() });
-    }
+    if (response?.head?.status !== UPGRADED) return await this.#respond(asked, response, refusalIn(call));
     let isUpgraded = false;
     try {
       if (this.options.stopping.aborted) return causedBy(statusResponse(503, RETRY_AFTER), "the gateway is stopping");
-      const headers = headersOf(response.head);
-      for (const name of ["sec-websocket-accept", "sec-websocket-extensions", "content-length"]) headers.delete(name);
-      headers.set(REQUEST_ID_HEADER, requestIdOf(request));
-      rememberInstance(asked, asked.affinity, { headers });
-      withSiteHeaders({ status: UPGRADED, headers }, asked.site.settings);
+      const headers = upgradeHeaders(asked, response.head);
       // Remove the client's list of WebSocket subprotocols. Otherwise the runtime would accept the first of them if the
       // service has chosen none.
       request.headers.delete("sec-websocket-protocol");
@@ -274,6 +290,31 @@ export class HttpProxy {
     if (socket.client.closure === undefined) this.#sockets.add(socket);
     socket.client.closed.addEventListener("abort", () => this.#sockets.delete(socket));
     return undefined;
+  }
+
+  /** Passes on an upgrade to another protocol than WebSocket. Resolves to a reason if the request must go without it. */
+  async #openTunnel(asked: SiteRequest, head: RequestHead, body: Uint8Array): Promise<Response | string> {
+    const client = asked.client ?? holdClient(asked.request, asked.server, body.length);
+    if (typeof client === "string") return client;
+    using _ = client;
+    const tunnel = new ProxiedTunnel(body, asked.signal, (error) => this.#logFailure(asked, error));
+    const call = this.#callOf<SocketPart>({ ...asked, signal: tunnel.signal }, PROXY_METHODS.webSocket, "stream");
+    try {
+      const response = (await call.beginWith(head, tunnel))?.response;
+      if (response === undefined) return "only a program can switch to another protocol than WebSocket";
+      if (response.head?.status !== UPGRADED) return await this.#respond(asked, response, refusalIn(call));
+      if (this.options.stopping.aborted) throw notStarted(new CellError("UNAVAILABLE", "the gateway is stopping"));
+      const headers = upgradeHeaders(asked, response.head);
+      headers.set("upgrade", headerOf(response.head.headers, "upgrade") ?? "");
+      void tunnel.run(call, client.take(), headers, asked.revoked).then(() => this.#sockets.delete(tunnel));
+      this.#sockets.add(tunnel);
+      // The listener counts and logs this response. It reaches no client.
+      return new Response(null, { status: UPGRADED, headers: { Connection: "close" } });
+    } catch (error) {
+      call.cancel();
+      if (toCellError(error).code !== "INVALID_ARGUMENT") throw error;
+      return "the service runs on a node whose Cell is too old for it";
+    }
   }
 
   /** Creates the call for a request. From now on the service may take as long as the client stays connected. */
@@ -311,16 +352,29 @@ export class HttpProxy {
     }
   }
 
+  #logDropped({ request, service }: SiteRequest, what: string, why: string): void {
+    this.#failures.add(request, service, `${what} is dropped: ${why}`);
+  }
+
   /** Logs a failure that leads to no 5xx. */
   #logFailure({ request, service }: SiteRequest, error: unknown): void {
     this.#failures.add(request, service, toCellError(error).message);
   }
 }
 
-/** Returns a request's body length; Infinity if it is unknown. In HTTP/2 no header announces such a body. */
-function bodyLength(request: Request): number {
-  if (!mayHaveBody(request.method)) return 0;
-  return Number(request.headers.get("content-length") ?? (request.body === null ? 0 : Infinity));
+/** The rest of the response to an upgrade that a service has refused. */
+function refusalIn(call: ProxyCall<SocketPart>): ResponseSource {
+  return { next: async () => (await call.next())?.response, finish: () => call.finish(), cancel: () => call.cancel() };
+}
+
+/** The headers of a 101, which does not pass `HttpProxy.finish`. */
+function upgradeHeaders(asked: SiteRequest, head: ResponseHead): Headers {
+  const headers = headersOf(head);
+  for (const name of ["sec-websocket-accept", "sec-websocket-extensions", "content-length"]) headers.delete(name);
+  headers.set(REQUEST_ID_HEADER, requestIdOf(asked.request));
+  rememberInstance(asked, asked.affinity, { headers });
+  withSiteHeaders({ status: UPGRADED, headers }, asked.site.settings);
+  return headers;
 }
 
 function incompleteBody({ request, server }: SiteRequest): Response {

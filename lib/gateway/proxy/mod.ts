@@ -8,6 +8,10 @@
  * 4. `client_response.ts` turns the items into a response, or `proxied_socket.ts` into the messages of a WebSocket.
  * 5. At the public listeners, `response_compression.ts` compresses text.
  *
+ * **Another upgrade than WebSocket becomes a tunnel** (`proxied_tunnel.ts`) once the program has answered 101. Until then it
+ * is an ordinary request, with the same routes and guards. The runtime's server hands out no connection, so `hidden_parts.ts`
+ * takes it from the server. What the runtime hides for good is dropped and logged.
+ *
  * **The gateway has no balancer of its own.** It is an ordinary caller, so it chooses, wakes and retries as every caller does.
  *
  * **A visitor stays with one release** while two overlap, because a page refers to files that only its own release has

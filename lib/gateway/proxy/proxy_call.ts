@@ -47,7 +47,9 @@ export class ProxyCall<Item> {
         return this.#onResult(await this.#items.next());
       } catch (thrown) {
         const mayRepeat = wasRead && stream.canReplay && attempt < ATTEMPTS_MAX && !this.#isOver;
-        if (!mayRepeat || !certainlyNotStarted(toCellError(thrown))) this.#onError(thrown);
+        const error = toCellError(thrown);
+        // Each attempt with a head that the service refuses would count as one more error of its release.
+        if (!mayRepeat || !certainlyNotStarted(error) || error.code === "INVALID_ARGUMENT") this.#onError(thrown);
       }
     }
   }
