@@ -10,6 +10,13 @@ export type { ImageConfig } from "./image_config.ts";
 export { DOCUMENT_BYTES_MAX, ENTRIES_MAX, IMAGE_BYTES_MAX, LAYERS_MAX, PATH_LENGTH_MAX } from "./limits.ts";
 export { MANIFEST_TYPES, OCI_TYPES } from "./media_types.ts";
 export { type Platform, platformOf, PLATFORMS } from "./platform.ts";
-export { type Image, type ImageSurvey, type Layer, type PlatformImage, surveyImage } from "./survey_image.ts";
+export {
+  type Image,
+  type ImageSurvey,
+  isArtifact,
+  type Layer,
+  type PlatformImage,
+  surveyImage,
+} from "./survey_image.ts";
 export { DOCKER_HUB, type LocalReference, parseImageReference, type RegistryReference } from "./reference.ts";
 export { type ImageRuntime, type ImageSummary, summaryOf } from "./image_summary.ts";

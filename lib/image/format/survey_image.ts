@@ -7,6 +7,8 @@ import { CONFIG_TYPES, LAYER_TYPE, MANIFEST_TYPES } from "./media_types.ts";
 import { type Platform, PLATFORMS } from "./platform.ts";
 
 const ALPINE_STEP = /\balpine-minirootfs|\bapk (?:--\S+ ){0,16}add\b/;
+/** BuildKit and containerd mark with these the manifests that refer to an image. */
+const SUBJECT_ANNOTATIONS: readonly string[] = ["vnd.docker.reference.type", "io.containerd.manifest.subject"];
 
 /** A tar archive of changes to the root. */
 export interface Layer extends Descriptor {
@@ -113,11 +115,17 @@ function isIndex({ schemaVersion, manifests, layers }: Fields): boolean {
 /** The entries of an index without attestations and other artifacts. The variant for the oldest processors comes first. */
 function imageEntries(index: Fields): Fields[] {
   const variant = (entry: Fields): string => textOf(fieldsOf(entry["platform"], "platform")["variant"], "variant");
-  return itemsOf(index["manifests"], "manifests").map((entry) => fieldsOf(entry, "a manifest")).filter((entry) =>
-    MANIFEST_TYPES.includes(textOf(entry["mediaType"], "mediaType")) &&
-    ["", ...CONFIG_TYPES].includes(textOf(entry["artifactType"], "artifactType")) &&
-    fieldsOf(entry["annotations"], "annotations")["vnd.docker.reference.type"] === undefined
-  ).sort((one, other) => compareText(variant(one), variant(other)));
+  return itemsOf(index["manifests"], "manifests").map((entry) => fieldsOf(entry, "a manifest"))
+    .filter((entry) => MANIFEST_TYPES.includes(textOf(entry["mediaType"], "mediaType")) && !isArtifact(entry))
+    .sort((one, other) => compareText(variant(one), variant(other)));
+}
+
+/** Whether an entry of an index is an attestation, a signature or another document about an image. */
+export function isArtifact(entry: Fields): boolean {
+  const annotations = fieldsOf(entry["annotations"], "annotations");
+  return !["", ...CONFIG_TYPES].includes(textOf(entry["artifactType"], "artifactType")) ||
+    SUBJECT_ANNOTATIONS.some((name) => annotations[name] !== undefined) ||
+    fieldsOf(entry["platform"], "platform")["os"] === "unknown";
 }
 
 function platformName({ os, architecture }: Fields): string | undefined {

@@ -3,9 +3,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { eachInHome, rejection } from "../../base/testing/mod.ts";
-import { digestOf } from "../format/mod.ts";
+import { digestOf, OCI_TYPES } from "../format/mod.ts";
 import { resolveImage } from "../pull/mod.ts";
-import { addImage, tarOf, writeIndex } from "../testing/mod.ts";
+import { addBlob, addImage, tarOf, writeIndex } from "../testing/mod.ts";
 
 let folder: string;
 eachInHome((path) => folder = path);
@@ -38,4 +38,21 @@ test("an archive's layers may be linked or compressed, and are checked against i
   save(layer);
   const { platforms } = await resolveImage("docker-archive:app.tar", { folder });
   expect(platforms[0]!.layers.map(({ digest }) => digest)).toEqual([layer, layer, gzipSync(layer)].map(digestOf));
+});
+
+test.each([
+  { annotations: { "io.containerd.manifest.subject": `sha256:${"a".repeat(64)}` } },
+  { annotations: { "vnd.docker.reference.type": "attestation-manifest" } },
+  { artifactType: "application/vnd.dev.sigstore.bundle.v0.3+json" },
+  { platform: { os: "unknown", architecture: "unknown" } },
+])("an attestation with %j is no second image", async (mark) => {
+  const manifests = [addImage(folder, { layers: [] })];
+  const index = addBlob(folder, OCI_TYPES.index, { schemaVersion: 2, manifests });
+  const named = { ...index, annotations: { "org.opencontainers.image.ref.name": "1.2" } };
+  const attestation = { ...addBlob(folder, OCI_TYPES.manifest, { schemaVersion: 2 }), ...mark };
+  writeFileSync(join(folder, "index.json"), JSON.stringify({ schemaVersion: 2, manifests: [attestation, named] }));
+  expect((await resolveImage("docker-archive:.", { folder })).digest).toBe(index.digest);
+  const nested = addBlob(folder, OCI_TYPES.index, { schemaVersion: 2, manifests: [attestation, ...manifests] });
+  writeIndex(folder, { nested });
+  expect((await resolveImage("oci:.", { folder })).platforms).toHaveLength(1);
 });

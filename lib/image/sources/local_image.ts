@@ -4,6 +4,7 @@ import {
   type Fields,
   fieldsOf,
   invalidImage,
+  isArtifact,
   itemsOf,
   type LocalReference,
   textOf,
@@ -26,9 +27,8 @@ export async function openLocalImage({ path, tag }: LocalReference, folder: stri
       "it has neither the index.json of an OCI layout nor the manifest.json that `docker save` writes",
     );
   }
-  const entries = itemsOf(fieldsOf(index, "index.json")["manifests"], "manifests").map((one) =>
-    fieldsOf(one, "a manifest")
-  );
+  const entries = itemsOf(fieldsOf(index, "index.json")["manifests"], "manifests")
+    .map((one) => fieldsOf(one, "a manifest")).filter((entry) => !isArtifact(entry));
   // Newer versions of Docker write both formats. Only the layout can have several platforms.
   const hasPlatforms = entries.some(({ mediaType }) => /\.(?:index|list)\./.test(textOf(mediaType, "mediaType")));
   const converted = listing === undefined || hasPlatforms ? undefined : await convertDockerArchive(files, listing, tag);
