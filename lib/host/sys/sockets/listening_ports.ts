@@ -40,15 +40,19 @@ export interface TcpListener {
   readonly host: string;
   readonly port: number;
   readonly inode: string;
+  /** The number of connections that it has not accepted yet. */
+  readonly waiting: number;
 }
 
 /** The TCP listeners of this network namespace. Empty where the kernel shows no such tables. */
 export function tcpListeners(): TcpListener[] {
   const tables = ["tcp", "tcp6"].map((table) => textIfReadable(`/proc/net/${table}`) ?? "").join("");
-  return [...tables.matchAll(/: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/g)].map(([, host, port, inode]) => ({
+  const rows = tables.matchAll(/: (\w+):(\w+) \S+ 0A \w+:(\w+)(?: +\S+){4} +(\d+)/g);
+  return [...rows].map(([, host, port, waiting, inode]) => ({
     host: ipText(Buffer.from(host!, "hex").swap32().toString("latin1")),
     port: parseInt(port!, 16),
     inode: inode!,
+    waiting: parseInt(waiting!, 16),
   }));
 }
 

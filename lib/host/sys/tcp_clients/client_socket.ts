@@ -1,7 +1,8 @@
 import { readSync, writeSync } from "node:fs";
-import { orElse, packIp } from "../../../base/mod.ts";
+import { ipText, orElse, packIp } from "../../../base/mod.ts";
 import { textIfReadable } from "../files/read_if_readable.ts";
 import { libc } from "../ffi/libc.ts";
+import { tcpListeners } from "../sockets/listening_ports.ts";
 
 /** `AF_NETLINK`, `SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC`, `NETLINK_SOCK_DIAG` */
 const NETLINK_SOCKET = [16, 2 | 0o4000 | 0o2000000, 4] as const;
@@ -25,8 +26,10 @@ const REQUEST = {
   end: 72,
 };
 /** Offsets in a `struct nlmsghdr` followed by a `struct inet_diag_msg`. */
-const REPLY = { type: 4, state: 17, uid: 80, inode: 84, attributes: 88 };
+const REPLY = { type: 4, state: 17, queue: 72, uid: 80, inode: 84, attributes: 88 };
 const IPV4_MAPPED = packIp("::ffff:0:0").slice(0, 12);
+/** No connection has this peer, so the kernel answers with the listener. */
+const NO_PEER: Address = { host: "0.0.0.0", port: 0 };
 
 /** One end of a connection. */
 interface Address {
@@ -53,22 +56,44 @@ export function clientSocketOf(client: Address, server: Address): ClientSocket |
   return socket?.inode === 0 ? undefined : socket;
 }
 
-function askNetlink(client: Address, server: Address): ClientSocket | undefined {
+/**
+ * The number of connections that wait to be accepted at an address of IPv4. Undefined if nothing listens there, or if the
+ * kernel does not tell.
+ */
+export function acceptQueueAt(server: Address): number | undefined {
+  if (process.platform !== "linux") return undefined;
+  const isListening = orElse(() => lookUp(server, NO_PEER) > 0 && reply[REPLY.state] === TCP_LISTEN, false);
+  return isListening ? reply.readUInt32LE(REPLY.queue) : acceptQueueInProc(server);
+}
+
+/** As `acceptQueueAt`, for a kernel without sock_diag. It reads the table of all connections, which may be long. */
+export function acceptQueueInProc({ host, port }: Address): number | undefined {
+  const hosts = [host, ipText(IPV4_MAPPED + packIp(host)), "0.0.0.0", "::"];
+  return tcpListeners().find((one) => one.port === port && hosts.includes(one.host))?.waiting;
+}
+
+/** Fills `reply` with the socket that has these two ends. Returns the reply's length, or 0 without a socket. */
+function lookUp(own: Address, peer: Address): number {
   netlink ??= libc().socket(...NETLINK_SOCKET);
   const request = Buffer.alloc(REQUEST.end).fill(0xff, REQUEST.cookie);
   request.writeUInt32LE(REQUEST.end);
   request[REQUEST.type] = SOCK_DIAG_BY_FAMILY;
   request[REQUEST.flags] = NLM_F_REQUEST;
-  request[REQUEST.family] = client.host.includes(":") ? AF_INET6 : AF_INET;
+  request[REQUEST.family] = own.host.includes(":") ? AF_INET6 : AF_INET;
   request[REQUEST.protocol] = IPPROTO_TCP;
-  request.writeUInt16BE(client.port, REQUEST.ports);
-  request.writeUInt16BE(server.port, REQUEST.ports + 2);
-  request.write(packIp(client.host), REQUEST.source, "latin1");
-  request.write(packIp(server.host), REQUEST.destination, "latin1");
+  request.writeUInt16BE(own.port, REQUEST.ports);
+  request.writeUInt16BE(peer.port, REQUEST.ports + 2);
+  request.write(packIp(own.host), REQUEST.source, "latin1");
+  request.write(packIp(peer.host), REQUEST.destination, "latin1");
   writeSync(netlink, request);
   const end = readSync(netlink, reply);
+  return reply[REPLY.type] === SOCK_DIAG_BY_FAMILY ? end : 0;
+}
+
+function askNetlink(client: Address, server: Address): ClientSocket | undefined {
+  const end = lookUp(client, server);
   // Without such a connection the kernel answers with a listener at the client's port, if there is one.
-  if (reply[REPLY.type] !== SOCK_DIAG_BY_FAMILY || reply[REPLY.state] === TCP_LISTEN) return undefined;
+  if (end === 0 || reply[REPLY.state] === TCP_LISTEN) return undefined;
   let controlGroupId: bigint | undefined;
   for (let at = REPLY.attributes; at < end; at += reply.readUInt16LE(at) + 3 & ~3) {
     if (reply.readUInt16LE(at + 2) === INET_DIAG_CGROUP_ID) controlGroupId = reply.readBigUInt64LE(at + 4);
