@@ -19,17 +19,21 @@ export interface ImageSummary {
   /** Empty if the image names none. */
   stopSignal: string;
   runtime: ImageRuntime;
+  /** The image's own values of the variables that Cell sets. An older agent leaves it out. */
+  portVariables?: { HOST?: string; PORT?: string };
 }
 
 /** Sums an image up. A volume or a port of any platform counts for all, because a service may move between them. */
 export function summaryOf({ digest, platforms }: Image): ImageSummary {
   const configs = platforms.map(({ config }) => config);
+  const { HOST, PORT } = configs[0]!.env;
   return {
     digest,
     platforms: platforms.map(({ platform }) => platform === "linux/arm64" ? "linux-arm64" : "linux-x64").sort(),
     volumes: [...new Set(configs.flatMap(({ volumes }) => volumes))],
     ports: [...new Set(configs.flatMap(({ ports }) => ports))],
     stopSignal: configs[0]!.stopSignal,
+    ...(HOST || PORT) && { portVariables: { ...HOST && { HOST }, ...PORT && { PORT } } },
     runtime: {
       isMusl: platforms.some(({ isAlpine }) => isAlpine),
       // The official images set these variables.

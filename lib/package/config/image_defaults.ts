@@ -17,7 +17,11 @@ export interface ImageDefaults {
   readonly ports: readonly number[];
   /** A signal's name, or its number on Linux. */
   readonly stopSignal?: string | undefined;
+  /** The image's own values of the variables that Cell sets. */
+  readonly portVariables?: { readonly HOST?: string; readonly PORT?: string } | undefined;
 }
+
+const SSH_PORT = 22;
 
 /** The numbers of the stop signals on Linux. A deploy from macOS would find others in `node:os`. */
 const LINUX_SIGNALS: { readonly [number: string]: NodeJS.Signals } = {
@@ -47,15 +51,11 @@ export function withImageDefaults(
   if (!wantsNoVolumes) settings[IMAGE_KEYS.volumes.path] = allVolumes(image!, defaults);
 
   const { ports, stopSignal } = defaults;
-  if (port === undefined && (http !== undefined || isTcp)) {
-    if (ports.length === 1) settings[(isTcp ? IMAGE_KEYS.tcpPort : IMAGE_KEYS.httpPort).path] = ports[0];
-    if (ports.length > 1) {
-      warnings.push(
-        `${reference} exposes the ports ${ports.join(", ")}, so Cell expects it at $PORT. ` +
-          `To choose one, write port = ${ports[0]} below [cell.${isTcp ? "tcp" : "http"}]`,
-      );
-    }
+  const isServer = http !== undefined || isTcp;
+  if (isServer && port === undefined && ports.length === 1) {
+    settings[(isTcp ? IMAGE_KEYS.tcpPort : IMAGE_KEYS.httpPort).path] = ports[0];
   }
+  if (isServer) warnings.push(...checkPort({ ...written, settings }, defaults));
 
   const { path, type } = CELL_KEYS.program.stopSignal;
   if (stopSignal && settings[path] === undefined) {
@@ -69,6 +69,39 @@ export function withImageDefaults(
   const bypass = guardBypass(programSettings(config));
   if (bypass !== undefined) throw new CellError("INVALID_ARGUMENT", bypass);
   return { config, warnings: [...warnings, ...checkCopiedData(written, programSettings(config).image!.volumes)] };
+}
+
+/** Returns the warnings about the port of a server. Throws if the program could not learn the port that Cell chooses. */
+function checkPort(config: ServiceConfig, { ports, portVariables = {} }: ImageDefaults): string[] {
+  const { image, command = [], isTcp } = programSettings(config);
+  const { reference, port, hasPortVariables = true } = image!;
+  const own = Number(portVariables.PORT) || undefined;
+  const likely = ports.find((one) => one !== SSH_PORT) ?? own;
+  const portLine = `port = ${likely ?? "NUMBER"} below [cell.${isTcp ? "tcp" : "http"}]`;
+  const exposes = `${reference} exposes ${ports.length === 0 ? "no port" : `the ports ${ports.join(", ")}`}`;
+  if (!hasPortVariables) {
+    if (port !== undefined || command.some((word) => word.includes("{port}"))) return [];
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `port_variables = false: ${exposes}, so Cell does not know where it listens. Write ${portLine}, or {port} in command`,
+    );
+  }
+  const warnings: string[] = [];
+  if (port === undefined && ports.length > 1) {
+    warnings.push(`${exposes}, so Cell expects it at $PORT. To choose one, write ${portLine}`);
+  }
+  const ofCell = { HOST: "0.0.0.0", PORT: String(port ?? "a free port") };
+  // The service's own variables and secrets replace those of Cell, so the user has chosen these values.
+  const chosen = [...Object.keys(config.env ?? {}), ...config.secrets ?? []];
+  const replaced = (["HOST", "PORT"] as const)
+    .filter((name) => (portVariables[name] ?? ofCell[name]) !== ofCell[name] && !chosen.includes(name))
+    .map((name) => `${name}=${portVariables[name]} with ${ofCell[name]}`);
+  if (replaced.length === 0) return warnings;
+  const remedy = `write port_variables = false below [cell]${port === undefined ? `, and ${portLine}` : ""}`;
+  return [
+    ...warnings,
+    `Cell replaces ${replaced.join(" and ")} in ${reference}. If the image needs its own, ${remedy}`,
+  ];
 }
 
 /** Returns the warnings about `[cell.data]`. Throws if there is no volume to copy, unless the user wrote `volumes = []`. */

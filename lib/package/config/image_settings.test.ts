@@ -100,3 +100,29 @@ test.each([['[cell]\nvolumes = ["/a"]', "without image"], ["[cell.http]\nport = 
   "%j needs an image",
   (text, message) => expect(() => parseServiceConfig("cell.toml", text)).toThrow(message),
 );
+
+test.each([
+  ["[cell.http]", { PORT: "3000" }, "PORT=3000 with 5432"],
+  ["[cell.tcp]", { HOST: "db", PORT: "5432" }, "HOST=db with 0.0.0.0"],
+  ["[cell.tcp]", { HOST: "0.0.0.0", PORT: "5432" }, undefined],
+  ["", { PORT: "3000" }, undefined],
+  ["port_variables = false\n[cell.http]", { PORT: "3000" }, undefined],
+  ['secrets = ["HOST"]\n[cell.http]\n[cell.env]\nPORT = "1"', { HOST: "db", PORT: "3000" }, undefined],
+])("with %j, a deploy warns of the image's %j: %p", (text, portVariables, replaced) => {
+  const warning = expect.stringMatching(`${replaced}.*port_variables = false`);
+  expect(resolved(text, { portVariables }).warnings).toEqual(replaced === undefined ? [] : [warning]);
+});
+
+test("an image's PORT is suggested if it exposes none, and a site is not suggested the port of ssh", () => {
+  expect(resolved("[cell.http]", { ports: [], portVariables: { PORT: "3000" } }).warnings)
+    .toEqual([expect.stringMatching(/PORT=3000 with a free port.*port = 3000 below/)]);
+  expect(resolved("[cell.http]", { ports: [22, 3000] }).warnings).toEqual([expect.stringContaining("port = 3000")]);
+});
+
+test.each([[[]], [[80, 443]]])("without port variables, an image with the ports %j has to be told one", (ports) => {
+  const withoutVariables = (text: string) => resolved(`port_variables = false\n${text}`, { ports });
+  expect(() => withoutVariables("[cell.http]")).toThrow(/port_variables = false.*below \[cell.http\]/);
+  for (const text of ["", "[cell.tcp]\nport = 1", 'command = ["-p", "{port}"]\n[cell.http]']) {
+    expect(withoutVariables(text).warnings).toEqual([]);
+  }
+});

@@ -102,7 +102,7 @@ export async function startProgram(
   const port = isServer || command !== undefined ? portAt() : undefined;
   const targets = ports && new (await import("./port_targets.ts")).PortTargets(ports, portAt);
   const checked = isServer ? port : targets?.fixed[0] ?? port;
-  if (port !== undefined && (isServer || container === undefined)) {
+  if (port !== undefined && (container === undefined || (isServer && image?.hasPortVariables !== false))) {
     Object.assign(container?.addresses ?? process.env, { HOST: port.listenHost, PORT: String(port.port) });
   }
   const childOptions = command &&
