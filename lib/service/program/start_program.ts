@@ -59,6 +59,8 @@ export interface ProgramOptions extends TunnelsOptions, Pick<ChildOptions, "inte
 interface Front {
   readonly handlers: Record<string, Handler>;
   readonly check?: HealthCheck;
+  /** Replaces `check` once the program is ready. */
+  readonly laterCheck?: HealthCheck;
   /** Whether any HTTP request is still waiting for the headers of the program's response. */
   readonly isAwaited?: () => boolean;
   /** Whether the handlers forward to the program's port. */
@@ -127,6 +129,7 @@ export async function startProgram(
   const exposed = image?.expose && (await import("../tcp/mod.ts")).exposedHandlers(image.expose, container!.host);
   return {
     ...front,
+    ...front.laterCheck && { check: front.laterCheck },
     sidecars,
     hadCleanStart: !errors.hasAny,
     handlers: {
@@ -203,9 +206,12 @@ async function frontOf(
   const { settings: { http, isTcp, ports }, entry } = options;
   if (isTcp || (ports !== undefined && http === undefined)) {
     const { tcpHandlers } = await import("../tcp/mod.ts");
+    const { unnoticedCheck } = await import("./unnoticed_check.ts");
+    const check: HealthCheck = (signal) => tcpProblem(port!, signal);
     return {
       handlers: isTcp ? tcpHandlers(port!.port, port!.host) : {},
-      check: (signal) => tcpProblem(port!, signal),
+      check,
+      laterCheck: unnoticedCheck(port!, check),
       usesPort: true,
     };
   }
