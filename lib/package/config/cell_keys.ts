@@ -205,7 +205,8 @@ export const CELL_KEYS = {
   settings: {
     startTimeoutMs: cellKey("cell.start_timeout", "0.2.0", duration("1s", "1h"), {
       default: 30 * SECOND,
-      doc: "How long an instance may [take to start](../operating/releases.md#timeouts) before the agent kills it.",
+      doc: "How long an instance may [take to start](../operating/releases.md#timeouts) before the agent kills it. " +
+        "An image with volumes has 5 minutes by default.",
     }),
     drainTimeoutMs: cellKey("cell.drain_timeout", "0.2.0", duration("1s", DRAIN_TIMEOUT_MAX), {
       default: DRAIN_GRACE_MS,

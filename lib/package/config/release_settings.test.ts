@@ -29,3 +29,13 @@ test("keys and values of a later version count as not written", () => {
     releaseSettings({}),
   );
 });
+
+test.each([
+  ["", 30],
+  ["volumes = []", 30],
+  ['volumes = ["/data"]', 300],
+  ['volumes = ["/data"]\nstart_timeout = "10s"', 10],
+  ['volumes = ["/data"]\n[cell.tcp]\n[cell.data]\nopen_files = true', 600],
+])("an image with %j may start for %d s", (text, seconds) => {
+  expect(releaseSettings(parse(`image = "db"\n${text}`)).startTimeoutMs).toBe(seconds * 1000);
+});
