@@ -19,6 +19,8 @@ export async function givesUpEarly(
 ): Promise<boolean> {
   if (dataSettings(manifest) === undefined || programSettings(manifest).http === undefined) return false;
   if (manifest.settings?.["cell.start_timeout"] !== undefined || dataSettings(manifest)!.openFiles) return false;
+  // An image may answer with errors while it upgrades its volumes, and the old image may refuse half upgraded ones.
+  if (programSettings(manifest).image?.volumes.length) return false;
   try {
     const running = ownersOf(service).find((owner) => (owner.release ?? Infinity) < release);
     return running !== undefined && await hadCleanStart(running.socket);
