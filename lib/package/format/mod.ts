@@ -15,8 +15,10 @@ export {
   isBehindLink,
   isInnerName,
   LINKED_FOLDER,
+  modesOf,
   PLATFORMS_FOLDER,
   PROJECT_FOLDER,
   type TreeManifest,
+  usualMode,
   withPaths,
 } from "./tree_manifest.ts";

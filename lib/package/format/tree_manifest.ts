@@ -1,4 +1,4 @@
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import type { BunTsconfigOptions } from "../../schema/typescript/mod.ts";
 
@@ -37,6 +37,35 @@ export interface TreeManifest {
   writable?: { [name: string]: string | null };
   /** The keys of `writable` that `[cell] writable` names. Cell has guessed the keys outside of these paths. */
   declared?: string[];
+  /**
+   * The modes that differ from `usualMode`, by their paths relative to `folder`. Only the mounts of an image have this
+   * table. The files of other packages are read-only, and closed to other users.
+   */
+  modes?: { [name: string]: number };
+}
+
+/** The mode of a mounted file or folder that `modes` does not list. */
+export function usualMode(isFolderOrExecutable: boolean): number {
+  return isFolderOrExecutable ? 0o755 : 0o644;
+}
+
+/** The mode of each file and folder in a tree's `folder`, by its name in the package. Empty for a tree without `modes`. */
+export function modesOf(
+  tree: TreeManifest | undefined,
+  files: { readonly [name: string]: string },
+): Map<string, number> {
+  if (tree?.modes === undefined) return new Map();
+  const { folder = PROJECT_FOLDER, links, modes } = tree;
+  const inner = (names: readonly string[]): string[] =>
+    names.filter((name) => name.startsWith(`${folder}/`)).map((name) => name.slice(folder.length + 1));
+  const names = inner(Object.keys(files));
+  const executables = new Set(inner(tree.executables));
+  const folders = foldersOf([...names, ...inner(Object.keys(links))]);
+  return new Map([...folders, ...names].map((name) => {
+    const mode = Object.hasOwn(modes, name) ? modes[name]! : usualMode(folders.has(name) || executables.has(name));
+    // The agent has to verify every file, and to prune every folder.
+    return [join(folder, name), mode | (folders.has(name) ? 0o700 : 0o400)];
+  }));
 }
 
 /** Whether a relative path stays inside its folder, and is written in its shortest form. */
@@ -51,9 +80,10 @@ export function isTreeName(name: string): boolean {
 
 /** Reads the `tree` of a manifest with these files. Throws INVALID_ARGUMENT when a path of it leads out of the package. */
 export function parseTree(value: unknown, files: readonly string[]): TreeManifest {
-  const { entry, folder, options, links, executables, native, shown, writable, declared } = (value ?? {}) as Partial<
-    TreeManifest
-  >;
+  const { entry, folder, options, links, executables, native, shown, writable, declared, modes } =
+    (value ?? {}) as Partial<
+      TreeManifest
+    >;
   const known = new Set(files);
   if (folder !== undefined && !isPath(folder)) throw wrong("folder", "a path in the package");
   if (entry === undefined ? folder === undefined : !isPath(entry) || !known.has(entry)) {
@@ -89,6 +119,11 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
   if (declared !== undefined && !(isTexts(declared) && declared.every((name) => Object.hasOwn(writable ?? {}, name)))) {
     throw wrong("declared", "some of the writable paths");
   }
+  // A mode above 0o777 would put a setuid program on the node.
+  const isMode = (mode: number): boolean => Number.isInteger(mode) && mode >= 0 && mode <= 0o777;
+  if (modes !== undefined && !(isTable(modes) && Object.values(modes).every(isMode))) {
+    throw wrong("modes", "permissions");
+  }
   const toData = Object.fromEntries(Object.keys(writable ?? {}).map((name) => [`${folder}/${name}`, ""]));
   const inData = firstBehindLink([...files, ...Object.keys(links)], toData);
   if (inData !== undefined) throw wrong("writable", `no path on the way to ${inData}`);
@@ -102,6 +137,7 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
     shown,
     ...writable && { writable },
     ...declared && { declared },
+    ...modes && { modes },
   };
 }
 

@@ -3,7 +3,7 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { KIB, MIB, orElse, plainName, stageSuffix } from "../../base/mod.ts";
 import { packagesDirectory } from "../../host/home/mod.ts";
-import { MANIFEST_FILE, type PackageManifest } from "../format/mod.ts";
+import { MANIFEST_FILE, modesOf, type PackageManifest } from "../format/mod.ts";
 import { type DiskSteps, inTurns } from "./disk_steps.ts";
 import { headOf } from "./file_content.ts";
 import { mayLeaveToWorkers, packageManifest, packagePath } from "./open_package.ts";
@@ -25,7 +25,7 @@ export async function latestPackage(service: string): Promise<string | undefined
 export class BasePackage {
   readonly #folder: string;
   readonly #files: PackageManifest["files"];
-  /** The files that are executable in only one of the two packages. Links cannot differ in that. */
+  /** The files whose modes differ between the two packages. Links cannot differ in that. */
   readonly #ofOtherMode: ReadonlySet<string>;
   readonly #trustedBeforeMs: number;
 
@@ -34,7 +34,12 @@ export class BasePackage {
     const { files, tree } = packageManifest(sha256);
     this.#folder = packagePath(sha256);
     this.#files = files;
-    this.#ofOtherMode = new Set(tree?.executables).symmetricDifference(new Set(next.tree?.executables));
+    const modes = modesOf(tree, files);
+    const nextModes = modesOf(next.tree, next.files);
+    this.#ofOtherMode = new Set([
+      ...new Set(tree?.executables).symmetricDifference(new Set(next.tree?.executables)),
+      ...[...modes.keys(), ...nextModes.keys()].filter((name) => modes.get(name) !== nextModes.get(name)),
+    ]);
     // The manifest is written last, so a younger file may have been changed.
     this.#trustedBeforeMs = trustsBase && mayLeaveToWorkers(sha256) ? manifestHead(sha256).storedAtMs : -Infinity;
   }

@@ -1,6 +1,6 @@
 import { chmodSync, lstatSync, mkdirSync, readFileSync, readlinkSync, type Stats, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { CellError, MINUTE, orElse } from "../../base/mod.ts";
+import { CellError, MINUTE, orElse, tolerating } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import {
@@ -8,6 +8,7 @@ import {
   isBehindLink,
   MANIFEST_BYTES_MAX,
   MANIFEST_FILE,
+  modesOf,
   PACKAGE_BYTES_MAX,
   type PackageManifest,
   parseManifest,
@@ -216,7 +217,7 @@ function readSchema(folder: string, { files }: PackageManifest): Schema {
   }
 }
 
-/** Restores a tree's links and executable bits from its manifest. Archives and backups hold only plain files. */
+/** Restores a tree's links and modes from its manifest. Archives and backups hold only plain files. */
 function* completion(folder: string, manifest: PackageManifest): DiskSteps<void> {
   const { service, tree } = manifest;
   if (tree === undefined) return;
@@ -224,7 +225,8 @@ function* completion(folder: string, manifest: PackageManifest): DiskSteps<void>
   const toData = Object.keys(writable).filter((name) => !isBehindLink(dirname(name), writable)).map((name) =>
     [join(tree.folder!, name), join("../../data", service, name)] as const
   );
-  for (const name of executables) {
+  const modes = modesOf(tree, manifest.files);
+  for (const name of executables.filter((name) => !modes.has(name))) {
     const path = join(folder, name);
     if ((lstatSync(path).mode & EXECUTABLE_MODE) !== EXECUTABLE_MODE) chmodSync(path, EXECUTABLE_MODE);
     yield;
@@ -239,6 +241,13 @@ function* completion(folder: string, manifest: PackageManifest): DiskSteps<void>
       const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink();
       if (!isLink || readlinkSync(path) !== text) throw damaged(folder, name, `it is no link to ${target}`, error);
     }
+    yield;
+  }
+  for (const [name, mode] of modes) {
+    const path = join(folder, name);
+    const found = lstatSync(path);
+    // `chmod` would follow a link that has replaced the file. A sandboxed worker leaves the modes to its agent.
+    if (!found.isSymbolicLink() && (found.mode & 0o7777) !== mode) tolerating(["EROFS"], () => chmodSync(path, mode));
     yield;
   }
   yield* linksToData(folder, manifest);

@@ -22,7 +22,7 @@ import { hashing } from "./file_content.ts";
 import { noteVerified, packagePath, verification } from "./open_package.ts";
 import { temporaryName } from "./temporary_name.ts";
 
-/** A package's files are read-only, even for their owner. */
+/** A package's files are read-only, even for their owner. `openPackage` gives the mounts of an image their modes. */
 const FILE_MODE = 0o400;
 /** The mode of the manifest of a package whose files must not be linked. Setting it needs no room on the disk. */
 const UNLINKABLE_MODE = 0o600;

@@ -1,9 +1,16 @@
 import { expect, test } from "bun:test";
-import { readFileSync, symlinkSync } from "node:fs";
+import { chmodSync, readFileSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { IMAGE_SUPPORT, machineLabels, unmetText } from "../../base/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
-import { buildPackage, conditionsOfPackage, MANIFEST_FILE, openPackage, type Package } from "../mod.ts";
+import {
+  buildPackage,
+  type BuiltPackage,
+  conditionsOfPackage,
+  MANIFEST_FILE,
+  openPackage,
+  type Package,
+} from "../mod.ts";
 
 const FILES = ["app.py", ".env", "secret.txt", "conf/a.conf", "image/index.json", "empty/.env"];
 const pinned = { digest: `sha256:${"a".repeat(64)}`, platforms: ["linux-arm64"] };
@@ -54,4 +61,46 @@ test("a package pins its image, and fits only the nodes that can run that", asyn
     "is linux-x64, and the image is for linux-arm64",
     "cannot run images: cell doctor there says why",
   ]);
+});
+
+/** Builds the folder "site", whose `conf` is mounted. */
+function build(place: TestHome, settings = ""): Promise<BuiltPackage> {
+  const file = place.write("site/cell.toml", `[cell]\nimage = "web"\nmounts = { "/x" = "conf" }\n${settings}`);
+  const found = { pinned, defaults: { volumes: [], ports: [] } };
+  return buildPackage(dirname(file), { findImage: () => Promise.resolve(found) });
+}
+
+test("ignored files of a mount are named until they are packed or excluded", async () => {
+  await using place = new TestHome();
+  for (const name of [".git/HEAD", "other.ini", "conf/main", "conf/users.ini", "conf/.env", "conf/keys/a"]) {
+    place.write(`site/${name}`, "");
+  }
+  place.write("site/conf/keys/.b", "");
+  place.write("site/.gitignore", "*.ini\nkeys/");
+  const warnings = async (settings: string) => (await build(place, settings)).warnings;
+  expect(await warnings("")).toEqual([expect.stringContaining('files = ["conf/.env", "conf/keys", "conf/users.ini"]')]);
+  expect(await warnings('files = ["conf/.env", "conf/keys", "conf/users.ini"]'))
+    .toEqual([expect.stringContaining('files = ["conf/keys/.b"]')]);
+  expect(await warnings('files = ["conf/.env"]\nexclude = ["conf/keys", "conf/*.ini"]')).toEqual([]);
+  await expect(build(place, 'exclude = ["conf/main"]')).rejects.toThrow(/has no files.*conf\/users.ini/);
+});
+
+test("mounted files and folders keep their modes, and a later release changes none of them", async () => {
+  await using place = new TestHome();
+  const modes = { "a": 0o644, "b": 0o600, "c": 0o640, "run": 0o755, "own": 0o700, "sub/d": 0o444, "sub": 0o750 };
+  const folder = dirname(place.write("site/conf/a", ""));
+  for (const [name, mode] of Object.entries({ ...modes, ".": 0o755 })) {
+    if (name !== "sub" && name !== ".") place.write(`site/conf/${name}`, name);
+    chmodSync(join(folder, name), mode);
+  }
+  const open = async () => await openPackage((await build(place)).sha256);
+  const stat = ({ path }: Package, name: string) => statSync(join(path, "app/conf", name));
+  const modesOf = (one: Package) => Object.keys({ ...modes, ".": 0 }).map((name) => stat(one, name).mode & 0o7777);
+  const first = await open();
+  chmodSync(join(folder, "a"), 0o666);
+  const second = await open();
+  expect(modesOf(first)).toEqual([...Object.values(modes), 0o755]);
+  expect(modesOf(second)).toEqual(modesOf(first).with(0, 0o666));
+  expect(statSync(first.path).mode & 0o777).toBe(0o700);
+  if (process.platform === "linux") expect([stat(first, "a").nlink, stat(first, "b").nlink]).toEqual([1, 2]);
 });

@@ -1,7 +1,9 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { CellError, counted, formatSize, hostMountOf, isSecretPlaceholder, MIB, orElse } from "../../base/mod.ts";
 import { CONFIG_FILE, missingPasswordAdvice, programSettings, type ServiceConfig } from "../config/mod.ts";
+import { foldersOf, usualMode } from "../format/mod.ts";
+import { leftOutWarnings } from "./left_out_files.ts";
 import type { PackedCode } from "./packed_code.ts";
 import { sourceFile } from "../store/mod.ts";
 import { exclusionsOf, isInside, kindOf, matcherOf } from "./file_patterns.ts";
@@ -27,7 +29,8 @@ export function packMounts(folder: string, config: ServiceConfig, imagePaths: re
     name,
   ) => sourceOf(content, folder, name));
   const { file: files = [], folder: folders = [] } = Object.groupBy(sources, (path) => kindOf(path)!);
-  const listings = folders.map((path) => listOwnFiles(path, isExcluded, []));
+  const ignored: string[] = [];
+  const listings = folders.map((path) => listOwnFiles(path, isExcluded, ignored));
   if (http?.static !== undefined) {
     listings.push(listStaticFolder(folder, http.static));
     content.follow(join(folder, http.static));
@@ -40,8 +43,11 @@ export function packMounts(folder: string, config: ServiceConfig, imagePaths: re
     ...folders.flatMap((path) => addNpmPackages(content, path, matcherOf(folder, exclude))),
     ...addLinks(content, folder, listings.flatMap(({ links }) => links).filter((link) => !isExcluded(link))),
   ];
+  const leftOut = leftOutWarnings(content, folder, { mounted: folders, ignored, isExcluded });
   const empty = sources.find((path) => !content.holds(path));
-  if (empty !== undefined) throw refused(`${empty} has no files to pack. A folder for data belongs in volumes`);
+  if (empty !== undefined) {
+    throw refused([`${empty} has no files to pack. A folder for data belongs in volumes`, ...leftOut].join(". "));
+  }
   assertSize(content, folder);
   // An imported Dockerfile is not packed, but the build has put its text into the image.
   const ofBuild = [config.build ?? []].flat(2).map((word) => join(folder, word));
@@ -55,7 +61,7 @@ export function packMounts(folder: string, config: ServiceConfig, imagePaths: re
   return {
     files: packed,
     services: [],
-    warnings,
+    warnings: [...warnings, ...leftOut],
     notes: packed.size === 0 ? [] : [`packed ${counted(packed.size, "file")} beside the image, ${formatSize(bytes)}`],
     tree: {
       folder: nameOf(folder),
@@ -64,8 +70,23 @@ export function packMounts(folder: string, config: ServiceConfig, imagePaths: re
       executables: paths.filter((path) => statSync(path).mode & 0o100).map(nameOf),
       native: {},
       shown: {},
+      ...sources.length > 0 && { modes: unusualModes(content, folder, sources) },
     },
   };
+}
+
+/** Returns `TreeManifest.modes`. It leaves out the folders above the mounts, which the image does not see. */
+function unusualModes(content: TreeContent, folder: string, sources: readonly string[]): Record<string, number> {
+  const inner = (paths: Iterable<string>): string[] =>
+    [...paths].filter((path) => isInside(path, folder)).map((path) => relative(folder, path));
+  const files = inner(content.files).sort();
+  const names = [...foldersOf([...files, ...inner(content.links.keys())]), ...files];
+  const mounted = names.filter((name) => sources.some((source) => isInside(join(folder, name), source)));
+  return Object.fromEntries(mounted.flatMap((name) => {
+    const stats = statSync(join(folder, name));
+    const mode = stats.mode & 0o777;
+    return mode === usualMode(stats.isDirectory() || (mode & 0o100) !== 0) ? [] : [[name, mode]];
+  }));
 }
 
 /** Returns the real path of a mount's source, and adds the links on the way to it. */
