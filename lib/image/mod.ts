@@ -7,6 +7,7 @@
  *     layers/     applies a layer's tar archive to a folder
  *     sources/    registries, OCI folders and the archives of `docker save`
  *     pull/       resolves a reference to a digest, and turns a digest into an unpacked root
+ *     cron/       tells whether an image needs root for its cron jobs
  *     container/  runs an unpacked image under a worker
  *
  * A part imports only the parts above it in this list.
