@@ -53,6 +53,7 @@ import {
   showsFiles,
 } from "../../package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
+import { cronWarnings } from "./cron_warnings.ts";
 import { containerOrder, imageWarnings, unpackedImageOf, withContainer } from "./image_sandbox.ts";
 import { logFailure } from "./log_failure.ts";
 import { addViewsToLegacySandboxes, SHARED_FILES_WARNING } from "./release_mounts.ts";
@@ -117,7 +118,8 @@ export class ReleaseSandboxes {
     const devices = isInstalled && chosen.level !== "none" ? deviceGap() ?? [] : [];
     const overlaps = showsFiles(manifest) && manifest.swap !== "after" && !this.#canMount(chosen);
     const files = [this.#unboundedFiles(chosen), overlaps ? SHARED_FILES_WARNING : []].flat();
-    return { ...chosen, warnings: [chosen.warnings, open, unkept, files, devices, ofImage].flat() };
+    const ofCron = cronWarnings(packagePath(sha256), manifest);
+    return { ...chosen, warnings: [chosen.warnings, open, unkept, files, devices, ofImage, ofCron].flat() };
   }
 
   /** Whether the processes of a release have the view of their own files mounted. Throws like `choose`. */
