@@ -3,7 +3,7 @@ import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eachInFolder } from "../../lib/base/testing/mod.ts";
 import { HostShell } from "./host_shell.ts";
-import { type PackageFacts, planPackages, runOptionalSteps } from "./packages.ts";
+import { type PackageFacts, planLateSteps, planPackages, runOptionalSteps } from "./packages.ts";
 
 let folder: string;
 eachInFolder((made) => folder = made);
@@ -12,6 +12,7 @@ const NEW: PackageFacts = {
   packageManager: "dnf",
   missingPackages: "bubblewrap\nslirp4netns",
   restrictedBwrap: "/usr/bin/bwrap",
+  confinedBwrap: "",
   unit: "",
   homeFiles: "",
   runningHomes: "",
@@ -28,6 +29,12 @@ test("a new machine gets the packages and the profile that it lacks", () => {
 
 test.each(["unit", "homeFiles", "runningHomes"])("a machine with %s keeps its sandbox", (fact) => {
   expect(planPackages({ ...NEW, [fact]: "present" })).toEqual([]);
+});
+
+test("a machine whose profile denies capabilities gets a copy of bubblewrap, unless it stays without one", () => {
+  const confined = { ...NEW, restrictedBwrap: "", confinedBwrap: "/etc/apparmor.d/bwrap-userns-restrict" };
+  const machines = [NEW, confined, { ...confined, unit: "x", missingPackages: "" }, { ...confined, unit: "x" }];
+  expect(machines.map((facts) => planLateSteps(facts).length)).toEqual([0, 1, 1, 0]);
 });
 
 test("a failed step is a warning with its reason, and the next step runs", async () => {

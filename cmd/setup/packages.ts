@@ -1,8 +1,8 @@
 /** The steps that give a new machine a sandbox and container images. Services also run without them. */
 import { toCellError } from "../../lib/base/mod.ts";
-import { APPARMOR_FILE, appArmorProfile } from "../../lib/host/sandbox/mod.ts";
+import { APPARMOR_FILE, appArmorProfile, copyBubblewrapCommand, OWN_BUBBLEWRAP } from "../../lib/host/sandbox/mod.ts";
 import { type HostShell, quote } from "./host_shell.ts";
-import { UNIT } from "../remote/setup_layout.ts";
+import { AGENT_USER, UNIT } from "../remote/setup_layout.ts";
 
 /** The package of each program. The names are the same in all distributions. */
 const PACKAGES = { bwrap: "bubblewrap", slirp4netns: "slirp4netns", nsenter: "util-linux" };
@@ -31,6 +31,10 @@ export const PACKAGE_PROBES = {
   restrictedBwrap: `grep -qx 1 /proc/sys/kernel/apparmor_restrict_unprivileged_userns && cd /etc/apparmor.d &&
     [ ! -e ${APPARMOR_FILE} ] && ! grep -qsE '^[^#]*/bwrap"? .*[{]$' ./* &&
     realpath "$(command -v bwrap || echo /usr/bin/bwrap)"`,
+  /** Not empty if a profile denies capabilities to the children of bwrap, and Cell's copy of bwrap is missing or stale. */
+  confinedBwrap: `[ -e /proc/sys/kernel/apparmor_restrict_unprivileged_userns ] &&
+    ! { [ -e ${OWN_BUBBLEWRAP.profileFile} ] && cmp -s "$(command -v bwrap)" ${OWN_BUBBLEWRAP.path}; } &&
+    grep -lsE '^[^#]*/bwrap"? .*[{]$' /etc/apparmor.d/* | xargs -r grep -lE '^[^#]*deny +capability *,'`,
 };
 
 /** The part of `HostFacts` that decides on packages. */
@@ -58,6 +62,25 @@ export function planPackages(facts: PackageFacts): OptionalStep[] {
   // Each package has its own step, so that one which the distribution lacks does not keep the others out.
   const steps = names.map((name, index) => installStep(packageManager, name, index === 0));
   return restrictedBwrap ? [...steps, appArmorStep(restrictedBwrap)] : steps;
+}
+
+/**
+ * Returns the steps that need the agent's group, and so come last. A machine with a node gets them too: its services keep
+ * bubblewrap as their sandbox.
+ */
+export function planLateSteps(facts: PackageFacts): OptionalStep[] {
+  const staysWithout = facts.missingPackages.includes(PACKAGES.bwrap) && planPackages(facts).length === 0;
+  if (!facts.confinedBwrap || staysWithout) return [];
+  const { path, profileName, profileFile } = OWN_BUBBLEWRAP;
+  return [{
+    title: `copy bubblewrap to ${path}, with the AppArmor profile ${profileFile}, so that images run`,
+    // Without its profile the copy could make no sandbox at all, so it comes second.
+    script: `original=$(command -v bwrap) || { echo "bubblewrap is not installed" >&2; exit 1; }
+printf '%s\\n' ${appArmorProfile(path, profileName).map(quote).join(" ")} > ${profileFile}
+apparmor_parser -r ${profileFile} || { rm -f ${profileFile} ${path}; exit 1; }
+${copyBubblewrapCommand('"$original"', `"$(id -g ${AGENT_USER})"`)}`,
+    remedy: "Follow the line `images` of `cell doctor`",
+  }];
 }
 
 /** Runs every step, and returns a warning for each that has failed. */

@@ -37,6 +37,7 @@ const FRESH: HostFacts = {
   packageManager: "",
   missingPackages: "",
   restrictedBwrap: "",
+  confinedBwrap: "",
 };
 const DONE: HostFacts = {
   ...FRESH,

@@ -18,7 +18,7 @@ import { HostShell } from "./host_shell.ts";
 import { AGENT_HOME, AGENT_USER } from "../remote/setup_layout.ts";
 import { configureNode } from "./node_settings.ts";
 import { obtainBinary } from "./obtain_binary.ts";
-import { type OptionalStep, planPackages, runOptionalSteps } from "./packages.ts";
+import { type OptionalStep, planLateSteps, planPackages, runOptionalSteps } from "./packages.ts";
 import {
   assertManageable,
   assertNothingInTheWay,
@@ -44,6 +44,7 @@ interface SetupOptions {
 
 interface Plan {
   readonly packages?: readonly OptionalStep[];
+  readonly lateSteps?: readonly OptionalStep[];
   readonly steps: readonly Step[];
   readonly publicPorts?: PublicPorts | undefined;
   /** The node that `--join` names. */
@@ -101,6 +102,7 @@ async function installation(
   return {
     packages: options.packages ? planPackages(facts) : [],
     steps: planSetup(facts, binary, config),
+    lateSteps: options.packages ? planLateSteps(facts) : [],
     publicPorts: publicPortsOf(config.settings, reached),
     member,
     notes: [
@@ -124,12 +126,12 @@ function removal(facts: HostFacts): Plan {
 async function carryOut(
   shell: HostShell,
   { platform, cluster, firewall }: HostFacts,
-  { packages = [], steps, publicPorts, member, notes }: Plan,
+  { packages = [], steps, lateSteps = [], publicPorts, member, notes }: Plan,
   options: SetupOptions,
 ): Promise<void> {
   const { dryRun, json, remove } = options;
   const titles = [
-    ...[...packages, ...steps].map(({ title }) => title),
+    ...[...packages, ...steps, ...lateSteps].map(({ title }) => title),
     ...member?.sharesClusterWith(cluster) === false ? [`join the cluster of ${options.join}, with its preset`] : [],
   ];
   const intent = titles.length === 0 ? "has nothing to change" : dryRun ? "would:" : "will:";
@@ -142,6 +144,8 @@ async function carryOut(
   if (!dryRun && steps.length > 0) {
     await shell.runAsRoot(steps.map(({ script }) => script).join("\n"), steps.find(({ input }) => input)?.input?.());
   }
+  const lateFailures = dryRun ? [] : await runOptionalSteps(shell, lateSteps);
+  warn(lateFailures);
   if (!dryRun) await member?.admit(shell);
   const problems = dryRun ? [] : await member?.contact(shell) ?? [];
   warn([...problems, ...dryRun ? [] : await member?.dependences() ?? []]);
@@ -155,7 +159,7 @@ async function carryOut(
   warn(closed);
   if (json) {
     const doctor: unknown = JSON.parse(lines.join("") || "[]");
-    const warnings = [...notes, ...failures, ...problems, ...closed];
+    const warnings = [...notes, ...failures, ...lateFailures, ...problems, ...closed];
     return await printJson({ host: shell.host, platform, steps: titles, notes: warnings, doctor });
   }
   const membership = member ? `, in the cluster of ${options.join}` : "";

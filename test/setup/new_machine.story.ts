@@ -4,6 +4,7 @@ import { statSync } from "node:fs";
 import { AGENT_BINARY, COMMAND_BINARY } from "../../cmd/remote/setup_layout.ts";
 import { SET_SUDO_PROMPT, SUDO_END } from "../../cmd/remote/sudo_password.ts";
 import { AS_AGENT } from "../../cmd/setup/host_facts.ts";
+import { OWN_BUBBLEWRAP } from "../../lib/host/sandbox/mod.ts";
 import { until } from "../harness/mod.ts";
 import { otherBuild } from "../upgrade/binaries.ts";
 import { ADDRESS, lacksSystemdMachine, SystemdMachine } from "./fixtures/systemd_machine.ts";
@@ -80,6 +81,20 @@ describe.skipIf(lacksSystemdMachine())("a new machine", () => {
     await vps.reboot();
     await vps.shell("systemctl start multi-user.target; systemctl is-active cell");
     await vps.until(SERVES);
+  });
+
+  test("under Ubuntu's own profile for bubblewrap, setup gives the agent a copy, and renews it", async () => {
+    const { path, ubuntuFile } = OWN_BUBBLEWRAP;
+    const profile = ["profile bwrap /usr/bin/bwrap {", "}", "profile unpriv_bwrap {", "  audit deny capability,", "}"];
+    await vps.shell(`rm /etc/apparmor.d/bwrap; printf '%s\\n' '${profile.join("' '")}' >${ubuntuFile}`);
+    const setup = async (): Promise<string> => Object.values(await vps.cell("setup", "root@vps")).join("\n");
+    expect(await setup()).toContain(`bubblewrap (${path}) and seccomp`);
+    expect(await vps.shell("cat /run/loaded-profile")).toContain(`profile cell-bwrap "${path}"`);
+    expect(await vps.shell(`stat -c '%U %G %a' ${path}`)).toBe("root cell 750\n");
+    expect(await setup()).toContain("nothing to change");
+    await vps.shell("echo >>/usr/bin/bwrap");
+    expect(await setup()).toContain("copy bubblewrap");
+    await vps.shell(`cmp /usr/bin/bwrap ${path}`);
   });
 
   test("an upgrade replaces the unit's process, and the service and port 443 stay", async () => {

@@ -1,4 +1,7 @@
+import { accessSync, constants } from "node:fs";
+import { succeeds } from "../../base/mod.ts";
 import { textIfReadable } from "../sys/mod.ts";
+import { OWN_BUBBLEWRAP } from "./apparmor_profile.ts";
 
 const INSTALLERS: { readonly [distribution: string]: string } = {
   alpine: "apk add",
@@ -8,8 +11,9 @@ const INSTALLERS: { readonly [distribution: string]: string } = {
   suse: "sudo zypper install",
 };
 
-/** The path of a program on this process's PATH; null if it is not installed. */
+/** The path of a program on this process's PATH; null if it is not installed. `OWN_BUBBLEWRAP` comes first. */
 export function systemProgram(name: string): string | null {
+  if (name === "bwrap" && succeeds(() => accessSync(OWN_BUBBLEWRAP.path, constants.X_OK))) return OWN_BUBBLEWRAP.path;
   return Bun.which(name, { PATH: process.env["PATH"] ?? "/usr/bin:/bin" });
 }
 

@@ -10,6 +10,7 @@ import {
   ownDistributions,
   SANDBOX_OPT_IN,
   SIZE_TRIAL,
+  systemProgram,
   tryBubblewrap,
 } from "../../../host/sandbox/mod.ts";
 import { isLandlockSwitchedOff, landlockAbi } from "../../../host/sys/mod.ts";
@@ -138,7 +139,7 @@ function sandboxFacts(): SandboxFacts {
   return {
     platform: process.platform,
     distributions: ownDistributions(),
-    bwrap: Bun.which("bwrap"),
+    bwrap: systemProgram("bwrap"),
     problem,
     networkProblem: problem ?? tryBubblewrap("own", { network: "none" }),
     hasSize: problem === undefined && tryBubblewrap("own", SIZE_TRIAL) === undefined,
