@@ -9,6 +9,7 @@ const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Progr
   __build: () => import("../hidden/build.ts"),
   __complete: () => import("./completions/complete.ts"),
   __confine: () => import("../hidden/confine.ts"),
+  __container: () => import("../hidden/container.ts"),
   __expand: () => import("../hidden/expand.ts"),
   __image: () => import("../hidden/image.ts"),
   __intercept: () => import("../hidden/intercept.ts"),

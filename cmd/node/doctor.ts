@@ -1,6 +1,7 @@
 import { examineMachine, type FindingStatus } from "../../lib/agent/doctor/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { fleetChecks } from "./doctor_fleet_checks.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -25,7 +26,7 @@ export function command({ roles }: Program): AnyCommand {
         fail: style.red("FAIL"),
       };
       const findings = [];
-      for await (const finding of examineMachine(fleetChecks(roles.map(({ name }) => name)))) {
+      for await (const finding of examineMachine(fleetChecks(roles.map(({ name }) => name)), selfCommand)) {
         findings.push(finding);
         if (json) continue;
         await printLines([

@@ -1,5 +1,5 @@
 import { answerWithin, SECOND } from "../../base/mod.ts";
-import { type Check, fail, type Finding, warn } from "./finding.ts";
+import { type Check, fail, type Finding, type SelfCommand, warn } from "./finding.ts";
 import { CLOCK } from "./checks/clock_check.ts";
 import { DEVICES } from "./checks/devices_check.ts";
 import { DISK, GROWING, HOME, RUN_FOLDER } from "./checks/home_check.ts";
@@ -61,20 +61,21 @@ const CHECK_TIMEOUT_MS = 10 * SECOND;
  */
 export async function* examineMachine(
   further: readonly Check[] = [],
+  selfCommand?: SelfCommand,
 ): AsyncGenerator<Finding & { name: string }, void, void> {
   let hasHome = true;
   for (const check of [...CHECKS, ...further]) {
-    const finding = await runCheck(check, hasHome);
+    const finding = await runCheck(check, hasHome, selfCommand);
     if (check === HOME) hasHome = finding.status !== "fail";
     yield { name: check.name, ...finding };
   }
 }
 
-async function runCheck(check: Check, hasHome: boolean): Promise<Finding> {
+async function runCheck(check: Check, hasHome: boolean, selfCommand?: SelfCommand): Promise<Finding> {
   const late = (): Finding =>
     fail(`no answer within ${CHECK_TIMEOUT_MS / SECOND} s`, "look for a process or a disk that hangs");
   try {
-    return await answerWithin(Promise.resolve(check.run()), CHECK_TIMEOUT_MS, late);
+    return await answerWithin(Promise.resolve(check.run(selfCommand)), CHECK_TIMEOUT_MS, late);
   } catch (error) {
     if (!hasHome) return warn("not checked: the home cannot be used", `see "${HOME.name}" above`);
     return fail(error instanceof Error ? error.message : String(error), "the message says what was attempted");

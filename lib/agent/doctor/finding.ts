@@ -10,10 +10,14 @@ export interface Finding {
   advice?: string;
 }
 
+/** Returns the command that runs this program with a subcommand. */
+export type SelfCommand = (name: string) => readonly string[];
+
 /** One diagnostic check of the machine. */
 export interface Check {
   name: string;
-  run(): Finding | Promise<Finding>;
+  /** Without `selfCommand`, a check leaves out the steps that need a child of this program. */
+  run(selfCommand?: SelfCommand): Finding | Promise<Finding>;
 }
 
 /** A finding that nothing has to be done about. */

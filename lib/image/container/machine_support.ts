@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { SECOND } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
-import { installCommand, removeTree, systemProgram, tryBubblewrap } from "../../host/sandbox/mod.ts";
+import { installCommand, OWN_BUBBLEWRAP, removeTree, systemProgram, tryBubblewrap } from "../../host/sandbox/mod.ts";
 import { assertRoom } from "../store/mod.ts";
 
 /** Takes the steps of an image's worker. The arguments are a folder for the overlay, and bubblewrap. */
@@ -12,6 +12,9 @@ mount -t proc proc /proc && "$2" --unshare-user --unshare-pid --ro-bind / / --pr
   lacks "an image needs a second sandbox inside it, which AppArmor or a container may forbid"
 mount -t overlay -o userxattr,volatile,lowerdir=lower,upperdir=upper,workdir=work overlay view && : >view/file ||
   lacks 'an image needs overlayfs: Linux 5.11, a home on ext4, XFS or Btrfs, and \`sudo modprobe overlay\`'`;
+
+const APPARMOR_HINT =
+  "Ubuntu's AppArmor profile for bubblewrap denies capabilities: `cell doctor` there has the remedy";
 
 /** A failed trial is repeated after this time, so that its remedy needs no restart. */
 const FAILURE_KEPT_MS = 30 * SECOND;
@@ -30,6 +33,12 @@ export function imageProblem(): string | undefined {
   return last.problem;
 }
 
+/** Whether Cell uses a bubblewrap for which Ubuntu has a profile that denies capabilities. */
+export function isBubblewrapConfined(): boolean {
+  const bubblewrap = systemProgram("bwrap");
+  return bubblewrap !== null && bubblewrap !== OWN_BUBBLEWRAP.path && existsSync(OWN_BUBBLEWRAP.ubuntuFile);
+}
+
 function tryContainer(bubblewrap: string): string | undefined {
   const folder = mkdtempSync(join(cacheDirectory(), "container-"));
   try {
@@ -38,7 +47,7 @@ function tryContainer(bubblewrap: string): string | undefined {
     const problem = tryBubblewrap("own", trial, [TRIAL, "trial", folder, bubblewrap]);
     // A trial on a full disk fails as it does without overlayfs.
     if (problem !== undefined) assertRoom(0, folder);
-    return problem;
+    return problem !== undefined && isBubblewrapConfined() ? `${problem}. ${APPARMOR_HINT}` : problem;
   } finally {
     removeTree(folder);
   }

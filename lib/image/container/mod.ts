@@ -29,7 +29,8 @@
 export { Container } from "./container.ts";
 export { type ContainerOrder, takeContainerOrder, withContainerOrder } from "./container_order.ts";
 export { findRunningContainer } from "./running_container.ts";
-export { imageProblem } from "./machine_support.ts";
+export { imageProblem, isBubblewrapConfined } from "./machine_support.ts";
+export { runTrialContainer, trialContainerProblem } from "./trial_container.ts";
 export { outboundProblem } from "../../host/sandbox/mod.ts";
 export * from "./host_path_presence.ts";
 export { resolveHostPaths } from "./host_paths.ts";
