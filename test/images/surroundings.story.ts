@@ -1,0 +1,65 @@
+/** What a deploy gives an image and says about it, and the container of `cell doctor`. */
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { chmodSync } from "node:fs";
+import { join } from "node:path";
+import { lacksTools, skipsWithout } from "../../lib/base/testing/mod.ts";
+import { canMount } from "../../lib/host/sys/mod.ts";
+import { NodeMachine } from "../agent/harness/mod.ts";
+import { until } from "../harness/mod.ts";
+import { busyboxImage } from "./kit/mod.ts";
+
+const isSkipped = lacksTools("bwrap", "busybox", "ip") || (!canMount() && skipsWithout("root that may mount"));
+
+describe.skipIf(isSkipped)("an image", () => {
+  let machine: NodeMachine;
+  const deploy = async (name: string, settings: string): Promise<string> => {
+    machine.write(`${name}/cell.toml`, `[cell]\nimage = "oci:../image"\n${settings}`);
+    return (await machine.ok(["deploy", join(machine.folder, name)])).stderr;
+  };
+  const sh = async (service: string, script: string): Promise<string> =>
+    (await machine.ok(["exec", service, "--", "sh", "-ec", script])).stdout;
+
+  beforeAll(async () => {
+    machine = new NodeMachine();
+    busyboxImage(join(machine.folder, "image"), { config: { Env: ["PATH=/bin", "PORT=3000"] } });
+    const network = 'ip link set lo up && exec "$@"';
+    await machine.ok(["up"], { command: ["unshare", "-n", "sh", "-c", network, "-", machine.binary] });
+  });
+  afterAll(() => machine[Symbol.asyncDispose]());
+
+  test("keeps its own PORT with the setting that the deploy names", async () => {
+    expect(await deploy("web", "[cell.http]")).toMatch(/PORT=3000 with 80.*port_variables = false/);
+    expect(await sh("web", "echo $HOST:$PORT")).toBe("0.0.0.0:80\n");
+    expect(await deploy("web", "port_variables = false\n[cell.http]")).not.toContain("PORT");
+    expect(await sh("web", "echo $HOST:$PORT")).toBe(":3000\n");
+  });
+
+  test("sees the modes of its mounts, and cannot write to them", async () => {
+    chmodSync(machine.write("conf/etc/a", ""), 0o640);
+    chmodSync(join(machine.folder, "conf/etc"), 0o755);
+    await deploy("conf", 'mounts = { "/x" = "etc", "/a" = "etc/a" }');
+    expect(await sh("conf", "stat -c %a /x /x/a /a; echo >>/a || echo >/x/b || echo no")).toBe("755\n640\n640\nno\n");
+  });
+
+  test("with cron is told to be root", async () => {
+    const settings = 'command = ["crond", "-f", "-c", "/tmp"]';
+    expect(await deploy("jobs", settings)).toContain('Write user = "root"');
+    expect(await deploy("jobs", `${settings}\nuser = "root"`)).not.toContain("starts cron");
+  });
+
+  test("with [cell.tcp] fails its check when it no longer listens", async () => {
+    const server = "nc -ll -p 81 -e true & exec sleep 1000";
+    await deploy("db", `command = ["sh", "-c", "${server}"]\n[cell.tcp]\nport = 81`);
+    await sh("db", "kill $(pidof nc)");
+    const log = async (): Promise<string> => (await machine.ok(["logs", "db"])).stdout;
+    await until(async () => (await log()).includes("ECONNREFUSED"), "a failed check");
+  });
+
+  test("is what doctor starts, so it finds a step that fails only there", async () => {
+    expect((await machine.cell(["doctor"])).stdout).not.toContain("cannot run container images");
+    const script = `case "$*" in *--hostname*) echo no host name >&2; exit 1; esac; exec ${Bun.which("bwrap")} "$@"`;
+    chmodSync(machine.write("bin/bwrap", `#!/bin/sh\n${script}`), 0o755);
+    const command = ["env", `PATH=${machine.folder}/bin:${process.env["PATH"]}`, machine.binary];
+    expect((await machine.cell(["doctor"], { command })).stdout).toMatch(/cannot run container images\n.*no host name/);
+  });
+});
