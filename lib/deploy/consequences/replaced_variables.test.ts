@@ -18,3 +18,10 @@ test("a secret named HOST or PORT is warned of", () => {
   expect(replacedSecretWarnings(["PORT", "KEY"])).toEqual([expect.stringContaining("does not get your PORT")]);
   expect(replacedSecretWarnings(["KEY"])).toEqual([]);
 });
+
+test("an image without port variables gets its own PORT", () => {
+  const settings = { "cell.image": "web", "cell.http": {} };
+  const warnings = (more: object) =>
+    replacedVariableWarnings("web", { settings: { ...settings, ...more } }, { PORT: "1" });
+  expect([warnings({}).length, warnings({ "cell.port_variables": false }).length]).toEqual([1, 0]);
+});

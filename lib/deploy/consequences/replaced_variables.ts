@@ -12,7 +12,7 @@ export function replacedVariableWarnings(
 ): string[] {
   const { command, http, isTcp, uses, image } = programSettings(config);
   if (image !== undefined) {
-    const isPortChosen = image.port === undefined && (http !== undefined || isTcp);
+    const isPortChosen = image.port === undefined && (http !== undefined || isTcp) && image.hasPortVariables !== false;
     return warningsOf(service, isPortChosen && "PORT" in env ? ["PORT"] : []);
   }
   const prefixes = uses.map(addressPrefix);
