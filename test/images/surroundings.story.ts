@@ -47,12 +47,16 @@ describe.skipIf(isSkipped)("an image", () => {
     expect(await deploy("jobs", `${settings}\nuser = "root"`)).not.toContain("starts cron");
   });
 
-  test("with [cell.tcp] fails its check when it no longer listens", async () => {
-    const server = "nc -ll -p 81 -e true & exec sleep 1000";
-    await deploy("db", `command = ["sh", "-c", "${server}"]\n[cell.tcp]\nport = 81`);
+  test("with [cell.tcp] fails its check while it does not listen, and passes it without a connection", async () => {
+    const first = "nc -ll -p 81 -e true; until [ -e /tmp/go ]; do sleep 0.1; done";
+    await deploy("db", `command = ["sh", "-c", "${first}; nc -ll -p 81 -e touch /tmp/seen"]\n[cell.tcp]\nport = 81`);
+    const logs = (text: string): Promise<unknown> =>
+      until(async () => (await machine.ok(["logs", "db"])).stdout.includes(text), text);
     await sh("db", "kill $(pidof nc)");
-    const log = async (): Promise<string> => (await machine.ok(["logs", "db"])).stdout;
-    await until(async () => (await log()).includes("ECONNREFUSED"), "a failed check");
+    await logs("ECONNREFUSED");
+    await sh("db", "touch /tmp/go");
+    await logs("passes again");
+    expect(await sh("db", "ls /tmp")).toBe("go\n");
   });
 
   test("is what doctor starts, so it finds a step that fails only there", async () => {

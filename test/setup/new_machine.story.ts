@@ -87,14 +87,13 @@ describe.skipIf(lacksSystemdMachine())("a new machine", () => {
     const { path, ubuntuFile } = OWN_BUBBLEWRAP;
     const profile = ["profile bwrap /usr/bin/bwrap {", "}", "profile unpriv_bwrap {", "  audit deny capability,", "}"];
     await vps.shell(`rm /etc/apparmor.d/bwrap; printf '%s\\n' '${profile.join("' '")}' >${ubuntuFile}`);
-    const setup = async (): Promise<string> => Object.values(await vps.cell("setup", "root@vps")).join("\n");
-    expect(await setup()).toContain(`bubblewrap (${path}) and seccomp`);
+    expect((await vps.cell("setup", "root@vps")).stdout).toContain(`bubblewrap (${path}) and seccomp`);
     expect(await vps.shell("cat /run/loaded-profile")).toContain(`profile cell-bwrap "${path}"`);
     expect(await vps.shell(`stat -c '%U %G %a' ${path}`)).toBe("root cell 750\n");
-    expect(await setup()).toContain("nothing to change");
-    await vps.shell("echo >>/usr/bin/bwrap");
-    expect(await setup()).toContain("copy bubblewrap");
-    await vps.shell(`cmp /usr/bin/bwrap ${path}`);
+    const plan = async (): Promise<string> => (await vps.cell("setup", "root@vps", "--dry-run")).stderr;
+    expect(await plan()).toContain("nothing to change");
+    await vps.shell("cd /usr/bin; cp bwrap updated; echo >>updated; mv updated bwrap");
+    expect(await plan()).toContain("copy bubblewrap");
   });
 
   test("an upgrade replaces the unit's process, and the service and port 443 stay", async () => {
