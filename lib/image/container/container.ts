@@ -20,8 +20,8 @@ import { killInRoot, signalJoined, signalNamed, signalProgram } from "./containe
 import { canTakeTerminal, joinProcesses, recordRunningContainer } from "./running_container.ts";
 import { mentionsUsers, userHint } from "./user_hint.ts";
 import { kernelFileOptions } from "./kernel_files.ts";
+import { DEFAULT_PATH } from "../format/mod.ts";
 
-const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const HOSTNAME_LENGTH_MAX = 63;
 /** Makes bubblewrap pid 1 and the owner of the terminal. As any other process, it would die of the user's Ctrl-C. */
 const TERMINAL_LAUNCHER: readonly string[] = ["unshare", "--pid", "--kill-child", "--mount-proc", "setsid", "--ctty"];

@@ -11,7 +11,7 @@ import { mountKernelFiles } from "../../host/sys/namespaces/mod.ts";
 
 const GROUPS = "/sys/fs/cgroup";
 /** Runtimes count the processors here. */
-const PROCESSORS = "/sys/devices/system/cpu";
+export const PROCESSORS_FOLDER = "/sys/devices/system/cpu";
 /** The controllers of version 1 that runtimes read. */
 const CONTROLLERS: readonly string[] = ["memory", "cpu", "cpuacct", "cpuset", "pids"];
 const CPU_PERIOD_US = 100_000;
@@ -37,7 +37,17 @@ function sysOptions(scratch: string): string[] {
   const own = newFolder(scratch);
   // The kernel refuses a new sysfs if the machine's has hidden parts, as it has within another container.
   if (!succeeds(() => mountKernelFiles("sysfs", own))) {
-    return ["--tmpfs", "/sys", "--ro-bind-try", PROCESSORS, PROCESSORS, "--dir", GROUPS, "--remount-ro", "/sys"];
+    return [
+      "--tmpfs",
+      "/sys",
+      "--ro-bind-try",
+      PROCESSORS_FOLDER,
+      PROCESSORS_FOLDER,
+      "--dir",
+      GROUPS,
+      "--remount-ro",
+      "/sys",
+    ];
   }
   const empty = newFolder(scratch);
   return ["--ro-bind", own, "/sys", ...HIDDEN_FOLDERS.filter(existsSync).flatMap((path) => ["--ro-bind", empty, path])];

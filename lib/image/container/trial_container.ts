@@ -5,7 +5,7 @@ import { toCellError } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
 import { removeTree, systemProgram, tryBubblewrap } from "../../host/sandbox/mod.ts";
 import { Container } from "./container.ts";
-import { PROCESSORS_FOLDER } from "./container_command.ts";
+import { PROCESSORS_FOLDER } from "./kernel_files.ts";
 
 const SHELL = "/bin/sh";
 const SCRIPT = ": >/file && : >/volume/file";
@@ -46,7 +46,7 @@ export async function runTrialContainer([folder = "", bubblewrap = "", libraryPa
       volumes: ["/volume"],
       mounts: {},
       uses: [],
-      hasMemoryLimit: false,
+      limits: {},
       isTask: false,
     }, () => {});
     const launch = container.launch([SHELL, "-c", SCRIPT], {});

@@ -1,9 +1,8 @@
 import { posix } from "node:path";
-import type { ImageConfig } from "../format/mod.ts";
+import { DEFAULT_PATH, type ImageConfig } from "../format/mod.ts";
 import { ImageFiles } from "./image_files.ts";
 import { type Command, commandsIn, startupScripts } from "./started_programs.ts";
 
-const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 /** The last is where linuxserver.io's images keep the crontabs that they install at their start. */
 const CRONTAB_FOLDERS = [
   "/etc/cron.d",

@@ -36,3 +36,6 @@ export function parseImageConfig(fields: Fields): ImageConfig {
     stopSignal: text("StopSignal"),
   };
 }
+
+/** Docker's `PATH` for an image that sets none. */
+export const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";

@@ -6,7 +6,7 @@
  */
 export { type Descriptor, digestOf, isDigest, shortDigest } from "./digest.ts";
 export { descriptorIn, type Fields, fieldsOf, invalidImage, itemsOf, parseDocument, quoted, textOf } from "./fields.ts";
-export type { ImageConfig } from "./image_config.ts";
+export { DEFAULT_PATH, type ImageConfig } from "./image_config.ts";
 export { DOCUMENT_BYTES_MAX, ENTRIES_MAX, IMAGE_BYTES_MAX, LAYERS_MAX, PATH_LENGTH_MAX } from "./limits.ts";
 export { MANIFEST_TYPES, OCI_TYPES } from "./media_types.ts";
 export { type Platform, platformOf, PLATFORMS } from "./platform.ts";
