@@ -26,10 +26,14 @@ export const SERVER_RECIPES = {
       exec sleep infinity`,
     config: [],
   },
+  // The files of PAM are those that Debian's installation scripts would write.
   cron: {
     packages: ["cron"],
     setUp: String.raw`
-      printf '%s required pam_permit.so\n' auth account session >etc/pam.d/cron
+      for kind in auth account password session session-noninteractive; do
+        echo "$(echo $kind | cut -d- -f1) required pam_unix.so" >etc/pam.d/common-$kind
+      done
+      echo 'root:*:19000:0:99999:7:::' >etc/shadow
       echo '@reboot root echo "ran as $(id -un)" >/tmp/ran' >etc/cron.d/job`,
     config: ["cmd=cron", "cmd=-f"],
   },
