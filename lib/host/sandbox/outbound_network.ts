@@ -8,7 +8,7 @@
  */
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import { errorCode, MINUTE } from "../../base/mod.ts";
-import { isHungUp, isReadableWithin, makePipe } from "../sys/mod.ts";
+import { effectiveUserId, isHungUp, isReadableWithin, makePipe } from "../sys/mod.ts";
 import { installCommand, systemProgram } from "./system_programs.ts";
 import { USUAL_SUBNET } from "./container_subnet.ts";
 
@@ -19,13 +19,13 @@ const READY_FD = 5;
 const READY_MS_MAX = 5 * MINUTE;
 const TUN_DEVICE = "/dev/net/tun";
 
-const SCRIPT = `slirp=$1 cidr=$2; shift 2
+const SCRIPT = `slirp=$1 cidr=$2 unshare=$3 sandbox=$4; shift 4
 (
   exec <&6 >/dev/null 2>&1 3<&- 4>&- 5<&- 8<&-
   while read -r key value; do case $key in
     '"child-pid":') pid=\${value%,};;
-    start) exec "$slirp" -c -m 65520 --cidr "$cidr" --disable-host-loopback --enable-sandbox --enable-seccomp \\
-      -e 6 -r 7 "$pid" eth0;;
+    start) exec \${unshare:+"$unshare" -m} "$slirp" -c -m 65520 --cidr "$cidr" --disable-host-loopback \\
+      $sandbox --enable-seccomp -e 6 -r 7 "$pid" eth0;;
   esac; done
 ) &
 exec "$@" 9>&4 6<&- 7>&-`;
@@ -54,8 +54,13 @@ export interface OutboundHelper {
 export function outboundHelper(subnet: string = USUAL_SUBNET): OutboundHelper {
   const orders = makePipe();
   const ready = makePipe();
+  // Under root, the sandbox of slirp4netns 1.2 unmounts the machine's own shared mounts, such as /dev/pts. So root gives
+  // it private copies of the mounts first, or else no sandbox.
+  const unshare = effectiveUserId() === 0 ? systemProgram("unshare") : "";
+  const confinement = unshare === null ? ["", ""] : [unshare, "--enable-sandbox"];
+  const slirp = systemProgram("slirp4netns") ?? "slirp4netns";
   return {
-    command: ["/bin/sh", "-c", SCRIPT, "cell-network", systemProgram("slirp4netns") ?? "slirp4netns", `${subnet}.0/24`],
+    command: ["/bin/sh", "-c", SCRIPT, "cell-network", slirp, `${subnet}.0/24`, ...confinement],
     options: ["--info-fd", "9"],
     files: [orders.writeFd, ready.readFd, orders.readFd, ready.writeFd],
   };
