@@ -5,6 +5,7 @@ import { openService } from "../../service/mod.ts";
 import {
   asUpgrade,
   INLINE_BODY_BYTES_MAX,
+  isTunnelled,
   PROXY_METHODS,
   type RequestHead,
   type ResponseHead,
@@ -81,7 +82,7 @@ export interface SiteRequest {
   readonly head: RequestHead;
   /** Cancels the request. */
   readonly signal: AbortSignal;
-  /** The part of `signal` that still counts when the connection has left the server. */
+  /** Aborts when the token is revoked. It also closes an open tunnel. */
   readonly revoked?: AbortSignal;
   /** The client's connection, if a relay in front of the server offers it for an upgrade. */
   readonly client?: HeldClient | undefined;
@@ -304,8 +305,12 @@ export class HttpProxy {
       if (response === undefined) return "only a program can switch to another protocol than WebSocket";
       if (response.head?.status !== UPGRADED) return await this.#respond(asked, response, refusalIn(call));
       if (this.options.stopping.aborted) throw notStarted(new CellError("UNAVAILABLE", "the gateway is stopping"));
+      const protocol = headerOf(response.head.headers, "upgrade") ?? "";
+      if (!isTunnelled(protocol)) {
+        throw new CellError("UNAVAILABLE", "the program has switched to a protocol that carries HTTP");
+      }
       const headers = upgradeHeaders(asked, response.head);
-      headers.set("upgrade", headerOf(response.head.headers, "upgrade") ?? "");
+      headers.set("upgrade", protocol);
       void tunnel.run(call, client.take(), headers, asked.revoked).then(() => this.#sockets.delete(tunnel));
       this.#sockets.add(tunnel);
       // The listener counts and logs this response. It reaches no client.

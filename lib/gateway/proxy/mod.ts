@@ -10,7 +10,7 @@
  *
  * **Another upgrade than WebSocket becomes a tunnel** (`proxied_tunnel.ts`) once the program has answered 101. Until then it
  * is an ordinary request, with the same routes and guards. The runtime's server hands out no connection, so `hidden_parts.ts`
- * takes it from the server. What the runtime hides for good is dropped and logged.
+ * takes it from the server. The gateway drops and logs the parts that the runtime does not expose.
  *
  * **The gateway has no balancer of its own.** It is an ordinary caller, so it chooses, wakes and retries as every caller does.
  *

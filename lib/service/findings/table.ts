@@ -92,6 +92,15 @@ export const FINDING_RULES = {
     meaning: "A program fails its health check.",
     advice: "Read `cell logs SERVICE`, and check what the program depends on.",
   },
+  "host-path-changed": {
+    group: "node",
+    severity: "warning",
+    fails: "node",
+    namesService: true,
+    isPerNode: true,
+    meaning: "A disk, a share or a device of an image was removed or replaced. The instance still has the old one.",
+    advice: "Mount it or plug it in again, and run `cell restart SERVICE`.",
+  },
   "program-unavailable": {
     group: "node",
     severity: "warning",

@@ -66,7 +66,19 @@ test("the program behind a single-page site gets the body of a GET", async () =>
 });
 
 test("protocols that carry further HTTP requests get no tunnel", () => {
-  const protocols = ["DERP", "SPDY/3.1", "http-tunnel", "", "WebSocket", "h2c", "tcp, h2c", "HTTP/2.0", "TLS/1.2"];
+  const protocols = [
+    "DERP",
+    "SPDY/3.1",
+    "http-tunnel",
+    "",
+    "WebSocket",
+    "h2c",
+    "tcp, h2c",
+    "tcp h2c",
+    "h2c-14",
+    "HTTP/2.0",
+    "TLS/1.2",
+  ];
   expect(protocols.filter((one) => asksForTunnel(one, "keep-alive, Upgrade"))).toEqual(protocols.slice(0, 3));
   expect(asksForTunnel("DERP", "close")).toBe(false);
 });

@@ -4,14 +4,19 @@ import type { RequestHead } from "./types.ts";
 /** No HTTP method has a space. So an older worker refuses the head, and does not begin a WebSocket with its program. */
 const METHOD_PREFIX = "UPGRADE ";
 /**
- * WebSocket has a way of its own. The others would carry further HTTP requests past the gateway, which could neither
+ * `ProxiedSocket` handles WebSocket. The others would carry further HTTP requests past the gateway, which could neither
  * route them nor remove a forged `X-Forwarded-For`. Their clients go on with HTTP/1.1.
  */
-const NOT_TUNNELLED = /(?:^|,)\s*(?:websocket|h2c?|http|tls)(?![\w-])/i;
+const NOT_TUNNELLED = /(?:^|[,\s])(?:websocket|h2c?(?:-\d+)?|http|tls)(?![\w-])/i;
 
 /** Whether a request with these values of `Upgrade` and `Connection` asks for a tunnel. */
 export function asksForTunnel(upgrade: string, connection: string): boolean {
-  return upgrade !== "" && /\bupgrade\b/i.test(connection) && !NOT_TUNNELLED.test(upgrade);
+  return upgrade !== "" && /\bupgrade\b/i.test(connection) && isTunnelled(upgrade);
+}
+
+/** Whether a gateway may tunnel the protocols in an `Upgrade`. A program may answer with another than it was asked for. */
+export function isTunnelled(upgrade: string): boolean {
+  return !NOT_TUNNELLED.test(upgrade);
 }
 
 /** The head with which a request for `protocol` travels. */
