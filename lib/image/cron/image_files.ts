@@ -1,16 +1,19 @@
 import { lstatSync, readdirSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
-import { KIB, orElse } from "../../base/mod.ts";
+import { KIB, MIB, orElse } from "../../base/mod.ts";
 import { resolveInRoot } from "../store/mod.ts";
 
 /** Larger files are not scripts. */
 const TEXT_BYTES_MAX = 256 * KIB;
 /** The maximum number of reads, since the agent waits for them and an image may have any number of scripts. */
 export const READS_MAX = 1000;
+/** The maximum size of all texts together, for the same reason. */
+const TOTAL_BYTES_MAX = 1 * MIB;
 
 /** The files that a container has at its start, without its volumes. No link leads out of them. */
 export class ImageFiles {
   #reads = 0;
+  #bytes = 0;
 
   /** `mounts` has the name in `filesFolder` for each path in the container. */
   constructor(
@@ -23,8 +26,11 @@ export class ImageFiles {
   text(path: string): string {
     return this.#read(path, "", (real) => {
       const entry = lstatSync(real);
-      const text = entry.isFile() && entry.size <= TEXT_BYTES_MAX ? readFileSync(real, "latin1") : "";
-      return text.includes("\0") ? "" : text.replace(/^[ \t]*[#;].*/gm, "");
+      const fits = entry.size <= Math.min(TEXT_BYTES_MAX, TOTAL_BYTES_MAX - this.#bytes);
+      const text = entry.isFile() && fits ? readFileSync(real, "latin1") : "";
+      if (text.includes("\0")) return "";
+      this.#bytes += text.length;
+      return text.replace(/^[ \t]*[#;].*/gm, "");
     });
   }
 

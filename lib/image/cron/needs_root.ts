@@ -15,11 +15,11 @@ const PERIODIC_FOLDERS = ["hourly", "daily", "weekly", "monthly"].map((period) =
 /** Matches a line of a crontab that is a job. */
 const JOB = /^[ \t]*[\d*@].*/gm;
 /** Match the lines of crontabs, and the names of periodic scripts, that come with a distribution. */
-const DEFAULT_JOB = /run-parts.* \/etc\/(?:periodic|cron\.)|e2scrub|sessionclean|anacron/;
+const DEFAULT_JOB = /run-parts.{0,200} \/etc\/(?:periodic|cron\.)|e2scrub|sessionclean|anacron/;
 const DEFAULT_SCRIPT =
   /^(?:\..*|0anacron|apache2|apt(?:-compat)?|bsdmainutils|dpkg|exim4-base|logrotate|man-db|passwd)$/;
 /** Matches a text that names a place for jobs, or the program that installs them. */
-const ABOUT_JOBS = /crontab|\/etc\/cron\.|\/etc\/periodic|\/spool\/cron|crond\b.* -c /;
+const ABOUT_JOBS = /crontab|\/etc\/cron\.|\/etc\/periodic|\/spool\/cron|crond\b.{0,200} -c /;
 
 /** A container, with the settings that replace those of its image. */
 export interface CronSubject {
