@@ -74,7 +74,7 @@ export function planLateSteps(facts: PackageFacts): OptionalStep[] {
   const { path, profileName, profileFile } = OWN_BUBBLEWRAP;
   return [{
     title: `copy bubblewrap to ${path}, with the AppArmor profile ${profileFile}, so that images run`,
-    // Without its profile the copy could make no sandbox at all, so it comes second.
+    // Load the profile first: without it, the copy cannot create a sandbox.
     script: `original=$(command -v bwrap) || { echo "bubblewrap is not installed" >&2; exit 1; }
 printf '%s\\n' ${appArmorProfile(path, profileName).map(quote).join(" ")} > ${profileFile}
 apparmor_parser -r ${profileFile} || { rm -f ${profileFile} ${path}; exit 1; }

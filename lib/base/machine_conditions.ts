@@ -114,9 +114,13 @@ export function hostPathConditions(paths: readonly string[]): string[] {
       /[!'()*~]/g,
       (one) => `%${one.charCodeAt(0).toString(16)}`,
     );
+  // The folder above a long path mostly tells the node with the NAS from the others too.
+  const programOf = (path: string): string => {
+    const program = HOST_PATH + escaped(path).replaceAll("%", "+");
+    return PROGRAM_PATTERN.test(program) ? program : programOf(path.slice(0, Math.max(1, path.lastIndexOf("/"))));
+  };
   let bytes = 0;
-  return paths.map((path) => HOST_PATH + escaped(path).replaceAll("%", "+"))
-    .filter((program) => PROGRAM_PATTERN.test(program))
+  return [...new Set(paths.map(programOf))]
     .map((program) => `${LACKS}${program}!=1`)
     .filter(({ length }) => (bytes += length) <= HOST_PATHS_BYTES_MAX);
 }

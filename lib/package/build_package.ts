@@ -11,12 +11,14 @@ import {
   byStagedEvent,
   commandWarnings,
   dataSettings,
+  droppedHostPaths,
   fullAccessList,
   hasBuildListOrSource,
   hasFixedPort,
   needsProgramFormat,
   ownsDataFolder,
   programSettings,
+  readServiceConfig,
   type ServiceConfig,
   stagedEvents,
   withImageDefaults,
@@ -205,7 +207,7 @@ async function buildFolder(source: ServiceIdentity, options: BuildOptions): Prom
 /** Packs a folder. With an image, the returned configuration includes the image's defaults. */
 async function packProgram(
   source: ServiceIdentity,
-  { findImage }: BuildOptions,
+  { findImage, stage }: BuildOptions,
 ): Promise<{ code: PackedCode; config: ServiceConfig; image?: FoundImage; sidecars?: FoundSidecar[] }> {
   const { packFolder, packMounts } = await import("./unbundled/mod.ts");
   const folder = realpathSync(sourceFolder(source));
@@ -218,6 +220,7 @@ async function packProgram(
   const { sidecars, notes } = await findSidecarImages(source.config, image, (other) => findImage(other, source));
   const { config, warnings } = withImageDefaults(source.config, image.defaults);
   warnings.push(...sidecars.flatMap((one) => sidecarWarnings(source.config, config, one)));
+  if (stage !== undefined) warnings.push(...droppedHostPaths(readServiceConfig(source.folder), config));
   const packed = packMounts(folder, config, [image, ...sidecars].flatMap(({ path }) => path ?? []));
   const code = { ...packed, warnings: [...warnings, ...packed.warnings], notes: [...notes, ...packed.notes] };
   return { code, config, image, sidecars };

@@ -34,7 +34,10 @@ export async function findSidecarImages(
   return { sidecars, notes };
 }
 
-/** Warns of a sidecar's volumes and ports, which no default follows. `config` is `written` with the program's defaults. */
+/**
+ * Warns of a sidecar's volumes and ports, because Cell takes defaults only from the program's image. `config` is `written`
+ * with those defaults.
+ */
 export function sidecarWarnings(written: ServiceConfig, config: ServiceConfig, found: FoundSidecar): string[] {
   const { sidecar, reference, defaults: { volumes: declared, ports } } = found;
   const { image, http, isTcp } = programSettings(config);

@@ -16,7 +16,7 @@ export const DOCKER_DIFFERENCES: readonly DockerDifference[] = [
     subject: "user",
     docker: "root, unless the image names one",
     cell: "1000, in one group",
-    reason: "As the only user, root would make many entrypoints start themselves for ever",
+    reason: "Many entrypoints switch from root to another user and run again. With one mapped user, they would loop",
     probes: ["user"],
   },
   {
@@ -43,7 +43,7 @@ export const DOCKER_DIFFERENCES: readonly DockerDifference[] = [
   {
     subject: "pid 1",
     docker: "the program",
-    cell: "an init, unless the image has `/init`",
+    cell: "an init, unless the image has `/init` or starts `init`",
     reason: "Few programs reap orphans, and the kernel drops a stop signal that pid 1 does not handle",
     probes: ["pid 1"],
   },
@@ -66,6 +66,20 @@ export const DOCKER_DIFFERENCES: readonly DockerDifference[] = [
     docker: "runs",
     cell: "is ignored",
     reason: "Cell checks the port that visitors reach",
+    probes: [],
+  },
+  {
+    subject: "real-time stop signals",
+    docker: "are sent",
+    cell: "become SIGTERM, with a warning",
+    reason: "Only systemd asks for one, and it needs privileges",
+    probes: [],
+  },
+  {
+    subject: "devices",
+    docker: "can get another name",
+    cell: "keep their paths",
+    reason: "A link in `/dev/serial/by-id` is a stable path in the image too",
     probes: [],
   },
   {

@@ -1,6 +1,6 @@
 /** Folders and devices of the machine in an image. The agent has mounts of its own, so a test can take a NAS away. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { chownSync, copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { chownSync, copyFileSync, existsSync, mkdirSync, readFileSync, rmdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { lacksTools, skipsWithout } from "../../lib/base/testing/mod.ts";
 import { canMount } from "../../lib/host/sys/mod.ts";
@@ -10,10 +10,11 @@ import { busyboxImage } from "./kit/mod.ts";
 
 const isSkipped = lacksTools("bwrap", "busybox", "ip", "setpriv", "nsenter") ||
   (!canMount() && skipsWithout("root that may mount"));
-/** A character device like /dev/zero, a disk, and a link to each. */
+/** A character device like /dev/zero, a disk, a link to each, and the devices of slirp4netns and FUSE. */
 const DEVICES =
   `mount -t tmpfs none "$0" && cp -a /dev/null /dev/zero /dev/full /dev/*random /dev/tty "$0" && cd "$0" &&
-  mkdir dri shm pts serial && mknod -m 666 dri/card0 c 1 5 && mknod -m 666 ttyUSB0 c 1 5 && mknod -m 666 odd b 7 0 &&
+  mkdir dri shm pts serial net && mknod -m 666 net/tun c 10 200 && mknod fuse c 10 229 &&
+  mknod -m 666 dri/card0 c 1 5 && mknod -m 666 ttyUSB0 c 1 5 && mknod -m 666 odd b 7 0 &&
   ln -s ../ttyUSB0 serial/stick && ln -s odd alias && cd / && mount --move "$0" /dev`;
 
 describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => {
@@ -38,16 +39,20 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
     machine = new NodeMachine();
     busyboxImage(at("image"));
     copyFileSync(machine.binary, at("cell"));
-    for (const name of ["nas", "dev", "sockets"]) mkdirSync(at(name));
+    for (const name of ["nas", "dev", "sockets", "away", "music/stick", "disk/albums"]) {
+      mkdirSync(at(name), { recursive: true });
+    }
     machine.write("disk/photo", "a photo\n");
     machine.write("music/song", "a song\n");
     machine.write("fstab", `nas:/photos ${at("nas")} nfs defaults 0 0\n`);
-    for (const name of ["", "disk", "music"]) chownSync(at(name), uid, uid);
+    for (const name of ["", "disk", "disk/albums", "music"]) chownSync(at(name), uid, uid);
     holder = Bun.spawn(["unshare", "-mn", "sh", "-c", "ip link set lo up && echo ready && exec cat"], {
       stdin: "pipe",
     });
     await holder.stdout.getReader().read();
     await onMachine(`mount --bind ${at("fstab")} /etc/fstab; sh -c '${DEVICES}' ${at("dev")}`);
+    // systemd shares all mounts.
+    await onMachine("mount -t tmpfs none /dev/shm; mount --make-rshared /");
     await ok("up");
   });
   afterAll(async () => {
@@ -57,17 +62,74 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
   });
 
   test("an image reads and writes its folders, and uses its devices", async () => {
-    const settings = `mounts = { "/library" = "{host:${at("nas")}}", "/music" = "{host:${at("music")}:ro}" }
+    const settings = `mounts = { "/library" = "{host:${at("nas")}}", "/music" = "{host:${
+      at("music")
+    }:ro}", "/albums" = "{host:${at("nas/albums")}:ro}" }
       devices = ["/dev/dri", "/dev/serial/stick"]`;
     expect((await cell("deploy", source("photos", settings))).stderr).toContain(`${at("nas")} is not mounted`);
     await mountNas();
     await ok("deploy", at("photos"));
     const script =
       `cat /library/photo /music/song; echo new >/library/new; cat /dev/dri/card0 /dev/serial/stick | head -c3 | wc -c
-      for refused in "touch /music/new" "ls /dev/ttyUSB0" ${uid === 0 ? '"chmod 600 /dev/dri/card0"' : ""}; do
+      touch /library/albums/new; for refused in "touch /music/new" "touch /albums/new" "ls /dev/ttyUSB0" ${
+        uid === 0 ? '"chmod 600 /dev/dri/card0"' : ""
+      }; do
         if $refused; then echo $refused; fi; done`;
     expect(await ok("exec", "photos", "--", "sh", "-ec", script)).toBe("a photo\na song\n3\n");
     expect(readFileSync(at("disk/new"), "utf8")).toBe("new\n");
+  });
+
+  test("the start of an image leaves the machine's mounts alone", () => onMachine("mountpoint -q /dev/shm"));
+
+  test("a disk that is mounted later below a read-only folder cannot be written", async () => {
+    await onMachine(`mount -t tmpfs none ${at("music/stick")}`);
+    expect((await cell("exec", "photos", "--", "touch", "/music/stick/new")).stderr).toContain("Read-only");
+  });
+
+  test("a device that is plugged in again is a finding, and commands still run", async () => {
+    await onMachine("rm /dev/ttyUSB0; mknod -m 666 /dev/ttyUSB0 c 1 5");
+    expect(await cell("health")).toMatchObject({ exit: 1, stdout: expect.stringContaining("/dev/serial/stick was") });
+    expect(await ok("exec", "photos", "--", "cat", "/music/song")).toBe("a song\n");
+    await ok("restart", "photos");
+    await ok("health");
+  });
+
+  test("without its NAS, a running instance is a finding, takes commands, and is not replaced", async () => {
+    await onMachine(`umount ${at("nas")}`);
+    const absence = expect.stringContaining(`${at("nas")} is not mounted`);
+    expect(await cell("health")).toMatchObject({ exit: 1, stdout: absence });
+    expect(await cell("restart", "photos")).toMatchObject({ exit: 1, stderr: absence });
+    expect(await ok("exec", "photos", "--", "cat", "/library/photo")).toBe("a photo\n");
+    await mountNas();
+  });
+
+  test("a rollback to a release whose folder is gone fails, and leaves nothing waiting", async () => {
+    mkdirSync(at("old"));
+    await ok("deploy", source("back", `mounts = { "/old" = "{host:${at("old")}}" }`));
+    await ok("deploy", source("back", ""), "--observe", "0");
+    rmdirSync(at("old"));
+    expect(await cell("rollback", "back")).toMatchObject({
+      exit: 1,
+      stderr: expect.stringContaining("does not exist"),
+    });
+    expect(JSON.parse(await ok("ps", "back", "--json"))).toMatchObject([{ release: 2, state: "up" }]);
+    await ok("rm", "back");
+  });
+
+  test("no image gets a folder through a link that another may have made", async () => {
+    await ok("exec", "photos", "--", "ln", "-s", at("music"), "/library/planted");
+    const { stderr } = await cell("deploy", source("other", `mounts = { "/a" = "{host:${at("nas/planted")}}" }`));
+    expect(stderr).toContain("which an image may have made");
+  });
+
+  test("a NAS that does not answer does not block the agent, also behind a link", async () => {
+    const mount =
+      `exec 3<>/dev/fuse; mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0,allow_other nas "$0"`;
+    await using server = Bun.spawn([...enter(), "sh", "-ec", `${mount}; echo ready; exec sleep 600`, at("away")]);
+    await server.stdout.getReader().read();
+    symlinkSync(at("away"), at("to-away"));
+    const { stderr } = await cell("deploy", source("other", `mounts = { "/a" = "{host:${at("to-away")}}" }`));
+    expect(stderr).toContain(`the server of ${at("away")} does not answer`);
   });
 
   test("after a reboot without the NAS, the service waits with a finding, and starts when it is back", async () => {

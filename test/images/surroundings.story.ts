@@ -1,4 +1,4 @@
-/** What a deploy gives an image and says about it, and the container of `cell doctor`. */
+/** Tests an image's variables, the deploy's warnings, and the container of `cell doctor`. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { chmodSync } from "node:fs";
 import { join } from "node:path";

@@ -11,6 +11,7 @@ import { secretFindings } from "./secret_findings.ts";
 import { deployedGateways, settingFindings } from "./setting_findings.ts";
 import { stateFindings } from "./state_findings.ts";
 import { unsandboxedInstalls } from "./unsandboxed_installs.ts";
+import { hostPathFindings } from "./host_path_findings.ts";
 
 /** The timeout for reading sealed variables. A node that has lost them asks other nodes. */
 const SEALED_MS_MAX = 750 * MS;
@@ -34,19 +35,22 @@ export class NodeFindings {
     const { services, network } = this.agent.status();
     const instances = this.local.instances();
     const ofStates = stateFindings(services, instances.map(withError), network);
-    const [ofGateway, ofStore, { failing, exposed }, ofAgent, ofSecrets = [], gateways] = await Promise.all([
-      this.#gateway.ask(instances),
-      storeFindings(instances),
-      programFindings(instances),
-      this.agent.findings(),
-      answerWithin(secretFindings(this.local), SEALED_MS_MAX),
-      answerWithin(deployedGateways(this.local), SEALED_MS_MAX),
-    ]);
+    const [ofGateway, ofStore, { failing, exposed }, ofAgent, ofSecrets = [], gateways, ofHostPaths] = await Promise
+      .all([
+        this.#gateway.ask(instances),
+        storeFindings(instances),
+        programFindings(instances),
+        this.agent.findings(),
+        answerWithin(secretFindings(this.local), SEALED_MS_MAX),
+        answerWithin(deployedGateways(this.local), SEALED_MS_MAX),
+        hostPathFindings(instances),
+      ]);
     const isNetworkOn = network.state === "on";
     return [
       ...ofStates,
       ...unsandboxedInstalls(supervisor),
       ...failing,
+      ...ofHostPaths,
       ...services.flatMap(({ name }) => supervisor.lostPorts.lossOf(name) ?? []),
       ...sites.owners().losses(),
       ...exposed,

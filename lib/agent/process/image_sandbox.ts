@@ -1,6 +1,6 @@
 /** The agent's side of a container: the additions to its worker's sandbox, and the worker's order. */
 import { existsSync, mkdirSync } from "node:fs";
-import { CellError, hostMountsIn } from "../../base/mod.ts";
+import { CellError, tolerating } from "../../base/mod.ts";
 import { STAGE_VARIABLE } from "../../host/home/mod.ts";
 import {
   freeSubnet,
@@ -10,9 +10,9 @@ import {
   systemProgram,
   temporaryFolderOf,
 } from "../../host/sandbox/mod.ts";
-import { type ContainerOrder, imageProblem, resolveHostPaths } from "../../image/container/mod.ts";
+import { type ContainerOrder, imageProblem } from "../../image/container/mod.ts";
 import { unpackedImage } from "../../image/store/mod.ts";
-import { imageOfPackage, packageManifest } from "../../package/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
 import {
@@ -23,6 +23,7 @@ import {
   KEPT_RELEASE_VARIABLE,
 } from "../../service/agent_api/mod.ts";
 import { INSTANCE_VARIABLE } from "./worker_environment.ts";
+import { hostPathsOfPackage } from "./host_paths.ts";
 
 type Variables = Launch["env"];
 
@@ -52,16 +53,14 @@ export function withContainer(plan: SandboxPlan, sha256: string): SandboxPlan {
   const roots = [unpackedImageOf(sha256)!, ...Object.values(sidecarImagesOf(sha256))].map(({ root }) => root);
   const scratch = temporaryFolderOf(plan.ownFolder);
   mkdirSync(scratch, { recursive: true, mode: 0o700 });
-  const image = imageOfPackage(sha256)!;
-  const { folders, devices } = resolveHostPaths(image);
-  const foldersIf = (isReadOnly: boolean): string[] =>
-    hostMountsIn(image.mounts).filter((mount) => mount.isReadOnly === isReadOnly).map(({ path }) => folders[path]!);
+  // A command that enters a running instance needs none of the paths. `containerOrder` demands them of all others.
+  const hostPaths = tolerating(CellError, () => hostPathsOfPackage(sha256));
   const hasOutbound = plan.network === "all" && outboundProblem() === undefined;
   return {
     ...plan,
-    read: [...plan.read, ...roots, ...[bubblewrapPath(), "/sys"].filter(existsSync), ...foldersIf(true)],
-    write: [...plan.write, scratch, ...foldersIf(false), ...Object.values(devices)],
-    container: { hasOutbound, ...hasOutbound && { subnet: freeSubnet() } },
+    read: [...plan.read, ...roots, ...[bubblewrapPath(), "/sys"].filter(existsSync)],
+    write: [...plan.write, scratch, ...hostPaths?.devices.map(({ real }) => real) ?? []],
+    container: { hasOutbound, ...hasOutbound && { subnet: freeSubnet() }, ...hostPaths && { hostPaths } },
   };
 }
 
@@ -89,8 +88,15 @@ export function workerVariables(plan: SandboxPlan | undefined, env: Variables): 
   return plan?.container === undefined ? env : filtered(env, (name) => OF_WORKER.includes(name));
 }
 
-/** The order for a worker whose plan is from `withContainer`. `env` has all variables of the release. */
-export function containerOrder(plan: SandboxPlan, sha256: string, env: Variables, worker: Launch): ContainerOrder {
+/** The order for a worker whose plan is from `withContainer`. `env` has all variables of the release. Throws like `hostPathsOfPackage`. */
+export function containerOrder(
+  plan: SandboxPlan,
+  sha256: string,
+  env: Variables,
+  worker: Launch,
+  running: ContainerOrder["running"],
+): ContainerOrder {
+  if (running === undefined) hostPathsOfPackage(sha256);
   return {
     ...unpackedImageOf(sha256)!,
     sidecars: sidecarImagesOf(sha256),
@@ -101,7 +107,7 @@ export function containerOrder(plan: SandboxPlan, sha256: string, env: Variables
     scratchFolder: temporaryFolderOf(plan.ownFolder),
     bubblewrap: bubblewrapPath(),
     ...plan.container!,
-    hostPaths: resolveHostPaths(imageOfPackage(sha256)!),
+    ...running && { running },
   };
 }
 

@@ -43,3 +43,4 @@ export { workerEnvironment } from "./worker_environment.ts";
 export { workerVariables } from "./image_sandbox.ts";
 export { prepareStage } from "./release_stage.ts";
 export { lowerPriority, raiseAgentPriority } from "./priority.ts";
+export { hostPathsOfPackage, pendingPathsOfPackage } from "./host_paths.ts";

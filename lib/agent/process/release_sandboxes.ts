@@ -81,6 +81,7 @@ export class ReleaseSandboxes {
   #resolverRenewedAtMs = -Infinity;
   /** The last logged warnings of each service. */
   readonly #told = new Map<string, string>();
+  readonly #ofCron = new Map<string, string[]>();
   /** The sandboxes for which a problem with the resolver's files has been logged. */
   readonly #toldOfResolver = new WeakSet<SandboxPlan>();
 
@@ -118,7 +119,7 @@ export class ReleaseSandboxes {
     const devices = isInstalled && chosen.level !== "none" ? deviceGap() ?? [] : [];
     const overlaps = showsFiles(manifest) && manifest.swap !== "after" && !this.#canMount(chosen);
     const files = [this.#unboundedFiles(chosen), overlaps ? SHARED_FILES_WARNING : []].flat();
-    const ofCron = cronWarnings(packagePath(sha256), manifest);
+    const ofCron = this.#cronWarnings(sha256);
     return { ...chosen, warnings: [chosen.warnings, open, unkept, files, devices, ofImage, ofCron].flat() };
   }
 
@@ -126,6 +127,13 @@ export class ReleaseSandboxes {
   givesOwnView(code: SandboxedCode): boolean {
     const chosen = showsFiles(packageManifest(code.package)) ? this.choose(code) : undefined;
     return chosen !== undefined && this.#canMount(chosen);
+  }
+
+  /** Reads an image's scripts once, and not at each start. */
+  #cronWarnings(sha256: string): string[] {
+    const warnings = this.#ofCron.get(sha256) ?? cronWarnings(packagePath(sha256), packageManifest(sha256));
+    if (warnings !== undefined) this.#ofCron.set(sha256, warnings);
+    return warnings ?? [];
   }
 
   #canMount(chosen: ChosenSandbox): boolean {
@@ -280,7 +288,7 @@ function sandboxedLaunch(
   };
   const launch = { ...worker, env: { ...worker.env, ...told } };
   if (plan.container === undefined) return launch;
-  const order = { ...containerOrder(plan, code.package, code.env, launch), ...running && { running } };
+  const order = containerOrder(plan, code.package, code.env, launch, running);
   // This worker stays out of the data folder, because the runtime looks for libraries in its working directory.
   return withContainerOrder({ ...launch, folder: "/" }, order);
 }

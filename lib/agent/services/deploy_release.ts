@@ -15,7 +15,6 @@ import {
   assertStaysWritable,
   beforeReleaseOf,
   dataSettings,
-  imageOfPackage,
   isLargeAndFresh,
   openPackage,
   packageManifest,
@@ -32,7 +31,7 @@ import type { LocalServices } from "./local_services.ts";
 import { waitForSecretsTrial } from "./trial_wait.ts";
 import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
 import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
-import { pendingHostPaths, resolveHostPaths } from "../../image/container/mod.ts";
+import { hostPathsOfPackage, pendingPathsOfPackage } from "../process/mod.ts";
 
 /**
  * Opens and verifies the package of a deploy request. `use` is "here" for a deploy to this node alone, which refuses
@@ -117,9 +116,8 @@ async function checkedPlan(
 ): Promise<{ before: StoredService | undefined; plan: DeployPlan; sandboxWarnings: readonly string[] }> {
   const { service } = request;
   // A mistyped path would otherwise end the running release, and let the new one wait for ever.
-  const image = imageOfPackage(code.sha256);
-  await pendingHostPaths(image);
-  if (image !== undefined) resolveHostPaths(image);
+  await pendingPathsOfPackage(code.sha256);
+  hostPathsOfPackage(code.sha256);
   refuseTaken(service);
   // Skip the compatibility check if the service has never answered a call, since it has no callers to break.
   const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };

@@ -1,11 +1,11 @@
-import { CellError, toCellError } from "../../base/mod.ts";
 import { ImageWaits } from "../images/mod.ts";
 import type { StoredRelease } from "../state/mod.ts";
 import type { Supervision } from "./supervision.ts";
+import { abortCandidate } from "./abort_candidate.ts";
 
 /** Creates a supervisor's `ImageWaits`. A candidate whose image cannot be pulled is aborted; any other release waits. */
 export function imageWaitsOf(supervisor: Supervision): ImageWaits {
-  const { deployed, options: { store, images } } = supervisor;
+  const { deployed, options: { images } } = supervisor;
   const releasesOf = (service: string, sha256: string): StoredRelease[] =>
     images.isClosed ? [] : deployed.get(service)?.releases.filter((release) => release.package === sha256) ?? [];
   const tell = (service: string, level: "info" | "error", message: string): void =>
@@ -17,13 +17,7 @@ export function imageWaitsOf(supervisor: Supervision): ImageWaits {
       const newest = releasesOf(service, sha256).at(-1);
       if (newest === undefined) return;
       if (failure === undefined || newest.role !== "candidate") return supervisor.refreshSpec(service);
-      try {
-        store.abort(service, newest.number, failure);
-        supervisor.reload(service);
-        deployed.failed(service, new CellError("ABORTED", `${service}: ${failure}`));
-      } catch (error) {
-        tell(service, "error", `giving up a release without its image: ${toCellError(error).message}`);
-      }
+      abortCandidate(supervisor, service, newest.number, failure);
     },
   });
 }

@@ -14,8 +14,8 @@ export function spawnWorker(supervisor: Supervision, effect: EffectOf<"spawn">):
     if (code === undefined) throw new Error(`release ${release} is gone`);
     if (core.instance(id)?.state === "draining") throw new Error("it was stopped meanwhile");
     if (supervisor.imageWaits.blockOf(id.service, code)) throw new Error("its image is missing, and is pulled again");
-    const absent = supervisor.hostPathWaits.blockOf(id.service, code.package);
-    if (absent !== undefined) throw new Error(absent.failure);
+    const absent = supervisor.hostPathWaits.blockOf(id.service, code);
+    if (absent?.failure !== undefined) throw new Error(absent.failure);
     supervisor.memory.assertHeadroom();
     checkDataDisk(id.service);
     const env = supervisor.options.environmentOf?.(id.service, code) ?? code.env;

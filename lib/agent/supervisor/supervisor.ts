@@ -39,6 +39,7 @@ import { imageWaitsOf } from "./missing_images.ts";
 import { PendingSyncs } from "./pending_syncs.ts";
 import { updateSharedView } from "./shared_view.ts";
 import { HostPathWaits } from "./host_path_waits.ts";
+import { abortCandidate } from "./abort_candidate.ts";
 
 /** How long the agent waits after SIGKILL. A process that is still there is blocked in the kernel. */
 const KILLED_MS_MAX = 2 * SECOND;
@@ -65,7 +66,10 @@ export class Supervisor implements Supervision {
   readonly sparedLogs = new Set<string>();
   beforeRelease: BeforeReleaseRuns | undefined;
   readonly imageWaits: ImageWaits;
-  readonly hostPathWaits: HostPathWaits = new HostPathWaits((service) => this.isEnding || this.refreshSpec(service));
+  readonly hostPathWaits: HostPathWaits = new HostPathWaits({
+    review: (service) => this.isEnding || this.refreshSpec(service),
+    abort: (service, release, reason) => abortCandidate(this, service, release, reason),
+  });
   readonly errors: ServiceErrors;
   readonly restarts: RestartCounts;
   readonly #starts: StartMonitor;
@@ -161,7 +165,7 @@ export class Supervisor implements Supervision {
       swap: this.listings.swapOf(service),
       isRole: this.deployed.isRole(service.name),
       blockOf: (release) =>
-        this.imageWaits.blockOf(service.name, release) ?? this.hostPathWaits.blockOf(service.name, release.package) ??
+        this.imageWaits.blockOf(service.name, release) ?? this.hostPathWaits.blockOf(service.name, release) ??
           blockOf(release),
     });
     this.apply(this.core.setSpec(spec, this.now()));

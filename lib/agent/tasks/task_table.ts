@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { CellError, isDiskFull, MINUTE, MS, retryWithin, SECOND, succeeds, toCellError } from "../../base/mod.ts";
 import { checkDataDisk, formatInstanceId, home, INSTANCE_NUMBER_MAX } from "../../host/home/mod.ts";
-import { dataSettings, imageOfPackage, packageManifest } from "../../package/mod.ts";
+import { dataSettings, packageManifest } from "../../package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";
 import { Task, type TaskCommand, type TaskLauncher } from "./task.ts";
-import { pendingHostPaths } from "../../image/container/mod.ts";
+import { pendingPathsOfPackage } from "../process/mod.ts";
 
 /** The maximum number of concurrent `cell exec` commands per service on a node. */
 const COMMANDS_MAX = 16;
@@ -74,10 +74,10 @@ export class Tasks {
     return this.options.leases()?.fenceOf(service);
   }
 
-  /** See `TaskLeases.startWait` and `pendingHostPaths`. */
+  /** See `TaskLeases.startWait` and `pendingPathsOfPackage`. */
   startWait(service: string, release: ReleaseCode): Promise<unknown> | undefined {
     return this.options.leases()?.startWait(service, release.package) ??
-      pendingHostPaths(imageOfPackage(release.package));
+      pendingPathsOfPackage(release.package);
   }
 
   /** See `TaskLeases.restorePoint`. */

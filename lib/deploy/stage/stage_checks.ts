@@ -1,5 +1,5 @@
-import { CellError } from "../../base/mod.ts";
-import { packageManifest } from "../../package/mod.ts";
+import { CellError, hostMountsIn } from "../../base/mod.ts";
+import { imageOfPackage, packageManifest } from "../../package/mod.ts";
 import type { KeptService } from "../../service/agent_api/mod.ts";
 import { whereaboutsOf } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
@@ -12,6 +12,8 @@ import { type Context, report } from "../model/mod.ts";
 export async function checkStage(context: Context, sha256: string, before: KeptService | null): Promise<void> {
   const { agent } = context;
   const { service, stage, capsid } = packageManifest(sha256);
+  const ofHost = hostMountsIn(imageOfPackage(sha256)?.mounts ?? {}).filter(({ isReadOnly }) => !isReadOnly);
+  const writable = [...capsid?.write ?? [], ...ofHost.map(({ path }) => path)];
   const taken = (why: string) => new CellError("ALREADY_EXISTS", `deploying ${service}: ${why}`);
   if (before?.stage === stage?.name) return;
   if (stage === undefined) throw taken(`it belongs to a stage. Add --stage ${before!.stage}, or choose another name`);
@@ -25,8 +27,8 @@ export async function checkStage(context: Context, sha256: string, before: KeptS
       "To start the whole stage empty, remove it with --delete-data first: that deletes the data of all its services. See cell help guide stages";
     report(context, "stage-finds-files", service, text);
   }
-  if (capsid?.write.length) {
-    const text = `${service} may write ${capsid.write.join(", ")}, which no stage keeps apart from production`;
+  if (writable.length > 0) {
+    const text = `${service} may write ${writable.join(", ")}, which no stage keeps apart from production`;
     report(context, "stage-writes-outside", service, text);
   }
 }

@@ -1,5 +1,6 @@
 import { existsSync, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
+import { orElse } from "../../base/mod.ts";
 import { home } from "../home/mod.ts";
 import type { CapsidSettings } from "./capsid_settings.ts";
 
@@ -62,42 +63,55 @@ export function writtenPathProblem(settings: Pick<CapsidSettings, "read" | "writ
  */
 export function localPathProblem(settings: Pick<CapsidSettings, "read" | "write">): PathProblem | undefined {
   if (settings.read.length + settings.write.length === 0) return undefined;
-  const places = homePlaces();
   return writtenPathProblem(settings) ?? firstProblem(settings, (path) => {
     const real = resolvedPath(resolve(path));
-    const closed = "which has the keys of the node and the data of other services";
-    const steps = entriesOnTheWay(resolve(path));
-    const passes = (folder: string): boolean => steps.some((step) => isWithin(dirname(step), folder));
-    if (places.some((place) => isWithin(real, place) || passes(place))) {
-      return `belongs to the cell home ${home()}, ${closed}`;
-    }
-    if (places.some((place) => isWithin(place, real))) return `holds the cell home ${home()}, ${closed}`;
-    const above = settings.write.find((other) => passes(resolvedPath(resolve(other))));
+    const { entries } = followPath(resolve(path));
+    const ofHome = homeProblem(real, entries);
+    if (ofHome !== undefined) return ofHome;
+    const above = settings.write.find((other) => passes(entries, resolvedPath(resolve(other))));
     if (above !== undefined) return `leads through ${above}, where the service could replace it with a link`;
     return systemProblem(real) ?? (existsSync(path) ? undefined : MISSING);
   });
 }
 
+/** Why a real path, with the `entries` of `followPath`, would expose the cell home; undefined if it would not. */
+export function homeProblem(real: string, entries: readonly string[]): string | undefined {
+  const places = homePlaces();
+  const closed = `the cell home ${home()}, which has the keys of the node and the data of other services`;
+  if (places.some((place) => isWithin(real, place) || passes(entries, place))) return `belongs to ${closed}`;
+  return places.some((place) => isWithin(place, real)) ? `holds ${closed}` : undefined;
+}
+
+function passes(entries: readonly string[], folder: string): boolean {
+  return entries.some((entry) => isWithin(dirname(entry), folder));
+}
+
 /**
- * Returns every directory entry that the kernel visits to resolve `path`, including symlinks, each under the real path
- * of its folder.
+ * Resolves a path as the kernel does. Also returns every directory entry on the way, each under the real path of its
+ * folder, and the links among them. It does not touch the entries for which `isSkipped` holds, and takes them for folders.
  */
-function entriesOnTheWay(path: string): string[] {
+export function followPath(
+  path: string,
+  isSkipped: (entry: string) => boolean = () => false,
+): { real: string; entries: string[]; links: string[] } {
   const entries: string[] = [];
+  const links: string[] = [];
   const names = path.split("/");
-  let folder = "/";
-  for (let links = 0; names.length > 0 && links <= LINKS_MAX;) {
+  let real = "/";
+  while (names.length > 0 && links.length <= LINKS_MAX) {
     const name = names.shift()!;
-    const entry = join(folder, name);
+    const entry = join(real, name);
     if (!["", ".", ".."].includes(name)) entries.push(entry);
-    if (existsSync(entry) && lstatSync(entry).isSymbolicLink()) {
-      const target = readlinkSync(entry);
-      names.unshift(...target.split("/"));
-      if (isAbsolute(target)) folder = "/";
-      links++;
-    } else folder = entry;
+    const target = isSkipped(entry) ? undefined : orElse(() => readlinkSync(entry), undefined);
+    if (target === undefined) {
+      real = entry;
+      continue;
+    }
+    links.push(entry);
+    names.unshift(...target.split("/"));
+    if (isAbsolute(target)) real = "/";
   }
-  return entries;
+  return { real, entries, links };
 }
 
 function systemProblem(path: string): string | undefined {

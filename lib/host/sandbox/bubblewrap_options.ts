@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { home } from "../home/mod.ts";
 import { mountPoints } from "./mount_points.ts";
 import { isWithin, resolvedPath } from "./allowed_path_checks.ts";
-import { type SandboxPlan, workerNetwork } from "./sandbox_plan.ts";
+import { hostFolderPlace, type SandboxPlan, workerNetwork } from "./sandbox_plan.ts";
 
 /**
  * The capabilities that a root worker loses. With them it could undo a mount, inspect another process, open a file by
@@ -70,6 +70,9 @@ function ownView(plan: BubblewrapSetup): string[] {
     ...["--dev", "/dev"],
     ...["/tmp", "/dev/shm"].flatMap((path) => [...size, "--tmpfs", path]),
     ...machineMounts({ ...plan, read: plan.read.filter(isOutside), write: plan.write.filter(isOutside) }),
+    // Only bubblewrap touches these paths, since a NAS that is away would block the agent.
+    ...(plan.container?.hostPaths?.folders ?? [])
+      .flatMap(({ real, isReadOnly }, index) => [bindOption(real, !isReadOnly), real, hostFolderPlace(index)]),
     ...covered.flatMap((place) => [...CLOSED, "--tmpfs", place]),
     ...mounts({ ...plan, read: plan.read.filter(isInside), write: plan.write.filter(isInside) }, (path) => path),
     ...covered.flatMap((place) => ["--remount-ro", place]),

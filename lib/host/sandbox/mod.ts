@@ -33,7 +33,15 @@
  * root.
  */
 export * from "./capsid_settings.ts";
-export { type Confiner, type Launch, type SandboxPlan, type SandboxView, workerNetwork } from "./sandbox_plan.ts";
+export {
+  type Confiner,
+  hostFolderPlace,
+  type HostPaths,
+  type Launch,
+  type SandboxPlan,
+  type SandboxView,
+  workerNetwork,
+} from "./sandbox_plan.ts";
 export { landlockConfiner, landlockGaps } from "./landlock_confiner.ts";
 export { FIRST_FILE, launchConfined } from "./landlock_launcher.ts";
 export * from "./limits/mod.ts";
@@ -51,6 +59,6 @@ export * from "./running_sandbox_records.ts";
 export { removeTree } from "./remove_tree.ts";
 export { connectOutbound, hasOutboundEnded, outboundProblem } from "./outbound_network.ts";
 export { installCommand, ownDistributions, systemProgram } from "./system_programs.ts";
-export { homePlaces, isWithin, resolvedPath } from "./allowed_path_checks.ts";
+export { followPath, homePlaces, homeProblem, isWithin, resolvedPath } from "./allowed_path_checks.ts";
 export * from "./host_path_rules.ts";
 export * from "./container_subnet.ts";

@@ -47,6 +47,7 @@ export interface SandboxPlan {
     readonly hasOutbound: boolean;
     /** The result of `freeSubnet`. @default USUAL_SUBNET */
     readonly subnet?: string;
+    readonly hostPaths?: HostPaths;
   };
   /** Under bubblewrap in the view "own": whether it keeps the IPC namespace in which it starts. See `shareIpc`. */
   readonly sharesIpc?: boolean;
@@ -85,4 +86,22 @@ export interface Confiner {
   boundsTemporaryFiles(): boolean;
   /** The launch that runs `worker` under `plan`. The variables of `worker` must not reach a process outside of the sandbox. */
   wrap(plan: SandboxPlan, worker: Launch): Launch;
+}
+
+/** A path of the machine, as written and without links. `identity` tells its file from another at the same path. */
+interface HostPath {
+  readonly path: string;
+  readonly real: string;
+  readonly identity: string;
+}
+
+/** The folders and single devices that an image gets from its machine. `target` is a path in the image. */
+export interface HostPaths {
+  readonly folders: readonly (HostPath & { readonly target: string; readonly isReadOnly: boolean })[];
+  readonly devices: readonly HostPath[];
+}
+
+/** Where a worker sees the folder with this index. Each has its own place, since one may lie in another. */
+export function hostFolderPlace(index: number): string {
+  return `/.host/${index}`;
 }

@@ -60,6 +60,8 @@ export class Container {
   /** See `RootView.machineOptions`. */
   #machineOptions: readonly string[] = [];
   #mounted: (RootView & Disposable) | undefined;
+  /** Whether the last launch has started a program named `init`. */
+  #isInit = false;
   #output: "none" | "other" | "about users" = "none";
 
   private constructor(
@@ -89,10 +91,7 @@ export class Container {
     // Under an agent of root, the image's user owns the machine's devices.
     if (ownsDevices()) remountDevicesReadOnly();
     setUpNetwork(container.#subnet, order.hasOutbound, log);
-    const devices = Object.entries(order.hostPaths?.devices ?? {}).flatMap((
-      [path, real],
-    ) => ["--dev-bind", real, path]);
-    container.#machineOptions = [...kernelFileOptions(settings.limits), ...devices];
+    container.#machineOptions = kernelFileOptions(settings.limits);
     await container.renewRoot();
     return container;
   }
@@ -165,6 +164,7 @@ export class Container {
     const command = withImageEntrypoint({ entrypoint: entrypoint.slice(skipsInit ? 1 : 0), cmd }, written);
     const described = this.#process(env);
     assertExecutable(command[0]!, described);
+    this.#isInit = posix.basename(command[0]!) === "init";
     const { bubblewrap, running } = this.order;
     const words = command.map((word) => withSecrets(word, described.env));
     const files = [anonymousFile(containerOptions(described)), anonymousFile(seccompFilter({ hasOneUser: true }))];
@@ -241,12 +241,14 @@ export class Container {
   }
 
   #view(): RootView {
-    return this.order.running?.view ?? { ...this.#mounted!, machineOptions: this.#machineOptions };
+    return this.order.running?.view ??
+      { ...this.#mounted!, machineOptions: this.#machineOptions, devices: this.order.hostPaths?.devices };
   }
 
-  /** bubblewrap is pid 1, unless the image has the `/init` of s6-overlay. */
+  /** bubblewrap is pid 1, unless the program is an init, or the image has the `/init` of s6-overlay. */
   #programPid(): number {
-    return !this.settings.isTask && lstatSync(join(this.order.root, "init"), { throwIfNoEntry: false }) ? 1 : 2;
+    if (this.settings.isTask) return 2;
+    return this.#isInit || lstatSync(join(this.order.root, "init"), { throwIfNoEntry: false }) ? 1 : 2;
   }
 
   #process(ofRun: Readonly<Record<string, string>>): ContainerProcess {

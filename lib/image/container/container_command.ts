@@ -1,4 +1,4 @@
-import { lstatSync } from "node:fs";
+import { lstatSync, statSync } from "node:fs";
 import { posix } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import type { ImageConfig } from "../format/mod.ts";
@@ -68,6 +68,8 @@ export function containerOptions({ view, workdir, env, hasMemoryLimit }: Contain
     ...["--proc", "/proc", "--ro-bind", "/proc/sys", "/proc/sys"],
     ...["--dev", "/dev", "--bind", view.sharedMemory, "/dev/shm"],
     ...view.machineOptions ?? ["--ro-bind-try", "/sys", "/sys"],
+    // The kernel refuses to mount a device that was unplugged, and that must not fail every command and sidecar.
+    ...(view.devices ?? []).flatMap(({ path, real }) => statSync(real).nlink === 0 ? [] : ["--dev-bind", real, path]),
     ...hasMemoryLimit ? ["--remount-ro", "/dev"] : [],
     ...["--chdir", workdir],
     ...Object.entries(env).flatMap(([name, value]) => ["--setenv", name, value]),

@@ -1,10 +1,9 @@
 import { closeSync, readFileSync } from "node:fs";
 import { CellError } from "../../base/mod.ts";
-import { FIRST_FILE, type Launch } from "../../host/sandbox/mod.ts";
+import { FIRST_FILE, type HostPaths, type Launch } from "../../host/sandbox/mod.ts";
 import { anonymousFile } from "../../host/sys/mod.ts";
 import type { ImageConfig } from "../format/mod.ts";
 import type { RunningContainer } from "./running_container.ts";
-import { type ResolvedHostPaths } from "./host_paths.ts";
 
 /** An agent may start workers of a newer binary, so the order names its format. */
 const VERSION = 1;
@@ -29,7 +28,7 @@ export interface ContainerOrder extends OrderedImage {
   readonly hasOutbound: boolean;
   /** See `freeSubnet`. @default USUAL_SUBNET */
   readonly subnet?: string | undefined;
-  readonly hostPaths?: ResolvedHostPaths;
+  readonly hostPaths?: HostPaths;
   /** For `cell exec`: the instance whose sandbox this process has entered. */
   readonly running?: RunningContainer;
 }

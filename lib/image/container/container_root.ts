@@ -12,6 +12,7 @@ import {
 import { join, relative } from "node:path";
 import {
   CellError,
+  errorCode,
   hostMountOf,
   isSecretPlaceholder,
   MIB,
@@ -19,12 +20,13 @@ import {
   tolerating,
   withSecrets,
 } from "../../base/mod.ts";
-import { isWithin, removeTree } from "../../host/sandbox/mod.ts";
-import { bindMount, makeMountReadOnly, mountOverlay, unmount } from "../../host/sys/namespaces/mod.ts";
+import { hostFolderPlace, type HostPaths, isWithin, removeTree } from "../../host/sandbox/mod.ts";
+import { bindMount, freezeMounts, makeMountReadOnly, mountOverlay, unmount } from "../../host/sys/namespaces/mod.ts";
 import { resolveInRoot } from "../store/mod.ts";
 import { chooseUser, type ContainerUser } from "./container_user.ts";
 import { type PinnedPath, pinPath } from "./pinned_path.ts";
 import { hasFiles, openVolume } from "./volumes.ts";
+import { hasIdentity } from "./host_path_presence.ts";
 
 /** The folders that bubblewrap fills. It would follow links in their place. */
 const KERNEL_FOLDERS: readonly string[] = ["/proc", "/dev", "/sys"];
@@ -43,8 +45,8 @@ export interface RootOptions {
   readonly mounts: { readonly [target: string]: string };
   /** The values for `{secret:NAME}` in `mounts`. */
   readonly secrets: Readonly<Record<string, string>>;
-  /** The real paths of the machine's folders in `mounts`, by their written ones. */
-  readonly hostFolders?: Readonly<Record<string, string>> | undefined;
+  /** The machine's folders in `mounts`. */
+  readonly hostFolders?: HostPaths["folders"] | undefined;
   readonly user: string;
   readonly workdir: string;
   /** Files to replace in /etc, by name, even if /etc is a volume or a mount. */
@@ -57,8 +59,9 @@ export interface RootView {
   /** The folder that becomes /dev/shm. */
   readonly sharedMemory: string;
   readonly user: ContainerUser;
-  /** bubblewrap's options for /sys and the devices. Absent in the record of a worker that shows only the processors. */
+  /** bubblewrap's options for /sys. Absent in the record of a worker that shows only the processors. */
   readonly machineOptions?: readonly string[];
+  readonly devices?: HostPaths["devices"] | undefined;
 }
 
 /** Mounts a writable view of an image, with its volumes and packed files. Disposing of it discards all other changes. */
@@ -129,12 +132,13 @@ async function mountTargets(root: string, options: RootOptions, overlay: (lower:
         ? await openVolume(dataFolder, target, imageRoot, volumes, sidecarRoots)
         : undefined;
       const ofHost = packed && hostMountOf(packed);
-      const source = volume?.path ?? (ofHost ? options.hostFolders![ofHost.path]! : packedPath(filesFolder, packed!));
+      const source = volume?.path ?? (ofHost ? hostFolderOf(options, target) : packedPath(filesFolder, packed!));
       using point = pinTarget(root, target, statSync(source).isDirectory() ? "folder" : "file");
       const kept = place === placeOf(root, "/etc") ? Object.keys(options.settingsFiles) : [];
       // A packed folder is read-only, so the mount points in it are made in an overlay.
       const hasPoints = kept.length > 0 || targets.some((other) => other.place.startsWith(`${place}/`));
       bindMount(!volume && !ofHost && hasPoints ? overlay(source) : source, point.path);
+      if (ofHost && ofHost.isReadOnly) freezeMountAt(root, target);
       for (const name of kept) {
         // `point` still leads to the folder beneath the mount.
         using hidden = pinPath(point.path, name, "file");
@@ -143,6 +147,19 @@ async function mountTargets(root: string, options: RootOptions, overlay: (lower:
       }
     });
   }
+}
+
+/** Returns the worker's view of a folder of the machine, unless an image has swapped it since the agent's checks. */
+function hostFolderOf({ hostFolders = [] }: RootOptions, target: string): string {
+  const index = hostFolders.findIndex((folder) => folder.target === target);
+  const { path, identity } = hostFolders[index]!;
+  if (hasIdentity(statSync(hostFolderPlace(index)), identity)) return hostFolderPlace(index);
+  throw new CellError("FAILED_PRECONDITION", `${path} was replaced during the start`);
+}
+
+function freezeMountAt(root: string, target: string): void {
+  using mounted = pinTarget(root, target, statSync(resolveInRoot(root, target)).isDirectory() ? "folder" : "file");
+  freezeMounts(mounted.path);
 }
 
 /** Returns one volume for each place. If links in the image join several, an empty one must not hide one with files. */
@@ -191,6 +208,10 @@ async function explaining(subject: string, work: () => void | Promise<void>): Pr
   try {
     await work();
   } catch (error) {
-    throw new CellError("FAILED_PRECONDITION", `${subject}: ${toCellError(error).message}`, { cause: error });
+    const isReadOnly = errorCode(error) === "EROFS";
+    const why = isReadOnly
+      ? "it lies in a read-only folder of the machine. Create it there"
+      : toCellError(error).message;
+    throw new CellError("FAILED_PRECONDITION", `${subject}: ${why}`, { cause: error });
   }
 }

@@ -32,6 +32,6 @@ export { findRunningContainer } from "./running_container.ts";
 export { imageProblem, isBubblewrapConfined } from "./machine_support.ts";
 export { runTrialContainer, trialContainerProblem } from "./trial_container.ts";
 export { outboundProblem } from "../../host/sandbox/mod.ts";
-export * from "./host_path_presence.ts";
-export { resolveHostPaths } from "./host_paths.ts";
+export { hostPathAbsence, pendingHostPaths } from "./host_path_presence.ts";
+export { changedHostPaths, resolveHostPaths } from "./host_paths.ts";
 export { hasUserHint } from "./user_hint.ts";

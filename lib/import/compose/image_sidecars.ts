@@ -7,7 +7,7 @@ import { folderOf, replicasOf, type Service } from "./service.ts";
 import { isOfMachine, pushCommand, type Storage } from "./storage.ts";
 import { problemOf } from "./value_problem.ts";
 
-/** The services that remain, and what kept the others from joining. */
+/** The remaining services, and the reasons why others did not become sidecars. */
 export interface Joined {
   readonly services: Service[];
   /** A sidecar's mentions are now those of its service. A mention of a sidecar still leads `to` it. */

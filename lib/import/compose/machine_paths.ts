@@ -1,6 +1,5 @@
 /** Folders and devices of the machine. The import only prints their lines, because a stranger's file may name any path. */
 import { posix } from "node:path";
-import { hostMountOf } from "../../base/mod.ts";
 import { deviceNameProblem } from "../../host/sandbox/mod.ts";
 import { CELL_KEYS, CONFIG_FILE } from "../../package/mod.ts";
 import { type SettingValue, tomlValue } from "../proposal/mod.ts";
@@ -11,7 +10,7 @@ import { folderOf, type Service } from "./service.ts";
 import type { Volume } from "./short_syntax.ts";
 import { problemOf } from "./value_problem.ts";
 
-/** What a service asks of the machine. */
+/** The host folders and devices that a Compose service names. */
 export interface MachinePaths {
   /** Sources such as `{host:/mnt/photos}`, by their paths in the image. */
   readonly hostMounts: Map<string, string>;
@@ -22,10 +21,7 @@ export interface MachinePaths {
 export function hostSourceOf({ source, target, isReadOnly }: Volume): { source: string } | { problem: string } {
   const problem = problemOf(CELL_KEYS.image.mounts.type, { [target]: `{host:${source}:rw}` });
   if (problem !== undefined) return { problem };
-  const path = posix.resolve(source);
-  // Without `:rw`, the end of a folder named `a:ro` would be read as its mode.
-  const mode = isReadOnly ? ":ro" : hostMountOf(`{host:${path}}`)!.path === path ? "" : ":rw";
-  return { source: `{host:${path}${mode}}` };
+  return { source: `{host:${posix.resolve(source)}${isReadOnly ? ":ro" : ""}}` };
 }
 
 /** Reads a service's `devices` into `paths`. */

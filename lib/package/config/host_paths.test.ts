@@ -31,11 +31,26 @@ test.each([
   [mounting("/var"), "holds /var/run"],
   [mounting("/home/ann/docker.sock"), "Docker socket"],
   [mounting("/dev/dri"), 'devices = ["/dev/dri"]'],
-  ['mounts = { "/a" = "{host:/mnt}", "/b" = "{host:/mnt:ro}" }', "both read-only and writable"],
+  [mounting("/mnt/photos:ro,z"), "Only :ro"],
+  [mounting("/mnt/photos:ro:rw"), "Only :ro"],
   ['mounts = { "/library" = "/mnt/photos" }', "{host:/mnt/photos}"],
   ['devices = ["/dev"]', "no device below /dev"],
   ['devices = ["/dev/ttyUSB0:/dev/zigbee"]', "the same path"],
-  ...["sda", "nvme0n1p2", "mmcblk0", "mapper/root", "disk/by-id", "mem", "tty1", "pts/0", "sg0"]
+  ...[
+    "sda",
+    "nvme0n1p2",
+    "mmcblk0",
+    "mapper/root",
+    "disk/by-id",
+    "mem",
+    "tty1",
+    "pts/0",
+    "sg0",
+    "input/event0",
+    "uhid",
+    "st0",
+    "dax0.0",
+  ]
     .map((name) => [`devices = ["/dev/${name}"]`, "disks, memory or terminals"]),
 ])("%s is refused", (line, why) => {
   expect(() => parseServiceConfig("cell.toml", IMAGE + line)).toThrow(why);
@@ -54,4 +69,9 @@ test("a path travels as a condition of placement, whatever its letters", () => {
   const [program = ""] = programsIn(conditions);
   expect(hostPathIn(program)).toBe(path);
   expect(unmetText(conditions, { [`_lacks/${program}`]: "1" })).toBe(`lacks ${path}, or has not mounted it`);
+});
+
+test("a path that is too long for a condition gives way to a folder above it", () => {
+  const [program = ""] = programsIn(hostPathConditions(["/mnt/nas/Фотографии/семья"]));
+  expect(hostPathIn(program)).toBe("/mnt/nas/Фотографии");
 });

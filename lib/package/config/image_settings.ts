@@ -1,4 +1,3 @@
-import { hostMountsIn } from "../../base/mod.ts";
 import { type KeyReader, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
 import type { ImageSettings } from "../../service/proxy_protocol/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
@@ -50,13 +49,6 @@ function assertSupported(reader: KeyReader, { volumes, mounts }: ImageSettings):
   }
   const both = volumes.find((path) => path in mounts);
   if (both !== undefined) throw reader.refused(["cell", "volumes"], `${both} is in mounts too. Remove one of them`);
-  const folders = hostMountsIn(mounts);
-  const twice = folders.find((one) =>
-    folders.some(({ path, isReadOnly }) => path === one.path && isReadOnly !== one.isReadOnly)
-  );
-  if (twice !== undefined) {
-    throw reader.refused(["cell", "mounts"], `${twice.path} is both read-only and writable. Choose one`);
-  }
   if (/^\s*host\s*$/i.test(String(reader.table("cell", "capsid")?.["network"]))) {
     throw reader.refused(["cell", "capsid", "network"], NO_HOST_NETWORK);
   }

@@ -37,6 +37,7 @@ export { claimedHosts } from "./site_settings.ts";
 export {
   type BuildStage,
   byStagedEvent,
+  droppedHostPaths,
   fullAccessList,
   mergeOverrides,
   stagedEvents,

@@ -4,17 +4,21 @@ import {
   COMMAND_SERVICE,
   fullName,
   hostMountOf,
+  nameList,
   type NameScope,
   prefixedName,
   type Stage,
   stagedName,
 } from "../../base/mod.ts";
 import { assertUserServiceName, isServiceName } from "../../host/home/mod.ts";
-import { isTable, type KeyReader, type TomlTable } from "../../host/toml/mod.ts";
+import { isTable, type KeyReader, type TomlTable, type WrittenSettings } from "../../host/toml/mod.ts";
 import { type ServiceEvents, stagedEvent } from "../../schema/mod.ts";
 import type { PortTable } from "../../service/proxy_protocol/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { claimedHosts } from "./site_settings.ts";
+import { imageSettings } from "./image_settings.ts";
+
+type Written = { readonly settings?: WrittenSettings };
 
 /** The stage that a service is built for. */
 export interface BuildStage extends Stage {
@@ -60,6 +64,18 @@ export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildSta
   const taken = claims().find((claim) => ofProduction.includes(claim));
   if (taken === undefined) return;
   throw new CellError("INVALID_ARGUMENT", `[stage.${name}]: ${taken} belongs to production. Give the stage its own`);
+}
+
+/** Returns a warning if an image of a stage lacks folders or devices of the machine that production has. */
+export function droppedHostPaths(production: Written, staged: Written): string[] {
+  const { mounts = {}, devices = [] } = imageSettings(production.settings) ?? {};
+  const own = imageSettings(staged.settings)!;
+  const targets = Object.keys(mounts).filter((target) => !(target in own.mounts) && !own.volumes.includes(target));
+  const dropped = [...targets, ...own.devices === undefined ? devices : []];
+  if (dropped.length === 0) return [];
+  return [
+    `a stage inherits no folder or device of the machine, so it lacks ${nameList(dropped)}. [stage] can give it others`,
+  ];
 }
 
 /** An access list with the full names of the callers. A pattern also admits the prefixed services that it matches. */

@@ -11,7 +11,10 @@ const MS_NOEXEC = 8;
 const MS_REMOUNT = 32;
 const MS_BIND = 4096;
 const MS_REC = 16384;
+const MS_PRIVATE = 0x40000;
 const MNT_DETACH = 2;
+const AT_FDCWD = -100;
+const AT_RECURSIVE = 0x8000;
 
 /** Covers /proc with a new one. The kernel lets an inner sandbox mount its own only if a /proc without covers exists. */
 export function mountProc(): void {
@@ -61,6 +64,20 @@ export function mountOverlay(lower: string, scratch: string): string {
 /** Makes an overlay read-only, with all bind mounts of it. */
 export function makeMountReadOnly(point: string): void {
   systemCall(`making ${point} read-only`, "mount", 0, cString(point), 0, MS_REMOUNT | MS_RDONLY);
+}
+
+/** Makes a mount read-only with all mounts below it, and keeps later ones out, which would be writable. Needs Linux 5.12. */
+export function freezeMounts(point: string): void {
+  const settings = BigUint64Array.from([MS_RDONLY, 0, MS_PRIVATE, 0], BigInt);
+  systemCall(
+    "making it read-only",
+    "mount_setattr",
+    AT_FDCWD >>> 0,
+    cString(point),
+    AT_RECURSIVE,
+    settings,
+    settings.byteLength,
+  );
 }
 
 /** Shows `source` at `target`, with the mounts below it. The new mount is read-only if the mount of `source` is. */
