@@ -88,16 +88,19 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
 
   test("a device that is plugged in again is a finding, and commands still run", async () => {
     await onMachine("rm /dev/ttyUSB0; mknod -m 666 /dev/ttyUSB0 c 1 5");
-    expect(await cell("health")).toMatchObject({ exit: 1, stdout: expect.stringContaining("/dev/serial/stick was") });
+    expect(await cell("health", "--all")).toMatchObject({
+      exit: 1,
+      stdout: expect.stringContaining("/dev/serial/stick was"),
+    });
     expect(await ok("exec", "photos", "--", "cat", "/music/song")).toBe("a song\n");
     await ok("restart", "photos");
-    await ok("health");
+    await ok("health", "--all");
   });
 
   test("without its NAS, a running instance is a finding, takes commands, and is not replaced", async () => {
     await onMachine(`umount ${at("nas")}`);
     const absence = expect.stringContaining(`${at("nas")} is not mounted`);
-    expect(await cell("health")).toMatchObject({ exit: 1, stdout: absence });
+    expect(await cell("health", "--all")).toMatchObject({ exit: 1, stdout: absence });
     expect(await cell("restart", "photos")).toMatchObject({ exit: 1, stderr: absence });
     expect(await ok("exec", "photos", "--", "cat", "/library/photo")).toBe("a photo\n");
     await mountNas();

@@ -95,7 +95,7 @@ export const FINDING_RULES = {
   "host-path-changed": {
     group: "node",
     severity: "warning",
-    fails: "node",
+    fails: "cluster",
     namesService: true,
     isPerNode: true,
     meaning: "A disk, a share or a device of an image was removed or replaced. The instance still has the old one.",
