@@ -93,10 +93,12 @@ export class DataSources implements AsyncDisposable {
     const known = await unprotectedText(owner, service);
     if (known !== undefined) return without(known);
     await using parts = new AsyncDisposableStack();
-    const cut = await takeCut(request, parts);
-    // An owner without followers may notice only during the pull that an open file changes in place.
+    const cut = await takeCut(request, parts).catch(toCellError);
+    // An owner without followers may notice only during the pull that an open file changes in place. The cut may
+    // then lack that file, and this is the better reason.
     const noticed = await unprotectedText(owner, service);
     if (noticed !== undefined) return without(noticed);
+    if (cut instanceof CellError) throw cut;
     this.#cleanup.use(parts.move());
     return { kind: "cut", ...cut };
   }
