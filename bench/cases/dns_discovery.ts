@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { answerWithin, CellError, SECOND } from "../../lib/base/mod.ts";
-import { TYPE } from "../../lib/gateway/catalog/dns_message.ts";
+import { TYPE } from "../../lib/net/dns/mod.ts";
 import { headerOf, queryBytes } from "../../lib/gateway/catalog/testing/dns_queries.ts";
 import type { Status } from "../../lib/gateway/role_api.ts";
 import { until } from "../../test/harness/mod.ts";

@@ -1,8 +1,7 @@
 import { connect } from "node:net";
-import { answerWithin, SECOND } from "../../lib/base/mod.ts";
+import { answerWithin, isLoopback, SECOND } from "../../lib/base/mod.ts";
 import type { NodeSettings } from "../../lib/host/home/mod.ts";
 import type { HostShell } from "./host_shell.ts";
-import { isLoopback } from "./reached_address.ts";
 
 const WEB_PORTS = { publicHttp: 80, publicHttps: 443 } as const;
 /** The wait for the gateway, which starts after the agent. */

@@ -1,5 +1,5 @@
 import { lookup } from "node:dns/promises";
-import { isPrivateAddress } from "../../lib/base/mod.ts";
+import { isLoopback, isPrivateAddress } from "../../lib/base/mod.ts";
 import { destinationOf } from "../remote/ssh.ts";
 import type { HostFacts } from "./host_facts.ts";
 
@@ -28,11 +28,6 @@ export function isAdvertised(
   if (!isPrivateAddress(address)) return facts.hypervisor !== "" || (isPublic && isOwn);
   // A private address that is not on the machine's interfaces reaches it through NAT, as in a private cloud.
   return isPublic && !isLoopback(address) && !isOwn;
-}
-
-/** Whether `address` is on this machine, as the near end of a tunnel is. */
-export function isLoopback(address: string): boolean {
-  return address.startsWith("127.") || address === "::1";
 }
 
 /**

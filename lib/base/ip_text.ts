@@ -58,3 +58,8 @@ export function isPrivateAddress(host: string): boolean {
 export function plainHost(host: string): string {
   return /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(host)?.[1] ?? host;
 }
+
+/** Whether an address is loopback, also in the IPv4-mapped form ::ffff:7f00:1 of the kernel's tables. */
+export function isLoopback(host: string): boolean {
+  return /^(?:127\.|::1$|::ffff:7f[0-9a-f]{2}:)/.test(host);
+}

@@ -6,6 +6,7 @@
  *     link/            the `Link` interface, links over any byte stream, dialing several addresses at once
  *     unix/            links within one machine, over Unix sockets
  *     udp/             datagrams, for gossip, the DHT and DNS
+ *     dns/             a small name server
  *     root_key_rules/  the rules for which keys may admit and remove nodes
  *     identity/        the keys and certificates that identify nodes and instances
  *     tls/             links between machines over TLS, also through a relay

@@ -1,7 +1,7 @@
 /** Reads `node.toml` as the next start will, so that a bad edit is known before a reboot takes the sites down. */
 import { isIPv4 } from "node:net";
-import { CellError, errorCode, orElse, toCellError } from "../../base/mod.ts";
-import { gatewaySettings, isLoopback, TABLE_VARIABLE, wantedListeners } from "../../gateway/settings/mod.ts";
+import { CellError, errorCode, isLoopback, orElse, toCellError } from "../../base/mod.ts";
+import { gatewaySettings, TABLE_VARIABLE, wantedListeners } from "../../gateway/settings/mod.ts";
 import { type GatewaySettings, type ListenAddress, type NetworkSettings, readNodeFile } from "../../host/home/mod.ts";
 import { roleOf } from "../../package/mod.ts";
 import type { Finding } from "../../service/agent_api/mod.ts";

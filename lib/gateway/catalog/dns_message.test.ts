@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { seededRandom } from "../../base/mod.ts";
-import { RCODE, readQuery, TYPE, writeReply } from "./dns_message.ts";
 import { DnsZone } from "./dns_zone.ts";
 import { listed } from "./testing/cluster_states.ts";
 import { headerOf, queryBytes } from "./testing/dns_queries.ts";
+import { RCODE, readQuery, TYPE, writeReply } from "../../net/dns/mod.ts";
 
 const NAME = "hello.service.cell";
 const nodes = Array.from({ length: 200 }, (_, index) => ({ name: `node-${index}`, runs: ["hello"] }));

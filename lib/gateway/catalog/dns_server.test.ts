@@ -3,11 +3,17 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { seededRandom } from "../../base/mod.ts";
-import { TYPE } from "./dns_message.ts";
-import { DATAGRAMS_PER_TURN, DNS_CONNECTIONS_MAX, listenDns, QUERY_BYTES_MAX } from "./dns_server.ts";
 import { DnsZone } from "./dns_zone.ts";
 import { listed } from "./testing/cluster_states.ts";
-import { framed, headerOf, queryBytes } from "./testing/dns_queries.ts";
+import { headerOf, queryBytes } from "./testing/dns_queries.ts";
+import {
+  DATAGRAMS_PER_TURN,
+  DNS_CONNECTIONS_MAX,
+  framed,
+  listenDns,
+  QUERY_BYTES_MAX,
+  TYPE,
+} from "../../net/dns/mod.ts";
 
 const host = "127.0.0.1";
 const nodes = Array.from({ length: 100 }, (_, index) => ({ name: `node-${index}`, runs: ["hello"] }));

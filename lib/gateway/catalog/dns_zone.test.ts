@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { seededRandom } from "../../base/mod.ts";
-import { type Answer, RCODE, TYPE } from "./dns_message.ts";
 import { DnsZone } from "./dns_zone.ts";
 import { type FakeNode, listed } from "./testing/cluster_states.ts";
+import { type Answer, RCODE, TYPE } from "../../net/dns/mod.ts";
 
 const NODES: FakeNode[] = [
   { name: "pi", runs: ["hello", "shop"] },

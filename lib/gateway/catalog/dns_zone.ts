@@ -1,5 +1,6 @@
 /** The zones `cell` and `consul`, which have the same content. No I/O. */
 import { isIP } from "node:net";
+import { DATACENTER, type Entry, type ListedNode, type Listing, statusOf } from "./service_listing.ts";
 import {
   type Answer,
   type DnsRecord,
@@ -10,8 +11,7 @@ import {
   type RecordData,
   type Reply,
   TYPE,
-} from "./dns_message.ts";
-import { DATACENTER, type Entry, type ListedNode, type Listing, statusOf } from "./service_listing.ts";
+} from "../../net/dns/mod.ts";
 
 const ZONES = ["cell", "consul"];
 

@@ -13,12 +13,11 @@
  * rendered once, and its clients are woken if the text differs. So no table has to map changes to paths. Answers
  * contain no load, round trips or times.
  *
- * **DNS is authoritative for two zones and nothing else.** `dns_message.ts` has the wire format, `dns_zone.ts` the
- * names, and `dns_server.ts` the sockets. It never forwards and never sends a query.
+ * **DNS is authoritative for two zones and nothing else.** `dns_zone.ts` has the names, and `lib/net/dns` the
+ * server. The gateway never forwards and never sends a query.
  *
  * **Limits** apply to held requests, remembered indexes, TCP connections, and the sizes of queries and replies.
  *
- * All nodes are one datacenter, because Prometheus and Traefik look into only one. Turned down: a DNS library, which
- * would decode every kind of record and follow compression pointers in untrusted bytes.
+ * All nodes are one datacenter, because Prometheus and Traefik look into only one.
  */
 export { serveCatalog } from "./serve_catalog.ts";

@@ -2,10 +2,10 @@ import { SECOND } from "../../base/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import { assertObserves } from "../access/mod.ts";
 import { listenConsul } from "./consul_api.ts";
-import { listenDns } from "./dns_server.ts";
 import { DnsZone } from "./dns_zone.ts";
 import { LiveListing } from "./live_listing.ts";
 import { prometheusTargets, TARGETS_PATH } from "./prometheus_targets.ts";
+import { listenDns } from "../../net/dns/mod.ts";
 
 /** Opens the listeners `consul` and `dns`, and adds the route of Prometheus's discovery. */
 export async function serveCatalog(gateway: Gateway): Promise<void> {

@@ -1,8 +1,8 @@
 /** Lists the cluster for HTTP-based tools: each service with the gateways that serve it. No I/O. */
+import { isLoopback } from "../../base/mod.ts";
 import type { CatalogInstance, InstanceHealth, Member } from "../../service/agent_api/mod.ts";
 import { type ListenAddress, parseHostPort } from "../../host/home/mod.ts";
 import type { ClusterState } from "../cluster/mod.ts";
-import { isLoopback } from "../settings/mod.ts";
 
 /** The service that stands for the gateways themselves. No deployed service can have this name. */
 export const GATEWAYS_SERVICE = "cell";

@@ -3,6 +3,7 @@ import {
   CellError,
   errorCode,
   formatAddress,
+  isLoopback,
   MS,
   Notifier,
   SECOND,
@@ -11,7 +12,7 @@ import {
 import type { GatewaySettings, ListenAddress } from "../../host/home/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
-import { isLoopback, type ListenerName, wantedListeners } from "../settings/mod.ts";
+import { type ListenerName, wantedListeners } from "../settings/mod.ts";
 import { lowPortAdvice } from "./low_port_advice.ts";
 
 /** A listener that could not be opened is tried again this often. */

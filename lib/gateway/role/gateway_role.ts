@@ -1,5 +1,5 @@
 import { Hono } from "hono";
-import { answerWithin, formatAddress, MS, SECOND } from "../../base/mod.ts";
+import { answerWithin, formatAddress, isLoopback, MS, SECOND } from "../../base/mod.ts";
 import { dataDirectory, initHome, markProcess } from "../../host/home/mod.ts";
 import type { Role, RoleEntry, RoleHost } from "../../service/role/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
@@ -17,7 +17,7 @@ import {
 import { limitConnections } from "./connection_limit.ts";
 import { GATEWAY_PARTS } from "./part_start_order.ts";
 import type { Status } from "../role_api.ts";
-import { gatewaySettings, isLoopback, type ListenerName } from "../settings/mod.ts";
+import { gatewaySettings, type ListenerName } from "../settings/mod.ts";
 
 /** How often a gateway that stops checks the time limits of its requests. */
 const REVIEW_MS = 100 * MS;

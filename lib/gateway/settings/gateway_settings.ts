@@ -1,7 +1,7 @@
-import { CellError, optionError, orElse, parseBoolean, withReason } from "../../base/mod.ts";
+import { CellError, isLoopback, optionError, orElse, parseBoolean, withReason } from "../../base/mod.ts";
 import { GATEWAY_DEFAULTS, type GatewaySettings, NODE_KEYS } from "../../host/home/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
-import { isLoopback, wantedListeners } from "./listen_addresses.ts";
+import { wantedListeners } from "./listen_addresses.ts";
 
 /**
  * The environment variable that marks a gateway as deployed from `[gateway]` in `node.toml`. Its value is a hash of

@@ -10,8 +10,3 @@ export function wantedListeners(settings: GatewaySettings): Map<ListenerName, Li
   if (settings.isPublic) wanted.set("public_http", settings.publicHttp).set("public_https", settings.publicHttps);
   return wanted;
 }
-
-/** Whether only this machine reaches an IP address. */
-export function isLoopback(host: string): boolean {
-  return host === "::1" || host.startsWith("127.");
-}

@@ -3,4 +3,4 @@
  * so every refusal of a setting belongs here, and this part loads nothing else of the gateway.
  */
 export { gatewaySettings, TABLE_VARIABLE } from "./gateway_settings.ts";
-export { isLoopback, type ListenerName, wantedListeners } from "./listen_addresses.ts";
+export { type ListenerName, wantedListeners } from "./listen_addresses.ts";

@@ -8,11 +8,6 @@ export function queryBytes(name: string, type: number, payloadBytes?: number): B
   return Buffer.concat([header, ...labels, Buffer.from([0, type >> 8, type & 0xff, 0, 1, ...opt])]);
 }
 
-/** A message behind its length, as TCP carries it. */
-export function framed(message: Uint8Array): Buffer {
-  return Buffer.concat([Buffer.from([message.length >> 8, message.length & 0xff]), message]);
-}
-
 /** The fields of a reply's header. */
 export function headerOf(
   reply: Uint8Array,

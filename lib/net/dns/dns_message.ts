@@ -18,7 +18,14 @@ const LABEL_BYTES_MAX = 63;
 const POINTER = 0xc000;
 const POINTER_OFFSET_MAX = 0x3fff;
 const CLASS = { IN: 1, ANY: 255 };
-const FLAG = { response: 0x8000, opcode: 0x7800, authoritative: 0x400, truncated: 0x200, recursionDesired: 0x100 };
+const FLAG = {
+  response: 0x8000,
+  opcode: 0x7800,
+  authoritative: 0x400,
+  truncated: 0x200,
+  recursionDesired: 0x100,
+  recursionAvailable: 0x80,
+};
 
 /** A name as its labels, from the left. Each character is one byte. */
 export type Name = readonly string[];
@@ -64,6 +71,8 @@ export interface Reply {
   readonly rcode: number;
   readonly answers?: readonly Answer[];
   readonly authority?: DnsRecord;
+  /** Whether the server also resolves other names. @default false */
+  readonly isRecursive?: boolean;
 }
 
 /**
@@ -166,7 +175,11 @@ export function writeReply(query: Query, reply: Reply, bytesMax: number): Uint8A
   return writeMessage(query, reply, fitting);
 }
 
-function writeMessage(query: Query, { rcode, answers: all = [], authority }: Reply, count: number): Uint8Array {
+function writeMessage(
+  query: Query,
+  { rcode, answers: all = [], authority, isRecursive }: Reply,
+  count: number,
+): Uint8Array {
   const { id, flags, question, payloadBytes } = query;
   const answers = all.slice(0, count);
   const additional = answers.flatMap((answer) => answer.additional ?? []);
@@ -175,6 +188,7 @@ function writeMessage(query: Query, { rcode, answers: all = [], authority }: Rep
   writer.uint16(
     id,
     FLAG.response | flags & (FLAG.opcode | FLAG.recursionDesired) | rcode & 0xf |
+      (isRecursive ? FLAG.recursionAvailable : 0) |
       (isAuthoritative ? FLAG.authoritative : 0) | (count < all.length ? FLAG.truncated : 0),
     Number(question !== undefined),
     answers.length,
@@ -250,4 +264,9 @@ export function nameOf(text: string): Name | undefined {
   const fits = text.length + 2 <= NAME_BYTES_MAX &&
     labels.every(({ length }) => length > 0 && length <= LABEL_BYTES_MAX);
   return fits ? labels : undefined;
+}
+
+/** Puts its length before a message, for TCP. */
+export function framed(message: Uint8Array): Buffer {
+  return Buffer.concat([Uint8Array.of(message.length >> 8, message.length & 0xff), message]);
 }

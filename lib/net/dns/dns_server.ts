@@ -1,12 +1,12 @@
-import { errorCode, KIB, SECOND } from "../../base/mod.ts";
+import { errorCode, isLoopback, KIB, SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
-import { openDatagramSocket } from "../../net/udp/mod.ts";
-import type { Listener } from "../context/mod.ts";
-import { isLoopback } from "../settings/mod.ts";
+import { openDatagramSocket } from "../udp/mod.ts";
 import {
+  framed,
   PLAIN_BYTES_MAX,
   type Query,
   type Question,
+  RCODE,
   readQuery,
   type Reply,
   UNFRAGMENTED_BYTES_MAX,
@@ -40,7 +40,11 @@ const DATAGRAMS_WAITING_MAX = 128;
 /** The attempts to find an ephemeral port that is free for both UDP and TCP. */
 const PORT_TRIES = 16;
 
-type Resolve = (question: Question) => Reply;
+/** Asks another name server. Resolves to its reply, or to undefined without one. */
+export type Forward = (query: Uint8Array, transport: "udp" | "tcp") => Promise<Uint8Array | undefined>;
+
+/** Returns the reply to a query with these bytes. */
+type Respond = (query: Query, bytes: Uint8Array, bytesMax: number) => Uint8Array | Promise<Uint8Array>;
 
 interface Datagram {
   readonly bytes: Uint8Array;
@@ -49,16 +53,28 @@ interface Datagram {
 }
 
 /** A listener without requests to wait for. */
-export interface DnsListener extends Listener {
+export interface DnsListener {
+  readonly port: number;
   close(): void;
 }
 
-/** Serves DNS on one port, over UDP and TCP. */
-export async function listenDns(address: ListenAddress, resolve: Resolve): Promise<DnsListener> {
+/** Serves DNS on one port, over UDP and TCP. `forward` gets the questions for which `resolve` has no reply. */
+export async function listenDns(
+  address: ListenAddress,
+  resolve: (question: Question) => Reply | undefined,
+  forward?: Forward,
+): Promise<DnsListener> {
+  const over = (transport: "udp" | "tcp"): Respond => (query, bytes, bytesMax) => {
+    const reply = query.refusal === undefined ? resolve(query.question!) : { rcode: query.refusal };
+    if (reply !== undefined) return writeReply(query, reply, bytesMax);
+    // The socket reuses its buffer.
+    return Promise.resolve(forward?.(Uint8Array.from(bytes), transport))
+      .then((forwarded) => forwarded ?? writeReply(query, { rcode: RCODE.SERVFAIL }, bytesMax));
+  };
   for (let tries = 1;; tries++) {
-    const tcp = listenTcp(address, resolve);
+    const tcp = listenTcp(address, over("tcp"));
     try {
-      const udp = await listenUdp({ host: address.host, port: tcp.port }, resolve);
+      const udp = await listenUdp({ host: address.host, port: tcp.port }, over("udp"));
       return { port: tcp.port, close: () => [tcp, udp].forEach((listener) => listener.close()) };
     } catch (error) {
       await tcp.close();
@@ -67,11 +83,7 @@ export async function listenDns(address: ListenAddress, resolve: Resolve): Promi
   }
 }
 
-function replyTo(query: Query, resolve: Resolve, bytesMax: number): Uint8Array {
-  return writeReply(query, query.refusal === undefined ? resolve(query.question!) : { rcode: query.refusal }, bytesMax);
-}
-
-async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promise<DnsListener> {
+async function listenUdp({ host, port }: ListenAddress, respond: Respond): Promise<DnsListener> {
   const waiting: Datagram[] = [];
   let inThisTurn = 0;
   const receive = (datagram: Datagram): void => {
@@ -87,8 +99,9 @@ async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promi
     const query = readQuery(bytes);
     if (query === undefined) return;
     const pathBytes = isLoopback(from) ? LOOPBACK_BYTES_MAX : UNFRAGMENTED_BYTES_MAX;
-    const reply = replyTo(query, resolve, Math.min(query.payloadBytes ?? PLAIN_BYTES_MAX, pathBytes));
-    listener.sendNow(reply, fromPort, from);
+    const reply = respond(query, bytes, Math.min(query.payloadBytes ?? PLAIN_BYTES_MAX, pathBytes));
+    if (reply instanceof Promise) void reply.then((late) => listener.sendNow(late, fromPort, from));
+    else listener.sendNow(reply, fromPort, from);
   };
   const listener = await openDatagramSocket({
     host,
@@ -98,7 +111,7 @@ async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promi
   return listener;
 }
 
-function listenTcp({ host, port }: ListenAddress, resolve: Resolve): DnsListener {
+function listenTcp({ host, port }: ListenAddress, respond: Respond): DnsListener {
   /** Ordered by last activity, oldest first. */
   const connections = new Set<DnsConnection>();
   const listener = Bun.listen<DnsConnection>({
@@ -108,7 +121,7 @@ function listenTcp({ host, port }: ListenAddress, resolve: Resolve): DnsListener
     socket: {
       open(socket): void {
         if (connections.size >= DNS_CONNECTIONS_MAX) connections.values().next().value!.close();
-        socket.data = new DnsConnection(socket, connections, resolve);
+        socket.data = new DnsConnection(socket, connections, respond);
       },
       data: (socket, bytes) => socket.data.receive(bytes),
       drain: (socket) => socket.data.proceed(),
@@ -131,7 +144,7 @@ class DnsConnection {
   constructor(
     private readonly socket: Bun.Socket<DnsConnection>,
     private readonly open: Set<DnsConnection>,
-    private readonly resolve: Resolve,
+    private readonly respond: Respond,
   ) {
     open.add(this);
   }
@@ -149,11 +162,10 @@ class DnsConnection {
 
   /** Answers buffered queries. Pauses reading while the client does not read its answers. */
   proceed(): void {
-    if (this.#isResting) return;
-    for (let answered = 0; this.open.has(this); answered++) {
+    for (let answered = 0; this.open.has(this) && !this.#isResting; answered++) {
       if (this.#unsent.length > 0) this.#unsent = this.#unsent.subarray(Math.max(this.socket.write(this.#unsent), 0));
       if (this.#unsent.length > 0) return void this.socket.pause();
-      if (answered === QUERIES_PER_TURN) return this.#rest();
+      if (answered === QUERIES_PER_TURN) return this.#restUntil(new Promise(setImmediate));
       if (this.#answerNext()) continue;
       return void (this.#hasEnded ? this.socket.end() : this.socket.resume());
     }
@@ -169,10 +181,10 @@ class DnsConnection {
     this.open.delete(this);
   }
 
-  #rest(): void {
+  #restUntil(done: Promise<unknown>): void {
     this.#isResting = true;
     this.socket.pause();
-    setImmediate(() => {
+    void done.then(() => {
       this.#isResting = false;
       this.proceed();
     });
@@ -183,14 +195,16 @@ class DnsConnection {
     if (this.#received.length < 2) return false;
     const length = this.#received.readUInt16BE(0);
     if (length <= QUERY_BYTES_MAX && this.#received.length < 2 + length) return false;
-    const query = length > QUERY_BYTES_MAX ? undefined : readQuery(this.#received.subarray(2, 2 + length));
+    const bytes = this.#received.subarray(2, 2 + length);
+    const query = length > QUERY_BYTES_MAX ? undefined : readQuery(bytes);
     this.#received = this.#received.subarray(2 + length);
     if (query === undefined) {
       this.close();
       return true;
     }
-    const reply = replyTo(query, this.resolve, TCP_BYTES_MAX);
-    this.#unsent = Buffer.concat([Uint8Array.of(reply.length >> 8, reply.length & 0xff), reply]);
+    const reply = this.respond(query, bytes, TCP_BYTES_MAX);
+    if (reply instanceof Promise) this.#restUntil(reply.then((late) => this.#unsent = framed(late)));
+    else this.#unsent = framed(reply);
     this.#idle.refresh();
     this.open.delete(this);
     this.open.add(this);
