@@ -1,9 +1,9 @@
 import { relative } from "node:path";
 import { recordServices } from "../../lib/project/editor_setup/mod.ts";
 import {
+  type BuildOptions,
   buildPackage,
   type BuiltPackage,
-  type FoundImage,
   type ServiceSource,
   sourceFolder,
 } from "../../lib/package/mod.ts";
@@ -23,7 +23,7 @@ export async function buildForDev(
   source: ServiceSource,
   callees: ReadonlyMap<string, Schema>,
   isInspected: boolean,
-  findImage: (reference: string) => Promise<FoundImage>,
+  options: Pick<BuildOptions, "findImage" | "network">,
 ): Promise<{ built: BuiltPackage; reading: ReadResult | undefined }> {
   const { folder, name, config } = source;
   const entry = source.kind === "typescript" ? source.file : undefined;
@@ -36,7 +36,7 @@ export async function buildForDev(
     name,
     macroCommand: selfCommand("__macros"),
     trialCommand: selfCommand("__trial"),
-    findImage,
+    ...options,
     configure: (config) => devConfig(config, isInspected && entry ? relative(sourceFolder(source), entry) : undefined),
   });
   return { built, reading: entry === undefined ? undefined : await readSourceSchema(entry, name) };

@@ -1,13 +1,16 @@
-import { CellError, toCellError, tolerating } from "../../lib/base/mod.ts";
+import { type AppNames, CellError, toCellError, tolerating } from "../../lib/base/mod.ts";
 import { appAround, findServiceFolders, readApp } from "../../lib/project/app/mod.ts";
 import { configFile, type ServiceIdentity, serviceIdentity, sourceFolder } from "../../lib/package/mod.ts";
 import { assertTrusted } from "./dev_variables.ts";
 
+/** The settings of the application that concern its services. Empty outside of an application. */
+export type DevApp = Pick<AppNames, "generatedSecrets" | "network">;
+
 /** The services of a project whose `cell.toml` can be read, and the errors of the others. */
 export interface DevProject {
   readonly services: readonly ServiceIdentity[];
-  /** See `App.generatedSecrets`. Undefined if the application's `cell.toml` cannot be read. */
-  readonly generatedSecrets: readonly string[] | undefined;
+  /** Undefined if the application cannot be read. */
+  readonly app: DevApp | undefined;
   /** The configuration errors, by the folder of the service or application. */
   readonly problems: ReadonlyMap<string, string>;
 }
@@ -35,6 +38,6 @@ export function readDevProject(root: string, isApp: boolean): DevProject {
     }
     if (isApp && problems.size === 0) readApp(root);
   });
-  const generatedSecrets = tolerating(CellError, () => appAround(root)?.generatedSecrets ?? []);
-  return { services, generatedSecrets, problems };
+  const app = tolerating(CellError, () => appAround(root) ?? {});
+  return { services, app, problems };
 }

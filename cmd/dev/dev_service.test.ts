@@ -18,7 +18,7 @@ test("a service starts only when the job in its after has succeeded", async () =
     services,
     agent: { deploy: ({ service }: { service: string }) => deployed.push(service), follow: () => [] },
     log: { say: () => {}, error: () => {} },
-    generatedSecrets: () => [],
+    app: () => ({}),
     ready: () => 80,
     onProgress: () => {},
   };

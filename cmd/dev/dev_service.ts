@@ -17,6 +17,7 @@ import { stderrStyle } from "../terminal/color.ts";
 import { BuildOutputs } from "./build_outputs.ts";
 import { buildForDev } from "./dev_build.ts";
 import { devUrls } from "./dev_config.ts";
+import type { DevApp } from "./dev_project.ts";
 import { DevImage } from "./dev_image.ts";
 import type { DevLog } from "./dev_log.ts";
 import { type DevVariables, devVariables } from "./dev_variables.ts";
@@ -34,8 +35,7 @@ export interface DevContext {
   readonly log: DevLog;
   readonly inspected: string | undefined;
   readonly services: ReadonlyMap<string, DevService>;
-  /** The names in `[app] generated_secrets`. */
-  generatedSecrets(): readonly string[];
+  app(): DevApp;
   /** Resolves to the gateway's port once the node is ready for deploys. */
   ready(): Promise<number>;
   /** Called when a service finishes a step, after which it or its callers may be out of date. */
@@ -58,7 +58,7 @@ export class DevService {
    * The environment variables and the schemas of called services that the last build used. A change in them triggers a
    * new release.
    */
-  #used: { variables?: DevVariables | undefined; callees?: Map<string, Schema> } = {};
+  #used: { variables?: DevVariables | undefined; callees?: Map<string, Schema>; network?: DevApp["network"] } = {};
   #variableWarnings: readonly string[] = [];
   /** The service of `after` that was not up at the last attempt. */
   #lateJob: string | undefined;
@@ -101,7 +101,8 @@ export class DevService {
     const changed = this.inputs.changes(this.identity);
     if (this.#attempts > 0) this.#outputs.onEdited(changed);
     this.#migration.onChanged(changed);
-    const now = { variables: orElse(() => this.#variables(), undefined), callees: this.#callees() };
+    const { network } = this.context.app();
+    const now = { variables: orElse(() => this.#variables(), undefined), callees: this.#callees(), network };
     if (changed.length === 0 && !this.#isStale && Bun.deepEquals(now, this.#used)) return false;
     this.#used = now;
     this.#isStale = false;
@@ -202,7 +203,7 @@ export class DevService {
       source,
       this.#used.callees = this.#callees(),
       name === inspected,
-      (reference) => this.#obtainImage(reference),
+      { findImage: (reference) => this.#obtainImage(reference), network: this.#used.network },
     );
     for (const line of built.warnings.filter((line) => !this.#built?.warnings.includes(line))) {
       tell(`${stderrStyle().yellow("warning:")} ${line}`);
@@ -275,6 +276,6 @@ export class DevService {
 
   #variables(): DevVariables {
     const secrets = [...this.context.services.values()].flatMap(({ identity }) => identity.config.secrets ?? []);
-    return devVariables(this.context.root, this.identity, secrets, this.context.generatedSecrets());
+    return devVariables(this.context.root, this.identity, secrets, this.context.app().generatedSecrets ?? []);
   }
 }

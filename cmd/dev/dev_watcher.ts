@@ -3,7 +3,7 @@ import { MS } from "../../lib/base/mod.ts";
 import { configFile, sourceFolder } from "../../lib/package/mod.ts";
 import { FileWatcher } from "../../lib/service/watch/mod.ts";
 import { warn } from "../terminal/warn.ts";
-import { readDevProject } from "./dev_project.ts";
+import { type DevApp, readDevProject } from "./dev_project.ts";
 import { type DevContext, DevService } from "./dev_service.ts";
 import { listSources } from "./service_inputs.ts";
 
@@ -30,7 +30,7 @@ export class DevWatcher implements Disposable {
   readonly #settled = Promise.withResolvers<readonly DevService[]>();
   readonly #context: DevContext;
   #problems: ReadonlyMap<string, string> = new Map();
-  #generatedSecrets: readonly string[] = [];
+  #app: DevApp = {};
   #removals: Promise<unknown> = Promise.resolve();
   #watched = new Set<string>();
   #timer: Timer | undefined;
@@ -40,7 +40,7 @@ export class DevWatcher implements Disposable {
     this.#context = {
       ...options,
       services: this.#services,
-      generatedSecrets: () => this.#generatedSecrets,
+      app: () => this.#app,
       ready: () => this.#removals.then(() => options.port),
       onProgress: () => this.#timer ??= setTimeout(() => this.#refresh(), SETTLE_MS),
     };
@@ -62,8 +62,8 @@ export class DevWatcher implements Disposable {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     const { root, isApp, log } = this.options;
-    const { services: found, generatedSecrets, problems } = readDevProject(root, isApp);
-    this.#generatedSecrets = generatedSecrets ?? this.#generatedSecrets;
+    const { services: found, app, problems } = readDevProject(root, isApp);
+    this.#app = app ?? this.#app;
     for (const [folder, text] of problems) {
       if (this.#problems.get(folder) !== text) log.error(relative(root, folder) || "cell", text);
     }

@@ -4,6 +4,9 @@
  */
 import { plainName, serviceInStage, type Stage } from "./stage_names.ts";
 
+/** The maximum number of services in a shared network. Each has an address in one half of a container's subnet. */
+export const PEERS_MAX = 126;
+
 /** An application, as recorded in the manifests of its services. */
 export interface AppNames {
   readonly name: string;
@@ -11,6 +14,15 @@ export interface AppNames {
   readonly prefixed: readonly string[];
   /** The names in `[app] generated_secrets`, if any. A manifest has them in a field of its own. */
   readonly generatedSecrets?: readonly string[];
+  /** The members of its network, if that is shared. A manifest has only its own peers, among its settings. */
+  readonly network?: readonly NetworkMember[] | undefined;
+}
+
+/** A service of an application with `network = "shared"`, by its short name. */
+export interface NetworkMember {
+  readonly name: string;
+  readonly aliases: readonly string[];
+  readonly networks: readonly string[];
 }
 
 /** The application and the stage that give names their meaning in some code. */

@@ -52,7 +52,16 @@ export { errorCode, isDiskFull } from "./error_code.ts";
 export { amended, hasReason, outageOf, reasonOf, unserved, withReason } from "./error_reason.ts";
 export { type Reason, REASON_KINDS } from "./reason_kinds.ts";
 export { assert, CellError, certainlyNotStarted, type Code, CODES, notStartedError, toCellError } from "./errors.ts";
-export { ANY_HOSTS, formatAddress, ipText, isPrivateAddress, packIp, plainHost, PORT_MAX } from "./ip_text.ts";
+export {
+  ANY_HOSTS,
+  formatAddress,
+  ipText,
+  isLoopback,
+  isPrivateAddress,
+  packIp,
+  plainHost,
+  PORT_MAX,
+} from "./ip_text.ts";
 export { jsonText } from "./escaped_json_text.ts";
 export { ifWellFormed, MalformedError } from "./malformed_error.ts";
 export { MinHeap } from "./min_heap.ts";
@@ -92,7 +101,15 @@ export { LineQuota } from "./line_quota.ts";
 export { isLocalName, wildcardOf } from "./host_names.ts";
 export { parseRetryAfterMs } from "./parse_retry_after.ts";
 export * from "./stage_names.ts";
-export { type AppNames, fullName, type NameScope, prefixedName, shortName } from "./app_names.ts";
+export {
+  type AppNames,
+  fullName,
+  type NameScope,
+  type NetworkMember,
+  PEERS_MAX,
+  prefixedName,
+  shortName,
+} from "./app_names.ts";
 export * from "./unreachable_nodes.ts";
 export * from "./variable_template.ts";
 export { isSecretPlaceholder, withSecrets } from "./secret_placeholder.ts";

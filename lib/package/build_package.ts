@@ -22,6 +22,7 @@ import {
   type ServiceConfig,
   stagedEvents,
   withImageDefaults,
+  withPeers,
 } from "./config/mod.ts";
 import { packageHash, type StoredPackage, writePackage } from "./store/mod.ts";
 import { packCode } from "./pack_bundle_or_tree.ts";
@@ -44,6 +45,8 @@ export interface BuildOptions {
   stage?: BuildStage | undefined;
   /** The application that has the source. With a prefix, `name` must have it too. @default none */
   app?: AppNames | undefined;
+  /** The members of the shared network, for a build without `app`. @default those of `app` */
+  network?: AppNames["network"];
   /** See `RunOptions.schemaCommand`. */
   schemaCommand?: readonly string[];
   /**
@@ -113,11 +116,11 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
   const { name, hasConfig } = entry;
   assertUserServiceName(name);
   const given: ServiceConfig = hasConfig ? entry.config : { ...entry.config, ...await options.guardsOf?.(name) };
-  const config = options.configure?.(given) ?? given;
-  if (entry.kind !== "typescript") return { ...await buildFolder({ ...entry, config }, options), hasConfig };
-  const { file } = entry;
   // The code refers to its own service without the prefix and the stage.
   const plain = shortName(name, options);
+  const config = withPeers(options.configure?.(given) ?? given, plain, options.network ?? options.app?.network);
+  if (entry.kind !== "typescript") return { ...await buildFolder({ ...entry, config }, options), hasConfig };
+  const { file } = entry;
   const { source, code } = await consistentSource({ ...entry, name: plain, config }, options);
   const events = source.events && stagedEvents(source.events, stage?.name);
   const { origins, defaultClass, eventPlaces: places } = source;

@@ -64,8 +64,9 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   const watcher = new TreeWatcher();
   const tree = watcher.addTree();
   const container = await openContainer(opened, "task", warn);
-  const uses = container?.isShared ? [] : programSettings(opened.manifest).uses;
-  await openTunnels(service, uses, tree, { container, serveSite }, warn);
+  if (!container?.isShared) {
+    await openTunnels(service, programSettings(opened.manifest), tree, { container, serveSite }, warn);
+  }
   if (container === undefined) fillTemplates();
   const hasLease = followLease(service);
   if (!hasLease()) throw new CellError("FAILED_PRECONDITION", `this node has lost the lease of ${service}`);

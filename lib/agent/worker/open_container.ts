@@ -12,7 +12,7 @@ export async function openContainer(
   const { manifest, manifest: { service } } = opened;
   if (manifest.image === undefined) return undefined;
   const { Container, takeContainerOrder } = await import("../../image/container/mod.ts");
-  const { image, uses } = programSettings(manifest);
+  const { image, uses, peers } = programSettings(manifest);
   return await Container.open(takeContainerOrder(), {
     ...image!,
     service,
@@ -20,6 +20,7 @@ export async function openContainer(
     dataFolder: dataDirectory(service),
     filesFolder: serviceFiles(opened).folder,
     uses,
+    peers,
     limits: manifest.capsid?.limits ?? {},
     isTask: purpose === "task",
   }, log);

@@ -46,7 +46,12 @@ export function enterApp(path: string): AppScope {
   const app = readApp(path);
   const stageName = currentStage();
   const stage = stageName === undefined ? undefined : stageOfApp(app, stageName);
-  const names = { name: app.name, prefixed: app.prefixed, generatedSecrets: app.generatedSecrets };
+  const names = {
+    name: app.name,
+    prefixed: app.prefixed,
+    generatedSecrets: app.generatedSecrets,
+    network: app.network,
+  };
   Object.assign(process.env, stageVariables(stage), appVariables(names));
   const services = app.services.filter(({ name }) => !stage || !app.shared.includes(name)).map(({ name, folder }) => {
     const own = stage && stageOfApp(app, stage.name, name);

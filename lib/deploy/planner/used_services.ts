@@ -1,6 +1,7 @@
 import {
   addressPrefix,
   answerWithin,
+  type AppNames,
   CellError,
   didYouMean,
   fullName,
@@ -13,7 +14,7 @@ import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { openService } from "../../service/mod.ts";
 import { programReportIn, type ProgramSettings } from "../../service/proxy_protocol/mod.ts";
 import { assertSpeaksTcp, speaksHttp } from "../../service/tcp/mod.ts";
-import type { AppScope } from "../app/mod.ts";
+import type { AppScope, ScopedService } from "../app/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
 
@@ -25,7 +26,9 @@ const ANSWER_MS_MAX = 3 * SECOND;
  */
 export async function checkUses(context: Context, { scope, packages }: Draft): Promise<void> {
   const uses = scope === undefined
-    ? packages.flatMap(({ service, config }) => programSettings(config).uses.filter((used) => used !== service))
+    ? packages.flatMap(({ service, config }) =>
+      usesBeyondPeers(programSettings(config)).filter((used) => used !== service)
+    )
     : outsideUses(scope);
   const ofImages = (scope?.services ?? packages).map(({ config }) => programSettings(config))
     .flatMap(({ image, uses }) => image === undefined ? [] : uses);
@@ -35,13 +38,13 @@ export async function checkUses(context: Context, { scope, packages }: Draft): P
   }
 }
 
-/** Throws INVALID_ARGUMENT if an image uses another image with the same port. One network cannot have both. */
+/** Throws INVALID_ARGUMENT if an image uses another image with the same port, outside of a shared network. */
 export async function checkUsedPorts(_: Context, { packages, owner, scope }: Draft): Promise<void> {
   for (const { service, config } of packages) {
-    const { image, uses } = programSettings(config);
+    const { image } = programSettings(config);
     if (image?.port === undefined) continue;
     const named = Object.values(config.env ?? {}).flatMap((value) => namesInTemplate(templateIn(value) ?? ""));
-    for (const used of uses) {
+    for (const used of usesBeyondPeers(programSettings(config))) {
       // Such a template gets the free port that leads to the service instead.
       if (named.includes(`${addressPrefix(used)}PORT`)) continue;
       const sibling = packages.find((one) => one.service === fullName(used, { app: owner, stage: scope?.stage }));
@@ -64,8 +67,19 @@ async function portOf(used: string): Promise<number | undefined> {
   return programReportIn(hello).port;
 }
 
+function usesBeyondPeers({ uses, peers = {} }: ProgramSettings): string[] {
+  return uses.filter((used) => !Object.hasOwn(peers, used));
+}
+
 function takesConnections({ isTcp, http }: ProgramSettings): boolean {
   return isTcp || http !== undefined;
+}
+
+/** Whether a service reaches an image at any port. */
+function areImagePeers({ network = [] }: AppNames, caller: string, { name, config }: ScopedService): boolean {
+  const networksOf = (member: string): readonly string[] => network.find((one) => one.name === member)?.networks ?? [];
+  return programSettings(config).image !== undefined &&
+    networksOf(caller).some((one) => networksOf(name).includes(one));
 }
 
 /** Returns the used services that the application's deploy neither contains nor installs. */
@@ -75,7 +89,7 @@ function outsideUses({ app, names, services, stage }: AppScope): string[] {
     for (const used of programSettings(config).uses) {
       const sibling = services.find(({ service }) => service === fullName(used, { app: names, stage }));
       if (sibling === undefined) outside.add(used);
-      else if (!takesConnections(programSettings(sibling.config))) {
+      else if (!takesConnections(programSettings(sibling.config)) && !areImagePeers(names, name, sibling)) {
         throw new CellError(
           "INVALID_ARGUMENT",
           `deploying ${app}: ${name} uses ${used}, which has no [cell.tcp] or [cell.http]`,

@@ -13,7 +13,14 @@ import {
   identityOptions,
   withImageEntrypoint,
 } from "./container_command.ts";
-import { containerAddress, networkFiles, setUpNetwork, tunnelAddress } from "./container_network.ts";
+import {
+  addressOf,
+  containerAddress,
+  hostTable,
+  networkFiles,
+  type NetworkNames,
+  setUpNetwork,
+} from "./container_network.ts";
 import type { ContainerOrder } from "./container_order.ts";
 import { mountRoot, type RootOptions, type RootView } from "./container_root.ts";
 import { killInRoot, signalJoined, signalNamed, signalProgram } from "./container_signals.ts";
@@ -43,6 +50,9 @@ export interface ContainerSettings
   readonly port?: number;
   readonly expose?: readonly number[];
   readonly uses: readonly string[];
+  readonly peers?: NetworkNames["peers"];
+  /** Whether the program gets the `addresses` as variables. Templates can always name them. @default true */
+  readonly hasPortVariables?: boolean;
   readonly limits: ResourceLimits;
   /** Whether the container runs a command of `cell exec` or `before_release`. */
   readonly isTask: boolean;
@@ -141,9 +151,26 @@ export class Container {
     return plainVariables(this.order.env);
   }
 
-  /** The address to which the name of a service in `uses` resolves. */
-  hostOf(used: string): string {
-    return tunnelAddress(this.settings.uses, used);
+  /** The other services of the shared network. */
+  get peers(): string[] {
+    return Object.keys(this.settings.peers ?? {}).filter((peer) => peer !== this.settings.shortName);
+  }
+
+  /** The address to which the name of a peer, or of a service in `uses`, resolves. */
+  hostOf(service: string): string {
+    return addressOf(this.#subnet, this.#names(), service);
+  }
+
+  /** See `leadToWorker`. */
+  async joinNetwork(workerPort: number): Promise<void> {
+    const { leadToWorker } = await import("./peer_network.ts");
+    const subnet = this.#subnet;
+    await leadToWorker({
+      subnet,
+      hasOutbound: this.order.hasOutbound,
+      hosts: hostTable(subnet, this.#names()),
+      workerPort,
+    });
   }
 
   /** The whole command for `[cell] command`. Throws FAILED_PRECONDITION if the image lacks its program. */
@@ -210,12 +237,7 @@ export class Container {
       scratchFolder,
       user: settings.user ?? config.user,
       workdir: this.#workdir,
-      settingsFiles: networkFiles(
-        this.#subnet,
-        this.#hostname,
-        [settings.shortName, ...Object.keys(sidecars)],
-        settings.uses,
-      ),
+      settingsFiles: networkFiles(this.#subnet, this.#names()),
     });
   }
 
@@ -240,6 +262,11 @@ export class Container {
     return this.#output === "about users" || (uid === 0 && this.#output === "none") ? `. ${userHint(uid)}` : "";
   }
 
+  #names(): NetworkNames {
+    const { shortName, uses, peers } = this.settings;
+    return { own: [this.#hostname, shortName, ...Object.keys(this.order.sidecars ?? {})], shortName, uses, peers };
+  }
+
   #view(): RootView {
     return this.order.running?.view ??
       { ...this.#mounted!, machineOptions: this.#machineOptions, devices: this.order.hostPaths?.devices };
@@ -261,7 +288,7 @@ export class Container {
     const env = {
       ...defaults,
       ...this.order.config.env,
-      ...this.addresses,
+      ...this.settings.hasPortVariables !== false && this.addresses,
       ...this.order.env,
       ...filledTemplates(this.order.env, { ...this.addresses, ...plainVariables(this.order.env) }),
       ...chosenPort,

@@ -5,6 +5,21 @@ import { addLocalAddress, allowLowPorts, allowPings, rejectRoute } from "../../h
 
 const OUTBOUND_CHECK_MS = 5 * SECOND;
 
+/** The name server of a container in a shared network. Settings for nginx name this address of Docker's. */
+export const NAME_SERVER = "127.0.0.11";
+/** The last byte of the first peer's address. */
+export const PEERS_FIRST = 128;
+
+/** The names that a container knows without asking outside. */
+export interface NetworkNames {
+  /** The container's own names. The first is its host name. */
+  readonly own: readonly string[];
+  readonly shortName: string;
+  readonly uses: readonly string[];
+  /** The host names of the services in its shared network. */
+  readonly peers?: { readonly [service: string]: readonly string[] } | undefined;
+}
+
 /** The address of a container in its own network. slirp4netns expects this one. */
 export function containerAddress(subnet: string): string {
   return `${subnet}.100`;
@@ -26,30 +41,49 @@ export function setUpNetwork(subnet: string, hasOutbound: boolean, log: (line: s
   }, OUTBOUND_CHECK_MS).unref();
 }
 
-/** The address of the tunnel to a service in `uses`. Each has its own, since two services may have the same port. */
-export function tunnelAddress(uses: readonly string[], used: string): string {
-  return `127.0.1.${uses.indexOf(used) + 1}`;
+/** At this address, slirp4netns passes queries on to the machine's name server. */
+export function outboundNameServer(subnet: string): string {
+  return `${subnet}.3`;
 }
 
-/** The files in /etc that name the container, the services that it uses, and its name server. */
-export function networkFiles(
-  subnet: string,
-  hostname: string,
-  otherNames: readonly string[],
-  uses: readonly string[],
-): Record<string, string> {
+/** The address of the peer with this index. */
+export function peerAddress(subnet: string, index: number): string {
+  return `${subnet}.${PEERS_FIRST + index}`;
+}
+
+/** The address that leads to a peer or a used service. Each has its own, since two services may have the same port. */
+export function addressOf(subnet: string, { shortName, uses, peers = {} }: NetworkNames, service: string): string {
+  const index = Object.keys(peers).indexOf(service);
+  if (index === -1) return `127.0.1.${uses.indexOf(service) + 1}`;
+  return service === shortName ? containerAddress(subnet) : peerAddress(subnet, index);
+}
+
+/** The address of each name that the container knows. */
+export function hostTable(subnet: string, names: NetworkNames): Map<string, string> {
+  const { own, uses, peers = {} } = names;
+  const rows = [
+    ...uses.map((used) => [used, addressOf(subnet, names, used)] as const),
+    ...own.map((name) => [name, containerAddress(subnet)] as const),
+    ...Object.entries(peers).flatMap(([peer, hosts]) =>
+      hosts.map((one) => [one, addressOf(subnet, names, peer)] as const)
+    ),
+  ];
+  return new Map(rows.filter(([name], index) => rows.findIndex(([other]) => other === name) === index));
+}
+
+/** The files in /etc that name the container, the services that it reaches, and its name server. */
+export function networkFiles(subnet: string, names: NetworkNames): Record<string, string> {
+  const byAddress = Map.groupBy(hostTable(subnet, names), ([, address]) => address);
   const hosts = [
     "127.0.0.1 localhost",
     "::1 localhost ip6-localhost ip6-loopback",
-    ...uses.map((used) => `${tunnelAddress(uses, used)} ${used}`),
-    `${containerAddress(subnet)} ${[...new Set([hostname, ...otherNames])].join(" ")}`,
+    ...[...byAddress].map(([address, rows]) => `${address} ${rows.map(([name]) => name).join(" ")}`),
   ];
   const inherited = textIfReadable("/etc/resolv.conf")?.match(/^(?:search|options)\s.*/gm) ?? [];
+  // With ndots:0, a machine named like a peer in one of the search domains does not answer in its place.
+  const resolver = names.peers === undefined
+    ? [`nameserver ${outboundNameServer(subnet)}`, ...inherited]
+    : [`nameserver ${NAME_SERVER}`, ...inherited, "options ndots:0"];
   const lines = (texts: readonly string[]): string => `${texts.join("\n")}\n`;
-  return {
-    hosts: lines(hosts),
-    hostname: lines([hostname]),
-    // At this address, slirp4netns passes queries on to the machine's name server.
-    "resolv.conf": lines([`nameserver ${subnet}.3`, ...inherited]),
-  };
+  return { hosts: lines(hosts), hostname: lines(names.own.slice(0, 1)), "resolv.conf": lines(resolver) };
 }

@@ -53,6 +53,8 @@ import {
   TCP_TABLE,
   WRITABLE_PATH,
 } from "./program_value_types.ts";
+import { NETWORK_KEYS } from "./network_keys.ts";
+import { HEALTH_KEYS } from "./health_keys.ts";
 
 const IDLE_TIME = between(
   IDLE_MS_MIN,
@@ -182,6 +184,7 @@ export const CELL_KEYS = {
     secrets: cellKey("cell.secrets", "0.1.0", listOf(SECRET_NAME), {
       doc: "The secrets that the service needs. A deploy changes nothing while one of them is not set.",
     }),
+    ...NETWORK_KEYS,
     minReplicas: cellKey("cell.biology.min_replicas", "0.1.0", wholeNumber(0, INSTANCES_MAX), {
       unset: "`--instances`, or 1",
       option: "deploy --min <count>",
@@ -275,6 +278,7 @@ export const CELL_KEYS = {
   },
   http: HTTP_KEYS,
   image: IMAGE_KEYS,
+  health: HEALTH_KEYS,
   // The package's manifest also stores the keys of `[cell.data]`: see `dataSettings`.
   data: {
     copies: cellKey("cell.data.copies", "0.2.0", wholeNumber(1, 7), {

@@ -161,7 +161,7 @@ export const IMAGE_KEYS = {
   }),
   hasPortVariables: cellKey("cell.port_variables", { false: "0.4.0" }, BOOLEAN, {
     unset: "`true`",
-    doc: "Whether Cell sets `HOST` and `PORT` for an image with `[cell.http]` or `[cell.tcp]`. Docker does not.",
+    doc: "Whether an image gets `HOST`, `PORT` and the variables of `uses`. Docker sets none of them.",
   }),
   sidecars: cellKey("cell.sidecars", (all) => Object.values(all).every(Array.isArray) ? "0.3.0" : "0.4.0", SIDECARS, {
     doc:

@@ -33,6 +33,7 @@ export {
   type ServiceConfig,
 } from "./service_config.ts";
 export { settingTexts, type SettingValues } from "./setting_texts.ts";
+export { networkMembers, withPeers } from "./shared_network.ts";
 export { claimedHosts } from "./site_settings.ts";
 export {
   type BuildStage,

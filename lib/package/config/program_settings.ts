@@ -5,6 +5,7 @@ import { httpSettings } from "../../service/http_settings/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { imageSettings, writtenImageSettings } from "./image_settings.ts";
 import { assertSiteSettings } from "./site_settings.ts";
+import { PEERS_KEY } from "./network_keys.ts";
 
 /** The key among the written settings which records that `[cell.http]` is present, even if it is empty. */
 const HTTP_TABLE = "cell.http";
@@ -19,6 +20,7 @@ export function programSettings({ settings }: { readonly settings?: WrittenSetti
   return {
     ...image && { image, command: [] },
     ...program,
+    ...valuesOrDefaults({ peers: PEERS_KEY }, settings),
     ...Object.keys(ports).length > 0 && { ports },
     isTcp: tcp === true || (!hasHttp && Object.values(ports).includes("{port}")),
     ...hasHttp && { http: httpSettings(settings) },

@@ -9,6 +9,7 @@ import { CELL_VERSIONS, conditionFor, isNodeFeature, nameList, tooOldFor } from 
 import { type CellKey, rowsOf, valuesOrDefaults, versionFor, type WrittenSettings } from "../../host/toml/mod.ts";
 import type { PackageManifest } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
+import { PEERS_KEY } from "./network_keys.ts";
 
 /** A version that a package needs. */
 export interface VersionNeed {
@@ -36,7 +37,7 @@ export function versionNeeds(manifest: PackageManifest): VersionNeed[] {
 
 /** Returns the rows of the settings for which a node needs exactly this version. */
 function keysOfVersion(settings: WrittenSettings = {}, version: string): CellKey[] {
-  return rowsOf<CellKey>(CELL_KEYS).filter((row) =>
+  return [...rowsOf<CellKey>(CELL_KEYS), PEERS_KEY].filter((row) =>
     row.path in settings && versionFor(row, valuesOrDefaults({ value: row }, settings).value) === version
   );
 }

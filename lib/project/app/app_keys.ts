@@ -1,4 +1,4 @@
-import { BOOLEAN, key, listOf, refined } from "../../host/toml/mod.ts";
+import { BOOLEAN, key, listOf, oneOf, refined } from "../../host/toml/mod.ts";
 import { SECRET_NAME, SERVICE_NAME } from "../../package/mod.ts";
 
 const GENERATED_MAX = 64;
@@ -14,6 +14,10 @@ export const APP_KEYS = {
     prefix: key("app.prefix", BOOLEAN, {
       default: false,
       doc: "Whether its services are named APP-NAME in the cluster. Their code keeps the short names.",
+    }),
+    network: key("app.network", oneOf(["shared"]), {
+      unset: "a service reaches only those in its `uses`",
+      doc: 'With `"shared"`, the services [reach each other by name](../services/network.md), as under Docker Compose.',
     }),
     shared: key("app.shared", listOf({ ...SERVICE_NAME, expected: 'a list of services such as ["mailer"]' }), {
       default: [],

@@ -1,5 +1,5 @@
 import { join, relative, resolve } from "node:path";
-import { type AppNames, CellError, CLUSTER_SERVICES, prefixedName, tolerating } from "../../base/mod.ts";
+import { type AppNames, CellError, CLUSTER_SERVICES, PEERS_MAX, prefixedName, tolerating } from "../../base/mod.ts";
 import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
 import { assertUserServiceName, isServiceName, serviceNameOf } from "../../host/home/mod.ts";
 import { KeyReader, rowsOf } from "../../host/toml/mod.ts";
@@ -7,6 +7,7 @@ import {
   claimedHosts,
   CONFIG_FILE,
   configFile,
+  networkMembers,
   programSettings,
   publicPortsOf,
   readConfigText,
@@ -48,14 +49,25 @@ export interface App extends AppNames {
  * error.
  */
 export function readApp(path: string): App {
-  const { reader, prefix, ...app } = readAppTable(path);
+  const { reader, prefix, network: sharing, ...app } = readAppTable(path);
   const services = readServices(app.folder);
   const hosts = services.flatMap(({ config }) => claimedHosts(programSettings(config).http));
   const ports = services.flatMap(({ config }) => publicPortsOf(config));
   const names = services.map(({ name }) => name);
   const prefixed = prefix ? names : [];
   assertPrefixFits(reader, { name: app.name, prefixed });
-  return { ...app, prefixed, services, hosts, stages: readStageTables(reader, names, hosts, ports) };
+  const network = sharing && networkMembers(services);
+  if (network !== undefined && network.length > PEERS_MAX) {
+    throw reader.refused(["app", "network"], `it takes at most ${PEERS_MAX} services, and found ${network.length}`);
+  }
+  return {
+    ...app,
+    prefixed,
+    ...network && { network },
+    services,
+    hosts,
+    stages: readStageTables(reader, names, hosts, ports),
+  };
 }
 
 /** Reads only an application's name, even if its services are invalid. Throws like `readApp`. */
@@ -65,14 +77,17 @@ export function readAppName(path: string): string {
 
 /**
  * Returns the names of the application that contains `path`; undefined if there is none, or if its `cell.toml` belongs
- * to another user. Only with a prefix does it read the services, and throw for a faulty one.
+ * to another user. Only with a prefix or a shared network does it read the services, and throw for a faulty one.
  */
 export function appAround(path: string): AppNames | undefined {
   const folder = appFolderAround(path);
   if (folder === undefined || !inspectPath(configFile(folder), usersThatCount(path))?.isOwn) return undefined;
-  const { name, prefix, generatedSecrets } = parseAppTable(folder, configFile(folder));
+  const { name, prefix, network, generatedSecrets } = parseAppTable(folder, configFile(folder));
   const secrets = generatedSecrets.length > 0 && { generatedSecrets };
-  if (prefix) return { name: name ?? nameOfFolder(folder), prefixed: readApp(folder).prefixed, ...secrets };
+  if (prefix || network) {
+    const app = readApp(folder);
+    return { name: app.name, prefixed: app.prefixed, ...app.network && { network: app.network }, ...secrets };
+  }
   // A checkout in a folder such as 20261231 has no name, and still deploys single services.
   return tolerating(CellError, () => ({ name: name ?? nameOfFolder(folder), prefixed: [], ...secrets }));
 }
@@ -80,6 +95,7 @@ export function appAround(path: string): AppNames | undefined {
 type AppTable = Pick<App, "shared" | "generatedSecrets"> & {
   name?: string | undefined;
   prefix: boolean;
+  network?: "shared" | undefined;
   reader: KeyReader;
 };
 

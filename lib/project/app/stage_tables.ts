@@ -100,6 +100,8 @@ function checkOverrides(reader: KeyReader, keys: string[]): void {
   if ("dependencies" in reader.table(...keys)!) {
     throw reader.refused([...keys, "dependencies"], "a stage uses the same services from the registry as production");
   }
+  const ofNetwork = ["aliases", "networks"].find((key) => key in reader.table(...keys)!);
+  if (ofNetwork !== undefined) throw reader.refused([...keys, ofNetwork], "a stage has the same network as production");
   for (const [name, value] of Object.entries(reader.table(...keys, "routing") ?? {})) {
     if (isTable(value)) reader.take(CELL_KEYS.routing, ...keys, "routing", name);
   }

@@ -19,7 +19,7 @@ export function authorizer(
   if (patterns === undefined) return undefined;
   const list = parseAccessList(patterns);
   return (connected) => {
-    const caller = serviceOf(service, connected);
+    const caller = verifiedCaller(service, connected);
     const peer = connected.kind === "process" ? { ...connected, pid: originOf(connected)!.pid } : connected;
     if (caller === NUCLEUS || (caller !== undefined && isAllowed(list, caller))) return undefined;
     const who = caller === COMMAND_SERVICE
@@ -69,13 +69,13 @@ function nameless({ kind }: Peer): string {
 }
 
 /** Returns the service of a peer; undefined if it has none. Throws UNAVAILABLE while that cannot be determined. */
-function serviceOf(called: string, peer: Peer): string | undefined {
+export function verifiedCaller(called: string, peer: Peer): string | undefined {
   if (peer.kind !== "process") return peer.kind === "instance" ? peer.service : undefined;
   const origin = originOf(peer);
   if (origin !== undefined) return origin.service();
   throw notStartedError(
     "UNAVAILABLE",
-    `calling ${called}: it has an access list, and in its sandbox only the node agent can tell it who calls. ` +
+    `calling ${called}: it admits only some callers, and in its sandbox only the node agent can tell it who calls. ` +
       "No agent answers: start it with cell up.",
   );
 }

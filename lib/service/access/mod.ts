@@ -14,7 +14,7 @@
  * right.
  */
 export { isAllowed, parseAccessList } from "./access_list.ts";
-export { assertDeliverer, authorizer } from "./authorize.ts";
+export { assertDeliverer, authorizer, verifiedCaller } from "./authorize.ts";
 export { PeerLookupServer } from "./peer_pid_lookup.ts";
 export { isSandboxed, noteOrigin, originOf } from "./local_caller_identity.ts";
 export { assertOwnSandbox, sandboxGate } from "./sandbox_gate.ts";

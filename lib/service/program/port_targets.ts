@@ -36,14 +36,24 @@ export class PortTargets {
       const written = this.table[publicPort];
       const target = written === "{port}" ? main : this.fixed.find(({ port }) => port === written);
       if (target === undefined) return `this release has no port ${publicPort} in [cell.ports]`;
-      return this.#takenPorts().includes(target) ? takenText(target) : target;
+      return this.#unlessTaken(target);
     });
+  }
+
+  /** Returns one of the fixed ports, or why it cannot be reached. Undefined if the table does not name it. */
+  fixedAt(number: number): ProgramPort | string | undefined {
+    const target = this.fixed.find(({ port }) => port === number);
+    return target && this.#unlessTaken(target);
   }
 
   /** Waits briefly for the fixed ports, and describes the closed ones. Gitea, for example, opens one only after its setup. */
   async mistakes(): Promise<string[]> {
     const find = (): string[] => this.fixed.flatMap((port) => port.mistake() ?? []);
     return await holdsWithin(LISTEN_MS_MAX, () => find().length === 0, { intervalMs: LISTEN_POLL_MS }) ? [] : find();
+  }
+
+  #unlessTaken(target: ProgramPort): ProgramPort | string {
+    return this.#takenPorts().includes(target) ? takenText(target) : target;
   }
 
   #takenPorts(): ProgramPort[] {

@@ -1,4 +1,4 @@
-import { CellError, errorCode, formatAddress } from "../../base/mod.ts";
+import { CellError, errorCode, formatAddress, isLoopback } from "../../base/mod.ts";
 import { type ProcessTree, socketsOf, type TcpListener, tcpListeners } from "../../host/sys/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
 
@@ -104,9 +104,4 @@ export function throwWithoutPort(error: unknown): never {
 
 function addressOf({ host, port }: TcpListener): string {
   return formatAddress(host, port);
-}
-
-/** Whether a host is loopback, including the IPv4-mapped form ::ffff:7f00:1 of the kernel's tables. */
-function isLoopback(host: string): boolean {
-  return /^(?:127\.|::1$|::ffff:7f[0-9a-f]{2}:)/.test(host);
 }

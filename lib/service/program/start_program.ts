@@ -3,7 +3,7 @@ import { answerWithin, CellError, holdsWithin, MS, plainVariables, SECOND, toCel
 import type { TreeWatcher } from "../../host/sys/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
-import { programEvents, type ProgramSettings } from "../proxy_protocol/mod.ts";
+import { programEvents, type ProgramSettings, takesPeers } from "../proxy_protocol/mod.ts";
 import type { HttpSettings } from "../http_settings/mod.ts";
 import { type ChildOptions, ChildProgram } from "./child_program.ts";
 import { withPlaceholders } from "./command_line.ts";
@@ -15,6 +15,7 @@ import type { Sidecar } from "./sidecar.ts";
 import { openTunnels, type TunnelsOptions } from "./used_services.ts";
 import { fillTemplates } from "../process/mod.ts";
 import type { SiteGuard } from "../http/mod.ts";
+import type { OwnPorts } from "./shared_network.ts";
 
 /** A program without a port counts as ready after running for this long. */
 const SETTLE_MS = 1 * SECOND;
@@ -85,7 +86,7 @@ export async function startProgram(
   options: ProgramOptions,
   log: (line: string) => void,
 ): Promise<StartedProgram> {
-  const { settings: { command, stopSignal, http, isTcp, uses, ports, image }, entry, container } = options;
+  const { settings: { command, stopSignal, http, isTcp, ports, image }, entry, container } = options;
   const protect = await protectionOf(options, log);
   if (command === undefined && entry === undefined) {
     if (ports) {
@@ -97,7 +98,7 @@ export async function startProgram(
   if (options.exclusiveFolder !== undefined) await lockDataFolder(options.exclusiveFolder, options.startDeadline, log);
   const watcher = options.watcher();
   const tree = watcher.addTree();
-  if (uses.length > 0) await openTunnels(service, uses, tree, options, log);
+  await openTunnels(service, options.settings, tree, options, log);
   if (container === undefined) fillTemplates();
   const isServer = http !== undefined || isTcp;
   const portAt = (fixed?: number): ProgramPort => new ProgramPort(tree, command !== undefined, container, fixed);
@@ -126,7 +127,7 @@ export async function startProgram(
   const [sidecars] = await Promise.all([startSidecars(ready, childOptions, options, log), ready])
     .finally(() => options.flushOutput());
   for (const mistake of await targets?.mistakes() ?? []) log(`warn: a public port leads nowhere: ${mistake}`);
-  const exposed = image?.expose && (await import("../tcp/mod.ts")).exposedHandlers(image.expose, container!.host);
+  const own = { container, main: isServer ? port : undefined, targets };
   return {
     ...front,
     ...front.laterCheck && { check: front.laterCheck },
@@ -135,11 +136,22 @@ export async function startProgram(
     handlers: {
       ...protect({ ...typed, ...front.handlers }),
       ...targets?.handlers(front.usesPort ? port : undefined),
-      ...exposed,
+      ...await handlersOfFurtherPorts(service, options.settings, own),
     },
     child,
     port: child || front.usesPort ? checked : undefined,
   };
+}
+
+/** Returns the handler of the ports that other services reach by their numbers, if the service has such ports. */
+async function handlersOfFurtherPorts(
+  service: string,
+  settings: ProgramSettings,
+  own: OwnPorts,
+): Promise<Front["handlers"]> {
+  if (takesPeers(settings)) return (await import("./shared_network.ts")).peerHandlers(service, settings, own);
+  const exposed = settings.image?.expose;
+  return exposed ? (await import("../tcp/mod.ts")).exposedHandlers(exposed, own.container!.host) : {};
 }
 
 /** See `startWithSidecars`. A service without sidecars does not load their code. */

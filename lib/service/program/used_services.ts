@@ -2,7 +2,7 @@ import { addressPrefix, answerWithin, SECOND } from "../../base/mod.ts";
 import type { ProcessTree } from "../../host/sys/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
 import { openService } from "../client/mod.ts";
-import { programReportIn } from "../proxy_protocol/mod.ts";
+import { MAIN_PORT, programReportIn, type ProgramSettings } from "../proxy_protocol/mod.ts";
 import type { TunnelOptions } from "../tcp/mod.ts";
 import { HOST, throwWithoutPort } from "./program_port.ts";
 import type { UsedServiceFault } from "./health_checks.ts";
@@ -21,32 +21,49 @@ export interface TunnelsOptions {
 }
 
 /**
- * Sets NAME_HOST and NAME_PORT for each service in `uses`, in the container or else in `process.env`. A script has no
- * `callerService`.
+ * Joins the shared network, and sets NAME_HOST and NAME_PORT for each service in `uses`, in the container or else in
+ * `process.env`. A script has no `callerService`.
  */
 export async function openTunnels(
   callerService: string | undefined,
-  uses: readonly string[],
+  { uses, peers }: Pick<ProgramSettings, "uses" | "peers">,
   tree: ProcessTree,
   { container, serveSite }: TunnelsOptions,
   log: (line: string) => void,
 ): Promise<void> {
+  const joinsNetwork = container !== undefined && peers !== undefined;
+  if (uses.length === 0 && !joinsNetwork) return;
   const { listenAtUsualPorts, ownProcesses, Tunnel } = await import("../tcp/mod.ts");
-  await Promise.all(uses.map(async (used) => {
-    const options: TunnelOptions = {
-      open: () => openService(used, callerService === undefined ? {} : { callerService }),
-      // No other service can reach the network of a container.
-      admit: container === undefined ? ownProcesses(tree) : () => undefined,
-      serveSite: () => serveSite(used, callerService, log),
-      warn: (message) => log(`warn: the port that leads to ${used}: ${message}`),
-    };
-    const host = container?.hostOf(used) ?? HOST;
+  const optionsOf = (used: string): TunnelOptions => ({
+    open: () => openService(used, callerService === undefined ? {} : { callerService }),
+    // No other service can reach the network of a container.
+    admit: container === undefined ? ownProcesses(tree) : () => undefined,
+    serveSite: () => serveSite(used, callerService, log),
+    warn: (message) => log(`warn: the port that leads to ${used}: ${message}`),
+  });
+  if (joinsNetwork) await (await import("./shared_network.ts")).joinNetwork(container, optionsOf);
+  const portOf = async (used: string, host: string): Promise<number> => {
+    const isPeer = Object.hasOwn(peers ?? {}, used);
+    const options = { ...optionsOf(used), ...isPeer && { exposedPort: MAIN_PORT } };
+    if (isPeer && joinsNetwork) return await reportedPort(options) ?? MAIN_PORT;
     const usualPort = container &&
       await answerWithin(listenAtUsualPorts(options, host, container.ownPorts), ANSWER_MS_MAX);
-    const port = usualPort ?? await new Tunnel(options).listen(0, host).catch(throwWithoutPort);
+    return usualPort ?? await new Tunnel(options).listen(0, host).catch(throwWithoutPort);
+  };
+  await Promise.all(uses.map(async (used) => {
+    const host = container?.hostOf(used) ?? HOST;
+    const port = await portOf(used, host);
     const prefix = addressPrefix(used);
     Object.assign(container?.addresses ?? process.env, { [`${prefix}HOST`]: host, [`${prefix}PORT`]: String(port) });
   }));
+}
+
+/** The fixed port of an image; undefined if it has none, or does not answer now. */
+async function reportedPort({ open }: TunnelOptions): Promise<number | undefined> {
+  const client = open();
+  const hello = await answerWithin(client.hello().catch(() => undefined), ANSWER_MS_MAX);
+  void client.close();
+  return programReportIn(hello).port;
 }
 
 interface AbsentService {

@@ -13,6 +13,7 @@
  */
 export type {
   ImageSettings,
+  PeerNames,
   PortTable,
   ProgramSettings,
   RequestHead,

@@ -22,7 +22,7 @@ export const PROXY_METHODS = {
    * A first, empty item confirms the connection.
    */
   port: "$cell_port",
-  /** Like `port`, for `[cell] expose`. With a method of its own, no outdated route of a gateway leads to such a port. */
+  /** Like `port`, for `[cell] expose` and shared networks. With a method of its own, no outdated route of a gateway leads to such a port. */
   exposed: "$cell_exposed",
 } as const;
 
@@ -31,6 +31,16 @@ export const PROXY_METHODS = {
  * streamed with `upload`.
  */
 export const INLINE_BODY_BYTES_MAX: number = 64 * KIB;
+
+/** The port of `PROXY_METHODS.exposed` that stands for that of `[cell.http]` or `[cell.tcp]`, whatever its number is. */
+export const MAIN_PORT = 1;
+/** The port at which images reach a site that has no fixed one. */
+export const HTTP_PORT = 80;
+
+/** Whether a service takes the connections of a shared network itself. Others have only HTTP, or one TCP port. */
+export function takesPeers({ peers, command, cron }: Pick<ProgramSettings, "peers" | "command" | "cron">): boolean {
+  return peers !== undefined && command !== undefined && cron === undefined;
+}
 
 const NAMES: ReadonlySet<string> = new Set(Object.values(PROXY_METHODS));
 
@@ -42,9 +52,11 @@ export function isProxyMethod(name: string): boolean {
 /** The schema that a service with these settings serves. Throws INVALID_ARGUMENT if one of its methods has a reserved name. */
 export function withProxyMethods(
   schema: Schema,
-  { http, isTcp, ports, image }: Pick<ProgramSettings, "http" | "isTcp" | "ports" | "image">,
+  settings: Pick<ProgramSettings, "http" | "isTcp" | "ports" | "image" | "peers" | "command" | "cron">,
 ): Schema {
-  if (http === undefined && !isTcp && ports === undefined) return schema;
+  const { http, isTcp, ports, image } = settings;
+  const isExposed = image?.expose !== undefined || takesPeers(settings);
+  if (http === undefined && !isTcp && ports === undefined && !isExposed) return schema;
   const taken = Object.keys(schema.methods).find(isProxyMethod);
   if (taken !== undefined) {
     throw new CellError("INVALID_ARGUMENT", `${schema.name} exports ${taken}, and cell needs this name. Rename it.`);
@@ -54,7 +66,7 @@ export function withProxyMethods(
     ...http && httpMethods(),
     ...isTcp && { [PROXY_METHODS.tcp]: connectionMethod() },
     ...ports && { [PROXY_METHODS.port]: connectionMethod({ name: "publicPort", type: U16 }) },
-    ...image?.expose && { [PROXY_METHODS.exposed]: connectionMethod({ name: "port", type: U16 }) },
+    ...isExposed && { [PROXY_METHODS.exposed]: connectionMethod({ name: "port", type: U16 }) },
   };
   return finishSchema({ ...schema, methods });
 }

@@ -28,7 +28,7 @@ export interface ImageSettings {
   readonly sidecars?: { readonly [name: string]: readonly string[] | SidecarImage };
   /** The machine's devices, or folders of them, by their path there and in the image. */
   readonly devices?: readonly string[];
-  /** Whether Cell sets `HOST` and `PORT`. @default true */
+  /** Whether Cell sets `HOST`, `PORT` and the variables of `uses`. @default true */
   readonly hasPortVariables?: boolean;
   /** The services that an application's deploy finishes first. */
   readonly after?: readonly string[];
@@ -44,6 +44,9 @@ export interface SidecarImage extends Pick<ImageSettings, "entrypoint" | "user" 
 /** `[cell.ports]`: the program's port for each public port. "{port}" is that of `[cell.http]` or `[cell.tcp]`. */
 export type PortTable = { readonly [publicPort: string]: number | "{port}" };
 
+/** The host names of the services that a service reaches in a shared network, by their short names. It is among them. */
+export type PeerNames = { readonly [service: string]: readonly string[] };
+
 /** The keys of a `cell.toml` that concern a foreign program, HTTP and TCP. */
 export interface ProgramSettings {
   /** Every foreign program has one. It is empty if an image runs its own Cmd. */
@@ -56,6 +59,8 @@ export interface ProgramSettings {
   readonly runTimeoutMs?: number;
   readonly retries?: number;
   readonly uses: readonly string[];
+  /** Absent unless the application has a shared network. */
+  readonly peers?: PeerNames;
   readonly http?: HttpSettings;
   /** Without `[cell.http]`, a "{port}" in `ports` implies `[cell.tcp]`. */
   readonly isTcp: boolean;

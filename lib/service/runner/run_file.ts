@@ -89,7 +89,7 @@ export async function runFile(file: string, options: RunOptions): Promise<RunOut
   if (Object.keys(source.schema.methods).length === 0 && !hasPort) {
     if (program !== undefined) {
       const { openTunnels } = await import("../program/mod.ts");
-      await openTunnels(undefined, program.settings.uses, program.watcher().addTree(), program, options.log);
+      await openTunnels(undefined, program.settings, program.watcher().addTree(), program, options.log);
     }
     fillTemplates();
     await runScript(path, source, options);

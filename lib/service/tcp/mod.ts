@@ -9,6 +9,6 @@
 export { ownProcesses, ownUser } from "./admission.ts";
 export { type HeldClient, type RawClient, relayedParts } from "./relayed_requests.ts";
 export { received, reset, send } from "./socket_streams.ts";
-export { connectToPort, exposedHandlers, portHandlers, tcpHandlers } from "./tcp_handlers.ts";
+export { connectToPort, exposedHandlers, numberedPortHandlers, portHandlers, tcpHandlers } from "./tcp_handlers.ts";
 export { assertSpeaksTcp, speaksHttp, Tunnel, type TunnelOptions } from "./tunnel.ts";
 export { listenAtUsualPorts } from "./usual_port.ts";

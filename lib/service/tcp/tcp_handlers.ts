@@ -35,15 +35,19 @@ export function portHandlers(targetOf: (publicPort: number) => ListenAddress | s
 
 /** The handler of `$cell_exposed` for an image that listens at `ports` of `host`. */
 export function exposedHandlers(ports: readonly number[], host: string): Record<string, Handler> {
-  const targetOf = (port: number): ListenAddress | string => {
-    if (currentActiveCall()?.http?.length !== 0) {
-      throw ownRefusal(
-        new CellError("PERMISSION_DENIED", "a port in expose is reached by services, not through a gateway"),
-      );
-    }
-    return ports.includes(port) ? { host, port } : `this release has no port ${port} in expose`;
+  return numberedPortHandlers((port) =>
+    ports.includes(port) ? { host, port } : `this release has no port ${port} in expose`
+  );
+}
+
+/** The handler of `$cell_exposed`. `targetOf` returns the program's address for a port, or why it has none. */
+export function numberedPortHandlers(targetOf: (port: number) => ListenAddress | string): Record<string, Handler> {
+  const forServices = (port: number): ListenAddress | string => {
+    if (currentActiveCall()?.http?.length === 0) return targetOf(port);
+    const why = "a port in expose is reached by services, not through a gateway";
+    throw ownRefusal(new CellError("PERMISSION_DENIED", why));
   };
-  return { [PROXY_METHODS.exposed]: portHandlers(targetOf)[PROXY_METHODS.port]! };
+  return { [PROXY_METHODS.exposed]: portHandlers(forServices)[PROXY_METHODS.port]! };
 }
 
 /** Connects to a port of `host`. Throws UNAVAILABLE, as an error after which a call may be repeated. */

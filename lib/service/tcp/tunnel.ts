@@ -5,7 +5,7 @@ import { descriptorOf, enlargeAcceptQueue, hasPeerClosed } from "../../host/sys/
 import { DEFAULT_LIMITS, outsideCalls } from "../../rpc/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import { PROXY_METHODS } from "../proxy_protocol/mod.ts";
+import { HTTP_PORT, MAIN_PORT, PROXY_METHODS } from "../proxy_protocol/mod.ts";
 import type { Admission } from "./admission.ts";
 import { ConnectRetries } from "./connect_retries.ts";
 import { relayToSite } from "./site_relay.ts";
@@ -30,7 +30,7 @@ export interface TunnelOptions {
   readonly admit: Admission;
   /** The line of `[cell.ports]` to which the tunnel leads. @default it leads to `[cell.tcp]` */
   readonly publicPort?: number;
-  /** The port of `[cell] expose` to which the tunnel leads instead. */
+  /** The port of `[cell] expose`, or of a peer, to which the tunnel leads instead. */
   readonly exposedPort?: number;
   /** Starts an HTTP server for a service with `[cell.http]`, and resolves to its Unix socket. @default such a service is refused */
   readonly serveSite?: () => Promise<string>;
@@ -59,13 +59,17 @@ export class Tunnel {
   /** The number of calls of each client. */
   readonly #clients = new Map<RemoteService, number>();
   #site: Promise<string> | undefined;
+  #isClosed = false;
   #warned = { message: "", atMs: 0 };
 
   constructor(private readonly options: TunnelOptions) {
-    this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
-      socket.on("error", () => {});
-      void outsideCalls(() => this.#serve(socket));
-    });
+    this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.carry(socket));
+  }
+
+  /** Carries a connection, also one that another server has accepted. */
+  carry(socket: Socket, exposedPort: number | undefined = this.options.exposedPort): void {
+    socket.on("error", () => {});
+    void outsideCalls(() => this.#serve(socket, exposedPort));
   }
 
   /** Resolves to the port; the system chooses one for 0. The listener does not keep the process alive. */
@@ -82,6 +86,7 @@ export class Tunnel {
 
   /** Closes the port. The connections go on. */
   stopListening(): void {
+    this.#isClosed = true;
     this.#server.close();
   }
 
@@ -91,16 +96,16 @@ export class Tunnel {
     await Promise.all([...this.#clients.keys()].map((client) => client.close()));
   }
 
-  async #serve(socket: Socket): Promise<void> {
+  async #serve(socket: Socket, exposedPort: number | undefined): Promise<void> {
     const refusal = this.options.admit(socket);
     if (refusal !== undefined) return this.#refuse(socket, `a connection was refused: ${refusal}`);
     const [client, calls] = [...this.#clients].find(([, calls]) => calls < CALLS_PER_CLIENT_MAX) ??
       [this.options.open(), 0];
     this.#clients.set(client, calls + 1);
     try {
-      const { publicPort, exposedPort } = this.options;
+      const { publicPort } = this.options;
       if (publicPort !== undefined) return await relayToPort(socket, client, PROXY_METHODS.port, publicPort);
-      if (exposedPort !== undefined) return await relayToPort(socket, client, PROXY_METHODS.exposed, exposedPort);
+      if (exposedPort !== undefined && await relayToExposed(socket, client, exposedPort)) return;
       const input = new ReplayableInput(received(socket));
       await relay(socket, input, client).catch(async (error: unknown) => {
         // The client refuses a method that the service lacks before it sends anything.
@@ -113,7 +118,7 @@ export class Tunnel {
         throw error;
       });
     } catch (error) {
-      if (socket.destroyed || !this.#server.listening) reset(socket);
+      if (socket.destroyed || this.#isClosed) reset(socket);
       else this.#refuse(socket, toCellError(error).message);
     } finally {
       this.#clients.set(client, this.#clients.get(client)! - 1);
@@ -164,6 +169,19 @@ function relayToPort(socket: Socket, client: RemoteService, method: string, port
     },
     isRepeatable: () => !isConfirmed,
   });
+}
+
+/** Returns false, and has read nothing, if Cell serves the peer itself, and `port` means its site or its one TCP port. */
+async function relayToExposed(socket: Socket, client: RemoteService, port: number): Promise<boolean> {
+  try {
+    await relayToPort(socket, client, PROXY_METHODS.exposed, port);
+    return true;
+  } catch (error) {
+    const schema = client.connectedSchema();
+    if (schema === undefined || Object.hasOwn(schema.methods, PROXY_METHODS.exposed)) throw error;
+    if (port === MAIN_PORT || port === HTTP_PORT || Object.hasOwn(schema.methods, PROXY_METHODS.tcp)) return false;
+    throw new CellError("FAILED_PRECONDITION", `${schema.name} has not declared port ${port}`, { cause: error });
+  }
 }
 
 /** Calls the method that carries a connection. `input` is its last argument. */

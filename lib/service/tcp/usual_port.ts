@@ -1,8 +1,7 @@
 import { MS, retryWithin, toCellError } from "../../base/mod.ts";
-import { programReportIn } from "../proxy_protocol/mod.ts";
+import { HTTP_PORT, programReportIn } from "../proxy_protocol/mod.ts";
 import { speaksHttp, Tunnel, type TunnelOptions } from "./tunnel.ts";
 
-const HTTP_PORT = 80;
 const RETRY_MS = 500 * MS;
 
 /**

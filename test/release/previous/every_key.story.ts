@@ -11,7 +11,7 @@ import { KEY_SAMPLES } from "./key_samples.ts";
 import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
 
 /** The deploying command obeys these keys by itself, so no node learns of them. */
-const COMMAND_KEYS = /^cell\.(?:source|exclude|build|secrets|dependencies\..*)$/;
+const COMMAND_KEYS = /^cell\.(?:source|exclude|build|secrets|aliases|networks|dependencies\..*)$/;
 
 /** Each release, with its version, and the keys that it ignores. Later releases let it, so scripts may rely on that. */
 const RELEASES = [

@@ -11,3 +11,4 @@ export {
 } from "./mounts.ts";
 export { namespaceAt, namespaceOf, openAllNamespaces, openNamespace, openOwnerOfNamespace } from "./namespace_files.ts";
 export { addLocalAddress, allowLowPorts, allowPings, rejectRoute } from "./network_setup.ts";
+export { addLocalRoute, addRedirects, originalDestination } from "./redirects.ts";

@@ -1,0 +1,68 @@
+/**
+ * The addresses of an application's shared network, within one container.
+ *
+ * Each peer has an address in the upper half of the container's subnet. The kernel redirects every port of those addresses to
+ * one port of the worker, which learns the original destination and makes a call. So the worker occupies no port that the
+ * program may want. The name server is redirected for the same reason, as it is in Docker.
+ *
+ * Turned down: a listener for each port of each peer. The ports would have to be known, and none could equal the program's own.
+ */
+import { CellError, toCellError } from "../../base/mod.ts";
+import { addLocalRoute, addRedirects } from "../../host/sys/namespaces/mod.ts";
+import { forwardTo, listenDns, type Question, RCODE, type Reply, TYPE } from "../../net/dns/mod.ts";
+import { containerAddress, NAME_SERVER, outboundNameServer, peerAddress, PEERS_FIRST } from "./container_network.ts";
+
+const PEERS_PREFIX_LENGTH = 25;
+const DNS_PORT = 53;
+/** Nothing listens at the port of the discard protocol, so the sender of a datagram learns that it was refused. */
+const CLOSED_PORT = 9;
+
+/** The options of `leadToWorker`. */
+export interface PeerNetwork {
+  readonly subnet: string;
+  readonly hasOutbound: boolean;
+  /** The address of each name. */
+  readonly hosts: ReadonlyMap<string, string>;
+  /** The port of `NAME_SERVER` at which the worker accepts the connections to all peers. */
+  readonly workerPort: number;
+}
+
+/** Starts the name server, and redirects the peers' addresses. Throws FAILED_PRECONDITION if the kernel cannot. */
+export async function leadToWorker({ subnet, hasOutbound, hosts, workerPort }: PeerNetwork): Promise<void> {
+  const { port: dnsPort } = await listenDns(
+    { host: NAME_SERVER, port: 0 },
+    (question) => replyFrom(hosts, question) ?? (hasOutbound ? undefined : { rcode: RCODE.NXDOMAIN }),
+    forwardTo({ host: outboundNameServer(subnet), port: DNS_PORT }),
+  );
+  const peers = [peerAddress(subnet, 0), `${subnet}.255`] as const;
+  const ofNames = {
+    hosts: [NAME_SERVER, NAME_SERVER],
+    port: DNS_PORT,
+    to: { host: NAME_SERVER, port: dnsPort },
+  } as const;
+  try {
+    addLocalRoute(`${subnet}.${PEERS_FIRST}`, PEERS_PREFIX_LENGTH, containerAddress(subnet));
+    addRedirects([
+      { protocol: "tcp", hosts: peers, to: { host: NAME_SERVER, port: workerPort } },
+      // Otherwise the program would receive its own datagrams.
+      { protocol: "udp", hosts: peers, to: { host: NAME_SERVER, port: CLOSED_PORT } },
+      { protocol: "tcp", ...ofNames },
+      { protocol: "udp", ...ofNames },
+    ]);
+  } catch (error) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `[app] network = "shared" needs the kernel's NAT (${toCellError(error).message}). ` +
+        "Load it on this node: sudo modprobe -a nf_tables nft_nat nft_chain_nat",
+      { cause: error },
+    );
+  }
+}
+
+/** Undefined for a name that is not among `hosts`. */
+function replyFrom(hosts: PeerNetwork["hosts"], { name, type }: Question): Reply | undefined {
+  const address = hosts.get(name.join(".").toLowerCase());
+  if (address === undefined) return undefined;
+  const answers = type === TYPE.A || type === TYPE.ANY ? [{ type: "A" as const, address }] : [];
+  return { rcode: RCODE.NOERROR, answers, isRecursive: true };
+}
