@@ -57,15 +57,22 @@ export const DOCKER_DIFFERENCES: readonly DockerDifference[] = [
   {
     subject: "names of other services",
     docker: "in DNS",
-    cell: "in `/etc/hosts`",
-    reason: "The image asks the machine's name server, which does not know them",
+    cell: "in DNS only in a [shared network](../services/network.md)",
+    reason: "Elsewhere a service reaches only those in `uses`, through `/etc/hosts`",
+    probes: [],
+  },
+  {
+    subject: "a closed port of another service",
+    docker: "refuses the connection",
+    cell: "accepts it, then resets it",
+    reason: "The caller's worker accepts it first, and can so hold it while the service restarts or moves",
     probes: [],
   },
   {
     subject: "`HEALTHCHECK`",
     docker: "runs",
-    cell: "is ignored",
-    reason: "Cell checks the port that visitors reach",
+    cell: "runs only with `[cell.health]`",
+    reason: "A failing check stops a deploy, and many images have one that nobody relies on",
     probes: [],
   },
   {

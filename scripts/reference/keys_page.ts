@@ -25,6 +25,7 @@ export const KEY_PAGES: { readonly [path: string]: Page } = {
     tables: {
       app: "This table makes the folder an [application](../operating/applications.md). Such a file has no `[cell]`.",
       "cell.biology": "The number of instances. Each target is per instance: [scaling.md](../operating/scaling.md).",
+      "cell.health": "A [health check that is a command](../services/programs.md#a-command-as-the-check).",
       "cell.access": "Without this table every service may call.",
       "cell.routing":
         "How all callers call this service: [routing.md](../operating/routing.md). A table `[cell.routing.NAME]` " +

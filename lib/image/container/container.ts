@@ -64,6 +64,8 @@ export class Container {
   readonly host: string;
   /** The variables with the program's own address and those of `uses`. The caller adds them before `launch`. */
   readonly addresses: Record<string, string>;
+  /** The port at which the program was found to listen, if its settings name none. */
+  foundPort: number | undefined;
   readonly #hostname: string;
   readonly #workdir: string;
   readonly #subnet: string;
@@ -120,6 +122,19 @@ export class Container {
     return sibling;
   }
 
+  /** Returns a view of this container whose launches join the running program, as those of `cell exec` do. */
+  joined(): Container {
+    const running = { view: this.#view(), addresses: this.addresses };
+    return new Container({ ...this.order, running }, { ...this.settings, isTask: true }, this.log);
+  }
+
+  /** The TCP ports that the image and those of its sidecars expose. */
+  get exposedPorts(): number[] {
+    return [
+      ...new Set([this.order, ...Object.values(this.order.sidecars ?? {})].flatMap(({ config }) => config.ports)),
+    ];
+  }
+
   /** The signal that the image asks for at a stop. */
   get stopSignal(): NodeJS.Signals {
     return signalNamed(this.order.config.stopSignal) ?? "SIGTERM";
@@ -137,7 +152,7 @@ export class Container {
 
   /** The port at which the program listens; undefined if any free one will do, or if a task runs without it. */
   get port(): number | undefined {
-    return this.settings.isTask && !this.isShared ? undefined : this.settings.port;
+    return this.settings.isTask && !this.isShared ? undefined : this.settings.port ?? this.foundPort;
   }
 
   /** The ports that no tunnel may take from the program. */

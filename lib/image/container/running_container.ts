@@ -3,7 +3,7 @@
  * server and `nginx -s reload` its master. The worker leaves a record in its scratch folder, the agent starts the
  * task's runner in that worker's namespaces, and the runner starts a bubblewrap that joins the program's.
  */
-import { existsSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import { FIRST_FILE, type Launch, type SandboxPlan, temporaryFolderOf } from "../../host/sandbox/mod.ts";
@@ -30,6 +30,9 @@ const TAKE_TERMINAL = [SHELL, "-c", ': </proc/self/fd/0; exec "$@"', "sh"];
  * The kernel closes a process to those that lack one of its capabilities, and this one has no effect in a user namespace.
  */
 const SHIELD = ["--cap-add", "CAP_WAKE_ALARM"];
+
+/** The open user namespace of each joined container, by its first process. A health check joins it again and again. */
+const owners = new Map<number, number>();
 
 /** The record of a container whose program is ready. */
 export interface RunningContainer {
@@ -66,7 +69,8 @@ export function joinProcesses(
   const pid = initInRoot(view.path)?.pid;
   if (pid === undefined) throw new CellError("UNAVAILABLE", "the instance has just ended. Run the command again");
   // It stays open in this process, where nsenter finds it without passing it on to the command.
-  const owner = openOwnerOfNamespace(pid, "pid");
+  const owner = owners.get(pid) ?? openOwnerOfNamespace(pid, "pid");
+  owners.set(pid, owner);
   const hasOwnIpc = namespaceOf(pid, "ipc") !== namespaceOf("self", "ipc");
   const hasOwnUsers = namespaceOf(pid, "user") !== namespaceAt(owner);
   const namespaces = String(FIRST_FILE + files.length);
@@ -74,7 +78,13 @@ export function joinProcesses(
   refuseAmbientCapabilities();
   return {
     command: [
-      ...["nsenter", `--target=${pid}`, `--user=/proc/${process.pid}/fd/${owner}`, "--preserve-credentials", "--uts"],
+      ...[
+        "nsenter",
+        `--target=${pid}`,
+        `--user=${realpathSync("/proc/self")}/fd/${owner}`,
+        "--preserve-credentials",
+        "--uts",
+      ],
       ...hasOwnIpc ? ["--ipc"] : [],
       ...["--", ...bubblewrap, ...SHIELD, "--new-session", "--pidns", namespaces],
       ...hasOwnUsers ? ["--userns2", namespaces] : [],

@@ -21,12 +21,14 @@ export interface ImageSummary {
   runtime: ImageRuntime;
   /** The image's own values of the variables that Cell sets. An older agent leaves it out. */
   portVariables?: { HOST?: string; PORT?: string };
+  /** The command of its `HEALTHCHECK`. */
+  healthCommand?: string[];
 }
 
 /** Sums an image up. A volume or a port of any platform counts for all, because a service may move between them. */
 export function summaryOf({ digest, platforms }: Image): ImageSummary {
   const configs = platforms.map(({ config }) => config);
-  const { HOST, PORT } = configs[0]!.env;
+  const { env: { HOST, PORT }, healthCommand } = configs[0]!;
   return {
     digest,
     platforms: platforms.map(({ platform }) => platform === "linux/arm64" ? "linux-arm64" : "linux-x64").sort(),
@@ -34,6 +36,7 @@ export function summaryOf({ digest, platforms }: Image): ImageSummary {
     ports: [...new Set(configs.flatMap(({ ports }) => ports))],
     stopSignal: configs[0]!.stopSignal,
     ...(HOST || PORT) && { portVariables: { ...HOST && { HOST }, ...PORT && { PORT } } },
+    ...healthCommand && { healthCommand },
     runtime: {
       isMusl: platforms.some(({ isAlpine }) => isAlpine),
       // The official images set these variables.

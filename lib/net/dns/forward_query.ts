@@ -8,7 +8,7 @@ import { framed } from "./dns_message.ts";
 /** Clients ask again after 5 s. */
 const REPLY_MS_MAX = 5 * SECOND;
 /** The maximum number of unanswered queries. Each has a socket. */
-export const FORWARDED_MAX = 256;
+export const FORWARDED_MAX: number = 256;
 
 /** Passes each query on to another name server, unchanged. */
 export function forwardTo(server: ListenAddress): Forward {

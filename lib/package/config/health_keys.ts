@@ -2,6 +2,9 @@ import { SECOND } from "../../base/mod.ts";
 import { cellKey, duration, wholeNumber } from "../../host/toml/mod.ts";
 import { COMMAND } from "./program_value_types.ts";
 
+/** As the only word of `command`, it stands for the image's own `HEALTHCHECK`. */
+export const IMAGE_HEALTH_CHECK = "{healthcheck}";
+
 /** The keys of `[cell.health]`. The defaults are Docker's. */
 export const HEALTH_KEYS = {
   command: cellKey("cell.health.command", "0.4.0", COMMAND, {
@@ -18,6 +21,6 @@ export const HEALTH_KEYS = {
   }),
   retries: cellKey("cell.health.retries", "0.4.0", wholeNumber(1, 1000), {
     default: 3,
-    doc: "The number of failed checks in a row after which the instance gets no calls.",
+    doc: "The number of failed checks in a row after which the instance counts as unavailable.",
   }),
 };

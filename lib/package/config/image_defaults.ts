@@ -9,6 +9,7 @@ import { IMAGE_KEYS } from "./image_keys.ts";
 import { programSettings } from "./program_settings.ts";
 import type { ServiceConfig } from "./service_config.ts";
 import { guardBypass } from "./site_settings.ts";
+import { IMAGE_HEALTH_CHECK } from "./health_keys.ts";
 
 /** The parts of an image's configuration that a deploy needs. */
 export interface ImageDefaults {
@@ -19,6 +20,7 @@ export interface ImageDefaults {
   readonly stopSignal?: string | undefined;
   /** The image's own values of the variables that Cell sets. */
   readonly portVariables?: { readonly HOST?: string; readonly PORT?: string } | undefined;
+  readonly healthCommand?: readonly string[] | undefined;
 }
 
 const SSH_PORT = 22;
@@ -35,14 +37,14 @@ const LINUX_SIGNALS: { readonly [number: string]: NodeJS.Signals } = {
 };
 
 /**
- * Fills in `volumes`, `port` and `stop_signal` from the image, so that a node that has only the package knows them.
+ * Fills in `volumes`, `port`, `stop_signal` and `{healthcheck}` from the image, so that a node that has only the package knows them.
  * Throws INVALID_ARGUMENT if the volumes or the port contradict another setting.
  */
 export function withImageDefaults(
   written: ServiceConfig,
   defaults: ImageDefaults,
 ): { config: ServiceConfig; warnings: string[] } {
-  const { image, http, isTcp } = programSettings(written);
+  const { image, http, isTcp, health } = programSettings(written);
   const { reference, volumes, port } = image!;
   const settings = { ...written.settings };
   const warnings: string[] = [];
@@ -52,7 +54,8 @@ export function withImageDefaults(
 
   const { ports, stopSignal } = defaults;
   const isServer = http !== undefined || isTcp;
-  if (isServer && port === undefined && ports.length === 1) {
+  // Without the variables, the instance sees what listens, which a setting may have moved away from the exposed port.
+  if (isServer && port === undefined && ports.length === 1 && image!.hasPortVariables !== false) {
     settings[(isTcp ? IMAGE_KEYS.tcpPort : IMAGE_KEYS.httpPort).path] = ports[0];
   }
   if (isServer) warnings.push(...checkPort({ ...written, settings }, defaults));
@@ -64,6 +67,12 @@ export function withImageDefaults(
     else warnings.push(`${reference} asks for the stop signal ${JSON.stringify(stopSignal)}, and gets SIGTERM`);
   }
 
+  if (health?.command[0] === IMAGE_HEALTH_CHECK) {
+    const lack = `[cell.health] asks for ${IMAGE_HEALTH_CHECK}, and ${reference} has no HEALTHCHECK. Write a command`;
+    if (defaults.healthCommand === undefined) throw new CellError("INVALID_ARGUMENT", lack);
+    settings[CELL_KEYS.health.command.path] = [...defaults.healthCommand];
+  }
+
   const config = { ...written, settings };
   assertOneInstance(config);
   const bypass = guardBypass(programSettings(config));
@@ -71,21 +80,15 @@ export function withImageDefaults(
   return { config, warnings: [...warnings, ...checkCopiedData(written, programSettings(config).image!.volumes)] };
 }
 
-/** Returns the warnings about the port of a server. Throws if the program could not learn the port that Cell chooses. */
+/** Returns the warnings about the port of a server. */
 function checkPort(config: ServiceConfig, { ports, portVariables = {} }: ImageDefaults): string[] {
-  const { image, command = [], isTcp } = programSettings(config);
+  const { image, isTcp } = programSettings(config);
   const { reference, port, hasPortVariables = true } = image!;
   const own = Number(portVariables.PORT) || undefined;
   const likely = ports.find((one) => one !== SSH_PORT) ?? own;
   const portLine = `port = ${likely ?? "NUMBER"} below [cell.${isTcp ? "tcp" : "http"}]`;
   const exposes = `${reference} exposes ${ports.length === 0 ? "no port" : `the ports ${ports.join(", ")}`}`;
-  if (!hasPortVariables) {
-    if (port !== undefined || command.some((word) => word.includes("{port}"))) return [];
-    throw new CellError(
-      "INVALID_ARGUMENT",
-      `port_variables = false: ${exposes}, so Cell does not know where it listens. Write ${portLine}, or {port} in command`,
-    );
-  }
+  if (!hasPortVariables) return [];
   const warnings: string[] = [];
   if (port === undefined && ports.length > 1) {
     warnings.push(`${exposes}, so Cell expects it at $PORT. To choose one, write ${portLine}`);

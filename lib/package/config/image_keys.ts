@@ -127,7 +127,11 @@ function parseSidecarImage(table: TomlTable): SidecarImage {
   throw new RangeError('expected a command such as ["bin/jobs"], or an image such as { image = "nginx:1.27" }');
 }
 
-const PORT_NOTES = { unset: "the image's only exposed port, else `$PORT`", doc: "The port at which an image listens." };
+const PORT_NOTES = {
+  unset:
+    "the image's only exposed port, else `$PORT`. With `port_variables = false`, [the one that listens](../services/containers.md#the-port)",
+  doc: "The port at which an image listens.",
+};
 
 /** The keys of `cell.toml` that only a service with an image has. */
 export const IMAGE_KEYS = {

@@ -119,10 +119,18 @@ test("an image's PORT is suggested if it exposes none, and a site is not suggest
   expect(resolved("[cell.http]", { ports: [22, 3000] }).warnings).toEqual([expect.stringContaining("port = 3000")]);
 });
 
-test.each([[[]], [[80, 443]]])("without port variables, an image with the ports %j has to be told one", (ports) => {
+test.each([[[]], [[80]], [[80, 443]]])("without port variables, the instance finds its port among %j", (ports) => {
   const withoutVariables = (text: string) => resolved(`port_variables = false\n${text}`, { ports });
-  expect(() => withoutVariables("[cell.http]")).toThrow(/port_variables = false.*below \[cell.http\]/);
-  for (const text of ["", "[cell.tcp]\nport = 1", 'command = ["-p", "{port}"]\n[cell.http]']) {
+  expect(programSettings(withoutVariables("[cell.http]").config).image!.port).toBeUndefined();
+  for (const text of ["", "[cell.http]", "[cell.tcp]\nport = 1", 'command = ["-p", "{port}"]\n[cell.http]']) {
     expect(withoutVariables(text).warnings).toEqual([]);
   }
+});
+
+test("{healthcheck} stands for the image's own check, and nothing else turns that on", () => {
+  const healthCommand = ["/bin/sh", "-c", "pg_isready"];
+  const own = '[cell.health]\ncommand = ["{healthcheck}"]';
+  expect(programSettings(resolved(own, { healthCommand }).config).health?.command).toEqual(healthCommand);
+  expect(programSettings(resolved("", { healthCommand }).config).health).toBeUndefined();
+  expect(() => resolved(own, {})).toThrow("has no HEALTHCHECK");
 });

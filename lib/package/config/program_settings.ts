@@ -6,6 +6,7 @@ import { CELL_KEYS } from "./cell_keys.ts";
 import { imageSettings, writtenImageSettings } from "./image_settings.ts";
 import { assertSiteSettings } from "./site_settings.ts";
 import { PEERS_KEY } from "./network_keys.ts";
+import { IMAGE_HEALTH_CHECK } from "./health_keys.ts";
 
 /** The key among the written settings which records that `[cell.http]` is present, even if it is empty. */
 const HTTP_TABLE = "cell.http";
@@ -17,6 +18,7 @@ export function programSettings({ settings }: { readonly settings?: WrittenSetti
   const { tcp, ports = {}, ...program } = valuesOrDefaults(CELL_KEYS.program, settings);
   const hasHttp = settings?.[HTTP_TABLE] !== undefined;
   const image = imageSettings(settings);
+  const { command: healthCommand, ...pace } = valuesOrDefaults(CELL_KEYS.health, settings);
   return {
     ...image && { image, command: [] },
     ...program,
@@ -24,6 +26,7 @@ export function programSettings({ settings }: { readonly settings?: WrittenSetti
     ...Object.keys(ports).length > 0 && { ports },
     isTcp: tcp === true || (!hasHttp && Object.values(ports).includes("{port}")),
     ...hasHttp && { http: httpSettings(settings) },
+    ...healthCommand && { health: { command: healthCommand, ...pace } },
   };
 }
 
@@ -79,6 +82,7 @@ export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
   const settings = {
     ...reader.written(CELL_KEYS.program),
     ...writtenImageSettings(reader),
+    ...reader.written(CELL_KEYS.health),
     ...reader.table("cell", "http") && { [HTTP_TABLE]: {}, ...reader.written(CELL_KEYS.http) },
   };
   const { command, http, isTcp, image } = programSettings({ settings });
@@ -86,6 +90,7 @@ export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
     throw reader.refused(["cell", "entry"], "a service has a command or an entry, and this one has both");
   }
   assertSchedule(reader, settings);
+  assertHealth(reader, programSettings({ settings }));
   if (image?.expose !== undefined && http === undefined && !isTcp) {
     throw reader.refused(
       ["cell", "expose"],
@@ -140,5 +145,18 @@ function assertSchedule(reader: KeyReader, settings: WrittenSettings): void {
   if (problem !== undefined) {
     if (problem.option === "cron") throw reader.refused(["cell", "cron"], problem.message);
     throw reader.refused(["cell", "time_zone"], `${problem.message}. Write a name such as "Europe/Berlin"`);
+  }
+}
+
+function assertHealth(reader: KeyReader, { health, command, cron, image }: ProgramSettings): void {
+  if (reader.table("cell", "health") === undefined) return;
+  const refused = (why: string): Error => reader.refused(["cell", "health"], why);
+  if (health === undefined) {
+    throw refused('it needs a command such as ["pg_isready"]. For a path, write [cell.http] health');
+  }
+  if (command === undefined) throw refused("only a program or an image has it. For a path, write [cell.http] health");
+  if (cron !== undefined) throw refused("a scheduled program runs to its end, so it has no health check");
+  if (image === undefined && health.command[0] === IMAGE_HEALTH_CHECK) {
+    throw refused(`only an image has ${IMAGE_HEALTH_CHECK}`);
   }
 }

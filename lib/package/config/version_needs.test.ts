@@ -53,7 +53,7 @@ test("this version is the last of the list, and has a format", () => {
 });
 
 test("a key that needs a version's format is among the settings of a manifest, where the guard finds it", () => {
-  const { settings: _1, program: _2, http: _3, image: _4, data: _5, ...elsewhere } = CELL_KEYS;
+  const { settings: _1, program: _2, http: _3, image: _4, data: _5, health: _6, ...elsewhere } = CELL_KEYS;
   const unguarded = rowsOf<CellKey>(elsewhere).filter(({ since }) =>
     (typeof since === "string" ? [since] : Object.values(since)).some(isNodeFeature)
   );

@@ -76,7 +76,7 @@ export async function awaitHealth(check: HealthCheck, signal: AbortSignal): Prom
 /** Why a service in `uses` is unavailable: no instance answers, or it fails its own health check. */
 export type UsedServiceFault = "unreachable" | "unhealthy";
 
-/** Why a failed check leads to no restart: the program says that it is in maintenance, or `cell exec` runs in it. */
+/** Why a failed check leads to no restart: the program or its health command says that it is unavailable, or `cell exec` runs in it. */
 export type Reprieve = "maintenance" | "exec";
 
 /** The circumstances that decide whether a failed check counts. */
@@ -86,7 +86,7 @@ interface CheckedProgram {
   readonly isAwaited?: (() => boolean) | undefined;
   readonly usedServiceFault: () => Promise<UsedServiceFault | undefined>;
   /** Returns the reprieve for a failed check. `status` is that of its HTTP answer. */
-  readonly reprieveOf?: (status: number | undefined) => Promise<Reprieve | undefined>;
+  readonly reprieveOf?: (status: number | undefined, problem: string) => Promise<Reprieve | undefined>;
 }
 
 /** Tracks the health checks of a running program. */
@@ -152,7 +152,7 @@ export class HealthState {
     if (isBlocked && !this.recordBlocked(performance.now())) return "nothing";
     if (status !== undefined && fault === "unreachable") this.#suspectSinceMs = performance.now();
     const isExcused = isBusy || fault !== undefined;
-    const reprieve = problem === undefined ? undefined : await reprieveOf?.(status);
+    const reprieve = problem === undefined ? undefined : await reprieveOf?.(status, problem);
     return isOver() ? "nothing" : this.record(problem, performance.now(), isExcused, reprieve);
   }
 }

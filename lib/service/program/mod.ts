@@ -14,7 +14,7 @@
  * - Passing a listening socket: few programs accept one.
  */
 export { type ServedProgram, serveProgram } from "./serve_program.ts";
-export type { ProgramOptions } from "./start_program.ts";
+export type { ProgramOptions } from "./program_options.ts";
 export { openTunnels, type TunnelsOptions } from "./used_services.ts";
 export { spawnProgram } from "./spawn_program.ts";
 export { spawnProblem } from "./child_program.ts";

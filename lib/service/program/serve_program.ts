@@ -5,7 +5,8 @@ import type { Schema } from "../../schema/mod.ts";
 import { OUT_MS_MAX, type ProgramReport } from "../proxy_protocol/mod.ts";
 import { type ProgramHooks, type RunningService, serve, type ServeOptions } from "../server/mod.ts";
 import { HealthState, type Reprieve, type UsedServiceFault } from "./health_checks.ts";
-import { type ProgramOptions, type StartedProgram, startProgram } from "./start_program.ts";
+import type { ProgramOptions } from "./program_options.ts";
+import { type StartedProgram, startProgram } from "./start_program.ts";
 import { absentUsedService } from "./used_services.ts";
 
 /** After the program has exited, its calls get this long to forward the responses that it has already sent. */
@@ -47,6 +48,7 @@ export async function serveProgram(
 /** Follows the health of a program that serves, and stops it. */
 class ProgramMonitor implements ProgramHooks {
   readonly #health = new HealthState();
+  readonly #stopping = new AbortController();
   #server!: RpcServer;
   #failure: string | undefined;
   #absentService: string | undefined;
@@ -72,6 +74,7 @@ class ProgramMonitor implements ProgramHooks {
       void service.drain(graceMs);
     };
     void this.started.child?.ended.then((how) => fail(how, ENDED_DRAIN_MS));
+    void this.started.healthCommand?.follow(this.#stopping.signal);
     void this.#followHealth(fail);
   }
 
@@ -109,6 +112,7 @@ class ProgramMonitor implements ProgramHooks {
     const timeoutMs = programStopMs(this.serving.drainTimeoutMs ?? DRAIN_GRACE_MS);
     const code = child?.failureCode ?? 1;
     close?.();
+    this.#stopping.abort();
     const endsAtMs = performance.now() + timeoutMs;
     // The program's `stop` comes last, because it kills all processes that are left.
     child?.askToStop();
@@ -132,8 +136,10 @@ class ProgramMonitor implements ProgramHooks {
     return absent?.fault;
   }
 
-  async #reprieveOf(status: number | undefined): Promise<Reprieve | undefined> {
+  async #reprieveOf(status: number | undefined, problem: string): Promise<Reprieve | undefined> {
     if (status === SERVICE_UNAVAILABLE && this.options.settings.http?.health === undefined) return "maintenance";
+    // Docker restarts no container for its check either. A check with an outdated password must not stop a database.
+    if (problem === this.started.healthCommand?.problem) return "maintenance";
     const { isSparedByTask } = await import("./spared_by_task.ts");
     return isSparedByTask(this.claim) ? "exec" : undefined;
   }
@@ -142,8 +148,8 @@ class ProgramMonitor implements ProgramHooks {
     const { check, isAwaited } = this.started;
     const isOver = (): boolean => this.#server.draining;
     const usedServiceFault = (): Promise<UsedServiceFault | undefined> => this.#usedServiceFault();
-    const reprieveOf = async (status: number | undefined): Promise<Reprieve | undefined> =>
-      this.#reprieve = await this.#reprieveOf(status);
+    const reprieveOf = async (status: number | undefined, problem: string): Promise<Reprieve | undefined> =>
+      this.#reprieve = await this.#reprieveOf(status, problem);
     let wasInMaintenance = false;
     while (check !== undefined && !isOver()) {
       const change = await this.#health.next(check, { isOver, isAwaited, usedServiceFault, reprieveOf });

@@ -1,73 +1,24 @@
 import { join } from "node:path";
-import { answerWithin, CellError, holdsWithin, MS, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
-import type { TreeWatcher } from "../../host/sys/mod.ts";
-import type { Handler } from "../../rpc/mod.ts";
+import { answerWithin, CellError, MS, plainVariables, toCellError } from "../../base/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
 import { programEvents, type ProgramSettings, takesPeers } from "../proxy_protocol/mod.ts";
 import type { HttpSettings } from "../http_settings/mod.ts";
 import { type ChildOptions, ChildProgram } from "./child_program.ts";
-import { withPlaceholders } from "./command_line.ts";
+import { findProgram, localLaunch, withPlaceholders } from "./command_line.ts";
 import { lockDataFolder } from "./data_lock.ts";
 import { scheduledProgram } from "./scheduled_program.ts";
-import { awaitHealth, BROKEN_AFTER_MS, type HealthCheck, StartErrors } from "./health_checks.ts";
+import { type HealthCheck, StartErrors } from "./health_checks.ts";
 import { ProgramPort } from "./program_port.ts";
+import type { Front, ProgramOptions } from "./program_options.ts";
+import { isPortOpen, listeningPort, SETTLE_MS, untilReady } from "./readiness.ts";
 import type { Sidecar } from "./sidecar.ts";
-import { openTunnels, type TunnelsOptions } from "./used_services.ts";
+import { openTunnels } from "./used_services.ts";
 import { fillTemplates } from "../process/mod.ts";
 import type { SiteGuard } from "../http/mod.ts";
 import type { OwnPorts } from "./shared_network.ts";
 
-/** A program without a port counts as ready after running for this long. */
-const SETTLE_MS = 1 * SECOND;
 /** How long to wait after loading an entry to see whether it opens an optional server. */
 const LISTEN_MS_MAX = 100 * MS;
-
-/** The TypeScript entry of a service. */
-export interface ProgramEntry {
-  load(): Promise<Exports>;
-  /** Creates the RPC handlers for the entry's typed methods. Undefined if the entry has no methods. */
-  readonly handlersOf: ((exports: Exports) => Record<string, Handler>) | undefined;
-}
-
-/** The options of `startProgram`. */
-export interface ProgramOptions extends TunnelsOptions, Pick<ChildOptions, "interceptor" | "failureAdvice"> {
-  readonly settings: ProgramSettings;
-  /** The TypeScript entry; undefined for a foreign program and for a static site. */
-  readonly entry: ProgramEntry | undefined;
-  /** Where the command and the static files are found. */
-  readonly filesFolder: string;
-  /** See `HttpOptions.assetFolder`. */
-  readonly assetFolder?: string | undefined;
-  readonly workingFolder: string;
-  /** Creates the service's data folder and returns its path, which replaces the placeholder `{data}`. */
-  dataFolder(): string;
-  /** The folder that no second process of a database may use; undefined for other services. */
-  readonly exclusiveFolder: string | undefined;
-  /** Aborts shortly before this process is killed. The program then gets its `stop_signal`, whatever calls are open. */
-  readonly lastChance?: AbortSignal;
-  readonly startTimeoutMs: number;
-  /** Aborts when the start is out of time. */
-  readonly startDeadline: AbortSignal;
-  /** Whether a broken start (see `StartErrors`) is given up before `startDeadline`. @default false */
-  readonly givesUpEarly?: boolean;
-  /** Returns the watcher that kills this process's descendants when this process ends. */
-  watcher(): TreeWatcher;
-  /** Logs what the children have printed so far. */
-  flushOutput(): void;
-}
-
-/** The RPC handlers that forward HTTP requests or TCP connections to a program, and the program's health check. */
-interface Front {
-  readonly handlers: Record<string, Handler>;
-  readonly check?: HealthCheck;
-  /** Replaces `check` once the program is ready. */
-  readonly laterCheck?: HealthCheck;
-  /** Whether any HTTP request is still waiting for the headers of the program's response. */
-  readonly isAwaited?: () => boolean;
-  /** Whether the handlers forward to the program's port. */
-  readonly usesPort?: boolean;
-  close?(): void;
-}
 
 /** A program that is ready. */
 export interface StartedProgram extends Front {
@@ -102,14 +53,15 @@ export async function startProgram(
   if (container === undefined) fillTemplates();
   const isServer = http !== undefined || isTcp;
   const portAt = (fixed?: number): ProgramPort => new ProgramPort(tree, command !== undefined, container, fixed);
-  const port = isServer || command !== undefined ? portAt() : undefined;
+  let port = isServer || command !== undefined ? portAt() : undefined;
   const targets = ports && new (await import("./port_targets.ts")).PortTargets(ports, portAt);
-  const checked = isServer ? port : targets?.fixed[0] ?? port;
+  const checked = (): ProgramPort | undefined => isServer ? port : targets?.fixed[0] ?? port;
   if (port !== undefined && (container === undefined || (isServer && image?.hasPortVariables !== false))) {
     Object.assign(container?.addresses ?? process.env, { HOST: port.listenHost, PORT: String(port.port) });
   }
-  const childOptions = command &&
-    { ...options, command: commandOf(command, port!, options), stopSignal, watcher, tree };
+  const words = command && filledCommand(command, port!, options);
+  const childOptions = words &&
+    { ...options, command: container?.withEntrypoint(words) ?? words, stopSignal, watcher, tree };
   const schedule = programEvents(options.settings)?.handles["run"];
   if (childOptions && schedule) {
     const scheduled = scheduledProgram(childOptions, schedule, options.flushOutput, log);
@@ -119,12 +71,20 @@ export async function startProgram(
   const child = childOptions && new ChildProgram(childOptions);
   options.lastChance?.addEventListener("abort", () => child?.askToStop());
   const loaded = entry?.load();
-  const exports = loaded && await (entry!.handlersOf ? loaded : untilLoadedOrListening(loaded, checked));
+  const exports = loaded && await (entry!.handlersOf ? loaded : untilLoadedOrListening(loaded, checked()));
   const typed = entry?.handlersOf?.(exports!);
-  const front = await frontOf(exports, checked, options, log);
   const errors = new StartErrors();
-  const ready = untilReady(front, child, checked, errors, options);
-  const [sidecars] = await Promise.all([startSidecars(ready, childOptions, options, log), ready])
+  const becomeReady = async (): Promise<Front> => {
+    if (isPortOpen(options.settings)) {
+      container!.foundPort = await listeningPort(child!, tree, options, log);
+      port = portAt();
+    }
+    const front = await withHealthCommand(await frontOf(exports, checked(), options, log), port, options);
+    await untilReady(front, child, checked(), errors, options);
+    return front;
+  };
+  const ready = becomeReady();
+  const [sidecars, front] = await Promise.all([startSidecars(ready.then(() => {}), childOptions, options, log), ready])
     .finally(() => options.flushOutput());
   for (const mistake of await targets?.mistakes() ?? []) log(`warn: a public port leads nowhere: ${mistake}`);
   const own = { container, main: isServer ? port : undefined, targets };
@@ -139,7 +99,25 @@ export async function startProgram(
       ...await handlersOfFurtherPorts(service, options.settings, own),
     },
     child,
-    port: child || front.usesPort ? checked : undefined,
+    port: child || front.usesPort ? checked() : undefined,
+  };
+}
+
+/** Adds `[cell.health] command` to the checks of a front. The program is ready when both pass. */
+async function withHealthCommand(front: Front, port: ProgramPort | undefined, options: ProgramOptions): Promise<Front> {
+  const { settings: { health }, container, filesFolder, workingFolder } = options;
+  if (health === undefined) return front;
+  const { HealthCommand } = await import("./health_command.ts");
+  const [word = "", ...args] = filledCommand(health.command, port!, options);
+  const healthCommand = new HealthCommand(health, () =>
+    container?.joined().launch([word, ...args], {}) ??
+      localLaunch([findProgram(word, filesFolder), ...args], filesFolder, workingFolder, {}));
+  const { check, laterCheck = check } = front;
+  return {
+    ...front,
+    healthCommand,
+    check: async (signal, onStatus) => await check?.(signal, onStatus) ?? await healthCommand.duringStart(signal),
+    laterCheck: async (signal, onStatus) => await laterCheck?.(signal, onStatus) ?? healthCommand.problem,
   };
 }
 
@@ -186,12 +164,15 @@ async function protectionOf(
   return (handlers) => guarded(handlers, guards);
 }
 
-/** Returns `[cell] command` with its placeholders replaced, and behind the entrypoint of an image. */
-function commandOf(written: readonly string[], port: ProgramPort, { container, dataFolder }: ProgramOptions): string[] {
+/** Returns a command with its placeholders replaced. */
+function filledCommand(
+  written: readonly string[],
+  port: ProgramPort,
+  { container, dataFolder }: ProgramOptions,
+): string[] {
   // An image does not see the data folder.
   const data = container === undefined ? dataFolder : () => "{data}";
-  const words = withPlaceholders(written, { host: () => port.listenHost, port: () => String(port.port), data });
-  return container?.withEntrypoint(words) ?? words;
+  return withPlaceholders(written, { host: () => port.listenHost, port: () => String(port.port), data });
 }
 
 /**
@@ -258,47 +239,4 @@ async function tcpProblem({ host, port }: ProgramPort, signal?: AbortSignal): Pr
     (socket) => void socket.resume().end().setTimeout(SETTLE_MS, () => socket.destroy()),
     (error) => toCellError(error).message,
   );
-}
-
-async function untilReady(
-  { check, usesPort }: Front,
-  child: ChildProgram | undefined,
-  port: ProgramPort | undefined,
-  errors: StartErrors,
-  { startDeadline, startTimeoutMs, givesUpEarly, container, interceptor, failureAdvice, flushOutput }: ProgramOptions,
-): Promise<void> {
-  const ended = new AbortController();
-  void child?.ended.then((how) => ended.abort(how));
-  const broken = new AbortController();
-  const onStatus = (status: number | undefined): void => {
-    if (errors.record(status, performance.now()) && givesUpEarly) broken.abort();
-  };
-  const givenUp = AbortSignal.any([ended.signal, broken.signal, startDeadline]);
-  const problem = check && await awaitHealth((signal) => check(signal, onStatus), givenUp);
-  if (check === undefined && child !== undefined) await holdsWithin(SETTLE_MS, () => givenUp.aborted);
-  if (problem === undefined && interceptor !== undefined) {
-    // A recovery that outlasts the start does not fail it, because the next start would have to begin again.
-    await holdsWithin(Infinity, () => givenUp.aborted || !interceptor.isRecovering());
-  }
-  const failure = (message: string): CellError => {
-    // The advice depends on the output.
-    flushOutput();
-    return new CellError("FAILED_PRECONDITION", message + (container?.advice ?? "") + (failureAdvice?.() ?? ""));
-  };
-  if (usesPort && port!.isTaken()) {
-    throw failure(
-      `a process that it has not started listens at its port ${port!.port}. Start it again. ` +
-        "If the command has a daemon listen for it, as docker does, run the server itself",
-    );
-  }
-  if (ended.signal.aborted) throw failure(`${ended.signal.reason}${child!.advice}`);
-  if (problem === undefined) return;
-  if (broken.signal.aborted) {
-    throw failure(
-      `its health check fails: ${problem} for ${BROKEN_AFTER_MS / SECOND} s, while visitors waited. ` +
-        "Correct the program, or the path in [cell.http] health. If it only needs longer, set start_timeout",
-    );
-  }
-  const why = (usesPort ? port!.mistake() : undefined) ?? `its health check fails: ${problem}`;
-  throw failure(`not ready within ${startTimeoutMs / SECOND} s (start_timeout): ${why}`);
 }

@@ -12,6 +12,7 @@
  * - One method for all requests: a call with a stream parameter cannot be repeated, and `idempotent` belongs to a method.
  */
 export type {
+  HealthSettings,
   ImageSettings,
   PeerNames,
   PortTable,

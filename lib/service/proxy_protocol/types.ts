@@ -44,6 +44,14 @@ export interface SidecarImage extends Pick<ImageSettings, "entrypoint" | "user" 
 /** `[cell.ports]`: the program's port for each public port. "{port}" is that of `[cell.http]` or `[cell.tcp]`. */
 export type PortTable = { readonly [publicPort: string]: number | "{port}" };
 
+/** The keys of `[cell.health]`. */
+export interface HealthSettings {
+  readonly command: readonly string[];
+  readonly intervalMs: number;
+  readonly timeoutMs: number;
+  readonly retries: number;
+}
+
 /** The host names of the services that a service reaches in a shared network, by their short names. It is among them. */
 export type PeerNames = { readonly [service: string]: readonly string[] };
 
@@ -62,6 +70,7 @@ export interface ProgramSettings {
   /** Absent unless the application has a shared network. */
   readonly peers?: PeerNames;
   readonly http?: HttpSettings;
+  readonly health?: HealthSettings;
   /** Without `[cell.http]`, a "{port}" in `ports` implies `[cell.tcp]`. */
   readonly isTcp: boolean;
   /** Absent if the table is empty. */

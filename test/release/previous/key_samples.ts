@@ -3,6 +3,7 @@
 const IMAGE = 'cell.image = "localhost:1/none"';
 const COMMAND = 'cell.command = ["sleep", "600"]';
 const CRON = `${COMMAND}\ncell.cron = "@daily"`;
+const HEALTH = `${COMMAND}\ncell.health.command = ["true"]`;
 const SCALES = "cell.biology.max_replicas = 2";
 const KEPT = "cell.cluster.keep = 2";
 const SITE = 'cell.http.hosts = ["a.example"]';
@@ -50,6 +51,10 @@ export const KEY_SAMPLES: Readonly<Record<string, readonly [value: string, compa
   "cell.mounts": ['{ "/index.html" = "site/index.html" }', IMAGE],
   "cell.sidecars": ['{ jobs = ["true"] }', IMAGE],
   "cell.devices": ['["/dev/zero"]', IMAGE],
+  "cell.health.command": ['["true"]', COMMAND],
+  "cell.health.interval": ['"1m"', HEALTH],
+  "cell.health.timeout": ['"1m"', HEALTH],
+  "cell.health.retries": ["5", HEALTH],
   "cell.port_variables": ["false", IMAGE],
   "cell.expose": ["[9000]", `${IMAGE}\ncell.http.port = 80`],
   "cell.after": ['["migrate"]', IMAGE],

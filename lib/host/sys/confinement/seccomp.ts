@@ -126,11 +126,16 @@ export function restrictBySeccomp(options: FilterOptions = { sharesPids: true })
   applyFilter(seccompFilter(options));
 }
 
+let refusesAmbient = false;
+
 /**
  * Keeps this thread and its future children from making a capability ambient, so that a program which is not root starts
  * without any. Calls of other architectures pass, because this is no barrier. Throws on failure.
  */
 export function refuseAmbientCapabilities(): void {
+  // Filters add up, and the kernel takes only so many.
+  if (refusesAmbient) return;
+  refusesAmbient = true;
   const abi = process.arch === "arm64" ? 1 : 0;
   const ifAmbient: Instruction[] = [[LOAD, FIRST_ARGUMENT_AT], ...when(IF_EQUAL, PR_CAP_AMBIENT, [[RETURN, EPERM]])];
   const ifPrctl: Instruction[] = [[LOAD, NUMBER_AT], ...when(IF_EQUAL, PRCTL[abi], ifAmbient)];

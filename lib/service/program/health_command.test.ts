@@ -1,0 +1,35 @@
+import { expect, test } from "bun:test";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { holdsWithin, MINUTE } from "../../base/mod.ts";
+import { TestHome } from "../testing/mod.ts";
+import { HealthCommand } from "./health_command.ts";
+
+function commandOf(script: string, timeoutMs: number = MINUTE): HealthCommand {
+  const command = ["/bin/sh", "-c", script];
+  const launch = { command, env: { PATH: process.env["PATH"]! }, files: [] };
+  return new HealthCommand({ command, intervalMs: 1, timeoutMs, retries: 3 }, () => launch);
+}
+
+test.each([
+  ["exit 0", MINUTE, undefined],
+  ["echo first; echo no database; exit 3", MINUTE, "[cell.health] /bin/sh exited with code 3: no database"],
+  ["sleep 600", 50, "[cell.health] /bin/sh took more than 0.05 s"],
+])("the check %s", async (script, timeoutMs, problem) => {
+  expect(await commandOf(script, timeoutMs).duringStart(new AbortController().signal)).toBe(problem);
+});
+
+test("a ready program has a problem only after `retries` failures in a row, and until the next success", async () => {
+  await using home = new TestHome();
+  const [runs, broken] = [join(home.path, "runs"), join(home.path, "broken")];
+  writeFileSync(broken, "");
+  const health = commandOf(`printf x >>${runs}; test ! -e ${broken}`);
+  const stopping = new AbortController();
+  const following = health.follow(stopping.signal);
+  expect(await holdsWithin(MINUTE, () => health.problem !== undefined)).toBe(true);
+  expect(readFileSync(runs).length).toBeGreaterThanOrEqual(3);
+  rmSync(broken);
+  expect(await holdsWithin(MINUTE, () => health.problem === undefined)).toBe(true);
+  stopping.abort();
+  await following;
+});

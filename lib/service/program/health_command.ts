@@ -1,0 +1,78 @@
+import { answerWithin, holdsWithin, KIB, SECOND, succeeds } from "../../base/mod.ts";
+import type { Launch } from "../../host/sandbox/mod.ts";
+import { ProcessTree } from "../../host/sys/mod.ts";
+import type { HealthSettings } from "../proxy_protocol/mod.ts";
+import { spawnProblem } from "./child_program.ts";
+import type { HealthCheck } from "./health_checks.ts";
+import { spawnProgram } from "./spawn_program.ts";
+
+/** The pause between the runs while the program starts, and the longest one while its instance is out of the balancing. */
+const PAUSE_MS = { starting: 1 * SECOND, failing: 5 * SECOND };
+const OUTPUT_KEPT_MAX = 1 * KIB;
+const LINE_LENGTH_MAX = 200;
+/** A child of the command may keep its output open. */
+const OUTPUT_WAIT_MS = 0.2 * SECOND;
+
+/** Runs `[cell.health] command`. Cell checks a port more often than most commands may run, so this has its own pace. */
+export class HealthCommand {
+  /** Why the command has failed `retries` times in a row; undefined otherwise. */
+  problem: string | undefined;
+  #nextStartAtMs = 0;
+
+  /** `launch` may throw, which counts as a failed check. */
+  constructor(private readonly settings: HealthSettings, private readonly launch: () => Launch) {}
+
+  /** The check of a program that starts. */
+  readonly duringStart: HealthCheck = async (signal) => {
+    await holdsWithin(this.#nextStartAtMs - performance.now(), () => signal.aborted);
+    const problem = await this.#run(signal);
+    this.#nextStartAtMs = performance.now() + PAUSE_MS.starting;
+    return problem;
+  };
+
+  /** Keeps `problem` up to date until `signal` aborts. The pauses do not keep the process alive. */
+  async follow(signal: AbortSignal): Promise<void> {
+    const { intervalMs, retries } = this.settings;
+    for (let failures = 0;;) {
+      const pauseMs = this.problem === undefined ? intervalMs : Math.min(intervalMs, PAUSE_MS.failing);
+      await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
+      if (signal.aborted) return;
+      const problem = await this.#run(signal);
+      failures = problem === undefined ? 0 : failures + 1;
+      this.problem = failures >= retries ? problem : undefined;
+    }
+  }
+
+  async #run(signal: AbortSignal): Promise<string | undefined> {
+    const { command: [name], timeoutMs } = this.settings;
+    const subject = `[cell.health] ${name}`;
+    let child: Bun.Subprocess;
+    try {
+      child = spawnProgram(this.launch(), "ignore", "pipe");
+    } catch (error) {
+      return `${subject} cannot be started: ${spawnProblem(error)}`;
+    }
+    let output = "";
+    const read = Promise.all([child.stdout, child.stderr].map(async (stream) => {
+      for await (const bytes of stream as ReadableStream) {
+        output = (output + Buffer.from(bytes)).slice(-OUTPUT_KEPT_MAX);
+      }
+    }));
+    const kill = (): void => killWithDescendants(child.pid);
+    signal.addEventListener("abort", kill);
+    const code = await answerWithin(child.exited, timeoutMs);
+    signal.removeEventListener("abort", kill);
+    if (code === 0) return undefined;
+    if (code === undefined) kill();
+    await answerWithin(read, OUTPUT_WAIT_MS);
+    const line = output.trim().split("\n").at(-1)!.slice(0, LINE_LENGTH_MAX);
+    const how = code === undefined ? `took more than ${timeoutMs / SECOND} s` : `exited with code ${code}`;
+    return `${subject} ${signal.aborted ? "had not ended" : how}${line && `: ${line}`}`;
+  }
+}
+
+/** In a container the command leads a session of its own, so its launcher's group lacks it. */
+function killWithDescendants(pid: number): void {
+  ProcessTree.below(pid).kill();
+  succeeds(() => process.kill(-pid, "SIGKILL"));
+}
