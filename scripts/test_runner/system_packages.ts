@@ -3,6 +3,7 @@ import { isPresent, PYTHON_VENV } from "../../lib/base/testing/missing_tools.ts"
 
 /** Each package, with the names by which tests ask for it (`lacksTools`). */
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
+  "aardvark-dns": ["/usr/lib/podman/aardvark-dns"],
   "bubblewrap": ["bwrap"],
   "busybox-static": ["busybox"],
   "chromium": ["chromium"],
@@ -29,6 +30,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "openssh-server": ["/usr/sbin/sshd"],
   "openssl": ["openssl"],
   "podman": ["podman"],
+  "podman-compose": ["podman-compose"],
   "postgresql": ["pg_ctlcluster"],
   "python3-venv": ["python3", PYTHON_VENV],
   "qemu-user-static": ["/usr/bin/qemu-aarch64-static"],
@@ -46,7 +48,17 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** An init system, and servers that Debian starts at once. Only CI installs these; a developer has to ask for them. */
-const ONLY_IN_CI = ["systemd", "openssh-server", "postgresql", "docker-registry", "podman", "netavark", "runc"];
+const ONLY_IN_CI = [
+  "systemd",
+  "openssh-server",
+  "postgresql",
+  "docker-registry",
+  "podman",
+  "podman-compose",
+  "netavark",
+  "aardvark-dns",
+  "runc",
+];
 
 /** Installs the absent packages, on Debian and its relatives, if this user may. Otherwise their tests skip or fail. */
 export function installSystemPackages(): void {

@@ -16,6 +16,8 @@ export function lacksPodman(): boolean {
 /** A podman with a storage of its own. */
 export class Podman implements AsyncDisposable {
   readonly #folder = mkdtempSync(join(tmpdir(), "podman-"));
+  /** A script that runs podman with that storage. */
+  readonly #program = join(this.#folder, "podman");
   /** Keeps the namespaces alive. */
   readonly #holder = Bun.spawn(["unshare", "-nm", "--propagation", "private", "sh", "-c", SET_UP], { stdin: "pipe" });
 
@@ -35,27 +37,45 @@ export class Podman implements AsyncDisposable {
       cgroup_manager = "cgroupfs"
       events_logger = "none"`;
     writeFileSync(join(podman.#folder, "containers.conf"), settings);
+    const places = `--root ${podman.#folder}/root --runroot /run/storage --tmpdir /run/libpod`;
+    writeFileSync(podman.#program, `#!/bin/sh\nexec podman ${places} "$@"\n`, { mode: 0o755 });
     await podman.#holder.stdout.getReader().read();
     return podman;
   }
 
   /** Runs a command of podman, which has to succeed. Returns its standard output. */
-  async ok(...args: string[]): Promise<string> {
-    const places = ["--root", join(this.#folder, "root"), "--runroot", "/run/storage", "--tmpdir", "/run/libpod"];
-    const env = { PATH: process.env["PATH"], CONTAINERS_CONF: join(this.#folder, "containers.conf") };
-    const command = ["nsenter", `--target=${this.#holder.pid}`, "--net", "--mount", "podman", ...places, ...args];
-    const child = Bun.spawn(command, { env, stderr: "pipe" });
-    const [stdout, stderr, exit] = await Promise.all([child.stdout.text(), child.stderr.text(), child.exited]);
-    if (exit === 0) return stdout;
-    throw new Error(`podman ${args.join(" ")} exited with ${exit}:\n${stderr}`);
+  ok(...args: string[]): Promise<string> {
+    return this.#inside(this.#program, ...args);
+  }
+
+  /** Runs podman-compose on the project in a folder. */
+  compose(folder: string, ...args: string[]): Promise<string> {
+    return this.#inside("env", `--chdir=${folder}`, "podman-compose", "--podman-path", this.#program, ...args);
+  }
+
+  /** Stores the image of an OCI folder as localhost/NAME. */
+  async load(name: string, image: string): Promise<void> {
+    // podman names an image after its path, and a name has no capital letters.
+    await this.#inside("sh", "-c", 'mkdir -p "$2" && mount --bind "$1" "$2"', "-", image, `/run/images/${name}`);
+    const id = await this.ok("pull", "--quiet", `oci:/run/images/${name}:latest`);
+    await this.ok("tag", id.trim(), `localhost/${name}`);
   }
 
   /** Starts a container of an OCI folder. The host name is the container's name, as it is the service's under Cell. */
   async run(name: string, image: string, ...options: string[]): Promise<void> {
-    // podman names an image after its path, and a name has no capital letters.
-    const bind = ["sh", "-c", 'mkdir -p "$2" && mount --bind "$1" "$2"', "-", image, `/run/images/${name}`];
-    await Bun.spawn(["nsenter", `--target=${this.#holder.pid}`, "--mount", ...bind]).exited;
-    await this.ok("run", "--detach", "--name", name, "--hostname", name, ...options, `oci:/run/images/${name}:latest`);
+    await this.load(name, image);
+    await this.ok("run", "--detach", "--name", name, "--hostname", name, ...options, `localhost/${name}`);
+  }
+
+  async #inside(...command: string[]): Promise<string> {
+    const env = { PATH: process.env["PATH"], CONTAINERS_CONF: join(this.#folder, "containers.conf") };
+    const child = Bun.spawn(["nsenter", `--target=${this.#holder.pid}`, "--net", "--mount", ...command], {
+      env,
+      stderr: "pipe",
+    });
+    const [stdout, stderr, exit] = await Promise.all([child.stdout.text(), child.stderr.text(), child.exited]);
+    if (exit === 0) return stdout;
+    throw new Error(`${command.join(" ")} exited with ${exit}:\n${stderr}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
