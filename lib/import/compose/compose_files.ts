@@ -56,6 +56,12 @@ export class ComposeFiles {
     }).reduce((base, later) => merged(base, later), new Entry(undefined, origin));
   }
 
+  /** Returns the last `name` of these files, which other values may use as a variable. Throws INVALID_ARGUMENT. */
+  projectName(files: readonly string[], origin: Origin): string | undefined {
+    const documents = files.flatMap((file) => this.#documents(file, origin));
+    return documents.map((document) => document.get("name").text()).findLast((name) => name);
+  }
+
   #documents(file: string, origin: Origin): Entry[] {
     this.#count(origin.at);
     const text = this.project.text(file);

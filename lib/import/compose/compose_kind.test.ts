@@ -32,9 +32,10 @@ function imported(files: Record<string, string | Uint8Array>, kind = COMPOSE): I
   const tables = proposal.files.map((
     { folder, settings },
   ) => [folder.replace("cells/", ""), Object.values(parseToml(tomlText(settings)))[0]]);
-  const todos = proposal.todos.map(({ isEssential, at, text, lines = [] }) =>
-    `${isEssential ? "!" : ""}${at} ${text} ${lines}`
-  );
+  // Most files here have no site, which `sites.test.ts` covers.
+  const todos = proposal.todos.filter(({ text }) => !text.startsWith("No service is a site")).map((
+    { isEssential, at, text, lines = [] },
+  ) => `${isEssential ? "!" : ""}${at} ${text} ${lines}`);
   return { proposal, tables: Object.fromEntries(tables), todos: todos.join("\n") };
 }
 
@@ -107,7 +108,7 @@ test("settings from a .env stay plain, and are named", () => {
     "c.yml": "services: { a: { image: a, env_file: .env } }",
     ".env": Object.entries(env).map((pair) => pair.join("=")).join("\n"),
   });
-  expect(tables["a"]).toEqual({ image: "a", env });
+  expect(tables["a"]).toEqual({ image: "a", port_variables: false, env });
   expect(todos).toMatch(/plain text.*: GREETING, B, C, CHARSET/);
 });
 
@@ -129,7 +130,7 @@ test.each([
   ["depends_on: [b]", "depends_on b is not carried over"],
   ['ports: ["21-23:21-23"]', "each further port"],
   ['command: [echo, "{host}"]', "Cell replaces {host}"],
-  ["volumes: [{ target: /a.conf, content: resolver 127.0.0.11 }]", "Docker's name server"],
+  ['volumes: ["/etc/localtime:/etc/localtime:ro"]', "needs tzdata in the image"],
 ])("a difference is named, with lines that are safe to paste: %s", (keys, text) => {
   expect(imported({ "c.yml": `services: { a: { image: a, ${keys} } }` }).todos).toContain(text);
 });
@@ -140,11 +141,11 @@ test("one word may be the user, the password, the host and the database", () => 
   web: { image: shop, environment: { URL: "postgres://my_db:my_db@my_db/my_db", DB_HOST: pg, DB_USER: my_db } }
   my_db: { image: postgres, container_name: pg, environment: [POSTGRES_PASSWORD=my_db] }`,
   });
-  const URL = { template: "postgres://my_db:${POSTGRES_PASSWORD}@my-db/my_db" };
-  expect(tables["web"]).toMatchObject({ uses: ["my-db"], env: { URL, DB_HOST: "my-db", DB_USER: "my_db" } });
+  const URL = { template: "postgres://my_db:${POSTGRES_PASSWORD}@my_db/my_db" };
+  expect(tables["web"]).toMatchObject({ uses: ["my-db"], env: { URL, DB_HOST: "pg", DB_USER: "my_db" } });
 });
 
-test("ports come from the file and from mounted settings, and none becomes public", () => {
+test("ports come from the file, and none becomes public", () => {
   const { tables, todos } = imported({
     "c.yml": `services:
   gateway: { image: nginx, ports: [{ target: 80, published: 80 }, "[::1]:2222:22"], volumes: ["./site.conf:/etc/site.conf:ro"] }
@@ -154,11 +155,10 @@ test("ports come from the file and from mounted settings, and none becomes publi
   });
   expect(tables["app-gateway"]).toHaveProperty("http", { port: 80 });
   expect(tables).toMatchObject({
-    "app-gateway": { uses: ["web"], source: "../..", mounts: { "/etc/site.conf": "site.conf" } },
+    "app-gateway": { source: "../..", mounts: { "/etc/site.conf": "site.conf" } },
     web: {
       http: { port: 3000, health: "/up" },
-      uses: ["api"],
-      env: { API: { template: "http://api:${API_PORT}/v1" } },
+      env: { API: "http://api:3000/v1" },
     },
   });
   expect(tables["api"]).toHaveProperty("cluster.where", ["arch=x64"]);
@@ -183,6 +183,7 @@ services:
   expect(Object.keys(tables)).toEqual([".", "base", "web"]);
   expect(tables["web"]).toEqual({
     image: "base",
+    port_variables: false,
     command: ["b", "c d"],
     env: { A: "1", B: "true", C: "8", D: "4", E: "$ONE", TWO: "1\n" },
   });
@@ -276,7 +277,7 @@ services: { a: { image: a, environment: { <<: *a, SERVICE_URL_A_81: $SERVICE_URL
 
 test("the time zone's file does not become a folder", () => {
   const { tables } = imported({ "c.yml": 'services: { a: { image: a, volumes: ["zone:/etc/localtime:ro"] } }' });
-  expect(tables["a"]).toEqual({ image: "a" });
+  expect(tables["a"]).toEqual({ image: "a", port_variables: false });
 });
 
 test.each([
@@ -312,8 +313,8 @@ test("a worker that shares a volume with its site becomes a sidecar, with its ow
   my_api: { image: b }`,
     "data/cat.jpg": "",
   });
-  const jobs = ["env", "-uB", "API=http://my-api:81", "{entrypoint}", "bundle", "exec", "sidekiq"];
-  expect(tables["web"]).toMatchObject({ sidecars: { jobs }, uses: ["my-api"] });
+  const jobs = ["env", "-uB", "API=http://my_api:81", "{entrypoint}", "bundle", "exec", "sidekiq"];
+  expect(tables["web"]).toMatchObject({ sidecars: { jobs }, aliases: ["jobs"] });
   expect(tables).not.toHaveProperty("jobs");
   expect(todos.match(/^!.*/gm)).toEqual([expect.stringContaining("cell data push web")]);
 });
@@ -342,17 +343,9 @@ test("jobs of other images come first, and one that only changes owners is left 
     image: "postgres",
     before_release: ["{entrypoint}", "--version"],
     entrypoint: ["sleep", "3650d"],
+    port_variables: false,
   });
   expect(todos).not.toContain("!");
-});
-
-test("further ports are exposed, but cannot be the caller's own", () => {
-  const { tables, todos } = imported({
-    "c.yml":
-      `services: { a: { image: a, ports: [82], command: "run b:81 b:82" }, b: { image: b, environment: [SERVICE_URL_B_80] } }`,
-  });
-  expect(tables["b"]).toMatchObject({ http: { port: 80 }, expose: [81, 82] });
-  expect(todos.match(/^!.*/gm)).toEqual([expect.stringContaining("a cannot reach b:82")]);
 });
 
 test("a server's default password and that for a mail catcher are generated", () => {

@@ -1,5 +1,5 @@
 import { nameList } from "../../base/mod.ts";
-import { missingPassword, missingPasswordAdvice } from "../../package/mod.ts";
+import { CONFIG_FILE, missingPassword, missingPasswordAdvice } from "../../package/mod.ts";
 import {
   type ProjectFolder,
   type ProjectKind,
@@ -12,9 +12,12 @@ import { COMPOSE_FILES } from "./compose_files.ts";
 import { connect } from "./connections.ts";
 import { type Context, openContext } from "./context.ts";
 import { writeDefaultLogins } from "./default_logins.ts";
-import { findHosts } from "./host_names.ts";
+import { hideCheckPasswords } from "./health_check.ts";
 import { withImageSidecars } from "./image_sidecars.ts";
-import { orderJobs, withoutJobs } from "./jobs.ts";
+import { withoutJobs } from "./jobs.ts";
+import { withoutLabelProxies } from "./label_proxy.ts";
+import { chooseListener, type Listener } from "./listeners.ts";
+import { demandSite, notePorts } from "./port_notes.ts";
 import { chooseSecrets, hidePasswords, hideRepeatedPasswords, nameAll, type Secrets } from "./secrets.ts";
 import { folderOf, readServices, type Service } from "./service.ts";
 import { serviceSettings } from "./service_settings.ts";
@@ -27,34 +30,45 @@ export const COMPOSE: ProjectKind = { name: "compose", markers: COMPOSE_FILES, p
 function propose(project: ProjectFolder, marker: string): Proposal {
   const context = openContext(project, marker);
   const { notes, root } = context;
-  const written = readServices(context);
+  const written = withoutLabelProxies(context, readServices(context));
   writeDefaultLogins(context, written);
   hidePasswords(context, written);
+  hideCheckPasswords(context, written);
   const containers = withoutJobs(context, written);
   const storage = readStorage(context, containers);
   hideRepeatedPasswords(context, containers);
-  const hosts = withoutSidecars(context, storage, findHosts(context, storage));
-  const { services, mentions, obstacles } = withImageSidecars(context, hosts.services, storage, hosts.mentions);
+  const { services, obstacles } = withImageSidecars(context, withoutSidecars(context, storage), storage);
   noteSharedVolumes(context, services, storage, obstacles);
-  const connections = connect(context, services, mentions);
-  const after = orderJobs(context, connections);
+  const listeners = new Map(services.map((service) => [service, joinedListener(context, service)]));
+  if (!listeners.values().some((listener) => listener?.site)) demandSite(context);
+  const connections = connect(context, services);
   const secrets = chooseSecrets(context, services);
   const files = services.map((service): SettingsFile => ({
     folder: folderOf(service),
     settings: serviceSettings(context, service, {
       ...storage.get(service)!,
       ...connections.get(service)!,
-      after: after.get(service)!,
+      listener: listeners.get(service),
       secrets,
       builder: builderOf(service, services),
     }),
   }));
-  notes.otherKeys("the file", root, ["version", "name", "services", "volumes", "secrets", "configs", "include"]);
-  for (const [{ name }, { listener, uses }] of connections) {
+  notes.otherKeys("the file", root, [
+    "version",
+    "name",
+    "services",
+    "volumes",
+    "secrets",
+    "configs",
+    "include",
+    "networks",
+  ]);
+  for (const [service, { uses }] of connections) {
+    const listener = listeners.get(service);
     const port = listener
       ? `${listener.table === "cell.http" ? "HTTP" : "TCP"} at ${listener.port ?? "the image's port"}`
       : "no port";
-    notes.choices.push(`${name}: ${port}${uses.length > 0 ? `; uses ${nameList(uses)}` : ""}`);
+    notes.choices.push(`${service.name}: ${port}${uses.length > 0 ? `; uses ${nameList(uses)}` : ""}`);
   }
   if (secrets.generated.length > 0) {
     notes.choices.push(
@@ -64,14 +78,30 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   if (storage.values().some(({ volumes }) => volumes.size > 0)) {
     notes.choices.push("volumes start empty. To bring your data along: cell help guide compose");
   }
-  const name = validName(root.get("name").text() || root.origin.variables.find("COMPOSE_PROJECT_NAME") || project.name);
+  const name = validName(context.name);
   const settings = [
     ...setting("app", "name", name, "If another application has services of the same names, add prefix = true."),
+    {
+      table: "app",
+      key: "network",
+      value: "shared",
+      comment: "The services reach each other by name, as in Compose.",
+      // The files of an earlier import work without the network, but a new file needs it.
+      ...services.every((one) => project.hasFile(`${folderOf(one)}/${CONFIG_FILE}`)) && { isNewer: true as const },
+    },
     ...setting("app", "generated_secrets", secrets.generated, "Random values, made once by the first deploy."),
   ];
   // A file with only databases usually serves the development of the program beside it.
   const isFallback = services.every(({ server, image = "" }) => server || /adminer|pgadmin|phpmyadmin/.test(image));
   return { ...withoutMarks(context, secrets, [{ folder: ".", settings }, ...files]), isFallback };
+}
+
+/** Chooses the port of a service among those of its images, and notes all others. */
+function joinedListener(context: Context, service: Service): Listener | undefined {
+  const members = [service, ...service.guests].map((one) => ({ one, own: chooseListener(context, one) }));
+  const main = (members.find(({ own }) => own?.site) ?? members.find(({ own }) => own))?.own;
+  for (const { one, own } of members) notePorts(context, service, one, own === main ? main : undefined);
+  return main;
 }
 
 function builderOf({ build }: Service, services: readonly Service[]): Service | undefined {

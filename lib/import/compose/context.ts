@@ -1,4 +1,4 @@
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import type { OtherFile, ProjectFolder } from "../proposal/mod.ts";
 import { chosenFiles, ComposeFiles } from "./compose_files.ts";
 import { coolifyVariables, templatePort } from "./coolify.ts";
@@ -10,6 +10,8 @@ import { type Use, Variables } from "./variables.ts";
 /** The state that the steps of one import share. */
 export interface Context {
   readonly project: ProjectFolder;
+  /** The name that the file, a variable or the folder gives the project. */
+  readonly name: string;
   /** The merged Compose files. */
   readonly root: Entry;
   /** The port of the site in a template of Coolify. */
@@ -42,12 +44,18 @@ export function openContext(project: ProjectFolder, marker: string): Context {
   const dotEnv = ofShell.readFile(project.text(".env") ?? "", ".env");
   for (const [name, { text, at }] of dotEnv) passwords.addPrivate(name, text, at);
   const text = project.text(marker)!;
-  const variables = ofShell.or((name) => dotEnv.get(name)?.text).or(coolifyVariables(text, passwords))
-    .or((name) => name === "COMPOSE_PROJECT_NAME" ? project.name : undefined);
+  const given = ofShell.or((name) => dotEnv.get(name)?.text).or(coolifyVariables(text, passwords));
+  const withName = (value: string): Variables =>
+    given.or((name) => name === "COMPOSE_PROJECT_NAME" ? value : undefined);
 
   const files = new ComposeFiles(project, passwords);
-  const chosen = chosenFiles(project, marker, variables);
-  const root = files.load(chosen, { at: marker, folder: dirname(chosen[0]!), variables });
+  const chosen = chosenFiles(project, marker, given);
+  // Compose keeps the underscores of the folder's name, which a name in Cell cannot have.
+  const ofFolder = basename(project.path).toLowerCase().replace(/[^\w-]/g, "").replace(/^[_-]+/, "");
+  const origin = { at: marker, folder: dirname(chosen[0]!), variables: withName(ofFolder) };
+  const written = files.projectName(chosen, origin);
+  const root = files.load(chosen, { ...origin, variables: withName(written ?? ofFolder) });
+  const name = written || given.find("COMPOSE_PROJECT_NAME") || project.name;
   notes.choices.push(`read ${[...files.names, ...dotEnv.size > 0 ? [".env"] : []].join(", ")}`);
   for (const other of project.list(".").filter((name) => /compose\b.*\.ya?ml$/.test(name) && !files.names.has(name))) {
     notes.mention(
@@ -55,5 +63,5 @@ export function openContext(project: ProjectFolder, marker: string): Context {
       `${other} is not read. To merge it, import with COMPOSE_FILE=${marker}:${Bun.$.escape(other)}`,
     );
   }
-  return { project, root, sitePort: templatePort(text), notes, passwords, otherFiles: [] };
+  return { project, name, root, sitePort: templatePort(text), notes, passwords, otherFiles: [] };
 }

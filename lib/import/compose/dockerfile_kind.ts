@@ -1,7 +1,7 @@
 import { type ProjectFolder, type ProjectKind, type Proposal, setting } from "../proposal/mod.ts";
 import { buildSettings, readDockerfile } from "./dockerfile.ts";
+import { healthRequest } from "./health_check.ts";
 import { malformed } from "./malformed.ts";
-import { healthRequest } from "./listeners.ts";
 import { Notes } from "./notes.ts";
 import { dataSettings, isHttpPort, portSettings, serverOf } from "./servers.ts";
 

@@ -25,7 +25,9 @@ function imported(services: string, files: Record<string, string> = {}) {
   const proposal = COMPOSE.propose(project, "c.yml")!;
   const texts = proposal.files.slice(1).map(({ folder, settings }) => [folder.slice(6), tomlText(settings)] as const);
   for (const [name, text] of texts) parseServiceConfig(name, text);
-  const work = proposal.todos.filter(({ isEssential }) => isEssential);
+  const work = proposal.todos.filter(({ isEssential, text }) =>
+    isEssential && !text.startsWith("No service is a site")
+  );
   return {
     tables: Object.fromEntries(texts.map(([name, text]) => [name, Object(parseToml(text)).cell])),
     work: work.map(({ text }) => text),
@@ -59,11 +61,11 @@ test("nginx becomes a sidecar of php-fpm, and serves the service's port", () => 
     volumes: ["/var/www"],
     mounts: { "/etc/site.conf": "site.conf" },
     env: { TZ: "UTC", DB_HOST: "db", API: "http://api:81" },
-    uses: ["db", "api"],
+    uses: ["db"],
     http: { port: 80 },
-    expose: [9000],
+    aliases: ["web"],
   });
-  expect(tables["api"]).toMatchObject({ uses: ["php", "db"], env: { SITE: "http://php/a" } });
+  expect(tables["api"]).toMatchObject({ uses: ["php", "db"], env: { SITE: "http://web/a" } });
   expect(work).toEqual([]);
   expect(all).toContain("web runs as a sidecar of php");
   expect(all).not.toContain("cells/web");
@@ -124,10 +126,10 @@ test("the files of an import without sidecars and port_variables are accepted", 
   expect(work).toEqual([expect.stringContaining("remove their files and import again")]);
 });
 
-test("an image whose port is written gets no HOST and PORT", () => {
+test("an image of a Compose file, or with a written port, gets no HOST and PORT", () => {
   const { tables } = imported("a: { image: a, ports: [80] }\n  b: { image: b, environment: [VIRTUAL_HOST=b.test] }");
   expect(tables["a"]).toHaveProperty("port_variables", false);
-  expect(tables["b"]).not.toHaveProperty("port_variables");
+  expect(tables["b"]).toHaveProperty("port_variables", false);
   for (const [expose, isWritten] of [["EXPOSE 80", true], ["", false]] as const) {
     write({ Dockerfile: `FROM a\n${expose}` });
     const { settings } = DOCKERFILE.propose(new ProjectFolder(folder), "Dockerfile")!.files[0]!;

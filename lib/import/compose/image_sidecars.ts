@@ -1,8 +1,7 @@
 /** Joins the services of different images that share a volume, because a volume belongs to one service. */
 import { CELL_KEYS, CONFIG_FILE } from "../../package/mod.ts";
 import type { Context } from "./context.ts";
-import { findHosts, type Mention } from "./host_names.ts";
-import { chooseListener, type Listener } from "./listeners.ts";
+import { chooseListener, declaredPorts, type Listener } from "./listeners.ts";
 import { folderOf, replicasOf, type Service } from "./service.ts";
 import { isOfMachine, pushCommand, type Storage } from "./storage.ts";
 import { problemOf } from "./value_problem.ts";
@@ -10,8 +9,6 @@ import { problemOf } from "./value_problem.ts";
 /** The remaining services, and the reasons why others did not become sidecars. */
 export interface Joined {
   readonly services: Service[];
-  /** A sidecar's mentions are now those of its service. A mention of a sidecar still leads `to` it. */
-  readonly mentions: Mention[];
   /** Why a service that shares a volume is no sidecar, as a sentence. */
   readonly obstacles: ReadonlyMap<Service, string>;
 }
@@ -24,10 +21,8 @@ export function withImageSidecars(
   context: Context,
   all: readonly Service[],
   storage: Storages,
-  mentions: readonly Mention[],
 ): Joined {
-  const listenerOf = (one: Service): Listener | undefined =>
-    chooseListener(context, one, mentions.filter(({ to }) => to === one), false);
+  const listenerOf = (one: Service): Listener | undefined => chooseListener(context, one);
   // A folder of the machine needs no sidecar: each service can mount it.
   const volumesOf = (one: Service): Set<string> =>
     new Set(storage.get(one)!.volumes.values().filter((id) => id !== "" && !isOfMachine(id)));
@@ -57,8 +52,8 @@ export function withImageSidecars(
     }
   }
   const services = all.filter((one) => !hosts.has(one));
-  redirect(context, services, storage, hosts);
-  return { services, obstacles, mentions: mentions.map((one) => ({ ...one, from: hosts.get(one.from) ?? one.from })) };
+  redirect(services, hosts);
+  return { services, obstacles };
 }
 
 /** Whether a service has settings that a sidecar cannot have. */
@@ -78,6 +73,7 @@ function kindObstacle({ project }: Context, host: Service, guest: Service, liste
   // A command that only copies files into the volume ends at once, which would fail each start.
   const brief = both.find((one) =>
     ["command", "entrypoint"].some((key) => one.entry.fields().has(key)) && listenerOf(one) === undefined &&
+    declaredPorts(one).length === 0 &&
     !/always|unless/.test(one.entry.get("restart").text() ?? "")
   );
   if (brief) return `${brief.name} may run only once. If it keeps running, give it restart: always, and import again`;
@@ -123,13 +119,15 @@ function portObstacle(
   listenerOf: ListenerOf,
 ): string | undefined {
   const own = listenerOf(guest);
-  if (own === undefined) return undefined;
   // Cell would take the port from the program's image.
-  if (own.port === undefined) return `The port of ${guest.name} is unknown. To join them, add expose, and import again`;
-  const others = members.flatMap((one) => listenerOf(one) ?? []);
-  if (own.isSite && others.some(({ isSite }) => isSite)) return "Both are sites, and a service has one port for hosts";
-  const taken = others.flatMap(({ port, expose }) => [port, ...expose]);
-  const port = [own.port, ...own.expose].find((one) => taken.includes(one));
+  if (own && own.port === undefined) {
+    return `The port of ${guest.name} is unknown. To join them, add expose, and import again`;
+  }
+  if (own?.site && members.some((one) => listenerOf(one)?.site)) {
+    return "Both are sites, and a service has one port for hosts";
+  }
+  const portsOf = (one: Service): number[] => [listenerOf(one)?.port ?? [], declaredPorts(one)].flat();
+  const port = portsOf(guest).find((one) => members.flatMap(portsOf).includes(one));
   return port === undefined ? undefined : `Both listen at ${port}. To join them, change one port, and import again`;
 }
 
@@ -143,6 +141,14 @@ function moveInto({ notes }: Context, host: Service, guest: Service, storage: St
   for (const [name, value] of guest.env) if (!host.env.has(name)) host.env.set(name, value);
   for (const [target, mark] of guest.secretFiles) host.secretFiles.set(target, mark);
   for (const [key, entry] of guest.needs) if (!host.needs.has(key)) host.needs.set(key, entry);
+  for (const alias of guest.aliases) host.aliases.add(alias);
+  if (guest.networks.symmetricDifference(host.networks).size > 0) {
+    notes.mention(
+      guest.entry.get("networks").at,
+      `${host.name} and ${guest.name} are now both in the networks of either`,
+    );
+  }
+  for (const network of guest.networks) host.networks.add(network);
   notes.rewriteWith(
     pushCommand(guest.name),
     (line) =>
@@ -157,20 +163,10 @@ function moveInto({ notes }: Context, host: Service, guest: Service, storage: St
   );
 }
 
-/** Has the other services depend on a sidecar's service, and call it by that name. */
-function redirect(
-  context: Context,
-  services: readonly Service[],
-  storage: Storages,
-  hosts: ReadonlyMap<Service, Service>,
-): void {
-  if (hosts.size === 0) return;
+/** Has the other services depend on a sidecar's service. */
+function redirect(services: readonly Service[], hosts: ReadonlyMap<Service, Service>): void {
   for (const { needs, key } of services) {
     for (const [guest, host] of hosts) if (needs.has(guest.key)) needs.set(host.key, needs.get(guest.key)!);
     needs.delete(key);
   }
-  // Within its own service, the name of a sidecar still resolves.
-  const renamed = (from: Service): Map<string, Service> =>
-    new Map([...hosts].filter(([, host]) => host !== from).map(([guest, host]) => [guest.name, host]));
-  findHosts(context, new Map(services.map((one) => [one, storage.get(one)!])), renamed);
 }

@@ -1,5 +1,3 @@
-import { reachableFrom } from "../../project/app/mod.ts";
-import type { Connections } from "./connections.ts";
 import type { Context } from "./context.ts";
 import { canHost, HOSTED_KEYS, ownVariables, type Service, waitsFor, wholeCommand } from "./service.ts";
 
@@ -38,29 +36,6 @@ export function withoutJobs(context: Context, services: readonly Service[]): Ser
   });
 }
 
-/** Returns the `after` of each service: the names of the jobs that have to end before it starts. */
-export function orderJobs({ notes }: Context, connections: ReadonlyMap<Service, Connections>): Map<Service, string[]> {
-  const services = [...connections.keys()];
-  const needs = new Map([...connections].map(([{ name }, { uses }]) => [name, [...uses]]));
-  const after = new Map(services.map((one): [Service, string[]] => [one, []]));
-  for (const job of services.filter(({ isJob }) => isJob)) {
-    // Compose restarts a program until its tables exist, but a deploy would fail.
-    const needsTables = ({ server, isJob }: Service): boolean => job.name.includes("migrat") && !server && !isJob;
-    for (const one of services.filter((one) => waitsFor(one, job) || (needsTables(one) && !job.needs.has(one.key)))) {
-      if (!reachableFrom(job.name, needs).has(one.name)) {
-        needs.get(one.name)!.push(job.name);
-        after.get(one)!.push(job.name);
-      } else if (waitsFor(one, job)) {
-        notes.demand(
-          one.needs.get(job.key)!.at,
-          `${one.name} does not wait for ${job.name}, because that uses it. Shorten uses, and add ${job.name} to after`,
-        );
-      }
-    }
-  }
-  return after;
-}
-
 function looksLikeJob({ name, entry }: Service): boolean {
   return JOB_NAME.test(name) && !/worker|server|service|api|web/.test(name) &&
     !/always|unless/.test(entry.get("restart").text() ?? "") &&
@@ -86,5 +61,5 @@ function idleService(job: Service): Service {
     "sleep",
     "3650d",
   ]]]);
-  return { ...job, commands, server: undefined, isJob: true };
+  return { ...job, commands, check: [], server: undefined, isJob: true };
 }

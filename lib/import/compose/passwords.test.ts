@@ -143,6 +143,6 @@ test.each<object>([
   { networks: { default: { aliases: ["pgmain"] } } },
 ])("an env file may name another service by its alias: %j", (alias) => {
   const proposal = imported({ env_file: "a.env" }, "UPSTREAM=pgmain", { b: { image: "b", ports: [81], ...alias } });
-  expect(proposal).toContain('"key":"UPSTREAM","value":"b"');
-  expect(proposal).toContain("uses b");
+  expect(proposal).toContain('"key":"UPSTREAM","value":"pgmain"');
+  expect(proposal).toContain('"key":"aliases","value":["pgmain"]');
 });

@@ -78,15 +78,18 @@ export function dataSettings(server: Server | undefined): Setting[] {
   ];
 }
 
+/** The line that keeps Cell's own variables from an image. */
+export const NO_PORT_VARIABLES: Setting = {
+  table: "cell",
+  key: "port_variables",
+  value: false,
+  comment: "As under Docker, the image gets no HOST and PORT.",
+  isNewer: true,
+};
+
 /** The settings for an image's port. An image with a known port needs no `PORT`, and may give that name another meaning. */
 export function portSettings(table: string, port: number | undefined): Setting[] {
-  if (port === undefined) return [];
-  const comment = "As under Docker, the image gets no HOST and PORT.";
-  return [{ table: "cell", key: "port_variables", value: false, comment, isNewer: true }, {
-    table,
-    key: "port",
-    value: port,
-  }];
+  return port === undefined ? [] : [NO_PORT_VARIABLES, { table, key: "port", value: port }];
 }
 
 /** Whether a program at this port probably speaks plain HTTP. */

@@ -6,6 +6,8 @@ import { pathIn } from "./compose_files.ts";
 import { SITE_VARIABLE } from "./coolify.ts";
 import { type Build, readBuild } from "./docker_build.ts";
 import type { Entry } from "./entry.ts";
+import { readCheck } from "./health_check.ts";
+import { hostsFor, networksOf } from "./host_names.ts";
 import { problemOf } from "./value_problem.ts";
 import type { Context } from "./context.ts";
 import { type Server, serverOf } from "./servers.ts";
@@ -16,10 +18,13 @@ const SERVICES_MAX = 100;
 /** Matches a command that uses the image of a server for its tools. */
 const CLIENT_COMMAND = /\b(?:psql|pg_dump\w*|mysqldump|mongosh|mongodump|redis-cli|sleep|curl|mc)\b/;
 
+/** The keys that become `aliases` and `networks`. */
+export const NAME_KEYS: readonly string[] = ["container_name", "hostname", "links", "networks"];
+
 /** The keys that keep their meaning when another service runs a container's command. */
 export const HOSTED_KEYS: readonly string[] =
   "image build entrypoint command environment env_file depends_on volumes configs secrets working_dir restart extends"
-    .split(" ");
+    .split(" ").concat(NAME_KEYS);
 
 /** Matches the keys in `commands` that start an image: the program's, or that of a sidecar. */
 export const IMAGE_COMMAND: RegExp = /^(?:sidecars\.[^.]+\.)?(?:command|entrypoint)$/;
@@ -38,6 +43,11 @@ export interface Service {
   readonly isJob?: true;
   readonly env: Map<string, Placed>;
   readonly commands: Map<"entrypoint" | "command" | "before_release" | `sidecars.${string}`, string[]>;
+  /** The words of its health check; none if it has no check. */
+  check: string[];
+  /** Its names in Compose, and those of its sidecars. */
+  readonly aliases: Set<string>;
+  readonly networks: Set<string>;
   /** The services of other images that run as its sidecars. Their commands are among its own. */
   readonly guests: Service[];
   /** The marks of the passwords that the program reads from files, by their paths. */
@@ -60,10 +70,7 @@ export function readServices(context: Context): Service[] {
     const name = freeName(key, names);
     names.add(name);
     if (name !== key) {
-      context.notes.mention(
-        entry.at,
-        `${key} is now ${name}, also in variables and commands, because Cell does not allow its name. Change it in code that connects to it`,
-      );
+      context.notes.mention(entry.at, `${key} is now ${name}, because Cell does not allow its name. It stays an alias`);
     }
     return readService(context, key, name, entry);
   });
@@ -72,6 +79,14 @@ export function readServices(context: Context): Service[] {
       if (services.some(({ key }) => key === needed)) continue;
       context.notes.mention(at, `${name}: depends_on ${needed} is not carried over, because no such service starts`);
     }
+  }
+  for (const service of services) {
+    const isAwaited = services.some(({ needs }) =>
+      needs.get(service.key)?.get("condition").text() === "service_healthy"
+    );
+    service.check = readCheck(context, service, isAwaited);
+    // Each service is asked alone, because two may have one alias.
+    for (const from of services) for (const alias of hostsFor(from, [service]).keys()) service.aliases.add(alias);
   }
   // A service may name the image that another one builds.
   return services.map((one) => ({
@@ -86,10 +101,9 @@ export function folderOf({ name }: Service): string {
 }
 
 /** Changes each variable and each word of a command. `label` is the variable's name, or the word before. */
-export function rewriteTexts(
-  { env, commands, entry }: Service,
-  change: (value: Placed, label: string) => string,
-): void {
+export function rewriteTexts(service: Service, change: (value: Placed, label: string) => string): void {
+  const { env, commands, entry, check } = service;
+  service.check = check.map((text, index) => change({ text, at: entry.get("healthcheck").at }, check[index - 1] ?? ""));
   for (const [name, value] of env) env.set(name, { ...value, text: change(value, name) });
   for (const [key, words] of commands) {
     commands.set(key, words.map((text, index) => change({ text, at: entry.get(key).at }, words[index - 1] ?? "")));
@@ -97,8 +111,12 @@ export function rewriteTexts(
 }
 
 /** The values of a service's variables and secret files, and the words of its commands. */
-export function textsOf({ env, commands, secretFiles }: Service): string[] {
-  return [...[...env.values()].map(({ text }) => text), ...secretFiles.values(), ...[...commands.values()].flat()];
+export function textsOf({ env, commands, secretFiles, check }: Service): string[] {
+  return [
+    ...[...env.values()].map(({ text }) => text),
+    ...secretFiles.values(),
+    ...[...commands.values(), check].flat(),
+  ];
 }
 
 /** Whether a service starts only after `job` has ended. */
@@ -111,7 +129,7 @@ export function wholeCommand({ commands }: Service): string[] {
   return [...commands.get("entrypoint") ?? ["{entrypoint}"], ...commands.get("command") ?? []];
 }
 
-/** Whether `host` has the image and the files of `guest`, and so can run its command. */
+/** Whether `host` has the image, the files and the networks of `guest`, and so can run its command. */
 export function canHost(host: Service, guest: Service): boolean {
   const imageOf = ({ build, image, entry }: Service): string =>
     `${build?.options ?? image} ${entry.get("working_dir").text()}`;
@@ -129,7 +147,8 @@ export function canHost(host: Service, guest: Service): boolean {
         })
       ),
     ]);
-  return imageOf(host) === imageOf(guest) && filesOf(guest).isSubsetOf(filesOf(host)) && host.server === undefined;
+  return imageOf(host) === imageOf(guest) && filesOf(guest).isSubsetOf(filesOf(host)) &&
+    guest.networks.isSubsetOf(host.networks) && host.server === undefined;
 }
 
 /** Returns NAME=VALUE for each variable of `guest` that `host` lacks, or has with another value. */
@@ -185,7 +204,22 @@ function readService(context: Context, key: string, name: string, entry: Entry):
   const script = [...commands.values()].flat().join(" ");
   const isClient = CLIENT_COMMAND.test(script) && !/entrypoint\.sh|\b(?:mongod|server)\b/.test(script);
   const server = isClient ? undefined : serverOf(build?.dockerfile.base ?? image ?? "");
-  return { key, name, entry, image, build, server, env, commands, needs, guests: [], secretFiles: new Map() };
+  const network = { aliases: new Set<string>(), networks: networksOf(entry) };
+  return {
+    key,
+    name,
+    entry,
+    image,
+    build,
+    server,
+    env,
+    commands,
+    needs,
+    ...network,
+    check: [],
+    guests: [],
+    secretFiles: new Map(),
+  };
 }
 
 function readEnvironment({ project, notes, passwords }: Context, service: string, entry: Entry): Map<string, Placed> {

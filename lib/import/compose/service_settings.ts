@@ -1,4 +1,4 @@
-import { addressPrefix, MINUTE, parseDurationMs, toCellError } from "../../base/mod.ts";
+import { MINUTE, toCellError } from "../../base/mod.ts";
 import type { ValueType } from "../../host/toml/mod.ts";
 import { parseImageReference } from "../../image/format/mod.ts";
 import { CELL_KEYS } from "../../package/mod.ts";
@@ -9,12 +9,15 @@ import type { Context } from "./context.ts";
 import { SITE_VARIABLE, UNCHOSEN_DOMAIN } from "./coolify.ts";
 import { buildSettings } from "./dockerfile.ts";
 import type { Entry } from "./entry.ts";
+import { healthSettings, startMinutes } from "./health_check.ts";
+import { networkSettings } from "./host_names.ts";
+import type { Listener } from "./listeners.ts";
 import { demandMachinePaths } from "./machine_paths.ts";
 import { hasMark } from "./passwords.ts";
 import { chooseUser } from "./root_user.ts";
 import type { Secrets } from "./secrets.ts";
-import { dataSettings, portSettings } from "./servers.ts";
-import { folderOf, IMAGE_COMMAND, replicasOf, type Service, textsOf } from "./service.ts";
+import { dataSettings, NO_PORT_VARIABLES } from "./servers.ts";
+import { folderOf, IMAGE_COMMAND, NAME_KEYS, replicasOf, type Service, textsOf } from "./service.ts";
 import type { Storage } from "./storage.ts";
 import { problemOf } from "./value_problem.ts";
 
@@ -22,12 +25,12 @@ import { problemOf } from "./value_problem.ts";
 const HANDLED_KEYS = [
   ...["image", "build", "entrypoint", "command", "user", "working_dir", "stop_signal", "stop_grace_period", "scale"],
   ...["environment", "env_file", "secrets", "volumes", "configs", "ports", "expose", "healthcheck", "depends_on"],
-  ...["links", "profiles", "extends", "deploy", "devices"],
+  ...["labels", "profiles", "extends", "deploy", "devices", ...NAME_KEYS],
 ];
 /** The handled keys that a sidecar with an image cannot have. */
-const PROGRAM_KEYS = ["stop_signal", "stop_grace_period"];
-/** Compose sets no limit, and many images migrate a database at their first start. */
-const START_MINUTES = { min: 5, max: 60 };
+const PROGRAM_KEYS = ["stop_signal", "stop_grace_period", "healthcheck"];
+/** The `start_timeout` of an image with volumes that sets none. */
+const VOLUMES_START_MS = 5 * MINUTE;
 
 type Row = { readonly path: string; readonly type: ValueType<unknown> };
 
@@ -35,7 +38,7 @@ type Row = { readonly path: string; readonly type: ValueType<unknown> };
 export interface Translated extends Connections, Storage {
   /** The first service that builds the same image. */
   readonly builder: Service | undefined;
-  readonly after: readonly string[];
+  readonly listener: Listener | undefined;
   readonly secrets: Secrets;
 }
 
@@ -116,12 +119,15 @@ export function serviceSettings(context: Context, service: Service, translated: 
     ...checked(settings.drainTimeoutMs, "stop_grace_period"),
     ...volumes.size > 0 ? checked(image.volumes, "volumes", [...volumes.keys()]) : [],
     ...files.length > 0 ? checked(image.mounts, "volumes", Object.fromEntries(files)) : [],
+    ...networkSettings(context, service),
     ...uses.length > 0 ? checked(program.uses, "depends_on", uses) : [],
-    ...setting("cell", "after", after, "A deploy finishes these jobs first."),
-    ...listener?.expose.length ? checked(image.expose, "expose", listener.expose) : [],
+    ...setting("cell", "after", after, "A deploy finishes these first."),
     ...setting("cell", "secrets", passwords.within(textsOf(service).join()).flatMap((one) => names.get(one) ?? [])),
     ...variableSettings(context, service, translated),
-    ...listenerSettings(service, translated),
+    ...startSettings(service, translated),
+    NO_PORT_VARIABLES,
+    ...listenerSettings(listener),
+    ...healthSettings(context, service, names),
     ...volumes.size > 0 ? dataSettings(service.server) : [],
     ...setting(
       "cell.cluster",
@@ -160,7 +166,7 @@ function imageProblem(image: string): string | undefined {
 }
 
 function variableSettings({ passwords, notes }: Context, service: Service, translated: Translated): Setting[] {
-  const { secrets: { names, references }, listener, atOtherPort } = translated;
+  const { secrets: { names, references } } = translated;
   const withHost: string[] = [];
   const settings = [...service.env].flatMap(([name, { text, at }]) => {
     const found = passwords.within(text);
@@ -168,14 +174,8 @@ function variableSettings({ passwords, notes }: Context, service: Service, trans
     if (
       SITE_VARIABLE.test(name) && text.includes(UNCHOSEN_DOMAIN) && !textsOf(service).some((one) => one.includes(name))
     ) return [];
-    const escaped = text.split("$").join("$$");
-    const withPorts = escaped.replace(
-      /(?<![\w.-])([\w-]+):(\d+)/g,
-      (all, host: string, port: string) =>
-        atOtherPort.includes(host) && Number(port) === listener?.port ? `${host}:\${${addressPrefix(host)}PORT}` : all,
-    );
-    const value = withPorts !== escaped || found.some((one) => names.has(one))
-      ? { template: passwords.replace(withPorts, (one) => references.get(one) ?? "") }
+    const value = found.some((one) => names.has(one))
+      ? { template: passwords.replace(text.split("$").join("$$"), (one) => references.get(one) ?? "") }
       : passwords.replace(text, () => "");
     const problem = problemOf(CELL_KEYS.service.env.type, { [name]: value });
     // A malformed name is often `- NAME: VALUE` in quotes, whose value may be a password.
@@ -197,21 +197,22 @@ function variableSettings({ passwords, notes }: Context, service: Service, trans
   return settings;
 }
 
-function listenerSettings({ entry, server }: Service, { listener, volumes }: Translated): Setting[] {
+function startSettings(service: Service, { listener, volumes }: Translated): Setting[] {
+  if (listener === undefined && service.check.length === 0) return [];
+  const hasLongDefault = service.server?.openFiles !== undefined && volumes.size > 0;
+  const minutes = startMinutes(service, hasLongDefault ? VOLUMES_START_MS : 0);
+  return setting("cell", "start_timeout", minutes && `${minutes}m`);
+}
+
+function listenerSettings(listener: Listener | undefined): Setting[] {
   if (listener === undefined) return [];
   const { table, port, health } = listener;
-  const periodMs = parseDurationMs(entry.get("healthcheck").get("start_period").text() ?? "") ?? 0;
-  const minutes = Math.min(START_MINUTES.min + Math.floor(periodMs / MINUTE), START_MINUTES.max);
-  const hasLongDefault = server?.openFiles !== undefined && volumes.size > 0;
+  const ofSite = `Not public until it has hosts.${
+    port === undefined ? " The deploy takes the port from the image." : ""
+  }`;
   return [
-    ...setting("cell", "start_timeout", hasLongDefault ? undefined : `${minutes}m`),
-    {
-      table,
-      comment: table === "cell.http"
-        ? "Not public until it has hosts."
-        : "Not public. Other services connect through uses.",
-    },
-    ...portSettings(table, port),
+    { table, comment: table === "cell.http" ? ofSite : "Not public. Other services connect through uses." },
+    ...setting(table, "port", port),
     ...setting(table, "health", health),
   ];
 }
@@ -237,23 +238,25 @@ function archOf(service: Entry): string | undefined {
   );
 }
 
-function noteOtherKeys({ notes }: Context, { name, entry, commands }: Service, handled: readonly string[]): void {
-  for (const [key, words] of commands) {
+function noteOtherKeys(
+  { notes }: Context,
+  { name, entry, commands, check }: Service,
+  handled: readonly string[],
+): void {
+  for (const [key, words] of [...commands, ["healthcheck", check] as const]) {
     // A sidecar with an image notes its own commands.
     if (key.includes(".") && IMAGE_COMMAND.test(key)) continue;
     const [found] = /\{(?:host|port|data|secret:\w+)\}/.exec(words.join(" ")) ?? [];
     if (found) notes.demand(entry.get(key).at, `${name}: Cell replaces ${found} in ${key}. Write it in another way`);
   }
   const isRestarted = /^(?:always|unless-stopped)$/.test(entry.get("restart").text() ?? "");
-  const isNamedSo = entry.get("container_name").text() === name;
   notes.otherKeys(name, entry, [
     ...handled,
     ...archOf(entry) ? ["platform"] : [],
     ...isRestarted ? ["restart"] : [],
-    ...isNamedSo ? ["container_name"] : [],
   ]);
   const resources = entry.get("deploy").get("resources");
-  notes.otherKeys(`${name}'s deploy`, entry.get("deploy"), ["replicas", "resources"]);
+  notes.otherKeys(`${name}'s deploy`, entry.get("deploy"), ["replicas", "resources", "labels"]);
   notes.otherKeys(`${name}'s deploy`, resources, ["reservations"]);
   notes.otherKeys(`${name}'s reservations`, resources.get("reservations"), []);
   for (const need of entry.get("depends_on").fields().values()) {

@@ -76,6 +76,11 @@ export function volumesOf(service: Entry): Volume[] {
   return [...new Map(volumes.map((volume) => [volume.target, volume])).values()];
 }
 
+/** The labels of a service, with those that Swarm has below `deploy`. */
+export function labelsOf(service: Entry): Map<string, Entry> {
+  return new Map([...service.get("labels").fields(), ...service.get("deploy").get("labels").fields()]);
+}
+
 /** The tmpfs mounts of a service, from `tmpfs` and from `volumes`. */
 export function tmpfsOf(service: Entry): Pick<Volume, "target" | "entry">[] {
   const short = service.get("tmpfs").items().map((entry) => ({

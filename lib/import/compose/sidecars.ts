@@ -1,7 +1,6 @@
 import type { Context } from "./context.ts";
 import { SITE_VARIABLE } from "./coolify.ts";
-import type { Mention } from "./host_names.ts";
-import { chooseListener } from "./listeners.ts";
+import { chooseListener, declaredPorts } from "./listeners.ts";
 import { hasMark } from "./passwords.ts";
 import { canHost, HOSTED_KEYS, ownVariables, replicasOf, type Service, wholeCommand } from "./service.ts";
 import { pushCommand, type Storage } from "./storage.ts";
@@ -11,38 +10,30 @@ const COMMON_KEYS = ["user", "platform", "stop_signal"];
 
 /**
  * Turns each worker that shares a volume with a service of its image into a sidecar of that service. Returns the
- * remaining services, which now also mention the hosts of their sidecars.
+ * remaining services.
  */
 export function withoutSidecars(
   context: Context,
   storage: ReadonlyMap<Service, Storage>,
-  mentions: readonly Mention[],
-): { services: Service[]; mentions: Mention[] } {
+): Service[] {
   const all = [...storage.keys()];
   const volumesOf = (one: Service): Set<string> =>
     new Set(storage.get(one)!.volumes.values().filter((id) => id !== ""));
   const isWorker = (one: Service): boolean =>
     !one.commands.has("before_release") && !all.some(({ needs }) => needs.has(one.key)) &&
-    !chooseListener(context, one, mentions.filter(({ to }) => to === one), false);
+    !chooseListener(context, one) && declaredPorts(one).length === 0;
   const workers = all.filter(isWorker);
-  const hosts = new Map<Service, Service>();
+  const moved = new Set<Service>();
   for (const worker of workers) {
     const host = all.find((one) =>
       !workers.includes(one) && !volumesOf(one).isDisjointFrom(volumesOf(worker)) && fits(one, worker)
     );
     if (host === undefined) continue;
-    hosts.set(worker, host);
+    moved.add(worker);
     moveInto(context, host, worker);
     dropInlineFiles(context, storage.get(worker)!);
   }
-  // A variable that differs from the service's has become a word of a command.
-  const moved = (mention: Mention, from = hosts.get(mention.from)): Mention =>
-    from === undefined ? mention : {
-      ...mention,
-      from,
-      label: from.env.get(mention.label)?.text === mention.from.env.get(mention.label)?.text ? mention.label : "",
-    };
-  return { services: all.filter((one) => !hosts.has(one)), mentions: mentions.map((one) => moved(one)) };
+  return all.filter((one) => !moved.has(one));
 }
 
 /** A sidecar sees the files of its service instead. */
@@ -72,6 +63,7 @@ function moveInto({ notes }: Context, host: Service, worker: Service): void {
     ...wholeCommand(worker),
   ]);
   for (const [key, entry] of worker.needs) if (key !== host.key && !host.needs.has(key)) host.needs.set(key, entry);
+  for (const alias of worker.aliases) host.aliases.add(alias);
   notes.withdraw(pushCommand(worker.name));
   notes.mention(
     worker.entry.at,

@@ -120,7 +120,12 @@ function storageOf(context: Context, service: Service): Storage {
     } else if (/^\/dev\/u?random$/.test(target)) {
       notes.mention(entry.at, `${subject} is not mounted, because every image has it`);
     } else if (/^\/etc\/(?:localtime|timezone)$/.test(target)) {
-      notes.mention(entry.at, `${subject} is not mounted. For another time zone than UTC, set TZ below [cell.env]`);
+      notes.mention(
+        entry.at,
+        `${subject} is not mounted. For another time zone than UTC, set TZ below [cell.env]. A name such as Europe/Berlin ` +
+          "needs tzdata in the image. The zone's rule works in every image, and this prints it on Linux",
+        "tail -n 1 /etc/localtime",
+      );
     } else if (type === "bind" && source.startsWith("/dev/") && source !== "/dev/null" && !hasMark(target)) {
       addDevice(context, service, volume, storage);
     } else if (problem !== undefined) notes.demand(entry.at, `${subject} is left out: ${problem}`);

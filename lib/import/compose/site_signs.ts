@@ -1,0 +1,59 @@
+/** The signs that a proxy sent visitors to a service. */
+import { caddySigns } from "./caddy_labels.ts";
+import type { Context } from "./context.ts";
+import { SITE_VARIABLE } from "./coolify.ts";
+import type { Service } from "./service.ts";
+import { portNumber } from "./short_syntax.ts";
+import { traefikSigns } from "./traefik_labels.ts";
+
+/** A label or variable that makes its service a site, with the facts that it states. */
+export interface SiteSign {
+  readonly at: string;
+  readonly port?: number | undefined;
+  readonly hosts?: readonly string[];
+  /** The path prefixes to which a route is limited. */
+  readonly paths?: readonly string[];
+}
+
+/** A step that the proxy took before it passed a request on. Cell takes none of them. */
+export interface ProxyStep {
+  readonly at: string;
+  /** Such as `the middleware admin`. */
+  readonly name: string;
+  /** `other` neither keeps visitors out nor changes where a request goes. */
+  readonly kind: "password" | "addresses" | "login" | "unknown" | "path" | "https" | "other";
+}
+
+/** The result of reading the labels of one proxy. */
+export interface Proxied {
+  readonly signs: SiteSign[];
+  readonly steps: ProxyStep[];
+}
+
+/** Reads the labels of Traefik and Caddy, and the variables of Coolify and nginx-proxy. */
+export function siteSigns(context: Context, service: Service): Proxied {
+  const ofLabels = [traefikSigns(context.root, service.entry), caddySigns(service)];
+  const host = service.env.get("VIRTUAL_HOST");
+  const port = portNumber(service.env.get("VIRTUAL_PORT")?.text);
+  return {
+    signs: [
+      ...coolifySigns(context, service),
+      ...ofLabels.flatMap(({ signs }) => signs),
+      ...host ? [{ at: host.at, port, hosts: host.text.split(/ *, */) }] : [],
+    ],
+    steps: ofLabels.flatMap(({ steps }) => steps),
+  };
+}
+
+function coolifySigns({ root }: Context, { entry, image, commands }: Service): SiteSign[] {
+  // A worker often repeats all variables of the site, which runs the same image without a command.
+  const isRepeated = (name: string): boolean =>
+    image !== undefined && commands.has("command") &&
+    root.get("services").fields().values().some((other) =>
+      !other.fields().has("command") && other.get("environment").fields().has(name) &&
+      other.get("image").text() === image
+    );
+  return [...entry.get("environment").fields()].filter(([name, value]) =>
+    SITE_VARIABLE.test(name) && !isRepeated(name) && (/_\d+$/.test(name) || /^(?:\/|$)/.test(value.text() ?? ""))
+  ).map(([name, { at }]) => ({ at, port: portNumber(SITE_VARIABLE.exec(name)![3]) }));
+}

@@ -1,0 +1,197 @@
+/** The network, the sites and the health checks of an imported application. */
+import { expect, test } from "bun:test";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { eachInFolder } from "../../base/testing/mod.ts";
+import { parseToml } from "../../host/toml/mod.ts";
+import { readApp } from "../../project/app/mod.ts";
+import { planFiles, ProjectFolder, proposeImport, writeFiles } from "../mod.ts";
+
+let folder: string;
+eachInFolder((path) => folder = path);
+
+/** Imports services, and checks that Cell reads the application. `work` has the essential to-dos with their lines. */
+function imported(services: object, rest: object = {}, files: Record<string, string> = {}) {
+  const project = new ProjectFolder(join(folder, "My_Shop"));
+  mkdirSync(project.path);
+  for (const [name, text] of Object.entries({ "compose.yaml": JSON.stringify({ services, ...rest }), ...files })) {
+    writeFileSync(join(project.path, name), text);
+  }
+  const proposal = proposeImport(project);
+  const planned = planFiles(project, proposal);
+  writeFiles(project, planned);
+  readApp(project.path);
+  const tables = planned.map(({ path, text }) => [path.split("/")[1] ?? "app", Object.values(parseToml(text))[0]]);
+  const todos = proposal.todos.map(({ text, lines = [], isEssential }) => ({ isEssential, text: `${text} ${lines}` }));
+  return {
+    tables: Object.fromEntries(tables),
+    work: todos.filter(({ isEssential }) => isEssential).map(({ text }) => text),
+    all: todos.map(({ text }) => text).join("\n") + JSON.stringify(planned),
+  };
+}
+
+const SITE = { image: "a", ports: [80] };
+const SOCKET = "/var/run/docker.sock:/var/run/docker.sock:ro";
+const ROUTER = "traefik.http.routers.a";
+const RULE = `${ROUTER}.rule=Host(\`a.test\`)`;
+const CADDY = ["caddy=a.test", "caddy.reverse_proxy={{upstreams 81}}"];
+
+test("every name of a service stays, and its networks keep it apart", () => {
+  const { tables, work } = imported({
+    web: { ...SITE, links: ["api:backend"], depends_on: ["my_db"], environment: ["API=http://backend:80"] },
+    api: { image: "b", hostname: "api.lan", networks: ["default", "back"] },
+    my_db: { image: "postgres", container_name: "pg", networks: { back: { aliases: ["store", "a b"] } } },
+  });
+  expect(tables).toMatchObject({
+    app: { network: "shared" },
+    web: { uses: ["api"], after: ["my-db"], env: { API: "http://backend:80" } },
+    api: { aliases: ["api.lan", "backend"], networks: ["default", "back"], uses: ["my-db"], port_variables: false },
+    "my-db": { aliases: ["pg", "store", "my_db"], networks: ["back"], tcp: { port: 5432 } },
+  });
+  expect(work).toEqual([]);
+});
+
+test("a service without a network has none, and a job in another network gets no host", () => {
+  const { tables } = imported({
+    web: SITE,
+    alone: { image: "b", network_mode: "none" },
+    migrate: { image: "a", networks: ["back"] },
+  });
+  expect(tables).toMatchObject({
+    alone: { networks: [] },
+    migrate: { networks: ["back"] },
+    web: { after: ["migrate"] },
+  });
+});
+
+test("a job that a circle keeps from coming first is left to do", () => {
+  const done = { condition: "service_completed_successfully" };
+  const { work } = imported({
+    web: { ...SITE, depends_on: { schema: done, fill: done } },
+    schema: { image: "a" },
+    fill: { image: "b", depends_on: { schema: done } },
+  });
+  expect(work).toEqual([expect.stringContaining("web does not wait for fill")]);
+});
+
+test.each([
+  [{ name: "store" }, "store", "store"],
+  [{}, "my_shop", "my-shop"],
+])("COMPOSE_PROJECT_NAME is Compose's name of the project: %j", (rest, DB, name) => {
+  const base = { image: "a", environment: ["DB=$COMPOSE_PROJECT_NAME"] };
+  const { tables } = imported({ base, web: { extends: "base", environment: ["A=1"] } }, rest);
+  expect(tables).toMatchObject({ app: { name }, web: { env: { DB } } });
+});
+
+test.each([
+  [{ ports: ["4001:4001", "4001:4001/udp", 8090] }, 8090],
+  [{ ports: [3000, 80, 443] }, 80],
+  [{ ports: [3000, 3001], healthcheck: { test: "curl localhost:3001" } }, 3001],
+  [{ labels: [RULE], ports: [6881] }, undefined],
+  [{ labels: ["traefik.enable=true"], expose: [81] }, 81],
+  [{ labels: [RULE, "traefik.http.services.a.loadBalancer.server.port=81"] }, 81],
+  [{ deploy: { labels: { "traefik.frontend.rule": "Host:a.test", "traefik.port": 81 } } }, 81],
+  [{ labels: CADDY }, 81],
+  [{ labels: { caddy_1: "a.test", "caddy_1.route.0_reverse_proxy": "{{upstreams}}" } }, 80],
+])("the site of %j is at %p", (keys, port) => {
+  const { tables, work } = imported({ a: { image: "a", ...keys } });
+  expect(tables.a.http.port).toBe(port);
+  expect(tables.a.http).not.toHaveProperty("hosts");
+  expect(work.filter((text) => !text.includes("/udp"))).toEqual([]);
+});
+
+test.each([
+  [{ expose: [80] }, "No service is a site"],
+  [{ labels: [RULE, "traefik.enable=false"] }, "No service is a site"],
+  [{ labels: ["traefik.enable=true", "traefik.tcp.routers.a.rule=HostSNI(`*`)"] }, "No service is a site"],
+  [{ ports: [4001, 8090] }, "one of these ports: 4001, 8090"],
+  [{ labels: ["traefik.web.port=81", "traefik.admin.port=82"] }, "one of these ports: 81, 82"],
+])("the site of %j is left to do", (keys, text) => {
+  const { tables, work } = imported({ a: { image: "a", ...keys } });
+  expect(tables.a.http?.port).toBeUndefined();
+  expect(work).toEqual([expect.stringContaining(text)]);
+});
+
+test.each([
+  [[`${ROUTER}.rule=(Host(\`a.test\`) || Host("b.test")) && PathPrefix(\`/api\`)`]],
+  [[`${ROUTER}.rule=Host(\`a.test\`, \`b.test\`) && PathPrefix(\`/api/\`)`]],
+  [["traefik.frontend.rule=Host:a.test, b.test;PathPrefix:/api"]],
+  [["caddy=a.test, http://b.test:80", "caddy.reverse_proxy=/api* {{upstreams 81}}"]],
+])("the hosts and the path of %j are printed", (labels) => {
+  expect(imported({ a: { image: "a", labels } }).all).toContain('hosts = ["a.test", "b.test"],path = "/api"');
+});
+
+test.each([
+  [[RULE, `${ROUTER}.middlewares=gzip,admin@docker`], 'password = "SITE_PASSWORD"'],
+  [[RULE, `${ROUTER}.middlewares=all`], 'password = "SITE_PASSWORD"'],
+  [[RULE, `${ROUTER}.middlewares=lan`], "allow_from"],
+  [[RULE, `${ROUTER}.middlewares=sso`], "another service for a login"],
+  [[RULE, `${ROUTER}.middlewares=gzip@file`], "may be a guard"],
+  [[RULE, `${ROUTER}.tls.options=clients@file`], "may be a guard"],
+  [[`${RULE} && ClientIP(\`10.0.0.0/8\`)`], "allow_from"],
+  [[`${RULE} && !PathPrefix(\`/admin\`)`], "may be a guard"],
+  [["traefik.port=81", "traefik.frontend.auth.basic.users=ann:hidden"], 'password = "SITE_PASSWORD"'],
+  [["traefik.port=81", "traefik.frontend.whiteList.sourceRange=10.0.0.0/8"], "allow_from"],
+  [["traefik.frontend.rule=PathPrefixStrip:/a"], "whole path"],
+  [[...CADDY, "caddy.basic_auth=*", "caddy.basic_auth.ann=hidden"], 'password = "SITE_PASSWORD"'],
+  [[...CADDY, "caddy.route.0_forward_auth=sso:9091"], "another service for a login"],
+  [[...CADDY, "caddy.@out.not=remote_ip 10.0.0.0/8"], "allow_from"],
+  [[...CADDY, "caddy.import=private"], "may be a guard"],
+])("the guard in %j is left to do, and its proxy is left out", (labels, text) => {
+  const middlewares = [
+    "admin.basicAuth.users=ann:hidden",
+    "gzip.compress=true",
+    "all.chain.middlewares=gzip,admin,all",
+    "lan.ipallowlist.sourcerange=10.0.0.0/8",
+    "sso.forwardauth.address=http://sso",
+  ].map((label) => `traefik.http.middlewares.${label}`);
+  const proxy = { image: "traefik:v3", ports: [80, 443], volumes: [SOCKET], labels: middlewares };
+  const { tables, work, all } = imported({ proxy, a: { image: "a", labels, depends_on: ["proxy"] } });
+  expect(Object.keys(tables)).toEqual(["app", "a"]);
+  expect(work).toEqual([expect.stringContaining(text)]);
+  expect(all).not.toContain("hidden");
+});
+
+test.each([
+  [{ image: "lucaslorentz/caddy-docker-proxy:2" }, "", undefined],
+  [{ volumes: [SOCKET, "./t.yml:/traefik.yml"] }, "providers:\n  docker: {}", undefined],
+  [{ volumes: [SOCKET, "./t.yml:/traefik.yml"] }, "http:\n  middlewares: [a]", "may guard all sites"],
+  [{ volumes: [SOCKET, "/srv/t:/etc/traefik"] }, "", "may guard all sites"],
+  [{ command: "--providers.docker --entrypoints.web.http.middlewares=a" }, "", "may guard all sites"],
+  [{ volumes: [SOCKET], command: "--providers.file.directory=/routes" }, "", "the Docker socket"],
+])("the proxy %j with the settings %j leaves %p to do", (keys, file, text) => {
+  const services = { proxy: { image: "traefik", ...keys }, a: { image: "a", labels: [RULE] } };
+  expect(imported(services, {}, { "t.yml": file }).work).toEqual(text ? [expect.stringContaining(text)] : []);
+});
+
+test.each([
+  [{ test: ["CMD", "a", "b c"], interval: "1m30s", timeout: "200ms", retries: 5 }, {
+    command: ["a", "b c"],
+    interval: "90s",
+    timeout: "1s",
+    retries: 5,
+  }],
+  [{ test: ["CMD-SHELL", "a $$B"] }, { command: ["/bin/sh", "-c", "a $B"] }],
+  [{ test: "a || b" }, { command: ["/bin/sh", "-c", "a || b"] }],
+  [{ interval: "5s" }, { command: ["{healthcheck}"], interval: "5s" }],
+  [undefined, { command: ["{healthcheck}"] }],
+  [{ test: ["NONE"] }, undefined],
+  [{ test: "a", disable: true }, undefined],
+])("the awaited check %j becomes %j", (healthcheck, health) => {
+  const web = { ...SITE, depends_on: { b: { condition: "service_healthy" } } };
+  const { tables } = imported({ web, b: { image: "b", healthcheck } });
+  expect(tables.b.health).toEqual(health);
+  expect(tables.web).not.toHaveProperty("health");
+  expect(tables.web.uses).toEqual(["b"]);
+});
+
+test("a check gets the generated password, and the time for all its tries", () => {
+  const test = ["CMD", "redis-cli", "-a", "hidden", "ping"];
+  const healthcheck = { test, start_period: "2m", interval: "20s", timeout: "10s", retries: 30 };
+  const { tables, all } = imported({ cache: { image: "redis", command: "--requirepass hidden", healthcheck } });
+  expect(tables.cache).toMatchObject({
+    health: { command: ["redis-cli", "-a", "{secret:CACHE_PASSWORD}", "ping"] },
+    start_timeout: "17m",
+  });
+  expect(all).not.toContain("hidden");
+});
