@@ -33,10 +33,10 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   const written = withoutLabelProxies(context, readServices(context));
   writeDefaultLogins(context, written);
   hidePasswords(context, written);
-  hideCheckPasswords(context, written);
   const containers = withoutJobs(context, written);
   const storage = readStorage(context, containers);
   hideRepeatedPasswords(context, containers);
+  hideCheckPasswords(context, containers);
   const { services, obstacles } = withImageSidecars(context, withoutSidecars(context, storage), storage);
   noteSharedVolumes(context, services, storage, obstacles);
   const listeners = new Map(services.map((service) => [service, joinedListener(context, service)]));

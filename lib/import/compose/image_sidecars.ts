@@ -73,7 +73,7 @@ function kindObstacle({ project }: Context, host: Service, guest: Service, liste
   // A command that only copies files into the volume ends at once, which would fail each start.
   const brief = both.find((one) =>
     ["command", "entrypoint"].some((key) => one.entry.fields().has(key)) && listenerOf(one) === undefined &&
-    declaredPorts(one).length === 0 &&
+    declaredPorts(one).length === 0 && one.check.length === 0 &&
     !/always|unless/.test(one.entry.get("restart").text() ?? "")
   );
   if (brief) return `${brief.name} may run only once. If it keeps running, give it restart: always, and import again`;

@@ -55,7 +55,12 @@ function proxiedSite(context: Context, service: Service, checked: number | undef
   const { at } = signs[0]!;
   const named = [...new Set(signs.flatMap(({ port }) => port ?? []))];
   const { sitePort } = context;
-  if (named.length > 0) return { at, ports: named.includes(sitePort!) ? [sitePort!] : named };
+  if (named.includes(sitePort!)) return { at, ports: [sitePort!] };
+  if (named.length > 0) {
+    // A label often has the machine's port by mistake, or has outlived a change of the image's port.
+    const isConfirmed = [checked, ...declaredPorts(service)].some((port) => named.includes(port!));
+    return { at, ports: [...named, ...isConfirmed ? [] : publishedSite(service, checked)?.ports ?? []] };
+  }
   // A port that is published beside a proxy usually has another protocol, so only `expose` counts.
   const exposed = portsOf(service.entry.get("expose")).filter(({ port, isUdp }) => !isUdp && isHttpPort(port));
   const port = checked ?? sitePort ?? (exposed.length === 1 ? exposed[0]!.port : undefined);

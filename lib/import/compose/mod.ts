@@ -4,9 +4,13 @@
  * **Reading** follows Compose: `read_yaml.ts` gives each value its line, `compose_files.ts` merges files, and
  * `variables.ts` replaces variables when a value is read.
  *
- * **Translating** is the list of steps in `compose_kind.ts`. A Compose file does not say which values are passwords,
- * which words are hosts, or which folders are data. Each step guesses one of these, without asking a registry, and adds
- * to `Notes` whatever it does not carry over.
+ * **Translating** is the list of steps in `compose_kind.ts`. A Compose file does not say which values are passwords, or
+ * which folders are data. Each step guesses one of these, without asking a registry, and adds to `Notes` whatever it
+ * does not carry over.
+ *
+ * **Hosts and ports are not guessed.** The application has one network, in which every name of Compose is an alias
+ * (`host_names.ts`). A site's port is the one that the file states (`listeners.ts`, `site_signs.ts`). If it states none,
+ * the deploy reads the image; if it states several, the user chooses.
  *
  * **Services that share a volume become one**, because a volume has one owner: a worker of the same image becomes a
  * command (`sidecars.ts`), and another image a sidecar with that image (`image_sidecars.ts`).

@@ -101,9 +101,10 @@ export function folderOf({ name }: Service): string {
 }
 
 /** Changes each variable and each word of a command. `label` is the variable's name, or the word before. */
-export function rewriteTexts(service: Service, change: (value: Placed, label: string) => string): void {
-  const { env, commands, entry, check } = service;
-  service.check = check.map((text, index) => change({ text, at: entry.get("healthcheck").at }, check[index - 1] ?? ""));
+export function rewriteTexts(
+  { env, commands, entry }: Service,
+  change: (value: Placed, label: string) => string,
+): void {
   for (const [name, value] of env) env.set(name, { ...value, text: change(value, name) });
   for (const [key, words] of commands) {
     commands.set(key, words.map((text, index) => change({ text, at: entry.get(key).at }, words[index - 1] ?? "")));

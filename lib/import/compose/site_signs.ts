@@ -1,7 +1,7 @@
 /** The signs that a proxy sent visitors to a service. */
 import { caddySigns } from "./caddy_labels.ts";
 import type { Context } from "./context.ts";
-import { SITE_VARIABLE } from "./coolify.ts";
+import { SITE_VARIABLE, UNCHOSEN_DOMAIN } from "./coolify.ts";
 import type { Service } from "./service.ts";
 import { portNumber } from "./short_syntax.ts";
 import { traefikSigns } from "./traefik_labels.ts";
@@ -53,7 +53,14 @@ function coolifySigns({ root }: Context, { entry, image, commands }: Service): S
       !other.fields().has("command") && other.get("environment").fields().has(name) &&
       other.get("image").text() === image
     );
+  const isOnlyHere = (name: string): boolean =>
+    root.get("services").fields().values().every((other) =>
+      other === entry || !other.get("environment").fields().keys().some((key) => key.startsWith(name))
+    );
+  // With another value than a path, the variable may only pass on the address of another service.
+  const isDeclared = (name: string, value: string): boolean =>
+    /_\d+$/.test(name) || /^(?:\/|$)/.test(value) || (value.endsWith(UNCHOSEN_DOMAIN) && isOnlyHere(name));
   return [...entry.get("environment").fields()].filter(([name, value]) =>
-    SITE_VARIABLE.test(name) && !isRepeated(name) && (/_\d+$/.test(name) || /^(?:\/|$)/.test(value.text() ?? ""))
+    SITE_VARIABLE.test(name) && !isRepeated(name) && isDeclared(name, value.text() ?? "")
   ).map(([name, { at }]) => ({ at, port: portNumber(SITE_VARIABLE.exec(name)![3]) }));
 }

@@ -92,6 +92,9 @@ test.each([
   [{ labels: [RULE, "traefik.http.services.a.loadBalancer.server.port=81"] }, 81],
   [{ deploy: { labels: { "traefik.frontend.rule": "Host:a.test", "traefik.port": 81 } } }, 81],
   [{ labels: CADDY }, 81],
+  [{ labels: CADDY, ports: ["2222:22"] }, 81],
+  [{ labels: ["traefik.enable=$UNSET", "traefik.port=81"] }, 81],
+  [{ environment: ["SERVICE_URL_A=$SERVICE_URL_A", "B=$SERVICE_FQDN_A"] }, undefined],
   [{ labels: { caddy_1: "a.test", "caddy_1.route.0_reverse_proxy": "{{upstreams}}" } }, 80],
 ])("the site of %j is at %p", (keys, port) => {
   const { tables, work } = imported({ a: { image: "a", ...keys } });
@@ -105,6 +108,7 @@ test.each([
   [{ labels: [RULE, "traefik.enable=false"] }, "No service is a site"],
   [{ labels: ["traefik.enable=true", "traefik.tcp.routers.a.rule=HostSNI(`*`)"] }, "No service is a site"],
   [{ ports: [4001, 8090] }, "one of these ports: 4001, 8090"],
+  [{ labels: CADDY, ports: ["81:3000"] }, "one of these ports: 81, 3000"],
   [{ labels: ["traefik.web.port=81", "traefik.admin.port=82"] }, "one of these ports: 81, 82"],
 ])("the site of %j is left to do", (keys, text) => {
   const { tables, work } = imported({ a: { image: "a", ...keys } });
@@ -194,4 +198,14 @@ test("a check gets the generated password, and the time for all its tries", () =
     start_timeout: "17m",
   });
   expect(all).not.toContain("hidden");
+});
+
+test("a check does not show a password that only its value gives away", () => {
+  const a = { ...SITE, environment: ["API_KEY=hidden-value"], healthcheck: { test: ["CMD", "probe", "hidden-value"] } };
+  expect(imported({ a }).tables.a.health.command).toEqual(["probe", "{secret:API_KEY}"]);
+});
+
+test("a command with a check keeps running, so it may become a sidecar", () => {
+  const b = { image: "b", command: "serve", volumes: ["v:/v"], healthcheck: { test: "true" } };
+  expect(imported({ a: { ...SITE, volumes: ["v:/v"] }, b }).tables.a).toMatchObject({ aliases: ["b"] });
 });

@@ -24,7 +24,7 @@ const MATCHER = /(\w+)(?:\(((?:`[^`]*`|"[^"]*"|[^)`"])*)\)|:([^;]*))/g;
 export function traefikSigns(root: Entry, service: Entry): Proxied {
   const labels = traefikLabels(service);
   const enable = labels.get("traefik.enable");
-  if (enable !== undefined && !enable.isTrue() && enable.text() !== "1") return { signs: [], steps: [] };
+  if (/^(?:false|0)$/i.test(enable?.text() ?? "")) return { signs: [], steps: [] };
   const defined = new Map([...root.get("services").fields().values()].flatMap((one) => [...traefikLabels(one)]));
   const signs: SiteSign[] = [];
   const steps: ProxyStep[] = [];
