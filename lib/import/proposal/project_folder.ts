@@ -41,12 +41,17 @@ export class ProjectFolder {
    * INVALID_ARGUMENT if the file is unreadable, too large or in another encoding.
    */
   text(path: string): string | undefined {
+    return this.exactText(path)?.replace(/\r\n?/g, "\n");
+  }
+
+  /** Like `text`, with the file's own line ends. */
+  exactText(path: string): string | undefined {
     const stats = this.#stat(path);
     if (!stats?.isFile()) return undefined;
     if (stats.size > FILE_BYTES_MAX) {
       throw new CellError("INVALID_ARGUMENT", `reading ${path}: expected at most ${FILE_BYTES_MAX / MIB} MiB`);
     }
-    return decodeText(this.#bytes(path), path).replace(/\r\n?/g, "\n");
+    return decodeText(this.#bytes(path), path);
   }
 
   #bytes(path: string): Uint8Array {

@@ -43,12 +43,23 @@ export interface Todo {
   readonly lines?: readonly string[];
 }
 
+/** The value that a project has for a secret. */
+export interface SecretValue {
+  readonly value: string;
+  /** Such as `.env:3` or `the shell`. */
+  readonly from: string;
+  /** Whether it stands neither in the Compose file nor in a file that git tracks. */
+  readonly isPrivate: boolean;
+}
+
 /** The result of reading a project. */
 export interface Proposal {
   readonly files: readonly SettingsFile[];
   readonly otherFiles?: readonly OtherFile[];
   /** Whether it lacks the project's own program, so that any other kind is preferred. */
   readonly isFallback?: boolean;
+  /** Finds the value of a service's secret. It is a function, so that no printed proposal has a value. */
+  readonly secretOf?: (service: string, name: string) => SecretValue | undefined;
   /** The decisions of the import, one short sentence each. */
   readonly choices: readonly string[];
   readonly todos: readonly Todo[];
