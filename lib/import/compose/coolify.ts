@@ -23,7 +23,7 @@ export function coolifyVariables(text: string, passwords: Passwords): (name: str
     const [, form, site] = SITE_VARIABLE.exec(name) ?? [];
     if (site) return `${form === "URL" ? "https://" : ""}${validName(site)}.${UNCHOSEN_DOMAIN}`;
     const [, user] = /^SERVICE_(?:LOWERCASE)?USER_(.+)/.exec(name) ?? [];
-    if (user) return passwords.userName(`user${user.toLowerCase().replaceAll("_", "")}`.slice(0, USER_LENGTH_MAX));
+    if (user) return passwords.inventedName(`user${user.toLowerCase().replaceAll("_", "")}`.slice(0, USER_LENGTH_MAX));
     const [, kind, size = "32"] = RANDOM_VARIABLE.exec(name) ?? [];
     return kind ? passwords.random(name, formOf(kind, Number(size))) : defaults.get(name);
   };

@@ -37,18 +37,21 @@ const PATH =
 const AMOUNT = /^\d{1,6}[a-z]{0,3}$/i;
 /** The last words in the names of usual settings. */
 const SETTING_ENDINGS: Signs = {
-  mode: /ENV|ENVIRONMENT|MODE|STAGE|ROLE|PROFILE|ACTIVE|FEATURE|STRATEGY/,
+  mode: /ENV|ENVIRONMENT|MODE|STAGE|ROLE|PROFILE|ACTIVE|FEATURE|STRATEGY|PLAN|TIER|ENABLED?|DISABLED?/,
   logging: /LEVEL|LOG|DEBUG|VERBOSITY/,
   locale: /TZ|(?:TIME)?ZONE|LANG|LANGUAGE|LOCALE|LC_ALL|ENCODING|CURRENCY|COUNTRY/,
-  network: /DOMAIN|SERVER|ADDR|ADDRESS|IP|PORT|ORIGIN|PROTOCOL|SCHEM[AE]|SSLMODE|COMPRESSION|SAME_?SITE/,
+  network: /DOMAIN|SERVER|ADDR|ADDRESS|IP|PORT|ORIGIN|PROTOCOL|SCHEM[AE]|SSLMODE|COMPRESSION|SAME_?SITE|PROXIE|SUBNET/,
   backend: /CONNECTION|ADAPTER|DIALECT|BACKEND|MAILER|STOR(?:AG)?E|DISK|QUEUE|CHANNEL|TOPIC/,
   program: /NAMESPACE|MODULE|APP|TARGET|PLATFORM|BRANCH|VENDOR|VARIANT|ARCH/,
-  text: /TITLE|DESCRIPTION|MESSAGE|GREETING|THEME|E?MAIL|FROM/,
-  amount: /SIZE|BYTE|MS|SECOND|TIMEOUT|INTERVAL|TTL|AGE|MAX|COUNT/,
+  text: /TITLE|DESCRIPTION|MESSAGE|GREETING|THEME|E?MAIL|FROM|TEXT|LABEL|SUBJECT|SENDER/,
+  amount: /SIZE|BYTE|MS|SECOND|TIMEOUT|INTERVAL|TTL|AGE|MAX|COUNT|DAY|HOUR|MINUTE|WORKER|THREAD|MEMORY/,
   process: /[UG]ID|GROUP|OPT|OPTION|ARG|FLAG|TERM/,
   folder: /LOCATION|ROOT|HOME|FOLDER/,
 };
-const SETTING_NAME = new RegExp(`(?:^|[_.])(?:${anyOf(SETTING_ENDINGS).source})S?$`, "i");
+const SETTING_NAME = anyOf({
+  usualEnding: new RegExp(`(?:^|[_.])(?:${anyOf(SETTING_ENDINGS).source})S?$`),
+  usualBeginning: /^(?:DEFAULT|ENABLE|DISABLE|MAX|MIN)_/,
+}, "i");
 /** The usual values of settings. */
 const SETTING_VALUES: Signs = {
   stage: /prod(?:uction)?|dev(?:elopment)?|staging|local/,
@@ -62,14 +65,16 @@ const SETTING_VALUES: Signs = {
 /** Matches a usual value of a setting. */
 export const SETTING_WORD: RegExp = new RegExp(`^(?:${anyOf(SETTING_VALUES).source})$`, "i");
 /** Matches the values whose shape shows that they are settings. */
-const SETTING_SHAPE = anyOf({
-  url: /^[\w+:]+:\/\//,
+export const SETTING_SHAPE: RegExp = anyOf({
   hostOrMailAddress: /^(?:[\w.+-]+@)?(?:[a-z\d-]+\.)+[a-z]{2,}$|^localhost$/,
   hostWithPort: /^[a-z\d._-]+:\d{2,5}$/,
   versionOrIpAddress: /^v?\d+(?:[./]\d+)+$/,
+  ipv6Address: /^[\da-f:]{0,39}::[\da-f:]{0,39}(?:\/\d+)?$/,
+  listenAddress: /^:\d{2,5}$|^\*$/,
+  timeZone: /^(?:Africa|America|Asia|Atlantic|Australia|Etc|Europe|Pacific)\/[\w/+-]+$|^UTC$/,
   amountWithUnit: /^\d+(?:[kKmMgG]i?[bB]?|m?s|[hd])$/,
   schedule: /^[\d*/,-]+(?: [\d*/,-]+){4,5}$/,
-  shortPath: /^\/[a-z_-]+$/,
+  shortPath: /^\/[a-z_-]*$/,
 });
 /** Matches a value that only says where the password is, or that it is still missing. */
 const REFERENCE = anyOf({
@@ -125,16 +130,24 @@ export function isPlain(value: string): boolean {
   return PLAIN_WORD.test(value) || PATH.test(value);
 }
 
-/** Whether a value within a text is computed by a shell or by the program. */
+/** Whether a value within a text is computed by a shell or by the program. Only a script or a file has white space. */
 export function isReference(value: string, text: string): boolean {
   if (hasKeyShape(value)) return false;
-  return REFERENCE.test(value) || /^\\?(?:\$[{(A-Z_\d]|`|$)/.test(value) || (value.startsWith("$") && /\s/.test(text));
+  if (/\s/.test(text)) return REFERENCE.test(value) || /^\\?(?:\$|`|$)/.test(value);
+  // No shell reads such a text, so a password in it may begin with a dollar sign or a brace.
+  if (/^\\?(?:\$?\{.*\}$|\$\(|\{\{|\$?\{?$)/.test(value)) return true;
+  if (/^\$[A-Z\d_]+$/.test(value)) return isNamedPassword(value.slice(1), undefined) && /_|^\$PASS/.test(value);
+  return REFERENCE.test(value) && !value.startsWith("{");
 }
 
 /** Whether the name or the shape of a value shows that it is an ordinary setting. */
 export function isSetting(name: string, value: string): boolean {
-  return isPlain(value) || SETTING_SHAPE.test(value) ||
-    [PLAIN_NAME, IDENTIFIER_NAME, SETTING_NAME].some((names) => names.test(name));
+  return isPlain(value) || /^[\w+:]+:\/\//.test(value) || SETTING_SHAPE.test(value) || hasSettingName(name);
+}
+
+/** Whether a variable has the name of a usual setting. */
+export function hasSettingName(name: string): boolean {
+  return [PLAIN_NAME, IDENTIFIER_NAME, SETTING_NAME].some((names) => names.test(name));
 }
 
 /** Whether nothing tells a variable's value from a password: it has only words, under a name that is no usual one. */

@@ -63,7 +63,7 @@ test.each([
 
 test("the usual settings of an env file need no secret", () => {
   const env = "TZ=Europe/Berlin\nLOG_LEVEL=warning\nAPP_NAME=My Shop\nAPI=https://example.com\nBACKUPS=0 3 * * *";
-  expect(imported({ env_file: "a.env" }, env)).not.toContain("secret set");
+  expect(imported({ env_file: "a.env" }, env)).not.toContain("cell secret");
 });
 
 test("the import names the variables whose words it cannot tell from a password", () => {
@@ -79,26 +79,31 @@ test.each<[object, string]>([
   [{ image: "postgres", env_file: "a.env" }, "POSTGRES_DOOR=tiger\nPOSTGRES_PASSWORD=tiger"],
 ])("a short word that may be a password becomes a secret that keeps its value: %j", (service, env) => {
   const proposal = imported(service, env);
-  expect(proposal).toMatch(/set the secret \w*DOOR to its old value/);
+  expect(proposal).toMatch(/take the secrets along: [^"]*DOOR/);
   expect(proposal).not.toMatch(/tiger|none is secret/);
 });
 
 test("the short words of an env file that have another meaning need no secret", () => {
   const env = "WORKERS=4\nTIER=production\nBROKER=mq\nDB_USER=ann\nOWNER=ann";
-  expect(imported({ env_file: "a.env", container_name: "mq" }, env)).not.toContain("secret set");
+  expect(imported({ env_file: "a.env", container_name: "mq" }, env)).not.toContain("cell secret");
 });
 
 test("a server keeps a short password that another variable may repeat", () => {
   const proposal = imported({ image: "postgres", environment: ["POSTGRES_PASSWORD=tiger", "DOOR=tiger"] });
-  expect(proposal).toContain("set the secret POSTGRES_PASSWORD to its old value");
+  expect(proposal).toContain("take the secrets along: POSTGRES_PASSWORD and DOOR");
+});
+
+test.each<object>([
+  { command: "run --door=${DOOR}" },
+  { command: "run -d$DOOR" },
+  { environment: ["API=http://b/$DOOR"] },
+  { build: { args: ["API=http://b/$DOOR"] } },
+  { env_file: "a.env", healthcheck: { test: "curl localhost/up/$DOOR" } },
+])("a short private value is hidden where the file inserts it: %j", (service) => {
+  expect(imported(service, "DOOR=tiger")).not.toContain("tiger");
 });
 
 test.each<[object, string, string | undefined]>([
-  [{ command: "run --door=${DOOR}" }, "DOOR=tiger", "command"],
-  [{ command: "run -d$DOOR" }, "DOOR=tiger", "command"],
-  [{ environment: ["API=http://b/$DOOR"] }, "DOOR=tiger", "API"],
-  [{ build: { args: ["API=http://b/$DOOR"] } }, "DOOR=tiger", "build"],
-  [{ env_file: "a.env", healthcheck: { test: "curl localhost/up/$DOOR" } }, "DOOR=tiger", "health"],
   [{ environment: ["DB_PASSWORD=1234", "DOOR=1234"] }, "", "DOOR"],
   [{ environment: ["DB_PASSWORD=tiger", "DOOR=tiger"], command: "login tiger" }, "", "command"],
   [{ command: "feed tigers" }, "DOOR=tiger", undefined],
@@ -135,7 +140,7 @@ test.each([
   "VERBOSITY=info",
   "OUTPUT=json",
 ])("a usual name or word of an env file needs no secret: %s", (env) => {
-  expect(imported({ env_file: "a.env" }, env)).not.toContain("secret set");
+  expect(imported({ env_file: "a.env" }, env)).not.toContain("cell secret");
 });
 
 test.each<object>([

@@ -1,4 +1,6 @@
 import { orElse } from "../../base/mod.ts";
+import { isHarmless } from "./harmless_values.ts";
+import { OutsideValues, SHELL } from "./outside_values.ts";
 import {
   hasSecretShape,
   isNamedPassword,
@@ -16,6 +18,8 @@ import type { Use } from "./variables.ts";
 const MARK = /\0(\d+)\0/g;
 /** Matches the names of logins that somebody else has issued. */
 const FOREIGN_NAME = /SMTP|MAIL|LDAP|OAUTH|OIDC|STRIPE|GITHUB|GOOGLE|LICENSE/i;
+/** Matches the names of a database's login, such as MAILER_DB_PASSWORD. */
+const DATABASE_NAME = /DB|DATABASE|SQL|POSTGRES|REDIS/i;
 /** Matches the passwords that a file's author wrote as an example. */
 export const EXAMPLE_VALUE: RegExp = /^(?:test|example|change_?me|[a-z_]*password|your[-_].*)$/;
 /** Matches the passwords that may stand elsewhere with another meaning. */
@@ -36,7 +40,7 @@ const NAME_LENGTH_MAX = 40;
 /** The demands on a random value. */
 export interface Form {
   /** Describes the value, if only the user can provide it. */
-  wanted?: string;
+  readonly wanted?: string;
   /** Makes the value from the start of a generated secret. */
   readonly cut?: { readonly length: number; readonly suffix: string };
 }
@@ -56,39 +60,78 @@ export interface Password extends Form {
   isRequired?: boolean;
 }
 
-/** Replaces passwords with marks. Equal passwords get one mark, so that a server and its clients share a secret. */
+/**
+ * Replaces passwords with marks. Passwords with the same name and the same value get one mark. Those that only have the
+ * same value get one through `link`.
+ */
 export class Passwords {
+  /** The passwords, without those that are linked to another. */
   readonly all: Password[] = [];
-  readonly #byIdentity = new Map<string, Password>();
+  readonly outside: OutsideValues = new OutsideValues();
+  /** The password that each mark stands for, by the mark's number. */
+  readonly #byNumber: Password[] = [];
+  readonly #numbers = new Map<string, number>();
   readonly #userNames = new Set<string>();
+  readonly #inventedNames = new Set<string>();
   readonly #plainNames = new Set<string>();
-  readonly #private = new Set<string>();
-  /** The private values that become passwords if a service has them. */
-  readonly #suspects = new Map<string, { readonly name: string; readonly at: string }>();
+  readonly #keptValues = new Set<string>();
+  readonly #committedFiles = new Map<string, boolean>();
+
+  /** `isCommitted` says whether git tracks a file. */
+  constructor(private readonly isCommitted: (file: string) => boolean = () => false) {}
 
   /** The mark for a use of a variable, if that is a password. */
   ofUse({ name, value, isRequired, at }: Use): string | undefined {
-    if (!this.#isPassword(name, value)) return undefined;
+    if (!this.#isPassword(name, value)) {
+      if (value !== undefined) this.outside.addInsertion(name, value);
+      return undefined;
+    }
     // A login that somebody else issues has no real default, but often an example.
-    const isExample = FOREIGN_NAME.test(name) && EXAMPLE_VALUE.test(value ?? "");
+    const isExample = FOREIGN_NAME.test(name) && !DATABASE_NAME.test(name) && EXAMPLE_VALUE.test(value ?? "") &&
+      this.outside.sourceOf(name, value ?? "")?.name !== name;
     const password = this.add(name, isExample ? undefined : value, at);
     password.isRequired ||= isRequired;
     return password.mark;
   }
 
-  /** Records a password. */
-  add(name: string, value: string | undefined, at: string, isForeign = FOREIGN_NAME.test(name)): Password {
-    return this.#intern(value === undefined ? name : `${isForeign}=${value}`, { name, value, at });
+  /** Records a password. One that `isForeign` is sent to a public host, and is never that of a service. */
+  add(name: string, value: string | undefined, at: string, isForeign = false): Password {
+    // Anybody can guess a name that the import has invented.
+    if (value !== undefined && this.#inventedNames.has(value)) {
+      return this.#intern(`invented ${value}`, { name, isRandom: true });
+    }
+    return this.#intern(value === undefined ? name : `${isForeign} ${name}=${value}`, { name, value, at });
   }
 
-  /** Records a value of the shell or of an env file. These are rarely committed, so only a clear setting stays plain. */
+  /** Makes the mark of `copy` stand for `original`. */
+  link(copy: Password, original: Password): void {
+    for (const [number, password] of this.#byNumber.entries()) if (password === copy) this.#byNumber[number] = original;
+    this.all.splice(this.all.indexOf(copy), 1);
+  }
+
+  /** Records a value of the shell or of a file. Unless git has that file, only a plainly harmless value stays plain. */
   addPrivate(name: string, value: string, at: string): void {
-    if (isPlain(value) || hasMark(value)) return;
+    if (isPlain(value)) return;
+    const file = at.replace(/:\d+$/, "");
+    if (!this.#committedFiles.has(file)) this.#committedFiles.set(file, at !== SHELL && this.isCommitted(file));
+    const source = { name, at, isPrivate: !this.#committedFiles.get(file) };
     // A connection string keeps its host, and loses only its password.
-    const isSuspect = this.#isPassword(name, value) ||
-      (!isSetting(name, value) && new Passwords().hideWithin(name, value, at) === value);
-    if (isSuspect) this.#suspects.set(value, { name, at });
-    this.#private.add(value);
+    const inner = new Passwords();
+    const rest = inner.#hideInVariable(name, value, at);
+    for (const one of [value, ...inner.all.flatMap((password) => password.value ?? [])]) this.outside.add(one, source);
+    if (source.isPrivate && (this.#isPassword(name, value) || !isHarmless(name, rest))) {
+      this.outside.addSuspect(name, value);
+    }
+  }
+
+  /** Whether a password also stands in a secret that may be a setting, which a generated value would break. */
+  isKept({ value }: Password): boolean {
+    return value !== undefined && this.#keptValues.has(value);
+  }
+
+  /** Whether a variable has a private value that is not plainly harmless. */
+  isSuspect(name: string, value: string): boolean {
+    return this.outside.isFromSuspect(name, value) && !isHarmless(name, value);
   }
 
   /** Records the names of hosts, images, users and databases. Such a word does not count as a repeated password. */
@@ -100,7 +143,7 @@ export class Passwords {
   showsPrivate(text: string): boolean {
     const shown = text.replace(MARK, " ");
     const known = this.all.flatMap(({ value }) => value || []).filter((value) => !this.#plainNames.has(value));
-    return [...known, ...this.#private].some((value) =>
+    return [...known, ...this.outside.privateValues].some((value) =>
       shown.includes(value) && (!COMMON_WORD.test(value) || wholeWord(value).test(shown))
     );
   }
@@ -116,18 +159,29 @@ export class Passwords {
     return value;
   }
 
+  /** Like `userName`, for a name that stands in for a random one. Where it is a password, that is generated. */
+  inventedName(value: string): string {
+    this.#inventedNames.add(value);
+    return this.userName(value);
+  }
+
   /** Hides the value of a variable, or the passwords within it. */
   hideValue(name: string, value: string, at: string): string {
     if (this.#isPassword(name, value)) return this.add(name, value, at).mark;
-    const text = this.hideWithin(`${name.replace(/_(?:UR[LI]|DSN)$/, "")}_PASSWORD`, value, at);
-    return !hasMark(text) && hasSecretShape(name, text) ? this.add(name, text, at).mark : text;
+    const text = this.#hideInVariable(name, value, at);
+    if (!hasMark(text)) return hasSecretShape(name, text) ? this.add(name, text, at).mark : text;
+    if (!this.outside.isFromSuspect(name, value) || isHarmless(name, text)) return text;
+    // The text around the password is private too.
+    for (const { value: inner } of this.within(text)) if (inner !== undefined) this.#keptValues.add(inner);
+    return this.#keep(name, value, at);
   }
 
   /** Hides the passwords in a URL, a connection string or a script. `name` names those that are new. */
-  hideWithin(name: string, text: string, at: string, isCode = false): string {
-    const isLiteral = (found: string): boolean => !hasMark(found) && !isReference(found, text) && !isPlain(found);
+  hideWithin(name: string, text: string, at: string, kind: "variable" | "source" | "other" = "other"): string {
+    const script = kind === "variable" ? "" : text;
+    const isLiteral = (found: string): boolean => !hasMark(found) && !isReference(found, script) && !isPlain(found);
     // In a program, a value without quotes is an expression.
-    const isText = (before: string): boolean => !isCode || /["']$/.test(before);
+    const isText = (before: string): boolean => kind !== "source" || /["']$/.test(before);
     const hideNamed = (result: string, place: RegExp): string =>
       result.replace(
         place,
@@ -151,13 +205,16 @@ export class Passwords {
   /** Hides the passwords in a file. No program needs one in a comment, so that becomes no secret. */
   hideInFile(name: string, text: string, at: string): string {
     const ofComments = new Passwords();
-    return text.split(COMMENT).map((part, index) =>
+    const known = [...this.all];
+    const hidden = text.split(COMMENT).map((part, index) =>
       index % 2 === 0
-        ? this.hideWithin(name, part, at, SOURCE_FILE.test(at))
+        ? this.hideWithin(name, part, at, SOURCE_FILE.test(at) ? "source" : "other")
         : hasMark(part)
         ? part
         : ofComments.replace(ofComments.hideWithin(name, part, at), () => "...")
     ).join("");
+    // The user writes the old value back into the file, so its placeholder names the secret with that value.
+    return this.replace(hidden, (found) => (known.find(({ value }) => value && value === found.value) ?? found).mark);
   }
 
   /** Hides the passwords in the words of a command, in which an option may announce the next word. */
@@ -168,7 +225,7 @@ export class Passwords {
         .filter((match) => match.index < before.length)
         .map((match) => match.index + match[1]!.length - before.length).find((offset) => offset >= 0);
       const option = /^--?(?!-|no-|skip-)([\w.-]+)$/.exec(words[index - 1] ?? "")?.[1] ?? "";
-      if (this.#isInlinePassword(`--${option}`, word) && !word.startsWith("-") && !isReference(word, word)) {
+      if (this.#isInlinePassword(`--${option}`, word) && !word.startsWith("-") && !isReference(word, words.join(" "))) {
         return this.add(name, word, at).mark;
       }
       return start === undefined || /\s/.test(word.slice(0, start))
@@ -177,48 +234,61 @@ export class Passwords {
     });
   }
 
-  /** Hides the passwords that were found elsewhere, unless they are plain names or occur in `otherWords`. */
-  hideKnown(text: string, otherWords = ""): string {
-    const values = [...this.all.flatMap(({ value }) => value ?? []), ...this.#suspects.keys()]
-      .filter((value) => text.includes(value) && !COMMON_WORD.test(value))
-      .filter((value) => !this.#plainNames.has(value) && !otherWords.includes(value));
+  /**
+   * Hides the passwords that were found elsewhere and the suspects, unless they are plain names or occur in `otherWords`.
+   * In the value of a `variable`, each becomes a secret of its own.
+   */
+  hideKnown(text: string, otherWords = "", variable?: { readonly name: string; readonly at: string }): string {
+    const isInserted = (value: string): boolean => this.outside.insertedNames(value).length > 0;
+    const values = [...new Set([...this.all.flatMap(({ value }) => value ?? []), ...this.outside.suspects])]
+      .filter((value) => text.includes(value) && (!COMMON_WORD.test(value) || isInserted(value)))
+      .filter((value) => !this.#plainNames.has(value) && (!otherWords.includes(value) || isInserted(value)));
+    const markOf = (value: string): string => {
+      const [inserted, ...others] = this.outside.insertedNames(value);
+      if (variable === undefined) return this.#markOf(value);
+      if (value === text) return this.#keep(variable.name, value, variable.at);
+      return this.#keep(inserted && others.length === 0 ? inserted : `${variable.name}_PART`, value, variable.at);
+    };
     // One password may be the start of another.
     return values.sort((a, b) => b.length - a.length).reduce((result, value) => {
       const place = value.length >= DISTINCT_LENGTH_MIN ? value : wholeWord(value);
-      return result.replaceAll(place, () => this.#markOf(value));
+      return result.replaceAll(place, () => markOf(value));
     }, text);
   }
 
-  /**
-   * Hides a variable whose whole value equals a password or a suspect, even one that is too short for `hideKnown`.
-   *
-   * The variable keeps its old value, because it may be a setting that a generated value would break. The password keeps
-   * its old value too, because a client may log in with the variable.
-   */
+  /** Hides a variable that is a suspect, or whose whole value equals a password that is too short for `hideKnown`. */
   hideSuspectWord(name: string, value: string, at: string): string {
-    if (!isUnexplained(name, value) || this.#plainNames.has(value)) return value;
-    const equal = this.all.filter((one) => one.value === value);
-    const isSuspect = this.#suspects.has(value) || equal.length > 0;
-    if (!isSuspect || !/^\p{L}/u.test(value) || SETTING_WORD.test(value)) return value;
-    for (const password of equal) password.wanted ??= "its old value";
-    return this.#intern(`word ${name}=${value}`, { name, at, wanted: "its old value" }).mark;
+    if (this.#plainNames.has(value) || hasMark(value)) return value;
+    const isRepeated = isUnexplained(name, value) && /^\p{L}/u.test(value) && !SETTING_WORD.test(value) &&
+      this.all.some((one) => one.value === value);
+    return isRepeated || this.isSuspect(name, value) ? this.#keep(name, value, at) : value;
   }
 
   /** The passwords whose marks are in a text. */
   within(text: string): Password[] {
-    return [...new Set([...text.matchAll(MARK)].map(([, index]) => this.all[Number(index)]!))];
+    return [...new Set([...text.matchAll(MARK)].map(([, index]) => this.#byNumber[Number(index)]!))];
   }
 
   /** Replaces the marks in a text. */
   replace(text: string, by: (password: Password, offset: number) => string): string {
-    return text.replace(MARK, (_, index, offset) => by(this.all[Number(index)]!, offset));
+    return text.replace(MARK, (_, index, offset) => by(this.#byNumber[Number(index)]!, offset));
   }
 
   #markOf(value: string): string {
     const known = this.all.find((one) => one.value === value);
     if (known !== undefined) return known.mark;
-    const { name, at } = this.#suspects.get(value)!;
+    const { name, at } = this.outside.sourceOf(this.outside.insertedNames(value)[0] ?? "", value)!;
+    return this.#keep(name, value, at);
+  }
+
+  /** The mark for a value that may be a setting, and so is never generated. */
+  #keep(name: string, value: string, at: string): string {
+    this.#keptValues.add(value);
     return this.add(name, value, at).mark;
+  }
+
+  #hideInVariable(name: string, value: string, at: string): string {
+    return this.hideWithin(`${name.replace(/_(?:UR[LI]|DSN)$/, "")}_PASSWORD`, value, at, "variable");
   }
 
   /** Like `hideWithin`, and also hides each word with the shape of a key. `option` is the name before the text. */
@@ -244,11 +314,13 @@ export class Passwords {
   }
 
   #intern(identity: string, found: Omit<Password, "mark">): Password {
-    if (!this.#byIdentity.has(identity)) {
-      this.all.push({ ...found, mark: `\0${this.all.length}\0` });
-      this.#byIdentity.set(identity, this.all.at(-1)!);
+    if (!this.#numbers.has(identity)) {
+      const password = { ...found, mark: `\0${this.#byNumber.length}\0` };
+      this.#numbers.set(identity, this.#byNumber.length);
+      this.#byNumber.push(password);
+      this.all.push(password);
     }
-    return this.#byIdentity.get(identity)!;
+    return this.#byNumber[this.#numbers.get(identity)!]!;
   }
 }
 

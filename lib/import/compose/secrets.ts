@@ -1,17 +1,17 @@
-import { posix } from "node:path";
+import { posix, relative } from "node:path";
 
-import { CellError, tolerating } from "../../base/mod.ts";
+import { CellError, nameList, tolerating } from "../../base/mod.ts";
+import type { ProjectFolder, Proposal } from "../proposal/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
 import { hideBuildArguments } from "./docker_build.ts";
-import { hostsFor } from "./host_names.ts";
-import { isUnexplained } from "./password_signs.ts";
+import { hostsOf, isServerPassword, linkPasswords, variablesWith } from "./linked_passwords.ts";
+import { SHELL } from "./outside_values.ts";
+import { isUnexplained, SETTING_WORD } from "./password_signs.ts";
 import { EXAMPLE_VALUE, type Password } from "./passwords.ts";
-import { rewriteTexts, type Service, textsOf } from "./service.ts";
+import { secretValues } from "./secret_values.ts";
+import { type Service, textsOf } from "./service.ts";
 
-/** Matches the variables with which a server sets its own password. */
-const SERVER_VARIABLE =
-  /^(?:POSTGRES|MYSQL|MARIADB|MONGO|REDIS|VALKEY|MINIO|RABBITMQ|CLICKHOUSE|ELASTIC|COUCHDB|NEO4J|MEILI|QDRANT|TYPESENSE|(?:DOCKER_)?INFLUXDB)/;
 /** Matches the keys with which a program signs its own sessions. */
 const SIGNING_KEY =
   /^(?:(?:DJANGO_|FLASK_|APP_|JWT_)?SECRET(?:_KEY)?|(?:\w+_)?SECRET_KEY_BASE|(?:SESSION|COOKIE|AUTH|NEXTAUTH)_SECRET)$/;
@@ -23,6 +23,7 @@ export interface Secrets {
   /** The text that stands for each named password in a template. */
   readonly references: ReadonlyMap<Password, string>;
   readonly generated: readonly string[];
+  readonly secretOf: NonNullable<Proposal["secretOf"]>;
 }
 
 /** Replaces the passwords in all variables and commands with their marks. */
@@ -40,6 +41,7 @@ export function hidePasswords(context: Context, services: readonly Service[]): v
     const check = entry.get("healthcheck").get("test");
     passwords.hideInWords(`${name.toUpperCase()}_PASSWORD`, check.texts(), check.at);
   }
+  linkPasswords(passwords, services);
 }
 
 /** Hides the passwords wherever else they stand, and names the remaining values that may be passwords. */
@@ -49,10 +51,11 @@ export function hideRepeatedPasswords(context: Context, services: readonly Servi
   const otherWords = services.flatMap(({ key, image, env }) => [
     key,
     image,
-    ...[...env].filter(([name]) => /(?:USER|NAME|DB|DATABASE)$/i.test(name)).map(([, { text }]) => text),
+    ...[...env].filter(([name, { text }]) =>
+      /(?:USER|NAME|DB|DATABASE)$/i.test(name) && !passwords.isSuspect(name, text)
+    ).map(([, { text }]) => text),
   ]).join(" ");
-  const hosts = services.flatMap((service) => [...hostsFor(service, services).keys()]);
-  passwords.addPlainNames([...otherWords.split(/[ /:]/), ...hosts]);
+  passwords.addPlainNames([...otherWords.split(/[ /:]/), ...services.flatMap(hostsOf)]);
   for (const { name, entry, build } of services) hideBuildArguments(context, name, entry, build, otherWords);
   const searched = otherFiles.map(({ path, text }) => ({ path, text: passwords.hideInFile("PASSWORD", text, path) }));
   for (const [index, { path, text }] of searched.entries()) {
@@ -62,9 +65,12 @@ export function hideRepeatedPasswords(context: Context, services: readonly Servi
     }
   }
   for (const service of services) {
-    rewriteTexts(service, ({ text }) => passwords.hideKnown(text, otherWords));
+    for (const [key, words] of service.commands) {
+      service.commands.set(key, words.map((word) => passwords.hideKnown(word, otherWords)));
+    }
     for (const [name, { text, at }] of service.env) {
-      service.env.set(name, { text: passwords.hideSuspectWord(name, text, at), at });
+      const hidden = passwords.hideKnown(passwords.hideSuspectWord(name, text, at), otherWords, { name, at });
+      service.env.set(name, { text: hidden, at });
     }
     const shown = [
       ...service.env.entries().filter(([name, { text }]) =>
@@ -75,48 +81,87 @@ export function hideRepeatedPasswords(context: Context, services: readonly Servi
     if (service.build?.options.some((option) => passwords.showsPrivate(option))) shown.push("build");
     notes.plainValues(service.entry.at, service.name, shown);
   }
+  linkPasswords(passwords, services);
 }
 
-/** Names the passwords, and decides which of them Cell generates and which the user has to set. */
-export function chooseSecrets({ passwords, notes, otherFiles }: Context, services: readonly Service[]): Secrets {
+/** Names the passwords, and decides which of them Cell generates, takes from the project, or asks the user for. */
+export function chooseSecrets(context: Context, services: readonly Service[]): Secrets {
+  const { passwords, notes, otherFiles } = context;
   const names = new Map<Password, string>();
   const references = new Map<Password, string>();
   const generated: string[] = [];
-  const held = new Map(services.map((service) => [service, new Set(passwords.within(textsOf(service).join()))]));
+  const taken: Password[] = [];
+  const held = new Map<Password, Service[]>();
+  for (const service of services) {
+    for (const one of passwords.within(textsOf(service).join())) held.set(one, [...held.get(one) ?? [], service]);
+  }
   for (const password of passwords.all) {
-    const holders = services.filter((service) => held.get(service)!.has(password));
-    if (holders.length === 0) continue;
+    const holders = held.get(password);
+    if (holders === undefined) continue;
     const { at, value, isRequired, cut } = password;
     // A generated value would differ from the one in the file.
-    const file = otherFiles.find(({ text }) => text.includes(password.mark));
+    const file = otherFiles.find(({ text }) => passwords.within(text).includes(password));
     const form = needsCut(password, holders) ? `key of ${cut!.length + cut!.suffix.length} characters` : "value";
     const wanted = password.wanted ?? (file && `the ${form} that you write into ${file.path}`);
-    const isGenerated = wanted === undefined &&
-      (password.isRandom || holders.some((one) => isOwnedBy(one, password)) || isForMailCatcher(password, services));
+    const isGenerated = wanted === undefined && !passwords.isKept(password) && mayBeNew(password, held, services);
     if (!isGenerated && (value ?? wanted) === undefined && !isRequired) {
       notes.mention(at, `${password.name} is not set, so it is left out. If it is needed, set it with cell secret set`);
       continue;
     }
     const isCut = file === undefined && needsCut(password, holders);
     // A variable with the secret's own name would get its whole value.
-    const taken = new Set([...names.values(), ...isCut ? holders.flatMap(({ env }) => [...env.keys()]) : []]);
-    const name = freeName(password, holders, taken);
+    const used = new Set([...names.values(), ...isCut ? holders.flatMap(({ env }) => [...env.keys()]) : []]);
+    const name = freeName(password, holders, used);
     names.set(password, name);
     references.set(password, isCut ? `\${${name}:0:${cut!.length}}${cut!.suffix}` : `\${${name}}`);
-    const commands = holders.map((one) => `cell secret set ${one.name} ${name} --new`);
     if (isGenerated) generated.push(name);
-    else notes.demand(at, `set the secret ${name}${wanted ? ` to ${wanted}` : ""}`, ...commands);
-    const [server] = holders;
-    const isShared = services.some((other) => other !== server && !held.get(other)!.isDisjointFrom(held.get(server!)!));
-    if (isGenerated && value !== undefined && server!.server && !isShared && services.some((other) => !other.server)) {
-      notes.demand(
-        at,
-        `${name} gets a new value, and no other service has it in a variable. If code or a file has the old one, keep that`,
-        ...commands,
-      );
+    else if (value !== undefined) taken.push(password);
+    else {
+      const commands = holders.map((one) => `cell secret set ${one.name} ${name} --new`);
+      notes.demand(at, `set the secret ${name}${wanted ? ` to ${wanted}` : ": the project has no value"}`, ...commands);
     }
   }
-  return { names, references, generated };
+  const secrets = { names, references, generated, secretOf: secretValues(passwords, services, names) };
+  noteCommand(context, secrets, taken);
+  return secrets;
+}
+
+/** Notes the command that takes secrets from the project, and says where it will read them. */
+function noteCommand({ project, passwords, notes }: Context, { names, generated }: Secrets, taken: Password[]): void {
+  // Without these variables, the command would read other files than the import has.
+  const variables = ["COMPOSE_FILE", "COMPOSE_PROFILES"].filter((name) => process.env[name])
+    .map((name) => `${name}=${Bun.$.escape(process.env[name]!)}`);
+  const folder = relative(".", project.path).replace(/^-/, "./-");
+  const command = [...variables, "cell secret import", ...folder ? [Bun.$.escape(folder)] : []].join(" ");
+  const byPlace = Map.groupBy(
+    taken,
+    ({ name, value, at }) => (passwords.outside.sourceOf(name, value!)?.at ?? at!).replace(/:\d+$/, ""),
+  );
+  const places = [...byPlace].map(([place, all]) => `${nameList(all.map((one) => names.get(one)!))} from ${place}`);
+  if (places.length > 0) notes.demand(undefined, `take the secrets along: ${places.join("; ")}`, command);
+  if (names.entries().some(([{ value }, name]) => value !== undefined && generated.includes(name))) {
+    notes.choices.push(`data that you bring along needs the old passwords. To keep them: ${command} --all`);
+  }
+}
+
+/** Whether a random value can replace a password, because no service depends on the old one. */
+function mayBeNew(password: Password, held: ReadonlyMap<Password, Service[]>, services: readonly Service[]): boolean {
+  const isFree = (one: Password): boolean =>
+    held.get(one)!.some((holder) => isOwnedBy(holder, one)) || isForMailCatcher(one, services);
+  const isOfServer = (one: Password): boolean => held.get(one)!.some((holder) => isServerPassword(holder, one));
+  const { value, isRandom } = password;
+  if (isRandom) return true;
+  if (!isFree(password)) return false;
+  if (value === undefined) return true;
+  const holders = held.get(password)!;
+  // If no client has a server's password in a variable, its code or one of its files has it.
+  const isShared = held.values().some((others) => others.includes(holders[0]!) && others.length > 1);
+  if (holders[0]!.server && !isShared && services.some(({ server }) => !server)) return false;
+  // Only an example repeats by chance. Even then it may be a login at the server, or a key that two services share.
+  const isByChance = (twin: Password): boolean =>
+    (EXAMPLE_VALUE.test(value) || SETTING_WORD.test(value)) &&
+    (isOfServer(password) ? isFree(twin) : isOfServer(twin) || held.get(twin)!.every((one) => holders.includes(one)));
+  return held.keys().every((other) => other === password || other.value !== value || isByChance(other));
 }
 
 /** Names all passwords, each differently. Those that are secrets keep the names of their secrets. */
@@ -129,15 +174,11 @@ export function nameAll({ passwords }: Context, secrets: Secrets): Map<Password,
 }
 
 /** Whether a service decides a password itself, so that any value will do. */
-function isOwnedBy(
-  { image, server, env, commands, secretFiles }: Service,
-  { mark, value, isRequired }: Password,
-): boolean {
-  if (server && [...commands.values()].flat().some((word) => word.includes(mark))) return true;
-  const names = [...env].filter(([, { text }]) => text.includes(mark) || secretFiles.get(text) === mark).map(([name]) =>
-    name.replace(/_FILE$/, "")
-  );
-  if (server) return names.some((name) => SERVER_VARIABLE.test(name));
+function isOwnedBy(service: Service, password: Password): boolean {
+  const { image, server } = service;
+  const { value, isRequired } = password;
+  if (server) return isServerPassword(service, password);
+  const names = variablesWith(service, password).map((name) => name.replace(/_FILE$/, ""));
   const program = image?.split("/").at(-1)?.toUpperCase() ?? "";
   const isOwnLogin = (name: string): boolean =>
     ADMIN_LOGIN.test(name) || (name === "PASSWORD" && EXAMPLE_VALUE.test(value ?? "")) ||
@@ -185,12 +226,19 @@ function readSecretFiles({ root, project, passwords }: Context, { entry, secretF
     const definition = root.get("secrets").get(source);
     const file = definition.get("file").text();
     const variable = definition.get("environment").text();
-    // The value only identifies the password, which another service may have in a variable.
-    const value = file
-      ? tolerating(CellError, () => project.text(pathIn(project, definition, file)))?.trim()
-      : definition.origin.variables.find(variable ?? "");
-    const password = passwords.add(variable ?? source.toUpperCase(), value || undefined, definition.at);
+    const name = variable ?? source.toUpperCase();
+    const path = file && pathIn(project, definition, file);
+    const value = path ? fileValue(project, path) : definition.origin.variables.find(variable ?? "");
+    if (value && (path || process.env[name] === value)) passwords.addPrivate(name, value, path || SHELL);
+    const password = passwords.add(name, value || undefined, definition.at);
     password.isRequired = true;
     secretFiles.set(posix.resolve("/run/secrets", item.get("target").text() ?? source), password.mark);
   }
+}
+
+/** The value that `cell secret set` would read from a file; undefined if the file is missing, or is no text. */
+function fileValue(project: ProjectFolder, path: string): string | undefined {
+  const text = tolerating(CellError, () => project.exactText(path));
+  if (text === undefined || text.includes("\0")) return undefined;
+  return /^([^\r\n]*)[\r\n]*$/.exec(text)?.[1] ?? text;
 }
