@@ -24,3 +24,4 @@
 export { type Import, markersIn, processListsIn, proposeImport } from "./kinds.ts";
 export { ProjectFolder, type Todo } from "./proposal/mod.ts";
 export { planFiles, writeFiles } from "./write_files.ts";
+export { hasComposeFile, type ProjectSecrets, readProjectSecrets } from "./project_secrets.ts";

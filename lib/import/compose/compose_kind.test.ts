@@ -71,7 +71,7 @@ test("a password becomes one secret wherever it stands", () => {
     db: { secrets: ["DB_PASSWORD"], tcp: { port: 5432 }, data: { open_files: true } },
     cache: { command: ["redis-server", "--requirepass", "{secret:CACHE_PASSWORD}"] },
   });
-  expect(todos).toContain("!web.env:1 set the secret STRIPE_KEY cell secret set web STRIPE_KEY --new");
+  expect(todos).toContain("STRIPE_KEY, HOOK and BASIC_AUTH from web.env");
 });
 
 test.each([
@@ -118,7 +118,12 @@ test("a program's own login is generated, and is never a fixed name", () => {
   a: { image: shop, environment: [SHOP_ADMIN_KEY=one, OTHER_ADMIN_KEY=two, PASSWORD=changeme] }
   b: { image: b, environment: [INIT_PASSWORD=$SERVICE_USER_B, SERVICE_BASE64_B, APP_KEY=$SERVICE_BASE64_B] }`,
   });
-  expect(tables["."]).toHaveProperty("generated_secrets", ["SERVICE_BASE64_B_2", "SHOP_ADMIN_KEY", "PASSWORD"]);
+  expect(tables["."]).toHaveProperty("generated_secrets", [
+    "SERVICE_BASE64_B_2",
+    "SHOP_ADMIN_KEY",
+    "PASSWORD",
+    "INIT_PASSWORD",
+  ]);
   expect(tables["b"]).toHaveProperty("env.APP_KEY.template", "${SERVICE_BASE64_B_2:0:32}");
   expect(JSON.stringify(proposal)).not.toContain("userb");
 });
@@ -177,7 +182,7 @@ services:
     "c.yml": Buffer.from(text.replaceAll("\n", "\r\n"), "utf16le"),
     "compose.override.yml": "services:\n  web:\n    command: b 'c d'\n    environment: [D=4]\n    user: !reset null",
     "sub/more.yml": "services: { base: { image: base, command: [a], env_file: [{ path: e }] } }",
-    "sub/e": "E='$ONE'",
+    "sub/e": "E_NAME='$ONE'",
     ".env": 'export ONE=1 # one\nTWO="$ONE\\n"',
   });
   expect(Object.keys(tables)).toEqual([".", "base", "web"]);
@@ -185,7 +190,7 @@ services:
     image: "base",
     port_variables: false,
     command: ["b", "c d"],
-    env: { A: "1", B: "true", C: "8", D: "4", E: "$ONE", TWO: "1\n" },
+    env: { A: "1", B: "true", C: "8", D: "4", E_NAME: "$ONE", TWO: "1\n" },
   });
 });
 
@@ -433,7 +438,7 @@ test("a password that the user writes into a file is not generated", () => {
   a: { image: a, volumes: [{ target: /a.conf, content: auth_pass hidden }] }`,
   });
   expect(tables["."]).not.toHaveProperty("generated_secrets");
-  expect(todos).toContain("that you write into cells/a/a.conf cell secret set db POSTGRES_PASSWORD --new");
+  expect(todos).toContain("take the secrets along: POSTGRES_PASSWORD from c.yml");
 });
 
 test("a sidecar gets no second copy of an inline file", () => {

@@ -124,6 +124,7 @@ function withoutMarks(context: Context, secrets: Secrets, files: readonly Settin
   return {
     files,
     otherFiles: saved,
+    secretOf: secrets.secretOf,
     choices: notes.choices,
     todos: notes.todos.map((todo) => ({
       ...todo,

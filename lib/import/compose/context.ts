@@ -1,9 +1,11 @@
 import { basename, dirname } from "node:path";
 import type { OtherFile, ProjectFolder } from "../proposal/mod.ts";
+import { isCommitted } from "./committed_files.ts";
 import { chosenFiles, ComposeFiles } from "./compose_files.ts";
 import { coolifyVariables, templatePort } from "./coolify.ts";
 import type { Entry } from "./entry.ts";
 import { Notes } from "./notes.ts";
+import { SHELL } from "./outside_values.ts";
 import { Passwords } from "./passwords.ts";
 import { type Use, Variables } from "./variables.ts";
 
@@ -25,19 +27,18 @@ export interface Context {
 /** Reads a project's Compose files with the variables of the shell and of `.env`. Throws INVALID_ARGUMENT. */
 export function openContext(project: ProjectFolder, marker: string): Context {
   const notes = new Notes();
-  const passwords = new Passwords();
+  const passwords = new Passwords((file) => isCommitted(project, file));
   const shell = new Map(Object.entries({ ...process.env, PWD: project.path }));
   const substitute = (use: Use): string => {
     const { name, value, isRequired, at } = use;
+    const isOfShell = value !== undefined && name !== "PWD" && shell.get(name) === value;
+    if (isOfShell) passwords.addPrivate(name, value, SHELL);
     const mark = passwords.ofUse(use);
     if (mark !== undefined) return mark;
     if (value === undefined && isRequired) {
       notes.demand(at, `${name} is required and not set. Write its value into cell.toml`);
     } else if (value === undefined) notes.mention(at, `${name} is not set, so it is empty`);
-    else if (name !== "PWD" && shell.has(name)) {
-      passwords.addPrivate(name, value, at);
-      notes.mention(at, `${name} got its value from this shell`);
-    }
+    else if (isOfShell) notes.mention(at, `${name} got its value from this shell`);
     return value ?? "";
   };
   const ofShell = new Variables((name) => shell.get(name), substitute);

@@ -16,7 +16,8 @@
  * command (`sidecars.ts`), and another image a sidecar with that image (`image_sidecars.ts`).
  *
  * **A password is replaced by a mark** as soon as it is found (`passwords.ts`), so later steps cannot write or print it.
- * The mark finally becomes a reference to a secret.
+ * The mark finally becomes a reference to a secret. `cell secret import` repeats these steps to find the values
+ * (`secret_values.ts`), so nothing has to be stored.
  *
  * **Turned down:** calling `docker compose config`. It needs Docker, and its output has neither line numbers nor the
  * names of the variables that held the passwords.

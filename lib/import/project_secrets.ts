@@ -1,0 +1,46 @@
+import { realpathSync } from "node:fs";
+import { relative, resolve } from "node:path";
+import { CellError } from "../base/mod.ts";
+import { COMPOSE } from "./compose/mod.ts";
+import { markersIn } from "./kinds.ts";
+import { ProjectFolder, type Proposal } from "./proposal/mod.ts";
+
+/** The values that a Compose project has for the secrets of its services. */
+export interface ProjectSecrets {
+  readonly secretOf: NonNullable<Proposal["secretOf"]>;
+  /** The real paths of the files outside of the project that its Compose file has made Cell read. */
+  readonly outsideFiles: readonly string[];
+}
+
+/** Whether a folder has a Compose file. */
+export function hasComposeFile(folder: string): boolean {
+  return markersIn(new ProjectFolder(folder), [COMPOSE]).length > 0;
+}
+
+/** Reads a Compose project as its import did, so that the secrets get the same names. Throws INVALID_ARGUMENT. */
+export function readProjectSecrets(folder: string): ProjectSecrets {
+  const project = new WatchedFolder(folder);
+  const [marker] = markersIn(project, [COMPOSE]);
+  if (marker === undefined) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `importing the secrets of ${project.path}: found no Compose file. ` +
+        "To set the variables of an env file: cell secret set SERVICE --env-file FILE",
+    );
+  }
+  const { secretOf } = COMPOSE.propose(project, marker)!;
+  return { secretOf: secretOf!, outsideFiles: [...project.outsideFiles] };
+}
+
+/** Records each file that is read outside of the project, also through a link. */
+class WatchedFolder extends ProjectFolder {
+  readonly outsideFiles = new Set<string>();
+
+  override exactText(path: string): string | undefined {
+    const text = super.exactText(path);
+    if (text === undefined) return undefined;
+    const real = realpathSync(resolve(this.path, path));
+    if (relative(realpathSync(this.path), real).startsWith("../")) this.outsideFiles.add(real);
+    return text;
+  }
+}
