@@ -475,7 +475,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     name: "secret",
     group: "Cluster",
     isEssential: true,
-    usage: "secret set|ls|rm SERVICE",
+    usage: "secret set|import|ls|rm",
     summary: "give a service passwords and keys",
     operands: ["action"],
     remote: "client",

@@ -5,6 +5,8 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 
+const SECRETS_COMMAND = /^(?:COMPOSE_.* )?cell secret import\b/;
+
 /** `cell import` */
 export function command(): AnyCommand {
   return createCommand("import", {
@@ -33,7 +35,12 @@ export function command(): AnyCommand {
         if (state === "differs") warn([`${shown} exists with other settings, and an import never overwrites it`]);
       }
       sayReport(proposal);
-      say(dryRun ? "\nNothing was written." : `\nNext:\n  cell deploy ${Bun.$.escape(folder)} --remote USER@HOST`);
+      if (dryRun) return say("\nNothing was written.");
+      const secrets = todos.flatMap(({ lines = [] }) => lines).filter((line) => SECRETS_COMMAND.test(line));
+      saySection(
+        "Next:",
+        [...secrets, `cell deploy ${Bun.$.escape(folder)}`].map((line) => `${line} --remote USER@HOST`),
+      );
     });
 }
 

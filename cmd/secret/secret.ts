@@ -1,25 +1,22 @@
-import type { SecretSetting, SecretStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectFleet, findKept, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import type { SecretStatus } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectFleet, findKept } from "../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { confirmKeyChange } from "../data/key_change.ts";
 import { formatDuration } from "../options/duration.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { collect } from "../options/repeatable.ts";
 import { isListed, parseDeployedName } from "../options/service_name.ts";
 import { ensureAgent } from "../node/start_agent.ts";
-import { printingContext, type PrintOptions } from "../deploy_output/print_event.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
+import { changeSecrets, placeOf } from "./change_secrets.ts";
+import { importCommand } from "./import_secrets.ts";
 import { assertOwnName, claimWaitingSecrets } from "./own_name.ts";
 import { assertNoMissingPassword, readSecret, readSecretsFiles, withoutErasures } from "./read_secret_value.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
-import type { SettleOptions } from "../../lib/deploy/model/mod.ts";
-import { attribute, meansCluster, requireReleases, tooOldFor } from "../../lib/deploy/rollout/mod.ts";
-import { showRelease } from "../deploy_output/show_release.ts";
 
 const COLUMNS = leftColumns(["NAME", "SET", "BY", "READERS", "NOTE"]);
 /**
@@ -30,12 +27,6 @@ const DETACH = "return when the release is recorded";
 const YES = "do not ask before the key of a backup is lost";
 const SERVICE = "a deployed, installed or kept service";
 
-/**
- * Where a service's secrets are stored: in a release that the cluster manages, in a release on one node, or waiting for
- * the service's first release.
- */
-type Place = "cluster" | "node" | "waiting";
-
 /** `cell secret` */
 export function command(): AnyCommand {
   return createCommand("secret", {
@@ -43,10 +34,13 @@ export function command(): AnyCommand {
       "for the nodes that may run it, and no command shows a value.",
     examples: [
       ["cell secret set hello DB_PASSWORD", "asks for the value, and rolls it out"],
+      ["cell secret import", "all that an imported Compose file needs"],
       ["cell secret ls hello", "names, and who can read each"],
       ["cell secret rm hello DB_PASSWORD", "rolls out a release without it"],
     ],
-  }).helpCommand(false).addCommand(setCommand()).addCommand(lsCommand()).addCommand(rmCommand());
+  }).helpCommand(false).addCommand(setCommand()).addCommand(importCommand()).addCommand(lsCommand()).addCommand(
+    rmCommand(),
+  );
 }
 
 function setCommand(): AnyCommand {
@@ -97,7 +91,7 @@ function setCommand(): AnyCommand {
       const existing = given.some(({ value }) => value === "") ? await agent.secrets(service) : [];
       const { secrets, warnings } = withoutErasures(given, existing.map((secret) => secret.name));
       warn([...warnings, ...replacedSecretWarnings(secrets.map((secret) => secret.name))]);
-      await change(agent, service, place, secrets, options);
+      await changeSecrets(agent, service, place, secrets, options);
       if (options.new) await claimWaitingSecrets(agent, service);
     });
 }
@@ -115,7 +109,7 @@ function rmCommand(): AnyCommand {
     .option("--on <node>", ON_NODE)
     .action(async (service, name, options) => {
       await using agent = await connectFleet(options.on);
-      await change(agent, service, await placeOf(agent, service, options.on), [{ name, value: null }], options);
+      await changeSecrets(agent, service, await placeOf(agent, service, options.on), [{ name, value: null }], options);
     });
 }
 
@@ -143,49 +137,6 @@ function lsCommand(): AnyCommand {
         titledTable(columns, secrets.map((secret) => [secret.service, ...rowOf(secret)]), stdoutStyle()),
       );
     });
-}
-
-/**
- * Returns where a service's secrets are stored. Throws like `meansCluster` and `requireReleases`, unless secrets are
- * waiting for the service's first release.
- */
-async function placeOf(agent: AgentClient, service: string, on: string | undefined): Promise<Place> {
-  if (await meansCluster(agent, service, on)) return "cluster";
-  return await requireReleases(agent, service, on).then(
-    (): Place => "node",
-    async (error: CellError): Promise<Place> => {
-      if (error.code === "NOT_FOUND" && (await agent.secrets(service).catch(() => [])).length > 0) return "waiting";
-      throw error;
-    },
-  );
-}
-
-async function change(
-  agent: AgentClient,
-  service: string,
-  place: Place,
-  secrets: SecretSetting[],
-  options: SettleOptions & PrintOptions & { readonly yes?: boolean },
-): Promise<void> {
-  await confirmKeyChange(agent, service, secrets, options.yes);
-  const { name, value } = secrets[0]!;
-  const isOld = await unlessTooOld(agent.releases(service)) === undefined;
-  if (isOld && (secrets.length > 1 || options.on !== undefined)) {
-    throw tooOldFor((await agent.status()).node, secrets.length > 1 ? "several secrets" : "another node");
-  }
-  const answer = await (isOld ? agent.setSecret(service, name, value) : agent.setSecrets(service, secrets));
-  await attribute(printingContext(agent), answer ?? { service });
-  const names = nameList(secrets.map((secret) => secret.name));
-  const what = `${names} ${secrets.length === 1 ? "is" : "are"} ${value === null ? "removed" : "set"}`;
-  if (answer === null) {
-    if (options.json) return await printJson({ service, release: null });
-    const wait = `; a first cell deploy ${options.on === undefined ? "from this node" : `--on ${options.on}`} ` +
-      `within a week takes ${secrets.length === 1 ? "it" : "them"} along`;
-    return say(`${service}: ${what}${value === null ? "" : wait}`);
-  }
-  const up = await showRelease(agent, answer, place !== "node", options);
-  if (up === undefined) return;
-  say(`${service}: ${what}${answer.action === "unchanged" ? " already" : ""}; release ${answer.release}, ${up}`);
 }
 
 async function allServices(agent: AgentClient): Promise<string[]> {

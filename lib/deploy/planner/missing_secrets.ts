@@ -1,5 +1,7 @@
 import { CellError, counted, plainName } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
+import { appFolderAround } from "../../project/app/mod.ts";
+import { shownPath } from "../app/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
 import { programSettings } from "../../package/mod.ts";
@@ -24,7 +26,18 @@ export async function checkSecrets({ agent, remote }: Context, draft: Draft): Pr
   const headline = `${
     counted(commands.length, "secret is", "secrets are")
   } missing, so nothing was changed. Run${how}:`;
-  throw new CellError("FAILED_PRECONDITION", [headline, ...commands].join("\n  "));
+  const advice = await composeAdvice(draft, services[0]!.folder);
+  throw new CellError("FAILED_PRECONDITION", [[headline, ...commands].join("\n  "), ...advice].join("\n"));
+}
+
+/** Names the command that sets all secrets at once, if the application around `source` has a Compose file. */
+async function composeAdvice(draft: Draft, source: string | undefined): Promise<string[]> {
+  const folder = source && appFolderAround(source);
+  if (!folder) return [];
+  const { hasComposeFile } = await import("../../import/mod.ts");
+  if (!hasComposeFile(folder)) return [];
+  const command = `cell secret import ${Bun.$.escape(shownPath(folder))}${placeOptions(draft)}`;
+  return [`Or take them all from where the Compose file has them:\n  ${command}`];
 }
 
 /** Warns of each site whose `password` names a secret that is not set. `checkSecrets` checks the listed ones. */
@@ -39,8 +52,11 @@ export async function checkPasswords(context: Context, draft: Draft): Promise<vo
   }
 }
 
-function settingCommand({ options: { on } }: Draft, service: string, name: string, isNew: boolean): string {
-  const stage = currentStage();
-  const options = Object.entries({ stage, on }).map(([name, value]) => value ? ` --${name} ${value}` : "").join("");
-  return `cell secret set ${plainName(service, stage)} ${name}${isNew ? " --new" : ""}${options}`;
+function settingCommand(draft: Draft, service: string, name: string, isNew: boolean): string {
+  return `cell secret set ${plainName(service, currentStage())} ${name}${isNew ? " --new" : ""}${placeOptions(draft)}`;
+}
+
+function placeOptions({ options: { on } }: Draft): string {
+  const options = Object.entries({ stage: currentStage(), on });
+  return options.map(([name, value]) => value ? ` --${name} ${value}` : "").join("");
 }

@@ -1,0 +1,60 @@
+import { CellError, nameList } from "../../lib/base/mod.ts";
+import type { SettleOptions } from "../../lib/deploy/model/mod.ts";
+import { attribute, meansCluster, requireReleases, tooOldFor } from "../../lib/deploy/rollout/mod.ts";
+import type { SecretSetting } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { confirmKeyChange } from "../data/key_change.ts";
+import { printingContext, type PrintOptions } from "../deploy_output/print_event.ts";
+import { showRelease } from "../deploy_output/show_release.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson } from "../terminal/stdout.ts";
+
+/**
+ * Where a service's secrets are stored: in a release that the cluster manages, in a release on one node, or waiting for
+ * the service's first release.
+ */
+export type Place = "cluster" | "node" | "waiting";
+
+/**
+ * Returns where a service's secrets are stored. Throws like `meansCluster` and `requireReleases`, unless secrets are
+ * waiting for the service's first release.
+ */
+export async function placeOf(agent: AgentClient, service: string, on: string | undefined): Promise<Place> {
+  if (await meansCluster(agent, service, on)) return "cluster";
+  return await requireReleases(agent, service, on).then(
+    (): Place => "node",
+    async (error: CellError): Promise<Place> => {
+      if (error.code === "NOT_FOUND" && (await agent.secrets(service).catch(() => [])).length > 0) return "waiting";
+      throw error;
+    },
+  );
+}
+
+/** Sets or removes secrets of a service in one release, and prints the outcome. */
+export async function changeSecrets(
+  agent: AgentClient,
+  service: string,
+  place: Place,
+  secrets: SecretSetting[],
+  options: SettleOptions & PrintOptions & { readonly yes?: boolean },
+): Promise<void> {
+  await confirmKeyChange(agent, service, secrets, options.yes);
+  const { name, value } = secrets[0]!;
+  const isOld = await unlessTooOld(agent.releases(service)) === undefined;
+  if (isOld && (secrets.length > 1 || options.on !== undefined)) {
+    throw tooOldFor((await agent.status()).node, secrets.length > 1 ? "several secrets" : "another node");
+  }
+  const answer = await (isOld ? agent.setSecret(service, name, value) : agent.setSecrets(service, secrets));
+  await attribute(printingContext(agent), answer ?? { service });
+  const names = nameList(secrets.map((secret) => secret.name));
+  const what = `${names} ${secrets.length === 1 ? "is" : "are"} ${value === null ? "removed" : "set"}`;
+  if (answer === null) {
+    if (options.json) return await printJson({ service, release: null });
+    const wait = `; a first cell deploy ${options.on === undefined ? "from this node" : `--on ${options.on}`} ` +
+      `within a week takes ${secrets.length === 1 ? "it" : "them"} along`;
+    return say(`${service}: ${what}${value === null ? "" : wait}`);
+  }
+  const up = await showRelease(agent, answer, place !== "node", options);
+  if (up === undefined) return;
+  say(`${service}: ${what}${answer.action === "unchanged" ? " already" : ""}; release ${answer.release}, ${up}`);
+}

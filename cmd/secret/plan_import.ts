@@ -1,0 +1,54 @@
+/** Decides what `cell secret import` does with each secret: facts in, one outcome for each out. */
+import type { ProjectSecrets } from "../../lib/import/mod.ts";
+
+/** A service of the application. */
+export interface Receiver {
+  /** Its name in the cluster. */
+  readonly service: string;
+  /** Its name in the project. */
+  readonly name: string;
+  /** The secrets that its `cell.toml` needs. */
+  readonly needed: readonly string[];
+  /** The secrets that it has. */
+  readonly existing: readonly string[];
+}
+
+/** The facts about the application, and the user's options. */
+export interface ImportRules {
+  readonly generatedSecrets: readonly string[];
+  readonly isStage: boolean;
+  readonly all: boolean;
+  readonly replace: boolean;
+}
+
+/** The outcome for one secret of one service. A `generated` one is left to the deploy. */
+export type PlannedSecret =
+  & { readonly service: string; readonly name: string }
+  & (
+    | { readonly state: "set"; readonly value: string; readonly from: string }
+    | { readonly state: "kept" | "generated" | "missing" }
+  );
+
+/** Returns the outcome for each secret that a service needs. */
+export function planImport(
+  receivers: readonly Receiver[],
+  secretOf: ProjectSecrets["secretOf"],
+  { generatedSecrets, isStage, all, replace }: ImportRules,
+): PlannedSecret[] {
+  return receivers.flatMap(({ service, name: shortName, needed, existing }) =>
+    needed.map((name): PlannedSecret => {
+      const found = secretOf(shortName, name);
+      const taken = found && { service, name, state: "set" as const, value: found.value, from: found.from };
+      const isSet = existing.includes(name);
+      if (!generatedSecrets.includes(name)) {
+        return taken && (!isSet || replace) ? taken : { service, name, state: isSet ? "kept" : "missing" };
+      }
+      // A database may already depend on the value that one service has. The deploy copies that to the others.
+      const isInUse = receivers.some((one) => one.needed.includes(name) && one.existing.includes(name));
+      // A committed value is often an example that anybody can read, and a stage has passwords of its own.
+      const isWanted = all || (found?.isPrivate === true && !isStage);
+      const mayChange = isInUse ? all && replace : isWanted;
+      return taken && mayChange ? taken : { service, name, state: isInUse ? "kept" : "generated" };
+    })
+  );
+}
