@@ -30,7 +30,7 @@ export function networksOf(entry: Entry): Set<string> {
   return new Set(names.length > 0 ? names : [DEFAULT_NETWORK]);
 }
 
-/** Returns `aliases` and `networks`, and notes the parts of Compose's networks that Cell lacks. */
+/** Returns `aliases`, `networks` and the ban on the internet, and notes the parts of Compose's networks that Cell lacks. */
 export function networkSettings(context: Context, service: Service): Setting[] {
   const { name, entry } = service;
   noteNetworks(context, service);
@@ -45,10 +45,13 @@ export function networkSettings(context: Context, service: Service): Setting[] {
   const networks = [...service.networks].map((one) => problemOf(type, [one]) ? validName(one) : one);
   const problem = problemOf(type, networks);
   if (problem !== undefined) throw entry.get("networks").refused(problem);
+  const isInternal = (network: string): boolean => context.root.get("networks").get(network).get("internal").isTrue();
+  const reach = service.networks.values().every(isInternal) ? "cluster" : undefined;
   const isDefault = networks.length === 1 && networks[0] === DEFAULT_NETWORK;
   return [
     ...setting("cell", "aliases", aliases),
     ...isDefault ? [] : [{ table: "cell", key: "networks", value: networks }],
+    ...setting("cell.capsid", "network", reach, "As in Compose, it does not reach the internet."),
   ];
 }
 
@@ -59,7 +62,7 @@ function noteNetworks({ notes, root }: Context, service: Service): void {
   }
   for (const network of service.networks) {
     const definition = root.get("networks").get(network);
-    notes.otherKeys(`the network ${network}`, definition, ["name", "driver", "external"]);
+    notes.otherKeys(`the network ${network}`, definition, ["name", "driver", "external", "internal"]);
     if ((definition.get("external").value ?? "false") === "false") continue;
     notes.mention(definition.at, `the network ${network} has only this application's services. Name others in uses`);
   }

@@ -29,7 +29,6 @@ const MEANINGS: readonly [keys: RegExp, meaning: string, isEssential?: true][] =
   [/^develop$/, "use cell dev"],
   [/^domainname$/, "the host name is the service's name"],
   [/^(?:ipv[46]_address|ipam)$/, "a service has no fixed address. Call it by its name"],
-  [/^internal$/, "its services reach the internet, unless network below [cell.capsid] forbids that"],
   [/^platform$/, "each node runs the image for its own processor, and none emulates another"],
   [/^restart(?:_policy)?$/, "Cell starts the program again whenever it ends"],
   [/^(?:driver|driver_opts|external|name)$/, "a volume is a new folder in the service's data folder"],

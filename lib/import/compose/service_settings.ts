@@ -254,6 +254,7 @@ function noteOtherKeys(
     ...handled,
     ...archOf(entry) ? ["platform"] : [],
     ...isRestarted ? ["restart"] : [],
+    ...entry.get("network_mode").text() === "none" ? ["network_mode"] : [],
   ]);
   const resources = entry.get("deploy").get("resources");
   notes.otherKeys(`${name}'s deploy`, entry.get("deploy"), ["replicas", "resources", "labels"]);

@@ -1,7 +1,7 @@
 /** The network, the sites and the health checks of an imported application. */
 import { expect, test } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { parseToml } from "../../host/toml/mod.ts";
 import { readApp } from "../../project/app/mod.ts";
@@ -13,8 +13,8 @@ eachInFolder((path) => folder = path);
 /** Imports services, and checks that Cell reads the application. `work` has the essential to-dos with their lines. */
 function imported(services: object, rest: object = {}, files: Record<string, string> = {}) {
   const project = new ProjectFolder(join(folder, "My_Shop"));
-  mkdirSync(project.path);
   for (const [name, text] of Object.entries({ "compose.yaml": JSON.stringify({ services, ...rest }), ...files })) {
+    mkdirSync(dirname(join(project.path, name)), { recursive: true });
     writeFileSync(join(project.path, name), text);
   }
   const proposal = proposeImport(project);
@@ -208,4 +208,20 @@ test("a check does not show a password that only its value gives away", () => {
 test("a command with a check keeps running, so it may become a sidecar", () => {
   const b = { image: "b", command: "serve", volumes: ["v:/v"], healthcheck: { test: "true" } };
   expect(imported({ a: { ...SITE, volumes: ["v:/v"] }, b }).tables.a).toMatchObject({ aliases: ["b"] });
+});
+
+test("a service with only internal networks, or none, does not reach the internet", () => {
+  const { tables, work } = imported({
+    web: { ...SITE, networks: ["default", "back"] },
+    db: { image: "b", networks: ["back"] },
+    alone: { image: "b", network_mode: "none" },
+  }, { networks: { back: { internal: true } } });
+  expect(["web", "db", "alone"].map((name) => tables[name].capsid?.network)).toEqual([undefined, "cluster", "cluster"]);
+  expect(work).toEqual([]);
+});
+
+test("a folder with only empty folders has no data to bring", () => {
+  const a = { ...SITE, volumes: ["./data:/data", "./files:/files"] };
+  const { work } = imported({ a }, {}, { "data/a/.gitkeep": "", "files/a/b/cat.jpg": "" });
+  expect(work).toEqual([expect.stringContaining("/files starts without")]);
 });

@@ -1,4 +1,4 @@
-import { readdirSync } from "node:fs";
+import { lstatSync, readdirSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, join, posix, relative } from "node:path";
 import { nameList, orElse } from "../../base/mod.ts";
@@ -232,7 +232,7 @@ function addBind(context: Context, service: Service, volume: Volume, storage: St
   }
   // A database's folder often belongs to the user of its container, and cannot be listed.
   const names = project.hasFolder(path) ? orElse(() => readdirSync(join(project.path, path)), undefined) : [];
-  const isEmpty = names?.every((name) => /^\.(?:git|keep)/.test(name));
+  const isEmpty = names !== undefined && isEmptyFolder(join(project.path, path), names);
   const isData = names === undefined || (path !== "." && !SETTINGS_PATH.test(target) &&
     (DATA_PATH.test(target) || DATA_PATH.test(path) ||
       names.some((name) => /\.(?:db|sqlite3?)$|^PG_VERSION$/.test(name))));
@@ -256,6 +256,17 @@ function addBind(context: Context, service: Service, volume: Volume, storage: St
       );
     }
   }
+}
+
+/** Whether a folder with these names has only folders, and the files with which git keeps an empty folder. */
+function isEmptyFolder(path: string, names: readonly string[]): boolean {
+  return names.every((name) => {
+    if (/^\.(?:git|keep)/.test(name)) return true;
+    const inner = join(path, name);
+    // A folder that cannot be listed may have data.
+    const innerNames = orElse(() => lstatSync(inner).isDirectory() ? readdirSync(inner) : undefined, undefined);
+    return innerNames !== undefined && isEmptyFolder(inner, innerNames);
+  });
 }
 
 function isInImage({ build }: Service, path: string): boolean {
