@@ -141,6 +141,8 @@ test.each([
   "ALLOWED=https://a.example.com,https://b.example.com/api/v1",
   "JAVA_OPTS=-Xmx512m -Duser.language=de",
   "CACHE=redis://cache:6379/0",
+  "CLEANUP=@daily",
+  "ASSETS=/var/www/Assets",
   "CLOCK=America/New_York",
 ])("a plain setting of .env is no secret: %s", (line) => {
   expect(secretsOf(imported({ web: { ...WEB, env_file: ".env" } }, { ".env": line }), "web")).toEqual([]);

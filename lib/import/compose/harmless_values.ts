@@ -20,8 +20,8 @@ export function isHarmless(name: string, value: string): boolean {
   if (hasSecretShape(name, value)) return false;
   if (value.includes("://")) return value.split(/[, ]+(?=\w+:\/\/)/).every(isHarmlessUrl);
   if (isPlain(value) || value.split(/[,; ] */).every(hasHarmlessShape) || hasHarmlessShape(value)) return true;
-  // A connection string has lost its password by now.
-  if (/[=:]\0/.test(value)) return hasOnlyWords(value);
+  // A connection string has lost its password by now, and a path has several folders.
+  if (/[=:]\0|^\/[a-z]+\//.test(value)) return hasOnlyWords(value);
   // `ann:tiger` is a login, also under a name such as USERS.
   return hasSettingName(name) && hasOnlyWords(value) && !/^[\w.@-]+:\p{L}/u.test(value);
 }

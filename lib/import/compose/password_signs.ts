@@ -73,7 +73,7 @@ export const SETTING_SHAPE: RegExp = anyOf({
   listenAddress: /^:\d{2,5}$|^\*$/,
   timeZone: /^(?:Africa|America|Asia|Atlantic|Australia|Etc|Europe|Pacific)\/[\w/+-]+$|^UTC$/,
   amountWithUnit: /^\d+(?:[kKmMgG]i?[bB]?|m?s|[hd])$/,
-  schedule: /^[\d*/,-]+(?: [\d*/,-]+){4,5}$/,
+  schedule: /^[\d*/,-]+(?: [\d*/,-]+){4,5}$|^@(?:hourly|daily|weekly|monthly|every \w+)$/,
   shortPath: /^\/[a-z_-]*$/,
 });
 /** Matches a value that only says where the password is, or that it is still missing. */
