@@ -10,7 +10,7 @@ import { SHELL } from "./outside_values.ts";
 import { isUnexplained, SETTING_WORD } from "./password_signs.ts";
 import { EXAMPLE_VALUE, type Password } from "./passwords.ts";
 import { secretValues } from "./secret_values.ts";
-import { type Service, textsOf } from "./service.ts";
+import { rewriteTexts, type Service, textsOf } from "./service.ts";
 
 /** Matches the keys with which a program signs its own sessions. */
 const SIGNING_KEY =
@@ -65,13 +65,11 @@ export function hideRepeatedPasswords(context: Context, services: readonly Servi
     }
   }
   for (const service of services) {
-    for (const [key, words] of service.commands) {
-      service.commands.set(key, words.map((word) => passwords.hideKnown(word, otherWords)));
-    }
     for (const [name, { text, at }] of service.env) {
       const hidden = passwords.hideKnown(passwords.hideSuspectWord(name, text, at), otherWords, { name, at });
       service.env.set(name, { text: hidden, at });
     }
+    rewriteTexts(service, ({ text }) => passwords.hideKnown(text, otherWords));
     const shown = [
       ...service.env.entries().filter(([name, { text }]) =>
         passwords.showsPrivate(text) || (isUnexplained(name, text) && !services.some(({ key }) => key === text))
