@@ -13,7 +13,7 @@ export interface PlannedFile {
 }
 
 /** Formats the files of a proposal, and compares them with the existing ones. One from an earlier import stays as it is. */
-export function planFiles(project: ProjectFolder, { files, otherFiles = [] }: Proposal): PlannedFile[] {
+export function planFiles(project: ProjectFolder, { files, otherFiles = [], keepsFiles }: Proposal): PlannedFile[] {
   const formatted = files.map(({ folder, settings }) => ({
     path: relative(project.path, configFile(join(project.path, folder))),
     text: tomlText(settings),
@@ -26,7 +26,7 @@ export function planFiles(project: ProjectFolder, { files, otherFiles = [] }: Pr
     const file = join(project.path, path);
     if (orElse(() => lstatSync(file), undefined) === undefined) return { path, text, state: "new" };
     const found = tolerating(CellError, () => project.text(path));
-    return found !== undefined && (found === text || found === earlierText(found))
+    return found !== undefined && (keepsFiles || found === text || found === earlierText(found))
       ? { path, text: found, state: "same" }
       : { path, text, state: "differs" };
   });

@@ -1,4 +1,4 @@
-import { nameList } from "../../base/mod.ts";
+import { CellError, nameList, tolerating } from "../../base/mod.ts";
 import { CONFIG_FILE, missingPassword, missingPasswordAdvice } from "../../package/mod.ts";
 import {
   type ProjectFolder,
@@ -12,7 +12,6 @@ import { COMPOSE_FILES } from "./compose_files.ts";
 import { connect } from "./connections.ts";
 import { type Context, openContext } from "./context.ts";
 import { writeDefaultLogins } from "./default_logins.ts";
-import { hideCheckPasswords } from "./health_check.ts";
 import { withImageSidecars } from "./image_sidecars.ts";
 import { withoutJobs } from "./jobs.ts";
 import { withoutLabelProxies } from "./label_proxy.ts";
@@ -23,6 +22,9 @@ import { folderOf, readServices, type Service } from "./service.ts";
 import { serviceSettings } from "./service_settings.ts";
 import { withoutSidecars } from "./sidecars.ts";
 import { noteSharedVolumes, readStorage } from "./storage.ts";
+
+/** Every import has written this comment. */
+const NAME_COMMENT = "If another application has services of the same names, add prefix = true.";
 
 /** A Compose file becomes an application of images. */
 export const COMPOSE: ProjectKind = { name: "compose", markers: COMPOSE_FILES, propose };
@@ -36,7 +38,6 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   const containers = withoutJobs(context, written);
   const storage = readStorage(context, containers);
   hideRepeatedPasswords(context, containers);
-  hideCheckPasswords(context, containers);
   const { services, obstacles } = withImageSidecars(context, withoutSidecars(context, storage), storage);
   noteSharedVolumes(context, services, storage, obstacles);
   const listeners = new Map(services.map((service) => [service, joinedListener(context, service)]));
@@ -80,20 +81,26 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   }
   const name = validName(context.name);
   const settings = [
-    ...setting("app", "name", name, "If another application has services of the same names, add prefix = true."),
-    {
-      table: "app",
-      key: "network",
-      value: "shared",
-      comment: "The services reach each other by name, as in Compose.",
-      // The files of an earlier import work without the network, but a new file needs it.
-      ...services.every((one) => project.hasFile(`${folderOf(one)}/${CONFIG_FILE}`)) && { isNewer: true as const },
-    },
+    ...setting("app", "name", name, NAME_COMMENT),
+    ...setting("app", "network", "shared", "The services reach each other by name, as in Compose."),
     ...setting("app", "generated_secrets", secrets.generated, "Random values, made once by the first deploy."),
   ];
   // A file with only databases usually serves the development of the program beside it.
   const isFallback = services.every(({ server, image = "" }) => server || /adminer|pgadmin|phpmyadmin/.test(image));
-  return { ...withoutMarks(context, secrets, [{ folder: ".", settings }, ...files]), isFallback };
+  const keepsFiles = isEarlierImport(project, services);
+  if (keepsFiles) {
+    const text = "an earlier import without the shared network has written the settings, and they stay. " +
+      `To import anew, remove ${CONFIG_FILE} and cells/`;
+    notes.mention(CONFIG_FILE, text);
+  }
+  return { ...withoutMarks(context, secrets, [{ folder: ".", settings }, ...files]), isFallback, keepsFiles };
+}
+
+/** Whether all files are those of an import that still guessed `uses`. They work, but differ in many lines. */
+function isEarlierImport(project: ProjectFolder, services: readonly Service[]): boolean {
+  const text = project.hasFile(CONFIG_FILE) ? tolerating(CellError, () => project.text(CONFIG_FILE)) ?? "" : "";
+  return text.includes(NAME_COMMENT) && !/^network\b/m.test(text) &&
+    services.every((one) => project.hasFile(`${folderOf(one)}/${CONFIG_FILE}`));
 }
 
 /** Chooses the port of a service among those of its images, and notes all others. */

@@ -36,15 +36,6 @@ export function readCheck({ notes }: Context, { name, entry, commands }: Service
   return [];
 }
 
-/** Replaces the passwords in the checks with their marks. Call it when all passwords are known. */
-export function hideCheckPasswords({ passwords }: Context, services: readonly Service[]): void {
-  for (const service of services) {
-    const { at } = service.entry.get("healthcheck").get("test");
-    const words = passwords.hideInWords(`${service.name.toUpperCase()}_PASSWORD`, service.check, at);
-    service.check = words.map((word) => passwords.hideKnown(word));
-  }
-}
-
 /** The table `[cell.health]`. */
 export function healthSettings(context: Context, service: Service, names: Secrets["names"]): Setting[] {
   const { notes, passwords } = context;

@@ -6,6 +6,8 @@ import { folderOf, type Service } from "./service.ts";
 import { labelsOf, portsOf } from "./short_syntax.ts";
 import { type ProxyStep, type SiteSign, siteSigns } from "./site_signs.ts";
 
+const DNS_PORT = 53;
+
 /** The consequence of each kind of step, and the line for `[cell.http]` that replaces it. */
 const STEP_ADVICE: { readonly [kind in ProxyStep["kind"]]: [text: string, ...lines: string[]] } = {
   password: [
@@ -39,11 +41,15 @@ export function notePorts(context: Context, service: Service, member: Service, l
     !/^(?:traefik\.(?!tcp|udp)|caddy[._]|caddy$)/i.test(key)
   );
   if (other) notes.mention(other[1].at, `${name}: labels such as ${other[0]} are not carried over: nothing reads them`);
-  for (const { text, isUdp, at, port, published } of portsOf(member.entry.get("ports"))) {
+  const ports = portsOf(member.entry.get("ports"));
+  for (const { text, isUdp, at, port, published } of ports) {
+    // Protocols of peers, such as BitTorrent, offer both, and do with TCP. Clients of DNS do not try TCP.
+    const hasTcp = port !== DNS_PORT && ports.some((other) => other.port === port && !other.isUdp);
     const subject = `${name}: the port ${text}`;
     if (site && text === "443") notes.mention(at, `${subject} is left out, because the gateway serves HTTPS`);
-    else if (isUdp) notes.demand(at, `${subject}/udp is not reachable, because Cell forwards only TCP`);
-    else if (!site || text !== String(listener.port)) {
+    else if (isUdp) {
+      notes[hasTcp ? "mention" : "demand"](at, `${subject}/udp is not reachable, because Cell forwards only TCP`);
+    } else if (!site || text !== String(listener.port)) {
       const forward = port === listener?.port ? ` You reach it with: cell forward ${name} ${published}.` : "";
       notes.mention(
         at,

@@ -37,9 +37,8 @@ export function hidePasswords(context: Context, services: readonly Service[]): v
     for (const [key, words] of commands) {
       commands.set(key, passwords.hideInWords(`${name.toUpperCase()}_PASSWORD`, words, entry.get(key).at));
     }
-    // A health check may be the only place that shows a value to be a password.
-    const check = entry.get("healthcheck").get("test");
-    passwords.hideInWords(`${name.toUpperCase()}_PASSWORD`, check.texts(), check.at);
+    const { at } = entry.get("healthcheck").get("test");
+    service.check = passwords.hideInWords(`${name.toUpperCase()}_PASSWORD`, service.check, at);
   }
   linkPasswords(passwords, services);
 }
@@ -196,7 +195,8 @@ function isForMailCatcher({ mark, value }: Password, services: readonly Service[
       env.get(name.replace(/PASS(?:WORD)?$/, "HOST"))?.text
     )
   );
-  return value !== undefined && hosts.length > 0 && hosts.every((host) => catchers.some(({ name }) => name === host));
+  return value !== undefined && hosts.length > 0 &&
+    hosts.every((host) => catchers.flatMap(hostsOf).includes(host ?? ""));
 }
 
 /** Whether a password is a key with an exact length. Only a template can cut a secret, and all uses have to agree. */

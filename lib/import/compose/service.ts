@@ -100,15 +100,17 @@ export function folderOf({ name }: Service): string {
   return `${SERVICES_FOLDER}/${name}`;
 }
 
-/** Changes each variable and each word of a command. `label` is the variable's name, or the word before. */
+/** Changes each variable and each word of a command or the check. `label` is the variable's name, or the word before. */
 export function rewriteTexts(
-  { env, commands, entry }: Service,
+  service: Service,
   change: (value: Placed, label: string) => string,
 ): void {
+  const { env, commands, entry } = service;
   for (const [name, value] of env) env.set(name, { ...value, text: change(value, name) });
-  for (const [key, words] of commands) {
-    commands.set(key, words.map((text, index) => change({ text, at: entry.get(key).at }, words[index - 1] ?? "")));
-  }
+  const changed = (key: string, words: readonly string[]): string[] =>
+    words.map((text, index) => change({ text, at: entry.get(key).at }, words[index - 1] ?? ""));
+  for (const [key, words] of commands) commands.set(key, changed(key, words));
+  service.check = changed("healthcheck", service.check);
 }
 
 /** The values of a service's variables and secret files, and the words of its commands. */

@@ -54,6 +54,8 @@ export interface SecretValue {
 
 /** The result of reading a project. */
 export interface Proposal {
+  /** Whether existing files stay as they are, and count as the same. @default false */
+  readonly keepsFiles?: boolean;
   readonly files: readonly SettingsFile[];
   readonly otherFiles?: readonly OtherFile[];
   /** Whether it lacks the project's own program, so that any other kind is preferred. */
