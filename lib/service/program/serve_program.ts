@@ -96,6 +96,7 @@ class ProgramMonitor implements ProgramHooks {
     const { hadCleanStart = true } = this.started;
     const port = this.options.container?.port;
     const otherPorts = this.options.settings.image?.expose;
+    const sidecars = this.started.sidecars?.flatMap((sidecar) => sidecar.report() ?? []) ?? [];
     return {
       exposed: this.#exposure.addresses,
       hadCleanStart,
@@ -103,6 +104,7 @@ class ProgramMonitor implements ProgramHooks {
       ...maintenanceSinceMs !== undefined && { maintenanceMs: Math.round(nowMs - maintenanceSinceMs) },
       ...port && { port },
       ...otherPorts && { otherPorts },
+      ...sidecars.length > 0 && { sidecars },
     };
   }
 

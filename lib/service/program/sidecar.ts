@@ -2,7 +2,7 @@ import { answerWithin, CellError, holdsWithin, MINUTE, SECOND, toCellError } fro
 import { socketsOf, tcpListeners } from "../../host/sys/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
 import { type ChildOptions, ChildProgram } from "./child_program.ts";
-import type { ImageSettings, SidecarImage } from "../proxy_protocol/mod.ts";
+import { CRASHES_MAX, type ImageSettings, type SidecarImage, type SidecarReport } from "../proxy_protocol/mod.ts";
 
 /** The pause before a restart. It doubles until a run lasts longer than `max`. */
 const PAUSE_MS = { min: 1 * SECOND, max: 1 * MINUTE };
@@ -54,6 +54,8 @@ export class Sidecar {
   readonly #container: Container;
   #child: ChildProgram | undefined;
   #isStopping = false;
+  #startedAtMs = 0;
+  #crashes: { readonly atMs: number; readonly upMs: number | null; readonly how: string }[] = [];
 
   /** `options` are those of the service's own program. */
   constructor(
@@ -81,6 +83,15 @@ export class Sidecar {
     }
   }
 
+  /** Reports the crashes since its start; undefined if there was none. */
+  report(): SidecarReport | undefined {
+    const nowMs = performance.now();
+    const reason = this.#crashes.at(-1)?.how;
+    const crashes = this.#crashes.map(({ atMs, upMs }) => ({ agoMs: nowMs - atMs, upMs }));
+    const upMs = this.#child === undefined ? null : nowMs - this.#startedAtMs;
+    return reason === undefined ? undefined : { name: this.name, reason, crashes, upMs };
+  }
+
   /** Sends the stop signal, and ends the restarts. */
   askToStop(): void {
     this.#isStopping = true;
@@ -101,6 +112,11 @@ export class Sidecar {
       const startedAtMs = performance.now();
       const how = await ended;
       if (this.#isStopping) return;
+      // Many queue workers exit with 0 after some jobs, and expect to be started again.
+      if (this.#child?.hasSucceeded !== true) {
+        const atMs = performance.now();
+        this.#crashes = [...this.#crashes, { atMs, upMs: atMs - this.#startedAtMs, how }].slice(-CRASHES_MAX);
+      }
       if (performance.now() - startedAtMs > PAUSE_MS.max) pauseMs = 0;
       pauseMs = Math.min(2 * pauseMs || PAUSE_MS.min, PAUSE_MS.max);
       await this.#prepareRestart(pauseMs, how);
@@ -117,6 +133,7 @@ export class Sidecar {
   /** Runs the command in a new root, and resolves to a description of its end. */
   async #run(): Promise<string> {
     const { written } = this;
+    this.#startedAtMs = performance.now();
     const container = this.#container;
     const tree: ChildOptions["tree"] = {
       descendants: () => this.options.tree.descendants(),

@@ -28,6 +28,7 @@ export { ERROR_PAGE_BYTES_MAX } from "./types.ts";
 export { compareServedSchemas } from "./compare_served_schemas.ts";
 export * from "./proxy_methods.ts";
 export { EXPOSED_PORTS_MAX, OUT_MS_MAX, type ProgramReport, programReportIn } from "./program_report.ts";
+export { type Crash, CRASHES_MAX, type SidecarReport } from "./sidecar_report.ts";
 export { programEvents, programSchema } from "./program_schema.ts";
 export { failureIn, withFailure } from "./failure_header.ts";
 export * from "./guard_headers.ts";

@@ -1,4 +1,5 @@
 import { PORT_MAX, SECOND } from "../../base/mod.ts";
+import { type SidecarReport, sidecarReportsIn } from "./sidecar_report.ts";
 
 /** The maximum length of `[cell] expose`. Each caller listens at every such port. */
 export const EXPOSED_PORTS_MAX = 16;
@@ -19,6 +20,8 @@ export interface ProgramReport {
   readonly port?: number;
   /** The ports of `[cell] expose`. */
   readonly otherPorts?: readonly number[];
+  /** The sidecars that have crashed. */
+  readonly sidecars?: readonly SidecarReport[];
 }
 
 /**
@@ -26,7 +29,7 @@ export interface ProgramReport {
  * so invalid values are dropped.
  */
 export function programReportIn(hello: { readonly routing?: unknown } | undefined): ProgramReport {
-  const { problem, maintenanceMs, exposed, hadCleanStart, port, otherPorts } = Object(
+  const { problem, maintenanceMs, exposed, hadCleanStart, port, otherPorts, sidecars } = Object(
     Object(hello?.routing).program,
   ) as {
     [name in keyof ProgramReport]: unknown;
@@ -38,6 +41,7 @@ export function programReportIn(hello: { readonly routing?: unknown } | undefine
     ...typeof hadCleanStart === "boolean" && { hadCleanStart },
     ...isPort(port) && { port },
     ...Array.isArray(otherPorts) && { otherPorts: otherPorts.slice(0, EXPOSED_PORTS_MAX).filter(isPort) },
+    ...Array.isArray(sidecars) && { sidecars: sidecarReportsIn(sidecars) },
   };
 }
 
