@@ -40,7 +40,7 @@ export { longestDrainMs, timeoutsOf } from "./release_timeouts.ts";
 export { sweepSandboxes } from "./worker_processes.ts";
 export { identityOf, killGroup } from "./signal.ts";
 export { workerEnvironment } from "./worker_environment.ts";
-export { workerVariables } from "./image_sandbox.ts";
+export { unpackedImageOf, workerVariables } from "./image_sandbox.ts";
 export { prepareStage } from "./release_stage.ts";
 export { lowerPriority, raiseAgentPriority } from "./priority.ts";
 export { hostPathsOfPackage, pendingPathsOfPackage } from "./host_paths.ts";
