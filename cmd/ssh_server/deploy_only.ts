@@ -21,7 +21,7 @@ const QUERIES: readonly AgentMethod[] = [
   "fleet", "kept", "whereabouts", "keptFailure", "releases", "origins", "guards", "secrets", "scaling", "sandboxWarnings",
   "follow", "followKept", "gap", "endsForPort", "portNews", "logs", "readings", "dataStatus", "schemaChanges",
   "sites", "publicNode", "renewCertificate", "eventParties", "eventsStatus", "delayedStatus", "schedules",
-  "publicPorts", "retryPort", "secretsLostWith", "retainedSecrets",
+  "publicPorts", "retryPort", "secretsLostWith", "retainedSecrets", "look", "visitSite",
   "nodeExposures", "appMembers", "packagedApps", "serviceImports", "lockApp", "packageFiles", "latestPackage",
   "waitingApp", "tryBackup", "resolveImage", "downloadImage", "pullImage", "blobOffset", "storeBlob", "imageNodes",
 ];

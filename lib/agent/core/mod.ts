@@ -77,3 +77,4 @@ export type { FoundInstance } from "./slot_table.ts";
 export type { ScalingAdvice, ServiceSpec, SwapMode } from "./service_spec.ts";
 export { SupervisorCore } from "./supervisor_core.ts";
 export type { InstanceView, ScalingView, ServiceView } from "./status_view_types.ts";
+export { QUICK_FAILURE_MS } from "./crash_loop.ts";

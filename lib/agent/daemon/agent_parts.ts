@@ -15,6 +15,7 @@ import { Supervisor } from "../supervisor/mod.ts";
 import { ExecService } from "../tasks/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { isResumed } from "./binary_upgrade.ts";
+import { LookService } from "../health/mod.ts";
 import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { GatewayFeedAdapter } from "./gateway_feed_adapter.ts";
@@ -159,6 +160,7 @@ export class AgentParts {
       new RegistryInstallService({ local, cluster, isKept: (service) => fleet.isKept(service) }),
       ...this.kept.handlers,
       this.domains,
+      new LookService(this.services, this.kept.sites, this.domains),
       this.gatewayFeed,
       this.notify.methods,
       lazyPart("DataTransferApi", async () => (await leases.load()).transfers),

@@ -7,10 +7,20 @@ import { GATEWAY } from "./role_findings.ts";
 
 const ASK_MS_MAX = 2 * SECOND;
 
-/** See `ReadingsApi.gatewayRequests`. It dials the socket, because a call by name could reach another node's gateway. */
+/** See `ReadingsApi.gatewayRequests`. */
 export async function askGatewayRequests(): Promise<SiteRequests[]> {
+  return await askOwnGateway("recentRequests") as SiteRequests[] | undefined ?? [];
+}
+
+/** The HOST:PORT of the private HTTP listener of this node's gateway; null if there is none. */
+export async function askGatewayAddress(): Promise<string | null> {
+  return (await askOwnGateway("status") as { http: string | null } | undefined)?.http ?? null;
+}
+
+/** Dials the socket, because a call by name could reach another node's gateway. Undefined without a gateway. */
+async function askOwnGateway(method: string): Promise<unknown> {
   const gateway = ownersOf(GATEWAY).at(-1);
-  if (gateway === undefined) return [];
+  if (gateway === undefined) return undefined;
   await using client = createClient(await dialUnix(gateway.socket), { timeoutMs: ASK_MS_MAX });
-  return await client.call("recentRequests", []) as SiteRequests[];
+  return await client.call(method, []);
 }

@@ -3,6 +3,7 @@ import { nodeFile } from "../../host/home/mod.ts";
 import type { Finding, NodeStatus } from "../../service/agent_api/mod.ts";
 import { type KnownFinding, withRule } from "../../service/findings/mod.ts";
 import { type LocalServices, withError } from "../services/mod.ts";
+import { crashFindings } from "./crash_reports.ts";
 import { diskFindings } from "./disk_findings.ts";
 import { FillingDisks } from "./filling_disks.ts";
 import { programFindings } from "./program_findings.ts";
@@ -12,9 +13,12 @@ import { deployedGateways, settingFindings } from "./setting_findings.ts";
 import { stateFindings } from "./state_findings.ts";
 import { unsandboxedInstalls } from "./unsandboxed_installs.ts";
 import { hostPathFindings } from "./host_path_findings.ts";
+import { UnsavedDataFindings } from "./unsaved_data_findings.ts";
 
 /** The timeout for reading sealed variables. A node that has lost them asks other nodes. */
 const SEALED_MS_MAX = 750 * MS;
+/** The wait for the search of the images' files. A slower search goes on, and answers a later check. */
+const SEARCH_MS_MAX = 750 * MS;
 
 /** The agent, with the findings of its parts. */
 interface AgentSource {
@@ -26,8 +30,11 @@ interface AgentSource {
 export class NodeFindings {
   readonly #gateway = new GatewayFindings();
   readonly #disks = new FillingDisks();
+  readonly #unsaved: UnsavedDataFindings;
 
-  constructor(private readonly local: LocalServices, private readonly agent: AgentSource) {}
+  constructor(private readonly local: LocalServices, private readonly agent: AgentSource) {
+    this.#unsaved = new UnsavedDataFindings(local.supervisor);
+  }
 
   /** All findings, in the order in which `cell health` prints them. */
   async all(): Promise<Finding[]> {
@@ -35,7 +42,7 @@ export class NodeFindings {
     const { services, network } = this.agent.status();
     const instances = this.local.instances();
     const ofStates = stateFindings(services, instances.map(withError), network);
-    const [ofGateway, ofStore, { failing, exposed }, ofAgent, ofSecrets = [], gateways, ofHostPaths] = await Promise
+    const [ofGateway, ofStore, ofPrograms, ofAgent, ofSecrets = [], gateways, unsaved = [], ofHostPaths] = await Promise
       .all([
         this.#gateway.ask(instances),
         storeFindings(instances),
@@ -43,17 +50,20 @@ export class NodeFindings {
         this.agent.findings(),
         answerWithin(secretFindings(this.local), SEALED_MS_MAX),
         answerWithin(deployedGateways(this.local), SEALED_MS_MAX),
+        answerWithin(this.#unsaved.of(supervisor.core.instances()), SEARCH_MS_MAX),
         hostPathFindings(instances),
       ]);
     const isNetworkOn = network.state === "on";
     return [
       ...ofStates,
       ...unsandboxedInstalls(supervisor),
-      ...failing,
+      ...ofPrograms.failing,
+      ...crashFindings(supervisor, ofPrograms.programs),
+      ...unsaved,
       ...ofHostPaths,
       ...services.flatMap(({ name }) => supervisor.lostPorts.lossOf(name) ?? []),
       ...sites.owners().losses(),
-      ...exposed,
+      ...ofPrograms.exposed,
       ...ofGateway,
       ...ofAgent,
       ...ofStore,

@@ -16,17 +16,27 @@ export interface ProgramFindings {
   readonly failing: KnownFinding[];
   /** One for each service whose program listens beyond loopback. */
   readonly exposed: KnownFinding[];
+  /** The reports themselves, by instance. */
+  readonly programs: ReadonlyMap<string, ProgramReport>;
 }
 
-/** Collects the problems that instances report about the external programs that they run. */
-export async function programFindings(instances: readonly InstanceStatus[]): Promise<ProgramFindings> {
+/** Asks the instances that run an external program for their reports. Returns them by instance. */
+export async function programReports(instances: readonly InstanceStatus[]): Promise<Map<string, ProgramReport>> {
   // On Linux, ask only the workers that run an external program. Other platforms cannot identify those workers, so all
   // instances are asked.
   const asked = instances.filter(({ pid }) =>
     pid !== null && (process.platform !== "linux" || treeRootOf(pid)?.pid === pid)
   );
-  const reports = await Promise.all(asked.map(async (one) => ({ ...one, ...await reportOf(one.instance) })));
+  return new Map(await Promise.all(asked.map(async ({ instance }) => [instance, await reportOf(instance)] as const)));
+}
+
+/** Collects the problems that instances report about the external programs that they run. */
+export async function programFindings(instances: readonly InstanceStatus[]): Promise<ProgramFindings> {
+  const programs = await programReports(instances);
+  const reports = instances.filter(({ instance }) => programs.has(instance))
+    .map((one) => ({ ...one, ...programs.get(one.instance)! }));
   return {
+    programs,
     failing: reports.flatMap(({ service, instance, problem, maintenanceMs }): KnownFinding[] => {
       if (problem === undefined) return [];
       const about = { service, subject: instance };

@@ -11,6 +11,7 @@ import type { ListingConflicts } from "./listing_conflicts.ts";
 import type { MachineStalls } from "./machine_stalls.ts";
 import type { OomGuard } from "./oom_guard.ts";
 import type { ProgressFollowers } from "./progress_followers.ts";
+import type { RecentCrashes } from "./recent_crashes.ts";
 import type { RestartCounts } from "./restart_counts.ts";
 import type { ServiceErrors } from "./service_errors.ts";
 import type { UsedServiceWaits } from "./used_service_waits.ts";
@@ -58,6 +59,7 @@ export interface Supervision {
   readonly hostPathWaits: HostPathWaits;
   readonly errors: ServiceErrors;
   readonly restarts: RestartCounts;
+  readonly crashes: RecentCrashes;
   readonly listings: ListingConflicts;
   readonly memory: OomGuard;
   readonly stalls: MachineStalls;

@@ -23,6 +23,7 @@ import { LostPortDetector } from "./lost_port_detector.ts";
 import { MachineStalls } from "./machine_stalls.ts";
 import { OomGuard } from "./oom_guard.ts";
 import { logFailure, ProcessManager, type ReleaseSandboxes, timeoutsOf } from "../process/mod.ts";
+import { RecentCrashes } from "./recent_crashes.ts";
 import { RestartCounts } from "./restart_counts.ts";
 import { ScaledServices } from "../autoscaler/mod.ts";
 import type { ReleaseCode, StoredService } from "../state/mod.ts";
@@ -72,6 +73,7 @@ export class Supervisor implements Supervision {
   });
   readonly errors: ServiceErrors;
   readonly restarts: RestartCounts;
+  readonly crashes = new RecentCrashes();
   readonly #starts: StartMonitor;
   readonly listings: ListingConflicts;
   readonly #queue: Effect[] = [];
@@ -191,6 +193,7 @@ export class Supervisor implements Supervision {
     if (service !== undefined) this.sparedLogs.delete(name);
     if (service !== undefined) return this.passSpec(service);
     this.restarts.forget(name);
+    this.crashes.forget(name);
     this.stalls.forget(name);
     this.apply(this.core.removeService(name, this.now()));
     this.#forget(name);

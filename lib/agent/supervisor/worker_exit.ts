@@ -17,11 +17,16 @@ export function reportExit(
   const ended = core.instance(id);
   const lacksLease = supervisor.lacksLease(id.service, ended && deployed.release(id.service, ended.release));
   if (ended?.state !== "draining") supervisor.stalls.onFailure(id.service);
-  supervisor.apply(core.onExit(id, pid, { ...status, conflict, isOutOfMemory, lacksLease }, supervisor.now()));
+  const explained = { ...status, conflict, isOutOfMemory, lacksLease };
+  supervisor.apply(core.onExit(id, pid, explained, supervisor.now()));
   // The core keeps the slot, with the reason, only if the instance is to start again.
   const view = core.instance(id);
   const release = view && deployed.release(id.service, view.release);
   if (release === undefined || view?.reason === undefined) return;
+  // A lost lease and a port that the predecessor still has are no faults of the program.
+  if (!lacksLease && conflict === undefined) {
+    supervisor.crashes.record(view, view.reason, explained, { atMs: supervisor.now(), upMs });
+  }
   supervisor.options.onCrash?.(id, release, view.reason);
   supervisor.usedServices.onCrash(id.service, usedServicesOf(release.package));
 }

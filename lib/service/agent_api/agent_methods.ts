@@ -16,6 +16,7 @@ import type { ImagesApi } from "./images_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
 import type { ReadingsApi } from "./process_counters_api.ts";
+import type { LookApi } from "./look_api.ts";
 import type { NotifyApi } from "./notify_api.ts";
 import type { PreviewApi } from "./preview_api.ts";
 import type { RegistryApi } from "./registry_api.ts";
@@ -31,6 +32,7 @@ export type AgentMethods =
   & AgentApi
   & FindingsApi
   & HistoryApi
+  & LookApi
   & SandboxApi
   & DataGateApi
   & ScalingApi

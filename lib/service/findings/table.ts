@@ -111,6 +111,24 @@ export const FINDING_RULES = {
     advice:
       "Wait for the maintenance to end, or end it with `cell exec`. A new instance does not start while it answers 503.",
   },
+  "keeps-crashing": {
+    group: "node",
+    severity: "warning",
+    fails: "cluster",
+    namesService: true,
+    isPerNode: true,
+    meaning:
+      "An instance or a sidecar has twice in a row come up and crashed within a minute. The finding ends when a process has lived clearly longer.",
+    advice: "Repair the error in `cell logs SERVICE`, or run `cell rollback SERVICE`.",
+  },
+  "data-outside-volume": {
+    group: "node",
+    severity: "warning",
+    meaning:
+      "An image has written a database or other data outside of its volumes. Its next start discards those files.",
+    advice:
+      "Save the files with `cell exec SERVICE --inside -- tar -cC FOLDER . >saved.tar`. Then add the folder to `[cell] volumes`, and deploy.",
+  },
   "network-off": {
     group: "node",
     severity: "problem",

@@ -1,0 +1,91 @@
+/** Searches the upper folders of a worker's overlays, which hold all that its containers have written outside of volumes. */
+import { constants, type Dirent } from "node:fs";
+import { lstat, open, opendir } from "node:fs/promises";
+import { join } from "node:path";
+import { errorCode, SECOND } from "../../base/mod.ts";
+import { isWithin } from "../../host/sandbox/mod.ts";
+import { dataFolderOf, isData, isNoiseFolder } from "./data_signs.ts";
+
+/** The number of entries that one search reads of one root. It goes by depth, since data seldom lies deep. */
+export const ENTRIES_MAX = 2000;
+/** The number of entries that count of one folder, so that a large one does not hide the others. */
+const FOLDER_ENTRIES_MAX = 200;
+/** The assumed start time of a sidecar that has got a new root after its instance was up. */
+const RESTART_MS = 5 * SECOND;
+const SQLITE_HEADER = "SQLite format 3\0";
+/** The program changes its files during the search, and may close them to the agent. */
+const CHANGED: readonly (string | undefined)[] = ["ENOENT", "ENOTDIR", "ELOOP", "EACCES", "ENAMETOOLONG"];
+
+/** A folder with data, and one of its files. Both are absolute paths in the container. */
+export interface UnsavedData {
+  readonly folder: string;
+  readonly file: string;
+}
+
+/** Finds the outermost folders with data in all roots of a worker. `readyAtMs` is on the clock of `Date.now`. */
+export async function findUnsavedData(scratchFolder: string, readyAtMs: number): Promise<UnsavedData[]> {
+  const found = new Map<string, UnsavedData>();
+  for (const root of await entriesOf(scratchFolder)) {
+    // `mountRoot` gives the image's own overlay the number 0.
+    const overlay = join(scratchFolder, root.name, "0");
+    const mountedAtMs = (await lstat(overlay).catch(unlessChanged))?.mtimeMs;
+    if (mountedAtMs === undefined) continue;
+    const lateAtMs = mountedAtMs > readyAtMs ? mountedAtMs + RESTART_MS : readyAtMs;
+    for await (const file of dataFiles(join(overlay, "upper"), mountedAtMs, lateAtMs)) {
+      const folder = dataFolderOf(file);
+      if (!found.has(folder)) found.set(folder, { folder, file });
+    }
+  }
+  const outer = [...found.keys()].filter((folder) => folder !== "/");
+  return [...found.values()].filter(({ folder }) => !outer.some((other) => other !== folder && isWithin(folder, other)))
+    .sort((one, other) => one.folder.localeCompare(other.folder));
+}
+
+/** Yields one file of each folder that has data. */
+async function* dataFiles(upper: string, mountedAtMs: number, lateAtMs: number): AsyncGenerator<string, void, void> {
+  const folders = ["/"];
+  let count = 0;
+  for (const folder of folders) {
+    if (count >= ENTRIES_MAX) return;
+    const entries = await entriesOf(join(upper, folder));
+    count += entries.length + 1;
+    const inner = entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(folder, name));
+    folders.push(...inner.filter((path) => !isNoiseFolder(path)));
+    for (const name of entries.filter((entry) => entry.isFile()).map(({ name }) => name).sort()) {
+      const path = join(folder, name);
+      const stats = await lstat(join(upper, path)).catch(unlessChanged);
+      // A `chown` or `chmod` copies a file of the image up, with its old time.
+      if (stats === undefined || stats.size === 0 || stats.mtimeMs < mountedAtMs) continue;
+      const isLate = stats.mtimeMs > lateAtMs;
+      if (!await isData({ path, isLate, isSqlite: () => isSqlite(join(upper, path)) })) continue;
+      yield path;
+      break;
+    }
+  }
+}
+
+async function entriesOf(folder: string): Promise<Dirent[]> {
+  const entries: Dirent[] = [];
+  try {
+    for await (const entry of await opendir(folder)) {
+      if (entries.push(entry) === FOLDER_ENTRIES_MAX) break;
+    }
+  } catch (error) {
+    unlessChanged(error);
+  }
+  return entries;
+}
+
+async function isSqlite(path: string): Promise<boolean> {
+  // The program may have put a pipe in the file's place, on which a plain open would wait for ever.
+  await using file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK)
+    .catch(unlessChanged);
+  if (file === undefined || !(await file.stat()).isFile()) return false;
+  const start = Buffer.alloc(SQLITE_HEADER.length);
+  await file.read(start, 0, start.length, 0);
+  return start.toString("latin1") === SQLITE_HEADER;
+}
+
+function unlessChanged(error: unknown): undefined {
+  if (!CHANGED.includes(errorCode(error))) throw error;
+}

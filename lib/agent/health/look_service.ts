@@ -1,0 +1,89 @@
+import { networkInterfaces } from "node:os";
+import { CellError, errorCode, holdsWithin, SECOND } from "../../base/mod.ts";
+import { formatInstanceId } from "../../host/home/mod.ts";
+import type { DomainsApi, LookApi, ServiceLook, SiteAnswer, SitesApi, SiteVisit } from "../../service/agent_api/mod.ts";
+import type { LocalServices } from "../services/mod.ts";
+import { crashReports } from "./crash_reports.ts";
+import { askGatewayAddress } from "./gateway_requests.ts";
+import { programReports } from "./program_findings.ts";
+import { UnsavedDataFindings } from "./unsaved_data_findings.ts";
+
+/** The maximum wait for a new site of another node to be known here. That usually takes less than a second. */
+const SITE_MS_MAX = 3 * SECOND;
+
+/** Answers the questions with which a deploy ends. */
+export class LookService implements LookApi {
+  readonly #unsaved: UnsavedDataFindings;
+
+  constructor(
+    private readonly local: LocalServices,
+    private readonly sites: Pick<SitesApi, "sites">,
+    private readonly domains: Pick<DomainsApi, "publicNode">,
+  ) {
+    this.#unsaved = new UnsavedDataFindings(local.supervisor);
+  }
+
+  look(services: string[], withinMs: number): Promise<ServiceLook[]> {
+    const deployed = [...new Set(services)].filter((service) => this.local.supervisor.deployed.get(service));
+    return Promise.all(deployed.map((service) => this.#lookAt(service, withinMs)));
+  }
+
+  async visitSite(visit: SiteVisit): Promise<SiteAnswer> {
+    const { host, path, listener } = visit;
+    // Any other address could lead to the gateway's own routes, which trust this machine.
+    if (!await holdsWithin(SITE_MS_MAX, () => this.#isSite(visit))) {
+      throw new CellError("FAILED_PRECONDITION", "the gateway's node has not heard of this address yet");
+    }
+    const { visitGateway } = await import("./visit_gateway.ts");
+    const request = { host: host.replace(/^\*/, "any"), path, isSecure: listener === "https" };
+    for (const { address, port } of await this.#placesOf(listener)) {
+      try {
+        return await visitGateway({ ...request, address, port });
+      } catch (error) {
+        if (errorCode(error) !== "ECONNREFUSED") throw error;
+      }
+    }
+    throw new CellError("FAILED_PRECONDITION", "the gateway does not listen at its port");
+  }
+
+  async #lookAt(service: string, withinMs: number): Promise<ServiceLook> {
+    const { supervisor } = this.local;
+    const current = () => this.local.instances().filter((one) => one.service === service && one.state !== "draining");
+    const [programs, findings] = await Promise.all([
+      programReports(current().filter(({ uptimeMs }) => uptimeMs !== null)),
+      this.#unsaved.of(supervisor.core.instancesOf(service), true),
+    ]);
+    const crashes = supervisor.core.instancesOf(service)
+      .flatMap((view) => crashReports(supervisor, view, programs.get(formatInstanceId(view.id)), withinMs));
+    const uptimesMs = current().flatMap(({ uptimeMs }) => uptimeMs ?? []);
+    const port = programs.values().find((program) => program.port !== undefined)?.port;
+    return {
+      service,
+      crashes,
+      upMs: uptimesMs.length === 0 ? null : Math.min(...uptimesMs),
+      findings,
+      ...port && { port },
+    };
+  }
+
+  async #isSite({ service, host, path }: SiteVisit): Promise<boolean> {
+    return (await this.sites.sites()).some((site) =>
+      site.service === service && site.path === path && [...site.hosts, `${service}.localhost`].includes(host)
+    );
+  }
+
+  /** The addresses at which a listener may be. The agent knows only the ports of the public ones. */
+  async #placesOf(listener: SiteVisit["listener"]): Promise<{ address: string; port: number }[]> {
+    if (listener === "private") {
+      const [, address, port] = /^\[?(.*?)\]?:(\d+)$/.exec(await askGatewayAddress() ?? "") ?? [];
+      if (address === undefined) return [];
+      return [{ address: address === "0.0.0.0" || address === "::" ? "127.0.0.1" : address, port: Number(port) }];
+    }
+    const gateway = (await this.domains.publicNode())?.gateway;
+    const port = listener === "https" ? gateway?.httpsPort : gateway?.httpPort;
+    const own = Object.values(networkInterfaces()).flatMap((ofOne = []) => ofOne).filter(({ scopeid }) => !scopeid);
+    return port
+      ? [...new Set(["127.0.0.1", ...own.map(({ address }) => address)])].map((address) => ({ address, port }))
+      : [];
+  }
+}

@@ -1,0 +1,85 @@
+import { readdirSync } from "node:fs";
+import { orElse, toCellError } from "../../base/mod.ts";
+import { isWithin, temporaryFolderOf } from "../../host/sandbox/mod.ts";
+import { resolveInRoot } from "../../image/store/mod.ts";
+import { imageOfPackage } from "../../package/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
+import type { InstanceView } from "../core/mod.ts";
+import { unpackedImageOf } from "../process/mod.ts";
+import type { Supervisor } from "../supervisor/mod.ts";
+import { findUnsavedData, type UnsavedData } from "./find_unsaved_data.ts";
+
+/** A search is reused for this multiple of its duration, so that a dashboard's polls cost at most 2 % of a core. */
+const REUSE_FACTOR = 50;
+const FOLDERS_MAX = 5;
+
+interface Search {
+  readonly findings: Promise<KnownFinding[]>;
+  expiresAtMs: number;
+}
+
+/** Finds the images that have written data outside of their volumes. */
+export class UnsavedDataFindings {
+  /** The last search of each worker, by its sandbox plan. */
+  readonly #searches = new WeakMap<object, Search>();
+
+  constructor(private readonly supervisor: Supervisor) {}
+
+  /** Returns one finding for each service and folder. With `isFresh` it reuses no search. */
+  async of(instances: readonly InstanceView[], isFresh = false): Promise<KnownFinding[]> {
+    const findings = (await Promise.all(instances.map((view) => this.#ofInstance(view, isFresh)))).flat();
+    return [...Map.groupBy(findings, ({ service, subject }) => `${service} ${subject}`).values()].map(([one]) => one!);
+  }
+
+  async #ofInstance(view: InstanceView, isFresh: boolean): Promise<KnownFinding[]> {
+    const { supervisor } = this;
+    const plan = supervisor.processes.planOf(view.id);
+    const beganAtMs = supervisor.now();
+    const upMs = supervisor.workers.uptimeMs(view, beganAtMs);
+    const sha256 = supervisor.deployed.release(view.id.service, view.release)?.package;
+    if (plan?.container === undefined || upMs === null || sha256 === undefined || view.state === "draining") return [];
+    const known = this.#searches.get(plan);
+    if (known !== undefined && !isFresh && beganAtMs < known.expiresAtMs) return await known.findings;
+    const { service } = view.id;
+    const findings = findUnsavedData(temporaryFolderOf(plan.ownFolder), Date.now() - upMs)
+      .then((found) => findingsOf(service, sha256, found.slice(0, FOLDERS_MAX)))
+      .catch((error: unknown) => {
+        supervisor.options.log(
+          `warn: looking for data of ${service} outside of volumes: ${toCellError(error).message}`,
+        );
+        return [];
+      });
+    const search = { findings, expiresAtMs: Infinity };
+    this.#searches.set(plan, search);
+    await findings;
+    search.expiresAtMs = beganAtMs + REUSE_FACTOR * (supervisor.now() - beganAtMs);
+    return await findings;
+  }
+}
+
+function findingsOf(service: string, sha256: string, found: readonly UnsavedData[]): KnownFinding[] {
+  const mountable = found.map(({ folder }) => folder).filter((folder) => !holdsProgram(sha256, folder));
+  const others = (imageOfPackage(sha256)?.volumes ?? []).filter((path) =>
+    !mountable.some((one) => isWithin(path, one))
+  );
+  const line = `volumes = [${[...others, ...mountable].map((path) => JSON.stringify(path)).join(", ")}]`;
+  return found.map(({ folder, file }) => {
+    const advice = mountable.includes(folder)
+      ? `To keep such files, write below [cell]: ${line}`
+      : `A volume at ${folder} would hide later versions of the program, so have it write into a folder of its own, ` +
+        'and list that below [cell], as in volumes = ["/data"]';
+    const text =
+      `it has written ${file}, and no volume holds ${folder}, so each restart or deploy discards it. ${advice}`;
+    return { code: "data-outside-volume", service, subject: folder, text };
+  });
+}
+
+/** Whether a folder is the root, or has the image's files and its working directory. */
+function holdsProgram(sha256: string, folder: string): boolean {
+  if (folder === "/") return true;
+  const { root, config } = unpackedImageOf(sha256)!;
+  const workdir = imageOfPackage(sha256)?.workdir ?? config.workdir;
+  const names = orElse(() => readdirSync(resolveInRoot(root, folder)), []);
+  // The dot files of a home folder are no program.
+  return isWithin(workdir || "/", folder) && names.some((name) => !name.startsWith("."));
+}
