@@ -1,5 +1,6 @@
 import { answerWithin, CellError, counted, onNode, pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { downtimeOf, warnOfPorts } from "../../lib/deploy/consequences/mod.ts";
+import { warnOfUnsavedData } from "../../lib/deploy/look/mod.ts";
 import { attribute, followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
 import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
@@ -54,7 +55,9 @@ export function command(): AnyCommand {
 async function restart(service: string, on: string | undefined, detach: true | undefined): Promise<void> {
   await using agent = await connectToAgent({ node: on });
   if (service === NUCLEUS) return await restartAgent(agent, on, detach === true);
-  if (await meansCluster(agent, service, on)) return await restartKept(agent, service, detach);
+  const isKept = await meansCluster(agent, service, on);
+  await warnOfUnsavedData(printingContext(agent), [{ service, where: isKept ? "cluster" : "node" }]);
+  if (isKept) return await restartKept(agent, service, detach);
   await sayingWhere(service, on, () => agent.restart(service));
   await attribute(printingContext(agent), { service });
   if (detach) return say(`${service}: restarting${onNode(on)}`);

@@ -7,6 +7,7 @@ import { askForAdvice } from "../terminal/advice_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
+import { type Address, sayAddressStatus } from "./address_status.ts";
 import { openNameWarnings } from "./open_names.ts";
 
 /**
@@ -23,6 +24,7 @@ const PROXY_OR_PUBLIC = "Behind a proxy such as nginx, you need none. " +
  * node.
  */
 export async function sayPublicAddresses(
+  agent: AgentClient,
   service: string,
   sites: readonly HttpSite[],
   isDetached: boolean,
@@ -46,10 +48,13 @@ export async function sayPublicAddresses(
   for (const { status: { node, domains } } of nodes.nodes) {
     if (!isKnown(domains)) warn([`the public node ${node} has not heard of the hosts of ${service} yet`]);
   }
+  const addresses: Address[] = [];
   for (const domain of nodes.domains) {
     const site = sites.find((one) => one.hosts.includes(domain.host));
-    if (site !== undefined) sayAddress(service, domain, site.path, nodes.first.status.gateway);
+    const address = site && sayAddress(service, domain, site.path, nodes.first.status.gateway);
+    if (address !== undefined) addresses.push(address);
   }
+  if (!isDetached) await sayAddressStatus(agent, nodes.first.agent, sites[0]!, addresses);
   warn(openNameWarnings(sites, nodes.nodes.map(({ status }) => status.node)));
   return true;
 }
@@ -88,19 +93,29 @@ async function awaitCertificates(nodes: PublicNodes, hosts: readonly string[]): 
   progress.clear();
 }
 
-function sayAddress(service: string, domain: Domain, path: string, { httpPort, httpsPort }: PublicGateway): void {
+/** Prints an address, and returns it if the gateway can serve it. */
+function sayAddress(
+  service: string,
+  domain: Domain,
+  path: string,
+  { httpPort, httpsPort }: PublicGateway,
+): Address | undefined {
   const { host, certificate, expiresAt, error } = domain;
   const [scheme, port, usualPort] = certificate === "plain" ? ["http", httpPort, 80] : ["https", httpsPort, 443];
   const url = `${scheme}://${host}${port === null || port === usualPort ? "" : `:${port}`}${path === "/" ? "" : path}`;
   if (port === null) {
-    return warn([`${url} does not answer: the gateway could not open its port. cell health --all says why`]);
+    warn([`${url} does not answer: the gateway could not open its port. cell health --all says why`]);
+    return undefined;
   }
   if (certificate === "plain") {
-    return say(`${service} is deployed: ${url} (plain HTTP: no authority certifies this name)`);
+    say(`${service} is deployed: ${url} (plain HTTP: no authority certifies this name)`);
+    return { url, host, path, listener: "http" };
   }
   if (expiresAt === null) {
-    return warn([`${url} has no certificate yet: ${error ?? "the order is under way"}. See cell domains`]);
+    warn([`${url} has no certificate yet: ${error ?? "the order is under way"}. See cell domains`]);
+    return undefined;
   }
   say(`${service} is deployed: ${url} (certificate until ${dayText(expiresAt)})`);
   if (error !== null) warn([`${host}: ${error}`]);
+  return { url, host, path, listener: "https" };
 }

@@ -47,16 +47,22 @@ function noCanaryLines(service: string, canary: number | undefined): string[] {
 }
 
 /** Formats the result of a deploy on the node `on`, or on this node. */
-export function upOnNodeLine({ answer, up }: DeployEvent<"up-on-node">, on: string | undefined, style: Style): string {
+export function upOnNodeLine(
+  { answer, up, isCrashing }: DeployEvent<"up-on-node">,
+  on: string | undefined,
+  style: Style,
+): string {
+  if (isCrashing) return `${answer.service} has release ${answer.release}${onNode(on)}, and keeps crashing`;
   const facts = `release ${answer.release}, ${counted(up, "instance")} up, species ${answer.species}`;
   return `${style.bold(style.green(answer.service))} is deployed${onNode(on)}: ${facts}`;
 }
 
 /** Formats the result of a deploy of a kept service. */
 export function upInClusterLine(
-  { answer: { service, release }, kept }: DeployEvent<"up-in-cluster">,
+  { answer: { service, release }, kept, isCrashing }: DeployEvent<"up-in-cluster">,
   style: Style,
 ): string {
+  if (isCrashing) return `${service} is kept: release ${release}, and keeps crashing`;
   if (kept.isStopped) return `${service} is kept: release ${release}, stopped. cell restart ${service} starts it`;
   return `${style.bold(style.green(service))} is kept: release ${release}, ${upText(kept)}`;
 }

@@ -1,14 +1,16 @@
 import { SECOND } from "../../lib/base/mod.ts";
-import { type AgentClient, findKept, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import type { SiteVisit } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent, findKept, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { openService } from "../../lib/service/mod.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
 import { say } from "../terminal/stderr.ts";
+import { type Address, sayAddressStatus } from "./address_status.ts";
 import { sayPublicAddresses } from "./public_addresses.ts";
 
 const GATEWAY = "gateway";
 const ANSWER_MS_MAX = 5 * SECOND;
 
-/** Prints the URLs of a service with `[cell.http]`, or how to start the gateway that it needs, unless it is stopped. */
+/** Prints the URLs of a service with `[cell.http]` and their status, or how to start the gateway that it needs, unless it is stopped. */
 export async function saySiteAddresses(agent: AgentClient, service: string, isDetached: boolean): Promise<void> {
   const sites = (await unlessTooOld(agent.sites()) ?? []).filter((site) => site.service === service);
   if (sites.length === 0 || (await findKept(agent, service))?.isStopped) return;
@@ -18,15 +20,18 @@ export async function saySiteAddresses(agent: AgentClient, service: string, isDe
     say(`${service} is private: ${who} get 404`);
   }
   const hasHosts = sites.some(({ hosts }) => hosts.length > 0);
-  if (hasHosts && await sayPublicAddresses(service, sites, isDetached)) return;
+  if (hasHosts && await sayPublicAddresses(agent, service, sites, isDetached)) return;
   const gateways = await agent.discover(GATEWAY);
   const status = gateways.length === 0 ? { http: null } : await askForAdvice("the gateway's port", gatewayStatus());
   if (status === null) return;
   const port = status.http?.split(":").at(-1);
   const suffix = port === undefined || port === "80" ? "" : `:${port}`;
-  const urls = new Set(
+  const addresses = new Map(
     sites.flatMap(({ hosts, path }) =>
-      [...hosts, `${service}.localhost`].map((host) => `http://${host}${suffix}${path}`)
+      [...hosts, `${service}.localhost`].map((host): [string, Address] => {
+        const url = `http://${host}${suffix}${path}`;
+        return [url, { url, host, path, listener: "private" }];
+      })
     ),
   );
   if (port === undefined) {
@@ -35,7 +40,13 @@ export async function saySiteAddresses(agent: AgentClient, service: string, isDe
     return say(`${why}, so ${service} gets no HTTP requests yet. Start one: cell deploy gateway`);
   }
   const nodes = [...new Set(gateways.map(({ node }) => node))].sort().join(", ");
-  say(`${service} answers at ${[...urls].join(", ")} (gateway on ${nodes})`);
+  say(`${service} answers at ${[...addresses.keys()].join(", ")} (gateway on ${nodes})`);
+  if (isDetached) return;
+  const visitSite = async (visit: SiteVisit) => {
+    await using other = await connectToAgent({ node: gateways[0]!.nodeId });
+    return await other.visitSite(visit);
+  };
+  await sayAddressStatus(agent, { visitSite }, sites[0]!, [...addresses.values()]);
 }
 
 /** Asks the nearest gateway for its HTTP address. */

@@ -1,6 +1,7 @@
 import { assert, nameList } from "../base/mod.ts";
 import { type AppLock, failuresOf, keepAsItRuns, membersOf, restoreSteps } from "./app/mod.ts";
 import { reportLastingMigration } from "./consequences/mod.ts";
+import { HeldResults, lookAtDeploy } from "./look/mod.ts";
 import {
   type Context,
   type DeployContext,
@@ -33,20 +34,37 @@ export class UndoneDeploy extends RolloutError {
 type Failures = ReadonlyMap<string, string>;
 
 /**
- * Runs the steps of a plan in order, and yields what happens. Throws the error of a failed step, or `UndoneDeploy` if
- * a release of an application fails. No further step begins once the consumer has stopped.
+ * Runs the steps of a plan in order, looks at the result, and yields what happens. Throws the error of a failed step, or
+ * `UndoneDeploy` if a release of an application fails. No further step begins once the consumer has stopped.
  */
 export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncGenerator<DeployEvent, void, void> {
   assert(!plan.options.dryRun, "the plan of a dry run is not executed");
   return eventsOf(async (emit) => {
-    const context = { ...caller, emit };
+    const results = new HeldResults(emit, plan);
+    const context = { ...caller, emit: results.emit };
     const { steps, app, lock } = plan;
     for (const [index, step] of steps.entries()) {
       await emit({ kind: "step-began", step });
-      const failures = await runStep(context, plan, step).finally(() => emit({ kind: "step-ended", step }));
+      let failures: Failures | void;
+      try {
+        failures = await runStep(context, plan, step);
+        if (failures?.size) await results.release();
+        else if (index === steps.length - 1) await endWithLook(context, plan, results);
+      } catch (error) {
+        await results.release();
+        throw error;
+      } finally {
+        await emit({ kind: "step-ended", step });
+      }
       if (app && lock && failures?.size) throw await undo(context, app.name, lock, steps.slice(0, index + 1), failures);
     }
   });
+}
+
+async function endWithLook(context: Context, plan: Plan, results: HeldResults): Promise<void> {
+  const findings = plan.options.detach ? [] : await lookAtDeploy(context, plan);
+  await results.release(findings);
+  for (const finding of findings) await context.emit({ kind: "finding", ...finding });
 }
 
 /** Returns the failed releases of an application's wave. Any other failure is thrown, and undoes nothing. */

@@ -1,9 +1,10 @@
 import { counted, nameList, OutcomeError } from "../../../lib/base/mod.ts";
 import { enterApp } from "../../../lib/deploy/app/mod.ts";
 import { mergedChanges } from "../../../lib/deploy/consequences/mod.ts";
+import { LOOK_CODES } from "../../../lib/deploy/look/mod.ts";
 import { type AppOverview, execute, type Plan, plan, releasesIn, UndoneDeploy } from "../../../lib/deploy/mod.ts";
 import { publicPortsOf } from "../../../lib/package/mod.ts";
-import type { DeployContext, DeployOptions } from "../../../lib/deploy/model/mod.ts";
+import type { DeployContext, DeployFinding, DeployOptions } from "../../../lib/deploy/model/mod.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { connectFleet } from "../../../lib/service/agent_client/mod.ts";
 import type { Program } from "../../command/command.ts";
@@ -25,15 +26,20 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
   const context = deployContext(program, agent);
   await using planned = await plan(context, { scope }, flags);
   const app = planned.app!;
+  let findings: readonly DeployFinding[] = [];
   const printResult = async (failures: ReadonlyMap<string, string> = new Map()): Promise<void> =>
-    flags.json && await printJson(planJson(app, planned, (await agent.fleet()).services, failures));
+    flags.json &&
+    await printJson({
+      ...planJson(app, planned, (await agent.fleet()).services, failures),
+      ...findings.length > 0 && { findings },
+    });
   if (flags.dryRun) return await printResult();
 
   const rollback = rollbackCommand(path, scope.stage?.name);
   const onInterrupt =
     `${app.name} is deployed only in part, and roll-outs that have begun go on. Deploy it again, or undo it with: ${rollback}`;
   try {
-    await showExecution(context, planned, onInterrupt);
+    findings = await showExecution(context, planned, onInterrupt);
   } catch (error) {
     if (!(error instanceof UndoneDeploy)) throw error;
     for (const message of error.stuck.values()) say(message);
@@ -47,7 +53,7 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
   // delay another deploy.
   await planned[Symbol.asyncDispose]();
   await printResult();
-  say(outcomeText(app, flags));
+  say(outcomeText(app, flags) + crashingText(findings));
   for (const { built } of releasesIn(planned.steps)) {
     sayNextRuns(built.service, built.events);
     await saySiteAddresses(agent, built.service, false);
@@ -55,8 +61,16 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
   for (const { built } of planned.services) await sayPortAddresses(built.service, publicPortsOf(built.config));
 }
 
-/** Executes a plan and prints its events. Ctrl-C during a roll-out prints `onInterrupt` before it ends the command. */
-async function showExecution(context: DeployContext, planned: Plan, onInterrupt: string): Promise<void> {
+/**
+ * Executes a plan, prints its events, and returns the findings of its last look. Ctrl-C during a roll-out prints
+ * `onInterrupt` before it ends the command.
+ */
+async function showExecution(
+  context: DeployContext,
+  planned: Plan,
+  onInterrupt: string,
+): Promise<readonly DeployFinding[]> {
+  const findings: DeployFinding[] = [];
   const interrupt = (): void => {
     say(onInterrupt);
     // Raise SIGINT again to end the process, unless another SIGINT listener will end the command, as under `--remote`.
@@ -65,8 +79,18 @@ async function showExecution(context: DeployContext, planned: Plan, onInterrupt:
   for await (const event of execute(context, planned)) {
     if (event.kind === "step-began" && event.step.kind === "release") process.prependOnceListener("SIGINT", interrupt);
     if (event.kind === "step-ended") process.off("SIGINT", interrupt);
+    if (event.kind === "finding" && LOOK_CODES.includes(event.code)) {
+      findings.push({ code: event.code, service: event.service, text: event.text });
+    }
     await context.emit(event);
   }
+  return findings;
+}
+
+/** Returns the end of the summary line, if services keep crashing. */
+function crashingText(findings: readonly DeployFinding[]): string {
+  const names = [...new Set(findings.filter(({ code }) => code === "keeps-crashing").map(({ service }) => service!))];
+  return names.length === 0 ? "" : `, but ${nameList(names)} ${names.length === 1 ? "keeps" : "keep"} crashing`;
 }
 
 /** Returns the summary line of a successful deploy. */

@@ -45,8 +45,8 @@ interface EventFields {
   "backup-key": { service: string; secret: string; value: string };
   "node-accepted": { answer: DeployAnswer; mode: Release["mode"]; options: ReleaseOptions };
   "cluster-accepted": { answer: KeepAnswer; request: KeepRequest };
-  "up-on-node": { answer: DeployAnswer; up: number; downtimeMs: number | null };
-  "up-in-cluster": { answer: KeepAnswer; kept: KeptService };
+  "up-on-node": { answer: DeployAnswer; up: number; downtimeMs: number | null; isCrashing?: boolean };
+  "up-in-cluster": { answer: KeepAnswer; kept: KeptService; isCrashing?: boolean };
   /** `beside` are the releases of other species that go on. */
   "node-outcome": { outcome: NodeOutcome; beside: ServiceStatus["releases"] };
   /** It also precedes the error of a failed release. */

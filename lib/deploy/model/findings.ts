@@ -10,6 +10,7 @@ export const FINDING_LEVELS = {
   "config-ignored": "warning",
   "env-file-unread": "warning",
   "guards-kept": "note",
+  "import-stale": "warning",
   "macro-expansion": "warning",
   "processes-ignored": "warning",
   "native-misfit": "warning",
@@ -102,6 +103,11 @@ export const FINDING_LEVELS = {
   "release-warning": "warning",
   "service-note": "note",
   "species-still-called": "warning",
+
+  // The look at the result
+  "crashed": "warning",
+  "data-outside-volume": "warning",
+  "keeps-crashing": "warning",
 
   // Applications
   "adopted": "note",

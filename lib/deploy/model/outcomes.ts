@@ -1,10 +1,16 @@
 /** The results of a release. `--json` prints them, so their fields never change. */
 import { type Code, OutcomeError } from "../../base/mod.ts";
 import type { DeployAnswer, KeepAnswer, KeptHolder, KeptService } from "../../service/agent_api/mod.ts";
+import type { DeployFinding } from "./findings.ts";
 import type { SettingChange } from "./release.ts";
 
+/** The findings of the look with which a deploy ends. Absent if it has none. */
+interface LookOutcome {
+  findings?: readonly DeployFinding[];
+}
+
 /** The result of a deploy on one node. `up` is null if it was detached. */
-export interface NodeOutcome extends DeployAnswer {
+export interface NodeOutcome extends DeployAnswer, LookOutcome {
   package: string;
   up: number | null;
   gapMs: number | null;
@@ -33,7 +39,8 @@ interface SkippedNode {
 }
 
 /** The result of a release of a kept service. `up` is null if it was detached. */
-export interface KeptOutcome extends Omit<KeepAnswer, "id">, Pick<KeptService, "keep" | "wanted" | "notes" | "undone"> {
+export interface KeptOutcome
+  extends Omit<KeepAnswer, "id">, Pick<KeptService, "keep" | "wanted" | "notes" | "undone">, LookOutcome {
   package: string | null;
   up: number | null;
   nodes: KeptHolder[];
@@ -59,7 +66,7 @@ export interface ShareOutcome {
 }
 
 /** The result of a `--spread` deploy. */
-export interface SpreadOutcome {
+export interface SpreadOutcome extends LookOutcome {
   service: string;
   species: string;
   package: string;

@@ -5,4 +5,5 @@ export { checkNativeCode } from "./native_check.ts";
 export { type NodeMachine, nodeMachines } from "./node_machines.ts";
 export { requestOf, sizeOf } from "./request.ts";
 export { deployPackage, namingBreaks, previewPackage, refusalOf, startRole } from "./submit.ts";
+export { unreadAppEnvFiles } from "./unread_env_file.ts";
 export { sendPackage } from "./upload.ts";

@@ -2,6 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import { assertCapsidPaths, claimedHosts, programSettings } from "../../package/mod.ts";
 import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn, membersOf } from "../app/mod.ts";
+import { lookedOf, warnOfUnsavedData } from "../look/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { checkNativeCode, sizeOf } from "../packages/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
@@ -21,6 +22,7 @@ import { assertOneDatabase } from "./single_database.ts";
 import { checkGuardChanges, checkOlderNodes } from "./site_guards.ts";
 import { checkSticky } from "./sticky_advice.ts";
 import { checkTypes } from "./type_check.ts";
+import { checkUnappliedFiles } from "./unapplied_files.ts";
 import { checkUsedPorts, checkUses } from "./used_services.ts";
 
 /** The moments of planning, in their order. Each is named for what has just happened. */
@@ -70,6 +72,8 @@ const CHECKS: readonly Check[] = [
   { run: checkGuardChanges, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkData, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkStopped, alone: ["previewed"], inApp: ["previewed"] },
+  { run: checkUnsavedData, alone: ["previewed"], inApp: ["previewed"] },
+  { run: checkUnappliedFiles, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkAppName, alone: [], inApp: ["previewed"] },
 ];
 
@@ -105,6 +109,11 @@ async function checkStopped(context: Context, { services, options }: Draft): Pro
       (await agent.status()).services.some(({ name, state }) => name === service && state === "stopped");
     if (isStopped) report(context, "starts-stopped", service, `${service} is stopped, and this deploy starts it`);
   }
+}
+
+function checkUnsavedData(context: Context, { services }: Draft): Promise<void> {
+  const replaced = services.filter(({ action, built }) => action === "update" && programSettings(built.config).image);
+  return warnOfUnsavedData(context, replaced.map(lookedOf));
 }
 
 async function checkNativeFiles(context: Context, { scope, target, packages, options }: Draft): Promise<void> {

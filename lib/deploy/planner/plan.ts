@@ -35,6 +35,8 @@ export interface Plan extends AsyncDisposable {
   readonly findings: readonly DeployFinding[];
   readonly services: readonly PlannedService[];
   readonly options: DeployOptions;
+  /** When the deploy began, on the clock of `performance.now`. */
+  readonly beganAtMs: number;
   /** Undefined for a single service. */
   readonly app: AppOverview | undefined;
   /** Undefined for a single service without generated secrets, and in a dry run. */
@@ -46,6 +48,7 @@ export interface Plan extends AsyncDisposable {
  * none of the subject's services, but installs the missing dependencies of a single one.
  */
 export async function plan(caller: DeployContext, subject: Subject, options: DeployOptions): Promise<Plan> {
+  const beganAtMs = performance.now();
   const findings: DeployFinding[] = [];
   const context: DeployContext = {
     ...caller,
@@ -85,7 +88,16 @@ export async function plan(caller: DeployContext, subject: Subject, options: Dep
   await summarize(context, previewed, steps);
   const { services, app } = previewed;
   const owned = held.move();
-  return { steps, findings, services, options, app, lock, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+  return {
+    steps,
+    findings,
+    services,
+    options,
+    beganAtMs,
+    app,
+    lock,
+    [Symbol.asyncDispose]: () => owned.disposeAsync(),
+  };
 }
 
 /** Returns the application, also around a single service, if a service of this deploy lists a generated secret. */

@@ -18,3 +18,4 @@ export {
   upText,
 } from "./status_text.ts";
 export { settleStoreMembers } from "./store_members.ts";
+export { gitOutput } from "./git_output.ts";

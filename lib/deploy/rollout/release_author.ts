@@ -1,9 +1,9 @@
 /** Tells the history who made a release, and from which commit. Neither is in the package, whose hash they would change. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { errorCode, SECOND, toCellError } from "../../base/mod.ts";
+import { toCellError } from "../../base/mod.ts";
 import { foldersAbove, sudoUser } from "../../host/file_trust/mod.ts";
-import { effectiveUserId, runChild } from "../../host/sys/mod.ts";
+import { effectiveUserId } from "../../host/sys/mod.ts";
 import {
   type DeployAnswer,
   type HistoryApi,
@@ -13,8 +13,7 @@ import {
 } from "../../service/agent_api/mod.ts";
 import { ignoreOlderServer } from "../../service/agent_client/mod.ts";
 import { type DeploySource, report, type Reporter } from "../model/mod.ts";
-
-const GIT_MS_MAX = 5 * SECOND;
+import { gitOutput } from "./git_output.ts";
 
 /** This process's user, and the commit of `source` if git can name one. */
 export async function authorOf(source?: DeploySource): Promise<ReleaseAuthor> {
@@ -42,15 +41,8 @@ function userName(): string {
 
 async function commitOf(source: string): Promise<SourceCommit | undefined> {
   const cwd = foldersAbove(source).find((folder) => existsSync(join(folder, ".git")));
-  if (cwd === undefined || Bun.which("git") === null) return undefined;
-  const git = async (...args: string[]): Promise<string | undefined> => {
-    const command = ["git", "--no-optional-locks", "-c", "core.fsmonitor=false", ...args];
-    // A git that cannot be started counts as one that fails: the release then has no commit.
-    const outcome = await runChild(command, { cwd, timeout: GIT_MS_MAX }).catch((error: unknown): undefined => {
-      if (errorCode(error) === undefined) throw error;
-    });
-    return outcome?.exitCode === 0 ? outcome.stdout : undefined;
-  };
+  if (cwd === undefined) return undefined;
+  const git = (...args: string[]): Promise<string | undefined> => gitOutput(cwd, args);
   const [head, changes] = await Promise.all([
     git("log", "-1", "--no-show-signature", "--encoding=UTF-8", "--format=%H%n%s"),
     // The deploy itself writes types into `.cell`, which a project need not ignore.

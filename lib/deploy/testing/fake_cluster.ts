@@ -11,6 +11,7 @@ import type {
   KeepRequest,
   KeptRelease,
   KeptService,
+  ServiceLook,
 } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
@@ -35,6 +36,8 @@ export class FakeCluster implements AsyncDisposable {
   readonly running = new Map<string, string>();
   /** The services that have files in `data/`. */
   readonly files = new Set<string>();
+  /** The answers to `look`, in order. The last one is repeated. */
+  readonly looks: ServiceLook[][] = [];
   readonly stopped = new Set<string>();
   /** The application that has set the waiting secrets of each service. */
   readonly waitingApps = new Map<string, string>();
@@ -136,6 +139,7 @@ export class FakeCluster implements AsyncDisposable {
       follow: () => [{ phase: "settled", up: 1 }],
       gap: async () => null,
       portNews: async () => null,
+      look: async () => this.looks.length > 1 ? this.looks.shift() : this.looks[0] ?? [],
       deployScaled: async (request: DeployRequest) => this.#run("deploy", request.service, request.package),
       previewKeep: preview,
       previewDeploy: preview,

@@ -1,0 +1,37 @@
+import type { DeployEvent, DeployFinding, Reporter } from "../model/mod.ts";
+import { hasWorker, type LookedPlan } from "./look_at_deploy.ts";
+
+/** Passes events on, but holds back those that the look may correct: that a new service is up, and the outcome. */
+export class HeldResults {
+  readonly #held: DeployEvent[] = [];
+  /** The services whose "up" waits. The servers of an application do not, because their lines show its progress. */
+  readonly #waiting: readonly string[];
+
+  constructor(private readonly next: Reporter["emit"], { services }: Pick<LookedPlan, "services">) {
+    this.#waiting = services.filter((one) => one.action === "create" && (!one.isInApp || hasWorker(one)))
+      .map(({ built }) => built.service);
+  }
+
+  readonly emit: Reporter["emit"] = (event) => {
+    const isHeld = event.kind === "up-on-node" || event.kind === "up-in-cluster"
+      ? this.#waiting.includes(event.answer.service)
+      : "outcome" in event;
+    return isHeld ? void this.#held.push(event) : this.next(event);
+  };
+
+  /** Emits the held events, corrected by the look's findings. */
+  async release(findings: readonly DeployFinding[] = []): Promise<void> {
+    for (const event of this.#held.splice(0)) {
+      await this.next(findings.length === 0 ? event : corrected(event, findings));
+    }
+  }
+}
+
+function corrected(event: DeployEvent, findings: readonly DeployFinding[]): DeployEvent {
+  if ("outcome" in event) return { ...event, outcome: { ...event.outcome, findings } } as DeployEvent;
+  if (event.kind !== "up-on-node" && event.kind !== "up-in-cluster") return event;
+  const isCrashing = findings.some(({ code, service }) =>
+    code === "keeps-crashing" && service === event.answer.service
+  );
+  return { ...event, isCrashing };
+}

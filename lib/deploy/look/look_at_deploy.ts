@@ -1,0 +1,72 @@
+import { MS, nameList, pollWithin, SECOND } from "../../base/mod.ts";
+import { programSettings } from "../../package/mod.ts";
+import { programEvents } from "../../service/proxy_protocol/mod.ts";
+import {
+  type Context,
+  type DeployFinding,
+  type DeployOptions,
+  type PreviewedRelease,
+  TaskProgress,
+} from "../model/mod.ts";
+import { crashFindings } from "./crash_findings.ts";
+import { askLooks, lookedOf, type NodeLook } from "./node_looks.ts";
+import { unsavedDataFindings } from "./unsaved_data.ts";
+
+/**
+ * The uptime that a new worker has to reach. It counts as up after one second, so this sees an end within its first
+ * three and a half. A larger value delays each first deploy of a worker by as much.
+ */
+const WATCH_MS = 2.5 * SECOND;
+/** The longest wait to learn whether a process that has crashed once does so again. */
+const WAIT_MS_MAX = 10 * SECOND;
+const POLL_MS = 250 * MS;
+
+/** The codes of the look's findings about services. */
+export const LOOK_CODES: readonly DeployFinding["code"][] = ["crashed", "keeps-crashing", "data-outside-volume"];
+
+/** The parts of a plan that the look reads. */
+export interface LookedPlan {
+  readonly services: readonly (PreviewedRelease & { readonly action: string })[];
+  readonly findings: readonly DeployFinding[];
+  readonly options: DeployOptions;
+  readonly beganAtMs: number;
+}
+
+/** Whether a release has a program that counts as up only because it runs: one without a port, or a sidecar. */
+export function hasWorker({ built: { config } }: PreviewedRelease): boolean {
+  const settings = programSettings(config);
+  const { command, http, isTcp, image } = settings;
+  if (command === undefined || programEvents(settings)?.handles["run"] !== undefined) return false;
+  return (http === undefined && !isTcp) || Object.keys(image?.sidecars ?? {}).length > 0;
+}
+
+/** Looks at all services of an executed plan, also the unchanged ones. Returns the findings, and emits only progress. */
+export async function lookAtDeploy(context: Context, plan: LookedPlan): Promise<DeployFinding[]> {
+  const { services, options, beganAtMs } = plan;
+  // A later release has had its trial, and a first one has none.
+  const workers = services.filter((one) => one.action === "create" && hasWorker(one)).map(({ built }) => built.service);
+  const watchMs = Math.min(options.observe ?? WATCH_MS, WATCH_MS);
+  const isOpen = ({ service, crashes, upMs }: NodeLook): boolean =>
+    crashes.length > 0
+      ? crashes.some(({ isUndecided }) => isUndecided)
+      : workers.includes(service) && upMs !== null && upMs < watchMs;
+  using progress = new TaskProgress(context);
+  const { looks, failure } = await pollWithin(
+    WAIT_MS_MAX,
+    () => askLooks(context.agent, services.map(lookedOf), beganAtMs),
+    ({ looks }) => {
+      const open = [...new Set(looks.filter(isOpen).map(({ service }) => service))];
+      if (open.length > 0) progress.update(`watching ${nameList(open)} for crashes`);
+      return open.length === 0;
+    },
+    { intervalMs: POLL_MS },
+  );
+  const isNews = ({ code, service }: DeployFinding): boolean =>
+    !plan.findings.some((told) => told.code === code && told.service === service);
+  const text = `could not find out whether anything has crashed: ${failure}`;
+  return [
+    ...crashFindings(looks, options.on),
+    ...unsavedDataFindings(looks).filter(isNews),
+    ...failure === undefined ? [] : [{ code: "advice-unavailable", service: undefined, text } as const],
+  ];
+}

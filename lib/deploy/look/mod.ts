@@ -1,0 +1,11 @@
+/**
+ * The look with which a deploy ends: it asks the nodes for crashes and for data outside of volumes, and warns of them.
+ * It never fails a deploy, and leaves out the nodes that are too old to answer.
+ *
+ * A healthy deploy pays one call to each node. It waits only for a new program that has no port to prove itself with,
+ * and for a process that has already crashed once.
+ */
+export { HeldResults } from "./held_results.ts";
+export { LOOK_CODES, lookAtDeploy } from "./look_at_deploy.ts";
+export { askLooks, lookedOf } from "./node_looks.ts";
+export { warnOfUnsavedData } from "./unsaved_data.ts";

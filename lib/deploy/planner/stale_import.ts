@@ -1,0 +1,80 @@
+/** Compares a project's `cell.toml` files with the Compose file, Procfile or Dockerfile from which they were imported. */
+import { basename, join } from "node:path";
+import { CellError, nameList, SECOND, tolerating } from "../../base/mod.ts";
+import { planFiles, processListsIn, ProjectFolder, proposeImport } from "../../import/mod.ts";
+import { CONFIG_FILE } from "../../package/mod.ts";
+import { shownPath } from "../app/mod.ts";
+import { laterFiles } from "./later_files.ts";
+
+/** A copy of a project gives its files times that lie this close, in any order. */
+const COPY_MS_MAX = 2 * SECOND;
+const KINDS: readonly string[] = ["compose", "procfile", "dockerfile"];
+
+/** The result of `compareWithImport`. */
+export interface ImportComparison {
+  readonly warnings: string[];
+  /** The absolute paths of the files whose values the import has carried over. */
+  readonly carried: string[];
+}
+
+/** Notes which files an import reads. */
+class WatchedFolder extends ProjectFolder {
+  readonly read = new Set<string>();
+
+  override text(path: string): string | undefined {
+    const text = super.text(path);
+    if (text !== undefined) this.read.add(path);
+    return text;
+  }
+}
+
+/**
+ * Imports a project again in memory. Users edit the written files, so a difference counts only if a source of the import
+ * is newer than all of them. A project whose services the import would put elsewhere was not imported, and gets no warning.
+ */
+export async function compareWithImport(folder: string): Promise<ImportComparison> {
+  const project = new WatchedFolder(folder);
+  const none = { warnings: [], carried: [] };
+  // A file that cannot be imported may serve only the project's development.
+  const proposal = tolerating(CellError, () => proposeImport(project));
+  if (proposal === undefined || !KINDS.includes(proposal.kind)) return none;
+  // The recipes of a Procfile read the program's own files, which change all the time.
+  const sources = proposal.kind === "procfile" ? [proposal.from] : [...project.read];
+  const files = planFiles(project, proposal).filter(({ path }) => basename(path) === CONFIG_FILE);
+  const services = files.length === 1 ? files : files.filter(({ path }) => path !== CONFIG_FILE);
+  if (services.every(({ state }) => state === "new")) return none;
+
+  const shown = (path: string): string => shownPath(join(folder, path));
+  const command = `cell import${shown(".") === "." ? "" : ` ${Bun.$.escape(shown("."))}`} --dry-run`;
+  const warnings = services.filter(({ state }) => state === "new").map(({ path }) =>
+    `${shown(proposal.from)} has a service that is not deployed, because there is no ${
+      shown(path)
+    }. To see that file: ${command}`
+  );
+  const differing = files.filter(({ state }) => state === "differs");
+  if (differing.length > 0) {
+    const later = await laterFiles(
+      folder,
+      sources,
+      files.filter(({ state }) => state !== "new").map(({ path }) => path),
+    );
+    const lacking = differing.filter(({ path, text }) => lacksLine(project.text(path) ?? "", text));
+    // A line that was removed from a Compose file looks like one that the user has added to a cell.toml.
+    const changed = [...later].filter(([path, leadMs]) =>
+      lacking.length > 0 || (leadMs > COPY_MS_MAX && (/\.ya?ml$/.test(path) || processListsIn(project).includes(path)))
+    ).map(([path]) => shown(path));
+    if (changed.length > 0) {
+      const stale = (lacking.length > 0 ? lacking : differing).map(({ path }) => shown(path));
+      warnings.push(
+        `${nameList(changed)} changed after the import, and a deploy takes its settings only from cell.toml. ` +
+          `Carry the change over to ${nameList(stale)}. To compare: ${command}`,
+      );
+    }
+  }
+  return { warnings, carried: proposal.kind === "compose" ? sources.map((path) => join(project.path, path)) : [] };
+}
+
+function lacksLine(found: string, proposed: string): boolean {
+  const lines = new Set(found.split("\n").map((line) => line.trim()));
+  return proposed.split("\n").map((line) => line.trim()).some((line) => !/^(#|$)/.test(line) && !lines.has(line));
+}
