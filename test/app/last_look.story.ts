@@ -41,7 +41,7 @@ test("a first deploy reports its crashing worker and the status of each address"
   const { stderr } = await ann.ok(["deploy", "./shop"]);
   expect(stderr).toContain("jobs is kept: release 1, and keeps crashing");
   expect(stderr).toMatch(
-    /warning: jobs keeps crashing, \d times since the deploy began\. jobs@1 on bob: .*\n(.*\n)*  no queue/,
+    /warning: jobs keeps crashing, \d times since the deploy began\. jobs@1 on bob: .*\n(.*\n)* {2}no queue/,
   );
   expect(stderr).toContain("shop is deployed: 2 services changed, but jobs keeps crashing");
   expect(stderr).toMatch(/^GET http:\/\/shop.test:\d+\/: 302 to \/login$/m);
