@@ -16,9 +16,12 @@ import {
 import {
   addressOf,
   containerAddress,
+  DNS_PORT,
   hostTable,
+  type NameSources,
   networkFiles,
   type NetworkNames,
+  outboundNameServer,
   setUpNetwork,
 } from "./container_network.ts";
 import type { ContainerOrder } from "./container_order.ts";
@@ -28,6 +31,7 @@ import { canTakeTerminal, joinProcesses, recordRunningContainer } from "./runnin
 import { mentionsUsers, userHint } from "./user_hint.ts";
 import { kernelFileOptions } from "./kernel_files.ts";
 import { DEFAULT_PATH } from "../format/mod.ts";
+import { leadToWorker, type WorkerPorts } from "./peer_network.ts";
 
 const HOSTNAME_LENGTH_MAX = 63;
 /** Makes bubblewrap pid 1 and the owner of the terminal. As any other process, it would die of the user's Ctrl-C. */
@@ -176,16 +180,14 @@ export class Container {
     return addressOf(this.#subnet, this.#names(), service);
   }
 
+  get nameSources(): NameSources {
+    const outbound = this.order.hasOutbound ? { host: outboundNameServer(this.#subnet), port: DNS_PORT } : undefined;
+    return { hosts: hostTable(this.#subnet, this.#names()), outbound };
+  }
+
   /** See `leadToWorker`. */
-  async joinNetwork(workerPort: number): Promise<void> {
-    const { leadToWorker } = await import("./peer_network.ts");
-    const subnet = this.#subnet;
-    await leadToWorker({
-      subnet,
-      hasOutbound: this.order.hasOutbound,
-      hosts: hostTable(subnet, this.#names()),
-      workerPort,
-    });
+  leadToWorker(ports: WorkerPorts): void {
+    leadToWorker(this.#subnet, ports);
   }
 
   /** The whole command for `[cell] command`. Throws FAILED_PRECONDITION if the image lacks its program. */

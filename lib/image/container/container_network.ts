@@ -1,4 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
+import type { ListenAddress } from "../../host/home/mod.ts";
 import { connectOutbound, hasOutboundEnded } from "../../host/sandbox/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 import { addLocalAddress, allowLowPorts, allowPings, rejectRoute } from "../../host/sys/namespaces/mod.ts";
@@ -7,6 +8,8 @@ const OUTBOUND_CHECK_MS = 5 * SECOND;
 
 /** The name server of a container in a shared network. Settings for nginx name this address of Docker's. */
 export const NAME_SERVER = "127.0.0.11";
+/** The port of name servers. */
+export const DNS_PORT = 53;
 /** The last byte of the first peer's address. */
 export const PEERS_FIRST = 128;
 
@@ -18,6 +21,14 @@ export interface NetworkNames {
   readonly uses: readonly string[];
   /** The host names of the services in its shared network. */
   readonly peers?: { readonly [service: string]: readonly string[] } | undefined;
+}
+
+/** The answers of a container's name server. */
+export interface NameSources {
+  /** The address of each name that the container knows. */
+  readonly hosts: ReadonlyMap<string, string>;
+  /** The name server for all other names; undefined without an outbound network. */
+  readonly outbound: ListenAddress | undefined;
 }
 
 /** The address of a container in its own network. slirp4netns expects this one. */

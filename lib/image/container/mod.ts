@@ -27,7 +27,7 @@
  * - runc, crun or podman: each is one more thing to install, and podman costs 200 ms of CPU a start.
  */
 export { Container } from "./container.ts";
-export { NAME_SERVER } from "./container_network.ts";
+export { NAME_SERVER, type NameSources } from "./container_network.ts";
 export { type ContainerOrder, takeContainerOrder, withContainerOrder } from "./container_order.ts";
 export { findRunningContainer } from "./running_container.ts";
 export { imageProblem, isBubblewrapConfined } from "./machine_support.ts";

@@ -9,31 +9,20 @@
  */
 import { CellError, toCellError } from "../../base/mod.ts";
 import { addLocalRoute, addRedirects } from "../../host/sys/namespaces/mod.ts";
-import { forwardTo, listenDns, type Question, RCODE, type Reply, TYPE } from "../../net/dns/mod.ts";
-import { containerAddress, NAME_SERVER, outboundNameServer, peerAddress, PEERS_FIRST } from "./container_network.ts";
+import { containerAddress, DNS_PORT, NAME_SERVER, peerAddress, PEERS_FIRST } from "./container_network.ts";
 
 const PEERS_PREFIX_LENGTH = 25;
-const DNS_PORT = 53;
 /** Nothing listens at the port of the discard protocol, so the sender of a datagram learns that it was refused. */
 const CLOSED_PORT = 9;
 
-/** The options of `leadToWorker`. */
-export interface PeerNetwork {
-  readonly subnet: string;
-  readonly hasOutbound: boolean;
-  /** The address of each name. */
-  readonly hosts: ReadonlyMap<string, string>;
-  /** The port of `NAME_SERVER` at which the worker accepts the connections to all peers. */
-  readonly workerPort: number;
+/** The ports of `NAME_SERVER` at which the worker listens: for the connections to all peers, and for queries. */
+export interface WorkerPorts {
+  readonly peers: number;
+  readonly names: number;
 }
 
-/** Starts the name server, and redirects the peers' addresses. Throws FAILED_PRECONDITION if the kernel cannot. */
-export async function leadToWorker({ subnet, hasOutbound, hosts, workerPort }: PeerNetwork): Promise<void> {
-  const { port: dnsPort } = await listenDns(
-    { host: NAME_SERVER, port: 0 },
-    (question) => replyFrom(hosts, question) ?? (hasOutbound ? undefined : { rcode: RCODE.NXDOMAIN }),
-    forwardTo({ host: outboundNameServer(subnet), port: DNS_PORT }),
-  );
+/** Redirects the addresses of the peers and of the name server. Throws FAILED_PRECONDITION if the kernel cannot. */
+export function leadToWorker(subnet: string, { peers: workerPort, names: dnsPort }: WorkerPorts): void {
   const peers = [peerAddress(subnet, 0), `${subnet}.255`] as const;
   const ofNames = {
     hosts: [NAME_SERVER, NAME_SERVER],
@@ -57,12 +46,4 @@ export async function leadToWorker({ subnet, hasOutbound, hosts, workerPort }: P
       { cause: error },
     );
   }
-}
-
-/** Undefined for a name that is not among `hosts`. */
-function replyFrom(hosts: PeerNetwork["hosts"], { name, type }: Question): Reply | undefined {
-  const address = hosts.get(name.join(".").toLowerCase());
-  if (address === undefined) return undefined;
-  const answers = type === TYPE.A || type === TYPE.ANY ? [{ type: "A" as const, address }] : [];
-  return { rcode: RCODE.NOERROR, answers, isRecursive: true };
 }

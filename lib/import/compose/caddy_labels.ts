@@ -1,7 +1,7 @@
 /** Reads the labels of caddy-docker-proxy, whose names are the nested directives of a Caddyfile. */
 import type { Service } from "./service.ts";
 import { labelsOf, portNumber } from "./short_syntax.ts";
-import type { Proxied, ProxyStep, SiteSign } from "./site_signs.ts";
+import type { Proxied, ProxyStep, SiteSign } from "./proxied.ts";
 
 /** The kinds of directives. The first matching row counts, and any other directive may be a guard. */
 const STEP_KINDS: readonly [directives: RegExp, kind: ProxyStep["kind"]][] = [

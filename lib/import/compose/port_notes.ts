@@ -4,7 +4,8 @@ import type { Context } from "./context.ts";
 import type { Listener, Site } from "./listeners.ts";
 import { folderOf, type Service } from "./service.ts";
 import { labelsOf, portsOf } from "./short_syntax.ts";
-import { type ProxyStep, type SiteSign, siteSigns } from "./site_signs.ts";
+import type { ProxyStep, SiteSign } from "./proxied.ts";
+import { siteSigns } from "./site_signs.ts";
 
 const DNS_PORT = 53;
 

@@ -225,3 +225,25 @@ test("a folder with only empty folders has no data to bring", () => {
   const { work } = imported({ a }, {}, { "data/a/.gitkeep": "", "files/a/b/cat.jpg": "" });
   expect(work).toEqual([expect.stringContaining("/files starts without")]);
 });
+
+test("the files of an import without the shared network stay, and the import says how to renew them", () => {
+  const comment = "# If another application has services of the same names, add prefix = true.";
+  const files = { "cell.toml": `[app]\n${comment}\nname = "shop"\n`, "cells/a/cell.toml": '[cell]\nimage = "a"\n' };
+  const { tables, all } = imported({ a: SITE }, {}, files);
+  expect(tables).toEqual({ app: { name: "shop" }, a: { image: "a" } });
+  expect(all).toContain("To import anew, remove cell.toml and cells/");
+});
+
+test.each([[6881, 0], [53, 1]])("UDP beside TCP at port %d leaves %d things to do", (port, count) => {
+  expect(imported({ a: { image: "a", ports: [80, port, `${port}/udp`] } }).work).toHaveLength(count);
+});
+
+test("the password in a health check is the database's own secret", () => {
+  const healthcheck = { test: ["CMD", "mysqladmin", "ping", "-pS3cret-Word-77"] };
+  const { tables } = imported({
+    a: { ...SITE, environment: ["DB_PASSWORD=S3cret-Word-77"] },
+    db: { image: "mysql", environment: ["MYSQL_ROOT_PASSWORD=S3cret-Word-77"], healthcheck },
+  });
+  expect(tables["app"].generated_secrets).toEqual(["MYSQL_ROOT_PASSWORD"]);
+  expect(tables["db"].health.command).toContain("-p{secret:MYSQL_ROOT_PASSWORD}");
+});

@@ -1,7 +1,7 @@
 /** Reads the labels of Traefik: `traefik.frontend` of version 1, and `traefik.http` of versions 2 and 3. */
 import type { Entry } from "./entry.ts";
 import { labelsOf, portNumber } from "./short_syntax.ts";
-import type { Proxied, ProxyStep, SiteSign } from "./site_signs.ts";
+import type { Proxied, ProxyStep, SiteSign } from "./proxied.ts";
 
 /** The kinds of middlewares by their types. Any other type may be a guard. */
 const STEP_KINDS: readonly [types: RegExp, kind: ProxyStep["kind"]][] = [

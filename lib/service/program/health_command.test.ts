@@ -2,8 +2,11 @@ import { expect, test } from "bun:test";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { holdsWithin, MINUTE } from "../../base/mod.ts";
-import { TestHome } from "../testing/mod.ts";
+import { eachInFolder } from "../../base/testing/mod.ts";
 import { HealthCommand } from "./health_command.ts";
+
+let folder: string;
+eachInFolder((path) => folder = path);
 
 function commandOf(script: string, timeoutMs: number = MINUTE): HealthCommand {
   const command = ["/bin/sh", "-c", script];
@@ -20,16 +23,15 @@ test.each([
 });
 
 test("a ready program has a problem only after `retries` failures in a row, and until the next success", async () => {
-  await using home = new TestHome();
-  const [runs, broken] = [join(home.path, "runs"), join(home.path, "broken")];
+  const runs = join(folder, "runs");
+  const broken = join(folder, "broken");
   writeFileSync(broken, "");
   const health = commandOf(`printf x >>${runs}; test ! -e ${broken}`);
   const stopping = new AbortController();
-  const following = health.follow(stopping.signal);
+  health.follow(stopping.signal);
   expect(await holdsWithin(MINUTE, () => health.problem !== undefined)).toBe(true);
   expect(readFileSync(runs).length).toBeGreaterThanOrEqual(3);
   rmSync(broken);
   expect(await holdsWithin(MINUTE, () => health.problem === undefined)).toBe(true);
   stopping.abort();
-  await following;
 });

@@ -31,16 +31,16 @@ export class HealthCommand {
   };
 
   /** Keeps `problem` up to date until `signal` aborts. The pauses do not keep the process alive. */
-  async follow(signal: AbortSignal): Promise<void> {
+  follow(signal: AbortSignal, failures: number = 0): void {
     const { intervalMs, retries } = this.settings;
-    for (let failures = 0;;) {
-      const pauseMs = this.problem === undefined ? intervalMs : Math.min(intervalMs, PAUSE_MS.failing);
-      await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
+    const check = async (): Promise<void> => {
       if (signal.aborted) return;
       const problem = await this.#run(signal);
-      failures = problem === undefined ? 0 : failures + 1;
-      this.problem = failures >= retries ? problem : undefined;
-    }
+      const inARow = problem === undefined ? 0 : failures + 1;
+      this.problem = inARow >= retries ? problem : undefined;
+      this.follow(signal, inARow);
+    };
+    setTimeout(check, this.problem === undefined ? intervalMs : Math.min(intervalMs, PAUSE_MS.failing)).unref();
   }
 
   async #run(signal: AbortSignal): Promise<string | undefined> {

@@ -74,7 +74,7 @@ class ProgramMonitor implements ProgramHooks {
       void service.drain(graceMs);
     };
     void this.started.child?.ended.then((how) => fail(how, ENDED_DRAIN_MS));
-    void this.started.healthCommand?.follow(this.#stopping.signal);
+    this.started.healthCommand?.follow(this.#stopping.signal);
     void this.#followHealth(fail);
   }
 

@@ -12,6 +12,7 @@ import { HTTP_PORT, MAIN_PORT, type ProgramSettings } from "../proxy_protocol/mo
 import { numberedPortHandlers, reset, Tunnel, type TunnelOptions } from "../tcp/mod.ts";
 import type { PortTargets } from "./port_targets.ts";
 import type { ProgramPort } from "./program_port.ts";
+import { serveNames } from "./name_server.ts";
 
 /** Gives a container a name server for its peers, and carries its connections to any of their ports. */
 export async function joinNetwork(container: Container, optionsOf: (peer: string) => TunnelOptions): Promise<void> {
@@ -24,7 +25,8 @@ export async function joinNetwork(container: Container, optionsOf: (peer: string
   });
   await once(server.listen({ host: NAME_SERVER, port: 0 }).unref(), "listening");
   enlargeAcceptQueue(descriptorOf(server));
-  await container.joinNetwork((server.address() as AddressInfo).port);
+  const { port } = server.address() as AddressInfo;
+  container.leadToWorker({ peers: port, names: await serveNames(container.nameSources) });
 }
 
 /** The ports of a program that is ready. */

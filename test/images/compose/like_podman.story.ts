@@ -3,19 +3,33 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
+import type { TarEntry } from "../../../lib/image/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { busyboxImage, debianImage, lacksDebianImages, lacksPodman, Podman } from "../kit/mod.ts";
-import { type ComposeProject, PROJECTS } from "./projects.ts";
+import { COMPOSE_FOLDER, type ComposeProject, PROJECTS, TRAEFIK_FOLDER } from "./projects.ts";
 
 const GATEWAY = "http://127.0.0.1:8080";
+const COMPOSE = join(COMPOSE_FOLDER, "bin/podman-compose");
+const TRAEFIK = join(TRAEFIK_FOLDER, "env/bin/traefik");
 const isSkipped = lacksPodman() || lacksDebianImages() ||
-  lacksTools("bwrap", "busybox", "podman-compose", "/usr/lib/podman/aardvark-dns");
+  lacksTools("bwrap", "busybox", COMPOSE, TRAEFIK, "/usr/lib/podman/aardvark-dns");
 
 let cluster: TestCluster;
 let ann: ClusterNode;
 let podman: Podman;
 let images: Record<string, string>;
+
+function traefikImage(folder: string): string {
+  const libraries = Bun.spawnSync(["ldd", TRAEFIK]).stdout.toString().match(/\/\S+(?= \(0x)/g) ?? [];
+  const file = (source: string, path: string = source): TarEntry => ({
+    path: path.slice(1),
+    content: readFileSync(source),
+    mode: 0o755,
+  });
+  const layer = [file(TRAEFIK, "/traefik"), ...libraries.map((path) => file(path))];
+  return busyboxImage(folder, { layers: [layer], config: { Entrypoint: ["/traefik"], Cmd: [] } });
+}
 
 function expectedOf({ probes = [], site }: ComposeProject): string[] {
   return [...probes.map(([, , output]) => output), ...site ? [site.page] : []];
@@ -23,7 +37,7 @@ function expectedOf({ probes = [], site }: ComposeProject): string[] {
 
 async function underPodman(folder: string, project: ComposeProject): Promise<string[]> {
   const { probes = [], site, awaited } = project;
-  const compose = (...args: string[]): Promise<string> => podman.compose(folder, ...args);
+  const compose = (...args: string[]): Promise<string> => podman.compose(COMPOSE, folder, ...args);
   const succeeds = (work: Promise<unknown>): Promise<boolean> => work.then(() => true, () => false);
   const containerOf = async (service: string): Promise<string> =>
     (await podman.ok("ps", "--quiet", "--filter", `label=com.docker.compose.service=${service}`)).trim();
@@ -80,12 +94,13 @@ describe.skipIf(isSkipped)("beside podman-compose", () => {
     const busybox = busyboxImage(join(ann.folder, "busybox"));
     images = {
       busybox,
-      traefik: busybox,
+      traefik: traefikImage(join(ann.folder, "traefik")),
       nginx: debianImage("nginx"),
       php: debianImage("php"),
       postgres: debianImage("postgres"),
     };
     podman = await Podman.start();
+    podman.serveDockerSocket();
     for (const [name, image] of Object.entries(images)) await podman.load(name, image);
   });
   afterAll(async () => {

@@ -1,4 +1,10 @@
-/** Compose projects of different shapes. Their images are busybox, nginx, php and postgres of `../kit`. */
+/** Compose projects of different shapes. Their images are Traefik, and busybox, nginx, php and postgres of `../kit`. */
+import { join } from "node:path";
+
+/** The Python environment with podman-compose. */
+export const COMPOSE_FOLDER: string = join(import.meta.dir, "../../../node_modules/.cache/cell-podman-compose");
+/** The conda environment with Traefik is `env` in this folder. */
+export const TRAEFIK_FOLDER: string = join(import.meta.dir, "../../../node_modules/.cache/cell-traefik");
 
 /** A project, and the questions whose answers have to be the same under podman-compose and under Cell. */
 export interface ComposeProject {
@@ -141,7 +147,6 @@ exec nginx -g 'daemon off;'`,
       - traefik.http.routers.wiki.rule=Host(\`wiki.test\`)
       - traefik.http.services.wiki.loadbalancer.server.port=3000`,
     },
-    // The tests have no Traefik, so under podman the labelled port is asked directly.
-    site: { service: "wiki", from: "wiki", url: "wiki:3000", page: "wiki\n" },
+    site: { service: "wiki", from: "wiki", url: "--header 'Host: wiki.test' traefik", page: "wiki\n" },
   },
 };

@@ -21,6 +21,8 @@ export class Podman implements AsyncDisposable {
   /** Keeps the namespaces alive. */
   readonly #holder = Bun.spawn(["unshare", "-nm", "--propagation", "private", "sh", "-c", SET_UP], { stdin: "pipe" });
 
+  #api: Bun.Subprocess | undefined;
+
   static async start(): Promise<Podman> {
     const podman = new Podman();
     const networks = join(podman.#folder, "networks");
@@ -48,9 +50,14 @@ export class Podman implements AsyncDisposable {
     return this.#inside(this.#program, ...args);
   }
 
-  /** Runs podman-compose on the project in a folder. */
-  compose(folder: string, ...args: string[]): Promise<string> {
-    return this.#inside("env", `--chdir=${folder}`, "podman-compose", "--podman-path", this.#program, ...args);
+  /** Runs the `program` podman-compose on the project in a folder. */
+  compose(program: string, folder: string, ...args: string[]): Promise<string> {
+    return this.#inside("env", `--chdir=${folder}`, program, "--podman-path", this.#program, ...args);
+  }
+
+  /** Serves Docker's API at /run/docker.sock, until this object is disposed of. */
+  serveDockerSocket(): void {
+    this.#api = this.#spawn(this.#program, "system", "service", "--time=0", "unix:///run/docker.sock");
   }
 
   /** Stores the image of an OCI folder as localhost/NAME. */
@@ -67,12 +74,16 @@ export class Podman implements AsyncDisposable {
     await this.ok("run", "--detach", "--name", name, "--hostname", name, ...options, `localhost/${name}`);
   }
 
-  async #inside(...command: string[]): Promise<string> {
+  #spawn(...command: string[]): Bun.Subprocess<"ignore", "pipe", "pipe"> {
     const env = { PATH: process.env["PATH"], CONTAINERS_CONF: join(this.#folder, "containers.conf") };
-    const child = Bun.spawn(["nsenter", `--target=${this.#holder.pid}`, "--net", "--mount", ...command], {
+    return Bun.spawn(["nsenter", `--target=${this.#holder.pid}`, "--net", "--mount", ...command], {
       env,
       stderr: "pipe",
     });
+  }
+
+  async #inside(...command: string[]): Promise<string> {
+    const child = this.#spawn(...command);
     const [stdout, stderr, exit] = await Promise.all([child.stdout.text(), child.stderr.text(), child.exited]);
     if (exit === 0) return stdout;
     throw new Error(`${command.join(" ")} exited with ${exit}:\n${stderr}`);
@@ -80,6 +91,7 @@ export class Podman implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.ok("rm", "--all", "--force", "--time", "0");
+    this.#api?.kill();
     this.#holder.kill();
     await this.#holder.exited;
     rmSync(this.#folder, { recursive: true, force: true });
