@@ -2,7 +2,13 @@ import { CellError, nameList, plainName, UsageError } from "../../lib/base/mod.t
 import { type AppScope, assertOwn, enterApp } from "../../lib/deploy/app/mod.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { appFolderAround } from "../../lib/project/app/mod.ts";
-import { type AgentClient, connectFleet, ignoreOlderServer, nameOwners } from "../../lib/service/agent_client/mod.ts";
+import {
+  type AgentClient,
+  connectFleet,
+  ignoreOlderServer,
+  nameOwners,
+  whereaboutsOf,
+} from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { ensureAgent } from "../node/start_agent.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
@@ -14,6 +20,7 @@ import { warn } from "../terminal/warn.ts";
 import { changeSecrets, type Place, placeOf } from "./change_secrets.ts";
 import { planImport, type PlannedSecret, type Receiver } from "./plan_import.ts";
 import { assertNoMissingPassword } from "./read_secret_value.ts";
+import { dataSettings } from "../../lib/package/mod.ts";
 
 type Options = { readonly on?: string; readonly yes?: boolean };
 
@@ -47,6 +54,7 @@ export function importCommand(): AnyCommand {
       const plan = planImport(await receiversOf(agent, scope), secretOf, {
         generatedSecrets: scope.names.generatedSecrets ?? [],
         isStage: scope.stage !== undefined,
+        hasData: await hasData(agent, scope),
         all,
         replace,
       });
@@ -76,6 +84,12 @@ async function receiversOf(agent: AgentClient, scope: AppScope): Promise<Receive
     needed: [...new Set(secrets)].filter((secret) => !Object.hasOwn(env, secret)),
     existing: (await agent.secrets(service)).map((secret) => secret.name),
   })));
+}
+
+async function hasData(agent: AgentClient, { services }: AppScope): Promise<boolean> {
+  const places = await Promise.all(services.map(({ service }) => whereaboutsOf(agent, service)));
+  return places.some(({ filesOn, hasFilesHere }) => hasFilesHere || filesOn.length > 0) ||
+    services.some(({ config }) => dataSettings(config)?.backup !== undefined);
 }
 
 async function setSecrets(

@@ -12,6 +12,7 @@ test.each<[string, "private" | "committed" | "none", boolean, Partial<ImportRule
   ["a generated secret drops a committed value", "committed", false, GENERATED, "generated generated"],
   ["--all keeps that too", "committed", false, { ...GENERATED, all: true }, "set set"],
   ["a stage generates its own", "private", false, { ...GENERATED, isStage: true }, "generated generated"],
+  ["existing data may need an earlier one", "private", false, { ...GENERATED, hasData: true }, "generated generated"],
   ["a generated secret in use is not split", "private", true, { ...GENERATED, all: true }, "kept kept"],
   ["--replace alone spares it", "private", true, { ...GENERATED, replace: true }, "kept kept"],
   ["--all --replace replaces it", "private", true, { ...GENERATED, all: true, replace: true }, "set set"],

@@ -17,6 +17,8 @@ export interface Receiver {
 export interface ImportRules {
   readonly generatedSecrets: readonly string[];
   readonly isStage: boolean;
+  /** Whether a service has files or a backup. They may depend on a value that only the deploy can bring back. */
+  readonly hasData?: boolean;
   readonly all: boolean;
   readonly replace: boolean;
 }
@@ -33,7 +35,7 @@ export type PlannedSecret =
 export function planImport(
   receivers: readonly Receiver[],
   secretOf: ProjectSecrets["secretOf"],
-  { generatedSecrets, isStage, all, replace }: ImportRules,
+  { generatedSecrets, isStage, hasData, all, replace }: ImportRules,
 ): PlannedSecret[] {
   return receivers.flatMap(({ service, name: shortName, needed, existing }) =>
     needed.map((name): PlannedSecret => {
@@ -46,7 +48,7 @@ export function planImport(
       // A database may already depend on the value that one service has. The deploy copies that to the others.
       const isInUse = receivers.some((one) => one.needed.includes(name) && one.existing.includes(name));
       // A committed value is often an example that anybody can read, and a stage has passwords of its own.
-      const isWanted = all || (found?.isPrivate === true && !isStage);
+      const isWanted = all || (found?.isPrivate === true && !isStage && !hasData);
       const mayChange = isInUse ? all && replace : isWanted;
       return taken && mayChange ? taken : { service, name, state: isInUse ? "kept" : "generated" };
     })

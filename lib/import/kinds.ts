@@ -25,7 +25,12 @@ export function proposeImport(project: ProjectFolder): Import {
     if (!proposal) continue;
     const unused = processListsIn(project).filter((file) => file !== from)
       .map((at) => ({ at, text: `Cell imported ${from}, and runs nothing of this file.`, isEssential: false }));
-    const todos = [...proposal.todos, ...unused, ...otherPlatformTodos(project)]
+    const todos = [
+      ...proposal.todos,
+      ...unused,
+      ...kind === COMPOSE ? leftOutProgram(project, proposal) : [],
+      ...otherPlatformTodos(project),
+    ]
       .toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential));
     const found = { ...proposal, kind: kind.name, from, todos };
     if (!proposal.isFallback) return found;
@@ -33,6 +38,18 @@ export function proposeImport(project: ProjectFolder): Import {
   }
   if (fallback !== undefined) return fallback;
   throw new CellError("INVALID_ARGUMENT", `importing ${project.path}: ${whyUnknown(project)}`);
+}
+
+/** Names the project's own program if the Compose file only has the services that its developers run beside it. */
+function leftOutProgram(project: ProjectFolder, { files }: Proposal): Proposal["todos"] {
+  const [at] = markersIn(project, LANGUAGE_KINDS);
+  const usesSources = files.some(({ settings }) =>
+    settings.some(({ key, value }) => key === "build" || (key === "mounts" && Object.values(value!).includes(".")))
+  );
+  if (at === undefined || usesSources) return [];
+  const text = `No service of the Compose file builds the program of ${at}, so it is not deployed. ` +
+    "To deploy it, add a service with build: . to that file, and import again.";
+  return [{ at, text, isEssential: false }];
 }
 
 /** The files of a project that indicate one of these kinds, at most one for each. */

@@ -168,3 +168,12 @@ test("a value that git has already is no secret, unless it is a password", () =>
   for (const words of [["init", "-q"], ["add", "."]]) Bun.spawnSync(["git", ...words], { cwd: folder });
   expect(secretsOf(imported({ web: { ...WEB, env_file: ["sub/a.env", "a.env"] } }), "web")).toEqual(["A_KEY", "DOOR"]);
 });
+
+test("a service gets no password of another service, whatever its name", () => {
+  imported({ web: { ...WEB, environment: ["API_URL=https://ann:Hx7plQ29zz@a.example"] }, other: { image: "other" } });
+  const { secretOf } = readProjectSecrets(folder);
+  expect([secretOf("web", "API_PASSWORD")?.value, secretOf("other", "API_PASSWORD")]).toEqual([
+    "Hx7plQ29zz",
+    undefined,
+  ]);
+});

@@ -86,6 +86,36 @@ describe.skipIf(lacksTools("bwrap", "busybox", "nsenter"))("in a shared network"
     await machine.ok(["rm", "./shop", "--stage", "test"]);
   });
 
+  test("a caller that waits for a port gets its answer from a peer that opens the port late", async () => {
+    const waits = "until nc late 9100 -e true; do sleep 1; done; wget -qO- late:9100 && exec sleep 600";
+    machine.write("pair/cell.toml", '[app]\nnetwork = "shared"');
+    machine.write(
+      "pair/late/cell.toml",
+      image("until [ -e /tmp/go ]; do sleep 0.1; done; exec httpd -f -p 9100 -h /www"),
+    );
+    machine.write("pair/early/cell.toml", image(waits, 'uses = ["late"]'));
+    await machine.ok(["deploy", "pair"]);
+    await machine.ok(["exec", "late", "--", "touch", "/tmp/go"]);
+    await until(async () => (await machine.ok(["logs", "early"])).stdout.includes("early@1 hello"), "the answer");
+  });
+
+  test("a health command that never passes fails a deploy, but not the restart of a release that has passed it", async () => {
+    const settings =
+      'start_timeout = "8s"\nvolumes = ["/data"]\n[cell.health]\ncommand = ["test", "!", "-e", "/data/broken"]';
+    machine.write("checked/cell.toml", "[app]");
+    machine.write("checked/never/cell.toml", image("touch /data/broken; exec sleep 600", settings));
+    expect((await machine.cell(["deploy", "checked"])).stderr).toContain("[cell.health] test exited with code 1");
+    machine.write("proven/cell.toml", "[app]");
+    machine.write("proven/once/cell.toml", image("exec sleep 600", settings));
+    await machine.ok(["deploy", "proven"]);
+    await machine.ok(["exec", "once", "--", "touch", "/data/broken"]);
+    await machine.cell(["exec", "once", "--", "kill", "-9", "2"]);
+    await until(
+      async () => /once@\d is unavailable, and runs on/.test((await machine.cell(["health"])).stdout),
+      "its start",
+    );
+  });
+
   test("a site without a port gets the one that answers HTTP, and the deploy asks if there are two", async () => {
     const silent = "nc -ll -p 22 -e echo SSH-2.0 &";
     machine.write("one/cell.toml", image(`${silent} exec httpd -f -p 3000 -h /www`, "[cell.http]"));

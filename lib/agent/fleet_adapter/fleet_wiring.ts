@@ -31,6 +31,7 @@ import { KeptImages } from "./images/kept_images.ts";
 import { FailoverWait } from "./orders/failover_wait.ts";
 import { GeneratedSecretsService } from "./secrets/generated_secrets_service.ts";
 import { BackedUpSecrets } from "./secrets/backed_up_secrets.ts";
+import { provenVariables } from "./proven_release.ts";
 
 /** The parts of the agent that the fleet is put together from. */
 export interface FleetWiringOptions {
@@ -222,11 +223,14 @@ export class FleetWiring {
   environmentOf(service: string, release: ReleaseCode): Variables {
     this.leases.node?.beforeStart(service, release.package);
     this.leases.node?.transfers.beforeStart(service, release.marks.kept?.number);
-    return workerVariables(service, release, {
+    const variables = workerVariables(service, release, {
       open: (name, settings) => this.artifacts.manager.settings.open(name, settings),
       fenceOf: (name) => this.leases.fenceOf(name),
       packagesOf: (name) => this.packagesOf(name),
     });
+    const phase = this.fleet.desiredState(service)?.code.phase;
+    const isRollingOut = phase && phase === "rolling";
+    return { ...variables, ...provenVariables(release, isRollingOut) };
   }
 
   /** The packages of the releases that the cluster remembers, newest first. */

@@ -44,6 +44,11 @@ export function dataFolderOf(path: string): string {
   return namedDataFolder(path) ?? posix.dirname(path);
 }
 
+/** Whether a folder is meant for data, by its name or its place. */
+export function isDataFolder(path: string): boolean {
+  return DATA_FOLDER.test(posix.basename(path)) || path.startsWith("/var/lib/");
+}
+
 function namedDataFolder(path: string): string | undefined {
   const names = posix.dirname(path).split("/");
   const index = names.findIndex((name) => DATA_FOLDER.test(name));

@@ -1,7 +1,7 @@
 /** Searches the upper folders of a worker's overlays, which hold all that its containers have written outside of volumes. */
-import { constants, type Dirent } from "node:fs";
+import { closeSync, constants, type Dirent, openSync, readlinkSync, realpathSync } from "node:fs";
 import { lstat, open, opendir } from "node:fs/promises";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { errorCode, SECOND } from "../../base/mod.ts";
 import { isWithin } from "../../host/sandbox/mod.ts";
 import { dataFolderOf, isData, isNoiseFolder } from "./data_signs.ts";
@@ -47,20 +47,34 @@ async function* dataFiles(upper: string, mountedAtMs: number, lateAtMs: number):
   let count = 0;
   for (const folder of folders) {
     if (count >= ENTRIES_MAX) return;
-    const entries = await entriesOf(join(upper, folder));
+    using pinned = pinFolder(upper, folder);
+    if (pinned === undefined) continue;
+    const entries = await entriesOf(pinned.path);
     count += entries.length + 1;
     const inner = entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(folder, name));
     folders.push(...inner.filter((path) => !isNoiseFolder(path)));
     for (const name of entries.filter((entry) => entry.isFile()).map(({ name }) => name).sort()) {
       const path = join(folder, name);
-      const stats = await lstat(join(upper, path)).catch(unlessChanged);
+      const stats = await lstat(join(pinned.path, name)).catch(unlessChanged);
       // A `chown` or `chmod` copies a file of the image up, with its old time.
       if (stats === undefined || stats.size === 0 || stats.mtimeMs < mountedAtMs) continue;
       const isLate = stats.mtimeMs > lateAtMs;
-      if (!await isData({ path, isLate, isSqlite: () => isSqlite(join(upper, path)) })) continue;
+      if (!await isData({ path, isLate, isSqlite: () => isSqlite(join(pinned.path, name)) })) continue;
       yield path;
       break;
     }
+  }
+}
+
+/** Opens a folder, unless the program has replaced a part of its path with a link, which could lead to the machine's files. */
+function pinFolder(upper: string, folder: string): (Disposable & { readonly path: string }) | undefined {
+  try {
+    using undo = new DisposableStack();
+    const path = `/proc/self/fd/${undo.adopt(openSync(join(upper, folder), constants.O_DIRECTORY), closeSync)}`;
+    const isInside = readlinkSync(path) === resolve(realpathSync(upper), `.${folder}`);
+    return isInside ? Object.assign(undo.move(), { path }) : undefined;
+  } catch (error) {
+    return unlessChanged(error);
   }
 }
 

@@ -8,6 +8,7 @@ import type { InstanceView } from "../core/mod.ts";
 import { unpackedImageOf } from "../process/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 import { findUnsavedData, type UnsavedData } from "./find_unsaved_data.ts";
+import { isDataFolder } from "./data_signs.ts";
 
 /** A search is reused for this multiple of its duration, so that a dashboard's polls cost at most 2 % of a core. */
 const REUSE_FACTOR = 50;
@@ -65,7 +66,10 @@ function findingsOf(service: string, sha256: string, found: readonly UnsavedData
   const line = `volumes = [${[...others, ...mountable].map((path) => JSON.stringify(path)).join(", ")}]`;
   return found.map(({ folder, file }) => {
     const advice = mountable.includes(folder)
-      ? `To keep such files, write below [cell]: ${line}`
+      ? `A new volume starts without the present files, so save them first: cell exec ${service} -- tar -cC ${
+        Bun.$.escape(folder)
+      } . >saved.tar. ` +
+        `To keep such files from then on, write below [cell]: ${line}`
       : `A volume at ${folder} would hide later versions of the program, so have it write into a folder of its own, ` +
         'and list that below [cell], as in volumes = ["/data"]';
     const text =
@@ -74,12 +78,13 @@ function findingsOf(service: string, sha256: string, found: readonly UnsavedData
   });
 }
 
-/** Whether a folder is the root, or has the image's files and its working directory. */
+/** Whether a folder is the root, or has files of the image that a volume would keep at their first version. */
 function holdsProgram(sha256: string, folder: string): boolean {
   if (folder === "/") return true;
   const { root, config } = unpackedImageOf(sha256)!;
   const workdir = imageOfPackage(sha256)?.workdir ?? config.workdir;
   const names = orElse(() => readdirSync(resolveInRoot(root, folder)), []);
+  const isForData = isDataFolder(folder) && !isWithin(workdir || "/", folder);
   // The dot files of a home folder are no program.
-  return isWithin(workdir || "/", folder) && names.some((name) => !name.startsWith("."));
+  return !isForData && names.some((name) => !name.startsWith("."));
 }

@@ -21,6 +21,7 @@ import {
   FENCE_VARIABLE,
   INSTALLED_VARIABLE,
   KEPT_RELEASE_VARIABLE,
+  PROVEN_VARIABLE,
 } from "../../service/agent_api/mod.ts";
 import { INSTANCE_VARIABLE } from "./worker_environment.ts";
 import { hostPathsOfPackage } from "./host_paths.ts";
@@ -34,6 +35,7 @@ const OF_WORKER: readonly string[] = [
   FENCE_VARIABLE,
   INSTALLED_VARIABLE,
   KEPT_RELEASE_VARIABLE,
+  PROVEN_VARIABLE,
   TRACES_VARIABLE,
   TRANSPORT_VARIABLE,
 ];

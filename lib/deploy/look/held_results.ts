@@ -8,7 +8,7 @@ export class HeldResults {
   readonly #waiting: readonly string[];
 
   constructor(private readonly next: Reporter["emit"], { services }: Pick<LookedPlan, "services">) {
-    this.#waiting = services.filter((one) => one.action === "create" && (!one.isInApp || hasWorker(one)))
+    this.#waiting = services.filter((one) => hasWorker(one) || (one.action === "create" && !one.isInApp))
       .map(({ built }) => built.service);
   }
 

@@ -13,8 +13,8 @@ import { askLooks, lookedOf, type NodeLook } from "./node_looks.ts";
 import { unsavedDataFindings } from "./unsaved_data.ts";
 
 /**
- * The uptime that a new worker has to reach. It counts as up after one second, so this sees an end within its first
- * three and a half. A larger value delays each first deploy of a worker by as much.
+ * The uptime that a new worker has to reach. It counts as up after one second, so the look sees a crash in the worker's
+ * first 3.5 s. A larger value delays each first deploy of a worker by as much.
  */
 const WATCH_MS = 2.5 * SECOND;
 /** The longest wait to learn whether a process that has crashed once does so again. */
@@ -43,8 +43,8 @@ export function hasWorker({ built: { config } }: PreviewedRelease): boolean {
 /** Looks at all services of an executed plan, also the unchanged ones. Returns the findings, and emits only progress. */
 export async function lookAtDeploy(context: Context, plan: LookedPlan): Promise<DeployFinding[]> {
   const { services, options, beganAtMs } = plan;
-  // A later release has had its trial, and a first one has none.
-  const workers = services.filter((one) => one.action === "create" && hasWorker(one)).map(({ built }) => built.service);
+  // A worker that has had its trial, or has run before, is older than `watchMs`.
+  const workers = services.filter(hasWorker).map(({ built }) => built.service);
   const watchMs = Math.min(options.observe ?? WATCH_MS, WATCH_MS);
   const isOpen = ({ service, crashes, upMs }: NodeLook): boolean =>
     crashes.length > 0

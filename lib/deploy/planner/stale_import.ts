@@ -51,7 +51,8 @@ export async function compareWithImport(folder: string): Promise<ImportCompariso
       shown(path)
     }. To see that file: ${command}`
   );
-  const differing = files.filter(({ state }) => state === "differs");
+  // The files of an earlier import cannot be compared, so only the times tell.
+  const differing = files.filter(({ state }) => proposal.keepsFiles || state === "differs");
   if (differing.length > 0) {
     const later = await laterFiles(
       folder,

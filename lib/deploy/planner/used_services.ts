@@ -89,7 +89,10 @@ function outsideUses({ app, names, services, stage }: AppScope): string[] {
     for (const used of programSettings(config).uses) {
       const sibling = services.find(({ service }) => service === fullName(used, { app: names, stage }));
       if (sibling === undefined) outside.add(used);
-      else if (!takesConnections(programSettings(sibling.config)) && !areImagePeers(names, name, sibling)) {
+      else if (
+        !takesConnections(programSettings(sibling.config)) &&
+        !(programSettings(config).image && areImagePeers(names, name, sibling))
+      ) {
         throw new CellError(
           "INVALID_ARGUMENT",
           `deploying ${app}: ${name} uses ${used}, which has no [cell.tcp] or [cell.http]`,

@@ -15,7 +15,7 @@ import { writeDefaultLogins } from "./default_logins.ts";
 import { withImageSidecars } from "./image_sidecars.ts";
 import { withoutJobs } from "./jobs.ts";
 import { withoutLabelProxies } from "./label_proxy.ts";
-import { chooseListener, type Listener } from "./listeners.ts";
+import { chooseListener, type Listener, unpublishedSite } from "./listeners.ts";
 import { demandSite, notePorts } from "./port_notes.ts";
 import { chooseSecrets, hidePasswords, hideRepeatedPasswords, nameAll, type Secrets } from "./secrets.ts";
 import { readServices } from "./read_services.ts";
@@ -41,7 +41,9 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   hideRepeatedPasswords(context, containers);
   const { services, obstacles } = withImageSidecars(context, withoutSidecars(context, storage), storage);
   noteSharedVolumes(context, services, storage, obstacles);
-  const listeners = new Map(services.map((service) => [service, joinedListener(context, service)]));
+  const hasSite = services.flatMap((one) => [one, ...one.guests]).some((one) => chooseListener(context, one)?.site);
+  const assumed = hasSite ? undefined : unpublishedSite(context, services);
+  const listeners = new Map(services.map((service) => [service, joinedListener(context, service, assumed)]));
   if (!listeners.values().some((listener) => listener?.site)) demandSite(context);
   const connections = connect(context, services);
   const secrets = chooseSecrets(context, services);
@@ -105,8 +107,15 @@ function isEarlierImport(project: ProjectFolder, services: readonly Service[]): 
 }
 
 /** Chooses the port of a service among those of its images, and notes all others. */
-function joinedListener(context: Context, service: Service): Listener | undefined {
-  const members = [service, ...service.guests].map((one) => ({ one, own: chooseListener(context, one) }));
+function joinedListener(
+  context: Context,
+  service: Service,
+  [site, ofSite]: readonly [Service?, Listener?] = [],
+): Listener | undefined {
+  const members = [service, ...service.guests].map((one) => ({
+    one,
+    own: one === site ? ofSite : chooseListener(context, one),
+  }));
   const main = (members.find(({ own }) => own?.site) ?? members.find(({ own }) => own))?.own;
   for (const { one, own } of members) notePorts(context, service, one, own === main ? main : undefined);
   return main;

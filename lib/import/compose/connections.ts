@@ -1,4 +1,4 @@
-/** The order of a deploy. The network needs no declaration, but a deploy fails where Compose would restart a program. */
+/** Orders the services of a deploy. Compose restarts a program that starts before its database, but a deploy would fail. */
 import { reachableFrom } from "../../project/app/mod.ts";
 import type { Context } from "./context.ts";
 import type { Service } from "./service.ts";
@@ -22,7 +22,9 @@ export function connect({ notes }: Context, services: readonly Service[]): Map<S
   // A deploy refuses a circle with `after`, and starts the services of another circle together.
   const isCircle = (from: Service, to: Service): boolean => reachableFrom(to.name, needs).has(from.name);
 
-  const written = pairs.filter(([from, to]) => from.needs.has(to.key));
+  // `needs` has the links first, and the first service in `uses` gets an alias that two of them have.
+  const rank = ([from, to]: readonly [Service, Service]): number => [...from.needs.keys()].indexOf(to.key);
+  const written = pairs.filter((pair) => rank(pair) >= 0).sort((one, other) => rank(one) - rank(other));
   for (const [from, to] of written) if (canUse(from, to)) add(from, to);
   for (const [from, to] of written.filter(([from, to]) => !canUse(from, to))) {
     if (!isCircle(from, to)) add(from, to);

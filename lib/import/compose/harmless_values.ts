@@ -34,7 +34,7 @@ function hasHarmlessShape(value: string): boolean {
 /** Whoever knows the path of a webhook or of a topic can use it, so the path of a public site has to be a usual one. */
 function isHarmlessUrl(url: string): boolean {
   const { scheme, login = "", host = "", rest = "" } = URL_PARTS.exec(url)?.groups ?? {};
-  if (scheme === undefined || !hasOnlyWords(login + rest)) return false;
+  if (scheme === undefined || !hasOnlyWords(`${login} ${host} ${rest}`)) return false;
   return !/^(?:http|ws)s?$/.test(scheme) || !host.includes(".") || USUAL_PATH.test(rest);
 }
 

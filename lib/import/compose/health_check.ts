@@ -1,6 +1,6 @@
 /** Turns a service's `healthcheck` into `[cell.health]`. */
 import { MINUTE, parseDurationMs, SECOND } from "../../base/mod.ts";
-import { CELL_KEYS } from "../../package/mod.ts";
+import { CELL_KEYS, IMAGE_HEALTH_CHECK } from "../../package/mod.ts";
 import { type Setting, setting } from "../proposal/mod.ts";
 import { commandWithSecrets } from "./command_secrets.ts";
 import type { Context } from "./context.ts";
@@ -12,8 +12,6 @@ import type { Service } from "./service.ts";
 import { portNumber } from "./short_syntax.ts";
 import { problemOf } from "./value_problem.ts";
 
-/** The command that stands for the image's own `HEALTHCHECK`. */
-const OF_IMAGE = "{healthcheck}";
 /** Matches the queue workers that serve no HTTP. A request in their health check was copied from the site. */
 const QUEUE_WORKER = /^(?:bundle exec sidekiq|celery [^&;]*worker|php artisan queue:work)\b/;
 /** Compose sets no limit, and many images migrate a database at their first start. */
@@ -26,7 +24,7 @@ export function readCheck({ notes }: Context, { name, entry, commands }: Service
   const [form, ...words] = Array.isArray(test.value) ? test.texts() : test.text() ? ["CMD-SHELL", test.text()!] : [];
   if (check.get("disable").isTrue() || form === "NONE") return [];
   if (form === undefined) {
-    return isAwaited || [...check.fields().keys()].some((key) => key !== "disable") ? [OF_IMAGE] : [];
+    return isAwaited || [...check.fields().keys()].some((key) => key !== "disable") ? [IMAGE_HEALTH_CHECK] : [];
   }
   const isCopied = QUEUE_WORKER.test(commands.get("command")?.join(" ") ?? "") && healthRequest(words.join(" "));
   if (!isCopied && words[0] && form === "CMD") return words;
@@ -62,17 +60,25 @@ export function healthSettings(context: Context, service: Service, names: Secret
     else notes.mention(written.at, `${name}: the ${key} of healthcheck is not carried over: ${problem}`);
     if (problem && row === command) return [];
   }
-  return settings;
+  if (service.isAwaited) return settings;
+  return [...settings, {
+    table: "cell.health",
+    key: "wait",
+    value: false,
+    comment: "As in Compose, no service waits for it.",
+  }];
 }
 
 /** The minutes for `start_timeout`, if they have to be more than `defaultMs`. They cover all tries of the check. */
-export function startMinutes({ entry, check }: Service, defaultMs: number): number | undefined {
+export function startMinutes({ entry, check, isAwaited }: Service, defaultMs: number): number | undefined {
   const written = entry.get("healthcheck");
   const { intervalMs, timeoutMs, retries } = CELL_KEYS.health;
   const periodMs = durationMs(written.get("start_period")) ?? 0;
   const tryMs = (durationMs(written.get("interval")) ?? intervalMs.default!) +
     (durationMs(written.get("timeout")) ?? timeoutMs.default!);
-  const triesMs = check.length === 0 ? 0 : (Number(written.get("retries").text()) || retries.default!) * tryMs;
+  const triesMs = check.length === 0 || !isAwaited
+    ? 0
+    : (Number(written.get("retries").text()) || retries.default!) * tryMs;
   const wanted = Math.max(START_MINUTES.min + Math.floor(periodMs / MINUTE), Math.ceil((periodMs + triesMs) / MINUTE));
   const minutes = Math.min(wanted, START_MINUTES.max);
   return minutes * MINUTE > defaultMs ? minutes : undefined;

@@ -3,7 +3,7 @@ import { CELL_KEYS } from "../../package/mod.ts";
 import { type Setting, setting, validName } from "../proposal/mod.ts";
 import type { Context } from "./context.ts";
 import type { Entry } from "./entry.ts";
-import type { Service } from "./service.ts";
+import { type Service, textsOf } from "./service.ts";
 import { problemOf } from "./value_problem.ts";
 
 const DEFAULT_NETWORK = "default";
@@ -21,6 +21,12 @@ export function hostsFor(from: Service, services: readonly Service[]): Map<strin
     ...services.flatMap((service) => aliasesOf(service).map((alias) => [alias, service] as const)),
     ...services.map((service) => [service.key, service] as const),
   ]);
+}
+
+/** The names that Compose generates for a service's first container, as far as the variables and commands use them. */
+export function containerNamesOf({ name: project }: Context, { key }: Service, services: readonly Service[]): string[] {
+  const words = new Set(services.flatMap(textsOf).flatMap((text) => text.split(/[^\w-]+/)));
+  return ["-", "_"].map((mark) => [project, key, 1].join(mark)).filter((name) => words.has(name));
 }
 
 /** The networks of a service in the Compose file. */

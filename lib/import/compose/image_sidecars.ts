@@ -1,4 +1,5 @@
 /** Joins the services of different images that share a volume, because a volume belongs to one service. */
+import { nameList } from "../../base/mod.ts";
 import { CELL_KEYS, CONFIG_FILE } from "../../package/mod.ts";
 import type { Context } from "./context.ts";
 import { chooseListener, declaredPorts, type Listener } from "./listeners.ts";
@@ -143,9 +144,10 @@ function moveInto({ notes }: Context, host: Service, guest: Service, storage: St
   for (const [key, entry] of guest.needs) if (!host.needs.has(key)) host.needs.set(key, entry);
   for (const alias of guest.aliases) host.aliases.add(alias);
   if (guest.networks.symmetricDifference(host.networks).size > 0) {
-    notes.mention(
+    const all = nameList([...host.networks.union(guest.networks)]);
+    notes.demand(
       guest.entry.get("networks").at,
-      `${host.name} and ${guest.name} are now both in the networks of either`,
+      `${host.name} and ${guest.name} now share the networks ${all}, which Compose kept apart. Check that both may reach all of them`,
     );
   }
   for (const network of guest.networks) host.networks.add(network);

@@ -29,6 +29,16 @@ export function withoutLabelProxies(context: Context, services: readonly Service
         `these settings of ${key} may guard all sites, and do not apply in Cell. Check them before you add hosts`,
       );
     }
+    const closed = entry.get("ports").items().filter((port) =>
+      /^(?!0\.0\.0\.0)\d+\.\d+\./.test(port.shortOr("host_ip").text() ?? "")
+    );
+    // Many files keep only the dashboard's port on loopback.
+    if (closed.length > 0 && closed.length === entry.get("ports").items().length) {
+      context.notes.demand(
+        closed[0]!.at,
+        `${key} listens only at one address, so its sites may be private. Check that before you add hosts`,
+      );
+    }
     for (const { needs } of services) needs.delete(key);
   }
   return services.filter((one) => !proxies.includes(one));

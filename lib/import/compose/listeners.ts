@@ -43,6 +43,23 @@ export function chooseListener(context: Context, service: Service): Listener | u
   return declared.length === 1 ? listener("cell.tcp", declared[0]) : undefined;
 }
 
+/**
+ * Finds the site of a file for a proxy with settings of its own, which publishes no port. That is the only program on which
+ * no other depends, if `expose` or its health check shows that it speaks HTTP.
+ */
+export function unpublishedSite(context: Context, services: readonly Service[]): [Service, Listener] | undefined {
+  const programs = services.filter(({ server, isJob }) => !server && !isJob);
+  const [front, ...others] = programs.filter(({ key }) => !programs.some(({ needs }) => needs.has(key)));
+  if (front === undefined || others.length > 0) return undefined;
+  const request = healthRequest(front.check.join(" "), context.passwords);
+  const exposed = declaredPorts(front).filter(isHttpPort);
+  const ports = request && (exposed.length === 0 || exposed.includes(request.port)) ? [request.port] : exposed;
+  if (ports.length === 0) return undefined;
+  const port = ports.length === 1 ? ports[0] : undefined;
+  const site = { at: front.entry.at, ports };
+  return [front, { table: "cell.http", port, health: request?.port === port ? request?.path : undefined, site }];
+}
+
 /** The TCP ports of a service's `ports` and `expose`. */
 export function declaredPorts({ entry }: Service): number[] {
   const ports = [...portsOf(entry.get("ports")), ...portsOf(entry.get("expose"))];

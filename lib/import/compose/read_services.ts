@@ -6,7 +6,7 @@ import { SITE_VARIABLE } from "./coolify.ts";
 import { readBuild } from "./docker_build.ts";
 import type { Entry } from "./entry.ts";
 import { readCheck } from "./health_check.ts";
-import { hostsFor, networksOf } from "./host_names.ts";
+import { containerNamesOf, hostsFor, networksOf } from "./host_names.ts";
 import { problemOf } from "./value_problem.ts";
 import type { Context } from "./context.ts";
 import { serverOf } from "./servers.ts";
@@ -46,7 +46,9 @@ export function readServices(context: Context): Service[] {
     const isAwaited = services.some(({ needs }) =>
       needs.get(service.key)?.get("condition").text() === "service_healthy"
     );
+    service.isAwaited = isAwaited;
     service.check = readCheck(context, service, isAwaited);
+    for (const name of containerNamesOf(context, service, services)) service.aliases.add(name);
     // Each service is asked alone, because two may have one alias.
     for (const from of services) for (const alias of hostsFor(from, [service]).keys()) service.aliases.add(alias);
   }

@@ -154,7 +154,7 @@ function mayBeNew(password: Password, held: ReadonlyMap<Password, Service[]>, se
   // If no client has a server's password in a variable, its code or one of its files has it.
   const isShared = held.values().some((others) => others.includes(holders[0]!) && others.length > 1);
   if (holders[0]!.server && !isShared && services.some(({ server }) => !server)) return false;
-  // Only an example repeats by chance. Even then it may be a login at the server, or a key that two services share.
+  // Two equal passwords are unrelated only if the value is an example such as `changeme`. Even then it may be a login at the server, or a key that two services share.
   const isByChance = (twin: Password): boolean =>
     (EXAMPLE_VALUE.test(value) || SETTING_WORD.test(value)) &&
     (isOfServer(password) ? isFree(twin) : isOfServer(twin) || held.get(twin)!.every((one) => holders.includes(one)));

@@ -33,6 +33,8 @@ export interface Service {
   readonly commands: Map<"entrypoint" | "command" | "before_release" | `sidecars.${string}`, string[]>;
   /** The words of its health check; none if it has no check. */
   check: string[];
+  /** Whether a `service_healthy` waits for that check. */
+  isAwaited?: boolean;
   /** Its names in Compose, and those of its sidecars. */
   readonly aliases: Set<string>;
   readonly networks: Set<string>;

@@ -211,7 +211,7 @@ function listenerSettings(listener: Listener | undefined): Setting[] {
     port === undefined ? " The deploy takes the port from the image." : ""
   }`;
   return [
-    { table, comment: table === "cell.http" ? ofSite : "Not public. Other services connect through uses." },
+    { table, comment: table === "cell.http" ? ofSite : "Not public. Other services reach it by name." },
     ...setting(table, "port", port),
     ...setting(table, "health", health),
   ];

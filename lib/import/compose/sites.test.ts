@@ -104,7 +104,9 @@ test.each([
 });
 
 test.each([
-  [{ expose: [80] }, "No service is a site"],
+  [{}, "No service is a site"],
+  [{ ports: [1935] }, "No service is a site"],
+  [{ expose: [80, 81] }, "one of these ports: 80, 81"],
   [{ labels: [RULE, "traefik.enable=false"] }, "No service is a site"],
   [{ labels: ["traefik.enable=true", "traefik.tcp.routers.a.rule=HostSNI(`*`)"] }, "No service is a site"],
   [{ ports: [4001, 8090] }, "one of these ports: 4001, 8090"],
@@ -192,7 +194,9 @@ test.each([
 test("a check gets the generated password, and the time for all its tries", () => {
   const test = ["CMD", "redis-cli", "-a", "hidden", "ping"];
   const healthcheck = { test, start_period: "2m", interval: "20s", timeout: "10s", retries: 30 };
-  const { tables, all } = imported({ cache: { image: "redis", command: "--requirepass hidden", healthcheck } });
+  const cache = { image: "redis", command: "--requirepass hidden", healthcheck };
+  const a = { ...SITE, depends_on: { cache: { condition: "service_healthy" } } };
+  const { tables, all } = imported({ cache, a });
   expect(tables.cache).toMatchObject({
     health: { command: ["redis-cli", "-a", "{secret:CACHE_PASSWORD}", "ping"] },
     start_timeout: "17m",
@@ -246,4 +250,34 @@ test("the password in a health check is the database's own secret", () => {
   });
   expect(tables["app"].generated_secrets).toEqual(["MYSQL_ROOT_PASSWORD"]);
   expect(tables["db"].health.command).toContain("-p{secret:MYSQL_ROOT_PASSWORD}");
+});
+
+test("a check for which no service waits does not hold a start up", () => {
+  expect(imported({ a: { ...SITE, healthcheck: { test: "true" } } }).tables.a.health.wait).toBe(false);
+});
+
+test.each([[{ expose: [3000] }], [{ healthcheck: { test: "curl http://localhost:3000/" } }]])(
+  "without a published port, the only program that no other needs is the site, by %j",
+  (keys) => {
+    const { tables, work } = imported({
+      a: { image: "a", depends_on: ["b"], ...keys },
+      b: { image: "b", expose: [81] },
+    });
+    expect([tables.a.http.port, tables.b.http, work]).toEqual([3000, undefined, []]);
+  },
+);
+
+test("a link comes first in uses, and a generated name of a container becomes an alias", () => {
+  const c = { ...SITE, depends_on: ["a"], links: ["b:db"], environment: ["PEER=my_shop-a-1"] };
+  const { tables } = imported({ a: { image: "a" }, b: { image: "b" }, c });
+  expect(tables).toMatchObject({ a: { aliases: ["my_shop-a-1"] }, c: { uses: ["b", "a"] } });
+});
+
+test.each([["vpn", 1], ["web,websecure", 0]])("the entry points %s leave %d guards to check", (names, count) => {
+  expect(imported({ a: { image: "a", labels: [RULE, `${ROUTER}.entrypoints=${names}`] } }).work).toHaveLength(count);
+});
+
+test("the project's own program is named if no service builds it", () => {
+  const { all } = imported({ login: SITE }, {}, { "package.json": '{ "scripts": { "start": "node a.js" } }' });
+  expect(all).toContain("builds the program of package.json");
 });

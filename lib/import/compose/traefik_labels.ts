@@ -14,6 +14,8 @@ const STEP_KINDS: readonly [types: RegExp, kind: ProxyStep["kind"]][] = [
 const RULE = /^traefik\.(?:http\.routers\.[^.]+|(?:[^.]+\.)?frontend)\.rule$/;
 const PORT = /^traefik\.(?:http\.services\.[^.]+\.loadbalancer\.server\.|[^.]+\.)?port$/;
 const SCHEME = /^traefik\.(?:http\.services\.[^.]+\.loadbalancer\.server\.scheme|(?:[^.]+\.)?protocol)$/;
+/** Matches the usual names of the entry points at ports 80 and 443. Another one is often open only to a VPN. */
+const PUBLIC_ENTRY = /^(?:web|web-?secure|https?|secure|insecure)$/i;
 const ROUTER_KEY = /^traefik\.http\.routers\.([^.]+)\.(.+)/;
 /** Matches the labels of version 1 that stand for a middleware. */
 const FRONTEND_STEP = /^traefik\.(?:[^.]+\.)?frontend\.(auth\.\w+|whitelist|redirect|headers|ratelimit)/;
@@ -36,7 +38,9 @@ export function traefikSigns(root: Entry, service: Entry): Proxied {
     if (labels.get(`traefik.http.routers.${router}.service`)?.text()?.endsWith("@internal")) continue;
     if (PORT.test(key)) signs.push({ at, port: portNumber(label.text()) });
     else if (RULE.test(key)) readRule(label, { signs, steps });
-    else if (SCHEME.test(key) && label.text() === "https") steps.push({ at, name: "the scheme https", kind: "https" });
+    else if (SCHEME.test(key) && /^(?:https|h2c)$/.test(label.text() ?? "")) {
+      steps.push({ at, name: `the scheme ${label.text()}`, kind: "https" });
+    } else if (routerKey === "entrypoints") steps.push(...entryPointSteps(label));
     else if (frontendStep) steps.push({ at, name: `frontend.${frontendStep}`, kind: kindOf(frontendStep) });
     else if (routerKey === "middlewares") steps.push(...middlewareSteps(label, defined));
     else if (routerKey === "tls.options") steps.push({ at, name: `the TLS options of ${router}`, kind: "unknown" });
@@ -50,6 +54,12 @@ export function traefikSigns(root: Entry, service: Entry): Proxied {
 function traefikLabels(service: Entry): Map<string, Entry> {
   const labels = [...labelsOf(service)].map(([key, label]) => [key.toLowerCase(), label] as const);
   return new Map(labels.filter(([key]) => key.startsWith("traefik.")));
+}
+
+function entryPointSteps(label: Entry): ProxyStep[] {
+  const names = (label.text() ?? "").split(",").map((name) => name.trim()).filter((name) => name !== "");
+  if (names.length === 0 || names.some((name) => PUBLIC_ENTRY.test(name))) return [];
+  return [{ at: label.at, name: `the entry point ${names[0]}`, kind: "unknown" }];
 }
 
 function kindOf(type: string): ProxyStep["kind"] {

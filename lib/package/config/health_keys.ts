@@ -1,5 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
-import { cellKey, duration, wholeNumber } from "../../host/toml/mod.ts";
+import { BOOLEAN, cellKey, duration, wholeNumber } from "../../host/toml/mod.ts";
 import { COMMAND } from "./program_value_types.ts";
 
 /** As the only word of `command`, it stands for the image's own `HEALTHCHECK`. */
@@ -18,6 +18,10 @@ export const HEALTH_KEYS = {
   timeoutMs: cellKey("cell.health.timeout", "0.4.0", duration("1s", "1h"), {
     default: 30 * SECOND,
     doc: "How long one check may take.",
+  }),
+  isAwaited: cellKey("cell.health.wait", "0.4.0", BOOLEAN, {
+    default: true,
+    doc: "Whether a start waits until the command passes.",
   }),
   retries: cellKey("cell.health.retries", "0.4.0", wholeNumber(1, 1000), {
     default: 3,

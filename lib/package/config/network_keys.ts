@@ -18,7 +18,7 @@ export const NETWORK_KEYS = {
   networks: cellKey("cell.networks", "0.1.0", names('["back"]'), {
     unset: '`["default"]`',
     doc:
-      "In a [shared network](../services/network.md), the service reaches only those with which it has one of these.",
+      "In a [shared network](../services/network.md), the service reaches only the services that share one of these networks.",
   }),
 };
 

@@ -41,7 +41,7 @@ function peerNames(own: NetworkMember, members: readonly NetworkMember[], uses: 
   const names = (ones: readonly NetworkMember[]): [string, string][] => ones.map(({ name }) => [name, name]);
   const aliases = (ones: readonly NetworkMember[]): [string, string][] =>
     ones.flatMap(({ name, aliases }) => aliases.map((alias): [string, string] => [alias, name]));
-  const used = peers.filter(({ name }) => uses.includes(name));
+  const used = uses.flatMap((name) => peers.filter((one) => one.name === name));
   const claims = [...names([own, ...used]), ...aliases(used), ...names(peers), ...aliases([own, ...peers])];
   const owners = new Map(claims.toReversed());
   return Object.fromEntries(

@@ -24,7 +24,7 @@ export function versionNeeds(manifest: PackageManifest): VersionNeed[] {
   return CELL_VERSIONS.filter(isNodeFeature).flatMap((version) => {
     const rows = keysOfVersion(manifest.settings, version);
     const names = [
-      ...rows.map(({ path }) => path.split(".").at(-1)!),
+      ...new Set(rows.map(featureOf)),
       ...version === "0.3.0" ? fieldsOf(manifest) : [],
     ];
     if (names.length === 0) return [];
@@ -33,6 +33,12 @@ export function versionNeeds(manifest: PackageManifest): VersionNeed[] {
     const refusal = `${tooOldFor(feature)}. Upgrade it${instead ? `, or ${instead}` : ""}`;
     return [{ condition: conditionFor(version), refusal }];
   });
+}
+
+/** The name of a key, or a longer one where an older version has another key of that name. */
+function featureOf({ path }: CellKey): string {
+  if (path === PEERS_KEY.path) return "a shared network";
+  return path.startsWith("cell.health.") ? "[cell.health]" : path.split(".").at(-1)!;
 }
 
 /** Returns the rows of the settings for which a node needs exactly this version. */

@@ -36,3 +36,6 @@ export const DEV_VARIABLE = "CELL_DEV";
  * while this and all other variables stay the same.
  */
 export const MIGRATION_VARIABLE = "_CELL_MIGRATION";
+
+/** Set for a release with `[cell.health]` whose deploy has succeeded, so that this start is a restart or a failover. */
+export const PROVEN_VARIABLE = "CELL_PROVEN";

@@ -5,8 +5,8 @@ import { HTTP_PORT } from "../proxy_protocol/mod.ts";
 import { connectToPort } from "../tcp/mod.ts";
 
 const POLL_MS = 100 * MS;
-/** How long the candidates have to stay the same: if all exposed ports listen, and if one of them may still open. */
-const SETTLE_MS = { short: 1 * SECOND, long: 10 * SECOND } as const;
+/** How long the candidates have to stay the same: if the image exposes the best one, and otherwise. */
+const SETTLE_MS = { exposed: 1 * SECOND, other: 5 * SECOND } as const;
 const ANSWER_MS_MAX = 2 * SECOND;
 /** Images expose ssh and HTTPS beside their site, and often leave them closed. */
 const NO_SITES: readonly number[] = [22, 443];
@@ -29,6 +29,8 @@ export interface PortSearch {
   readonly excluded: readonly number[];
   readonly tree: Pick<ProcessTree, "descendants">;
   readonly signal: AbortSignal;
+  /** How long a doubtful port waits for a better one. A site may open its port after its port for metrics. */
+  readonly patienceMs: number;
 }
 
 /** Returns the ports that are most likely the service's. Each sign decides only among those that the earlier ones leave. */
@@ -61,9 +63,13 @@ export async function findPort(search: PortSearch): Promise<number | undefined> 
     const now = likeliestPorts(candidates.filter(({ status }) => table === "tcp" || status !== undefined), exposed);
     if (!Bun.deepEquals(now, best)) changedAtMs = performance.now();
     best = now;
-    const isComplete = exposed.every((port) => open.includes(port)) &&
-      (table === "tcp" || open.every((port) => statuses.get(port) !== undefined));
-    return best.length > 0 && performance.now() - changedAtMs >= SETTLE_MS[isComplete ? "short" : "long"];
+    const isExposed = exposed.includes(best[0]!);
+    const isDoubtful = UNLIKE_A_SITE.includes(statuses.get(best[0]!) ?? 0) || (exposed.length > 0 && !isExposed);
+    const mayImprove = exposed.length === 0 || exposed.some((port) => !open.includes(port));
+    const waitMs = isDoubtful && mayImprove
+      ? search.patienceMs
+      : SETTLE_MS[isExposed && !mayImprove ? "exposed" : "other"];
+    return best.length > 0 && performance.now() - changedAtMs >= waitMs;
   };
   await holdsWithin(Infinity, async () => signal.aborted || await isDecided(), { intervalMs: POLL_MS });
   if (signal.aborted) return undefined;
@@ -82,7 +88,8 @@ export function noPortText({ tree }: Pick<PortSearch, "tree">): string {
   return `it listens at ${nameList(open.map(String))}, but has no site there. For another protocol, write [cell.tcp]`;
 }
 
-function openPorts(tree: PortSearch["tree"]): number[] {
+/** The ports at which the processes of a tree can be reached from outside. */
+export function openPorts(tree: PortSearch["tree"]): number[] {
   const own = new Set(tree.descendants().flatMap(({ pid }) => socketsOf(pid)));
   const ports = tcpListeners().filter(({ host, inode }) => own.has(inode) && !isLoopback(host)).map(({ port }) => port);
   return [...new Set(ports)].sort((one, other) => one - other);

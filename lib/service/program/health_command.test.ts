@@ -8,10 +8,14 @@ import { HealthCommand } from "./health_command.ts";
 let folder: string;
 eachInFolder((path) => folder = path);
 
-function commandOf(script: string, timeoutMs: number = MINUTE): HealthCommand {
+function commandOf(script: string, timeoutMs: number = MINUTE, patienceMs?: number): HealthCommand {
   const command = ["/bin/sh", "-c", script];
   const launch = { command, env: { PATH: process.env["PATH"]! }, files: [] };
-  return new HealthCommand({ command, intervalMs: 1, timeoutMs, retries: 3 }, () => launch);
+  return new HealthCommand(
+    { command, intervalMs: 1, timeoutMs, retries: 3, isAwaited: true },
+    () => launch,
+    patienceMs,
+  );
 }
 
 test.each([
@@ -34,4 +38,10 @@ test("a ready program has a problem only after `retries` failures in a row, and 
   rmSync(broken);
   expect(await holdsWithin(MINUTE, () => health.problem === undefined)).toBe(true);
   stopping.abort();
+});
+
+test("a start that is out of patience goes on with the problem", async () => {
+  const health = commandOf("exit 1", MINUTE, 0);
+  expect(await health.duringStart(new AbortController().signal)).toBeUndefined();
+  expect(health.problem).toContain("exited with code 1");
 });

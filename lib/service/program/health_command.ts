@@ -13,25 +13,34 @@ const LINE_LENGTH_MAX = 200;
 /** A child of the command may keep its output open. */
 const OUTPUT_WAIT_MS = 0.2 * SECOND;
 
-/** Runs `[cell.health] command`. Cell checks a port more often than most commands may run, so this has its own pace. */
+/** Runs `[cell.health] command` at its own interval, because the port's checks are too frequent for most commands. */
 export class HealthCommand {
   /** Why the command has failed `retries` times in a row; undefined otherwise. */
   problem: string | undefined;
   #nextStartAtMs = 0;
+  #waitsUntilMs: number | undefined;
 
-  /** `launch` may throw, which counts as a failed check. */
-  constructor(private readonly settings: HealthSettings, private readonly launch: () => Launch) {}
+  /** `launch` may throw, which counts as a failed check. After `patienceMs` of failures, a start goes on with a `problem`. */
+  constructor(
+    private readonly settings: HealthSettings,
+    private readonly launch: () => Launch,
+    private readonly patienceMs: number = Infinity,
+  ) {}
 
   /** The check of a program that starts. */
   readonly duringStart: HealthCheck = async (signal) => {
+    if (!this.settings.isAwaited) return undefined;
+    this.#waitsUntilMs ??= performance.now() + this.patienceMs;
     await holdsWithin(this.#nextStartAtMs - performance.now(), () => signal.aborted);
     const problem = await this.#run(signal);
     this.#nextStartAtMs = performance.now() + PAUSE_MS.starting;
-    return problem;
+    if (signal.aborted || performance.now() < this.#waitsUntilMs) return problem;
+    this.problem = problem;
+    return undefined;
   };
 
   /** Keeps `problem` up to date until `signal` aborts. The pauses do not keep the process alive. */
-  follow(signal: AbortSignal, failures: number = 0): void {
+  follow(signal: AbortSignal, failures: number = this.problem === undefined ? 0 : this.settings.retries): void {
     const { intervalMs, retries } = this.settings;
     const check = async (): Promise<void> => {
       if (signal.aborted) return;

@@ -9,6 +9,8 @@ import type { ProgramPort } from "./program_port.ts";
 
 /** A program without a port counts as ready after running for this long. */
 export const SETTLE_MS = 1 * SECOND;
+/** See `PortSearch.patienceMs`. */
+const PORT_PATIENCE_MS_MAX = 60 * SECOND;
 
 /** Waits until the checks pass. Throws FAILED_PRECONDITION with the reason otherwise. */
 export async function untilReady(
@@ -70,6 +72,7 @@ export async function listeningPort(
   const table = isTcp ? "tcp" : "http";
   const excluded = Object.values(ports).filter((target) => target !== "{port}");
   const signal = AbortSignal.any([ended, startDeadline]);
+  const patienceMs = Math.min(options.startTimeoutMs / 2, PORT_PATIENCE_MS_MAX);
   const port = await findPort({
     host: container!.host,
     table,
@@ -77,10 +80,11 @@ export async function listeningPort(
     excluded,
     tree,
     signal,
+    patienceMs,
   });
   if (ended.aborted) throw startFailure(`${ended.reason}${child.advice}`, options);
   if (port === undefined) throw lateStart(noPortText({ tree }), options);
-  log(`[cell.${table}] names no port, and the image listens at ${port}`);
+  log(`[cell.${table}] names no port, and the image listens at ${port}. With port = ${port} there, it starts sooner`);
   return port;
 }
 

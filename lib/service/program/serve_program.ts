@@ -140,7 +140,7 @@ class ProgramMonitor implements ProgramHooks {
 
   async #reprieveOf(status: number | undefined, problem: string): Promise<Reprieve | undefined> {
     if (status === SERVICE_UNAVAILABLE && this.options.settings.http?.health === undefined) return "maintenance";
-    // Docker restarts no container for its check either. A check with an outdated password must not stop a database.
+    // Docker restarts no container for its check either.
     if (problem === this.started.healthCommand?.problem) return "maintenance";
     const { isSparedByTask } = await import("./spared_by_task.ts");
     return isSparedByTask(this.claim) ? "exec" : undefined;

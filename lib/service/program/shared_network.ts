@@ -1,9 +1,9 @@
 /** The two ends of an application's shared network in a worker. `lib/image/container/peer_network.ts` has the addresses. */
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import { CellError, plainName, prefixedName, stageSuffix } from "../../base/mod.ts";
+import { CellError, holdsWithin, MS, plainName, prefixedName, stageSuffix } from "../../base/mod.ts";
 import { ownApp } from "../../host/home/mod.ts";
-import { descriptorOf, enlargeAcceptQueue } from "../../host/sys/mod.ts";
+import { descriptorOf, enlargeAcceptQueue, type ProcessTree } from "../../host/sys/mod.ts";
 import { originalDestination } from "../../host/sys/namespaces/mod.ts";
 import { type Container, NAME_SERVER } from "../../image/container/mod.ts";
 import { currentActiveCall, type Handler, ownRefusal } from "../../rpc/mod.ts";
@@ -13,6 +13,9 @@ import { numberedPortHandlers, reset, Tunnel, type TunnelOptions } from "../tcp/
 import type { PortTargets } from "./port_targets.ts";
 import type { ProgramPort } from "./program_port.ts";
 import { serveNames } from "./name_server.ts";
+import { openPorts } from "./find_port.ts";
+
+const POLL_MS = 250 * MS;
 
 /** Gives a container a name server for its peers, and carries its connections to any of their ports. */
 export async function joinNetwork(container: Container, optionsOf: (peer: string) => TunnelOptions): Promise<void> {
@@ -35,6 +38,8 @@ export interface OwnPorts {
   /** The port of `[cell.http]` or `[cell.tcp]`. */
   readonly main: ProgramPort | undefined;
   readonly targets: PortTargets | undefined;
+  readonly tree: ProcessTree;
+  readonly startTimeoutMs: number;
 }
 
 /**
@@ -44,7 +49,7 @@ export interface OwnPorts {
 export function peerHandlers(
   service: string,
   { peers = {}, image, isTcp }: ProgramSettings,
-  { container, main, targets }: OwnPorts,
+  { container, main, targets, tree, startTimeoutMs }: OwnPorts,
 ): Record<string, Handler> {
   const members = Object.keys(peers).map((name) => prefixedName(name, ownApp()));
   const assertPeer = (port: number): void => {
@@ -54,13 +59,23 @@ export function peerHandlers(
     const why = `${caller} shares no network with ${service}, so it cannot reach port ${port}`;
     throw ownRefusal(new CellError("PERMISSION_DENIED", why));
   };
+  // An image without a declared port counts as ready after a second. A caller's `until nc -z` cannot see that it still
+  // starts, so its connections wait here until it has opened a port.
+  const startEndsAtMs = performance.now() + startTimeoutMs;
+  let hasListened = main !== undefined;
+  const untilOpen = (signal: AbortSignal | undefined): Promise<boolean> =>
+    holdsWithin(
+      startEndsAtMs - performance.now(),
+      () => signal?.aborted || (hasListened ||= openPorts(tree).length > 0),
+      { intervalMs: POLL_MS },
+    );
   return numberedPortHandlers((port) => {
     // Any service may reach these two kinds of port through `uses`.
     if (main !== undefined && (port === MAIN_PORT || port === container?.port)) return main;
     if (image?.expose?.includes(port) !== true) assertPeer(port);
     // Callers cannot know a port that Cell has chosen.
     if (main !== undefined && port === HTTP_PORT && container?.port === undefined) return main;
-    if (container !== undefined) return { host: container.host, port };
+    if (container !== undefined) return { host: container.host, port, ...!hasListened && { untilOpen } };
     return targets?.fixedAt(port) ?? (isTcp ? main : undefined) ?? `the program has not declared port ${port}`;
   });
 }

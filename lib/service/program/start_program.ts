@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { answerWithin, CellError, MS, plainVariables, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, MS, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
+import type { Launch } from "../../host/sandbox/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
 import { programEvents, type ProgramSettings, takesPeers } from "../proxy_protocol/mod.ts";
 import type { HttpSettings } from "../http_settings/mod.ts";
@@ -16,9 +17,12 @@ import { openTunnels } from "./used_services.ts";
 import { fillTemplates } from "../process/mod.ts";
 import type { SiteGuard } from "../http/mod.ts";
 import type { OwnPorts } from "./shared_network.ts";
+import { PROVEN_VARIABLE } from "../agent_api/mod.ts";
 
 /** How long to wait after loading an entry to see whether it opens an optional server. */
 const LISTEN_MS_MAX = 100 * MS;
+/** How long a restart waits for the health command of a release that has passed it before. */
+const PROVEN_WAIT_MS_MAX = 30 * SECOND;
 
 /** A program that is ready. */
 export interface StartedProgram extends Front {
@@ -87,7 +91,7 @@ export async function startProgram(
   const [sidecars, front] = await Promise.all([startSidecars(ready.then(() => {}), childOptions, options, log), ready])
     .finally(() => options.flushOutput());
   for (const mistake of await targets?.mistakes() ?? []) log(`warn: a public port leads nowhere: ${mistake}`);
-  const own = { container, main: isServer ? port : undefined, targets };
+  const own = { container, main: isServer ? port : undefined, targets, tree, startTimeoutMs: options.startTimeoutMs };
   return {
     ...front,
     ...front.laterCheck && { check: front.laterCheck },
@@ -109,9 +113,12 @@ async function withHealthCommand(front: Front, port: ProgramPort | undefined, op
   if (health === undefined) return front;
   const { HealthCommand } = await import("./health_command.ts");
   const [word = "", ...args] = filledCommand(health.command, port!, options);
-  const healthCommand = new HealthCommand(health, () =>
+  const launch = (): Launch =>
     container?.joined().launch([word, ...args], {}) ??
-      localLaunch([findProgram(word, filesFolder), ...args], filesFolder, workingFolder, {}));
+      localLaunch([findProgram(word, filesFolder), ...args], filesFolder, workingFolder, {});
+  // A check with an outdated password must not keep a database down after a reboot.
+  const patienceMs = process.env[PROVEN_VARIABLE] ? Math.min(PROVEN_WAIT_MS_MAX, options.startTimeoutMs / 2) : Infinity;
+  const healthCommand = new HealthCommand(health, launch, patienceMs);
   const { check, laterCheck = check } = front;
   return {
     ...front,

@@ -3,7 +3,7 @@ export const CRASHES_MAX = 100;
 const SIDECARS_MAX = 64;
 const TEXT_LENGTH_MAX = 1000;
 
-/** An end of a process that nobody has asked for. */
+/** An exit of a process that Cell did not request. */
 export interface Crash {
   readonly agoMs: number;
   /** How long the process had been up. Null if it never was, or if somebody killed it. */

@@ -50,6 +50,7 @@ export interface HealthSettings {
   readonly intervalMs: number;
   readonly timeoutMs: number;
   readonly retries: number;
+  readonly isAwaited: boolean;
 }
 
 /** The host names of the services that a service reaches in a shared network, by their short names. It is among them. */

@@ -7,6 +7,11 @@ import { PROXY_METHODS } from "../proxy_protocol/mod.ts";
 import { PostgresSession } from "./postgres_session.ts";
 import { received, reset, send } from "./socket_streams.ts";
 
+/** The address of a program. A connection to it first waits for `untilOpen`. */
+export interface Target extends ListenAddress {
+  readonly untilOpen?: (signal: AbortSignal | undefined) => Promise<unknown>;
+}
+
 const LOOPBACK = "127.0.0.1";
 const END = new Uint8Array(0);
 /** The first item of `$cell_port` and `$cell_exposed`. */
@@ -19,16 +24,16 @@ export const EXPOSED_CALL: { readonly http: Uint8Array } = { http: new Uint8Arra
 
 /** The handler of `$cell_tcp` for a program that listens at a port of `host`. */
 export function tcpHandlers(port: number, host = LOOPBACK): Record<string, Handler> {
-  const fn = (bytes: AsyncIterable<Uint8Array>) => relay(port, host, bytes, currentActiveCall());
+  const fn = (bytes: AsyncIterable<Uint8Array>) => relay({ port, host }, bytes, currentActiveCall());
   return { [PROXY_METHODS.tcp]: { fn } };
 }
 
 /** The handler of `$cell_port`. `targetOf` returns the program's address for a public port, or why it has none. */
-export function portHandlers(targetOf: (publicPort: number) => ListenAddress | string): Record<string, Handler> {
+export function portHandlers(targetOf: (publicPort: number) => Target | string): Record<string, Handler> {
   const fn = (publicPort: number, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> => {
     const target = targetOf(publicPort);
     if (typeof target === "string") throw ownRefusal(new CellError("UNAVAILABLE", target, { retryable: true }));
-    return relay(target.port, target.host, bytes, currentActiveCall(), CONFIRMATION);
+    return relay(target, bytes, currentActiveCall(), CONFIRMATION);
   };
   return { [PROXY_METHODS.port]: { fn } };
 }
@@ -41,10 +46,10 @@ export function exposedHandlers(ports: readonly number[], host: string): Record<
 }
 
 /** The handler of `$cell_exposed`. `targetOf` returns the program's address for a port, or why it has none. */
-export function numberedPortHandlers(targetOf: (port: number) => ListenAddress | string): Record<string, Handler> {
-  const forServices = (port: number): ListenAddress | string => {
+export function numberedPortHandlers(targetOf: (port: number) => Target | string): Record<string, Handler> {
+  const forServices = (port: number): Target | string => {
     if (currentActiveCall()?.http?.length === 0) return targetOf(port);
-    const why = "a port in expose is reached by services, not through a gateway";
+    const why = "only services reach this port, and not through a gateway";
     throw ownRefusal(new CellError("PERMISSION_DENIED", why));
   };
   return { [PROXY_METHODS.exposed]: portHandlers(forServices)[PROXY_METHODS.port]! };
@@ -64,13 +69,13 @@ export async function connectToPort(port: number, signal: AbortSignal | undefine
 }
 
 async function* relay(
-  port: number,
-  host: string,
+  { port, host, untilOpen }: Target,
   bytes: AsyncIterable<Uint8Array>,
   call: ReturnType<typeof currentActiveCall>,
   firstItem?: Uint8Array,
 ): AsyncGenerator<Uint8Array> {
   const signal = call?.signal;
+  if (untilOpen !== undefined) await untilOpen(signal);
   const socket = await connectToPort(port, signal, host);
   const closed = new Promise((resolve) => socket.once("close", resolve));
   const abort = (): void => reset(socket);

@@ -3,7 +3,6 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
-import type { TarEntry } from "../../../lib/image/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { busyboxImage, debianImage, lacksDebianImages, lacksPodman, Podman } from "../kit/mod.ts";
@@ -21,13 +20,10 @@ let podman: Podman;
 let images: Record<string, string>;
 
 function traefikImage(folder: string): string {
-  const libraries = Bun.spawnSync(["ldd", TRAEFIK]).stdout.toString().match(/\/\S+(?= \(0x)/g) ?? [];
-  const file = (source: string, path: string = source): TarEntry => ({
-    path: path.slice(1),
-    content: readFileSync(source),
-    mode: 0o755,
-  });
-  const layer = [file(TRAEFIK, "/traefik"), ...libraries.map((path) => file(path))];
+  // It names the C library's loader, although it loads no library.
+  const [loader] = /\/\S*ld-linux\S+/.exec(Bun.spawnSync(["ldd", "/bin/sh"]).stdout.toString())!;
+  const layer = Object.entries({ traefik: TRAEFIK, [loader.slice(1)]: loader })
+    .map(([path, source]) => ({ path, content: readFileSync(source), mode: 0o755 }));
   return busyboxImage(folder, { layers: [layer], config: { Entrypoint: ["/traefik"], Cmd: [] } });
 }
 
@@ -57,7 +53,7 @@ async function underPodman(folder: string, project: ComposeProject): Promise<str
     );
     return Bun.deepEquals(answers, expectedOf(project));
   }, () => `podman's answers, which are ${JSON.stringify(answers)}`);
-  await podman.ok("rm", "--all", "--force", "--time", "0");
+  await podman.removeAll();
   return answers;
 }
 

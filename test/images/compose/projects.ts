@@ -93,6 +93,7 @@ volumes: { site: {} }`,
       "compose.yaml": `services:
   db:
     image: localhost/postgres
+    command: [postgres, -k, /tmp]
     environment: { POSTGRES_PASSWORD: "\${DB_PASSWORD}" }
     healthcheck: { test: [CMD, pg_isready, -h, 127.0.0.1, -U, postgres], interval: 1s, retries: 60 }
   migrate:

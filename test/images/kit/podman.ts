@@ -74,6 +74,12 @@ export class Podman implements AsyncDisposable {
     await this.ok("run", "--detach", "--name", name, "--hostname", name, ...options, `localhost/${name}`);
   }
 
+  /** Kills and removes all containers and pods. */
+  async removeAll(): Promise<void> {
+    await this.ok("pod", "rm", "--all", "--force", "--time", "0");
+    await this.ok("rm", "--all", "--force", "--time", "0");
+  }
+
   #spawn(...command: string[]): Bun.Subprocess<"ignore", "pipe", "pipe"> {
     const env = { PATH: process.env["PATH"], CONTAINERS_CONF: join(this.#folder, "containers.conf") };
     return Bun.spawn(["nsenter", `--target=${this.#holder.pid}`, "--net", "--mount", ...command], {
@@ -90,7 +96,7 @@ export class Podman implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.ok("rm", "--all", "--force", "--time", "0");
+    await this.removeAll();
     this.#api?.kill();
     this.#holder.kill();
     await this.#holder.exited;

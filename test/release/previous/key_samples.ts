@@ -54,6 +54,7 @@ export const KEY_SAMPLES: Readonly<Record<string, readonly [value: string, compa
   "cell.health.command": ['["true"]', COMMAND],
   "cell.health.interval": ['"1m"', HEALTH],
   "cell.health.timeout": ['"1m"', HEALTH],
+  "cell.health.wait": ["false", HEALTH],
   "cell.health.retries": ["5", HEALTH],
   "cell.port_variables": ["false", IMAGE],
   "cell.expose": ["[9000]", `${IMAGE}\ncell.http.port = 80`],

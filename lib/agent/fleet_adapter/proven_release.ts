@@ -1,0 +1,17 @@
+import { orElse } from "../../base/mod.ts";
+import type { Variables } from "../../fleet/artifacts/mod.ts";
+import { packageManifest, programSettings, releaseSettings } from "../../package/mod.ts";
+import { PROVEN_VARIABLE } from "../../service/agent_api/mod.ts";
+import type { ReleaseCode, StoredRelease } from "../state/mod.ts";
+
+/** Returns `PROVEN_VARIABLE` if it applies. `isRollingOut` is undefined unless the cluster keeps the service. */
+export function provenVariables(
+  { package: sha256, role, createdAt = new Date() }: ReleaseCode & Partial<StoredRelease>,
+  isRollingOut: boolean | undefined,
+): Variables {
+  const manifest = orElse(() => packageManifest(sha256), undefined);
+  if (manifest === undefined || programSettings(manifest).health === undefined) return {};
+  // A first release is active at once, so only its age tells that its deploy has ended.
+  const isOld = role === "active" && Date.now() - createdAt.getTime() > releaseSettings(manifest).startTimeoutMs;
+  return isRollingOut === false || isOld ? { [PROVEN_VARIABLE]: "1" } : {};
+}
