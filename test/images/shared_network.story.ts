@@ -16,6 +16,7 @@ const PROGRAM = `const fetch = (request) => new Response(request.headers.get("x-
 
 describe.skipIf(lacksTools("bwrap", "busybox", "nsenter"))("in a shared network", () => {
   let machine: NodeMachine;
+  let deployed: string;
   const image = (script: string, settings = ""): string =>
     `[cell]\nimage = "oci:${join(machine.folder, "image")}"\nport_variables = false
     command = ${JSON.stringify(["sh", "-c", script])}\n${settings}`;
@@ -36,16 +37,21 @@ describe.skipIf(lacksTools("bwrap", "busybox", "nsenter"))("in a shared network"
     machine.write("shop/closed/cell.toml", image(SERVES_NAME, '[cell.access]\nallow = ["api"]'));
     machine.write("shop/program/app.js", PROGRAM);
     machine.write("shop/program/cell.toml", `[cell]\ncommand = ["${process.execPath}", "app.js"]\n[cell.http]`);
-    machine.write("shop/typed/cell.toml", '[cell]\nuses = ["api", "web"]\n[cell.http]');
+    machine.write("shop/typed/cell.toml", '[cell]\nuses = ["web"]\n[cell.http]');
     machine.write(
       "shop/typed/index.ts",
       `export default {
       fetch: () => fetch("http://" + process.env.WEB_HOST + ":" + process.env.WEB_PORT) };`,
     );
     await machine.ok(["up"]);
-    await machine.ok(["deploy", "shop"]);
+    await machine.ok(["deploy", "gateway", "--http", "0"]);
+    deployed = (await machine.ok(["deploy", "shop"])).stderr;
   });
   afterAll(() => machine[Symbol.asyncDispose]());
+
+  test("the deploy reports the site's own status, although the gateway distrusts sockets beside sandboxes", () => {
+    expect(deployed).toMatch(/GET http:\/\/shop-web.localhost:\d+\/: 200/);
+  });
 
   test("an image reaches each port of a peer by each name, also one at which it listens itself", async () => {
     const urls = ["api", "api:7000", "MY_API:7000", "web:7000"];
@@ -97,6 +103,15 @@ describe.skipIf(lacksTools("bwrap", "busybox", "nsenter"))("in a shared network"
     await machine.ok(["deploy", "pair"]);
     await machine.ok(["exec", "late", "--", "touch", "/tmp/go"]);
     await until(async () => (await machine.ok(["logs", "early"])).stdout.includes("early@1 hello"), "the answer");
+  });
+
+  test("a release that does not listen cannot replace one that peers use", async () => {
+    machine.write("pair/late/cell.toml", image("exec httpd -f -p 127.0.0.1:9100 -h /www", 'start_timeout = "3s"'));
+    expect(await machine.cell(["deploy", "pair"])).toMatchObject({
+      exit: 1,
+      stderr: expect.stringContaining("listens at no port"),
+    });
+    expect(await answerTo("early", "late:9100")).toBe("hello");
   });
 
   test("a health command that never passes fails a deploy, but not the restart of a release that has passed it", async () => {

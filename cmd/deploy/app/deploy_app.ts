@@ -54,9 +54,11 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
   await planned[Symbol.asyncDispose]();
   await printResult();
   say(outcomeText(app, flags) + crashingText(findings));
-  for (const { built } of releasesIn(planned.steps)) {
-    sayNextRuns(built.service, built.events);
-    await saySiteAddresses(agent, built.service, false);
+  const releases = releasesIn(planned.steps);
+  for (const { built } of releases) sayNextRuns(built.service, built.events);
+  // A change of any service can break a site that itself is unchanged.
+  if (releases.length > 0) {
+    for (const { built } of planned.services) await saySiteAddresses(agent, built.service, false);
   }
   for (const { built } of planned.services) await sayPortAddresses(built.service, publicPortsOf(built.config));
 }

@@ -1,7 +1,11 @@
+import { once } from "node:events";
+import { fstatSync, rmSync, writeFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { CellError, KIB, SECOND } from "../../base/mod.ts";
 import type { SiteAnswer } from "../../service/agent_api/mod.ts";
+import { descriptorOf } from "../../host/sys/mod.ts";
+import { visitMarkFile } from "../../host/home/mod.ts";
 
 /** A deploy waits this long for a site's first response. */
 const ANSWER_MS_MAX = 5 * SECOND;
@@ -40,8 +44,16 @@ export async function visitGateway(request: GatewayRequest, timeoutMs: number = 
     received += bytes.toString("latin1");
     if (received.includes("\r\n\r\n") || received.length > HEAD_BYTES_MAX) resolve(received);
   });
-  socket.write(`GET ${path} HTTP/1.1\r\n${headers.join("\r\n")}\r\n\r\n`);
+  using marks = new DisposableStack();
   try {
+    // The private listener refuses a socket of the agent, which a sandboxed service could have passed to it.
+    if (!isSecure) await Promise.race([once(socket, "connect"), promise]);
+    if (!isSecure && !socket.destroyed) {
+      const mark = visitMarkFile(fstatSync(descriptorOf(socket)).ino);
+      writeFileSync(mark, "");
+      marks.defer(() => rmSync(mark, { force: true }));
+    }
+    socket.write(`GET ${path} HTTP/1.1\r\n${headers.join("\r\n")}\r\n\r\n`);
     return answerIn((await promise).split("\r\n\r\n")[0]!);
   } finally {
     clearTimeout(timer);

@@ -25,6 +25,8 @@ export interface PreparedWorker {
   readonly startLeftMs: () => Promise<number>;
   /** See `givesUpEarly`. */
   readonly givesUpEarly: boolean;
+  /** See `mustListen`. */
+  readonly mustListen: boolean;
   /** Aborts when the lease of an exactly-one service is nearly over. */
   readonly leaseEnding: AbortSignal;
   readonly interceptor: Interceptor | undefined;
@@ -65,6 +67,7 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
     startTimeoutMs,
     startDeadline: deadline.signal,
     givesUpEarly: worker.givesUpEarly,
+    mustListen: worker.mustListen,
     watcher: () => children.watcher(),
     failureAdvice: () => advice === undefined ? "" : `. ${advice}`,
     flushOutput: () => children.flush(),

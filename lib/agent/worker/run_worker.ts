@@ -189,7 +189,9 @@ async function start(
   const parser = manifest.settings && await import("./lazy_release_settings.ts");
   const settings = parser?.releaseSettings(manifest);
   const givesUpEarly = isHeld && manifest.format === PROGRAM_FORMAT &&
-    await (await import("./early_give_up.ts")).givesUpEarly(worker, opened, note);
+    await (await import("./start_demands.ts")).givesUpEarly(worker, opened, note);
+  const mustListen = manifest.image !== undefined &&
+    await (await import("./start_demands.ts")).mustListen(worker, opened, note);
   const gate = await untilAllowed(schema.species, parser?.dataSettings(manifest));
   const startedAtMs = isHeld ? performance.now() : 0;
   // The worker of an image has capabilities in its sandbox, so it must load nothing of the package.
@@ -222,6 +224,7 @@ async function start(
       startedAtMs,
       startLeftMs: () => startLeftMs(worker),
       givesUpEarly,
+      mustListen,
       leaseEnding,
       interceptor: gate?.interceptor,
       note,

@@ -2,7 +2,7 @@
  * The look with which a deploy ends: it asks the nodes for crashes and for data outside of volumes, and warns of them.
  * It never fails a deploy, and leaves out the nodes that are too old to answer.
  *
- * A healthy deploy pays one call to each node. It waits only for a new program that has no port to prove itself with,
+ * A healthy deploy makes one call to each node. It waits only for a new program without a port,
  * and for a process that has already crashed once.
  */
 export { HeldResults } from "./held_results.ts";

@@ -1,7 +1,7 @@
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { COMMAND_SERVICE, MS, setBounded } from "../../base/mod.ts";
-import { home, NUCLEUS, serviceOfProcess } from "../../host/home/mod.ts";
+import { home, NUCLEUS, serviceOfProcess, visitMarkFile } from "../../host/home/mod.ts";
 import { SANDBOXES_FOLDER, type StoredSandbox, storedSandboxes } from "../../host/sandbox/mod.ts";
 import { allPids, effectiveUserId, environmentOf, socketsOf } from "../../host/sys/mod.ts";
 import { type ClientSocket, clientSocketOf, controlGroupIdOf } from "../../host/sys/tcp_clients/mod.ts";
@@ -90,6 +90,7 @@ export class LocalServices {
     for (const pid of this.#candidates()) {
       if (!socketsOf(pid).includes(String(inode))) continue;
       const service = serviceOfProcess(pid);
+      if (service === NUCLEUS && existsSync(visitMarkFile(inode))) return COMMAND_SERVICE;
       // Keep searching: the agent may hold a socket only because a worker has passed it on.
       if (service === NUCLEUS) continue;
       if (service === undefined) break;

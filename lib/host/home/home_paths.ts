@@ -142,6 +142,11 @@ export function portOwnerFile(port: number): string {
   return join(home(), "ports", String(port));
 }
 
+/** The file that marks a socket, by its inode, as one with which the agent visits a site. No sandbox can write it. */
+export function visitMarkFile(inode: number | bigint | string): string {
+  return join(runDirectory(), `${inode}.visit`);
+}
+
 /** The folder that describes this node's copies of services' data. It need not exist. */
 export function copiesFolder(): string {
   return join(home(), "copies");

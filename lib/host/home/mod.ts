@@ -78,6 +78,7 @@ export {
   sealedFolder,
   socketFile,
   stateFile,
+  visitMarkFile,
   volumeFolder,
 } from "./home_paths.ts";
 export * from "./node_config/node_keys.ts";

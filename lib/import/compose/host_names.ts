@@ -24,7 +24,8 @@ export function hostsFor(from: Service, services: readonly Service[]): Map<strin
 }
 
 /** The names that Compose generates for a service's first container, as far as the variables and commands use them. */
-export function containerNamesOf({ name: project }: Context, { key }: Service, services: readonly Service[]): string[] {
+export function containerNamesOf({ root }: Context, { key }: Service, services: readonly Service[]): string[] {
+  const project = root.origin.variables.find("COMPOSE_PROJECT_NAME");
   const words = new Set(services.flatMap(textsOf).flatMap((text) => text.split(/[^\w-]+/)));
   return ["-", "_"].map((mark) => [project, key, 1].join(mark)).filter((name) => words.has(name));
 }

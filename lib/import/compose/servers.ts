@@ -7,6 +7,8 @@ export interface Server {
   readonly port: number;
   /** Whether the tests of `open_files` cover it; undefined if it does not need that key. */
   readonly openFiles?: "tested" | "tested with fsync" | "untested";
+  /** The volume that its image declares. Without copies of it, the application would wait for a lost node. */
+  readonly volume?: string;
   /** The word that is its user and its password, unless these variables are set. */
   readonly defaultLogin?: { readonly word: string; readonly variables: readonly string[] };
   /** Whether it only collects mail, and by default checks no password. */
@@ -24,8 +26,8 @@ const SERVERS: readonly Server[] = [
   },
   { image: /mariadb$/, port: 3306, openFiles: "tested" },
   { image: /(?:mysql|percona)(?:-server)?$/, port: 3306, openFiles: "untested" },
-  { image: /(?:redis|redis-stack(?:-server)?)$/, port: 6379, openFiles: "tested with fsync" },
-  { image: /(?:valkey|keydb|dragonfly|redismod)$/, port: 6379, openFiles: "untested" },
+  { image: /(?:redis|redis-stack(?:-server)?)$/, port: 6379, openFiles: "tested with fsync", volume: "/data" },
+  { image: /(?:valkey|keydb|dragonfly|redismod)$/, port: 6379, openFiles: "untested", volume: "/data" },
   { image: /mongo(?:db(?:-community-server)?)?$/, port: 27017, openFiles: "untested" },
   { image: /(?:mssql\/server|azure-sql-edge)$/, port: 1433, openFiles: "untested" },
   { image: /clickhouse(?:-server)?$/, port: 8123, openFiles: "untested" },

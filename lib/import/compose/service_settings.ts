@@ -95,7 +95,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
   else if (service.server?.openFiles !== undefined) {
     notes.mention(
       entry.at,
-      `${name} names no volume, so no other node has a copy of its data, and a restart keeps only the image's own volumes. If the data matters, add`,
+      `${name} names no volume, so no other node has a copy of its data, and a restart keeps only the image's own volumes. If its node is lost, the application waits for that node. To avoid both, add`,
       "[cell.data]",
       "open_files = true",
       STAY_UP_LINE,

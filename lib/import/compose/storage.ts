@@ -154,7 +154,7 @@ function storageOf(context: Context, service: Service): Storage {
   }
   addConfigs(context, service, storage);
   readDevices(context, service, storage);
-  addPostgresFolder(service, volumes, storage);
+  addServerFolder(service, volumes, storage);
   noteUnhiddenFiles(context, service, volumes);
   return storage;
 }
@@ -179,9 +179,10 @@ function noteUnhiddenFiles({ notes, project }: Context, service: Service, volume
 }
 
 /** Docker keeps a database outside of all volumes until the container is replaced. Cell would lose it at each start. */
-function addPostgresFolder({ server, env, entry }: Service, volumes: readonly Volume[], storage: Storage): void {
-  const path = env.get("PGDATA")?.text ?? "";
-  if (server?.port !== POSTGRES_PORT || hasMark(path) || problemOf(CELL_KEYS.image.volumes.type, [path])) return;
+function addServerFolder({ server, env, entry }: Service, volumes: readonly Volume[], storage: Storage): void {
+  const path = (server?.port === POSTGRES_PORT ? env.get("PGDATA")?.text : volumes.length === 0 && server?.volume) ||
+    "";
+  if (hasMark(path) || problemOf(CELL_KEYS.image.volumes.type, [path])) return;
   const folder = posix.resolve(path);
   const isCovered = [...volumes, ...tmpfsOf(entry)].some(({ target }) => `${folder}/`.startsWith(`${target}/`));
   if (!isCovered) storage.volumes.set(folder, "");

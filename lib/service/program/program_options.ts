@@ -35,6 +35,8 @@ export interface ProgramOptions extends TunnelsOptions, Pick<ChildOptions, "inte
   readonly startDeadline: AbortSignal;
   /** Whether a broken start (see `StartErrors`) is given up before `startDeadline`. @default false */
   readonly givesUpEarly?: boolean;
+  /** Whether an image without a declared port is ready only when it listens at some port. @default false */
+  readonly mustListen?: boolean;
   /** Returns the watcher that kills this process's descendants when this process ends. */
   watcher(): TreeWatcher;
   /** Logs what the children have printed so far. */

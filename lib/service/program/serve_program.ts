@@ -100,6 +100,7 @@ class ProgramMonitor implements ProgramHooks {
     return {
       exposed: this.#exposure.addresses,
       hadCleanStart,
+      ...this.started.traffic?.servesPeers && { servesPeers: true },
       ...problem !== undefined && { problem },
       ...maintenanceSinceMs !== undefined && { maintenanceMs: Math.round(nowMs - maintenanceSinceMs) },
       ...port && { port },

@@ -39,6 +39,8 @@ export interface OwnPorts {
   readonly main: ProgramPort | undefined;
   readonly targets: PortTargets | undefined;
   readonly tree: ProcessTree;
+  /** The handler sets this when a peer reaches an image without a declared port. */
+  readonly traffic: { servesPeers: boolean };
   readonly startTimeoutMs: number;
 }
 
@@ -49,7 +51,7 @@ export interface OwnPorts {
 export function peerHandlers(
   service: string,
   { peers = {}, image, isTcp }: ProgramSettings,
-  { container, main, targets, tree, startTimeoutMs }: OwnPorts,
+  { container, main, targets, tree, traffic, startTimeoutMs }: OwnPorts,
 ): Record<string, Handler> {
   const members = Object.keys(peers).map((name) => prefixedName(name, ownApp()));
   const assertPeer = (port: number): void => {
@@ -62,11 +64,10 @@ export function peerHandlers(
   // An image without a declared port counts as ready after a second. A caller's `until nc -z` cannot see that it still
   // starts, so its connections wait here until it has opened a port.
   const startEndsAtMs = performance.now() + startTimeoutMs;
-  let hasListened = main !== undefined;
   const untilOpen = (signal: AbortSignal | undefined): Promise<boolean> =>
     holdsWithin(
       startEndsAtMs - performance.now(),
-      () => signal?.aborted || (hasListened ||= openPorts(tree).length > 0),
+      () => signal?.aborted || (traffic.servesPeers ||= openPorts(tree).length > 0),
       { intervalMs: POLL_MS },
     );
   return numberedPortHandlers((port) => {
@@ -75,7 +76,9 @@ export function peerHandlers(
     if (image?.expose?.includes(port) !== true) assertPeer(port);
     // Callers cannot know a port that Cell has chosen.
     if (main !== undefined && port === HTTP_PORT && container?.port === undefined) return main;
-    if (container !== undefined) return { host: container.host, port, ...!hasListened && { untilOpen } };
+    if (container !== undefined) {
+      return { host: container.host, port, ...main === undefined && !traffic.servesPeers && { untilOpen } };
+    }
     return targets?.fixedAt(port) ?? (isTcp ? main : undefined) ?? `the program has not declared port ${port}`;
   });
 }

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { answerWithin, CellError, MS, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
+import type { ProcessTree } from "../../host/sys/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
 import { programEvents, type ProgramSettings, takesPeers } from "../proxy_protocol/mod.ts";
@@ -31,6 +32,8 @@ export interface StartedProgram extends Front {
   /** See `ScheduledProgram.currentRun`. */
   readonly currentRun?: () => ChildProgram | undefined;
   readonly port: ProgramPort | undefined;
+  /** See `ProgramReport.servesPeers`. */
+  readonly traffic?: OwnPorts["traffic"];
   /** See `ProgramReport`. @default true */
   readonly hadCleanStart?: boolean;
 }
@@ -83,7 +86,10 @@ export async function startProgram(
       container!.foundPort = await listeningPort(child!, tree, options, log);
       port = portAt();
     }
-    const front = await withHealthCommand(await frontOf(exports, checked(), options, log), port, options);
+    const ofPort = options.mustListen && checked() === port && !isServer
+      ? await listenerFront(tree)
+      : await frontOf(exports, checked(), options, log);
+    const front = await withHealthCommand(ofPort, port, options);
     await untilReady(front, child, checked(), errors, options);
     return front;
   };
@@ -91,11 +97,20 @@ export async function startProgram(
   const [sidecars, front] = await Promise.all([startSidecars(ready.then(() => {}), childOptions, options, log), ready])
     .finally(() => options.flushOutput());
   for (const mistake of await targets?.mistakes() ?? []) log(`warn: a public port leads nowhere: ${mistake}`);
-  const own = { container, main: isServer ? port : undefined, targets, tree, startTimeoutMs: options.startTimeoutMs };
+  const traffic = { servesPeers: options.mustListen === true };
+  const own = {
+    traffic,
+    container,
+    main: isServer ? port : undefined,
+    targets,
+    tree,
+    startTimeoutMs: options.startTimeoutMs,
+  };
   return {
     ...front,
     ...front.laterCheck && { check: front.laterCheck },
     sidecars,
+    traffic,
     hadCleanStart: !errors.hasAny,
     handlers: {
       ...protect({ ...typed, ...front.handlers }),
@@ -105,6 +120,15 @@ export async function startProgram(
     child,
     port: child || front.usesPort ? checked() : undefined,
   };
+}
+
+/** The front of an image that has to open some port during its start. Later it may close it. */
+async function listenerFront(tree: ProcessTree): Promise<Front> {
+  const { openPorts } = await import("./find_port.ts");
+  const problem = "it listens at no port of 0.0.0.0, although other services connect to the running release. " +
+    "If that is intended, stop the service before the deploy";
+  const check = (): Promise<string | undefined> => Promise.resolve(openPorts(tree).length > 0 ? undefined : problem);
+  return { handlers: {}, check, laterCheck: () => Promise.resolve(undefined) };
 }
 
 /** Adds `[cell.health] command` to the checks of a front. The program is ready when both pass. */

@@ -16,6 +16,8 @@ export interface ProgramReport {
   readonly exposed: readonly string[];
   /** Whether it became ready without failing a health check with 404 or 500. Earlier versions do not report it. */
   readonly hadCleanStart?: boolean;
+  /** Whether peers have reached an image without a declared port. Its successor then has to listen too. */
+  readonly servesPeers?: boolean;
   /** The fixed port of an image. Other images reach the service at this port. */
   readonly port?: number;
   /** The ports of `[cell] expose`. */
@@ -29,7 +31,7 @@ export interface ProgramReport {
  * so invalid values are dropped.
  */
 export function programReportIn(hello: { readonly routing?: unknown } | undefined): ProgramReport {
-  const { problem, maintenanceMs, exposed, hadCleanStart, port, otherPorts, sidecars } = Object(
+  const { problem, maintenanceMs, exposed, hadCleanStart, servesPeers, port, otherPorts, sidecars } = Object(
     Object(hello?.routing).program,
   ) as {
     [name in keyof ProgramReport]: unknown;
@@ -39,6 +41,7 @@ export function programReportIn(hello: { readonly routing?: unknown } | undefine
     ...typeof problem === "string" && { problem },
     ...typeof maintenanceMs === "number" && { maintenanceMs },
     ...typeof hadCleanStart === "boolean" && { hadCleanStart },
+    ...servesPeers === true && { servesPeers },
     ...isPort(port) && { port },
     ...Array.isArray(otherPorts) && { otherPorts: otherPorts.slice(0, EXPOSED_PORTS_MAX).filter(isPort) },
     ...Array.isArray(sidecars) && { sidecars: sidecarReportsIn(sidecars) },
