@@ -93,7 +93,7 @@ describe.skipIf(lacksTools("bwrap", "busybox", "nsenter"))("in a shared network"
   });
 
   test("a caller that waits for a port gets its answer from a peer that opens the port late", async () => {
-    const waits = "until nc late 9100 -e true; do sleep 1; done; wget -qO- late:9100 && exec sleep 600";
+    const waits = "until nc late 9100 -e true; do sleep 1; done; echo $(wget -qO- late:9100); exec sleep 600";
     machine.write("pair/cell.toml", '[app]\nnetwork = "shared"');
     machine.write(
       "pair/late/cell.toml",
@@ -125,10 +125,11 @@ describe.skipIf(lacksTools("bwrap", "busybox", "nsenter"))("in a shared network"
     await machine.ok(["deploy", "proven"]);
     await machine.ok(["exec", "once", "--", "touch", "/data/broken"]);
     await machine.cell(["exec", "once", "--", "kill", "-9", "2"]);
-    await until(
-      async () => /once@\d is unavailable, and runs on/.test((await machine.cell(["health"])).stdout),
-      "its start",
-    );
+    let health = "";
+    await until(async () => {
+      health = (await machine.cell(["health", "--all"])).stdout;
+      return /once@\d is unavailable, and runs on/.test(health);
+    }, () => `its start, with this health: ${health}`);
   });
 
   test("a site without a port gets the one that answers HTTP, and the deploy asks if there are two", async () => {

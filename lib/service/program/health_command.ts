@@ -19,6 +19,7 @@ export class HealthCommand {
   problem: string | undefined;
   #nextStartAtMs = 0;
   #waitsUntilMs: number | undefined;
+  #startProblem: string | undefined;
 
   /** `launch` may throw, which counts as a failed check. After `patienceMs` of failures, a start goes on with a `problem`. */
   constructor(
@@ -34,7 +35,10 @@ export class HealthCommand {
     await holdsWithin(this.#nextStartAtMs - performance.now(), () => signal.aborted);
     const problem = await this.#run(signal);
     this.#nextStartAtMs = performance.now() + PAUSE_MS.starting;
-    if (signal.aborted || performance.now() < this.#waitsUntilMs) return problem;
+    // The run before tells more than one that the start timeout has cut short.
+    if (signal.aborted) return problem && (this.#startProblem ?? problem);
+    this.#startProblem = problem;
+    if (performance.now() < this.#waitsUntilMs) return problem;
     this.problem = problem;
     return undefined;
   };

@@ -41,7 +41,8 @@ async function underPodman(folder: string, project: ComposeProject): Promise<str
     await compose("up", "--detach", awaited);
     await until(async () => await succeeds(podman.ok("healthcheck", "run", await containerOf(awaited))), awaited);
   }
-  await compose("up", "--detach");
+  // podman 4.3 cannot start a chain of dependencies whose first container runs already.
+  await compose("up", "--detach", ...awaited === undefined ? [] : ["--no-deps"]);
   const scripts = [...probes, ...site ? [[site.from, `wget -qO- ${site.url}`]] : []];
   let answers: string[] = [];
   // podman-compose returns before the programs listen.

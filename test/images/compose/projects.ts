@@ -106,7 +106,7 @@ volumes: { site: {} }`,
     entrypoint: [sleep, "3600"]
     stop_signal: SIGKILL
     environment: { PGPASSWORD: "\${DB_PASSWORD}" }
-    depends_on: { db: { condition: service_healthy }, migrate: { condition: service_completed_successfully } }`,
+    depends_on: { migrate: { condition: service_completed_successfully } }`,
       ".env": "DB_PASSWORD=correct-horse-battery\n",
     },
     probes: [
