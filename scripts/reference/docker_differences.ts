@@ -57,7 +57,7 @@ export const DOCKER_DIFFERENCES: readonly DockerDifference[] = [
   {
     subject: "names of other services",
     docker: "in DNS",
-    cell: "in DNS only in a [shared network](../services/network.md)",
+    cell: "in DNS only in a [shared network](../services/shared-network.md)",
     reason: "Elsewhere a service reaches only those in `uses`, through `/etc/hosts`",
     probes: [],
   },

@@ -13,12 +13,12 @@ function names(example: string): ValueType<string[]> {
 /** The deploying command reads these keys of all services, and gives each package its `PEERS_KEY`. */
 export const NETWORK_KEYS = {
   aliases: cellKey("cell.aliases", "0.1.0", names('["my_db"]'), {
-    doc: "Further host names of the service in its application's [shared network](../services/network.md).",
+    doc: "Further host names of the service in its application's [shared network](../services/shared-network.md).",
   }),
   networks: cellKey("cell.networks", "0.1.0", names('["back"]'), {
     unset: '`["default"]`',
     doc:
-      "In a [shared network](../services/network.md), the service reaches only the services that share one of these networks.",
+      "In a [shared network](../services/shared-network.md), the service reaches only the services that share one of these networks.",
   }),
 };
 

@@ -17,7 +17,8 @@ export const APP_KEYS = {
     }),
     network: key("app.network", oneOf(["shared"]), {
       unset: "a service reaches only those in its `uses`",
-      doc: 'With `"shared"`, the services [reach each other by name](../services/network.md), as under Docker Compose.',
+      doc:
+        'With `"shared"`, the services [reach each other by name](../services/shared-network.md), as under Docker Compose.',
     }),
     shared: key("app.shared", listOf({ ...SERVICE_NAME, expected: 'a list of services such as ["mailer"]' }), {
       default: [],
