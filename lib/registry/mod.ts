@@ -63,12 +63,14 @@ export {
   isUsableKey,
   keysInForce,
   lineText,
+  openReleasesOf,
   type PublicKey,
   type PublishedRelease,
   recordText,
   releasesOf,
   shortKey,
   SignaturesMissing,
+  vouchedHostsOf,
   warningsOf,
 } from "./core/mod.ts";
 export { layOut, serveBuild } from "./build/mod.ts";

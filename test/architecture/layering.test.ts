@@ -17,6 +17,7 @@ const LAYERS = [
   ["lib/import", "lib/fleet"],
   ["lib/events", "lib/dht", "lib/gateway", "lib/data"],
   ["lib/registry", "lib/deploy"],
+  ["lib/open"],
   ["lib/agent"],
   ["sdk"],
   ["cmd"],

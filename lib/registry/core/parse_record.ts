@@ -84,6 +84,8 @@ function releaseBody(fields: Fields): ReleaseBody {
     cell: text(fields["cell"], "cell"),
     ...(fields["description"] !== undefined && { description: text(fields["description"], "description") }),
     ...(fields["methods"] !== undefined && { methods: list(fields["methods"], "methods", text) }),
+    // Released versions accept any value here, so no value may make the history invalid.
+    ...(typeof Object(fields["open"]).anyHost === "boolean" && { open: { anyHost: Object(fields["open"]).anyHost } }),
   };
 }
 

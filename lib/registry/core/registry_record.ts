@@ -55,6 +55,23 @@ export interface ReleaseBody {
   readonly description?: string;
   /** The names of its methods, for `search`. */
   readonly methods?: readonly string[];
+  /** Present if anyone may have the release, and offer it. */
+  readonly open?: Openness;
+}
+
+/** The author's terms for an open release. Released versions ignore this field, and keep the line. */
+export interface Openness {
+  /** Whether any host may answer the pure methods, for callers that choose that too. */
+  readonly anyHost: boolean;
+}
+
+/** The author's statement that callers may use a host for one service. The latest one for a host counts. */
+export interface Vouch {
+  readonly service: string;
+  /** The host's key. */
+  readonly host: PublicKey;
+  /** The end of the vouch, in the format of `RecordPlace.time`. */
+  readonly until: string;
 }
 
 /** Withdraws a release. Afterwards it is installed only if a lock file names it. */
@@ -71,6 +88,8 @@ export interface WithdrawBody {
  */
 export interface AliveBody {
   readonly kind: "alive";
+  /** Present only if it has as many valid signatures as a release needs. */
+  readonly vouch?: Vouch;
 }
 
 /** The part of a record that its writer chooses. */

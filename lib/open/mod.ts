@@ -1,0 +1,16 @@
+/**
+ * The open network: anyone calls an author's service by name, on whichever machine offers it.
+ *
+ * **One key is trusted, the author's.** Its signed history (`lib/registry`) says which releases are open, and for which hosts
+ * the author vouches. The DHT only tells addresses. `docs/internals/threat-model.md` has what each party can do.
+ *
+ * **There is no scheduler across owners.** A lender offers a service that sleeps until it is called. Callers prefer near
+ * hosts, so instances appear where the demand is.
+ *
+ * **Parts**, each of which imports only earlier ones:
+ *
+ *     host/     this machine's key as a host, and the port at which strangers call its offers
+ *
+ * The agent loads this module only when a user has turned one of its steps on.
+ */
+export * from "./host/mod.ts";
