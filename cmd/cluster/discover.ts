@@ -9,7 +9,7 @@ import { formatRtt } from "./rtt_format.ts";
 import { formatLoad, styleHealth } from "./instance_health_format.ts";
 import { pollValues, watchValues } from "./agent_watch_loops.ts";
 import { traceHome, traceSearch } from "./discover_debug_log.ts";
-import { isListed, parseObservedName } from "../options/service_name.ts";
+import { isListed, parseCalledName, parseObservedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
@@ -52,7 +52,11 @@ export function command(): AnyCommand {
       "A sleeping service is not listed; a call wakes it. A restricted service answers\n" +
       "only the callers in its [cell.access].",
   })
-    .argument("[name]", "only this service", parseObservedName)
+    .argument(
+      "[name]",
+      "only this service; for AUTHOR/SERVICE, its hosts",
+      (name: string) => name.includes("/") ? parseCalledName(name) : parseObservedName(name),
+    )
     .option("--wide", "also show where they listen, in the order of trying")
     .option("--near <node>", "sort by the estimated round trip from this node")
     .option("-w, --watch", "keep showing changes")
@@ -62,6 +66,12 @@ export function command(): AnyCommand {
     )
     .option("--json", "print an array; with --watch a line for each change")
     .action(async (service, { wide, near, watch, cluster, json }) => {
+      if (service?.includes("/")) {
+        if (cluster ?? watch ?? near) {
+          throw new UsageError(`${service}: --cluster, --watch and --near are for clusters`);
+        }
+        return await (await import("./discover_open_service.ts")).discoverOpen(service, json === true);
+      }
       if (cluster !== undefined) {
         if (service === undefined) throw new UsageError("--cluster: which service? The DHT cannot list them");
         const { discoverForeign } = await import("./discover_foreign_cluster.ts");

@@ -1,4 +1,4 @@
-import { CellError, fullName, prefixedName, stagedName, UsageError } from "../../lib/base/mod.ts";
+import { CellError, fullName, prefixedName, stagedName, succeeds, UsageError } from "../../lib/base/mod.ts";
 import {
   assertServiceName,
   currentStage,
@@ -7,7 +7,7 @@ import {
   ownScope,
   parseInstanceId,
 } from "../../lib/host/home/mod.ts";
-import { parseForeignName } from "../../lib/service/federation/mod.ts";
+import { isOpenName, keyedName, parseForeignName, parseOpenName } from "../../lib/service/federation/mod.ts";
 
 /** Validates and returns a service name. Throws a UsageError that states the naming rule. */
 export function parseServiceName(name: string): string {
@@ -62,13 +62,19 @@ export function parseDeployedName(name: string): string {
 export function parseCalledName(name: string): string {
   try {
     if (parseForeignName(name) !== undefined) return name;
+    // A malformed key gets its own message, and not that of a service's name.
+    if (/^ed25519:/i.test(name) && parseOpenName(name) !== undefined) return name;
   } catch (error) {
     throw new UsageError((error as Error).message);
   }
+  if (isOpenName(name) && succeeds(() => keyedName(parseOpenName(name)!))) return name;
   const [, first, mark, second] = /^([a-z][a-z0-9-]*)([./])([\w$-]+)$/.exec(name) ?? [];
   if (mark === ".") throw new UsageError(`"${name}": the method is a separate argument. Write ${first} ${second}`);
   if (mark === "/") {
-    throw new UsageError(`"${name}": write the service's name alone. A call finds it on whichever node it runs`);
+    throw new UsageError(
+      `"${name}": ${first} is not a trusted author. Get the author's key, and run: cell registry trust ${first} KEY\n` +
+        `If ${first} is a node, write the service's name alone. A call finds it on whichever node it runs`,
+    );
   }
   return parseObservedName(name);
 }

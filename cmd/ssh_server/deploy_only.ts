@@ -20,6 +20,7 @@ const QUERIES: readonly AgentMethod[] = [
   "instances", "cluster", "members", "discover", "services", "speciesSchema", "capacity", "unfitFor", "machine",
   "fleet", "kept", "whereabouts", "keptFailure", "releases", "origins", "guards", "secrets", "scaling", "sandboxWarnings",
   "follow", "followKept", "gap", "endsForPort", "portNews", "logs", "readings", "dataStatus", "schemaChanges",
+  "offerNews",
   "sites", "publicNode", "renewCertificate", "eventParties", "eventsStatus", "delayedStatus", "schedules",
   "publicPorts", "retryPort", "secretsLostWith", "retainedSecrets", "look", "visitSite",
   "nodeExposures", "appMembers", "packagedApps", "serviceImports", "lockApp", "packageFiles", "latestPackage",

@@ -65,7 +65,7 @@ export {
 export { jsonText } from "./escaped_json_text.ts";
 export { ifWellFormed, MalformedError } from "./malformed_error.ts";
 export { MinHeap } from "./min_heap.ts";
-export { COMMAND_SERVICE, isInstanceOf, NODE_NAME, SERVICE_NAME, SPECIES_PATTERN } from "./name_rules.ts";
+export { ANYONE, COMMAND_SERVICE, isInstanceOf, NODE_NAME, SERVICE_NAME, SPECIES_PATTERN } from "./name_rules.ts";
 export { closestWord, didYouMean, editDistance } from "./did_you_mean.ts";
 export { compareBytes, compareText } from "./compare.ts";
 export { parseBoolean } from "./parse_boolean.ts";

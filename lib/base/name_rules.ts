@@ -6,6 +6,8 @@ export const NODE_NAME = /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$/;
 export const SPECIES_PATTERN = /^[0-9a-f]{16}$/;
 /** The service name under which the command line makes calls. Its instance names are process ids. */
 export const COMMAND_SERVICE = "cell";
+/** The pattern of an access list that admits everyone, and the name under which a stranger calls. No service can have it. */
+export const ANYONE = "*@*";
 const INSTANCE_NUMBER = /^[1-9][0-9]{0,3}$/;
 const PROCESS_ID = /^[1-9][0-9]{0,9}$/;
 

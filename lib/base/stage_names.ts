@@ -45,11 +45,11 @@ export function plainName(name: string, stage: string | undefined): string {
 
 /**
  * Resolves a service name used by code that runs in a stage. Shared services, built-in services and services of another
- * cluster get no stage suffix.
+ * cluster or of the open network get no stage suffix.
  */
 export function serviceInStage(name: string, stage: Stage | undefined): string {
   if (stage === undefined || stage.shared.includes(name) || CLUSTER_SERVICES.includes(name)) return name;
-  return name.includes("@") ? name : stagedName(name, stage.name);
+  return name.includes("@") || name.includes("/") ? name : stagedName(name, stage.name);
 }
 
 /**

@@ -10,7 +10,9 @@
  * **Parts**, each of which imports only earlier ones:
  *
  *     host/     this machine's key as a host, and the port at which strangers call its offers
+ *     call/     tells a caller the signed types, the vouched hosts and the announced addresses
  *
  * The agent loads this module only when a user has turned one of its steps on.
  */
 export * from "./host/mod.ts";
+export * from "./call/mod.ts";

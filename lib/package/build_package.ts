@@ -130,6 +130,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     name: plain,
     remoteImports: source.remoteImports,
     services: code.services,
+    isPublished: options.isPublished,
   });
   const stored = await store(name, options, config, schema, withErrorPage(code, { ...entry, config }), {
     entry: basename(file),
@@ -137,6 +138,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     origins,
     remoteImports: recorded.remoteImports,
     imports: recorded.imports,
+    ...recorded.openImports && { openImports: recorded.openImports },
     ...events && { events },
   });
   await code.tryStored?.(stored.sha256);
@@ -237,7 +239,15 @@ async function store(
   code: PackedCode,
   ofEntry: Pick<
     PackageManifest,
-    "entry" | "defaultClass" | "origins" | "remoteImports" | "imports" | "events" | "image" | "sidecarImages"
+    | "entry"
+    | "defaultClass"
+    | "origins"
+    | "remoteImports"
+    | "imports"
+    | "openImports"
+    | "events"
+    | "image"
+    | "sidecarImages"
   >,
 ): Promise<StoredPackage & Pick<BuiltPackage, "nativeCode">> {
   const files = new Map(code.files);

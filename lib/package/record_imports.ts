@@ -1,10 +1,11 @@
 import type { Schema } from "../schema/mod.ts";
 import type { RemoteImports } from "../schema/typescript/mod.ts";
-import { findPinnedSchema, liveSchema } from "../service/mod.ts";
+import { findPinnedSchema, isOpenName, keyedName, liveSchema, parseOpenName } from "../service/mod.ts";
 import type { PackageManifest } from "./format/mod.ts";
+import { CellError } from "../base/mod.ts";
 
 /** The manifest's fields about imported services, and a warning for each service that did not answer. */
-export interface RecordedImports extends Pick<PackageManifest, "remoteImports" | "imports"> {
+export interface RecordedImports extends Pick<PackageManifest, "remoteImports" | "imports" | "openImports"> {
   readonly warnings: readonly string[];
 }
 
@@ -16,6 +17,8 @@ export interface Importer {
   readonly remoteImports: RemoteImports;
   /** The services that the packed code imports, npm packages included. */
   readonly services: readonly string[];
+  /** Whether other machines must be able to build the same bytes. */
+  readonly isPublished?: boolean | undefined;
 }
 
 /**
@@ -26,7 +29,12 @@ export interface Importer {
  * That service's types are omitted on purpose. An instance that started while it was down would keep them after it has
  * changed, and calls would then succeed or fail depending on the order in which the machines started.
  */
-export async function recordImports({ file, name, remoteImports, services }: Importer): Promise<RecordedImports> {
+export async function recordImports(
+  { file, name, remoteImports, services, isPublished }: Importer,
+): Promise<RecordedImports> {
+  const open = [...new Set([...services, ...Object.keys(remoteImports)])].filter(isOpenName).map((
+    one,
+  ) => [one, keyedImport(one, isPublished)]);
   const imports: { [service: string]: Schema } = {};
   for (const service of [...services, ...Object.keys(remoteImports)]) {
     const schema = findPinnedSchema(file, service);
@@ -43,7 +51,23 @@ export async function recordImports({ file, name, remoteImports, services }: Imp
     if (schema === undefined) warnings.push(unanswered(service));
     else used.set(service, [...new Set(["*", ...used.get(service) ?? [], ...Object.keys(schema.methods)])].sort());
   }
-  return { imports, remoteImports: Object.fromEntries(used), warnings };
+  return {
+    imports,
+    remoteImports: Object.fromEntries(used),
+    warnings,
+    ...open.length > 0 && { openImports: Object.fromEntries(open) },
+  };
+}
+
+/** Throws for a nickname that this machine does not know, and for any nickname in published code. */
+function keyedImport(imported: string, isPublished = false): string {
+  const name = parseOpenName(imported)!;
+  if (!isPublished || name.author.includes(":")) return keyedName(name);
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `importing "cell:${imported}": other machines build published code, and do not know ${name.author}. ` +
+      `Write "cell:ed25519:KEY/${name.service}", with the key that cell registry trust lists.`,
+  );
 }
 
 function unanswered(service: string): string {

@@ -78,3 +78,5 @@ export { GitMirror, mirrorText, publicMirrorText, type PushedHistory } from "./m
 export { verifyRelease } from "./verify_release.ts";
 export * from "./install/mod.ts";
 export { announceToDht, peerHistorySources, serveItem, startItemServer } from "./peers/mod.ts";
+export { type History, vouchesOf } from "./core/mod.ts";
+export { callDht } from "./peers/mod.ts";

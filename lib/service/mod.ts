@@ -108,7 +108,7 @@ export {
   registerEvents,
   withoutEvents,
 } from "./publishing/mod.ts";
-export { assertCalledName, ownNameOf } from "./federation/mod.ts";
+export { assertCalledName, isOpenName, keyedName, ownNameOf, parseOpenName, signedSchema } from "./federation/mod.ts";
 export {
   connectService,
   findPinnedSchema,
@@ -121,5 +121,6 @@ export {
   type ServiceRouting,
   setCallerRouting,
   stagedStoreArguments,
+  typesFileStem,
   usableServiceRouting,
 } from "./client/mod.ts";

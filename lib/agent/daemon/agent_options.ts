@@ -12,6 +12,8 @@ export interface AgentOptions extends RolesOptions {
   readonly confineCommand?: readonly string[];
   /** Runs a bridge to other nodes (`lib/agent/socket_bridge`); its arguments are appended. */
   readonly bridgeCommand: readonly string[];
+  /** Runs the port of a host of the open network (`lib/open/host`). */
+  readonly hostCommand?: readonly string[];
   /** The command that downloads and unpacks images. Without it, the agent does that itself. */
   readonly imageCommand?: readonly string[];
   /** The command that signs a registry author's weekly `alive` record. */

@@ -7,6 +7,7 @@ import { SyncService } from "../data_adapter/mod.ts";
 import { FleetWiring, heldBackOf, peerSources } from "../fleet_adapter/mod.ts";
 import { crashEntry, HistoryRecorder, recordingRequests, undoneEntry } from "../history/mod.ts";
 import { NodeImages } from "../images/mod.ts";
+import { CallAdapter, HostAdapter } from "../open_adapter/mod.ts";
 import { ReleaseSandboxes } from "../process/mod.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
@@ -49,6 +50,7 @@ export class AgentParts {
   readonly gatewayFeed: GatewayFeedAdapter;
   readonly notify: NotifyAdapter;
   readonly bridges: BridgeProcesses;
+  readonly openHost: HostAdapter;
   readonly workers: NodeWorkers;
   readonly roleRenewal: RoleRenewal;
   readonly history: HistoryRecorder;
@@ -69,6 +71,8 @@ export class AgentParts {
     this.gatewayFeed = new GatewayFeedAdapter({ local, cluster, kept: this.kept, domains: this.domains });
     this.notify = new NotifyAdapter(cluster, fleet, log);
     this.bridges = new BridgeProcesses(options.bridgeCommand, log);
+    const { deployed } = local.supervisor;
+    this.openHost = new HostAdapter({ deployed, command: options.hostCommand, lentOffers: () => [], log });
     this.workers = new NodeWorkers(local.supervisor, leases, inherited, claim);
     this.roleRenewal = new RoleRenewal(local, node, this.kept, settings.gateway, options);
     this.history = new HistoryRecorder({
@@ -114,7 +118,10 @@ export class AgentParts {
           .some(({ health, isSilent }) => !isSilent && health !== "down"),
       clusterScope: () => this.kept.scope,
       waitingEventsOf: (service) => this.events.waitingFor(service),
-      onReloaded: (service) => this.kept.sites.reload(service),
+      onReloaded: (service) => {
+        this.kept.sites.reload(service);
+        this.openHost.onChanged(service);
+      },
       onEvent: (service) => this.kept.fleet.requestReconcile(service),
       onCrash: (id, release, reason) => this.history.recordFault(crashEntry(id, release, reason, this.kept.leases)),
       onAborted: (service, release, failure) => this.history.recordFault(undoneEntry(service, release, failure)),
@@ -176,6 +183,8 @@ export class AgentParts {
       new AuthorityService(cluster),
       this.history,
       new ReachRpcHandler(this.bridges),
+      new CallAdapter(supervisor.deployed, log),
+      this.openHost,
     ];
   }
 

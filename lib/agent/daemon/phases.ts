@@ -93,6 +93,8 @@ export function phasesOf(parts: AgentParts): Phases {
     ],
 
     requests: [
+      // The calls of strangers finish while the workers still run. An `exec` closes the port's pipe, which drains it.
+      { start: () => parts.openHost.begin(), stop: () => parts.openHost.end(), giveWay: () => parts.openHost.end() },
       // Relayed calls may take seconds, which must not be taken from the renewed leases.
       {
         pause: async () => await cluster.network?.drainRelays(await parts.relayDrainLimitMs()),

@@ -296,7 +296,7 @@ export function enterPackage(opened: Package, instance: string, sdk: object): vo
     importedNames: manifest.remoteImports,
     packageFolder: opened.path,
     exportedNames: Object.values(manifest.origins).map((origin) => origin.export),
-    aliases: installed?.aliases,
+    aliases: { ...installed?.aliases, ...manifest.openImports },
     publishes: manifest.events?.publishes,
   });
 }

@@ -13,7 +13,7 @@ export {
 export { droppedTableWarning, fewNodesWarnings, neededCopyWarnings } from "./copy_warnings.ts";
 export { backlogWarnings, knownParties, removalWarnings, rollbackWarnings } from "./event_warnings.ts";
 export * from "./file_warnings.ts";
-export { downtimeOf, warnOfNodes, warnOfPorts } from "./node_warnings.ts";
+export { downtimeOf, warnOfNodes, warnOfNoOffer, warnOfPorts } from "./node_warnings.ts";
 export { warnOfBareNodes, warnOfTakeoverLosses, warnOfUnchangedNodes } from "./other_deployments.ts";
 export { replacedSecretWarnings, replacedVariableWarnings } from "./replaced_variables.ts";
 export { boundsText, withScalingWarnings } from "./scaling_warnings.ts";

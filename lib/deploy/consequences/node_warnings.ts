@@ -1,4 +1,5 @@
-import { nameList } from "../../base/mod.ts";
+import { ANYONE, nameList } from "../../base/mod.ts";
+import type { ServiceConfig } from "../../package/mod.ts";
 import { askNodes } from "../../service/agent_client/mod.ts";
 import { type Context, queryAdvice, report } from "../model/mod.ts";
 
@@ -32,6 +33,18 @@ export async function warnOfPorts(context: Context, service: string): Promise<vo
     context.agent.portNews(service),
   );
   if (warning !== null) report(context, "port-lost", service, `${service}: ${warning}`);
+}
+
+/** Warns if a service that allows "*@*" is offered to nobody. */
+export async function warnOfNoOffer(context: Context, service: string, { allow }: ServiceConfig): Promise<void> {
+  if (!allow?.includes(ANYONE)) return;
+  const warning = await queryAdvice(
+    context,
+    service,
+    `whether ${service} is offered`,
+    context.agent.offerNews(service),
+  );
+  if (warning !== null) report(context, "not-offered", service, `${service}: ${warning}`);
 }
 
 /**

@@ -57,6 +57,7 @@ export const FINDING_LEVELS = {
   "no-preview": "note",
   "no-room-near-callers": "warning",
   "node-warning": "warning",
+  "not-offered": "warning",
   "port-lost": "warning",
   "preview-warning": "warning",
   "sandbox-weak": "warning",

@@ -4,6 +4,7 @@ import {
   mergedChanges,
   reportIfUnvisited,
   warnOfFilesElsewhere,
+  warnOfNoOffer,
   warnOfPorts,
   withScalingWarnings,
 } from "../consequences/mod.ts";
@@ -71,6 +72,7 @@ export async function releaseOnNode(
     if (answer.action !== "swapping") await warnOfPorts(context, service);
     await settleRole(context, source, service, last.up);
   }
+  await warnOfNoOffer(context, service, built.config);
   const gapMs = last === undefined ? null : await reportUp(context, answer, last.up);
   const outcome = { ...answer, package: built.sha256, up: last?.up ?? null, gapMs, changes: mergedChanges(previews) };
   await context.emit({ kind: "node-outcome", outcome, beside });

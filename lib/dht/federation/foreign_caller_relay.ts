@@ -6,10 +6,11 @@ import { listenTls, type TlsListener } from "../../net/tls/mod.ts";
 import { createClient, createServer, currentCall, type Handler, type RpcServer } from "../../rpc/mod.ts";
 import { loadRelay, loadTransports, localAgent, type ProcessCredentials } from "../../service/network/mod.ts";
 import { agentRoutes } from "./instance_routes.ts";
+import { networkOfAddress } from "../../service/access/mod.ts";
 
-/** The maximum number of concurrent relayed connections, in total and for one cluster. */
+/** The maximum number of concurrent relayed connections, in total and for one address, since keys are free. */
 const RELAYED_MAX = 256;
-const CLUSTER_RELAYED_MAX = 64;
+const ADDRESS_RELAYED_MAX = 64;
 const DRAIN_MS_MAX = 1 * SECOND;
 
 /** The port, credentials and access check of a `ForeignCallerRelay`. */
@@ -33,7 +34,7 @@ export class ForeignCallerRelay {
   static async open(options: ForeignCallerRelayOptions): Promise<ForeignCallerRelay> {
     const { credentials: own, admits, log } = options;
     const { trust, certification: { host } } = await own.ready();
-    const quota = new ConnectionQuota({ max: RELAYED_MAX, nodeMax: CLUSTER_RELAYED_MAX });
+    const quota = new ConnectionQuota({ max: RELAYED_MAX, nodeMax: ADDRESS_RELAYED_MAX });
     const fn = (node: string, instance: string, bytes: AsyncIterable<Uint8Array>) =>
       pass(options, quota, node, instance, bytes);
     const schema = (await loadRelay()).relaySchema("pass");
@@ -71,11 +72,10 @@ async function* pass(
   const { peer } = currentCall()!;
   const what = `relaying to ${instance}`;
   const service = parseInstanceId(instance)?.service ?? instance;
-  const clusterKey = peer.kind === "instance" ? peer.clusterKey : undefined;
-  if (clusterKey === undefined || !admits(clusterKey, service)) {
+  if (peer.kind !== "instance" || peer.clusterKey === undefined || !admits(peer.clusterKey, service)) {
     throw new CellError("PERMISSION_DENIED", `${what}: it is no public service that lets this cluster in`);
   }
-  using _slot = quota.take(clusterKey, what);
+  using _slot = quota.take(networkOfAddress(peer.address), what);
   const known = (await localAgent().discover(service)).find((one) => one.nodeId === node && one.instance === instance);
   if (known === undefined) throw new CellError("NOT_FOUND", `${what}: it does not run any more`);
   const [{ dialAgentAt }, { relaySchema }] = await Promise.all([loadTransports(), loadRelay()]);

@@ -1,4 +1,4 @@
-import { CellError, formatAddress, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { ANYONE, CellError, formatAddress, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { keysDirectory, parseHostPort, serviceOfProcess } from "../../host/home/mod.ts";
 import { loadIdentity, privateKeyPem } from "../../net/identity/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
@@ -129,7 +129,9 @@ export class PublicServices {
     if (this.#relay?.authority !== authority) {
       await this.#closeRelay();
       const admits = (key: string, name?: string): boolean =>
-        this.#exposed.values().some(({ service, clusters }) => (name ?? service) === service && clusters.includes(key));
+        this.#exposed.values().some(({ service, clusters }) =>
+          (name ?? service) === service && (clusters.includes(key) || clusters.includes(ANYONE))
+        );
       const relay = await ForeignCallerRelay.open({ credentials, port: network.port, admits, log });
       this.#relay = { relay, authority, mapper: await mapPort(relay.port) };
     }

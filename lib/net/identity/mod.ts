@@ -121,3 +121,4 @@ export { verifyIdentity } from "./verify_instance_identity.ts";
 export { verifyNode } from "./verify_node_certificate.ts";
 export { RefusalLog } from "./refusal_log.ts";
 export { loadX509Library } from "./issue_certificate.ts";
+export { keyCertificatePem } from "./key_certificate.ts";

@@ -31,9 +31,11 @@ export interface RemotePeer {
   readonly address: string;
 }
 
-/** An unauthenticated peer on the network. It may only ask to join the cluster. */
+/** An unauthenticated peer on the network. It may only ask to join the cluster, or call an open service. */
 export interface AnonymousPeer {
   readonly kind: "anonymous";
+  /** For a caller at a host's port: the open service that it has asked for. */
+  readonly calls?: string;
   /** The peer's network address. */
   readonly address: string;
 }

@@ -38,3 +38,4 @@ export { type OpenTunnel, tunnelLink } from "./tunnel_link.ts";
 export { lossReason } from "./loss_reason.ts";
 export { abandonedHandshake, refusalLogLine } from "./abandoned_handshake.ts";
 export { transferGarbage } from "./transfer_garbage.ts";
+export { networkOf } from "./network_of.ts";

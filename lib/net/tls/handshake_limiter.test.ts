@@ -1,7 +1,8 @@
 import { expect, test } from "bun:test";
 import { eachOnSteadyClock } from "../../base/testing/mod.ts";
 import { DEFAULT_TLS_LIMITS, type TlsLimits } from "./unauthenticated_client_limits.ts";
-import { ADDRESSES_MAX, HandshakeLimiter, networkOf } from "./handshake_limiter.ts";
+import { ADDRESSES_MAX, HandshakeLimiter } from "./handshake_limiter.ts";
+import { networkOf } from "../link/mod.ts";
 
 const clock = eachOnSteadyClock();
 const gateWith = (limits: Partial<TlsLimits> = {}) => new HandshakeLimiter({ ...DEFAULT_TLS_LIMITS, ...limits });

@@ -1,5 +1,6 @@
 import { assert, KeyedBuckets, TokenBucket } from "../../base/mod.ts";
 import type { TlsLimits } from "./unauthenticated_client_limits.ts";
+import { networkOf } from "../link/mod.ts";
 
 /**
  * The maximum number of addresses with their own rate limit. Beyond it, the least recent address without an
@@ -67,20 +68,4 @@ export class HandshakeLimiter {
     else this.insideOf.delete(network);
     this.insideCount--;
   }
-}
-
-/**
- * Returns the key by which an address is limited: the IPv4 address itself, or the /64 of an IPv6 address, which belongs
- * to one customer.
- */
-export function networkOf(address: string): string {
-  if (!address.includes(":")) return address;
-  const [head = "", tail] = address.replace(/%.*$/, "").split("::");
-  const groups = head === "" ? [] : head.split(":");
-  if (tail !== undefined) {
-    const behind = tail === "" ? 0 : tail.split(":").length;
-    while (groups.length + behind < 8) groups.push("0");
-    groups.push(...tail.split(":"));
-  }
-  return groups.slice(0, 4).map((group) => parseInt(group || "0", 16).toString(16)).join(":");
 }

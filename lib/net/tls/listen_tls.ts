@@ -1,14 +1,14 @@
 import { rmSync } from "node:fs";
 import { CellError, errorCode, formatAddress, plainHost, toCellError } from "../../base/mod.ts";
 import { RefusalLog, type Trust } from "../identity/mod.ts";
-import type { AnonymousPeer, RemotePeer, StreamLink } from "../link/mod.ts";
+import { type AnonymousPeer, networkOf, type RemotePeer, type StreamLink } from "../link/mod.ts";
 import type { AdmitsCluster } from "./foreign_cluster_identity.ts";
 import { InboundHandshake, type InboundOwner, type InboundSocket } from "./inbound_handshake.ts";
 import { DEFAULT_TLS_LIMITS, type TlsLimits } from "./unauthenticated_client_limits.ts";
 import { LinkRegistry } from "./revocable_link_registry.ts";
 import { socketPath } from "../unix/mod.ts";
 import { type CredentialsSource, serverOptions } from "./secure_options.ts";
-import { HandshakeLimiter, networkOf, type Refusal } from "./handshake_limiter.ts";
+import { HandshakeLimiter, type Refusal } from "./handshake_limiter.ts";
 import { type PortRange, portsOf, prepare } from "./tcp_tuning.ts";
 import { networkError } from "./tls_errors.ts";
 

@@ -21,6 +21,10 @@
  *
  * **Clients of other clusters** are admitted only if `admitsCluster` allows it (`foreign_cluster_identity.ts`).
  *
+ * **A host of the open network** has a port of its own (`listen_open.ts`), with no authority on either side. The client
+ * pins the key of the server's certificate, and then names a service in one line. That line travels with the last
+ * message of the handshake, and the admission answers it.
+ *
  * **Unauthenticated peers.** A peer is unauthenticated until its certificate is verified; a peer without a certificate
  * stays so. `HandshakeLimiter` limits their number and their rate, per address (per /64 for IPv6) and overall, before
  * any TLS state is allocated. A handshake times out after 5 seconds, even if bytes trickle in. When all slots are
@@ -72,5 +76,6 @@ export type { Expected } from "./outbound_handshake.ts";
 export { PIPE_BYTES } from "./relay_pipe_outbox.ts";
 export { pipeToTcp, RELAY_IDLE_MS } from "./relay_pipe_to_tcp.ts";
 export type { CredentialsSource } from "./secure_options.ts";
-export { networkOf } from "./handshake_limiter.ts";
+export { networkOf } from "../link/mod.ts";
 export { portsOf } from "./tcp_tuning.ts";
+export { listenOpen, type OpenListener } from "./listen_open.ts";

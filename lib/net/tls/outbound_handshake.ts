@@ -1,5 +1,12 @@
-import { CellError, certainlyNotStarted, notStartedError, toCellError } from "../../base/mod.ts";
-import { alertError, alertOfErrorCode, createPinnedTrust, type Identity, type Trust } from "../identity/mod.ts";
+import { CellError, certainlyNotStarted, formatPublicKey, notStartedError, toCellError } from "../../base/mod.ts";
+import {
+  alertError,
+  alertOfErrorCode,
+  createPinnedTrust,
+  type Identity,
+  readCertificate,
+  type Trust,
+} from "../identity/mod.ts";
 import { type ByteStream, type RemotePeer, StreamLink } from "../link/mod.ts";
 import { AdmissionReader } from "./admission_frame.ts";
 import type { LinkRegistry } from "./revocable_link_registry.ts";
@@ -21,9 +28,17 @@ export interface Pin {
   readonly authorityFingerprint: Uint8Array;
 }
 
+/** Trust in a server of `listenOpen` by its own key. The link's peer has that key as its `cluster` and `node`. */
+export interface KeyPin {
+  /** Throws unless the server may have this raw public key. */
+  assertKey(publicKey: Uint8Array): void;
+  /** The service to ask for. Only a server with an accepted key learns it. */
+  readonly asksFor: string;
+}
+
 /** The options of an `OutboundHandshake`. */
 export interface OutboundOptions {
-  readonly trust: Trust | Pin;
+  readonly trust: Trust | Pin | KeyPin;
   /** The instance that must answer there. @default any of the cluster */
   readonly expect?: Expected;
   /** Called when the port has been reached and the handshake begins. */
@@ -86,6 +101,7 @@ export class OutboundHandshake {
     }
     try {
       const { trust, expect = {} } = this.options;
+      if ("assertKey" in trust) return this.askFor(trust, leaf);
       const identity = verifyPresented(shown, this.trustOf(trust, shown), this.address);
       checkExpected(identity, expect, this.address);
       this.peer = { kind: "instance", ...identity, address: this.address };
@@ -128,6 +144,16 @@ export class OutboundHandshake {
     this.isSettled = true;
     this.stream?.terminate();
     this.outcome.reject(notStarted(toCellError(error, "INTERNAL")));
+  }
+
+  private askFor({ assertKey, asksFor }: KeyPin, leaf: Uint8Array): void {
+    const { publicKey } = readCertificate(leaf);
+    assertKey(publicKey);
+    const key = formatPublicKey(publicKey);
+    const identity = { cluster: key, node: key, nodeName: "host", service: asksFor, instance: asksFor };
+    this.peer = { kind: "instance", ...identity, address: this.address };
+    const line = new TextEncoder().encode(`${asksFor}\n`);
+    this.stream?.write(line, 0, line.length);
   }
 
   private trustOf(trust: Trust | Pin, shown: PresentedCertificates): Trust {

@@ -44,3 +44,8 @@ export function clientOptions(credentials: Credentials | undefined): SecureOptio
   const { privateKeyPem, chainPem, authorityPem } = credentials;
   return { ...COMMON, key: privateKeyPem, cert: chainPem, ca: authorityPem };
 }
+
+/** Returns the TLS options of a server whose clients pin its key. It asks them for no certificate. */
+export function keyServerOptions(key: string, cert: string): SecureOptions {
+  return { ...COMMON, key, cert };
+}

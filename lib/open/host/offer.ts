@@ -8,3 +8,13 @@ export interface Offer {
   /** The name of the deployed service that gets the calls. */
   readonly localService: string;
 }
+
+/** Returns `ed25519:KEY/SERVICE`. */
+export function openNameOf({ authority, service }: Pick<Offer, "authority" | "service">): string {
+  return `${authority}/${service}`;
+}
+
+/** The key in the DHT under which the hosts of `ed25519:KEY/SERVICE` announce their ports. */
+export function announcedKeyOf(name: string): string {
+  return `open:${name}`;
+}

@@ -373,7 +373,8 @@ export const CELL_KEYS = {
     // callers.
     allow: cellKey("cell.access.allow", "0.1.0", ACCESS_LIST, {
       isRequired: true,
-      doc: 'The services that may call. Add `"cell"` for `cell call`.',
+      doc:
+        'The services that may call. Add `"cell"` for `cell call`. `"*@*"` admits [anyone](../cluster/federation.md#who-may-call).',
     }),
   },
   routing: {

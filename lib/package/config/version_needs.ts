@@ -5,7 +5,7 @@
  * Each version since 0.3.0 has one format for all of its keys. Cell 0.2.0 had one for each feature, which
  * `machine_needs.ts` lists as they were released.
  */
-import { CELL_VERSIONS, conditionFor, isNodeFeature, nameList, tooOldFor } from "../../base/mod.ts";
+import { ANYONE, CELL_VERSIONS, conditionFor, isNodeFeature, nameList, tooOldFor } from "../../base/mod.ts";
 import { type CellKey, rowsOf, valuesOrDefaults, versionFor, type WrittenSettings } from "../../host/toml/mod.ts";
 import type { PackageManifest } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
@@ -26,6 +26,7 @@ export function versionNeeds(manifest: PackageManifest): VersionNeed[] {
     const names = [
       ...new Set(rows.map(featureOf)),
       ...version === "0.3.0" ? fieldsOf(manifest) : [],
+      ...version === "0.4.0" ? openFeaturesOf(manifest) : [],
     ];
     if (names.length === 0) return [];
     const instead = names.length === 1 && rows[0]?.insteadOfUpgrade;
@@ -58,4 +59,12 @@ function fieldsOf({ app, generatedSecrets, hasTemplates, parts, settings, tree }
     writable: tree?.declared,
   };
   return Object.entries(isUsed).filter(([, value]) => value).map(([name]) => name);
+}
+
+/** Names the parts of the open network that a package uses. */
+function openFeaturesOf({ allow, openImports = {} }: PackageManifest): string[] {
+  return [
+    ...allow?.includes(ANYONE) ? [`"${ANYONE}" in allow`] : [],
+    ...Object.keys(openImports).map((name) => `cell:${name}`),
+  ];
 }

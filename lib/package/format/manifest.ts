@@ -3,7 +3,7 @@ import { type CapsidSettings, parseCapsidSettings } from "../../host/sandbox/mod
 import { assertServiceName } from "../../host/home/mod.ts";
 import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents, sortedByName } from "../../schema/mod.ts";
 import type { MethodOrigin, RemoteImports } from "../../schema/typescript/mod.ts";
-import { type ServiceRouting, usableServiceRouting } from "../../service/mod.ts";
+import { isOpenName, type ServiceRouting, usableServiceRouting } from "../../service/mod.ts";
 import type { WrittenSettings } from "../../host/toml/mod.ts";
 import { ownPart } from "./native_platform.ts";
 import { PACKAGE_FILES_MAX } from "./package_limits.ts";
@@ -59,6 +59,8 @@ export interface PackageManifest {
   remoteImports: RemoteImports;
   /** The recorded schemas of other services that the code was compiled against. */
   imports: { [service: string]: Schema };
+  /** Maps each imported service of the open network to `ed25519:KEY/SERVICE`. A nickname means nothing on other nodes. */
+  openImports?: { [imported: string]: string };
   /** The services that may call this one. If absent, all may. */
   allow?: string[];
   /** Whether other clusters can discover the service. */
@@ -111,6 +113,7 @@ export function manifestText(manifest: PackageManifest, conditions: readonly str
     origins: sortedByName(origins),
     remoteImports: sortedByName(remoteImports),
     imports: sortedByName(imports),
+    ...manifest.openImports && { openImports: sortedByName(manifest.openImports) },
     ...(allow === undefined ? {} : { allow }),
     ...(manifest.isPublic && { isPublic: true }),
     ...(manifest.routing === undefined ? {} : { routing: manifest.routing }),
@@ -200,6 +203,7 @@ function checked(value: unknown, path: string): PackageManifest {
     origins: table(fields["origins"], "origins", origin),
     remoteImports: table(fields["remoteImports"], "remoteImports", nameList),
     imports: table(fields["imports"], "imports", parseSchema),
+    ...(fields["openImports"] !== undefined && { openImports: table(fields["openImports"], "openImports", openName) }),
     ...(fields["allow"] === undefined ? {} : { allow: nameList(fields["allow"], "allow") }),
     ...(fields["isPublic"] === true && { isPublic: true }),
     ...(fields["routing"] === undefined ? {} : { routing: usableServiceRouting(fields["routing"]) }),
@@ -220,6 +224,11 @@ function checked(value: unknown, path: string): PackageManifest {
     ...parts && { parts },
     files,
   };
+}
+
+function openName(value: unknown): string {
+  if (typeof value === "string" && value.startsWith("ed25519:") && isOpenName(value)) return value;
+  throw wrong("openImports", "names such as ed25519:KEY/SERVICE", value);
 }
 
 function stage(value: unknown): Stage {

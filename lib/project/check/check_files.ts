@@ -4,7 +4,7 @@ import { CellError, orElse, SECOND } from "../../base/mod.ts";
 import { cacheDirectory, serviceNameOf } from "../../host/home/mod.ts";
 import { declareModule, type Schema } from "../../schema/mod.ts";
 import { configFileOf, loadService, problemLines, SchemaErrors } from "../../schema/typescript/mod.ts";
-import { connectService, resolveSourceFile, scanImports } from "../../service/mod.ts";
+import { connectService, isOpenName, resolveSourceFile, scanImports, signedSchema } from "../../service/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 import {
   expansionDeclarations,
@@ -132,6 +132,7 @@ function importsCell(file: string): boolean {
 }
 
 async function liveSchema(name: string): Promise<Schema> {
+  if (isOpenName(name)) return await signedSchema(name);
   await using service = await connectService(name, { timeoutMs: CONNECT_TIMEOUT_MS });
   return withoutProxyMethods(await service.schema());
 }

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { declareModule, parseSchema, type Schema } from "../../schema/mod.ts";
 import { loadRuntimeTypes, sdkDeclaration } from "../../schema/typescript/mod.ts";
-import { ownNameOf } from "../../service/mod.ts";
+import { ownNameOf, typesFileStem } from "../../service/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 import { foldersAbove, UntrustedPackageFilter } from "../../host/file_trust/mod.ts";
 import { testDeclarations } from "./embed_sdk.ts" with { type: "macro" };
@@ -34,14 +34,17 @@ export function writeTestDeclaration(project: string): string {
 /** Writes the declaration of "cell:NAME" from a schema, and returns its path. */
 export function writeServiceDeclaration(project: string, name: string, schema: Schema): string {
   const recorded = { ...schema, name: ownNameOf(name) };
-  const path = join(typesFolder(project), `${name}.d.ts`);
+  const path = join(typesFolder(project), `${typesFileStem(name)}.d.ts`);
   const forMocks = `\ndeclare module "cell/test" {
   interface Services {
     ${JSON.stringify(name)}: typeof import(${JSON.stringify(`cell:${name}`)});
   }
 }\n`;
   writeIfChanged(path, declareModule({ ...schema, name }) + forMocks);
-  writeIfChanged(join(typesFolder(project), `${name}.schema.json`), JSON.stringify(recorded, null, 2) + "\n");
+  writeIfChanged(
+    join(typesFolder(project), `${typesFileStem(name)}.schema.json`),
+    JSON.stringify(recorded, null, 2) + "\n",
+  );
   return path;
 }
 
@@ -63,7 +66,7 @@ export function writeFileDeclaration(project: string, name: string, type: "strin
 
 /** Returns the schema of a service as last recorded in this project, or undefined if there is no record. */
 export function readServiceSchema(project: string, name: string): Schema | undefined {
-  const text = textIfReadable(join(typesFolder(project), `${name}.schema.json`));
+  const text = textIfReadable(join(typesFolder(project), `${typesFileStem(name)}.schema.json`));
   return text === undefined ? undefined : parseSchema(JSON.parse(text));
 }
 

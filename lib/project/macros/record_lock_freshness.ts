@@ -7,6 +7,7 @@ import { digestOf, digestOfFile } from "./text_digest.ts";
 import { storeStamp } from "./lock_freshness_cache.ts";
 import type { ProjectPlan } from "./planned_changes.ts";
 import type { TaggedTypes } from "./tagged_type_reader.ts";
+import { typesFileStem } from "../../service/mod.ts";
 
 /**
  * Records in the cache that the files' macro expansions are up to date. It hashes the sources as the macro check read
@@ -21,7 +22,7 @@ export function recordStamp(
   // Cache nothing if there are warnings, so that the next command reports a misspelt tag again.
   if (scope.warnings.length > 0) return;
   const records = plans.flatMap(({ project }) =>
-    [...types.services].map((name) => join(project, ".cell", "types", `${name}.schema.json`))
+    [...types.services].map((name) => join(project, ".cell", "types", `${typesFileStem(name)}.schema.json`))
   );
   const seen = [scope.followed.evidence, types.seen];
   const digests = new Map([

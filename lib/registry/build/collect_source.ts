@@ -4,7 +4,7 @@ import { CellError, decodeText, MIB } from "../../base/mod.ts";
 import { isGitPath } from "../git/mod.ts";
 import { CONFIG_FILE, configFile, listBuildInputs, type SourceEntry, sourceEntry } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import { findPinnedSchema } from "../../service/mod.ts";
+import { findPinnedSchema, isOpenName, typesFileStem } from "../../service/mod.ts";
 import { reproducibleFiles } from "./reproducible_input_files.ts";
 import { type PackageSource, SOURCE_BYTES_MAX } from "./source_archive_format.ts";
 
@@ -36,9 +36,12 @@ export async function collectSource(working: WorkingSource): Promise<{ source: P
   const configName = [basename(configFile(folder))].find((name) => files.has(name)) ?? CONFIG_FILE;
   if (Object.keys(config).length > 0) files.set(configName, publicConfig(entry));
   for (const service of inputs.services.filter((service) => service !== name)) {
-    const schema = schemas.get(service);
+    // The recorded types of an open service come from its signed release, and no lock names it.
+    const schema = isOpenName(service) ? findPinnedSchema(file, service) : schemas.get(service);
     assertNotRecordedElsewhere(entry, service, schema);
-    if (schema !== undefined) files.set(`.cell/types/${service}.schema.json`, Buffer.from(JSON.stringify(schema)));
+    if (schema !== undefined) {
+      files.set(`.cell/types/${typesFileStem(service)}.schema.json`, Buffer.from(JSON.stringify(schema)));
+    }
   }
   const source: PackageSource = {
     service: name,

@@ -16,3 +16,10 @@ export function vouchedHostsOf(history: History, service: string, nowMs: number)
 function vouchesIn({ lines }: History): Vouch[] {
   return lines.flatMap(({ record }) => record.kind === "alive" ? record.vouch ?? [] : []);
 }
+
+/** The latest vouch for each host of a service, ended ones included. */
+export function vouchesOf(history: History, service: string): Vouch[] {
+  return [
+    ...new Map(vouchesIn(history).filter((one) => one.service === service).map((one) => [one.host, one])).values(),
+  ];
+}

@@ -15,3 +15,4 @@ export { ownReleases, renamedService } from "./installed_releases.ts";
 export { LOCK_FILE, writeLock } from "./lock_file.ts";
 export { type DependencyOptions, provideDependencies } from "./project_dependencies.ts";
 export type { DeployReleases } from "./roll_out.ts";
+export { RegistryFetcher } from "./registry_fetcher.ts";

@@ -44,7 +44,7 @@ export function httpPeer(address: string): PeerSource {
 }
 
 /** Calls the role `dht`; undefined if none runs. The transport "uds" keeps the call on this machine. */
-export async function callDht<Method extends "providers" | "announce" | "withdraw">(
+export async function callDht<Method extends "providers" | "announce" | "withdraw" | "stats">(
   method: Method,
   request: Parameters<typeof Dht[Method]>[0],
   transport: "auto" | "uds",
@@ -54,7 +54,9 @@ export async function callDht<Method extends "providers" | "announce" | "withdra
   });
   if (dht === undefined) return undefined;
   try {
-    return await dht.call(method, [request], { timeoutMs: DHT_CALL_MS_MAX }) as Awaited<ReturnType<typeof Dht[Method]>>;
+    return await dht.call(method, request === undefined ? [] : [request], { timeoutMs: DHT_CALL_MS_MAX }) as Awaited<
+      ReturnType<typeof Dht[Method]>
+    >;
   } finally {
     await dht.close();
   }

@@ -16,3 +16,4 @@ export { fetchPackage } from "./fetch_package.ts";
 export { clusterAuthors, clusterHistorySources, peerHistorySources, peerSourceProviders } from "./find_peers.ts";
 export { startItemServer } from "./public_download_server.ts";
 export { serveItem } from "./serve_package_or_history.ts";
+export { callDht } from "./dht_peers.ts";

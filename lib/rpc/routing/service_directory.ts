@@ -43,6 +43,8 @@ export interface Endpoint {
    * Fetches the schema without calling the instance, if possible. A remote instance may accept only certain callers.
    */
   schema?(): Promise<Schema>;
+  /** The types that the service's author has signed. A client without types of its own uses them, and not the instance's. */
+  readonly signedSchema?: Schema;
 }
 
 /**

@@ -47,6 +47,7 @@ import {
   UNAUTHENTICATED_REQUESTS_MAX,
 } from "./unauthenticated_peer.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
+import { notForStrangers, type StrangerTicket } from "./stranger_quota.ts";
 
 /** After a goaway, a client without calls closes by itself; one that does not is closed after this. */
 const GOAWAY_LINGER_MS = 250;
@@ -101,7 +102,12 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
   private requestsLeft: number;
   private handshakeTimer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(readonly server: ConnectionServer, readonly link: Link, private readonly onClosed?: () => void) {
+  constructor(
+    readonly server: ConnectionServer,
+    readonly link: Link,
+    private readonly onClosed?: () => void,
+    private readonly stranger?: StrangerTicket,
+  ) {
     const { limits, options } = server;
     if (options.authorize === undefined) this.access = OPEN;
     this.requestsLeft = isUnauthenticated(link.peer) ? UNAUTHENTICATED_REQUESTS_MAX : Infinity;
@@ -224,6 +230,7 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
     const reason = new CellError("CANCELLED", `the caller is gone${error === undefined ? "" : `: ${error.message}`}`);
     for (const call of this.calls.values()) call.abort(reason);
     this.server.onConnectionClosed(this);
+    this.stranger?.release();
     this.onClosed?.();
   }
 
@@ -263,6 +270,7 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
   /** Removes a call that has ended. After a goaway, the last call also closes the connection. */
   forget(call: ActiveCall, errorCode: Code | undefined): void {
     this.calls.delete(call.id);
+    if (this.stranger !== undefined) this.stranger.usage.calls--;
     this.server.onCallEnded(call, errorCode);
     if (this.goawaySent && !this.isBusy) this.lingerThenClose();
   }
@@ -361,6 +369,7 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
       if (this.goawaySent) throw drainingError(this.server.schema.name);
       this.lastCallId = callId;
       if (this.access !== OPEN) this.checkAccess(method);
+      if (this.stranger !== undefined) this.admitStranger(this.stranger, method);
       if (method >= REFLECTION_FIRST) this.reflect(frame);
       else this.startCall(frame);
     } catch (thrown) {
@@ -373,6 +382,15 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
       }
       this.refuse(method, callId, error);
     }
+  }
+
+  /** Throws unless a stranger has quota left, and may call `method`. */
+  private admitStranger(stranger: StrangerTicket, method: number): void {
+    stranger.admit();
+    const isClosed = method >= REFLECTION_FIRST
+      ? method === Reflection.stats
+      : this.server.methodAt(method).proxyKind !== undefined;
+    if (isClosed) throw notForStrangers(this.server.describe(method));
   }
 
   /** Throws if the peer may not call this server. */
@@ -400,6 +418,7 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
   private startCall(frame: Frame): void {
     const { server, metadata } = this;
     const argsStart = metadata.read(frame);
+    if (this.stranger !== undefined) metadata.distrust();
     server.admit(this.calls.size, this.link.peer, metadata.service);
     const served = server.methodAt(frame.method);
     const refusal = server.restrict?.(this.link.peer, served.name, metadata.service);
@@ -426,6 +445,7 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
     if (!isSwept) call.fixDeadline(arrivedAt);
     this.caller ??= server.callers.of(call.namedCaller);
     this.calls.add(call);
+    if (this.stranger !== undefined) this.stranger.usage.calls++;
     server.onCallStarted(call);
     const { sampler } = server;
     if (sampler !== undefined && (sampler.credit > 0 || metadata.span !== undefined || event !== undefined)) {

@@ -25,7 +25,7 @@ import {
 import type { ActiveCall } from "./active_call.ts";
 import type { ServedMethod } from "./served_method.ts";
 import type { ServerOptions } from "./server_options.ts";
-import { assertAnswered, isUnauthenticated, messageBytesMaxOf } from "./unauthenticated_peer.ts";
+import { assertAnswered, messageBytesMaxOf } from "./unauthenticated_peer.ts";
 
 /** The server that the reserved methods describe. `Server` implements it. */
 export interface ReflectedServer {
@@ -105,7 +105,7 @@ export class ServerReflection {
   private hello(peer: Peer, wantsUsage: boolean): Hello {
     const { schema, limits, startedAt, uptimeMs, options: { instance, advice } } = this.server;
     const usage = (): object => wantsUsage ? (this.usage ??= new UsageMeter()).now() : {};
-    const isKnown = !isUnauthenticated(peer);
+    const isKnown = peer.kind !== "anonymous";
     return {
       protocol: PROTOCOL_VERSION,
       service: schema.name,

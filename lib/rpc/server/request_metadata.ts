@@ -53,6 +53,14 @@ export class RequestMetadata implements Metadata {
     return argsStart;
   }
 
+  /** Forgets the claims of a stranger, who must not pose as a gateway or the agent, overtake others, or start traces. */
+  distrust(): void {
+    const { deadlineMs, isTimed } = this;
+    clearMetadata(this);
+    this.deadlineMs = deadlineMs;
+    this.isTimed = isTimed;
+  }
+
   /** Whether the bytes begin with the cached map. A prefix match is enough, because a map encodes its own length. */
   private isRemembered(bytes: Uint8Array, start: number, end: number): boolean {
     const { rememberedBytes } = this;

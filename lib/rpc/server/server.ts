@@ -23,6 +23,7 @@ import { ServedMethod, UNTIMED } from "./served_method.ts";
 import { type ConnectionServer, drainingError, ServerConnection } from "./connection.ts";
 import { type ReflectedServer, ServerReflection } from "./reflection_methods.ts";
 import type { ServerLogEntry, ServerOptions } from "./server_options.ts";
+import { type StrangerTicket } from "./stranger_quota.ts";
 
 /** The interval at which a drain calls `mayGoOn` after its grace period. */
 const DRAIN_ASK_MS = 1000;
@@ -43,8 +44,8 @@ const COUNTED_REFUSALS: ReadonlySet<Code> = new Set(["INVALID_ARGUMENT", "PERMIS
 
 /** Answers calls on any number of links. */
 export interface RpcServer {
-  /** Serves a new link, and calls `onClosed` when that link has closed. */
-  accept(link: Link, onClosed?: () => void): void;
+  /** Serves a new link, and calls `onClosed` when that link has closed. A `stranger` reaches the typed methods only. */
+  accept(link: Link, onClosed?: () => void, stranger?: StrangerTicket): void;
   /**
    * Refuses new calls in a way that callers may retry elsewhere, lets running ones finish for `graceMs`, aborts the rest
    * and closes every link. After `graceMs`, calls without streams go on for as long as `mayGoOn` says so every second.
@@ -127,10 +128,10 @@ export class Server implements RpcServer, ConnectionServer, ReflectedServer {
     return Math.round(performance.now() - this.steadyStartMs);
   }
 
-  accept(accepted: Link, onClosed?: () => void): void {
+  accept(accepted: Link, onClosed?: () => void, stranger?: StrangerTicket): void {
     const link = outputHold()?.wrap(accepted, "server") ?? accepted;
     const { connectionsMax } = this.limits;
-    const connection = new ServerConnection(this, link, onClosed);
+    const connection = new ServerConnection(this, link, onClosed, stranger);
     const isFull = this.connections.size >= connectionsMax && !this.evictIdleConnection() &&
       this.connections.size >=
         connectionsMax + this.reservedHeadroomFor(link.peer, connection.callerClaiming(undefined).service);

@@ -19,9 +19,9 @@ export const UNAUTHENTICATED_MESSAGE_BYTES_MAX = 4 * KIB;
  */
 const ANSWERED: ReadonlySet<number> = new Set([Reflection.hello, Reflection.schema]);
 
-/** Whether a peer has connected without a certificate. */
+/** Whether a peer has connected without a certificate, to join. A caller of an open service has a quota instead. */
 export function isUnauthenticated(peer: Peer): boolean {
-  return peer.kind === "anonymous";
+  return peer.kind === "anonymous" && peer.calls === undefined;
 }
 
 /** Longest payload that a server reads from `peer`. */

@@ -1,4 +1,4 @@
-import { CellError, formatPublicKey, parsePublicKey } from "../../base/mod.ts";
+import { ANYONE, CellError, formatPublicKey, parsePublicKey } from "../../base/mod.ts";
 import { isServiceName } from "../../host/home/mod.ts";
 import { parseForeignName } from "../federation/mod.ts";
 
@@ -14,11 +14,14 @@ export interface AccessList {
   readonly foreignCallers: ReadonlySet<string>;
   /** The cluster keys that occur in `foreignCallers`. */
   readonly clusters: ReadonlySet<string>;
+  /** Whether the list has "*@*". */
+  readonly admitsAnyone: boolean;
 }
 
 /**
  * Parses an access list. A pattern is a name ("trader"), a prefix ("ops-*"), "*" for the whole cluster, "cell" for
- * commands at a shell, or the key of another cluster. Throws INVALID_ARGUMENT, naming the pattern, for anything else.
+ * commands at a shell, the key of another cluster, or "*@*" for anyone.
+ * Throws INVALID_ARGUMENT, naming the pattern, for anything else.
  */
 export function parseAccessList(patterns: readonly string[]): AccessList {
   if (patterns.length > ACCESS_PATTERNS_MAX) {
@@ -30,6 +33,7 @@ export function parseAccessList(patterns: readonly string[]): AccessList {
   const prefixes: string[] = [];
   const foreignCallers = new Set<string>();
   for (const pattern of patterns) {
+    if (pattern === ANYONE) continue;
     const foreignCaller = foreignCallerIn(pattern);
     if (foreignCaller !== undefined) foreignCallers.add(foreignCaller);
     else if (isServiceName(pattern)) names.add(pattern);
@@ -46,6 +50,7 @@ export function parseAccessList(patterns: readonly string[]): AccessList {
     names,
     prefixes,
     foreignCallers,
+    admitsAnyone: patterns.includes(ANYONE),
     clusters: new Set(foreignCallers.values().map((foreignCaller) => foreignCaller.split("@").at(-1)!)),
   };
 }
@@ -59,9 +64,14 @@ function foreignCallerIn(pattern: string): string | undefined {
 
 /**
  * Whether the list admits `service`. An empty list admits nobody. A service of another cluster (NAME@KEY) needs a
- * pattern with its key.
+ * pattern with its key, or "*@*".
  */
-export function isAllowed({ names, prefixes, foreignCallers }: AccessList, service: string): boolean {
+export function isAllowed(list: AccessList, service: string): boolean {
+  return list.admitsAnyone || isNamed(list, service);
+}
+
+/** Like `isAllowed`, without "*@*". */
+export function isNamed({ names, prefixes, foreignCallers }: AccessList, service: string): boolean {
   const [, clusterKey] = service.split("@");
   if (clusterKey !== undefined) return foreignCallers.has(service) || foreignCallers.has(clusterKey);
   return names.has(service) || prefixes.some((prefix) => service.startsWith(prefix));

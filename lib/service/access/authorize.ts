@@ -19,6 +19,7 @@ export function authorizer(
   if (patterns === undefined) return undefined;
   const list = parseAccessList(patterns);
   return (connected) => {
+    if (list.admitsAnyone) return undefined;
     const caller = verifiedCaller(service, connected);
     const peer = connected.kind === "process" ? { ...connected, pid: originOf(connected)!.pid } : connected;
     if (caller === NUCLEUS || (caller !== undefined && isAllowed(list, caller))) return undefined;

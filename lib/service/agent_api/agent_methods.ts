@@ -18,6 +18,7 @@ import type { AuthorityApi } from "./authority_api.ts";
 import type { ReadingsApi } from "./process_counters_api.ts";
 import type { LookApi } from "./look_api.ts";
 import type { NotifyApi } from "./notify_api.ts";
+import type { OpenCallApi } from "./open_call_api.ts";
 import type { PreviewApi } from "./preview_api.ts";
 import type { RegistryApi } from "./registry_api.ts";
 import type { SandboxApi } from "./sandbox_api.ts";
@@ -49,6 +50,7 @@ export type AgentMethods =
   & ExecApi
   & ImagesApi
   & RegistryApi
+  & OpenCallApi
   & AuthorityApi
   & ReadingsApi
   & SitesApi

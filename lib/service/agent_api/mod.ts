@@ -60,3 +60,4 @@ export type * from "./secrets_api.ts";
 export type * from "./sites_api.ts";
 export type * from "./upgrade_api.ts";
 export { STOPPED_NOTE } from "./stopped_scaling_note.ts";
+export type * from "./open_call_api.ts";

@@ -5,6 +5,7 @@ import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
 import { withoutProxyMethods } from "../proxy_protocol/mod.ts";
 import { ownScope } from "../../host/home/mod.ts";
+import { isOpenName, signedSchema } from "../federation/mod.ts";
 
 /** The timeout for getting a running service's schema. After it, the service counts as not running. */
 const ANSWER_MS_MAX = 2 * SECOND;
@@ -16,6 +17,7 @@ const START_MS_MAX = 10 * SECOND;
  * asked. `idle` decides whether an idle deployed service is started for this.
  */
 export async function liveSchema(name: string, idle: "leave" | "start"): Promise<Schema | undefined> {
+  if (isOpenName(name)) return await signedSchema(name).catch(() => undefined);
   const service = fullName(name, ownScope());
   const directory = chooseDirectory(service, "auto");
   try {

@@ -14,7 +14,7 @@
  */
 export { connectService, openService } from "./connect_service.ts";
 export { liveSchema } from "./live_schema.ts";
-export { findPinnedSchema } from "./pinned_schema.ts";
+export { findPinnedSchema, typesFileStem } from "./pinned_schema.ts";
 export { openPortably } from "./portable_client.ts";
 export { type KnownMethods, remoteFunctions, untypedFunction } from "./remote_functions.ts";
 export {

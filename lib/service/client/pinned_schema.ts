@@ -7,12 +7,17 @@ import { findAbove } from "../../host/file_trust/mod.ts";
 /** Where a project keeps the schemas of the services that it calls, below its root. */
 const TYPES_FOLDER = join(".cell", "types");
 
+/** The name of a service's files in `.cell/types`, without the extension. AUTHOR/SERVICE must not become a folder. */
+export function typesFileStem(service: string): string {
+  return service.replace("/", "+");
+}
+
 /**
  * Returns the recorded schema of `service` from the nearest trusted `.cell/types` above a source file; undefined if
  * there is none. Throws INVALID_ARGUMENT, naming the file, if it is not a schema.
  */
 export function findPinnedSchema(source: string, service: string): Schema | undefined {
-  const { path } = findAbove(source, join(TYPES_FOLDER, `${service}.schema.json`));
+  const { path } = findAbove(source, join(TYPES_FOLDER, `${typesFileStem(service)}.schema.json`));
   return path === undefined ? undefined : readSchema(path);
 }
 

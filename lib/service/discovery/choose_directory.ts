@@ -2,7 +2,14 @@ import { NUCLEUS, ownNetwork } from "../../host/home/mod.ts";
 import { activateService } from "./start_on_demand.ts";
 import { BridgedDirectory } from "./bridged_directory.ts";
 import { type Directory, ServiceClient, type TransportChoice } from "../../rpc/routing/mod.ts";
-import { DHT_SERVICE, FederatedDirectory, parseForeignName } from "../federation/mod.ts";
+import {
+  DHT_SERVICE,
+  FederatedDirectory,
+  isOpenName,
+  OpenDirectory,
+  parseForeignName,
+  resolveOpen,
+} from "../federation/mod.ts";
 import { LocalDirectory, NATIVE_ACCESS } from "./local_directory.ts";
 import {
   type CertificateSubject,
@@ -22,6 +29,7 @@ import { remoteNode } from "./remote_node.ts";
 export function chooseDirectory(service: string, transport: TransportChoice, who?: CertificateSubject): Directory {
   const remote = remoteNode();
   if (remote !== undefined) return remote.directory;
+  if (isOpenName(service)) return new OpenDirectory(service, (isUrgent) => resolveOpen(service, isUrgent));
   const foreign = parseForeignName(service);
   if (foreign !== undefined) {
     const dht = new ServiceClient(DHT_SERVICE, chooseDirectory(DHT_SERVICE, "auto", who), { transport: "auto" });

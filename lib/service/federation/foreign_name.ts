@@ -1,5 +1,6 @@
 import { formatPublicKey, parsePublicKey, succeeds } from "../../base/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
+import { parseOpenName } from "./open_name.ts";
 
 /** A service of another cluster. */
 export interface ForeignName {
@@ -16,12 +17,12 @@ export function parseForeignName(text: string): ForeignName | undefined {
   return { service, cluster: formatPublicKey(parsePublicKey(key)) };
 }
 
-/** Returns a service name without its cluster key. Throws like `parseForeignName`. */
+/** Returns a service name without its cluster key or its author. Throws like `parseForeignName`. */
 export function ownNameOf(called: string): string {
-  return parseForeignName(called)?.service ?? called;
+  return (parseForeignName(called) ?? parseOpenName(called))?.service ?? called;
 }
 
-/** Throws INVALID_ARGUMENT unless `text` is a valid service name, with or without a cluster key. */
+/** Throws INVALID_ARGUMENT unless `text` is a valid service name, with or without a cluster key or an author. */
 export function assertCalledName(text: string): void {
   assertServiceName(ownNameOf(text));
 }

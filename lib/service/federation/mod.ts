@@ -16,8 +16,14 @@
  *
  * Only the authority's node can republish a record, so records expire two hours after it stops. Turned down:
  * `announce_peer`, or an open list of records that each node signs, because any stranger could write both.
+ *
+ * **Services of the open network** are called `AUTHOR/SERVICE` (`open_name.ts`). The agent knows their types, vouches and
+ * announced addresses (`resolve_open.ts`, `lib/open/call`), and `OpenDirectory` finds the nearest vouched host.
  */
 export { ServiceAnnouncer } from "./service_announcer.ts";
 export { DHT_SERVICE, FederatedDirectory, fetchRecord } from "./federated_directory.ts";
 export { assertCalledName, type ForeignName, isCalledName, ownNameOf, parseForeignName } from "./foreign_name.ts";
 export { formatRecord } from "./service_record.ts";
+export { OpenDirectory } from "./open_directory.ts";
+export { isOpenName, keyedName, parseOpenName } from "./open_name.ts";
+export { resolveOpen, signedSchema } from "./resolve_open.ts";

@@ -6,6 +6,7 @@ import {
   type CredentialsRequest,
   type IssuedCredentials,
   type Member,
+  type OpenService,
   PROCESS_SCHEMA,
 } from "../agent_api/mod.ts";
 import { notStartedError, SECOND, toCellError } from "../../base/mod.ts";
@@ -108,6 +109,10 @@ export class LocalAgent implements NodeAgent {
     return this.#ask("speciesSchema", [species], LOOKUP_MS_MAX);
   }
 
+  resolveOpen(name: string, isUrgent: boolean): Promise<OpenService> {
+    return this.#ask("resolveOpen", [name, isUrgent], LOOKUP_MS_MAX);
+  }
+
   watch(service: string): AgentStream<CatalogInstance[]> {
     return this.stream("watch", [service]);
   }
@@ -129,7 +134,7 @@ export class LocalAgent implements NodeAgent {
     };
   }
 
-  async #ask<T>(method: keyof Questions, args: unknown[], timeoutMs = ANSWER_MS_MAX): Promise<T> {
+  async #ask<T>(method: keyof Questions | "resolveOpen", args: unknown[], timeoutMs = ANSWER_MS_MAX): Promise<T> {
     const client = await this.#calls.client();
     // Several RPC handlers may share this request, so it must not inherit the deadline or cancellation of any of them.
     return await outsideCalls(() => client.call(method, args, { timeoutMs })) as T;

@@ -1,6 +1,6 @@
-import { type CellError, DRAIN_GRACE_MS } from "../../base/mod.ts";
+import { ANYONE, type CellError, DRAIN_GRACE_MS } from "../../base/mod.ts";
 import { type Claim, ClaimMonitor, markProcess, NUCLEUS } from "../../host/home/mod.ts";
-import { type Listener, refusalLogLine } from "../../net/mod.ts";
+import { type Link, type Listener, refusalLogLine } from "../../net/mod.ts";
 import { createServer, type Handler, type RpcServer, type ServerStats } from "../../rpc/mod.ts";
 import { TRACES_VARIABLE, TraceSampler } from "../../rpc/recording/mod.ts";
 import type { Canary, SiteAdvice } from "../../rpc/routing/mod.ts";
@@ -11,10 +11,12 @@ import {
   assertDeliverer,
   authorizer,
   hiddenCallerRefusal,
+  networkAcceptor,
   originOf,
   parseAccessList,
   peerRefusal,
   sandboxGate,
+  strangerRefusal,
 } from "../access/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
 import { DHT_SERVICE, ServiceAnnouncer } from "../federation/mod.ts";
@@ -126,6 +128,7 @@ export async function serve(
   const { allow, routing, shedsLoad = false, program } = options;
   const advise = adviser(routing, options);
   const authorize = authorizer(claim.name, allow);
+  const list = parseAccessList(allow ?? []);
   const restrict = program
     ? () => program.refusal()
     : options.forSandboxes && sandboxGate(claim.name, options.forSandboxes);
@@ -141,7 +144,9 @@ export async function serve(
     schema,
     handlers,
     authorize: (peer) => peerRefusal(claim.name, peer) ?? authorize?.(peer),
-    restrict: (peer, method, claimed) => hiddenCallerRefusal(claim.name, peer, claimed) ?? restrict?.(peer, method),
+    restrict: (peer, method, claimed) =>
+      strangerRefusal(claim.name, list, claimed) ?? hiddenCallerRefusal(claim.name, peer, claimed) ??
+        restrict?.(peer, method),
     originOf,
     assertDeliverer,
     tracer,
@@ -157,8 +162,8 @@ export async function serve(
   program?.attach(server);
   const listen = (): Promise<Listener> => listenForCalls(claim, server, log);
   const listener = await listen();
-  const clusters = options.isPublic ? parseAccessList(allow ?? []).clusters : undefined;
-  const presence = presenceOf(schema, claim, server, log, options, clusters);
+  const clusters = options.isPublic ? new Set([...list.clusters, ...list.admitsAnyone ? [ANYONE] : []]) : undefined;
+  const presence = presenceOf(schema, claim, networkAcceptor(server, list), log, options, clusters);
   const who = { service: claim.name, instance: claim.instance };
   const announcer = clusters &&
     new ServiceAnnouncer(chooseDirectory(DHT_SERVICE, "auto", who), claim.name, [...clusters]);
@@ -174,7 +179,7 @@ function withReport(advice: object, program: ProgramReport): object {
 function presenceOf(
   { species }: Schema,
   { name: service, instance, origin }: Claim,
-  server: RpcServer,
+  onLink: (link: Link) => void,
   log: (line: string) => void,
   { allow, agent = localAgent() }: ServeOptions,
   clusters: ReadonlySet<string> | undefined,
@@ -183,8 +188,8 @@ function presenceOf(
   return new InstanceAdvertiser({
     agent,
     advertisement: { service, instance, species, release: origin?.release ?? null, isRestricted: allow !== undefined },
-    admitsCluster: clusters && ((clusterKey) => clusters.has(clusterKey)),
-    onLink: (link) => server.accept(link),
+    admitsCluster: clusters && ((clusterKey) => clusters.has(clusterKey) || clusters.has(ANYONE)),
+    onLink,
     onRefused: (error) => log(refusalLogLine(error)),
   });
 }

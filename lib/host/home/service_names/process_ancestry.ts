@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
-import { COMMAND_SERVICE, orElse } from "../../../base/mod.ts";
+import { ANYONE, COMMAND_SERVICE, orElse } from "../../../base/mod.ts";
 import {
   inheritedMark,
   markAsSandboxed,
@@ -99,7 +99,8 @@ export function serviceOfProcess(pid: number): string | undefined {
   const mark = inheritedMark(pid);
   if (mark === undefined || mark >> SERVICE_BITS !== BigInt(hashOfHome())) return COMMAND_SERVICE;
   const serviceHash = Number(BigInt.asUintN(32, mark));
-  return knownNames().find((name) => hash(name) === serviceHash);
+  // `ANYONE` comes first, so that a service with a colliding hash cannot lend its name to strangers.
+  return [ANYONE, ...knownNames()].find((name) => hash(name) === serviceHash);
 }
 
 /** Returns the ancestors of a process, nearest first, without init. */

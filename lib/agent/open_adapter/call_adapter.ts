@@ -1,0 +1,55 @@
+import { CellError, orElse } from "../../base/mod.ts";
+import { parseInstanceId } from "../../host/home/mod.ts";
+import { storedSandboxes } from "../../host/sandbox/mod.ts";
+import type { OpenResolver } from "../../open/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
+import { currentCall } from "../../rpc/mod.ts";
+import type { OpenCallApi, OpenService } from "../../service/agent_api/mod.ts";
+import { isSandboxed, keyedName, originOf, parseOpenName } from "../../service/mod.ts";
+import type { DeployedServices } from "../deployed/mod.ts";
+
+/** Resolves the names of the open network for this machine's processes. The first name loads `lib/open`. */
+export class CallAdapter implements Pick<OpenCallApi, "resolveOpen"> {
+  #resolver: OpenResolver | undefined;
+
+  constructor(private readonly deployed: DeployedServices, private readonly log: (line: string) => void) {}
+
+  async resolveOpen(name: string, isUrgent: boolean): Promise<OpenService> {
+    const peer = currentCall()?.peer;
+    const sandbox = peer?.kind === "process" && isSandboxed(peer) ? { service: originOf(peer)?.service() } : undefined;
+    // A lookup in the DHT would carry the name, and so any data, out of a sandbox without a network.
+    if (sandbox !== undefined && !hasNetwork(sandbox.service)) {
+      throw new CellError("PERMISSION_DENIED", `looking for ${name}: the caller's sandbox has no network`);
+    }
+    const written = parseOpenName(name);
+    if (written === undefined) {
+      throw new CellError("INVALID_ARGUMENT", "looking for a service: expected AUTHOR/SERVICE");
+    }
+    const keyed = keyedName(written);
+    const { author, service } = parseOpenName(keyed)!;
+    const [{ OpenResolver }, { knownAuthors }] = await Promise.all([
+      import("../../open/mod.ts"),
+      import("../../registry/mod.ts"),
+    ]);
+    // Otherwise a sandbox could fill this machine's disk with the packages of authors that it makes up.
+    const isTrusted = (): boolean => knownAuthors().some(({ authority }) => authority === author);
+    if (sandbox !== undefined && !this.#imports(sandbox.service!, keyed) && !isTrusted()) {
+      const advice = `Import it as "cell:${keyed}", or run: cell registry trust NAME ${author}`;
+      throw new CellError("PERMISSION_DENIED", `looking for ${name}: its author is not trusted here. ${advice}`);
+    }
+    this.#resolver ??= new OpenResolver(this.log);
+    return await this.#resolver.resolve(author, service, isUrgent);
+  }
+
+  #imports(service: string, keyed: string): boolean {
+    return (this.deployed.get(service)?.releases ?? []).some((release) =>
+      Object.values(orElse(() => packageManifest(release.package).openImports, undefined) ?? {}).includes(keyed)
+    );
+  }
+}
+
+/** Whether all running sandboxes of a service have the whole network. The kernel reveals only a process's service. */
+function hasNetwork(service: string | undefined): boolean {
+  const plans = storedSandboxes().filter(({ plan }) => parseInstanceId(plan.instance)?.service === service);
+  return service !== undefined && plans.every(({ plan }) => plan.network === "all");
+}

@@ -1,0 +1,103 @@
+import { ANYONE, orElse, SECOND, toCellError } from "../../base/mod.ts";
+import { servedNames } from "../../host/home/mod.ts";
+import type { HostProcess, Offer, OwnOffers } from "../../open/mod.ts";
+import { packageManifest } from "../../package/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type { OpenCallApi } from "../../service/agent_api/mod.ts";
+import type { DeployedServices } from "../deployed/mod.ts";
+import type { StoredRelease, StoredService } from "../state/mod.ts";
+import { isStopped } from "../supervisor/mod.ts";
+
+/** How often a machine with an open service looks for vouches that have begun or ended, and for a crashed port. */
+const REVIEW_MS = 2 * SECOND;
+
+/** The dependencies of a `HostAdapter`. */
+export interface HostAdapterOptions {
+  readonly deployed: DeployedServices;
+  /** Runs `runHost`. Without it, this machine offers nothing. */
+  readonly command: readonly string[] | undefined;
+  /** The offers of lent services. It is asked only while a deployed service allows "*@*". */
+  lentOffers(): readonly Offer[] | Promise<readonly Offer[]>;
+  log(line: string): void;
+}
+
+/** Keeps the host's port in line with the offers. It loads `lib/open` only when a deployed service allows "*@*". */
+export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
+  #loaded: { readonly own: OwnOffers; readonly process: HostProcess } | undefined;
+  /** The deployed services that allow "*@*", with the release that gives their types. */
+  readonly #open = new Map<string, StoredRelease>();
+  #isOn = false;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #reviewing: Promise<void> = Promise.resolve();
+  #lastError = "";
+
+  constructor(private readonly options: HostAdapterOptions) {}
+
+  begin(): void {
+    this.#isOn = true;
+    for (const { name } of this.options.deployed.all()) this.onChanged(name);
+  }
+
+  /** Closes the port, and resolves when its calls have finished. */
+  async end(): Promise<void> {
+    this.#isOn = false;
+    clearTimeout(this.#timer);
+    await this.#reviewing;
+    await this.#loaded?.process.end();
+  }
+
+  /** Call it when a deployed service has changed or is gone. */
+  onChanged(service: string): void {
+    if (!this.#isOn) return;
+    const release = openRelease(this.options.deployed.get(service));
+    const wasOpen = this.#open.delete(service);
+    if (release !== undefined) this.#open.set(service, release);
+    if (wasOpen || release !== undefined) this.#reviewIn(0);
+  }
+
+  async offerNews(service: string): Promise<string | null> {
+    const release = openRelease(this.options.deployed.get(service));
+    if (release === undefined || release.marks.origin !== undefined) return null;
+    const { OwnOffers, unofferedAdvice } = await import("../../open/mod.ts");
+    const own = this.#loaded?.own ?? new OwnOffers(this.options.log);
+    if (own.of([service]).length === 0) return unofferedAdvice(service);
+    if (this.options.deployed.get("dht") !== undefined || servedNames().includes("dht")) return null;
+    return "no dht runs on this machine, so nobody finds it. Run: cell deploy dht --lan";
+  }
+
+  #reviewIn(delayMs: number): void {
+    clearTimeout(this.#timer);
+    const review = (): void => {
+      this.#reviewing = this.#reviewing.then(() => this.#review()).catch((error: unknown) => {
+        const { message } = toCellError(error);
+        if (message !== this.#lastError) this.options.log(`error: hosting: ${message}`);
+        this.#lastError = message;
+      });
+    };
+    this.#timer = outsideCalls(() => setTimeout(review, delayMs).unref());
+  }
+
+  async #review(): Promise<void> {
+    const { command, lentOffers, log } = this.options;
+    if (!this.#isOn || command === undefined) return;
+    if (this.#open.size > 0) this.#reviewIn(REVIEW_MS);
+    const { HostProcess, openNameOf, OwnOffers } = await import("../../open/mod.ts");
+    const { own, process } = this.#loaded ??= { own: new OwnOffers(log), process: new HostProcess(command, log) };
+    const notInstalled = [...this.#open].filter(([, { marks }]) => marks.origin === undefined).map(([name]) => name);
+    const offers = [...own.of(notInstalled), ...this.#open.size > 0 ? await lentOffers() : []];
+    await process.offer(offers.flatMap((offer) => {
+      const release = this.#open.get(offer.localService);
+      if (release === undefined) return [];
+      return { name: openNameOf(offer), localService: offer.localService, package: release.package };
+    }));
+  }
+}
+
+/** Returns the newest release that has passed its trial, or the first one, if it allows "*@*" and may be called. */
+function openRelease(service: StoredService | undefined): StoredRelease | undefined {
+  if (service === undefined || isStopped(service)) return undefined;
+  const release = service.releases.findLast(({ role }) => role === "active") ?? service.releases.at(-1);
+  // The supervisor reports a damaged package.
+  const allow = release && orElse(() => packageManifest(release.package).allow, undefined);
+  return allow?.includes(ANYONE) ? release : undefined;
+}

@@ -1,0 +1,153 @@
+import { existsSync } from "node:fs";
+import { CellError, MINUTE, SECOND, setBounded } from "../../base/mod.ts";
+import { packagePath, packageSchema } from "../../package/mod.ts";
+import {
+  authorTitle,
+  callDht,
+  type History,
+  openReleasesOf,
+  type PublicKey,
+  type PublishedRelease,
+} from "../../registry/mod.ts";
+import type { OpenService } from "../../service/agent_api/mod.ts";
+import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
+import { announcedKeyOf, FollowedAuthor, openNameOf, Refreshed } from "../host/mod.ts";
+import { unvouchedProblem, vouchedUntil } from "./vouch_status.ts";
+
+/** The maximum number of authors, and of services, that the agent remembers. */
+const REMEMBERED_MAX = 256;
+/** The maximum number of addresses that a caller dials, since anyone can announce. */
+export const ADDRESSES_MAX = 32;
+/** The ages at which a call starts a refresh. */
+const HISTORY_MS = 1 * MINUTE;
+const ADDRESSES_MS = 5 * SECOND;
+/** The minimum interval of fetches for callers that reach no host. Other nodes rate-limit each address. */
+const URGENT_MS = 1 * SECOND;
+/** Beyond this age, a call waits `OLD_WAIT_MS` for the refresh, since a vouch may have been taken back long ago. */
+const OLD_MS = 10 * MINUTE;
+const OLD_WAIT_MS = 1 * SECOND;
+/** How long a call waits for news if the known facts lead to no host, and if there are none. */
+const URGENT_WAIT_MS = 5 * SECOND;
+const FIRST_WAIT_MS = 20 * SECOND;
+
+const NO_DHT = "no dht runs on this machine. Run `cell deploy dht --lan`, or with --bootstrap HOST:PORT or --public";
+
+/** The types of one release. */
+interface SignedTypes {
+  readonly release: number;
+  readonly schema: string;
+}
+
+/** The parts of an answer that come from other machines. */
+interface Followed {
+  /** Null if no `dht` runs. */
+  readonly addresses: Refreshed<string[] | null>;
+  readonly types: Refreshed<SignedTypes>;
+}
+
+/** Answers the agent's `resolveOpen`. */
+export class OpenResolver {
+  readonly #authors = new Map<PublicKey, FollowedAuthor>();
+  readonly #services = new Map<string, Followed>();
+
+  constructor(private readonly log: (line: string) => void) {}
+
+  /** Throws NOT_FOUND without an open release, and UNAVAILABLE if nobody has the history or the package. */
+  async resolve(authority: PublicKey, service: string, isUrgent: boolean): Promise<OpenService> {
+    const name = openNameOf({ authority, service });
+    const author = this.#authors.get(authority) ?? new FollowedAuthor(authority, this.log);
+    setBounded(this.#authors, authority, author, REMEMBERED_MAX);
+    const followed = this.#services.get(name) ?? follow(author, service);
+    setBounded(this.#services, name, followed, REMEMBERED_MAX);
+    const { addresses, types } = followed;
+
+    const stored = author.history();
+    const hasRelease = stored !== undefined && openReleasesOf(stored, service).length > 0;
+    await Promise.all([
+      refresh(author.news, HISTORY_MS, stored === undefined, isUrgent || !hasRelease),
+      refresh(addresses, ADDRESSES_MS, !addresses.value, isUrgent),
+    ]);
+    const history = author.history();
+    const title = `${authorTitle(authority)}/${service}`;
+    if (history === undefined) throw noHistory(title, addresses.value === null, author.news.error);
+    const releases = openReleasesOf(history, service);
+    if (releases.length === 0) throw noRelease(title);
+
+    const isKnown = (): boolean => releases.some(({ release }) => release === types.value?.release);
+    // A call does not wait long for a new release's package, since it can go on with the types of the one before.
+    if (types.value?.release !== releases.at(-1)!.release) {
+      await (isKnown() ? types.refresh(HISTORY_MS, OLD_WAIT_MS) : types.refresh(0, FIRST_WAIT_MS));
+    }
+    if (!isKnown()) {
+      const why = types.error?.message ?? "its package has not arrived yet";
+      throw new CellError("UNAVAILABLE", `reading the types of ${title}: ${why}`);
+    }
+    // The seeds learn here that this machine uses the service.
+    const vouched = vouchedUntil(history, service, Date.now());
+    const problem = problemOf(history, service, vouched.length, addresses);
+    return { name, ...types.value!, vouched, addresses: sample(addresses.value ?? []), ...problem && { problem } };
+  }
+}
+
+function follow(author: FollowedAuthor, service: string): Followed {
+  const key = announcedKeyOf(openNameOf({ authority: author.authority, service }));
+  return {
+    addresses: new Refreshed(async () => await callDht("providers", { key }, "auto") ?? null),
+    types: new Refreshed(() => fetchTypes(author, openReleasesOf(author.history()!, service))),
+  };
+}
+
+function refresh(value: Refreshed<unknown>, ageMsMax: number, isUnknown: boolean, isUrgent: boolean): Promise<void> {
+  if (isUnknown) return value.refresh(0, FIRST_WAIT_MS);
+  if (isUrgent) return value.refresh(URGENT_MS, URGENT_WAIT_MS);
+  return value.refresh(ageMsMax, value.ageMs > OLD_MS ? OLD_WAIT_MS : 0);
+}
+
+/** Returns the types of the newest release. If nobody has its package, an earlier one that is stored here will do. */
+async function fetchTypes(author: FollowedAuthor, releases: readonly PublishedRelease[]): Promise<SignedTypes> {
+  const typesOf = async ({ release, package: sha256 }: PublishedRelease): Promise<SignedTypes> => ({
+    release,
+    schema: JSON.stringify(withoutProxyMethods(await packageSchema(sha256))),
+  });
+  const newest = releases.at(-1)!;
+  try {
+    await author.fetcher().package(newest);
+    return await typesOf(newest);
+  } catch (error) {
+    const stored = releases.slice(0, -1).findLast((release) => existsSync(packagePath(release.package)));
+    if (stored === undefined) throw error;
+    return await typesOf(stored);
+  }
+}
+
+/** Chooses at random, so that a flood of false announcements cannot hide the same hosts every time. */
+export function sample(addresses: readonly string[]): string[] {
+  return addresses.map((address) => ({ address, place: Math.random() })).sort((a, b) => a.place - b.place)
+    .slice(0, ADDRESSES_MAX).map(({ address }) => address);
+}
+
+function problemOf(
+  history: History,
+  service: string,
+  vouchedCount: number,
+  { value, error }: Followed["addresses"],
+): string | undefined {
+  if (value === null) return NO_DHT;
+  if (vouchedCount === 0) return unvouchedProblem(history, service);
+  if (value !== undefined && value.length > 0) return undefined;
+  if (error !== undefined) return `looking for its hosts: ${error.message}`;
+  return "no host has announced it. One has to deploy or lend it, with a dht in the same network. See: cell dht stats";
+}
+
+function noHistory(title: string, lacksDht: boolean, error: CellError | undefined): CellError {
+  const why = error?.message ?? "no mirror and no seed has its author's history. Check the key, and: cell dht stats";
+  return new CellError(
+    lacksDht ? "FAILED_PRECONDITION" : "NOT_FOUND",
+    `looking for ${title}: ${lacksDht ? NO_DHT : why}`,
+  );
+}
+
+function noRelease(title: string): CellError {
+  const advice = "Check the name, or ask its author to run: cell registry publish --open";
+  return new CellError("NOT_FOUND", `looking for ${title}: it has no open release. ${advice}`);
+}

@@ -1,0 +1,34 @@
+/** The agent's methods for callers and hosts of the open network: part of `AgentMethods`. */
+
+/** A host for which an author vouches. */
+export interface VouchedHost {
+  /** "ed25519:" and 64 hexadecimal digits. */
+  key: string;
+  until: Date;
+}
+
+/** An author's service, as the signed history and the DHT describe it. */
+export interface OpenService {
+  /** `ed25519:KEY/SERVICE` */
+  name: string;
+  /** The number of the newest open release whose package is here. */
+  release: number;
+  /** The typed methods of that release, as JSON. */
+  schema: string;
+  vouched: VouchedHost[];
+  /** A random choice of the announced addresses, as HOST:PORT. Anyone can announce. */
+  addresses: string[];
+  /** Why `vouched` or `addresses` is empty, and what to do about it. */
+  problem?: string;
+}
+
+/** The methods of the service `nucleus` for names of the form AUTHOR/SERVICE. */
+export interface OpenCallApi {
+  /**
+   * Resolves `alice/exchange` or `ed25519:KEY/exchange`. `isUrgent` says that the last answer led to no host, so the agent
+   * waits for news. Throws NOT_FOUND without an open release, and PERMISSION_DENIED for an unknown nickname.
+   */
+  resolveOpen(name: string, isUrgent: boolean): Promise<OpenService>; // @process @idempotent
+  /** Says why a deployed service with `allow = ["*@*"]` is offered to nobody. Null if it is, and for any other service. */
+  offerNews(service: string): Promise<string | null>; // @remote @idempotent
+}

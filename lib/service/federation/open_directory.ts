@@ -1,0 +1,216 @@
+import { CellError, MS, Notifier, notStartedError, SECOND, toCellError } from "../../base/mod.ts";
+import type { Link } from "../../net/mod.ts";
+import type { Directory, Endpoint, SearchScope, TransportChoice } from "../../rpc/routing/mod.ts";
+import { parseSchema, type Schema } from "../../schema/mod.ts";
+import type { OpenService } from "../agent_api/mod.ts";
+import { type DialHost, dialHost, type HostLink } from "./dial_host.ts";
+
+/** How often a client with connections asks its agent for the vouches, and tries the addresses that are new. */
+const FRESH_MS = 15 * SECOND;
+/** The minimum interval between two searches of a client that reaches no host. */
+const RETRY_MS = 1 * SECOND;
+/** A host is near if its round trip is at most twice that of the nearest, plus this. */
+const NEAR_SLACK_MS = 15 * MS;
+/** The round trips of a dial: TCP, TLS, and the admission. */
+const DIAL_ROUND_TRIPS = 3;
+const NEAR = 2;
+const FAR = 3;
+
+/** A vouched host that has answered. */
+export interface ReachedHost {
+  readonly key: string;
+  readonly address: string;
+  readonly rttMs: number;
+}
+
+/**
+ * The hosts of an open service. An announcement says neither whose it is nor how far away, so the directory dials all
+ * addresses at once. The nearest vouched host answers first, and its connection carries the first call. A host answers a
+ * dial by itself, so no service wakes for it.
+ */
+export class OpenDirectory implements Directory {
+  #known: { readonly service: OpenService; readonly schema: Schema } | undefined;
+  /** By key. */
+  readonly #hosts = new Map<string, ReachedHost>();
+  /** The addresses that are being dialed. */
+  readonly #probing = new Set<string>();
+  readonly #probed = new Notifier();
+  /** Why the addresses of the last search are no hosts. */
+  readonly #failures = new Map<string, CellError>();
+  /** The connection of the first host that answered, until a client takes it. */
+  #spare: HostLink | undefined;
+  readonly #links = new Set<HostLink>();
+  readonly #closing = new AbortController();
+  #search: Promise<void> | undefined;
+  #searchedAtMs = -Infinity;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  /** `title` is the name as the caller wrote it. `resolve` is the agent's `resolveOpen` for that name. */
+  constructor(
+    private readonly title: string,
+    private readonly resolve: (isUrgent: boolean) => Promise<OpenService>,
+    private readonly dial: DialHost = dialHost,
+  ) {}
+
+  /** The hosts that have answered, the nearest first. */
+  get hosts(): ReachedHost[] {
+    return [...this.#hosts.values()].sort((a, b) => a.rttMs - b.rttMs);
+  }
+
+  list(): Promise<readonly Endpoint[]> {
+    return Promise.resolve(this.#endpoints());
+  }
+
+  /** "near" returns with the first host. "everywhere" waits until all addresses have answered or failed. */
+  async find(_service?: string, reach: SearchScope = "near"): Promise<Endpoint[]> {
+    if (this.#hosts.size === 0 && this.#probing.size === 0) await this.#searchSoon(false);
+    await this.#probes(reach);
+    if (this.#hosts.size === 0) {
+      await this.#searchSoon(true);
+      await this.#probes(reach);
+    }
+    if (this.#hosts.size === 0) throw this.#noHost();
+    return this.#endpoints();
+  }
+
+  close(): void {
+    this.#closing.abort();
+    clearTimeout(this.#timer);
+    this.#takeSpare()?.link.close();
+  }
+
+  async #probes(reach: SearchScope): Promise<void> {
+    while (this.#probing.size > 0 && (reach === "everywhere" || this.#hosts.size === 0)) {
+      await this.#probed.after(this.#probed.count);
+    }
+  }
+
+  /** Asks the agent and dials the new addresses. Callers share a search, and an urgent one for `RETRY_MS`. */
+  #searchSoon(isUrgent: boolean): Promise<void> {
+    if (performance.now() - this.#searchedAtMs < RETRY_MS) return this.#search!;
+    this.#searchedAtMs = Infinity;
+    return this.#search = this.resolve(isUrgent).then((service) => this.#learn(service)).finally(() => {
+      this.#searchedAtMs = isUrgent ? performance.now() : -Infinity;
+    });
+  }
+
+  #learn(service: OpenService): void {
+    if (this.#closing.signal.aborted) return;
+    const isSame = this.#known?.service.schema === service.schema;
+    this.#known = { service, schema: isSame ? this.#known!.schema : parseSchema(JSON.parse(service.schema)) };
+    this.#review();
+    this.#failures.clear();
+    const taken = new Set([...this.#probing, ...this.hosts.map(({ address }) => address)]);
+    if (service.vouched.length === 0) return;
+    for (const address of service.addresses) if (!taken.has(address)) void this.#probe(address);
+  }
+
+  /** Drops the hosts whose vouch has ended, with their connections, and plans the next review. */
+  #review(): void {
+    for (const key of this.#hosts.keys()) if (!this.#isVouched(key)) this.#hosts.delete(key);
+    for (const held of this.#links) {
+      if (!this.#isVouched(held.key)) {
+        held.link.destroy(
+          new CellError("UNAVAILABLE", `the author of ${this.title} no longer vouches for ${held.key}`),
+        );
+      }
+      if (held.link.isPeerGone) this.#links.delete(held);
+    }
+    const leftMs = this.#known!.service.vouched.map(({ until }) => until.getTime() - Date.now()).filter((ms) => ms > 0);
+    clearTimeout(this.#timer);
+    if (!this.#closing.signal.aborted) this.#timer = setTimeout(() => this.#onTime(), Math.min(FRESH_MS, ...leftMs));
+    this.#timer?.unref();
+  }
+
+  #onTime(): void {
+    this.#takeSpare()?.link.close();
+    this.#review();
+    if (this.#links.size === 0) {
+      // An idle client asks nothing. Its next call starts anew, so that it cannot rely on a vouch that was taken back.
+      clearTimeout(this.#timer);
+      this.#hosts.clear();
+      return;
+    }
+    this.#searchSoon(false).catch((error: unknown) => {
+      // While the agent is down, the vouches last until their dates. A withdrawn service ends at once.
+      if (toCellError(error).code !== "NOT_FOUND") return;
+      this.#known = { ...this.#known!, service: { ...this.#known!.service, vouched: [] } };
+      this.#review();
+    });
+  }
+
+  #isVouched(key: string): boolean {
+    return this.#known!.service.vouched.some((host) => host.key === key && host.until.getTime() > Date.now());
+  }
+
+  async #probe(address: string): Promise<void> {
+    this.#probing.add(address);
+    const beganAtMs = performance.now();
+    try {
+      const held = await this.#connect(address, (key) => this.#isVouched(key));
+      const { key } = held;
+      if (this.#hosts.size === 0 && this.#spare === undefined && !this.#closing.signal.aborted) this.#spare = held;
+      else held.link.close();
+      this.#hosts.getOrInsert(key, { key, address, rttMs: (performance.now() - beganAtMs) / DIAL_ROUND_TRIPS });
+    } catch (error) {
+      this.#failures.set(address, toCellError(error));
+    } finally {
+      this.#probing.delete(address);
+      this.#probed.notify();
+    }
+  }
+
+  async #connect(address: string, accepts: (key: string) => boolean): Promise<HostLink> {
+    const held = await this.dial(address, this.#known!.service.name, accepts, this.#closing.signal);
+    this.#links.add(held);
+    return held;
+  }
+
+  #takeSpare(): HostLink | undefined {
+    const spare = this.#spare;
+    this.#spare = undefined;
+    return spare;
+  }
+
+  #endpoints(): Endpoint[] {
+    const { hosts } = this;
+    return hosts.map((host): Endpoint => ({
+      id: host.key,
+      name: `${host.key.slice(0, "ed25519:".length + 8)} at ${host.address}`,
+      species: undefined,
+      release: undefined,
+      distance: host.rttMs <= 2 * hosts[0]!.rttMs + NEAR_SLACK_MS ? NEAR : FAR,
+      rttMs: host.rttMs,
+      place: host.address,
+      signedSchema: this.#known!.schema,
+      dial: (transport) => this.#dialAgain(host, transport),
+    }));
+  }
+
+  async #dialAgain({ key, address }: ReachedHost, transport: TransportChoice): Promise<Link> {
+    if (transport !== "auto" && transport !== "tls") {
+      const message = `connecting to ${this.title}: only the transport tls leads to its hosts, not ${transport}`;
+      throw notStartedError("FAILED_PRECONDITION", message);
+    }
+    const spare = this.#spare?.key === key ? this.#takeSpare()!.link : undefined;
+    if (spare?.isPeerGone === false) return spare;
+    try {
+      return (await this.#connect(address, (shown) => shown === key && this.#isVouched(key))).link;
+    } catch (error) {
+      this.#hosts.delete(key);
+      // Whatever this host answers, another one may take the call.
+      throw notStartedError("UNAVAILABLE", toCellError(error).message, { cause: error });
+    }
+  }
+
+  #noHost(): CellError {
+    const attempted = `connecting to ${this.title}`;
+    const { problem, addresses } = this.#known?.service ?? { addresses: [] };
+    if (problem !== undefined) return notStartedError("NOT_FOUND", `${attempted}: ${problem}`);
+    const reasons = [...this.#failures.values()];
+    const lines = reasons.slice(0, 4).map(({ message }) => `\n  ${message}`).join("");
+    const isRefused = reasons.length > 0 && reasons.every(({ code }) => code === "UNAUTHENTICATED");
+    const why = `none of its announced hosts (${addresses.length}) is both vouched for and reachable`;
+    return notStartedError(isRefused ? "NOT_FOUND" : "UNAVAILABLE", `${attempted}: ${why}:${lines}`);
+  }
+}
