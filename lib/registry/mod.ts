@@ -60,8 +60,10 @@ export { type SearchHit, searchRegistry } from "./search_services.ts";
 export {
   admissionOf,
   authorPath,
+  type History,
   isUsableKey,
   keysInForce,
+  latestVouchesOf,
   lineText,
   openReleasesOf,
   type PublicKey,
@@ -78,5 +80,4 @@ export { GitMirror, mirrorText, publicMirrorText, type PushedHistory } from "./m
 export { verifyRelease } from "./verify_release.ts";
 export * from "./install/mod.ts";
 export { announceToDht, peerHistorySources, serveItem, startItemServer } from "./peers/mod.ts";
-export { type History, vouchesOf } from "./core/mod.ts";
 export { callDht } from "./peers/mod.ts";

@@ -139,3 +139,14 @@ test.skipIf(why !== undefined)(
     expect(direct).toStartWith("tls:10.42.0.1:");
   },
 );
+
+test("a public service that allows *@* admits every other cluster", async () => {
+  await using machines = TestCluster.ofHomes({ shop: {}, guest: {} });
+  const [shop, guest] = machines.nodes as [ClusterNode, ClusterNode];
+  await Promise.all([shop.up(), guest.up()]);
+  const [shopKey, guestKey] = await Promise.all([keyOf(shop), keyOf(guest)]);
+  await startDht(guest, "--bootstrap", `127.0.0.1:${await startDht(shop)}`);
+  await offer(shop, "open", { isPublic: true, allow: ["*@*"] });
+  await untilFound(guest, shopKey, "open");
+  expect(await guest.call<string>(`open@${shopKey}`, "who")).toBe(`cell@${guestKey}`);
+});

@@ -60,3 +60,12 @@ test("a key that needs a version's format is among the settings of a manifest, w
   // The manifest has a field of its own for this key.
   expect(unguarded.map(({ path }) => path)).toEqual(["cell.writable"]);
 });
+
+test.each([
+  [{ allow: ["*@*"] }, '"*@*" in allow'],
+  [{ openImports: { "alice/exchange": `ed25519:${"a".repeat(64)}/exchange` } }, "cell:alice/exchange"],
+])("an older node is refused the open network by name: %j", (fields, name) => {
+  const manifest = manifestOf("", fields);
+  expect(versionNeeds(manifest).map(({ refusal }) => refusal)).toEqual([expect.stringContaining(name)]);
+  expect(formatOf(manifest)).toBeGreaterThan(8);
+});

@@ -44,5 +44,4 @@ export {
 export { type LockedRelease, type ReleaseCatalog, resolveReleases, type Want } from "./resolve_releases.ts";
 export { admissionOf, isAfterRevocation, revokeKey } from "./revoke_key.ts";
 export { bestClaim, type Claim, matchServices, queryWords, type ServiceMatch } from "./match_search_query.ts";
-export { openReleasesOf, vouchedHostsOf } from "./open_service.ts";
-export { vouchesOf } from "./open_service.ts";
+export { latestVouchesOf, openReleasesOf, vouchedHostsOf } from "./open_service.ts";

@@ -9,17 +9,12 @@ export function openReleasesOf(history: History, service: string): PublishedRele
 
 /** The hosts for which the author vouches now. */
 export function vouchedHostsOf(history: History, service: string, nowMs: number): PublicKey[] {
-  const latest = new Map(vouchesIn(history).filter((one) => one.service === service).map((one) => [one.host, one]));
-  return [...latest.values()].filter(({ until }) => Date.parse(until) > nowMs).map(({ host }) => host);
+  const vouches = [...latestVouchesOf(history, service).values()];
+  return vouches.filter(({ until }) => Date.parse(until) > nowMs).map(({ host }) => host);
 }
 
-function vouchesIn({ lines }: History): Vouch[] {
-  return lines.flatMap(({ record }) => record.kind === "alive" ? record.vouch ?? [] : []);
-}
-
-/** The latest vouch for each host of a service, ended ones included. */
-export function vouchesOf(history: History, service: string): Vouch[] {
-  return [
-    ...new Map(vouchesIn(history).filter((one) => one.service === service).map((one) => [one.host, one])).values(),
-  ];
+/** The latest vouch for each host of a service, even if it has expired. */
+export function latestVouchesOf({ lines }: History, service: string): Map<PublicKey, Vouch> {
+  const vouches = lines.flatMap(({ record }) => record.kind === "alive" ? record.vouch ?? [] : []);
+  return new Map(vouches.filter((one) => one.service === service).map((one) => [one.host, one]));
 }

@@ -45,3 +45,11 @@ test("a list has a bound", () => {
   expect(isAllowed(parseAccessList(names), "s63")).toBe(true);
   expect(() => parseAccessList([...names, "one-more"])).toThrow("expected at most 64 names, found 65");
 });
+
+test("only *@* lets strangers and every other cluster in", () => {
+  for (const caller of ["*@*", `trader@ed25519:${"a".repeat(64)}`]) {
+    expect(isAllowed(parseAccessList(["*"]), caller)).toBe(false);
+    expect(isAllowed(parseAccessList(["*@*"]), caller)).toBe(true);
+  }
+  expect(isAllowed(parseAccessList(["*@*"]), "trader")).toBe(true);
+});

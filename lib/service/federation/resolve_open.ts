@@ -1,4 +1,4 @@
-import { notStartedError, toCellError } from "../../base/mod.ts";
+import { hasReason, notStartedError, toCellError } from "../../base/mod.ts";
 import { ownNetwork } from "../../host/home/mod.ts";
 import { notStarted } from "../../rpc/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
@@ -20,8 +20,9 @@ export async function resolveOpen(name: string, isUrgent: boolean): Promise<Open
     return await agent.resolveOpen(name, isUrgent);
   } catch (thrown) {
     const error = toCellError(thrown);
-    const isTooOld = error.code === "NOT_FOUND" && error.message.includes("resolveOpen");
-    throw isTooOld ? refusal("the node agent is too old for that. Run: cell restart nucleus") : notStarted(error);
+    throw hasReason(error, "no-method")
+      ? refusal("the node agent is too old for that. Run: cell restart nucleus")
+      : notStarted(error);
   }
 }
 
