@@ -607,6 +607,15 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../registry/registry.ts"),
   },
   {
+    name: "lend",
+    group: "Development",
+    usage: "lend [AUTHOR]",
+    summary: "run an author's open services within limits",
+    operands: ["word"],
+    remote: "local",
+    load: () => import("../lend/lend.ts"),
+  },
+  {
     name: "completions",
     group: "Development",
     usage: "completions bash|zsh|fish",

@@ -42,6 +42,7 @@
  *     fleet_adapter/  ties the fleet to the supervisor
  *     open_adapter/   ties the open network to the deployed services
  *     upgrade/        replaces the binary, and rolls the node back if that fails
+ *     open_adapter/   ties the open network to the supervisor
  *     daemon/         the agent's own process, which puts the other parts together
  */
 

@@ -56,6 +56,8 @@ export {
   trustAuthor,
   trustedAuthors,
 } from "./authors/mod.ts";
+export { authorCalled, readJsonFile, registrySettings } from "./authors/mod.ts";
+export { type History, releasesByService } from "./core/mod.ts";
 export { type SearchHit, searchRegistry } from "./search_services.ts";
 export {
   admissionOf,

@@ -83,6 +83,7 @@ export {
   countersOf,
   drainOnSignals,
   forwardFinalCounters,
+  listenEarly,
   type RunningService,
   serve,
   type ServeOptions,

@@ -1,5 +1,5 @@
 import type { Registration } from "../../service/agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { CellError, SPECIES_PATTERN } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 
@@ -13,6 +13,8 @@ export async function claimInstanceName(
   { service, number, release, species }: Registration,
   pid: number | undefined,
 ): Promise<number> {
+  // The species is written into the lock file, so a sandbox must not choose its length.
+  if (!SPECIES_PATTERN.test(species)) throw new CellError("INVALID_ARGUMENT", `naming ${service}: no species`);
   const { processes, core } = supervisor;
   const id = { service, number };
   const launcherPid = processes.pidOf(id);

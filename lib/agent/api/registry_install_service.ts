@@ -85,7 +85,7 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
   origins(): Promise<NamedRelease[]> {
     return Promise.resolve(
       this.options.local.supervisor.deployed.all().flatMap(({ name, releases }) =>
-        releases.map(({ package: sha256, species, marks }) => ({
+        releases.filter(({ marks }) => !marks.origin?.lent).map(({ package: sha256, species, marks }) => ({
           name,
           package: sha256,
           species,
@@ -232,6 +232,7 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
  * sandbox.
  */
 async function installedCode({ name, package: sha256, origin, env = {} }: InstallRequest): Promise<Code> {
+  if (origin.lent) throw new CellError("INVALID_ARGUMENT", `installing ${name}: only cell lend makes lent services`);
   checkEnvironment(env, "the environment");
   Object.values(origin.aliases).forEach(assertUserServiceName);
   const code = await codeOf({ service: origin.service, package: sha256, mode: "deploy" });

@@ -7,7 +7,7 @@ import { SyncService } from "../data_adapter/mod.ts";
 import { FleetWiring, heldBackOf, peerSources } from "../fleet_adapter/mod.ts";
 import { crashEntry, HistoryRecorder, recordingRequests, undoneEntry } from "../history/mod.ts";
 import { NodeImages } from "../images/mod.ts";
-import { CallAdapter, HostAdapter } from "../open_adapter/mod.ts";
+import { CallAdapter, HostAdapter, LendAdapter } from "../open_adapter/mod.ts";
 import { ReleaseSandboxes } from "../process/mod.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
@@ -49,6 +49,7 @@ export class AgentParts {
   readonly domains: DomainsAdapter;
   readonly gatewayFeed: GatewayFeedAdapter;
   readonly notify: NotifyAdapter;
+  readonly lend: LendAdapter;
   readonly bridges: BridgeProcesses;
   readonly openHost: HostAdapter;
   readonly workers: NodeWorkers;
@@ -70,6 +71,7 @@ export class AgentParts {
     this.domains = new DomainsAdapter({ local, cluster, fleet, settings, log });
     this.gatewayFeed = new GatewayFeedAdapter({ local, cluster, kept: this.kept, domains: this.domains });
     this.notify = new NotifyAdapter(cluster, fleet, log);
+    this.lend = new LendAdapter({ local, node, handlers: () => this.handlers, log });
     this.bridges = new BridgeProcesses(options.bridgeCommand, log);
     const { deployed } = local.supervisor;
     this.openHost = new HostAdapter({ deployed, command: options.hostCommand, lentOffers: () => [], log });
@@ -170,6 +172,7 @@ export class AgentParts {
       new LookService(this.services, this.kept.sites, this.domains),
       this.gatewayFeed,
       this.notify.methods,
+      lazyPart("LendApi", () => this.lend.lender()),
       lazyPart("DataTransferApi", async () => (await leases.load()).transfers),
       lazyPart("DataApi", () => leases.load()),
       lazyPart("UpgradeApi", () => upgrades ??= this.#loadUpgrades(node)),

@@ -8,6 +8,7 @@ import { packageSchema } from "../../package/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
 import { createServer, type RpcServer } from "../../rpc/mod.ts";
 import { isStopped, stoppedError } from "../supervisor/mod.ts";
+import { isLent } from "../state/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 
 const HEALTHS: { readonly [state: string]: Health } = { up: "up", degraded: "degraded" };
@@ -38,7 +39,7 @@ export class PeerAgentAdapter implements LocalNode {
 
   #has(service: string): boolean {
     const deployed = this.services.supervisor.deployed.get(service);
-    if (deployed === undefined) return false;
+    if (deployed === undefined || isLent(deployed)) return false;
     if (isStopped(deployed)) throw stoppedError(service);
     return true;
   }

@@ -4,6 +4,7 @@ import { DELAYED_START_VARIABLE } from "../../service/agent_api/mod.ts";
 import { orElse, succeeds } from "../../base/mod.ts";
 import {
   type Launch,
+  lentShares,
   MACHINE_OUT_OF_MEMORY,
   removeSandbox,
   type SandboxPlan,
@@ -11,6 +12,7 @@ import {
   storedSandboxes,
 } from "../../host/sandbox/mod.ts";
 import { dataDirectory, formatInstanceId, logsDirectory, socketFile } from "../../host/home/mod.ts";
+import { RelayedLog } from "../../host/logs/mod.ts";
 import { QUIET_ALLOCATOR, withLowPorts } from "../../host/sys/mod.ts";
 import { roleOf } from "../../package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
@@ -19,7 +21,7 @@ import { makeRoomForStart } from "./disk_reserve.ts";
 import { waitForAdoptedExit } from "./adopted_worker_exit.ts";
 import { logFailure } from "./log_failure.ts";
 import type { WorkerCode } from "./worker_code.ts";
-import { workerEnvironment } from "./worker_environment.ts";
+import { lentEnvironment, workerEnvironment } from "./worker_environment.ts";
 import { workerVariables } from "./image_sandbox.ts";
 import { InProcessRoles } from "./in_process_roles.ts";
 import { lowerPriority } from "./priority.ts";
@@ -157,14 +159,18 @@ export class ProcessManager {
       ...workerVariables(plan, code.env),
       ...prepareStage(id.service, code.package),
     };
+    const told = code.isHeld ? { [DELAYED_START_VARIABLE]: "1" } : {};
     const worker: Launch = {
       command: [...this.options.workerCommand, id.service, String(id.number), String(code.release), code.package],
-      env: workerEnvironment(instance, own, code.isHeld ? { [DELAYED_START_VARIABLE]: "1" } : {}),
+      env: plan?.lent
+        ? lentEnvironment(instance, code.env, { ...ownPlaces(id.service, plan), ...told })
+        : workerEnvironment(instance, own, told),
       files: [],
       folder: cwd,
     };
     const { command, env, files } = plan === undefined ? worker : this.options.sandboxes!.wrap(plan, worker, code);
-    const log = openLog(instance);
+    const relayed = plan?.lent && new RelayedLog(instance, lentShares(plan.lent).logBytes);
+    const log = relayed?.output ?? openLog(instance);
     try {
       const spawn = (limited: { cgroup?: string }): Bun.Subprocess =>
         Bun.spawn([...command], {
@@ -173,13 +179,19 @@ export class ProcessManager {
           env,
           stdio: ["ignore", log ?? "ignore", log ?? "ignore", ...files],
           detached: true,
-          onExit: (ended, code) => void this.#onExit(started, { code, signal: signalName(ended.signalCode) }),
+          onExit: (ended, code) => {
+            relayed?.close();
+            void this.#onExit(started, { code, signal: signalName(ended.signalCode) });
+          },
         });
       const child = plan === undefined ? spawn({}) : this.options.sandboxes!.limiter.start(plan, spawn);
       if (!isRole) lowerPriority(child.pid);
       makeExpendable(child.pid);
       const started = WorkerProcesses.started(id, child.pid, plan, code.package);
       return started;
+    } catch (error) {
+      relayed?.close();
+      throw error;
     } finally {
       for (const fd of log === undefined ? files : [log, ...files]) closeSync(fd);
     }

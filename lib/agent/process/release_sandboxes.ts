@@ -6,6 +6,7 @@ import {
   canEnterSandboxes,
   canLauncherMount,
   CAPSID_DEFAULTS,
+  chooseLentSandbox,
   chooseSandbox,
   type ChosenSandbox,
   type Confiner,
@@ -16,10 +17,12 @@ import {
   landlockConfiner,
   landlockGaps,
   type Launch,
+  lentSandboxProblem,
   Limiter,
   localPathProblem,
   makeOwnFolder,
   mayLauncherMount,
+  planLentSandbox,
   planSandbox,
   renewResolverCopies,
   replacedFiles,
@@ -97,6 +100,7 @@ export class ReleaseSandboxes {
    * keys. Throws FAILED_PRECONDITION for settings that this machine cannot enforce, and like `packageManifest`.
    */
   choose({ package: sha256, marks }: SandboxedCode): ChosenSandbox | undefined {
+    if (marks.origin?.lent !== undefined) return chooseLentSandbox(this.#bubblewrap.own);
     const isInstalled = marks.origin !== undefined;
     if (!isInstalled && roleOf(sha256) !== undefined) return undefined;
     const manifest = packageManifest(sha256);
@@ -121,6 +125,11 @@ export class ReleaseSandboxes {
     const files = [this.#unboundedFiles(chosen), overlaps ? SHARED_FILES_WARNING : []].flat();
     const ofCron = this.#cronWarnings(sha256);
     return { ...chosen, warnings: [chosen.warnings, open, unkept, files, devices, ofImage, ofCron].flat() };
+  }
+
+  /** Returns why this node cannot run lent services; undefined if it can. */
+  lentProblem(): string | undefined {
+    return lentSandboxProblem(this.#bubblewrap.own);
   }
 
   /** Whether the processes of a release have the view of their own files mounted. Throws like `choose`. */
@@ -170,6 +179,14 @@ export class ReleaseSandboxes {
     const warnings = chosen.warnings.join("; ");
     if (warnings !== (this.#told.get(id.service) ?? "")) this.#tell(id.service, warnings);
     dataDirectory(id.service);
+    const program = [executable!, ...script === undefined ? [] : [dirname(script)]];
+    const lent = code.marks.origin?.lent;
+    if (lent !== undefined) {
+      completePackage(code.package);
+      const mounts = this.#mounts(id.service, code.package, chosen);
+      const files = { service: id.service, instance, program, package: packagePath(code.package), mounts };
+      return planLentSandbox(lent, { ...files, ownFolder: makeOwnFolder() });
+    }
     if (isConfined) {
       localSecret();
       completePackage(code.package);
@@ -179,7 +196,7 @@ export class ReleaseSandboxes {
     const plan = planSandbox(chosen, {
       service: id.service,
       instance,
-      program: [executable!, ...script === undefined ? [] : [dirname(script)], ...collectorAuthorityFiles()],
+      program: [...program, ...collectorAuthorityFiles()],
       package: packagePath(code.package),
       mounts: this.#mounts(id.service, code.package, chosen),
       logs: isConfined && log === "log" ? makeLogFiles(instance) : [],
@@ -191,6 +208,7 @@ export class ReleaseSandboxes {
 
   /** The launch that runs `worker` under `plan`. */
   wrap(plan: SandboxPlan, worker: Launch, code: LaunchedCode, purpose: "instance" | "task" = "instance"): Launch {
+    if (purpose === "task") assertNotLent(plan);
     if (plan.level === "none") return plan.mounts ? withMounts(this.launcher, plan.mounts, worker) : worker;
     const confiner = this.#confiner(plan.level, plan.view);
     const enclose = (plan: SandboxPlan): Launch => confiner.wrap(plan, sandboxedLaunch(plan, worker, code));
@@ -202,6 +220,7 @@ export class ReleaseSandboxes {
    * entered on this machine.
    */
   enter(instance: RunningInstance, plan: SandboxPlan, runner: Launch, code: LaunchedCode): Launch {
+    assertNotLent(plan);
     if (plan.view === "machine" || plan.level === "none") {
       return this.wrap({ ...plan, reachesOutside: true }, runner, code, "task");
     }
@@ -272,6 +291,11 @@ export class ReleaseSandboxes {
   #confiner(level: "bubblewrap" | "landlock", view: SandboxView): Confiner {
     return level === "bubblewrap" ? this.#bubblewrap[view] : this.#landlock;
   }
+}
+
+function assertNotLent({ instance, lent }: SandboxPlan): void {
+  if (lent === undefined) return;
+  throw new CellError("FAILED_PRECONDITION", `running a command beside ${instance}: a lent service starts no process`);
 }
 
 /** Adds to a launch what a worker learns about its sandbox, and the order for its image. */

@@ -4,7 +4,7 @@ import { orElse } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
-import { DEV_VARIABLE } from "../../service/agent_api/mod.ts";
+import { DEV_VARIABLE, INSTALLED_VARIABLE } from "../../service/agent_api/mod.ts";
 
 /**
  * The agent's environment variables that workers inherit. The others may hold secrets of the user who started the
@@ -55,6 +55,16 @@ export function workerEnvironment(
     [INSTANCE_VARIABLE]: instance,
     ...told,
   };
+}
+
+/** Returns the environment of a lent worker. It has nothing of the agent's, and of the `deployed` only the origin. */
+export function lentEnvironment(
+  instance: string,
+  deployed: { readonly [name: string]: string },
+  told: { readonly [name: string]: string },
+): Record<string, string> {
+  const origin = { [INSTALLED_VARIABLE]: deployed[INSTALLED_VARIABLE]! };
+  return { ...origin, CELL_HOME: home(), [INSTANCE_VARIABLE]: instance, ...told };
 }
 
 /**

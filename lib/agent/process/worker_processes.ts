@@ -5,6 +5,7 @@ import {
   removeSandbox,
   removeSandboxesBut,
   type SandboxPlan,
+  sealOwnFolder,
   type StoredSandbox,
   storedSandboxes,
   storeSandbox,
@@ -122,6 +123,7 @@ export class WorkerProcesses {
 
   /** Publishes the sandboxed worker's lock file as the instance lock. Throws ALREADY_EXISTS like `claimInstance`. */
   async claimNameFor(origin: InstanceOrigin): Promise<void> {
+    if (this.plan!.lent !== undefined) sealOwnFolder(this.plan!.ownFolder);
     await publishName(this.id.service, this.id.number, origin, this.pid, this.plan!.ownFolder);
   }
 
@@ -132,7 +134,7 @@ export class WorkerProcesses {
 
   /** Keeps the log of a sandboxed worker within its size limit and at its path. */
   watchLog(): void {
-    if (!this.isConfined) return;
+    if (!this.isConfined || this.plan!.lent !== undefined) return;
     // On a full disk, log lines are lost, as for every worker. The next heartbeat tries again.
     succeeds(() => (this.#log ??= new SandboxLogWatcher(this.plan!.instance)).look());
   }

@@ -30,7 +30,7 @@ import { forcedOverlapWarnings } from "./forced_overlap.ts";
 import type { LocalServices } from "./local_services.ts";
 import { waitForSecretsTrial } from "./trial_wait.ts";
 import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
-import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
+import { isLent, type StateStore, type StoredRelease, type StoredService } from "../state/mod.ts";
 import { hostPathsOfPackage, pendingPathsOfPackage } from "../process/mod.ts";
 
 /**
@@ -122,6 +122,10 @@ async function checkedPlan(
   // Skip the compatibility check if the service has never answered a call, since it has no callers to break.
   const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
   const before = supervisor.deployed.get(service);
+  if (before !== undefined && isLent(before) !== (request.origin?.lent !== undefined)) {
+    const owner = isLent(before) ? "a lent service" : "a service of this node's owner";
+    throw new CellError("ALREADY_EXISTS", `deploying ${service}: ${owner} has this name. See cell lend`);
+  }
   const plan = await planDeploy(before, asked, code, packageSchema, async (settings) => {
     // A service from a registry gets no secrets that were set in advance for its name: package authors choose the names
     // of their dependencies.

@@ -32,7 +32,7 @@
  * while it exists. Every method is one transaction; `atomically` combines several.
  */
 export { assertOwnLog } from "./wal_mismatch_check.ts";
-export { neededReleases, remembered, survivingReleases } from "./surviving_releases.ts";
+export { isLent, neededReleases, remembered, survivingReleases } from "./surviving_releases.ts";
 export { formatOf, type OpenOptions } from "./open_database.ts";
 export { StateStore } from "./state_store.ts";
 export { SIDE_FILES } from "./format_1.ts";

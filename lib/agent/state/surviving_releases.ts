@@ -51,3 +51,8 @@ export function replacedAfter(
   const newest = added.toReversed().map((release) => remembered(service, release));
   return [...newest, ...service.earlier.replaced ?? []].slice(0, REPLACED_MAX);
 }
+
+/** Whether a service is a stranger's code, to which this node only lends its resources. */
+export function isLent({ releases }: Pick<StoredService, "releases">): boolean {
+  return releases.some(({ marks }) => marks.origin?.lent !== undefined);
+}

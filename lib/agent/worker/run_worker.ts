@@ -84,7 +84,8 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const worker = parseWorkerArguments(options.args);
   const isHeld = process.env[DELAYED_START_VARIABLE] !== undefined;
   delete process.env[DELAYED_START_VARIABLE];
-  const log = new LogFile(worker.instance, { takesOutput: true, staysInPlace: ownFolder() !== undefined });
+  const staysInPlace = ownFolder() !== undefined;
+  const log = new LogFile(worker.instance, { takesOutput: true, staysInPlace, isRelayed: isLent() });
   captureOutput(log);
   const children = new WorkerChildren(log);
   process.on("exit", () => (children.flush(), log.flush()));
@@ -175,7 +176,7 @@ async function start(
   const folder = ownFolder();
   const claim = folder === undefined
     ? await claimInstance(service, number, origin)
-    : await claimThroughAgent(worker, origin, folder, note);
+    : await claimThroughAgent(worker, origin, folder, note, isLent());
   // Restrict signals only under bubblewrap. A Landlock sandbox already does, and a second Landlock layer would forbid
   // moving files between folders.
   if (folder !== undefined && process.env[SANDBOX_VARIABLE] === "bubblewrap") scopeOwnSignals();
@@ -207,7 +208,8 @@ async function start(
   const entry = isImage ? opened.entry : await prepare?.(opened) ?? opened.entry;
   process.argv.splice(1, Infinity, entry);
   const serving = {
-    allow: manifest.allow,
+    // Anyone may call a lent service, and its sandbox could not ask who calls.
+    allow: isLent() ? undefined : manifest.allow,
     isPublic: manifest.isPublic,
     routing: manifest.routing,
     drainTimeoutMs: settings?.drainTimeoutMs,
@@ -244,6 +246,11 @@ async function start(
   const exports = await importFile(entry, { log: note, name: manifest.entry });
   const handlers = handlersOf(manifest.entry, exports, { ...manifest, schema });
   return { service: await serve(schema, handlers, claim, note, serving), handlers };
+}
+
+/** Whether this worker runs a stranger's code. The sandbox enforces that; the worker only adapts to it. */
+function isLent(): boolean {
+  return originIn(process.env)?.lent !== undefined;
 }
 
 /** Opens the package of a release, and checks that it runs here. */

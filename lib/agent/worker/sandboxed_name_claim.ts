@@ -11,6 +11,7 @@ import {
   ownSocket,
 } from "../../host/home/mod.ts";
 import { leadSession } from "../../host/sys/mod.ts";
+import { listenEarly } from "../../service/mod.ts";
 import { AgentLink } from "./agent_link.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
@@ -26,16 +27,19 @@ export async function claimThroughAgent(
   origin: InstanceOrigin,
   folder: string,
   note: (line: string) => void,
+  isLent: boolean,
 ): Promise<Claim> {
   const agent = new AgentLink(worker, origin.species);
   const lockFd = holdOwnLock(folder);
+  // When the agent grants the name, it takes the folder away from a lent worker.
+  if (isLent) await listenEarly(ownSocket(folder));
   const pid = await agent.takeName(AGENT_MS_MAX);
   agent.close();
   // Create the session only now: until the agent knows the worker, it can kill it only through the launcher's process
   // group.
   leadSession();
   goByPid(pid);
-  return new SandboxedClaim(worker, origin, ownSocket(folder), lockFd, note);
+  return new SandboxedClaim(worker, origin, ownSocket(folder), lockFd, note, isLent);
 }
 
 /**
@@ -70,6 +74,7 @@ class SandboxedClaim implements Claim {
     readonly socket: string,
     readonly lockFd: number,
     private readonly note: (line: string) => void,
+    private readonly isLent: boolean,
   ) {
     this.name = worker.service;
     this.instance = worker.instance;
@@ -91,6 +96,8 @@ class SandboxedClaim implements Claim {
    */
   state(): ClaimState {
     if (this.#isTaken) return "taken";
+    // A lent worker sees neither its socket nor `run/`, and ends with its agent.
+    if (this.isLent) return "held";
     // A missing socket is permanent: a sandbox cannot see folders that were recreated after it started.
     if (!existsSync(this.socket)) return isRemoved(this.#data) ? "gone" : "cut off";
     if (!isNameShown(this.instance, this.lockFd)) void this.#askAgain();

@@ -111,6 +111,11 @@ export function eventsFolder(): string {
   return join(home(), "events");
 }
 
+/** The file with the authors to whom this machine lends. Only the agent writes it, and it exists only while it lends. */
+export function lendingsFile(): string {
+  return join(home(), "registry", "lent.json");
+}
+
 /** Returns the path of the file with the encrypted URLs of `cell notify`. It exists only while a URL is set. */
 export function notifyFile(): string {
   return join(keysDirectory(), "notify.sealed");

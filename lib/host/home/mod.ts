@@ -66,6 +66,7 @@ export {
   home,
   imagesDirectory,
   keysDirectory,
+  lendingsFile,
   logsDirectory,
   nodeFile,
   notifyFile,

@@ -30,6 +30,8 @@ export interface LogFileOptions {
   readonly takesOutput?: boolean;
   /** Whether to rotate by copying and truncating, as a sandbox requires (`copy_truncate.ts`). @default false */
   readonly staysInPlace?: boolean;
+  /** Whether to write to stdout and to no file, for a `RelayedLog`. @default false */
+  readonly isRelayed?: boolean;
 }
 
 /**
@@ -47,6 +49,7 @@ export class LogFile {
   #paths: LogPaths | undefined;
   readonly #takesOutput: boolean;
   readonly #staysInPlace: boolean;
+  readonly #isRelayed: boolean;
   /** The descriptor of the open log file; undefined while the file cannot be opened. */
   #fd: number | undefined;
   #inode = 0;
@@ -63,6 +66,7 @@ export class LogFile {
     assertLogName(instance);
     this.#takesOutput = options.takesOutput ?? false;
     this.#staysInPlace = options.staysInPlace ?? false;
+    this.#isRelayed = options.isRelayed ?? false;
     this.checkSize();
   }
 
@@ -126,6 +130,7 @@ export class LogFile {
    */
   checkSize(): void {
     this.#unchecked = 0;
+    if (this.#isRelayed) return;
     try {
       this.#paths ??= logPaths(this.instance);
       if (this.#fd === undefined) this.#reopen(this.#paths);
@@ -158,9 +163,11 @@ export class LogFile {
     if (this.#lostLines > 0 || this.#isMidLine) text = this.#excuse() + text;
     const bytes = Buffer.from(text);
     try {
-      if (this.#fd === undefined || this.#paths === undefined) return this.#lostUnopened(lines, bytes.length);
-      if (this.#size > 0 && this.#size + bytes.length > LOG_BYTES_MAX) this.#rotate(this.#paths);
-      const written = writeSync(this.#fd, bytes);
+      if (!this.#isRelayed) {
+        if (this.#fd === undefined || this.#paths === undefined) return this.#lostUnopened(lines, bytes.length);
+        if (this.#size > 0 && this.#size + bytes.length > LOG_BYTES_MAX) this.#rotate(this.#paths);
+      }
+      const written = writeSync(this.#fd ?? STDOUT, bytes);
       this.#size += written;
       if (written < bytes.length) {
         this.#isMidLine = bytes[written - 1] !== NEWLINE;
@@ -226,6 +233,7 @@ export class LogFile {
 }
 
 const NEWLINE = 10;
+const STDOUT = 1;
 
 /** Redirects stdout and stderr of this process and its future children to an open file. */
 function redirectOutput(fd: number): void {

@@ -22,7 +22,7 @@
  *
  * **In a sandbox** the worker can access only its two files, so it cannot rename them. It rotates by copying and
  * truncating (`copy_truncate.ts`). The agent does the same for a worker that fails to rotate
- * (`sandbox_log_watcher.ts`).
+ * (`sandbox_log_watcher.ts`). A lent worker has no file, and the agent writes its log (`relayed_log.ts`).
  *
  * **An access log** is `logs/web.access.log` on the node of a public gateway, in the same format. The gateway writes it
  * in batches (`access_logs.ts`).
@@ -51,6 +51,7 @@ export {
 export { isCutNote, lastLines, LINES_MAX, readLogs } from "./read_logs.ts";
 export { makeLogFiles } from "./copy_truncate.ts";
 export { SandboxLogWatcher } from "./sandbox_log_watcher.ts";
+export { RelayedLog } from "./relayed_log.ts";
 export { appendSystemLine } from "./append_system_line.ts";
 export { ChildOutput } from "./child_output.ts";
 export { parseAccess } from "./access_line.ts";

@@ -84,8 +84,11 @@ function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
   const optionsFd = FIRST_FILE + worker.files.length + helper.files.length;
   // The worker of an image has to mount. It applies the filter to the image.
   const isFiltered = plan.container === undefined;
+  const filter = { sharesPids: plan.view === "machine", isLent: plan.lent !== undefined };
   const isRoot = effectiveUserId() === 0;
-  const copies = isRoot || !isFiltered ? [] : [...sshSettingsOfRoot()].filter(([path]) => shows(plan, path));
+  const copies = isRoot || !isFiltered || plan.lent
+    ? []
+    : [...sshSettingsOfRoot()].filter(([path]) => shows(plan, path));
   const options = [
     ...bubblewrapOptions(plan, isRoot),
     ...copies.flatMap(([path], index) => ["--ro-bind-data", String(optionsFd + 2 + index), path]),
@@ -109,7 +112,7 @@ function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
       ...worker.files,
       ...helper.files,
       anonymousFile(options.map((option) => `${option}\0`).join("")),
-      ...isFiltered ? [anonymousFile(seccompFilter({ sharesPids: plan.view === "machine" }))] : [],
+      ...isFiltered ? [anonymousFile(seccompFilter(filter))] : [],
       ...copies.map(([, content]) => anonymousFile(content)),
     ],
   };

@@ -1,6 +1,8 @@
 import { existsSync, lstatSync, readlinkSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { home } from "../home/mod.ts";
+import { type LentLimits, lentShares } from "./lent_limits.ts";
+import { SANDBOXES_FOLDER } from "./running_sandbox_records.ts";
 import { mountPoints } from "./mount_points.ts";
 import { isWithin, resolvedPath } from "./allowed_path_checks.ts";
 import { hostFolderPlace, type SandboxPlan, workerNetwork } from "./sandbox_plan.ts";
@@ -18,11 +20,11 @@ const CLOSED = ["--perms", "0700"];
 /** The parts of a plan that bubblewrap carries out. */
 export type BubblewrapSetup =
   & Pick<SandboxPlan, "view" | "hidden" | "read" | "write" | "network" | "limits">
-  & Partial<Pick<SandboxPlan, "mounts" | "copies" | "container" | "sharesIpc">>;
+  & Partial<Pick<SandboxPlan, "mounts" | "copies" | "container" | "sharesIpc" | "lent">>;
 
 /**
- * The options of bubblewrap for a plan. There is no `--die-with-parent`, because workers outlive their agent, and no
- * `--new-session`, because the agent has made one.
+ * The options of bubblewrap for a plan. Only a lent worker has `--die-with-parent`, because the others outlive their
+ * agent. There is no `--new-session`, because the agent has made one.
  */
 export function bubblewrapOptions(plan: BubblewrapSetup, isRoot: boolean): string[] {
   return plan.view === "machine" ? machineView(plan, isRoot) : ownView(plan);
@@ -68,16 +70,33 @@ function ownView(plan: BubblewrapSetup): string[] {
     // Make /proc/sys read-only: the machine's root could write there by its uid alone, without any capability.
     ...["--proc", "/proc", "--ro-bind", "/proc/sys", "/proc/sys"],
     ...["--dev", "/dev"],
-    ...["/tmp", "/dev/shm"].flatMap((path) => [...size, "--tmpfs", path]),
+    ...plan.lent ? scratch(plan.lent, "/tmp") : ["/tmp", "/dev/shm"].flatMap((path) => [...size, "--tmpfs", path]),
     ...machineMounts({ ...plan, read: plan.read.filter(isOutside), write: plan.write.filter(isOutside) }),
     // Only bubblewrap touches these paths, since a NAS that is away would block the agent.
     ...(plan.container?.hostPaths?.folders ?? [])
       .flatMap(({ real, isReadOnly }, index) => [bindOption(real, !isReadOnly), real, hostFolderPlace(index)]),
     ...covered.flatMap((place) => [...CLOSED, "--tmpfs", place]),
+    ...plan.lent ? lentOptions(plan.lent) : [],
     ...mounts({ ...plan, read: plan.read.filter(isInside), write: plan.write.filter(isInside) }, (path) => path),
+    ...plan.lent ? ["--remount-ro", join(home(), "run", SANDBOXES_FOLDER)] : [],
     ...covered.flatMap((place) => ["--remount-ro", place]),
     ...["--remount-ro", "/dev", "--remount-ro", "/"],
   ];
+}
+
+/** Without its agent nobody would watch the limits of a lent worker, so it ends with the agent. */
+function lentOptions(lent: NonNullable<BubblewrapSetup["lent"]>): string[] {
+  const run = join(home(), "run");
+  return [
+    ...["--die-with-parent", "--unshare-cgroup-try", "--hostname", "lent"],
+    ...["--ro-bind", resolvedPath(lent.runFolder), run, ...CLOSED, "--tmpfs", join(run, SANDBOXES_FOLDER)],
+    ...[...CLOSED, "--dir", dirname(lent.workFolder), ...scratch(lent, lent.workFolder)],
+  ];
+}
+
+/** Mounts one of the two halves of a lent instance's scratch space. */
+function scratch(limits: LentLimits, path: string): string[] {
+  return [...CLOSED, "--size", String(Math.floor(lentShares(limits).scratchBytes / 2)), "--tmpfs", path];
 }
 
 /**

@@ -23,6 +23,9 @@
  * **The worker of an image** is root in its sandbox, and confines the image itself (`lib/image/container`). The sandbox
  * has a network of its own (`outbound_network.ts`).
  *
+ * **A lent service** is a stranger's code, and gets a stricter sandbox whatever its package says (`lent_sandbox.ts`). All
+ * that is lent to one author shares its limits (`lent_limits.ts`).
+ *
  * **`cell exec`** enters a running sandbox, or has one of its own that shares only the IPC (`enter_sandbox.ts`).
  *
  * **Invariants.** A service's environment variables reach no process outside its sandbox. The paths of `read` and
@@ -53,6 +56,8 @@ export { TrialSandbox } from "./trial_sandbox.ts";
 export { chooseSandbox, type ChosenSandbox, isUntrusted, SANDBOX_OPT_IN, viewOf } from "./choose_sandbox.ts";
 export { localPathProblem, writtenPathProblem } from "./allowed_path_checks.ts";
 export { canLauncherMount, mayLauncherMount, withMounts } from "./launcher_mounts.ts";
+export * from "./lent_limits.ts";
+export * from "./lent_sandbox.ts";
 export { planSandbox } from "./plan_sandbox.ts";
 export { renewResolverCopies, replacedFiles } from "./dns_resolver_files.ts";
 export * from "./running_sandbox_records.ts";

@@ -1,5 +1,6 @@
 import type { FolderMount } from "../sys/mod.ts";
 import type { NetworkChoice, ResourceLimits } from "./capsid_settings.ts";
+import type { LentLimits } from "./lent_limits.ts";
 
 /** The mechanism that confines an instance. */
 export type SandboxLevel = "bubblewrap" | "landlock" | "none";
@@ -58,6 +59,8 @@ export interface SandboxPlan {
   readonly isRequired: boolean;
   /** Whether the release was installed from a third party. */
   readonly isInstalled?: boolean;
+  /** Set for a stranger's code (`lent_sandbox.ts`). It sees `runFolder` as `run/`, and `workFolder` is scratch space. */
+  readonly lent?: LentLimits & { readonly runFolder: string; readonly workFolder: string };
 }
 
 /** The network of the worker itself. That of an image reaches other nodes only through its agent. */

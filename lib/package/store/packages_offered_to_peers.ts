@@ -1,4 +1,4 @@
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { tolerating } from "../../base/mod.ts";
 import { home, nodeFile, readNodeFile, REGISTRY_DEFAULTS } from "../../host/home/mod.ts";
@@ -62,6 +62,19 @@ export async function trimOffered(needed: ReadonlySet<string>): Promise<string[]
     else for (const path of [markOf(sha256), storedSourceFile(sha256)]) rmSync(path, { force: true });
   }
   return staying;
+}
+
+/** The size of a stored package with its sources. */
+export async function packageBytes(sha256: string): Promise<number> {
+  return await inTurns(bytesOf(packagePath(sha256))) + await inTurns(bytesOf(storedSourceFile(sha256)));
+}
+
+/** Stops offering a package unless it is pinned, so that `prunePackages` removes it once no release needs it. */
+export function stopOffering(sha256: string): void {
+  if (isPinnedPackage(sha256)) return;
+  for (const path of [markOf(sha256), storedSourceFile(sha256)]) rmSync(path, { force: true });
+  // A young package would be spared, since a deploy may be about to use it.
+  tolerating(["ENOENT"], () => utimesSync(packagePath(sha256), 0, 0));
 }
 
 function* bytesOf(path: string): DiskSteps<number> {

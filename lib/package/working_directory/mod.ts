@@ -2,4 +2,12 @@
 export { fillWritable } from "./fill_writable.ts";
 export { linkFiles, linkFilesOfTask, seesOwnFiles } from "./link_files.ts";
 export { isLinkIntoPackage, LinkedFolder, targetOf } from "./linked_folder.ts";
-export { createViewIn, prepareView, shareView, showsFiles, viewedPackage, viewSharedAtMs } from "./release_view.ts";
+export {
+  createViewIn,
+  prepareView,
+  removeView,
+  shareView,
+  showsFiles,
+  viewedPackage,
+  viewSharedAtMs,
+} from "./release_view.ts";

@@ -74,6 +74,11 @@ export function shareView(service: string, sha256: string): void {
   }
 }
 
+/** Removes the shared view of a service that is gone for good. */
+export function removeView(service: string): void {
+  rmSync(inViews(service), { recursive: true, force: true });
+}
+
 /** Creates a service's view in `packages`, a folder that a sandbox has in place of the home's `packages/`. */
 export function createViewIn(packages: string, service: string, sha256: string): void {
   createView(join(packages, VIEWS_FOLDER, service), sha256);

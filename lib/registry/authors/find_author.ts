@@ -86,7 +86,8 @@ async function ask(author: TrustedAuthor, sourcesOf: SourcesOf): Promise<Answer>
   }
 }
 
-function authorCalled(text: string): TrustedAuthor {
+/** Finds a trusted author by name or key. Throws PERMISSION_DENIED with the command that trusts one. */
+export function authorCalled(text: string): TrustedAuthor {
   if (publicKeyIn(text) === undefined) {
     const name = authorNameOf(text);
     return knownAuthors().find((author) => author.name === name) ?? trustedAuthorNamed(name);

@@ -15,7 +15,7 @@
  */
 export { authorityKeyOf, exportAuthority, readCarriedFile } from "./offline_author_key.ts";
 export { askSources, currentHistory, type HistorySource, refreshHistory, storeBestHistory } from "./fetch_history.ts";
-export { authorTitle, findService, knownAuthors, type SourcesOf } from "./find_author.ts";
+export { authorCalled, authorTitle, findService, knownAuthors, type SourcesOf } from "./find_author.ts";
 export {
   adoptNextReleaseKey,
   existingSigner,

@@ -14,5 +14,6 @@ export { installByName } from "./install_by_name.ts";
 export { ownReleases, renamedService } from "./installed_releases.ts";
 export { LOCK_FILE, writeLock } from "./lock_file.ts";
 export { type DependencyOptions, provideDependencies } from "./project_dependencies.ts";
+export { RegistryFetcher } from "./registry_fetcher.ts";
 export type { DeployReleases } from "./roll_out.ts";
 export { RegistryFetcher } from "./registry_fetcher.ts";

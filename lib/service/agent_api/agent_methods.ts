@@ -16,6 +16,7 @@ import type { ImagesApi } from "./images_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
 import type { ReadingsApi } from "./process_counters_api.ts";
+import type { LendApi } from "./lend_api.ts";
 import type { LookApi } from "./look_api.ts";
 import type { NotifyApi } from "./notify_api.ts";
 import type { OpenCallApi } from "./open_call_api.ts";
@@ -51,6 +52,7 @@ export type AgentMethods =
   & ImagesApi
   & RegistryApi
   & OpenCallApi
+  & LendApi
   & AuthorityApi
   & ReadingsApi
   & SitesApi

@@ -39,6 +39,7 @@ export type * from "./gateway_feed_api.ts";
 export type * from "./history_api.ts";
 export { NO_RELEASE } from "./history_api.ts";
 export type * from "./images_api.ts";
+export type * from "./lend_api.ts";
 export type * from "./look_api.ts";
 export type * from "./notify_api.ts";
 export * from "./preview_api.ts";

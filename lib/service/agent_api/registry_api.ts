@@ -15,6 +15,8 @@ export interface Origin {
   hosts?: string[];
   /** The ports of its `[cell.ports]` that the operator has opened. */
   ports?: number[];
+  /** Set if the release runs as a stranger's code, within limits that it shares with the others of its `pool`. */
+  lent?: { pool: string; memoryBytes: number; cpuShare: number; diskBytes: number };
 }
 
 /** One release to install. */
@@ -49,7 +51,7 @@ export interface RegistryApi {
    * ALREADY_EXISTS before any change if a name or its data belongs to another author.
    */
   install(requests: InstallRequest[]): Promise<DeployAnswer[]>; // @remote
-  /** Every release on this node, with its origin. */
+  /** Every release on this node that is not lent, with its origin. */
   origins(): Promise<NamedRelease[]>; // @remote @idempotent
   /**
    * Fetches a registry item, such as "packages/HASH", from another node of the cluster. Throws NOT_FOUND if that node

@@ -9,5 +9,6 @@
  */
 export { drainOnSignals } from "./drain_on_signals.ts";
 export { countersOf, forwardFinalCounters, takeFinalCounters } from "./final_counters.ts";
+export { listenEarly } from "./listen_for_calls.ts";
 export { type ProgramHooks, type RunningService, serve, type ServeOptions } from "./serve.ts";
 export { oncePerEvent } from "./once_per_event.ts";

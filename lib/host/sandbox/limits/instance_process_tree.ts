@@ -1,4 +1,4 @@
-import { KIB, tolerating } from "../../../base/mod.ts";
+import { KIB, sum, tolerating } from "../../../base/mod.ts";
 import { allPids, hasMarkOf, markStart, type ProcessEntry, processEntry } from "../../sys/mod.ts";
 import { textOf } from "./cgroup_delegation.ts";
 
@@ -51,6 +51,22 @@ export class InstanceProcessTree {
     return this.#sums("smaps_rollup", /^(?:Pss_Anon|Pss_Shmem|SwapPss):\s+(\d+) kB$/gm);
   }
 
+  /** The CPU time that the members have used. */
+  cpuMs(): number {
+    return sum([...this.#members.keys()].map((pid) => processEntry(pid)?.cpuMs ?? 0));
+  }
+
+  /** The number of the members' threads. */
+  threads(): number {
+    const countOf = (pid: number) => Number(/^Threads:\s+(\d+)$/m.exec(textOf(`/proc/${pid}/status`))?.[1] ?? 0);
+    return sum([...this.#members.keys()].map(countOf));
+  }
+
+  /** Signals all members. */
+  signal(signal: NodeJS.Signals): void {
+    for (const pid of this.#members.keys()) this.#signal(pid, signal);
+  }
+
   /** Kills all members. It stops them first, so that none can fork a child that would be orphaned unnoticed. */
   kill(): void {
     const stopped = new Set<number>();
@@ -63,7 +79,7 @@ export class InstanceProcessTree {
       }
       this.update(new Set(allPids()));
     }
-    for (const pid of this.#members.keys()) this.#signal(pid, "SIGKILL");
+    this.signal("SIGKILL");
   }
 
   /**

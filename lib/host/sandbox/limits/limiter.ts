@@ -1,10 +1,13 @@
 import { CellError, MS, SECOND, toCellError } from "../../../base/mod.ts";
+import { allPids } from "../../sys/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
+import type { LentLimits } from "../lent_limits.ts";
 import type { SandboxPlan } from "../sandbox_plan.ts";
-import { type Delegation, delegationOf } from "./cgroup_delegation.ts";
+import { type Controller, CONTROLLERS, type Delegation, delegationOf } from "./cgroup_delegation.ts";
 import { divideGroup, InstanceCgroup, removeEmptyGroups } from "./instance_cgroup.ts";
 import { InstanceProcessTree } from "./instance_process_tree.ts";
 import { type Enforcers, enforcersOf, unenforcedLimits } from "./enforcer_selection.ts";
+import { LentPool } from "./lent_pool.ts";
 import { LimitedWorker } from "./limited_worker.ts";
 import { PidListing } from "./pid_listing.ts";
 import { guardRestart } from "./systemd_restart_guard.ts";
@@ -20,7 +23,7 @@ const POLL_MS = 100 * MS;
 const SLOW_POLL_MS = 1 * SECOND;
 
 /** The parts of a plan that limits depend on. */
-export type LimitsPlan = Pick<SandboxPlan, "instance" | "level" | "limits" | "isRequired">;
+export type LimitsPlan = Pick<SandboxPlan, "instance" | "level" | "limits" | "isRequired" | "lent">;
 
 /** The options of a `Limiter`. */
 export interface LimiterOptions {
@@ -33,6 +36,9 @@ export interface LimiterOptions {
 /** Enforces the resource limits of a node's workers. */
 export class Limiter {
   readonly #workers = new Map<string, LimitedWorker>();
+  /** The pools by name. An empty one stays, so that no instance escapes its debt of CPU time by ending. */
+  readonly #pools = new Map<string, LentPool>();
+  readonly #lent = new Map<string, { readonly pool: LentPool; readonly tree: InstanceProcessTree }>();
   readonly #listing = new PidListing();
   #delegation: Delegation | undefined;
   #isDivided = false;
@@ -52,6 +58,12 @@ export class Limiter {
     throw new CellError("FAILED_PRECONDITION", `[cell.capsid] sandbox = "required", but ${unenforced.join("; ")}`);
   }
 
+  /** Returns the limits of lent services that no control group enforces here, so that the agent watches them. */
+  watchedIfLent(): Controller[] {
+    const enforced = this.#dividedGroup() === undefined ? [] : this.#delegated().controllers;
+    return CONTROLLERS.filter((controller) => !enforced.includes(controller));
+  }
+
   /** Whether files in a tmpfs count for the memory limit. The agent's polling does not see them. */
   countsFilesInMemory(): boolean {
     return this.#enforcers().memoryBytes === "cgroup";
@@ -65,6 +77,14 @@ export class Limiter {
     plan: LimitsPlan,
     spawn: (options: { cgroup?: string }) => Child,
   ): Child {
+    if (plan.lent !== undefined) {
+      const parent = this.#dividedGroup();
+      const pool = this.#poolOf(plan.lent);
+      pool.assertRoom();
+      const child = spawn(parent === undefined ? {} : { cgroup: pool.group(parent) });
+      this.#watchLent(plan.instance, child.pid, pool);
+      return child;
+    }
     if (!hasAny(plan.limits)) return spawn({});
     const parent = this.#dividedGroup();
     this.check(plan);
@@ -77,6 +97,10 @@ export class Limiter {
 
   /** Takes over the limits of a worker that a former agent has started as `pid`. */
   adopt(plan: LimitsPlan, pid: number): void {
+    if (plan.lent !== undefined) {
+      // The former agent may have paused it.
+      return this.#watchLent(plan.instance, pid, this.#poolOf(plan.lent)).signal("SIGCONT");
+    }
     if (!hasAny(plan.limits)) return;
     const parent = this.#dividedGroup();
     const group = parent === undefined ? undefined : InstanceCgroup.of(pid, parent);
@@ -91,10 +115,30 @@ export class Limiter {
    */
   end(instance: string, wasKilled: boolean): string | undefined {
     const worker = this.#workers.get(instance);
-    if (worker === undefined) return undefined;
+    const lent = this.#lent.get(instance);
+    if (worker === undefined && lent === undefined) return undefined;
     this.#workers.delete(instance);
+    this.#lent.delete(instance);
     setTimeout(() => this.#removeEmptyGroups(), SLOW_POLL_MS).unref();
+    if (worker === undefined) return lent!.pool.end(instance);
     return this.#attempt(`ending the processes of ${instance}`, () => worker.end(wasKilled));
+  }
+
+  #poolOf(limits: LentLimits): LentPool {
+    const controllers = this.#dividedGroup() === undefined ? [] : this.#delegated().controllers;
+    const pool = this.#pools.getOrInsertComputed(limits.pool, () => new LentPool(limits, controllers));
+    pool.limits = limits;
+    return pool;
+  }
+
+  #watchLent(instance: string, pid: number, pool: LentPool): InstanceProcessTree {
+    const tree = new InstanceProcessTree(pid);
+    tree.update(new Set(allPids()));
+    pool.add(instance, tree);
+    this.#lent.set(instance, { pool, tree });
+    // Do not postpone a poll that is due: frequent starts would keep the limits from being watched.
+    if (this.#lent.size === 1) this.#pollLater(POLL_MS);
+    return tree;
   }
 
   #delegated(): Delegation {
@@ -151,7 +195,7 @@ export class Limiter {
 
   #poll(): void {
     const nowMs = performance.now();
-    const hasTrees = this.#workers.values().some(({ tree }) => tree !== undefined);
+    const hasTrees = this.#lent.size > 0 || this.#workers.values().some(({ tree }) => tree !== undefined);
     const pids = hasTrees ? this.#attempt("listing processes", () => this.#listing.next(nowMs)) : undefined;
     for (const [instance, worker] of this.#workers) {
       this.#attempt(`watching the limits of ${instance}`, () => {
@@ -159,7 +203,11 @@ export class Limiter {
         worker.poll(nowMs);
       });
     }
-    if (this.#workers.size > 0) this.#pollLater(hasTrees ? POLL_MS : SLOW_POLL_MS);
+    this.#attempt("watching the limits of lent services", () => {
+      if (pids !== undefined) { for (const { tree } of this.#lent.values()) tree.update(pids); }
+      for (const pool of this.#pools.values()) pool.poll(nowMs);
+    });
+    if (this.#workers.size + this.#lent.size > 0) this.#pollLater(hasTrees ? POLL_MS : SLOW_POLL_MS);
   }
 
   #attempt<T>(what: string, work: () => T): T | undefined {

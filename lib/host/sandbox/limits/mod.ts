@@ -15,6 +15,8 @@
  * crashed agent would leave the worker stopped. Turned down: `RLIMIT_AS` and `RLIMIT_DATA`, since the runtime reserves
  * gigabytes that it never touches; `RLIMIT_NPROC`, which counts all threads of a user and exempts root.
  *
+ * **Lent instances** share the limits of their pool, and the agent does pause them for CPU (`lent_pool.ts`).
+ *
  * **Invariants.** The agent moves no process, creates no group and polls nothing before the first instance with a limit
  * starts. A limited instance leaves no process behind. If an instance is killed for a limit, its exit reason names that
  * limit.

@@ -26,6 +26,11 @@ export interface FilterOptions {
   readonly sharesPids?: boolean;
   /** Whether changes of user, group and owner succeed and do nothing, as an image with one user needs. @default false */
   readonly hasOneUser?: boolean;
+  /**
+   * Whether the sandbox holds a stranger's code. The filter then also refuses new processes, memory that belongs to no
+   * process, sockets that no network namespace confines, and all 32-bit calls. @default false
+   */
+  readonly isLent?: boolean;
   /** The CPU architecture to build the filter for. @default this machine's */
   readonly processor?: Processor;
 }
@@ -84,8 +89,27 @@ const CHANGES_OF_USER: { readonly [name: string]: PerAbi } = {
   setgroups: [116, 159, 206, 206],
 };
 
+/** The calls that fail with `isLent`, which admits no 32-bit ABI. */
+const REFUSED_IF_LENT: { readonly [name: string]: PerAbi } = {
+  fork: [57, null, null, null],
+  vfork: [58, null, null, null],
+  memfd_create: [319, 279, null, null],
+  memfd_secret: everywhere(447),
+  shmget: [29, 194, null, null],
+  semget: [64, 190, null, null],
+  msgget: [68, 186, null, null],
+  mq_open: [240, 180, null, null],
+  // The number of watches is limited for each user, so a stranger could use up those of the owner.
+  inotify_add_watch: [254, 27, null, null],
+};
+const CLONE: PerAbi = [56, 220, 120, 120];
+const CLONE_THREAD = 0x10000;
+const SOCKET: PerAbi = [41, 198, null, null];
+/** AF_UNIX, AF_INET and AF_INET6. Others, such as AF_VSOCK, lead out of a network namespace. */
+const LENT_FAMILIES = [1, 2, 10];
+
 /** `clone` and `unshare`: their first argument may ask for a user namespace. */
-const WITH_CLONE_FLAGS: readonly PerAbi[] = [[56, 220, 120, 120], [272, 97, 310, 337]];
+const WITH_CLONE_FLAGS: readonly PerAbi[] = [CLONE, [272, 97, 310, 337]];
 const CLONE_NEWUSER = 0x10000000;
 /** The first argument of `prlimit64` can name any process of the same user. Landlock does not restrict that. */
 const PRLIMIT64: PerAbi = [302, 261, 340, 369];
@@ -113,9 +137,10 @@ const SECCOMP_MODE_FILTER = 2;
  */
 export function seccompFilter(options: FilterOptions = {}): Uint8Array {
   const { processor = process.arch === "arm64" ? "arm64" : "x64" } = options;
+  const abis = options.isLent ? ABIS_OF[processor].slice(0, 1) : ABIS_OF[processor];
   const program: Instruction[] = [
     [LOAD, ARCHITECTURE_AT],
-    ...ABIS_OF[processor].flatMap((abi) => when(IF_EQUAL, ARCHITECTURES[abi], rulesOf(abi, options))),
+    ...abis.flatMap((abi) => when(IF_EQUAL, ARCHITECTURES[abi], rulesOf(abi, options))),
     [RETURN, ENOSYS],
   ];
   return assemble(program);
@@ -148,7 +173,7 @@ function applyFilter(filter: Uint8Array): void {
   systemCall("applying a seccomp filter", "prctl", PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program);
 }
 
-function rulesOf(abi: 0 | 1 | 2 | 3, { sharesPids, hasOneUser }: FilterOptions): Instruction[] {
+function rulesOf(abi: 0 | 1 | 2 | 3, { sharesPids, hasOneUser, isLent }: FilterOptions): Instruction[] {
   const numbersOf = (calls: readonly PerAbi[]): number[] => calls.flatMap((numbers) => numbers[abi] ?? []);
   const unlessUserNamespace: Instruction[] = [
     [LOAD, FIRST_ARGUMENT_AT],
@@ -165,9 +190,25 @@ function rulesOf(abi: 0 | 1 | 2 | 3, { sharesPids, hasOneUser }: FilterOptions):
     ...when(IF_ANY_BIT, X32_CALLS, [[RETURN, ENOSYS]]),
     ...when(IF_EQUAL, CLONE3, [[RETURN, ENOSYS]]),
     ...numbersOf(Object.values(REFUSED)).flatMap((number) => when(IF_EQUAL, number, [[RETURN, EPERM]])),
+    ...isLent ? lentRulesOf(abi) : [],
     ...numbersOf(skipped).flatMap((number) => when(IF_EQUAL, number, [[RETURN, SKIP]])),
     ...numbersOf(WITH_CLONE_FLAGS).flatMap((number) => when(IF_EQUAL, number, unlessUserNamespace)),
     ...numbersOf(sharesPids ? [PRLIMIT64] : []).flatMap((number) => when(IF_EQUAL, number, ifOwnProcess)),
     [RETURN, ALLOW],
+  ];
+}
+
+/** The kernel refuses a thread in a new user namespace, so these rules may come before the one about that. */
+function lentRulesOf(abi: 0 | 1 | 2 | 3): Instruction[] {
+  const allowedIf = (condition: number, operands: readonly number[]): Instruction[] => [
+    [LOAD, FIRST_ARGUMENT_AT],
+    ...operands.flatMap((operand) => when(condition, operand, [[RETURN, ALLOW]])),
+    [RETURN, EPERM],
+  ];
+  const refused = Object.values(REFUSED_IF_LENT).flatMap((numbers) => numbers[abi] ?? []);
+  return [
+    ...refused.flatMap((number) => when(IF_EQUAL, number, [[RETURN, EPERM]])),
+    ...when(IF_EQUAL, CLONE[abi]!, allowedIf(IF_ANY_BIT, [CLONE_THREAD])),
+    ...when(IF_EQUAL, SOCKET[abi]!, allowedIf(IF_EQUAL, LENT_FAMILIES)),
   ];
 }

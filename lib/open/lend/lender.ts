@@ -1,0 +1,111 @@
+import { answerWithin, CellError, KeyedMutex, SECOND, toCellError } from "../../base/mod.ts";
+import { authorityOf, authorTitle, knownAuthors, type PublicKey, storedHistory } from "../../registry/mod.ts";
+import type { LendApi, Lending, LendLimits } from "../../service/agent_api/mod.ts";
+import { sightingsOf, standingReleases } from "./choose_release.ts";
+import { FollowedAuthor, type LenderPorts } from "./followed_author.ts";
+import { assertLimits } from "./lend_limits.ts";
+import { readLendings, storeLending } from "./lendings_file.ts";
+import { isPoolOfLending, poolOf } from "./lent_name.ts";
+
+export type { LenderPorts };
+
+/** The interval at which the stored histories are compared with the deployed services. */
+const RECONCILE_MS = 5 * SECOND;
+/** How long `lend` waits for the packages. They are fetched on afterwards. */
+const FIRST_FETCH_MS_MAX = 20 * SECOND;
+
+/** Follows all authors to whom this machine lends, and answers `cell lend`. */
+export class Lender implements LendApi {
+  readonly #authors = new Map<PublicKey, FollowedAuthor>();
+  readonly #requests = new KeyedMutex();
+  readonly #timer: Timer;
+  #lastError = "";
+
+  /** Resumes the stored lendings. Throws like `readLendings`. */
+  constructor(private readonly ports: LenderPorts) {
+    for (const one of readLendings()) this.#authors.set(one.authority, new FollowedAuthor(one, ports));
+    this.#timer = setInterval(() => void this.reconcile(), RECONCILE_MS).unref();
+  }
+
+  /** Brings the deployed services in line with the stored histories. Failures are logged. */
+  async reconcile(): Promise<void> {
+    const authors = [...this.#authors.values()];
+    for (const author of authors) author.renewIfDue();
+    await Promise.all(
+      [this.#removeOrphans(), ...authors.map((author) => author.reconcile())].map((work) =>
+        work.catch((error: unknown) => this.#report(error))
+      ),
+    );
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    for (const author of this.#authors.values()) author.close();
+  }
+
+  watchedLimits(): Promise<string[]> {
+    return Promise.try(() => this.ports.watchedLimits());
+  }
+
+  lend(key: string, limits: LendLimits, accepted: string[]): Promise<Lending> {
+    return this.#requests.run("", async () => {
+      const authority = authorityOf(key);
+      assertLimits(limits);
+      if (!knownAuthors().some((author) => author.authority === authority)) {
+        throw new CellError("PERMISSION_DENIED", `lending to ${authority}: it is not a trusted author`);
+      }
+      const watched = this.ports.watchedLimits();
+      if (watched.some((limit) => !accepted.includes(limit))) {
+        throw new CellError("FAILED_PRECONDITION", `lending: this node only watches ${watched}, which needs consent`);
+      }
+      const author = this.#authors.get(authority) ?? await this.#follow(authority, limits, watched);
+      author.change({ limits, watched });
+      await answerWithin(author.reconcile(), FIRST_FETCH_MS_MAX, () => {});
+      return author.status();
+    });
+  }
+
+  lendings(): Promise<Lending[]> {
+    return Promise.try(() => [...this.#authors.values()].map((author) => author.status()));
+  }
+
+  endLending(key: string): Promise<void> {
+    return this.#requests.run("", async () => {
+      const authority = authorityOf(key);
+      const author = this.#authors.get(authority);
+      if (author === undefined) throw new CellError("NOT_FOUND", `nothing is lent to ${authorTitle(authority)}`);
+      try {
+        await author.end();
+      } finally {
+        if (!readLendings().some((one) => one.authority === authority)) this.#authors.delete(authority);
+      }
+    });
+  }
+
+  async #follow(authority: PublicKey, limits: LendLimits, watched: string[]): Promise<FollowedAuthor> {
+    // Without the current history, the owner would choose releases that their author may have withdrawn.
+    await this.ports.renewHistory(authority);
+    const releases = [...standingReleases(storedHistory(authority)!).values()].flat();
+    const seen = sightingsOf(releases, {}, { nowMs: this.ports.now(), wasChosen: true });
+    const lending = { authority, limits, watched, seen, offered: [] };
+    storeLending(authority, lending);
+    return this.#authors.getOrInsert(authority, new FollowedAuthor(lending, this.ports));
+  }
+
+  /** Removes the services that a crash during `endLending`, or a restored backup, has left without their lending. */
+  async #removeOrphans(): Promise<void> {
+    const { node } = this.ports;
+    const pools = [...this.#authors.keys()].map(poolOf);
+    for (const { name, packages, origin: { lent: { pool } } } of node.deployed()) {
+      if (!isPoolOfLending(pool) || pools.includes(pool)) continue;
+      await node.remove(name);
+      await node.discard(packages);
+    }
+  }
+
+  #report(error: unknown): void {
+    const { message } = toCellError(error);
+    if (message !== this.#lastError) this.ports.log(`error: lending: ${message}`);
+    this.#lastError = message;
+  }
+}

@@ -1,0 +1,66 @@
+import { rmSync } from "node:fs";
+import { CellError, jsonText } from "../../base/mod.ts";
+import { lendingsFile, registryDirectory } from "../../host/home/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
+import { authorityOf, type PublicKey, readJsonFile } from "../../registry/mod.ts";
+import type { LendLimits } from "../../service/agent_api/mod.ts";
+import type { Offer } from "../host/mod.ts";
+import { assertLimits } from "./lend_limits.ts";
+import { lentName, poolOf } from "./lent_name.ts";
+
+const VERSION = 1;
+
+/** When this machine first saw a release. */
+export interface Sighting {
+  readonly atMs: number;
+  /** Whether the release existed when the owner began to lend. */
+  readonly wasChosen: boolean;
+}
+
+/** All that this machine remembers of lending to one author. */
+export interface StoredLending {
+  readonly authority: PublicKey;
+  readonly limits: LendLimits;
+  /** The limits whose watching the owner has accepted. */
+  readonly watched: readonly string[];
+  /** The standing open releases, by `releaseKey`. */
+  readonly seen: { readonly [release: string]: Sighting };
+  /** The author's names of the services that are deployed. */
+  readonly offered: readonly string[];
+}
+
+/** Throws FAILED_PRECONDITION for a damaged file, and for one of a later version. */
+export function readLendings(): StoredLending[] {
+  return readJsonFile(lendingsFile(), (value) => {
+    const { version, lendings } = Object(value) as { version: unknown; lendings: StoredLending[] };
+    if (version !== VERSION) {
+      throw new CellError("FAILED_PRECONDITION", `expected version ${VERSION}, found ${version}`);
+    }
+    return lendings.map(checked);
+  }) ?? [];
+}
+
+/** Durably replaces the lending to an author, or removes it. */
+export function storeLending(authority: PublicKey, lending: StoredLending | undefined): void {
+  const before = readLendings();
+  if (Bun.deepEquals(before.find((one) => one.authority === authority), lending)) return;
+  const lendings = [...before.filter((one) => one.authority !== authority), ...lending ? [lending] : []];
+  if (lendings.length === 0) return rmSync(lendingsFile());
+  registryDirectory();
+  replaceFile(lendingsFile(), `${jsonText({ version: VERSION, lendings }, 2)}\n`);
+}
+
+/** The lent services that are deployed on this machine. Throws like `readLendings`. */
+export function lentOffers(): Offer[] {
+  return readLendings().flatMap(({ authority, offered }) =>
+    offered.map((service) => ({ authority, service, localService: lentName(poolOf(authority), service) }))
+  );
+}
+
+function checked({ authority, limits, watched, seen, offered }: StoredLending): StoredLending {
+  assertLimits(limits);
+  const isWhole = [...watched, ...offered].every((name) => typeof name === "string") &&
+    Object.values(seen).every(({ atMs, wasChosen }) => Number.isFinite(atMs) && typeof wasChosen === "boolean");
+  if (!isWhole) throw new CellError("FAILED_PRECONDITION", `the entry of ${authority} is damaged`);
+  return { authority: authorityOf(authority), limits, watched, seen, offered };
+}

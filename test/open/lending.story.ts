@@ -1,0 +1,76 @@
+import { describe, expect, test } from "bun:test";
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import type { Lending } from "../../lib/service/agent_api/mod.ts";
+import { lacksLevel } from "../agent/sandbox/skip_unsupported_levels.ts";
+import { until } from "../harness/mod.ts";
+import { LenderMachine } from "./lender_machine.ts";
+import { PRYING_SOURCE } from "./prying_service.ts";
+
+const LEND = ["lend", "alice", "--memory", "512MB", "--cpu", "100%", "--disk", "1GB"];
+
+function priceOf(price: number): Record<string, string> {
+  return {
+    "index.ts": 'import { readFileSync } from "node:fs";\n' +
+      'export function price(): number { return Number(readFileSync("price.txt", "utf8")); }',
+    "price.txt": String(price),
+    "cell.toml": '[cell]\nfiles = ["price.txt"]\n',
+  };
+}
+
+describe.skipIf(lacksLevel("bubblewrap"))("lending", () => {
+  test("follows the author's history across restarts, and leaves nothing when it ends", async () => {
+    await using machine = new LenderMachine();
+    await machine.begin();
+    await machine.release("exchange", priceOf(1));
+    await machine.release("private", priceOf(9), {});
+
+    const unasked = await machine.cell(LEND);
+    const printed = await machine.ok([...LEND, "--yes"]);
+    const [{ host, watched }] = JSON.parse(await machine.ok(["lend", "--json"])) as [Lending];
+    expect(unasked.stderr.includes("add --yes")).toBe(watched.length > 0);
+    expect(printed).toContain(`cell registry vouch exchange ${host} --for 1y`);
+    expect(await machine.lent("private")).toMatchObject({ state: "not lent", reason: expect.stringContaining("*@*") });
+    const { localService: name } = await machine.lent("exchange");
+    const price = async (): Promise<number> => Number(await machine.ok(["call", name, "price"]));
+    expect(await price()).toBe(1);
+
+    await machine.release("exchange", priceOf(2));
+    await machine.ok(["restart", "nucleus"]);
+    expect(await price()).toBe(1);
+    await machine.ok(["down"]);
+    await machine.ok(["up"]);
+    expect(await price()).toBe(1);
+    expect(await machine.lent("exchange")).toMatchObject({ release: 1, reason: expect.stringContaining("too new") });
+
+    machine.write("home/node.toml", '[registry]\nmin_age = "1s"\n');
+    await until(async () => await price() === 2, "the update");
+    machine.learn(machine.alice.withdraw("exchange", 2));
+    await until(async () => (await machine.lent("exchange")).release === 1, "the withdrawal");
+    expect(await price()).toBe(1);
+
+    await machine.ok(["lend", "alice", "--remove"]);
+    expect(await machine.ok(["lend", "--json"])).toMatch(/^\[\s*\]/);
+    const left = readdirSync(machine.home, { recursive: true, encoding: "utf8" });
+    expect(left.filter((path) => /lent|[0-9a-f]{64}\/manifest|offered\//.test(path))).toEqual([]);
+    expect(existsSync(join(machine.home, "keys/host.pem"))).toBe(true);
+  }, 120_000);
+
+  test("a lent service wakes, divides under load, and sleeps again", async () => {
+    await using machine = new LenderMachine();
+    await machine.begin();
+    await machine.release("work", { "index.ts": PRYING_SOURCE });
+    await machine.ok(["lend", "alice", "--memory", "512MB", "--cpu", "40%", "--disk", "1GB", "--yes"]);
+    const { localService: name, state } = await machine.lent("work");
+    expect(state).toBe("asleep");
+
+    let isLoaded = true;
+    const load = Promise.all([1, 2, 3].map(async () => {
+      while (isLoaded) await machine.ok(["call", name, "burn", "500"]);
+    }));
+    await until(async () => (await machine.lent("work")).instances === 2, "a second instance")
+      .finally(() => isLoaded = false);
+    await load;
+    await until(async () => (await machine.lent("work")).state === "asleep", "its sleep", 150_000);
+  }, 240_000);
+});
