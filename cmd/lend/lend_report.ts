@@ -7,7 +7,7 @@ import { warn } from "../terminal/warn.ts";
 
 /** How the agent stands in for each controller of the kernel. */
 const WATCHES: { readonly [limit: string]: string } = {
-  memory: "memory: a service is killed after it has used too much, and the kernel's buffers for it are not counted",
+  memory: "memory: a service is killed after it has used too much, and hostile code can hide some in the kernel",
   cpu: "CPU: a service is paused after it has used too much",
   pids: "threads: a service is killed after it has started too many",
 };

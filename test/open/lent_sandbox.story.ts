@@ -3,9 +3,10 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { KIB } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
+import { processEntry } from "../../lib/host/sys/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
-import { AGENT_SCHEMA } from "../../lib/service/agent_api/mod.ts";
+import { AGENT_SCHEMA, type InstanceStatus } from "../../lib/service/agent_api/mod.ts";
 import { lacksLevel } from "../agent/sandbox/skip_unsupported_levels.ts";
 import { until } from "../harness/mod.ts";
 import { LenderMachine } from "./lender_machine.ts";
@@ -91,11 +92,11 @@ describe.skipIf(lacksLevel("bubblewrap")).each(USERS)("a service lent by %s", (u
   });
 
   test("has a bounded log", async () => {
-    await ask("shout", 5000);
+    await machine.ok(["call", name, "shout", "1000"]);
     const logs = () =>
       readdirSync(inHome("logs")).filter((file) => file.startsWith(name)).map((f) => inHome("logs", f));
     await until(() => logs().some((path) => readFileSync(path, "utf8").includes("noise")), "its output");
-    await ask("shout", 5000);
+    await machine.ok(["call", name, "shout", "1000"]);
     await until(() => logs().some((path) => path.endsWith(".log.1")), "a rotation");
     for (const path of logs()) expect(statSync(path).size).toBeLessThanOrEqual(128 * KIB);
   });
@@ -112,8 +113,20 @@ describe.skipIf(lacksLevel("bubblewrap")).each(USERS)("a service lent by %s", (u
     expect(await machine.ok(["call", "mine", "hello"])).toContain("mine");
   });
 
+  test("does not outlive an agent that is killed, since nobody would watch its limits", async () => {
+    await ask("ping");
+    const instances = JSON.parse(await machine.ok(["call", "nucleus", "instances"])) as InstanceStatus[];
+    const { pid } = instances.find(({ service, pid }) => service === name && pid !== null)!;
+    process.kill(JSON.parse(await machine.ok(["call", "nucleus", "status"])).pid, "SIGKILL");
+    await until(() => processEntry(pid!)?.isZombie !== false, "the worker's end");
+    await machine.ok(["up"]);
+    expect(await ask("ping")).toBe("pong");
+  });
+
   test("keeps its name from the owner's deploys", async () => {
-    expect((await machine.cell(["deploy", "mine.ts", "--name", name])).stderr).toContain(
+    const twin = (await machine.lent("twin")).localService;
+    machine.write("cell.toml", "[cell]\n");
+    expect((await machine.cell(["deploy", "mine.ts", "--name", twin])).stderr).toContain(
       "a lent service has this name",
     );
   });

@@ -47,7 +47,6 @@ export class LendAdapter {
     const { Lender } = await import("../../open/lend/mod.ts");
     const { RegistryFetcher } = await import("../../registry/mod.ts");
     const node = await this.services();
-    const fetcher = () => new RegistryFetcher((line) => log(`debug: lending: ${line}`));
     const lender = this.#loaded.lender = new Lender({
       node,
       watchedLimits: () => {
@@ -56,11 +55,15 @@ export class LendAdapter {
         if (problem === undefined) return sandboxes!.limiter.watchedIfLent();
         throw new CellError("FAILED_PRECONDITION", `lending needs bubblewrap, but ${problem}. See cell doctor`);
       },
-      renewHistory: async (authority) => void await fetcher().history(authority, []),
+      renewHistory: async (authority) => {
+        const warnings: string[] = [];
+        await new RegistryFetcher((line) => warnings.push(line)).history(authority, []);
+        return warnings;
+      },
       fetchPackage: async (release) => {
-        const named = fetcher();
-        named.name(release.authority, []);
-        await named.package(release);
+        const fetcher = new RegistryFetcher((line) => log(`warn: lending: ${line}`));
+        fetcher.name(release.authority, []);
+        await fetcher.package(release);
       },
       onOffers: () => onOffers?.(),
       now: Date.now,

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { MS } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { removeLogs } from "../../host/logs/mod.ts";
-import { removeTree } from "../../host/sandbox/mod.ts";
+import { lentRunFolder, removeTree } from "../../host/sandbox/mod.ts";
 import type { Listener } from "../../net/mod.ts";
 import type { DeployedLent, LendingNode } from "../../open/lend/mod.ts";
 import { removeView, stopOffering } from "../../package/mod.ts";
@@ -59,10 +59,10 @@ export class LentServices implements LendingNode {
   async deploy(request: Parameters<LendingNode["deploy"]>[0]): Promise<void> {
     const { local } = this.options;
     local.assertOpen("lending");
-    await this.listen();
     const code = await codeOf({ ...request, service: request.origin.service });
     // A trial could bring the earlier release back, and only the author's history decides which one runs.
     await local.withLock(request.service, () => deploy({ ...request, isUntried: true }, code, local));
+    await this.listen();
   }
 
   async remove(name: string): Promise<void> {
@@ -73,6 +73,13 @@ export class LentServices implements LendingNode {
     removeLogs(name);
     removeView(name);
     removeTree(join(home(), "data", name));
+    const listener = await this.#listener;
+    if (this.deployed().length > 0) return;
+    // Nothing is awaited until the folder is gone, since a deploy may need a new socket in it.
+    this.#listener = undefined;
+    const closed = listener?.close();
+    removeTree(lentRunFolder());
+    await closed;
   }
 
   async discard(packages: readonly string[]): Promise<void> {

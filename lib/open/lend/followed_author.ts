@@ -1,4 +1,4 @@
-import { formatExactDuration, KeyedMutex, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, formatExactDuration, KeyedMutex, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { LENT_SERVICES_MAX, type LentLimits } from "../../host/sandbox/mod.ts";
 import {
   authorTitle,
@@ -27,8 +27,8 @@ export interface LenderPorts {
   readonly node: LendingNode;
   /** Returns the limits that this node only watches. Throws if it cannot run lent services. */
   watchedLimits(): string[];
-  /** Asks the author's mirrors and seeds for the history, and stores it. */
-  renewHistory(authority: PublicKey): Promise<void>;
+  /** Asks the author's mirrors and seeds for the history, and stores it. Returns warnings about the sources. */
+  renewHistory(authority: PublicKey): Promise<string[]>;
   fetchPackage(release: PublishedRelease): Promise<void>;
   /** Called when the result of `lentOffers` has changed. */
   onOffers(): void;
@@ -64,7 +64,10 @@ export class FollowedAuthor {
   renewIfDue(): void {
     if (this.#isRenewing || performance.now() - this.#renewedAtMs < RENEW_MS) return;
     this.#isRenewing = true;
-    void this.ports.renewHistory(this.lending.authority).then(() => null, (error) => toCellError(error).message)
+    void this.ports.renewHistory(this.lending.authority).then(
+      (warnings) => warnings.join("; ") || null,
+      (error) => toCellError(error).message,
+    )
       .then((problem) => {
         this.#problem = problem;
         this.#renewedAtMs = performance.now();
@@ -200,7 +203,9 @@ export class FollowedAuthor {
     const { node, fetchPackage } = this.ports;
     const others = this.#deployed().filter(({ origin }) => origin.service !== release.service);
     // `runLent` would refuse it too, but only after the download.
-    if (others.length >= LENT_SERVICES_MAX) throw new Error(`${LENT_SERVICES_MAX} services of its author are lent`);
+    if (others.length >= LENT_SERVICES_MAX) {
+      throw new CellError("RESOURCE_EXHAUSTED", `${LENT_SERVICES_MAX} services of its author are lent already`);
+    }
     await fetchPackage(release);
     await this.#change(async () => {
       // The author may have withdrawn it during the download.

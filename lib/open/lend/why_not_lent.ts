@@ -1,13 +1,17 @@
+import { MINUTE } from "../../base/mod.ts";
 import {
   beforeReleaseOf,
   dataSettings,
   type PackageManifest,
   PROGRAM_FORMAT,
   programSettings,
+  releaseSettings,
 } from "../../package/mod.ts";
 
 /** The pattern of an access list that admits strangers. */
 const ANYONE = "*@*";
+/** A longer start would keep the owner's services from starting, and a longer drain would let replaced code run on. */
+const TIMEOUT_MS_MAX = 1 * MINUTE;
 
 /** Returns why a package cannot work as a lent service; undefined if it can. The sandbox does not rely on this. */
 export function whyNotLent(manifest: PackageManifest): string | undefined {
@@ -25,6 +29,8 @@ export function whyNotLent(manifest: PackageManifest): string | undefined {
   if (Object.keys(publishes).length > 0) return "it publishes events";
   if (beforeReleaseOf(manifest) !== undefined) return "it has a before_release command";
   if (manifest.stage !== undefined) return "it was built for a stage";
+  const { startTimeoutMs, drainTimeoutMs } = releaseSettings(manifest);
+  if (Math.max(startTimeoutMs, drainTimeoutMs) > TIMEOUT_MS_MAX) return "its start_timeout or drain_timeout exceeds 1m";
   if (!manifest.allow?.includes(ANYONE)) return `its [cell.access] allow lacks "${ANYONE}"`;
   return undefined;
 }

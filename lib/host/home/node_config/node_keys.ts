@@ -214,7 +214,9 @@ export const NODE_KEYS = {
     }),
     minAgeMs: key("registry.min_age", amountOrOff('a duration such as "3d"', parseDurationMs, 0), {
       default: 0,
-      doc: "The node skips releases that are younger than this, which gives their authors time to notice a stolen key.",
+      doc:
+        "The node skips releases that are younger than this, which gives their authors time to notice a stolen key. " +
+        "Without it, `cell lend` lets updates wait for a day.",
     }),
     keepBytes: key("registry.keep", amountOrOff('a size such as "2GiB"', parseSizeBytes, 0), {
       default: 2 * GIB,
