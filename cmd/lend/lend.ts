@@ -24,11 +24,12 @@ export function command(): AnyCommand {
     .option("--memory <size>", "the memory of all its services together", (text) => size("--memory", text))
     .option("--cpu <share>", "their CPU; 100% is one core", share)
     .option("--disk <size>", "their packages, scratch space and logs", (text) => size("--disk", text))
+    .option("--samples", "offer nothing: let any host answer this machine's pure calls, and check a tenth here")
     .option("--remove", "end lending, and remove the services")
     .option("-y, --yes", "accept limits that can only be watched")
     .option("--json", "print [{ author, limits, host, watched, services, ... }]")
-    .action(async (author, { memory, cpu, disk, remove, yes, json }) => {
-      const hasLimits = (memory ?? cpu ?? disk) !== undefined;
+    .action(async (author, { memory, cpu, disk, samples, remove, yes, json }) => {
+      const hasLimits = (memory ?? cpu ?? disk ?? samples) !== undefined;
       if (author === undefined && (hasLimits || remove)) throw new UsageError(`which author? As in: ${EXAMPLE}`);
       if (hasLimits && remove) throw new UsageError("--remove takes no limits");
       const limits = memory !== undefined && cpu !== undefined && disk !== undefined &&
@@ -39,7 +40,7 @@ export function command(): AnyCommand {
         if (limits) {
           const watched = await agent.watchedLimits();
           if (watched.length > 0) await confirm(watchedText(watched), yes);
-          return [await agent.lend(authority!, limits, watched)];
+          return [await agent.lend(authority!, limits, watched, samples === true)];
         }
         if (remove) await agent.endLending(authority!);
         return (await agent.lendings()).filter((one) => one.authority === (authority ?? one.authority));

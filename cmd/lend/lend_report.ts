@@ -26,17 +26,20 @@ export async function printLendings(lendings: readonly Lending[]): Promise<void>
   warn(lendings.flatMap(({ author, problem }) => problem === null ? [] : `${author}: ${problem}`));
 }
 
-function linesOf({ author, limits, host, watched, services }: Lending): string[] {
-  const title = `${author}: ${formatSize(limits.memoryBytes)} of memory, ${formatPercentage(limits.cpuShare)} CPU, ` +
+function linesOf({ author, limits, isForSamples, host, watched, services }: Lending): string[] {
+  const title =
+    `${author}${isForSamples ? ", for samples only" : ""}: ${formatSize(limits.memoryBytes)} of memory, ${
+      formatPercentage(limits.cpuShare)
+    } CPU, ` +
     `${formatSize(limits.diskBytes)} of disk${watched.length > 0 ? ` (only watched: ${watched.join(", ")})` : ""}`;
   const vouchLine = (service: string): string => `  cell registry vouch ${service} ${host} --for 1y`;
-  if (services.length === 0) {
+  if (services.length === 0 && !isForSamples) {
     return [title, `${author} has no open service yet. To vouch for this host:`, vouchLine("SERVICE")];
   }
   const rows = services.map((
     { service, release, state, instances, isVouched, reason },
   ) => [service, String(release ?? "-"), state, String(instances), isVouched ? "yes" : "no", reason ?? ""]);
-  const unvouched = services.filter(({ isVouched, state }) => !isVouched && state !== "not lent");
+  const unvouched = services.filter(({ isVouched, state }) => !isForSamples && !isVouched && state !== "not lent");
   return [
     title,
     ...titledTable(leftColumns(["SERVICE", "RELEASE", "STATE", "INSTANCES", "VOUCHED", "NOTE"]), rows, stdoutStyle()),

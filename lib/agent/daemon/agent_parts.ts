@@ -74,7 +74,7 @@ export class AgentParts {
     this.lend = new LendAdapter({ local, node, handlers: () => this.handlers, log });
     this.bridges = new BridgeProcesses(options.bridgeCommand, log);
     const { deployed } = local.supervisor;
-    this.openHost = new HostAdapter({ deployed, command: options.hostCommand, lentOffers: () => [], log });
+    this.openHost = new HostAdapter({ deployed, command: options.hostCommand, log });
     this.workers = new NodeWorkers(local.supervisor, leases, inherited, claim);
     this.roleRenewal = new RoleRenewal(local, node, this.kept, settings.gateway, options);
     this.history = new HistoryRecorder({

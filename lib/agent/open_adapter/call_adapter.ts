@@ -1,15 +1,17 @@
 import { CellError, orElse } from "../../base/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { storedSandboxes } from "../../host/sandbox/mod.ts";
-import type { OpenResolver } from "../../open/mod.ts";
+import type { OpenResolver, Sampler } from "../../open/mod.ts";
+import type { PublicKey } from "../../registry/mod.ts";
 import { packageManifest } from "../../package/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type { OpenCallApi, OpenService } from "../../service/agent_api/mod.ts";
 import { isSandboxed, keyedName, originOf, parseOpenName } from "../../service/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
+import { isStopped } from "../supervisor/mod.ts";
 
 /** Resolves the names of the open network for this machine's processes. The first name loads `lib/open`. */
-export class CallAdapter implements Pick<OpenCallApi, "resolveOpen"> {
+export class CallAdapter implements Pick<OpenCallApi, "resolveOpen" | "dropHost"> {
   #resolver: OpenResolver | undefined;
 
   constructor(private readonly deployed: DeployedServices, private readonly log: (line: string) => void) {}
@@ -21,11 +23,7 @@ export class CallAdapter implements Pick<OpenCallApi, "resolveOpen"> {
     if (sandbox !== undefined && !hasNetwork(sandbox.service)) {
       throw new CellError("PERMISSION_DENIED", `looking for ${name}: the caller's sandbox has no network`);
     }
-    const written = parseOpenName(name);
-    if (written === undefined) {
-      throw new CellError("INVALID_ARGUMENT", "looking for a service: expected AUTHOR/SERVICE");
-    }
-    const keyed = keyedName(written);
+    const keyed = keyedName(parsed(name));
     const { author, service } = parseOpenName(keyed)!;
     const [{ OpenResolver }, { knownAuthors }] = await Promise.all([
       import("../../open/mod.ts"),
@@ -38,7 +36,27 @@ export class CallAdapter implements Pick<OpenCallApi, "resolveOpen"> {
       throw new CellError("PERMISSION_DENIED", `looking for ${name}: its author is not trusted here. ${advice}`);
     }
     this.#resolver ??= new OpenResolver(this.log);
-    return await this.#resolver.resolve(author, service, isUrgent);
+    return await this.#resolver.resolve(author, service, isUrgent, await this.#samplerOf(author, service));
+  }
+
+  async dropHost(name: string, sha256: string, key: string, address: string): Promise<void> {
+    const { author, service } = parseOpenName(keyedName(parsed(name)))!;
+    // A sample that ran during a swap proves nothing.
+    if ((await this.#samplerOf(author, service))?.package !== sha256) return;
+    const [{ dropHost }, { authorityOf }] = await Promise.all([
+      import("../../open/mod.ts"),
+      import("../../registry/mod.ts"),
+    ]);
+    dropHost(author, service, authorityOf(key), address);
+    this.log(`warn: ${name}: the host ${key} at ${address} is dropped, because its answer differed from a sample`);
+  }
+
+  async #samplerOf(author: PublicKey, service: string): Promise<Sampler | undefined> {
+    const { samplerNameOf } = await import("../../open/mod.ts");
+    const localService = samplerNameOf(author, service);
+    const stored = localService === undefined ? undefined : this.deployed.get(localService);
+    if (stored === undefined || isStopped(stored)) return undefined;
+    return { localService: stored.name, package: stored.releases.at(-1)!.package };
   }
 
   #imports(service: string, keyed: string): boolean {
@@ -46,6 +64,12 @@ export class CallAdapter implements Pick<OpenCallApi, "resolveOpen"> {
       Object.values(orElse(() => packageManifest(release.package).openImports, undefined) ?? {}).includes(keyed)
     );
   }
+}
+
+function parsed(name: string): NonNullable<ReturnType<typeof parseOpenName>> {
+  const written = parseOpenName(name);
+  if (written !== undefined) return written;
+  throw new CellError("INVALID_ARGUMENT", "looking for a service: expected AUTHOR/SERVICE");
 }
 
 /** Whether all running sandboxes of a service have the whole network. The kernel reveals only a process's service. */

@@ -1,6 +1,6 @@
 import { ANYONE, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { servedNames } from "../../host/home/mod.ts";
-import type { HostProcess, Offer, OwnOffers } from "../../open/mod.ts";
+import type { HostProcess, OwnOffers } from "../../open/mod.ts";
 import { packageManifest } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { OpenCallApi } from "../../service/agent_api/mod.ts";
@@ -16,8 +16,6 @@ export interface HostAdapterOptions {
   readonly deployed: DeployedServices;
   /** Runs `runHost`. Without it, this machine offers nothing. */
   readonly command: readonly string[] | undefined;
-  /** The offers of lent services. It is asked only while a deployed service allows "*@*". */
-  lentOffers(): readonly Offer[] | Promise<readonly Offer[]>;
   log(line: string): void;
 }
 
@@ -78,13 +76,13 @@ export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
   }
 
   async #review(): Promise<void> {
-    const { command, lentOffers, log } = this.options;
+    const { command, log } = this.options;
     if (!this.#isOn || command === undefined) return;
     if (this.#open.size > 0) this.#reviewIn(REVIEW_MS);
-    const { HostProcess, openNameOf, OwnOffers } = await import("../../open/mod.ts");
+    const { HostProcess, lentOffers, openNameOf, OwnOffers } = await import("../../open/mod.ts");
     const { own, process } = this.#loaded ??= { own: new OwnOffers(log), process: new HostProcess(command, log) };
     const notInstalled = [...this.#open].filter(([, { marks }]) => marks.origin === undefined).map(([name]) => name);
-    const offers = [...own.of(notInstalled), ...this.#open.size > 0 ? await lentOffers() : []];
+    const offers = [...own.of(notInstalled), ...this.#open.size > 0 ? lentOffers() : []];
     await process.offer(offers.flatMap((offer) => {
       const release = this.#open.get(offer.localService);
       if (release === undefined) return [];

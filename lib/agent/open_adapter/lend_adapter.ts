@@ -43,7 +43,7 @@ export class LendAdapter {
   }
 
   async #load(): Promise<Lender> {
-    const { local, log, onOffers } = this.options;
+    const { local, log } = this.options;
     const { Lender } = await import("../../open/lend/mod.ts");
     const { RegistryFetcher } = await import("../../registry/mod.ts");
     const node = await this.services();
@@ -65,7 +65,6 @@ export class LendAdapter {
         fetcher.name(release.authority, []);
         await fetcher.package(release);
       },
-      onOffers: () => onOffers?.(),
       now: Date.now,
       log,
     });

@@ -21,8 +21,6 @@ export interface LendAdapterOptions {
   readonly node: Pick<AgentService, "remove">;
   /** Returns the objects that handle the agent's RPC methods. */
   handlers(): readonly object[];
-  /** Called when the result of `lentOffers` has changed. */
-  onOffers?(): void;
   log(line: string): void;
 }
 

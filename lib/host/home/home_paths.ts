@@ -116,6 +116,11 @@ export function lendingsFile(): string {
   return join(home(), "registry", "lent.json");
 }
 
+/** The file with the hosts of the open network whose answers have differed from a sample. Only the agent writes it. */
+export function droppedHostsFile(): string {
+  return join(home(), "registry", "dropped-hosts.json");
+}
+
 /** Returns the path of the file with the encrypted URLs of `cell notify`. It exists only while a URL is set. */
 export function notifyFile(): string {
   return join(keysDirectory(), "notify.sealed");

@@ -59,6 +59,7 @@ export {
   copiesFolder,
   dataDirectory,
   dhtKeyFile,
+  droppedHostsFile,
   errorPageFile,
   eventsFolder,
   existingRunDirectory,

@@ -6,3 +6,4 @@
  * both in the background. It waits only if it knows nothing, if its knowledge is old, or if the caller has reached no host.
  */
 export { OpenResolver } from "./open_resolver.ts";
+export { dropHost, type Sampler } from "./sampling.ts";

@@ -12,6 +12,7 @@ import {
 import type { OpenService } from "../../service/agent_api/mod.ts";
 import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
 import { announcedKeyOf, FollowedAuthor, openNameOf, Refreshed } from "../host/mod.ts";
+import { type Sampler, samplingOf } from "./sampling.ts";
 import { unvouchedProblem, vouchedUntil } from "./vouch_status.ts";
 
 /** The maximum number of authors, and of services, that the agent remembers. */
@@ -53,7 +54,7 @@ export class OpenResolver {
   constructor(private readonly log: (line: string) => void) {}
 
   /** Throws NOT_FOUND without an open release, and UNAVAILABLE if nobody has the history or the package. */
-  async resolve(authority: PublicKey, service: string, isUrgent: boolean): Promise<OpenService> {
+  async resolve(authority: PublicKey, service: string, isUrgent: boolean, sampler?: Sampler): Promise<OpenService> {
     const name = openNameOf({ authority, service });
     const author = this.#authors.get(authority) ?? new FollowedAuthor(authority, this.log);
     setBounded(this.#authors, authority, author, REMEMBERED_MAX);
@@ -85,7 +86,16 @@ export class OpenResolver {
     // The seeds learn here that this machine uses the service.
     const vouched = vouchedUntil(history, service, Date.now());
     const problem = problemOf(history, service, vouched.length, addresses);
-    return { name, ...types.value!, vouched, addresses: sample(addresses.value ?? []), ...problem && { problem } };
+    const chosen = sample(addresses.value ?? []);
+    const sampling = sampler && await samplingOf(history, service, sampler, chosen);
+    return {
+      name,
+      ...types.value!,
+      vouched,
+      addresses: chosen,
+      ...problem && { problem },
+      ...sampling && { sampling },
+    };
   }
 }
 

@@ -13,6 +13,7 @@ export interface TypedOffer {
   /** `ed25519:KEY/SERVICE` */
   readonly name: string;
   readonly localService: string;
+  readonly package: string;
   readonly schema: Schema;
 }
 
@@ -30,9 +31,14 @@ export class HostPort {
         host,
         port,
         key,
-        admit: (name, network) => {
+        admit: (asked, network) => {
+          // A caller that takes samples names its package, since another release may answer differently.
+          const [name = "", sha256] = asked.split("#");
           const served = this.#served.get(name);
           if (served === undefined) throw new CellError("NOT_FOUND", "it does not offer that service");
+          if (sha256 !== undefined && sha256 !== served.offer.package) {
+            throw new CellError("NOT_FOUND", "it runs another release");
+          }
           const ticket = this.#quota.enter(network);
           return (link) => served.server.server.accept(link, undefined, ticket);
         },

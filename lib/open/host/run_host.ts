@@ -54,7 +54,7 @@ export async function runHost(): Promise<void> {
 /** Reads an offer's types. One damaged package must not end the other offers. */
 async function typed(offer: PackagedOffer, log: (line: string) => void): Promise<TypedOffer[]> {
   try {
-    return [{ name: offer.name, localService: offer.localService, schema: await packageSchema(offer.package) }];
+    return [{ ...offer, schema: await packageSchema(offer.package) }];
   } catch (error) {
     log(`error: offering ${offer.localService}: ${toCellError(error).message}`);
     return [];

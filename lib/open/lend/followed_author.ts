@@ -13,7 +13,7 @@ import {
 import type { Lending, LentService } from "../../service/agent_api/mod.ts";
 import { hostKeyText } from "../host/mod.ts";
 import { chooseRelease, releaseKey, sightingsOf, standingReleases } from "./choose_release.ts";
-import { type StoredLending, storeLending } from "./lendings_file.ts";
+import { type LendingTerms, type StoredLending, storeLending } from "./lendings_file.ts";
 import { lentName, poolOf } from "./lent_name.ts";
 import { type DeployedLent, type LendingNode, runLent } from "./run_lent.ts";
 
@@ -30,8 +30,6 @@ export interface LenderPorts {
   /** Asks the author's mirrors and seeds for the history, and stores it. Returns warnings about the sources. */
   renewHistory(authority: PublicKey): Promise<string[]>;
   fetchPackage(release: PublishedRelease): Promise<void>;
-  /** Called when the result of `lentOffers` has changed. */
-  onOffers(): void;
   now(): number;
   log(line: string): void;
 }
@@ -55,7 +53,7 @@ export class FollowedAuthor {
   constructor(private lending: StoredLending, private readonly ports: LenderPorts) {}
 
   /** Changes the limits. Releases that wait keep waiting. */
-  change(terms: Pick<StoredLending, "limits" | "watched">): void {
+  change(terms: LendingTerms): void {
     this.#store(terms);
     this.#failures.clear();
   }
@@ -98,7 +96,6 @@ export class FollowedAuthor {
   async end(): Promise<void> {
     storeLending(this.lending.authority, undefined);
     this.close();
-    this.ports.onOffers();
     await this.#change(async () => {
       for (const one of this.#deployed()) await this.#remove(one);
     });
@@ -106,11 +103,20 @@ export class FollowedAuthor {
 
   status(): Lending {
     this.#read();
-    const { authority, limits, watched } = this.lending;
+    const { authority, limits, watched, isForSamples } = this.lending;
     const host = hostKeyText();
     const services = [...this.#standing.keys()].map((service) => this.#statusOf(service, host));
     const problem = this.#obstacle ?? this.#problem;
-    return { authority, author: authorTitle(authority), limits, host, watched: [...watched], problem, services };
+    return {
+      authority,
+      author: authorTitle(authority),
+      limits,
+      isForSamples,
+      host,
+      watched: [...watched],
+      problem,
+      services,
+    };
   }
 
   #statusOf(service: string, host: PublicKey): LentService {
@@ -231,7 +237,6 @@ export class FollowedAuthor {
       const offered = this.#deployed().map(({ origin }) => origin.service).sort();
       if (Bun.deepEquals(offered, this.lending.offered)) return;
       this.#store({ offered });
-      this.ports.onOffers();
     });
   }
 

@@ -4,7 +4,7 @@ import type { LendApi, Lending, LendLimits } from "../../service/agent_api/mod.t
 import { sightingsOf, standingReleases } from "./choose_release.ts";
 import { FollowedAuthor, type LenderPorts } from "./followed_author.ts";
 import { assertLimits } from "./lend_limits.ts";
-import { readLendings, storeLending } from "./lendings_file.ts";
+import { type LendingTerms, readLendings, storeLending } from "./lendings_file.ts";
 import { isPoolOfLending, poolOf } from "./lent_name.ts";
 
 export type { LenderPorts };
@@ -47,7 +47,7 @@ export class Lender implements LendApi {
     return Promise.try(() => this.ports.watchedLimits());
   }
 
-  lend(key: string, limits: LendLimits, accepted: string[]): Promise<Lending> {
+  lend(key: string, limits: LendLimits, accepted: string[], isForSamples = false): Promise<Lending> {
     return this.#requests.run("", async () => {
       const authority = authorityOf(key);
       assertLimits(limits);
@@ -58,8 +58,9 @@ export class Lender implements LendApi {
       if (watched.some((limit) => !accepted.includes(limit))) {
         throw new CellError("FAILED_PRECONDITION", `lending: this node only watches ${watched}, which needs consent`);
       }
-      const author = this.#authors.get(authority) ?? await this.#follow(authority, limits, watched);
-      author.change({ limits, watched });
+      const terms = { limits, watched, isForSamples };
+      const author = this.#authors.get(authority) ?? await this.#follow(authority, terms);
+      author.change(terms);
       await answerWithin(author.reconcile(), FIRST_FETCH_MS_MAX, () => {});
       return author.status();
     });
@@ -82,12 +83,12 @@ export class Lender implements LendApi {
     });
   }
 
-  async #follow(authority: PublicKey, limits: LendLimits, watched: string[]): Promise<FollowedAuthor> {
+  async #follow(authority: PublicKey, terms: LendingTerms): Promise<FollowedAuthor> {
     // Without the current history, the owner would choose releases that their author may have withdrawn.
     await this.ports.renewHistory(authority);
     const releases = [...standingReleases(storedHistory(authority)!).values()].flat();
     const seen = sightingsOf(releases, {}, { nowMs: this.ports.now(), wasChosen: true });
-    const lending = { authority, limits, watched, seen, offered: [] };
+    const lending = { authority, ...terms, seen, offered: [] };
     storeLending(authority, lending);
     return this.#authors.getOrInsert(authority, new FollowedAuthor(lending, this.ports));
   }

@@ -21,6 +21,8 @@ export interface Sighting {
 export interface StoredLending {
   readonly authority: PublicKey;
   readonly limits: LendLimits;
+  /** Whether the services run only this machine's samples, and are offered to nobody. */
+  readonly isForSamples: boolean;
   /** The limits whose watching the owner has accepted. */
   readonly watched: readonly string[];
   /** The standing open releases, by `releaseKey`. */
@@ -28,6 +30,9 @@ export interface StoredLending {
   /** The author's names of the services that are deployed. */
   readonly offered: readonly string[];
 }
+
+/** The part of a lending that the owner chooses. */
+export type LendingTerms = Pick<StoredLending, "limits" | "watched" | "isForSamples">;
 
 /** Throws FAILED_PRECONDITION for a damaged file, and for one of a later version. */
 export function readLendings(): StoredLending[] {
@@ -52,15 +57,23 @@ export function storeLending(authority: PublicKey, lending: StoredLending | unde
 
 /** The lent services that are deployed on this machine. Throws like `readLendings`. */
 export function lentOffers(): Offer[] {
-  return readLendings().flatMap(({ authority, offered }) =>
-    offered.map((service) => ({ authority, service, localService: lentName(poolOf(authority), service) }))
-  );
+  return readLendings().filter(({ isForSamples }) => !isForSamples).flatMap(servicesOf);
 }
 
-function checked({ authority, limits, watched, seen, offered }: StoredLending): StoredLending {
+/** Returns the name of the lent service that runs the samples of an author's service. Throws like `readLendings`. */
+export function samplerNameOf(authority: PublicKey, service: string): string | undefined {
+  return readLendings().filter((one) => one.isForSamples && one.authority === authority).flatMap(servicesOf)
+    .find((one) => one.service === service)?.localService;
+}
+
+function servicesOf({ authority, offered }: StoredLending): Offer[] {
+  return offered.map((service) => ({ authority, service, localService: lentName(poolOf(authority), service) }));
+}
+
+function checked({ authority, limits, isForSamples, watched, seen, offered }: StoredLending): StoredLending {
   assertLimits(limits);
   const isWhole = [...watched, ...offered].every((name) => typeof name === "string") &&
     Object.values(seen).every(({ atMs, wasChosen }) => Number.isFinite(atMs) && typeof wasChosen === "boolean");
   if (!isWhole) throw new CellError("FAILED_PRECONDITION", `the entry of ${authority} is damaged`);
-  return { authority: authorityOf(authority), limits, watched, seen, offered };
+  return { authority: authorityOf(authority), limits, isForSamples: isForSamples === true, watched, seen, offered };
 }

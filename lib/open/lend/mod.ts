@@ -15,5 +15,5 @@
  * rules and limits, since a stranger wrote them.
  */
 export { Lender, type LenderPorts } from "./lender.ts";
-export { lentOffers } from "./lendings_file.ts";
+export { lentOffers, samplerNameOf } from "./lendings_file.ts";
 export { type DeployedLent, type LendingNode, runLent } from "./run_lent.ts";

@@ -132,6 +132,7 @@ class DocumentReader {
       result: this.type(fields["result"], `${path}.result`, 0),
       ...flag(fields, "resultStream", path),
       ...flag(fields, "idempotent", path),
+      ...flag(fields, "pure", path),
       ...flag(fields, "macro", path),
       ...number(fields, "timeoutMs", path),
       ...(fields["on"] !== undefined && { on: text(fields["on"], `${path}.on`, NAME_LENGTH_MAX) }),

@@ -4,6 +4,7 @@ import { CRON_EVENT, type Handling, type Level, LEVELS, RETRIES } from "./servic
 /** The options of `method(options, fn)`, as users write them. `sdk/cell.d.ts` describes each. */
 export interface WrittenOptions {
   idempotent?: boolean;
+  pure?: boolean;
   timeoutMs?: number;
   maxConcurrency?: number;
   on?: string;
@@ -63,6 +64,7 @@ const LEVEL_WORDS = '"low", "medium", "high" or "critical"';
 
 const RULES: { readonly [Name in keyof Required<WrittenOptions>]: Rule } = {
   idempotent: { expected: "true or false", example: "true", holds: (value) => typeof value === "boolean" },
+  pure: { expected: "true or false", example: "true", holds: (value) => typeof value === "boolean" },
   timeoutMs: { expected: MILLISECONDS, example: "15_000", holds: isPositive },
   maxConcurrency: {
     expected: "a whole number of at least 1, or Infinity",

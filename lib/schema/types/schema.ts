@@ -44,6 +44,8 @@ export interface Method extends Annotations {
   resultStream?: true;
   /** Set by `method({ idempotent: true }, ...)`. Like `timeoutMs`, it is not part of the method's fingerprint. */
   idempotent?: true;
+  /** Set by `method({ pure: true }, ...)`, with `idempotent`: the result depends on the arguments alone. */
+  pure?: true;
   timeoutMs?: number;
   /**
    * The name of the event that the method handles; not part of its fingerprint. The package's manifest has the

@@ -29,6 +29,8 @@ export interface Lending {
   /** This machine's name for the author. */
   author: string;
   limits: LendLimits;
+  /** Whether the services run only this machine's samples, and are offered to nobody. */
+  isForSamples: boolean;
   /** This machine's key as a host. */
   host: string;
   /** The limits that the agent watches, because no control group enforces them: "memory", "cpu" or "pids". */
@@ -43,7 +45,7 @@ export interface LendApi {
   /** Returns `Lending.watched`. Throws FAILED_PRECONDITION if this machine cannot lend. */
   watchedLimits(): Promise<string[]>; // @local @idempotent
   /** Begins to lend to a trusted author, or changes the limits. `watched` are the limits whose watching the owner accepts. */
-  lend(authority: string, limits: LendLimits, watched: string[]): Promise<Lending>; // @local @idempotent
+  lend(authority: string, limits: LendLimits, watched: string[], isForSamples?: boolean): Promise<Lending>; // @local @idempotent
   lendings(): Promise<Lending[]>; // @local @idempotent
   /** Ends the author's services, and removes all that they have left. Throws NOT_FOUND. */
   endLending(authority: string): Promise<void>; // @local

@@ -7,6 +7,20 @@ export interface VouchedHost {
   until: Date;
 }
 
+/** The terms under which any host may answer the pure methods of a service. */
+export interface Sampling {
+  /** The name of the lent service on this machine that runs the samples. */
+  service: string;
+  /** Its package, which a host has to run, too. */
+  package: string;
+  /** The types of that package, as JSON. */
+  schema: string;
+  /** `OpenService.addresses` without those of dropped hosts. */
+  addresses: string[];
+  /** The keys of the hosts whose answer has differed from a sample. */
+  dropped: string[];
+}
+
 /** An author's service, as the signed history and the DHT describe it. */
 export interface OpenService {
   /** `ed25519:KEY/SERVICE` */
@@ -20,6 +34,8 @@ export interface OpenService {
   addresses: string[];
   /** Why `vouched` or `addresses` is empty, and what to do about it. */
   problem?: string;
+  /** Present if the author has published with `--any-host`, and this machine lends with `--samples`. */
+  sampling?: Sampling;
 }
 
 /** The methods of the service `nucleus` for names of the form AUTHOR/SERVICE. */
@@ -29,6 +45,8 @@ export interface OpenCallApi {
    * waits for news. Throws NOT_FOUND without an open release, and PERMISSION_DENIED for an unknown nickname.
    */
   resolveOpen(name: string, isUrgent: boolean): Promise<OpenService>; // @process @idempotent
+  /** Records that a host's answer has differed from that of the package `sha256`, unless samples now run another one. */
+  dropHost(name: string, sha256: string, key: string, address: string): Promise<void>; // @process @idempotent
   /** Says why a deployed service with `allow = ["*@*"]` is offered to nobody. Null if it is, and for any other service. */
   offerNews(service: string): Promise<string | null>; // @remote @idempotent
 }

@@ -19,11 +19,13 @@
  *
  * **Services of the open network** are called `AUTHOR/SERVICE` (`open_name.ts`). The agent knows their types, vouches and
  * announced addresses (`resolve_open.ts`, `lib/open/call`), and `OpenDirectory` finds the nearest vouched host.
+ * `OpenClient` may send pure methods to other hosts, and checks a share of their answers (`sampled_call.ts`).
  */
 export { ServiceAnnouncer } from "./service_announcer.ts";
 export { DHT_SERVICE, FederatedDirectory, fetchRecord } from "./federated_directory.ts";
 export { assertCalledName, type ForeignName, isCalledName, ownNameOf, parseForeignName } from "./foreign_name.ts";
 export { formatRecord } from "./service_record.ts";
+export { OpenClient } from "./open_client.ts";
 export { OpenDirectory } from "./open_directory.ts";
 export { isOpenName, keyedName, parseOpenName } from "./open_name.ts";
 export { resolveOpen, signedSchema } from "./resolve_open.ts";

@@ -16,7 +16,10 @@ const DIAL_ROUND_TRIPS = 3;
 const NEAR = 2;
 const FAR = 3;
 
-/** A vouched host that has answered. */
+/** The hosts to look for. `accepts` replaces the author's vouches. */
+type WantedHosts = OpenService & { accepts?(key: string): boolean };
+
+/** A host that has answered. */
 export interface ReachedHost {
   readonly key: string;
   readonly address: string;
@@ -29,7 +32,7 @@ export interface ReachedHost {
  * dial by itself, so no service wakes for it.
  */
 export class OpenDirectory implements Directory {
-  #known: { readonly service: OpenService; readonly schema: Schema } | undefined;
+  #known: { readonly service: WantedHosts; readonly schema: Schema } | undefined;
   /** By key. */
   readonly #hosts = new Map<string, ReachedHost>();
   /** The addresses that are being dialed. */
@@ -48,7 +51,7 @@ export class OpenDirectory implements Directory {
   /** `title` is the name as the caller wrote it. `resolve` is the agent's `resolveOpen` for that name. */
   constructor(
     private readonly title: string,
-    private readonly resolve: (isUrgent: boolean) => Promise<OpenService>,
+    private readonly resolve: (isUrgent: boolean) => Promise<WantedHosts>,
     private readonly dial: DialHost = dialHost,
   ) {}
 
@@ -94,22 +97,22 @@ export class OpenDirectory implements Directory {
     });
   }
 
-  #learn(service: OpenService): void {
+  #learn(service: WantedHosts): void {
     if (this.#closing.signal.aborted) return;
     const isSame = this.#known?.service.schema === service.schema;
     this.#known = { service, schema: isSame ? this.#known!.schema : parseSchema(JSON.parse(service.schema)) };
     this.#review();
     this.#failures.clear();
     const taken = new Set([...this.#probing, ...this.hosts.map(({ address }) => address)]);
-    if (service.vouched.length === 0) return;
+    if (service.vouched.length === 0 && service.accepts === undefined) return;
     for (const address of service.addresses) if (!taken.has(address)) void this.#probe(address);
   }
 
   /** Drops the hosts whose vouch has ended, with their connections, and plans the next review. */
   #review(): void {
-    for (const key of this.#hosts.keys()) if (!this.#isVouched(key)) this.#hosts.delete(key);
+    for (const key of this.#hosts.keys()) if (!this.#accepts(key)) this.#hosts.delete(key);
     for (const held of this.#links) {
-      if (!this.#isVouched(held.key)) {
+      if (!this.#accepts(held.key)) {
         held.link.destroy(
           new CellError("UNAVAILABLE", `the author of ${this.title} no longer vouches for ${held.key}`),
         );
@@ -134,20 +137,21 @@ export class OpenDirectory implements Directory {
     this.#searchSoon(false).catch((error: unknown) => {
       // While the agent is down, the vouches last until their dates. A withdrawn service ends at once.
       if (toCellError(error).code !== "NOT_FOUND") return;
-      this.#known = { ...this.#known!, service: { ...this.#known!.service, vouched: [] } };
+      this.#known = { ...this.#known!, service: { ...this.#known!.service, accepts: () => false } };
       this.#review();
     });
   }
 
-  #isVouched(key: string): boolean {
-    return this.#known!.service.vouched.some((host) => host.key === key && host.until.getTime() > Date.now());
+  #accepts(key: string): boolean {
+    const { accepts, vouched } = this.#known!.service;
+    return accepts?.(key) ?? vouched.some((host) => host.key === key && host.until.getTime() > Date.now());
   }
 
   async #probe(address: string): Promise<void> {
     this.#probing.add(address);
     const beganAtMs = performance.now();
     try {
-      const held = await this.#connect(address, (key) => this.#isVouched(key));
+      const held = await this.#connect(address, (key) => this.#accepts(key));
       const { key } = held;
       if (this.#hosts.size === 0 && this.#spare === undefined && !this.#closing.signal.aborted) this.#spare = held;
       else held.link.close();
@@ -195,7 +199,7 @@ export class OpenDirectory implements Directory {
     const spare = this.#spare?.key === key ? this.#takeSpare()!.link : undefined;
     if (spare?.isPeerGone === false) return spare;
     try {
-      return (await this.#connect(address, (shown) => shown === key && this.#isVouched(key))).link;
+      return (await this.#connect(address, (shown) => shown === key && this.#accepts(key))).link;
     } catch (error) {
       this.#hosts.delete(key);
       // Whatever this host answers, another one may take the call.

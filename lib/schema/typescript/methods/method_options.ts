@@ -62,7 +62,10 @@ export function methodOptions(context: ReadContext, method: MethodSource): ReadO
   }
   const computed = [...fields].filter(([, { value }]) => value === NOT_CONSTANT).map(([name]) => name);
   // The timeout of a cron method must be constant, because other nodes use it to decide when a run is over.
-  const unreadable = computed.filter((name) => isHandlerOption(name) || (name === "timeoutMs" && fields.has("cron")));
+  // Callers read `pure` from the signed package.
+  const unreadable = computed.filter((name) =>
+    isHandlerOption(name) || name === "pure" || (name === "timeoutMs" && fields.has("cron"))
+  );
   for (const name of unreadable) {
     const example = optionExample(name as keyof WrittenOptions);
     const hint = name === "on" ? `${CONSTANTS_HINT}: the event's name, not the result of event()` : CONSTANTS_HINT;

@@ -18,7 +18,7 @@ const MACRO_MARK = "__cellMacro";
 export function readMethod(
   context: ReadContext,
   method: MethodSource,
-  { idempotent, timeoutMs, on }: WrittenOptions,
+  { idempotent, pure, timeoutMs, on }: WrittenOptions,
 ): Omit<Method, "gene"> | undefined {
   const signature = onlySignature(context, method);
   if (signature === undefined) return undefined;
@@ -34,6 +34,7 @@ export function readMethod(
       }
       : structuredClone(MACRO_SIGNATURE)),
     ...(idempotent === true && { idempotent }),
+    ...(pure === true && { idempotent: true, pure }),
     ...(Number.isFinite(timeoutMs) && timeoutMs! > 0 && { timeoutMs: timeoutMs! }),
     ...(on !== undefined && { on }),
   };
