@@ -44,6 +44,7 @@ export const ROLES: readonly RoleEntry[] = [{
   swap: "after",
   options: [
     { flags: "--bootstrap <host:port>", description: "a node to join through; repeatable", variable: "DHT_BOOTSTRAP" },
+    { flags: "--lan", description: "find the LAN's nodes, and talk to no others", variable: "DHT_LAN" },
     {
       flags: "--public",
       description: "join BitTorrent's DHT, and map the port",

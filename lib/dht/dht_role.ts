@@ -7,6 +7,8 @@ import { clusterBootstrapNodes, type DhtSettings, MultihomedDht, openKeyFile, re
 import { DhtService, noAnswer } from "./service/mod.ts";
 import type { PublicServices } from "./federation/mod.ts";
 import { InstanceFiles, readSavedTable, restoreQueryRate, saveQueryRate, saveTable } from "./persistence/mod.ts";
+import type { Address } from "./core/mod.ts";
+import type { OwnSubnets } from "./lan/mod.ts";
 import type { PortMapper } from "./port_mapping/mod.ts";
 import type * as Api from "./role_api.ts";
 
@@ -23,7 +25,7 @@ export class DhtRole implements Role, Pick<typeof Api, "expose"> {
   #loadPublicServices!: () => Promise<PublicServices>;
 
   async start({ claim: { name, instance }, env, log }: RoleHost): Promise<readonly object[]> {
-    const settings = settingsOf(env);
+    const settings = await settingsOf(env);
     const key = openKeyFile();
     const who = { service: name, instance };
     const files = InstanceFiles.take(dataDirectory(name));
@@ -32,6 +34,7 @@ export class DhtRole implements Role, Pick<typeof Api, "expose"> {
       files[Symbol.dispose]();
       throw error;
     });
+    if (settings.subnets !== undefined) await this.#findNeighbours(network, settings.subnets, log);
     let savedNodes = saved?.nodes ?? [];
     const dht = new DhtService(network, {
       key,
@@ -98,6 +101,14 @@ export class DhtRole implements Role, Pick<typeof Api, "expose"> {
     await Promise.all(closed);
   }
 
+  async #findNeighbours(network: MultihomedDht, subnets: OwnSubnets, log: RoleHost["log"]): Promise<void> {
+    const socket = network.sockets.find(({ node }) => node.family === 4);
+    if (socket === undefined) return log("warn: --lan finds neighbours only over IPv4. Add --host 0.0.0.0");
+    const neighbours = new (await import("./lan/mod.ts")).LanNeighbours(network, socket, subnets, log);
+    this.#endings.push(() => neighbours.close());
+    await neighbours.greet();
+  }
+
   #stats(): Pick<Api.Stats, "mapping" | "relays"> {
     const mapped = this.#mapper?.mapping;
     const relays = [...this.#publicServices?.relays ?? []];
@@ -122,7 +133,7 @@ async function mapPort(
  * it. Throws UNAVAILABLE if no bootstrap node answers.
  */
 export async function openTemporaryNode(env: RoleHost["env"], log: RoleHost["log"]): Promise<DhtService> {
-  const settings = { ...settingsOf(env), port: 0, isReadOnly: true };
+  const settings = { ...await settingsOf(env), port: 0, isReadOnly: true };
   const key = openKeyFile();
   const sources = [() => Promise.resolve(settings.bootstrapNodes)];
   const queryRateFile = join(dataDirectory("dht"), `pace${HERE_SUFFIX}`);
@@ -135,6 +146,11 @@ export async function openTemporaryNode(env: RoleHost["env"], log: RoleHost["log
   throw noAnswer(settings.bootstrapNodes);
 }
 
-function settingsOf(env: RoleHost["env"]): DhtSettings {
-  return readDhtSettings(env, (readNodeFile(nodeFile())?.network ?? NETWORK_DEFAULTS).host);
+async function settingsOf(
+  env: RoleHost["env"],
+): Promise<DhtSettings & { subnets?: OwnSubnets; admits?: (address: Address) => boolean }> {
+  const settings = readDhtSettings(env, (readNodeFile(nodeFile())?.network ?? NETWORK_DEFAULTS).host);
+  if (!settings.isLan) return settings;
+  const subnets = new (await import("./lan/mod.ts")).OwnSubnets();
+  return { ...settings, subnets, admits: (address) => subnets.has(address) };
 }

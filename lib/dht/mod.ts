@@ -4,6 +4,7 @@
  *
  *     core/          the protocol, without I/O
  *     network/       runs the core on UDP sockets, and joins it to a network
+ *     lan/           finds the nodes of the LAN, and keeps the core to it; loaded on demand
  *     values/        reads, writes and republishes signed values
  *     persistence/   the files that a node keeps between runs
  *     service/       answers the role's methods

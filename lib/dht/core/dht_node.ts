@@ -53,6 +53,7 @@ export class DhtNode implements OwnNode {
   readonly cryptography: Cryptography;
   readonly limited: Limited;
   readonly isReadOnly: boolean;
+  readonly admits: DhtOptions["admits"];
   readonly items: ItemStore;
   readonly peers: PeerStore;
   readonly republisher = new Republisher(this);
@@ -60,6 +61,8 @@ export class DhtNode implements OwnNode {
   readonly rateLimiter = new QueryRateLimiter();
   /** This machine's DHT node for the other IP family (BEP 32). */
   sibling: DhtNode | undefined;
+  /** The address until other nodes report one. Without any, a node cannot store its own announcements. */
+  assumedAddress: Address | undefined;
   readonly #queries: PendingQueries;
   readonly #server: QueryServer;
   readonly #refresher: TableRefresher;
@@ -72,12 +75,13 @@ export class DhtNode implements OwnNode {
   #hasMetOthers = false;
 
   constructor(private readonly world: DhtWorld, given: Partial<DhtOptions>, nowMs: number) {
-    const { limited, isReadOnly, itemsMax, swarmsMax } = { ...DEFAULTS, ...given };
+    const { limited, isReadOnly, admits, itemsMax, swarmsMax } = { ...DEFAULTS, ...given };
     const { id, family, cryptography, random } = world;
     this.family = family;
     this.cryptography = cryptography;
     this.limited = limited;
     this.isReadOnly = isReadOnly;
+    this.admits = admits;
     this.items = new ItemStore(id, itemsMax, cryptography);
     this.peers = new PeerStore(id, swarmsMax, random);
     this.#table = new RoutingTable(id, limited);
@@ -108,9 +112,9 @@ export class DhtNode implements OwnNode {
     return this.#table.depth;
   }
 
-  /** This node's address as other nodes see it; undefined until a node has reported it. */
+  /** This node's address as other nodes see it; `assumedAddress` until a node has reported it. */
   get address(): Address | undefined {
-    return this.#votes.address;
+    return this.#votes.address ?? this.assumedAddress;
   }
 
   /** The port at which others see this node, else that of its socket. */
@@ -156,6 +160,7 @@ export class DhtNode implements OwnNode {
   receive(from: Address, packet: Binary, nowMs: number): void {
     const { counters } = this;
     this.#nowMs = nowMs;
+    if (!this.admits(from)) return;
     counters.packetsIn++;
     counters.bytesIn += packet.length;
     const message = packet.length > PACKET_BYTES_MAX || scopeOf(from) === "none" ? undefined : decodeKrpc(packet);
@@ -198,10 +203,10 @@ export class DhtNode implements OwnNode {
     new IterativeLookup(this, request).start([...told, ...known.length > 0 ? known : this.#table.entries()]);
   }
 
-  /** Sends a query. Returns false, without calling the listener, if too many queries are pending. */
+  /** Sends a query. Returns false, without calling the listener, if too many are pending or `to` is not admitted. */
   ask(to: Address, method: string, args: Fields, listener: QueryListener): boolean {
     const encode = (transaction: Binary) => encodeQuery(transaction, method, { id: this.id, ...args }, this.isReadOnly);
-    return this.#queries.ask(to, encode, listener, this.#nowMs);
+    return this.admits(to) && this.#queries.ask(to, encode, listener, this.#nowMs);
   }
 
   isSilent(address: Address): boolean {
@@ -233,7 +238,7 @@ export class DhtNode implements OwnNode {
   #onReply(from: Address, { sender: id, seenAt }: Reply): void {
     this.#table.answered({ id, address: from }, this.#nowMs);
     this.#hasMetOthers = true;
-    if (seenAt?.length !== from.length || !mayTell(from, seenAt)) return;
+    if (seenAt?.length !== from.length || !mayTell(from, seenAt) || !this.admits(seenAt)) return;
     this.#votes.vote(addressGroupOf(this.limited, from), seenAt);
     const mayMove = this.#votes.isCertain && this.#nowMs - this.#movedAtMs >= MOVE_PAUSE_MS;
     if (mayMove && !isSecureId(this.id, this.#votes.address!)) this.#move(this.#votes.address!);

@@ -26,6 +26,8 @@ export interface DhtOptions {
   readonly isReadOnly: boolean;
   /** The addresses to which the limits by IP address and subnet apply. "remote" exempts loopback. @default "remote" */
   readonly limited: Limited;
+  /** Whether the node may send to an address, accept its packets and report it. @default every address */
+  readonly admits: (address: Address) => boolean;
   /** The maximum number of items stored for other nodes. Each uses up to 1.5 KB. @default 10_000 */
   readonly itemsMax: number;
   /** The maximum number of info-hashes for which peers are stored. @default 2_000 */
@@ -33,7 +35,13 @@ export interface DhtOptions {
 }
 
 /** The default `DhtOptions`. */
-export const DEFAULTS: DhtOptions = { isReadOnly: false, limited: "remote", itemsMax: 10_000, swarmsMax: 2_000 };
+export const DEFAULTS: DhtOptions = {
+  isReadOnly: false,
+  limited: "remote",
+  admits: () => true,
+  itemsMax: 10_000,
+  swarmsMax: 2_000,
+};
 
 /** Whether the rate and routing table limits by IP address and subnet apply to `address`. */
 export function isLimited(limited: Limited, address: Address): boolean {

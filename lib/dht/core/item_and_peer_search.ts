@@ -107,7 +107,7 @@ export function findPeers(node: OwnNode, target: Id, nowMs: number, onDone: (fou
       for (const peer of Array.isArray(told) ? told : []) {
         const isAddress = typeof peer === "string" &&
           (peer.length === ADDRESS_BYTES[4] || peer.length === ADDRESS_BYTES[6]);
-        if (isAddress && mayTell(address, peer) && peers.size < FOUND_PEERS_MAX) peers.add(peer);
+        if (isAddress && mayTell(address, peer) && node.admits(peer) && peers.size < FOUND_PEERS_MAX) peers.add(peer);
       }
       return false;
     },

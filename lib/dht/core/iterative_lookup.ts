@@ -77,6 +77,8 @@ export interface LookupHost {
   readonly limited: Limited;
   /** See `RoutingTable.depth`. */
   readonly depth: number;
+  /** See `DhtOptions.admits`. */
+  admits(address: Address): boolean;
   ask(to: Address, method: string, args: Fields, listener: QueryListener): boolean;
   isSilent(address: Address): boolean;
 }
@@ -248,7 +250,9 @@ export class IterativeLookup {
   }
 
   #learn({ address, hop, path }: Candidate, values: Dictionary, near: Id): void {
-    const told = contactsIn(values, familyOf(address)).filter((contact) => mayTell(address, contact.address));
+    const told = contactsIn(values, familyOf(address)).filter((contact) =>
+      mayTell(address, contact.address) && this.host.admits(contact.address)
+    );
     if (told.length > K) told.sort((one, other) => compareDistance(near, one.id, other.id)).length = K;
     for (const contact of told) this.#add(contact, hop + 1, path);
   }

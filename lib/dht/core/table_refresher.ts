@@ -137,7 +137,10 @@ export class TableRefresher {
    */
   #toldBy(address: Address, { values }: Reply): Contact[] {
     const named = (family: 4 | 6) =>
-      contactsIn(values, family).filter((one) => mayTell(address, one.address)).slice(0, K);
+      contactsIn(values, family).filter((one) => mayTell(address, one.address) && this.node.admits(one.address)).slice(
+        0,
+        K,
+      );
     const { sibling } = this.node;
     const others = sibling?.table.size === 0 ? named(sibling.family).map((one) => one.address) : [];
     if (others.length > 0) sibling!.join(others, this.node.nowMs);

@@ -24,6 +24,8 @@ export interface DhtSettings {
   /** The HOST:PORT of bootstrap nodes. With `isPublic`, this includes the public routers. */
   readonly bootstrapNodes: readonly string[];
   readonly isPublic: boolean;
+  /** Whether the node finds its neighbours by multicast, and talks to no address outside of the LAN. */
+  readonly isLan?: true;
   readonly isReadOnly: boolean;
   readonly limited: Limited;
 }
@@ -44,6 +46,8 @@ export function readDhtSettings(env: Environment, nodeHost: string): DhtSettings
   const wrongHost = hosts.find((host) => isIP(host) === 0);
   if (wrongHost !== undefined) throw wrong(nameOf("host"), "an IP address of this machine", wrongHost);
   const isPublic = isOn("public");
+  const isLan = isOn("lan");
+  if (isLan && isPublic) throw wrong(nameOf("lan"), "no --public beside it, since it keeps to the LAN", "--public");
   return {
     hosts: hosts.length > 0 ? [...new Set(hosts)] : nodeHost === "::" ? ["0.0.0.0", "::"] : [nodeHost],
     port: one("port", `0 to ${PORT_MAX}`, (word) => /^\d+$/.test(word) && +word <= PORT_MAX ? +word : undefined),
@@ -52,8 +56,11 @@ export function readDhtSettings(env: Environment, nodeHost: string): DhtSettings
       ...isPublic ? PUBLIC_ROUTERS : [],
     ],
     isPublic,
+    ...isLan && { isLan },
     isReadOnly: isOn("read-only"),
-    limited: one("limits", "all, remote or none", (word) => LIMITED.find((whom) => whom === word)) ?? "remote",
+    // The limits are made for the internet. On a LAN all queries go to the same few nodes, which would take seconds each.
+    limited: one("limits", "all, remote or none", (word) => LIMITED.find((whom) => whom === word)) ??
+      (isLan ? "none" : "remote"),
   };
 }
 

@@ -9,6 +9,7 @@
  */
 export { Bootstrapper, type BootstrapSource, resolveAll } from "./bootstrapper.ts";
 export { clusterBootstrapNodes, otherRoles } from "./cluster_bootstrap_nodes.ts";
+export type { DhtSocket } from "./dht_socket.ts";
 export { cutOff, type FormerSockets, MultihomedDht, type Search } from "./multihomed_dht.ts";
 export { type DhtSettings, parseBootstrapNode, readDhtSettings } from "./dht_settings.ts";
 export { clusterKey, CRYPTOGRAPHY, openKeyFile, signItem, utf8Of } from "./item_signing.ts";

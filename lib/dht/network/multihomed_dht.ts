@@ -2,6 +2,7 @@ import { CellError, errorCode } from "../../base/mod.ts";
 import {
   type Address,
   announcePeer,
+  type DhtOptions,
   familyOf,
   findItem,
   findPeers,
@@ -21,6 +22,10 @@ import { DhtSocket } from "./dht_socket.ts";
 
 /** The error codes for binding "::" on a machine without IPv6. */
 const NO_IPV6: ReadonlySet<string | undefined> = new Set(["EAFNOSUPPORT", "EADDRNOTAVAIL"]);
+
+type SocketSettings =
+  & Pick<DhtSettings, "hosts" | "port" | "isReadOnly" | "limited">
+  & Partial<Pick<DhtOptions, "admits">>;
 
 /** The port and node ids that an earlier run used. */
 export interface FormerSockets {
@@ -54,7 +59,7 @@ export class MultihomedDht {
 
   /** Listens at one port on all hosts. Throws as `DhtSocket.open`. */
   static async open(
-    settings: Pick<DhtSettings, "hosts" | "port" | "isReadOnly" | "limited">,
+    settings: SocketSettings,
     former?: FormerSockets,
   ): Promise<MultihomedDht> {
     // Try the former port first, since other nodes know this node's id at that port. Try ephemeral ports several times,
@@ -176,7 +181,7 @@ export function cutOff(): CellError {
 }
 
 async function openAll(
-  { hosts, isReadOnly, limited }: Pick<DhtSettings, "hosts" | "isReadOnly" | "limited">,
+  { hosts, isReadOnly, limited, admits }: SocketSettings,
   firstPort: number,
   former: FormerSockets | undefined,
 ): Promise<DhtSocket[]> {
@@ -184,7 +189,9 @@ async function openAll(
   for (const host of hosts) {
     const port = sockets[0]?.udp.port ?? firstPort;
     try {
-      sockets.push(await DhtSocket.open({ host, port, id: former?.ids.get(host), isReadOnly, limited }));
+      sockets.push(
+        await DhtSocket.open({ host, port, id: former?.ids.get(host), isReadOnly, limited, ...admits && { admits } }),
+      );
     } catch (error) {
       if (host === "::" && sockets.length > 0 && NO_IPV6.has(errorCode((error as Error).cause))) continue;
       for (const socket of sockets) socket.close();
