@@ -23,10 +23,12 @@ import {
   roleOf,
 } from "../../package/mod.ts";
 import { whyUnloadable } from "../../host/sys/mod.ts";
+import { localAgent } from "../../service/network/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";
 import { type Code, type DeployPlan, planDeploy, type ReleaseRequest } from "./deploy_plan.ts";
 import { previewOf } from "./deploy_changes.ts";
 import { forcedOverlapWarnings } from "./forced_overlap.ts";
+import { idleSettingWarnings } from "./idle_settings.ts";
 import type { LocalServices } from "./local_services.ts";
 import { waitForSecretsTrial } from "./trial_wait.ts";
 import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
@@ -147,7 +149,13 @@ async function checkedPlan(
   assertNotNear(service, rules);
   assertRulesFit(rules, { schema: code.schema, maxReplicas, idleMemoryBytes });
   const overlap = forcedOverlapWarnings(plan.previous?.package, request);
-  return { before, plan, sandboxWarnings: [...sandboxWarnings, ...overlap] };
+  const idle = request.origin !== undefined ? [] : idleSettingWarnings({
+    service,
+    manifest: packageManifest(code.sha256),
+    keptOrigin: plan.marks.origin,
+    isNetworkOff: localAgent().state() === "offline",
+  });
+  return { before, plan, sandboxWarnings: [...sandboxWarnings, ...overlap, ...idle] };
 }
 
 /** Stores a plan, and returns the number of its release. */

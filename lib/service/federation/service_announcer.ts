@@ -13,12 +13,15 @@ const POLL_MS = 1 * SECOND;
  * connections for the service, and one writes its DHT record.
  */
 const ROLES_MAX = 64;
+/** The number of polls in a row without a `dht` after which that is logged. After a boot, the role needs a moment. */
+const LONELY_POLLS = 10;
 
 /** Tells every `dht` role of the cluster that this instance is public, for as long as it is open. */
 export class ServiceAnnouncer {
   /** The connection to each role, by endpoint; undefined while it is being dialed. */
   readonly #told = new Map<string, RpcClient | undefined>();
   readonly #timer = setInterval(() => void this.#poll(), POLL_MS).unref();
+  #lonelyPolls = 0;
   #isClosed = false;
 
   /**
@@ -29,6 +32,7 @@ export class ServiceAnnouncer {
     private readonly roles: Directory,
     private readonly service: string,
     private readonly clusters: readonly string[],
+    private readonly log: (line: string) => void,
   ) {
     void this.#poll();
   }
@@ -41,7 +45,12 @@ export class ServiceAnnouncer {
   }
 
   async #poll(): Promise<void> {
-    for (const endpoint of await this.roles.list(DHT_SERVICE).catch(() => [])) {
+    const endpoints = await this.roles.list(DHT_SERVICE).catch(() => []);
+    this.#lonelyPolls = endpoints.length === 0 ? this.#lonelyPolls + 1 : 0;
+    if (this.#lonelyPolls === LONELY_POLLS) {
+      this.log("warn: public = true has no effect, because no dht runs in this cluster: cell deploy dht");
+    }
+    for (const endpoint of endpoints) {
       if (this.#isClosed || this.#told.has(endpoint.id) || this.#told.size === ROLES_MAX) continue;
       this.#told.set(endpoint.id, undefined);
       // Ignore a `dht` instance that has stopped or is not ready yet. The next poll tries it again.

@@ -166,7 +166,7 @@ export async function serve(
   const presence = presenceOf(schema, claim, networkAcceptor(server, list), log, options, clusters);
   const who = { service: claim.name, instance: claim.instance };
   const announcer = clusters &&
-    new ServiceAnnouncer(chooseDirectory(DHT_SERVICE, "auto", who), claim.name, [...clusters]);
+    new ServiceAnnouncer(chooseDirectory(DHT_SERVICE, "auto", who), claim.name, [...clusters], log);
   return new Served({ schema, claim, server, listen, listener, presence, announcer, tracer, log, options });
 }
 
