@@ -4,12 +4,21 @@ import { publicMirrorText, type PublishedRelease } from "../../lib/registry/mod.
 const NAME_DIGITS = 8;
 
 /** The shell line with which another user trusts the author of a release, and installs its service from one of `mirrors`. */
-export function installCommandLine({ authority, service }: PublishedRelease, mirrors: readonly string[]): string {
+export function installCommandLine(release: PublishedRelease, mirrors: readonly string[]): string {
+  const { trust, name } = trustCommandLine(release, mirrors);
+  return `${trust} && cell registry install ${name}`;
+}
+
+/** The command with which another user trusts the author of a release, and the name that the service then has. */
+export function trustCommandLine(
+  { authority, service }: PublishedRelease,
+  mirrors: readonly string[],
+): { trust: string; name: string } {
   const author = `author-${authority.replace("ed25519:", "").slice(0, NAME_DIGITS)}`;
   // Prefer a mirror that is not a local folder, which only this machine can read.
   const mirror = mirrors.find((text) => !text.startsWith("/")) ?? mirrors[0];
   const option = mirror === undefined ? "" : ` --mirror ${shellWord(publicMirrorText(mirror))}`;
-  return `cell registry trust ${author} ${authority}${option} && cell registry install ${author}/${service}`;
+  return { trust: `cell registry trust ${author} ${authority}${option}`, name: `${author}/${service}` };
 }
 
 /** Quotes text as a single shell word. */

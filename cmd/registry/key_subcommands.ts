@@ -87,13 +87,14 @@ export async function endStolenKey(text: string, options: AuthorityOptions & { k
 export function signFile(file: string, options: AmendOptions): Promise<void> {
   const proposal = registry.readProposal(file);
   const { record } = proposal;
-  const title = registry.recordText(record) +
-    (record.kind === "release" ? `, package ${record.package.slice(0, 8)},` : "");
+  const vouch = record.kind === "release" ? record.vouch : registry.claimedVouchOf(proposal);
+  const title = registry.proposalText(proposal) +
+    (record.kind === "release" ? `, ${record.open ? "open " : ""}package ${record.package.slice(0, 8)},` : "");
   return amend(
     `signing ${file}`,
     options,
     (amendment) => registry.signProposal(amendment, proposal),
-    () => `${title} is signed`,
+    () => `${title} is signed${vouch ? `: ${registry.vouchText(vouch)}` : ""}`,
   );
 }
 
@@ -136,7 +137,10 @@ async function listLines(stolen: registry.PublicKey, { mirror = [] }: AmendOptio
   const rows = history.lines.slice(registry.admissionOf(history, stolen) - 1).map(({ record }) => [
     String(record.number),
     record.time,
-    registry.recordText(record),
+    // A thief may have vouched for a host, so the author has to see these lines for what they are.
+    record.kind === "alive" && record.vouch
+      ? `vouch ${record.vouch.service} ${registry.shortKey(record.vouch.host)}`
+      : registry.recordText(record),
     record.kind === "release" ? record.package.slice(0, 8) : "",
   ]);
   await printLines(titledTable(LINE_COLUMNS, rows, stdoutStyle()));

@@ -1,4 +1,4 @@
-import { counted, OutcomeError } from "../../lib/base/mod.ts";
+import { counted, OutcomeError, UsageError } from "../../lib/base/mod.ts";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
 import { buildHere, readBuild } from "../../lib/project/build/mod.ts";
 import { sourceEntry } from "../../lib/package/mod.ts";
@@ -20,6 +20,7 @@ export function publishCommand(): AnyCommand {
       ["cell registry publish ./exchange --mirror github.com/acme/exchange", "over HTTPS"],
       ["cell registry publish ./exchange --mirror git@example.org:cells.git", "over ssh"],
       ["cell registry publish ./exchange", "to the mirrors once named for it"],
+      ["cell registry publish ./exchange --open", "for everybody, through seeds"],
     ],
     notes: "The token for HTTPS is CELL_GIT_TOKEN, else the answer of git credential fill.\n" +
       "An unchanged service gets no new release, so a failed push can be repeated.\n" +
@@ -29,25 +30,32 @@ export function publishCommand(): AnyCommand {
     .argument("[source]", "the service's folder or file", ".")
     .addOption(mirrorOption("a git repository to push to"))
     .addOption(noMirrorOption("sign it and push nothing now; peers can fetch it"))
+    .option("--open", "anyone may have this release, and offer it")
+    .option("--any-host", "with --open: any host may answer its pure methods")
     .option("-n, --name <name>", "the service's name (default: as for cell deploy)", parseDeployedName)
     .option("--json", "print { service, release, package, species, authority, isNew, mirrors, unconfirmed, install }")
-    .action(async (path, { mirror, noMirror, name, json }) => {
+    .action(async (path, { mirror, noMirror, name, open, anyHost, json }) => {
+      if (anyHost && !open) throw new UsageError("--any-host is for open releases. Add --open");
       const registry = await import("../../lib/registry/mod.ts");
       const mirrors = noMirror ? [] : mirror?.map((text) => registry.mirrorText(text));
       await buildHere(readBuild(path, { tell: say }), { tell: say });
       const entry = sourceEntry(path, name);
       warn(await verifyPins([entry.file]));
       const { sayLacking, sayUnreadable, withProposal } = await import("./signed_history_update.ts");
-      const { release, isNew, isFirst, pushed, unconfirmed, failures, updated, noted } = await withProposal(() =>
+      const { announceOpen, openTerms, sayClosed } = await import("./open_publication.ts");
+      const terms = open && openTerms(anyHost === true);
+      const publication = await withProposal(() =>
         registry.publishRelease({
           path,
           entry,
           mirrors,
+          open: terms,
           buildCommand: selfCommand("__build"),
           trialCommand: selfCommand("__trial"),
           warn: (line) => warn([line]),
         })
       );
+      const { release, isNew, isFirst, pushed, unconfirmed, failures, updated, noted } = publication;
       const { service, species, authority } = release;
       const { installCommandLine } = await import("./install_command_line.ts");
       const install = installCommandLine(release, pushed);
@@ -72,7 +80,7 @@ export function publishCommand(): AnyCommand {
       if (!isNew) say(`${service} is unchanged, so this is no new release`);
       const isUnpushed = pushed.length === 0 && failures.length > 0;
       if (pushed.length === 0 && !isUnpushed) {
-        say("only peers can fetch it, while this node is up; --mirror URL puts it into git");
+        if (!open) say("only peers can fetch it, while this node is up; --mirror URL puts it into git");
         if (noted.length > 0) {
           say(`the next push, such as the weekly alive, sends this release with its source to ${noted.join(", ")}`);
         }
@@ -83,7 +91,9 @@ export function publishCommand(): AnyCommand {
       sayLacking(updated);
       sayUnreadable(updated, pushed);
       if (isFirst) say("your keys are new. Move the authority's key off this machine: cell registry key export FILE");
-      if (!json && !isUnpushed) ["others install it with:", `  ${install}`].forEach((line) => say(line));
+      if (terms) await announceOpen(publication, terms.host);
+      else sayClosed(publication);
+      if (!json && !isUnpushed && !open) ["others install it with:", `  ${install}`].forEach((line) => say(line));
       if (failures.length === 0) return;
       const lines = [
         ...failures.map(({ message }) => message),

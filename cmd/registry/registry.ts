@@ -7,6 +7,7 @@ import { searchCommand } from "./search.ts";
 import { serveCommand } from "./serve.ts";
 import { trustCommand } from "./trust.ts";
 import { verifyCommand } from "./verify.ts";
+import { vouchCommand } from "./vouch.ts";
 import { withdrawCommand } from "./withdraw.ts";
 
 /** `cell registry` */
@@ -25,6 +26,7 @@ export function command(): AnyCommand {
     .addCommand(publishCommand())
     .addCommand(verifyCommand())
     .addCommand(withdrawCommand())
+    .addCommand(vouchCommand())
     .addCommand(aliveCommand())
     .addCommand(keyCommand())
     .addCommand(trustCommand())

@@ -5,8 +5,8 @@ import {
   existingSigner,
   lineText,
   mirrorText,
+  proposalText,
   type PushedHistory,
-  recordText,
   SignaturesMissing,
 } from "../../lib/registry/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
@@ -73,7 +73,7 @@ export async function withProposal<T>(sign: () => Promise<T>): Promise<T> {
     return await sign();
   } catch (error) {
     if (!(error instanceof SignaturesMissing)) throw error;
-    const file = `${recordText(error.proposal.record).replaceAll(" ", "-")}.proposal`;
+    const file = `${proposalText(error.proposal).replaceAll(" ", "-")}.proposal`;
     writeFileSync(file, lineText(error.proposal));
     throw new OutcomeError(
       `${error.message}. Give ${file} to another signer, who runs: cell registry key sign ${file}`,

@@ -9,12 +9,14 @@
  *
  * **Parts**, each of which imports only earlier ones:
  *
+ *     seed/     fetches and serves the open releases that this machine uses
  *     host/     this machine's key as a host, and the port at which strangers call its offers
  *     call/     tells a caller the signed types, the vouched hosts and the announced addresses
  *     lend/     runs an author's open services within the limits of this machine's owner
  *
  * The agent loads this module only when a user has turned one of its steps on.
  */
+export * from "./seed/mod.ts";
 export * from "./host/mod.ts";
 export * from "./call/mod.ts";
 export * from "./lend/mod.ts";

@@ -24,6 +24,7 @@
  *
  *     registry/offered/HASH             marks a package that this node serves
  *     registry/sources/HASH             that package's sources
+ *     registry/used/1.KEY.SERVICE       marks a service to seed                      lib/open/seed/used_services.ts
  *     registry/owners/NAME              the service whose files `data/NAME` holds
  *     registry/pushing.json             a line that is being pushed to a mirror      mirror/push_journal.ts
  *     registry/trusted.json             names, keys and mirrors of trusted authors
@@ -49,10 +50,14 @@ export {
   knownAuthors,
   noteOwnAuthor,
   OWN_NAME,
+  ownAuthor,
   ownSigner,
   refreshHistory,
+  registrySettings,
   requireHistory,
+  storedAuthorities,
   storedHistory,
+  storedHistoryStamp,
   trustAuthor,
   trustedAuthors,
 } from "./authors/mod.ts";
@@ -62,24 +67,44 @@ export { type SearchHit, searchRegistry } from "./search_services.ts";
 export {
   admissionOf,
   authorPath,
+  claimedVouchOf,
   type History,
   isUsableKey,
   keysInForce,
   latestVouchesOf,
   lineText,
   openReleasesOf,
+  proposalText,
   type PublicKey,
   type PublishedRelease,
   recordText,
+  releasesByService,
   releasesOf,
   shortKey,
   SignaturesMissing,
   vouchedHostsOf,
+  vouchFor,
+  vouchText,
   warningsOf,
 } from "./core/mod.ts";
 export { layOut, serveBuild } from "./build/mod.ts";
 export { GitMirror, mirrorText, publicMirrorText, type PushedHistory } from "./mirror/mod.ts";
 export { verifyRelease } from "./verify_release.ts";
 export * from "./install/mod.ts";
-export { announceToDht, peerHistorySources, serveItem, startItemServer } from "./peers/mod.ts";
-export { callDht } from "./peers/mod.ts";
+export {
+  announceToDht,
+  callDht,
+  DhtAnnouncements,
+  dhtPeers,
+  fetchPackage,
+  fetchWholeItem,
+  hasAgent,
+  hasDht,
+  historySourceOf,
+  httpPeer,
+  type ItemServer,
+  peerHistorySources,
+  type PeerSource,
+  serveItem,
+  startItemServer,
+} from "./peers/mod.ts";

@@ -5,6 +5,7 @@ import { logFailure, longestDrainMs, raiseAgentPriority } from "../process/mod.t
 import { mayAgentRest, restWhenIdle } from "../rest/mod.ts";
 import { hostAgent, type HostedAgent } from "./host_agent.ts";
 import type { AgentOptions } from "./agent_options.ts";
+import { startSeeding } from "../open_adapter/mod.ts";
 import { startPublisherKeepalive } from "./publisher_keepalive_timer.ts";
 import { ENDING_SIGNALS, takeClaim } from "./binary_upgrade.ts";
 import { startWatchdog } from "./systemd_watchdog.ts";
@@ -44,6 +45,7 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
     const { agent, service } = await hosted;
     restWhenIdle(() => mayAgentRest(agent.parts.kept.fleet.nodes()));
     using _alive = startPublisherKeepalive(options);
+    using _seeds = startSeeding({ local: agent.parts.services, isLending: () => false, log: options.log });
     await service.stopped;
     if (service.lost !== undefined) throw service.lost;
   } catch (error) {

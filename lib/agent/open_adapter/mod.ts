@@ -2,3 +2,4 @@
 export { CallAdapter } from "./call_adapter.ts";
 export { HostAdapter } from "./host_adapter.ts";
 export { LendAdapter } from "./lend_adapter.ts";
+export { startSeeding } from "./seed_adapter.ts";

@@ -172,6 +172,11 @@ export function ownAuthorFile(): string {
   return join(home(), "keys", "registry-author.json");
 }
 
+/** The folder that lists the open services which this machine has used. It exists only after the first use. */
+export function usedServicesDirectory(): string {
+  return join(home(), "registry", "used");
+}
+
 /** Identifies a folder on disk, independently of its path. */
 export interface FolderIdentity {
   readonly device: number;

@@ -81,6 +81,7 @@ export {
   socketFile,
   stateFile,
   visitMarkFile,
+  usedServicesDirectory,
   volumeFolder,
 } from "./home_paths.ts";
 export * from "./node_config/node_keys.ts";

@@ -34,5 +34,11 @@ export { isNamedMirror, type MirrorContents } from "./named_mirror.ts";
 export { bytesIfThere, readJsonFile } from "./read_registry_file.ts";
 export { registrySettings } from "./registry_settings.ts";
 export { assertSigned, sealOf, signedSources } from "./source_hash_check.ts";
-export { storedAuthorities, storedHistory, storedHistoryBytes, storeHistory } from "./stored_histories.ts";
+export {
+  storedAuthorities,
+  storedHistory,
+  storedHistoryBytes,
+  storedHistoryStamp,
+  storeHistory,
+} from "./stored_histories.ts";
 export { authorityOf, authorNameOf, distrustAuthor, OWN_NAME, trustAuthor, trustedAuthors } from "./trusted_authors.ts";

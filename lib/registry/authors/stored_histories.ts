@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync, mkdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { home, registryDirectory } from "../../host/home/mod.ts";
@@ -30,6 +30,12 @@ export function storedAuthorities(): PublicKey[] {
  */
 export function storedHistoryBytes(authority: PublicKey): Uint8Array | undefined {
   return /^ed25519:[0-9a-f]{64}$/.test(authority) ? bytesIfThere(pathOf(authority)) : undefined;
+}
+
+/** A text that changes whenever an author's stored history does. */
+export function storedHistoryStamp(authority: PublicKey): string {
+  const file = statSync(pathOf(authority), { throwIfNoEntry: false });
+  return `${file?.ino} ${file?.size} ${file?.mtimeMs}`;
 }
 
 /**

@@ -4,7 +4,8 @@ import { lastKeysMs } from "./compare_histories.ts";
 import { HistoryError } from "./history_error.ts";
 import { type HistoryLine, lineText, parseLine, type Quorum, quorumOf, signersOf } from "./history_line.ts";
 import { type SigningKey, signJson } from "./record_signature.ts";
-import { type RecordBody, recordText, shortKey } from "./registry_record.ts";
+import { type RecordBody, recordText, shortKey, type Vouch } from "./registry_record.ts";
+import { type ClaimedVouch, claimedVouchOf, signVouch } from "./vouch_line.ts";
 
 /**
  * Thrown if a new record for an author's history has fewer signatures than the author requires. Other signers complete
@@ -14,9 +15,17 @@ export class SignaturesMissing extends CellError {
   constructor(readonly proposal: HistoryLine, readonly threshold: number) {
     super(
       "FAILED_PRECONDITION",
-      `${recordText(proposal.record)} has ${proposal.signatures.length} of the ${threshold} signatures that it needs`,
+      `${proposalText(proposal)} has ${
+        (claimedVouchOf(proposal) ?? proposal).signatures.length
+      } of the ${threshold} signatures that it needs`,
     );
   }
+}
+
+/** A partly signed line in a few words, such as "release exchange 3" or "vouch exchange". */
+export function proposalText(proposal: HistoryLine): string {
+  const vouch = claimedVouchOf(proposal);
+  return vouch === undefined ? recordText(proposal.record) : `vouch ${vouch.service}`;
 }
 
 /**
@@ -42,28 +51,47 @@ export function appendRecord(
   return refusing(body, () => complete(history, parseLine(Buffer.from(json)), keys));
 }
 
+/** Signs a vouch, and returns the extended history. Throws like `appendRecord`. */
+export function appendVouch(history: History, vouch: Vouch, keys: readonly SigningKey[], nowMs: number): History {
+  return completeVouch(history, { ...vouch, signatures: [] }, keys, nowMs);
+}
+
 /**
  * Adds the signatures of `keys` to a partly signed line, and appends it. Throws like `appendRecord`, and ABORTED if the
  * history has changed since the proposal.
  */
 export function appendProposal(history: History, proposal: HistoryLine, keys: readonly SigningKey[]): History {
   const { record } = proposal;
+  const vouch = claimedVouchOf(proposal);
   if (record.previous !== history.lines.at(-1)!.hash) {
     throw new CellError(
       "ABORTED",
       `signing ${
-        recordText(record)
+        proposalText(proposal)
       }: it was made as line ${record.number}, and does not follow the history's last line, ` +
         `${history.lines.length}. Its first signer has to make it again.`,
     );
   }
-  if (proposal.signatures.length === 0) {
+  if ((vouch ?? proposal).signatures.length === 0) {
     throw new CellError(
       "INVALID_ARGUMENT",
-      `signing ${recordText(record)}: it has no signature, so anybody may have written it`,
+      `signing ${proposalText(proposal)}: it has no signature, so anybody may have written it`,
     );
   }
+  if (vouch !== undefined) return completeVouch(history, vouch, keys, Date.parse(record.time));
   return refusing(record, () => complete(history, proposal, keys));
+}
+
+function completeVouch(history: History, claimed: ClaimedVouch, keys: readonly SigningKey[], nowMs: number): History {
+  const quorum = keysInForce(history);
+  const body = { kind: "alive" } as const;
+  if (!keys.some(({ publicKey }) => quorum.keys.includes(publicKey))) throw noKey(body, quorum);
+  const place = { number: history.lines.length + 1, previous: history.lines.at(-1)!.hash };
+  const vouch = signVouch(claimed, { ...place, authority: history.authority }, quorum, keys);
+  const line = parseLine(Buffer.from(jsonText({ ...place, time: new Date(nowMs).toISOString(), ...body, vouch })));
+  // The proposal has no outer signature. With one, a released version would append it with too few inner signatures.
+  if (vouch.signatures.length < quorum.threshold) throw new SignaturesMissing(line, quorum.threshold);
+  return refusing(body, () => complete(history, line, keys));
 }
 
 function complete(history: History | undefined, line: HistoryLine, keys: readonly SigningKey[]): History {

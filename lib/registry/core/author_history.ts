@@ -3,6 +3,7 @@ import { atLine, HistoryError } from "./history_error.ts";
 import { type HistoryLine, parseLine, quorumOf, signersOf } from "./history_line.ts";
 import { HISTORY_BYTES_MAX } from "./record_limits.ts";
 import { type KeysRecord, type PublicKey, type RegistryRecord, shortKey } from "./registry_record.ts";
+import { withVouch } from "./vouch_line.ts";
 
 const LINE_FEED = 10;
 
@@ -63,7 +64,7 @@ export function parseHistory(authority: PublicKey, bytes: Uint8Array, known?: Hi
     atLine(chain.lines.length + 1, () => {
       const line = parseLine(bytes.subarray(start, end === -1 ? bytes.length : end));
       if (end === -1) throw new HistoryError("it has no line feed: the file is cut off");
-      chain.add(line);
+      chain.add(withVouch(line, authority, chain.inForce));
     });
     start = end + 1;
   }
@@ -105,6 +106,10 @@ class Chain {
   readonly #lastReleases = new Map<string, number>();
 
   constructor(private readonly authority: PublicKey) {}
+
+  get inForce(): KeysRecord | undefined {
+    return this.#inForce;
+  }
 
   add(line: HistoryLine): void {
     const { record, signatures } = line;

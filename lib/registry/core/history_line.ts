@@ -6,7 +6,7 @@ import { isSignedBy } from "./record_signature.ts";
 import type { KeysRecord, PublicKey, RecordBody, RegistryRecord } from "./registry_record.ts";
 
 /** Matches the canonical base64url of 64 bytes: the last character carries two bits, and its other four are zero. */
-const SIGNATURE = /^[A-Za-z0-9_-]{85}[AQgw]$/;
+export const SIGNATURE = /^[A-Za-z0-9_-]{85}[AQgw]$/;
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** One line of an author's history file: a record and its signatures. */
@@ -65,10 +65,14 @@ export function quorumOf(body: RecordBody, inForce: KeysRecord | undefined): Quo
  * Verifies a line's signatures, and returns the key of each. They must be in the order of the quorum's keys, so that
  * none counts twice. Throws `HistoryError`.
  */
-export function signersOf({ json, signatures }: HistoryLine, { keys }: Quorum): PublicKey[] {
+export function signersOf(
+  { json, signatures }: Pick<HistoryLine, "json" | "signatures">,
+  { keys }: Quorum,
+  label?: string,
+): PublicKey[] {
   let next = 0;
   return signatures.map((signature) => {
-    while (next < keys.length && !isSignedBy(json, signature, keys[next]!)) next++;
+    while (next < keys.length && !isSignedBy(json, signature, keys[next]!, label)) next++;
     if (next === keys.length) throw new HistoryError("wrong signature: no key that may sign this line has made it");
     return keys[next++]!;
   });

@@ -20,7 +20,7 @@
  * **One library verifies all signatures** (`record_signature.ts`), although `node:crypto` is faster. Ed25519 libraries
  * disagree on crafted signatures, so with two an author could show different machines different histories.
  */
-export { appendProposal, appendRecord, SignaturesMissing } from "./append_record.ts";
+export { appendProposal, appendRecord, appendVouch, proposalText, SignaturesMissing } from "./append_record.ts";
 export { assertCurrent, warningsOf } from "./assert_current_history.ts";
 export { type History, keysInForce, parseHistory, readHistory, sharedLines, skimHistory } from "./author_history.ts";
 export { type PublishedRelease, releasesByService, releasesOf } from "./author_releases.ts";
@@ -33,6 +33,7 @@ export { isSignedBy, isUsableKey, type SigningKey, signingKeyOf } from "./record
 export {
   authorPath,
   type KeysBody,
+  type Openness,
   type PublicKey,
   type RecordBody,
   recordText,
@@ -40,8 +41,10 @@ export {
   type ReleaseDependency,
   shortKey,
   type SourceSeal,
+  type Vouch,
 } from "./registry_record.ts";
 export { type LockedRelease, type ReleaseCatalog, resolveReleases, type Want } from "./resolve_releases.ts";
 export { admissionOf, isAfterRevocation, revokeKey } from "./revoke_key.ts";
 export { bestClaim, type Claim, matchServices, queryWords, type ServiceMatch } from "./match_search_query.ts";
-export { latestVouchesOf, openReleasesOf, vouchedHostsOf } from "./open_service.ts";
+export { latestVouchesOf, openReleasesOf, vouchedHostsOf, vouchFor, vouchText } from "./open_service.ts";
+export { claimedVouchOf } from "./vouch_line.ts";

@@ -1,4 +1,4 @@
-import { jsonText } from "../../base/mod.ts";
+import { jsonText, tolerating } from "../../base/mod.ts";
 import { isServiceName } from "../../host/home/mod.ts";
 import { HistoryError } from "./history_error.ts";
 import { DEPENDENCIES_MAX, KEYS_MAX, MIRRORS_MAX } from "./record_limits.ts";
@@ -9,6 +9,7 @@ import type {
   ReleaseBody,
   ReleaseDependency,
   SourceSeal,
+  Vouch,
 } from "./registry_record.ts";
 
 type Fields = { readonly [name: string]: unknown };
@@ -25,9 +26,22 @@ export function parseRecord(json: string): RegistryRecord {
   return {
     number: count(fields["number"], "number"),
     previous: fields["previous"] === null ? null : hash(fields["previous"], "previous"),
-    time: time(fields["time"]),
+    time: time(fields["time"], "time"),
     ...body(fields),
   };
+}
+
+/** Returns undefined for a malformed vouch. Released versions accept any value, so none may make a history invalid. */
+export function parseVouch(value: unknown): Vouch | undefined {
+  if (value === undefined) return undefined;
+  return tolerating(HistoryError, () => {
+    const fields = object(value, "vouch");
+    return {
+      service: service(fields["service"], "vouch.service"),
+      host: key(fields["host"], "vouch.host"),
+      until: time(fields["until"], "vouch.until"),
+    };
+  });
 }
 
 function parsedJson(json: string): unknown {
@@ -73,6 +87,7 @@ function releaseBody(fields: Fields): ReleaseBody {
   if (new Set(dependencies.map((one) => one.name)).size < dependencies.length) {
     throw new HistoryError("dependencies: a name is listed twice");
   }
+  const vouch = parseVouch(fields["vouch"]);
   return {
     kind: "release",
     service: service(fields["service"], "service"),
@@ -86,6 +101,7 @@ function releaseBody(fields: Fields): ReleaseBody {
     ...(fields["methods"] !== undefined && { methods: list(fields["methods"], "methods", text) }),
     // Released versions accept any value here, so no value may make the history invalid.
     ...(typeof Object(fields["open"]).anyHost === "boolean" && { open: { anyHost: Object(fields["open"]).anyHost } }),
+    ...(vouch !== undefined && vouch.service === fields["service"] && { vouch }),
   };
 }
 
@@ -143,10 +159,10 @@ function service(value: unknown, where: string): string {
 }
 
 /** Validates a timestamp strictly. `Date` alone would read 30 February as a day in March, and 24:00 as the next day. */
-function time(value: unknown): string {
+function time(value: unknown, where: string): string {
   const day = typeof value === "string" ? TIME.exec(value)?.[1] : undefined;
   if (day !== undefined && new Date(value as string).getUTCDate() === Number(day)) return value as string;
-  throw wrong("time", "a time such as 2026-01-31T12:00:00.000Z", value);
+  throw wrong(where, "a time such as 2026-01-31T12:00:00.000Z", value);
 }
 
 function wrong(where: string, expected: string, found: unknown): HistoryError {

@@ -6,6 +6,8 @@ import type { PublicKey } from "./registry_record.ts";
  * purpose.
  */
 const LABEL = "cell registry record 1\n";
+/** The domain separator of the signatures inside a vouch. */
+export const VOUCH_LABEL = "cell registry vouch 1\n";
 
 /** A key that can sign records. */
 export interface SigningKey {
@@ -27,13 +29,13 @@ export function signingKeyOf(seed: Uint8Array): SigningKey {
 }
 
 /** Signs a record's JSON, and returns the signature in unpadded base64url. */
-export function signJson(json: string, { seed }: SigningKey): string {
-  return Buffer.from(curve().sign(Buffer.from(LABEL + json), seed)).toString("base64url");
+export function signJson(json: string, { seed }: SigningKey, label: string = LABEL): string {
+  return Buffer.from(curve().sign(Buffer.from(label + json), seed)).toString("base64url");
 }
 
 /** Whether `key` made the signature. With `zip215` left on, one signature would fit every message under a small-order key. */
-export function isSignedBy(json: string, signature: string, key: PublicKey): boolean {
-  const message = Buffer.from(LABEL + json);
+export function isSignedBy(json: string, signature: string, key: PublicKey, label: string = LABEL): boolean {
+  const message = Buffer.from(label + json);
   return curve().verify(Buffer.from(signature, "base64url"), message, parsePublicKey(key), { zip215: false });
 }
 

@@ -57,6 +57,8 @@ export interface ReleaseBody {
   readonly methods?: readonly string[];
   /** Present if anyone may have the release, and offer it. */
   readonly open?: Openness;
+  /** A vouch for this service that the signatures of the line cover. `publish --open` names its own machine here. */
+  readonly vouch?: Vouch;
 }
 
 /** The author's terms for an open release. Released versions ignore this field, and keep the line. */
@@ -89,7 +91,7 @@ export interface WithdrawBody {
 export interface AliveBody {
   readonly kind: "alive";
   /** Present only if it has as many valid signatures as a release needs. */
-  readonly vouch?: Vouch;
+  readonly vouch?: Vouch | undefined;
 }
 
 /** The part of a record that its writer chooses. */

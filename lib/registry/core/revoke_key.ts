@@ -4,6 +4,7 @@ import { lastKeysMs } from "./compare_histories.ts";
 import { lineText } from "./history_line.ts";
 import { type SigningKey, signJson } from "./record_signature.ts";
 import { type KeysBody, type PublicKey, type RegistryRecord, shortKey } from "./registry_record.ts";
+import { signVouch } from "./vouch_line.ts";
 
 /** The parameters for revoking a stolen key. */
 export interface Revocation {
@@ -57,6 +58,12 @@ export function revokeKey(history: History, revocation: Revocation): History {
   for (const { record, json } of history.lines.slice(shared.length, lastKept)) {
     // Copy the record from its JSON, which preserves fields that only later versions know.
     if (record.kind === "release" || record.kind === "withdraw") append(JSON.parse(json), passingKey);
+    // Keep the vouches too. Without the line that ended a vouch, an earlier one would count again.
+    if (record.kind === "alive" && record.vouch !== undefined) {
+      const place = { authority: history.authority, number: texts.length + 1, previous };
+      const body = { ...record, vouch: signVouch({ ...record.vouch, signatures: [] }, place, passing, [passingKey]) };
+      append(body, passingKey);
+    }
   }
   append({ time: new Date(timeMs + 1).toISOString(), ...next }, authorityKey);
   return parseHistory(history.authority, Buffer.from(texts.join("")));

@@ -17,41 +17,70 @@ const RENEW_MS = TTL_MS / 2;
  */
 const ANNOUNCED_MAX = 4000;
 
+/** The keys under which a machine announces its item server. */
+interface Announced {
+  readonly authors: readonly string[];
+  readonly packages: readonly string[];
+}
+
 /**
  * Announces each offered author's key and each offered package's hash through this machine's `dht` role, and withdraws
  * them when `signal` aborts. Each failure is logged once and retried.
  */
 export async function announceToDht(port: number, signal: AbortSignal, log: (line: string) => void): Promise<void> {
-  const announcedAtMs = new Map<string, number>();
-  let lastLine = "";
-  const tell = (line: string): void => {
-    if (line !== lastLine) log(lastLine = line);
-  };
-  const withdrawAllBut = async (keys: readonly string[]): Promise<void> => {
-    for (const key of new Set(announcedAtMs.keys()).difference(new Set(keys))) {
-      await callDht("withdraw", { key }, "uds");
-      announcedAtMs.delete(key);
-    }
-  };
-  const announceAll = async (): Promise<void> => {
-    const authors = storedAuthorities();
-    const packages = offeredPackages();
-    const keys = [...authors, ...packages].slice(0, ANNOUNCED_MAX);
-    await withdrawAllBut(keys);
-    for (const key of keys) {
-      if (signal.aborted) return;
-      if (performance.now() - (announcedAtMs.get(key) ?? -Infinity) < RENEW_MS) continue;
-      if (await callDht("announce", { key, port, ttl_secs: TTL_MS / SECOND }, "uds") === undefined) {
-        return tell("no DHT runs on this machine, so machines outside the cluster cannot find it yet: cell deploy dht");
-      }
-      announcedAtMs.set(key, performance.now());
-    }
-    tell(`announced in the DHT: ${counted(authors.length, "author")}, ${counted(packages.length, "package")}`);
-  };
-  const complain = (error: unknown) => tell(`warn: announcing in the DHT: ${toCellError(error).message}`);
+  const announcements = new DhtAnnouncements(port, log);
   while (!signal.aborted) {
-    await announceAll().catch(complain);
+    await announcements.update(() => ({ authors: storedAuthorities(), packages: offeredPackages() }), signal);
     await new Notifier().after(0, signal, POLL_MS);
   }
-  await withdrawAllBut([]).catch(complain);
+  await announcements.withdraw();
+}
+
+/** The announcements of one item server at this machine's `dht` role. A failure is logged once, and never thrown. */
+export class DhtAnnouncements {
+  readonly #announcedAtMs = new Map<string, number>();
+  #lastLine = "";
+
+  constructor(private readonly port: number, private readonly log: (line: string) => void) {}
+
+  /** Announces the new keys, renews the old ones, and withdraws all others. */
+  update(offered: () => Announced, signal: AbortSignal): Promise<void> {
+    return this.#update(offered, signal).catch((error: unknown) => this.#complain(error));
+  }
+
+  withdraw(): Promise<void> {
+    return this.#withdrawAllBut([]).catch((error: unknown) => this.#complain(error));
+  }
+
+  async #update(offered: () => Announced, signal: AbortSignal): Promise<void> {
+    const { authors, packages } = offered();
+    const keys = [...authors, ...packages].slice(0, ANNOUNCED_MAX);
+    await this.#withdrawAllBut(keys);
+    for (const key of keys) {
+      if (signal.aborted) return;
+      if (performance.now() - (this.#announcedAtMs.get(key) ?? -Infinity) < RENEW_MS) continue;
+      if (await callDht("announce", { key, port: this.port, ttl_secs: TTL_MS / SECOND }, "uds") === undefined) {
+        return this.#tell(
+          "no DHT runs on this machine, so machines outside the cluster cannot find it yet: cell deploy dht",
+        );
+      }
+      this.#announcedAtMs.set(key, performance.now());
+    }
+    this.#tell(`announced in the DHT: ${counted(authors.length, "author")}, ${counted(packages.length, "package")}`);
+  }
+
+  async #withdrawAllBut(keys: readonly string[]): Promise<void> {
+    for (const key of new Set(this.#announcedAtMs.keys()).difference(new Set(keys))) {
+      await callDht("withdraw", { key }, "uds");
+      this.#announcedAtMs.delete(key);
+    }
+  }
+
+  #complain(error: unknown): void {
+    this.#tell(`warn: announcing in the DHT: ${toCellError(error).message}`);
+  }
+
+  #tell(line: string): void {
+    if (line !== this.#lastLine) this.log(this.#lastLine = line);
+  }
 }

@@ -43,6 +43,11 @@ export function httpPeer(address: string): PeerSource {
   };
 }
 
+/** Whether the role `dht` runs on this machine. */
+export async function hasDht(): Promise<boolean> {
+  return await callDht("stats", undefined, "uds") !== undefined;
+}
+
 /** Calls the role `dht`; undefined if none runs. The transport "uds" keeps the call on this machine. */
 export async function callDht<Method extends "providers" | "announce" | "withdraw" | "stats">(
   method: Method,

@@ -87,18 +87,23 @@ export async function* peerSourceProviders(release: PublishedRelease): AsyncGene
   for (const group of groups.map((peers) => peers.then((all) => all.map(providerOf), failing))) yield* await group;
 }
 
+/** A peer as a source of histories. */
+export function historySourceOf(peer: PeerSource): HistorySource {
+  return {
+    name: peer.name,
+    kind: "peer",
+    history: (authority, signal) =>
+      fetchWholeItem(peer, `authors/${authority.slice("ed25519:".length)}`, HISTORY_BYTES_MAX, signal),
+  };
+}
+
 /**
  * Converts peers to history sources. A failure to list the peers becomes one failing source, so that it is reported
  * like any other.
  */
 async function sourcesOf(name: string, peers: Promise<PeerSource[]>): Promise<HistorySource[]> {
   try {
-    return (await peers).map((peer) => ({
-      name: peer.name,
-      kind: "peer",
-      history: (authority, signal) =>
-        fetchWholeItem(peer, `authors/${authority.slice("ed25519:".length)}`, HISTORY_BYTES_MAX, signal),
-    }));
+    return (await peers).map(historySourceOf);
   } catch (error) {
     return [{ name, kind: "peer", history: () => Promise.reject(error) }];
   }

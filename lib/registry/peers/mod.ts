@@ -10,10 +10,18 @@
  * Several peers send at first, because the quickest to answer may be slow to send. Plain HTTP suffices for strangers,
  * since hashes protect the content, but it does not hide who fetches what.
  */
-export { announceToDht } from "./announce_to_dht.ts";
+export { announceToDht, DhtAnnouncements } from "./announce_to_dht.ts";
 export { hasAgent } from "./cluster_peers.ts";
+export { dhtPeers, hasDht, httpPeer } from "./dht_peers.ts";
+export { fetchWholeItem, type PeerSource } from "./peer_source.ts";
 export { fetchPackage } from "./fetch_package.ts";
-export { clusterAuthors, clusterHistorySources, peerHistorySources, peerSourceProviders } from "./find_peers.ts";
-export { startItemServer } from "./public_download_server.ts";
+export {
+  clusterAuthors,
+  clusterHistorySources,
+  historySourceOf,
+  peerHistorySources,
+  peerSourceProviders,
+} from "./find_peers.ts";
+export { type ItemServer, startItemServer } from "./public_download_server.ts";
 export { serveItem } from "./serve_package_or_history.ts";
 export { callDht } from "./dht_peers.ts";

@@ -15,6 +15,8 @@ export interface ItemServerOptions {
   readonly host: string;
   /** The port to listen on, or 0 for any free port. */
   readonly port: number;
+  /** Streams an item, or throws NOT_FOUND before its first byte. @default serveItem */
+  readonly serve?: typeof serveItem;
   log(line: string): void;
 }
 
@@ -27,7 +29,7 @@ export interface ItemServer extends AsyncDisposable {
  * Serves the items of `serveItem` over HTTP, read-only. The list of authors is not served, so that an unauthenticated
  * peer gets only items whose names it knows. Throws UNAVAILABLE if it cannot listen on the address.
  */
-export function startItemServer({ host, port, log }: ItemServerOptions): ItemServer {
+export function startItemServer({ host, port, serve = serveItem, log }: ItemServerOptions): ItemServer {
   const quota = new ConnectionQuota({ max: DOWNLOADS_MAX, nodeMax: ADDRESS_DOWNLOADS_MAX });
   const answer = async (request: Request, address: string): Promise<Response> => {
     if (request.method !== "GET") return new Response("read-only\n", { status: 405, headers: { allow: "GET" } });
@@ -35,7 +37,7 @@ export function startItemServer({ host, port, log }: ItemServerOptions): ItemSer
     const item = path.startsWith(ITEMS_PATH) ? path.slice(ITEMS_PATH.length) : "";
     if (!item.includes("/")) return new Response("not found\n", { status: 404 });
     try {
-      return await itemResponse(item, quota.take(address, "lending"), request.signal);
+      return await itemResponse(serve(item), quota.take(address, "lending"), request.signal);
     } catch (thrown) {
       const { code, message } = toCellError(thrown);
       if (code === "NOT_FOUND") return new Response("not found\n", { status: 404 });
@@ -68,8 +70,11 @@ export function startItemServer({ host, port, log }: ItemServerOptions): ItemSer
  * Streams an item as a response. Reading the first chunk determines the status, and the rest is read as the peer
  * consumes it.
  */
-async function itemResponse(item: string, slot: Disposable, signal: AbortSignal): Promise<Response> {
-  const chunks = serveItem(item);
+async function itemResponse(
+  chunks: ReturnType<typeof serveItem>,
+  slot: Disposable,
+  signal: AbortSignal,
+): Promise<Response> {
   const end = async (): Promise<void> => {
     slot[Symbol.dispose]();
     await chunks.return();

@@ -2,6 +2,7 @@ import { CellError, didYouMean, MINUTE } from "../../base/mod.ts";
 import { noteOwnAuthor, type OwnSigner, readCarriedFile, requireHistory, signRecord } from "../authors/mod.ts";
 import {
   appendProposal,
+  claimedVouchOf,
   type History,
   HistoryError,
   type HistoryLine,
@@ -112,7 +113,17 @@ export function readProposal(file: string): HistoryLine {
  */
 export function signProposal(amendment: Amendment, proposal: HistoryLine): Promise<PushedHistory> {
   return amendHistory(amendment, (history) => {
-    const isDone = history.lines[proposal.record.number - 1]?.json === proposal.json;
-    return isDone ? history : appendProposal(history, proposal, [amendment.signer.releaseKey]);
+    const present = history.lines[proposal.record.number - 1];
+    return present !== undefined && completes(present, proposal)
+      ? history
+      : appendProposal(history, proposal, [amendment.signer.releaseKey]);
   });
+}
+
+/** Whether a line is the result of a proposal. The JSON of a vouch changes with each signature. */
+function completes(line: HistoryLine, proposal: HistoryLine): boolean {
+  const claimed = claimedVouchOf(proposal);
+  if (claimed === undefined) return line.json === proposal.json;
+  const { signatures: _, ...vouch } = claimed;
+  return line.record.kind === "alive" && Bun.deepEquals(line.record.vouch, vouch);
 }

@@ -4,7 +4,15 @@ import { GIT_FILES_BYTES_MAX, type GitFiles } from "../git/mod.ts";
 import { offerPackage, packageSchema, type SourceEntry, storeFiles, storeSource } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { buildIsolated, type IsolatedBuild, sourceBytes, sourceTree, type WorkingSource } from "../build/mod.ts";
-import { type PublishedRelease, type ReleaseBody, releasesOf } from "../core/mod.ts";
+import {
+  appendVouch,
+  type History,
+  type Openness,
+  type PublicKey,
+  type PublishedRelease,
+  type ReleaseBody,
+  releasesOf,
+} from "../core/mod.ts";
 import {
   defaultMirrors,
   GitMirror,
@@ -28,6 +36,7 @@ import {
 } from "../authors/mod.ts";
 import { peerHistorySources } from "../peers/mod.ts";
 import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
+import { dueOwnVouch } from "./vouch_for_host.ts";
 
 /**
  * The limits on the description and the method list that a release's registry record carries for searches. The package
@@ -45,6 +54,8 @@ export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> 
    * pushed.
    */
   readonly mirrors: readonly string[] | undefined;
+  /** Makes the release open, and vouches for `host`, which is this machine. */
+  readonly open?: (Openness & { readonly host: PublicKey }) | undefined;
   /** See `buildIsolated`. */
   readonly buildCommand: readonly string[];
   warn(line: string): void;
@@ -53,8 +64,9 @@ export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> 
 /** The outcome of `publishRelease`. */
 export interface Publication {
   readonly release: PublishedRelease;
+  readonly history: History;
   /**
-   * Whether a new release was signed. False if the last release already has this package and source; it is still
+   * Whether a new release was signed. False if the last release already has this package, source and openness; it is still
    * pushed.
    */
   readonly isNew: boolean;
@@ -76,7 +88,7 @@ export interface Publication {
  * `buildIsolated`, `signRecord` and `pushHistory`.
  */
 export async function publishRelease(request: PublishRequest): Promise<Publication> {
-  const { entry, mirrors: named, buildCommand, warn, ...working } = request;
+  const { entry, mirrors: named, open, buildCommand, warn, ...working } = request;
   const schemas = await lockedSchemas(request);
   const build = await buildIsolated({ ...working, name: entry.name, schemas }, buildCommand);
   build.warnings.forEach(warn);
@@ -84,7 +96,11 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   const { sha256 } = build;
   storeFiles(sha256, build.files);
   const source = sourceBytes(build.source);
-  const content = { ...releaseContent(entry, schemas, sha256, await packageSchema(sha256)), source: sealOf(source) };
+  const content = {
+    ...releaseContent(entry, schemas, sha256, await packageSchema(sha256)),
+    source: sealOf(source),
+    ...open && { open: { anyHost: open.anyHost } },
+  };
   const signer = await ownSigner();
   const { mirrors, unconfirmed } = named
     ? { mirrors: named, unconfirmed: [] }
@@ -97,7 +113,10 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
     const history = requireHistory(current, signer);
     const releases = releasesOf(history, entry.name);
     isNew = !isSame(releases.at(-1), content);
-    return isNew ? signRecord(history, { ...content, release: releases.length + 1 }, signer) : history;
+    const vouch = open && dueOwnVouch(history, entry.name, open.host, Date.now());
+    // The vouch stands in the release's own line, so that several signers sign only once.
+    if (isNew) return signRecord(history, { ...content, release: releases.length + 1, ...vouch && { vouch } }, signer);
+    return vouch ? appendVouch(history, vouch, [signer.releaseKey], Date.now()) : history;
   };
   // Offer the package to peers now, so that they find it as soon as the release is signed. Pin it against pruning only
   // after the push, since pinning cannot be undone.
@@ -119,6 +138,7 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   const author = ownAuthor()!;
   return {
     release: releasesOf(outcome.history, entry.name).findLast((release) => release.package === sha256)!,
+    history: outcome.history,
     isNew,
     isFirst: signer.isNew,
     pushed: outcome.pushed,
@@ -171,7 +191,7 @@ function releaseContent(
 
 function isSame(last: PublishedRelease | undefined, content: ReleaseContent): boolean {
   return last?.package === content.package && last.source?.hash === content.source?.hash &&
-    last.withdrawal === undefined &&
+    last.withdrawal === undefined && last.open?.anyHost === content.open?.anyHost &&
     Bun.deepEquals(last.dependencies, content.dependencies);
 }
 

@@ -222,6 +222,10 @@ export const NODE_KEYS = {
       default: 2 * GIB,
       doc: "The total size of unused registry packages that the node keeps for other nodes.",
     }),
+    isSeed: key("registry.seed", BOOLEAN, {
+      doc:
+        "If true, the agent fetches the open releases that this machine calls or runs, and serves them to anyone. Needs no restart.",
+    }),
   },
 };
 

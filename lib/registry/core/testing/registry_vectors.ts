@@ -2,6 +2,7 @@ import { ED25519_TORSION_SUBGROUP } from "@noble/curves/ed25519.js";
 import type { Relation } from "../compare_histories.ts";
 import { revokeKey } from "../revoke_key.ts";
 import { signedLine, START_MS, TestAuthor, testKey } from "./test_author.ts";
+import { vouchVectors } from "./vouch_vectors.ts";
 
 /** A file and whether it is valid. `fault` is a part of cell's message; other verifiers need only agree that there is one. */
 export interface HistoryVector {
@@ -133,7 +134,13 @@ export function registryDocument(): string {
     "See docs/internals/registry-format.md. A file is the UTF-8 of its text, and invalid if it has a fault. " +
     "smallOrderKeys has the canonical encodings of the points of small order.";
   const smallOrderKeys = ED25519_TORSION_SUBGROUP.map((digits) => `ed25519:${digits}`);
-  const document = { about, smallOrderKeys, histories: historyVectors(), relations: relationVectors() };
+  const document = {
+    about,
+    smallOrderKeys,
+    histories: historyVectors(),
+    relations: relationVectors(),
+    vouches: vouchVectors(),
+  };
   return `${JSON.stringify(document, null, 2)}\n`;
 }
 

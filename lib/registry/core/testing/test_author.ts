@@ -1,8 +1,8 @@
-import { appendRecord } from "../append_record.ts";
+import { appendRecord, appendVouch } from "../append_record.ts";
 import type { History } from "../author_history.ts";
 import { releasesOf } from "../author_releases.ts";
 import { type SigningKey, signingKeyOf, signJson } from "../record_signature.ts";
-import type { KeysBody, PublicKey, RecordBody, ReleaseBody } from "../registry_record.ts";
+import type { KeysBody, PublicKey, RecordBody, ReleaseBody, Vouch } from "../registry_record.ts";
 
 /** The time of every test author's first line. Each further line is a second later. */
 export const START_MS = Date.UTC(2026, 0, 1);
@@ -63,6 +63,10 @@ export class TestAuthor {
 
   alive(timeMs?: number): TestAuthor {
     return this.sign({ kind: "alive" }, undefined, timeMs);
+  }
+
+  vouch(vouch: Vouch, keys = [this.releaseKey]): TestAuthor {
+    return this.with(appendVouch(this.history, vouch, keys, this.#nextMs()));
   }
 
   keys(keys: readonly SigningKey[], threshold = 1, timeMs?: number): TestAuthor {

@@ -1,0 +1,121 @@
+import { statSync } from "node:fs";
+import { CellError, toCellError } from "../../base/mod.ts";
+import { isOffered, storedSourceFile } from "../../package/mod.ts";
+import {
+  ownAuthor,
+  type PublicKey,
+  type PublishedRelease,
+  releasesByService,
+  serveItem,
+  storedAuthorities,
+  storedHistory,
+  storedHistoryStamp,
+} from "../../registry/mod.ts";
+import type { UsedService } from "./used_services.ts";
+
+/** The facts of one stored history that decide what a seed serves. */
+interface AuthorFacts {
+  readonly stamp: string;
+  /** The hash of the last line. */
+  readonly head: string;
+  /** The open releases, withdrawn ones included, oldest first. */
+  readonly open: readonly PublishedRelease[];
+  /** The packages that only releases which are not open name. */
+  readonly closed: ReadonlySet<string>;
+}
+
+/** Decides which histories, packages and sources this machine serves to strangers, and serves them. */
+export class SeedCatalog {
+  readonly #facts = new Map<PublicKey, AuthorFacts>();
+  readonly #sourceHashes = new Map<string, { readonly stamp: string; readonly hash: Promise<string> }>();
+  #authors: PublicKey[] = [];
+  #releases: PublishedRelease[] = [];
+
+  constructor(private readonly log: (line: string) => void) {}
+
+  /** The authors whose histories are served. */
+  get authors(): readonly PublicKey[] {
+    return this.#authors;
+  }
+
+  /** The releases that are served if their packages are here, the oldest of each author first. */
+  get releases(): readonly PublishedRelease[] {
+    return this.#releases;
+  }
+
+  /** The packages that are served. */
+  get packages(): string[] {
+    return [...new Set(this.#releases.map((release) => release.package))].filter(isOffered);
+  }
+
+  /** Reads the histories that have changed, and chooses the releases of `wanted` and of this machine's own author. */
+  update(wanted: readonly UsedService[]): void {
+    const stored = new Set(storedAuthorities());
+    for (const authority of this.#facts.keys()) if (!stored.has(authority)) this.#facts.delete(authority);
+    for (const authority of stored) this.#read(authority);
+    const own = ownAuthor()?.authority;
+    const names = new Set(wanted.map(({ authority, service }) => `${authority}/${service}`));
+    const all = [...this.#facts.values()];
+    const open = all.flatMap(({ open }) => open)
+      .filter(({ authority, service }) => authority === own || names.has(`${authority}/${service}`));
+    // An author can write any hash into a release, also that of another author's private package which is stored here.
+    const isPrivate = (sha256: string): boolean => all.some(({ closed }) => closed.has(sha256));
+    this.#authors = [...new Set(open.map(({ authority }) => authority))];
+    this.#releases = open.filter((one) => !one.withdrawal && (one.authority === own || !isPrivate(one.package)));
+    const packages = new Set(this.#releases.map((release) => release.package));
+    for (const sha256 of this.#sourceHashes.keys()) if (!packages.has(sha256)) this.#sourceHashes.delete(sha256);
+  }
+
+  /** Like `serveItem`, for open releases only. `heads/KEY` is the hash of the last line of an author's history. */
+  async *serve(item: string): AsyncGenerator<Uint8Array, void, void> {
+    const [kind = "", id = ""] = item.split("/");
+    if (!await this.#has(kind, id)) throw new CellError("NOT_FOUND", "this seed does not offer the item");
+    if (kind === "heads") yield Buffer.from(this.#facts.get(`ed25519:${id}`)!.head);
+    else yield* serveItem(item);
+  }
+
+  async #has(kind: string, id: string): Promise<boolean> {
+    if (kind === "authors" || kind === "heads") return this.#authors.includes(`ed25519:${id}`);
+    const releases = this.#releases.filter((release) => release.package === id);
+    if (releases.length === 0 || kind !== "sources") return releases.length > 0;
+    // A release that is not open may have the same package from other source files, and has then replaced these.
+    const hash = await this.#sourceHash(id);
+    return hash !== undefined && releases.some(({ source }) => source?.hash === hash);
+  }
+
+  #sourceHash(sha256: string): Promise<string> | undefined {
+    const path = storedSourceFile(sha256);
+    const file = statSync(path, { throwIfNoEntry: false });
+    if (file === undefined) return undefined;
+    const stamp = `${file.ino} ${file.size} ${file.mtimeMs}`;
+    if (this.#sourceHashes.get(sha256)?.stamp !== stamp) this.#sourceHashes.set(sha256, { stamp, hash: hashOf(path) });
+    return this.#sourceHashes.get(sha256)!.hash;
+  }
+
+  #read(authority: PublicKey): void {
+    const stamp = storedHistoryStamp(authority);
+    const before = this.#facts.get(authority);
+    if (before?.stamp === stamp) return;
+    try {
+      this.#facts.set(authority, { stamp, ...factsOf(authority) });
+    } catch (error) {
+      // One damaged file must not end the seeding of the other authors.
+      this.#facts.set(authority, { stamp, head: "", open: [], closed: before?.closed ?? new Set() });
+      this.log(`warn: ${toCellError(error).message}`);
+    }
+  }
+}
+
+function factsOf(authority: PublicKey): Omit<AuthorFacts, "stamp"> {
+  const history = storedHistory(authority);
+  const releases = history ? [...releasesByService(history).values()].flat() : [];
+  const open = releases.filter((release) => release.open !== undefined);
+  const packagesOf = (some: readonly PublishedRelease[]) => new Set(some.map((release) => release.package));
+  return { head: history?.lines.at(-1)!.hash ?? "", open, closed: packagesOf(releases).difference(packagesOf(open)) };
+}
+
+async function hashOf(path: string): Promise<string> {
+  const hasher = new Bun.CryptoHasher("sha256");
+  for await (const chunk of Bun.file(path).stream()) hasher.update(chunk);
+  return hasher.digest("hex");
+}
