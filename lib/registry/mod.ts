@@ -61,8 +61,7 @@ export {
   trustAuthor,
   trustedAuthors,
 } from "./authors/mod.ts";
-export { authorCalled, readJsonFile, registrySettings } from "./authors/mod.ts";
-export { type History, releasesByService } from "./core/mod.ts";
+export { authorCalled, readJsonFile } from "./authors/mod.ts";
 export { type SearchHit, searchRegistry } from "./search_services.ts";
 export {
   admissionOf,

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { orElse, SECOND, toCellError } from "../../base/mod.ts";
-import { nodeFile, ownAuthorFile, readNodeFile, usedServicesDirectory } from "../../host/home/mod.ts";
+import { lendingsFile, nodeFile, ownAuthorFile, readNodeFile, usedServicesDirectory } from "../../host/home/mod.ts";
 import type { Seeder, UsedService } from "../../open/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 
@@ -10,16 +10,15 @@ const CHECK_EVERY_MS = 3 * SECOND;
 /** The dependencies of `startSeeding`. */
 export interface SeedAdapterOptions {
   readonly local: LocalServices;
-  /** Whether this machine lends, which makes it a seed. */
-  isLending(): boolean;
   log(line: string): void;
 }
 
 /** Loads and starts the seeder once this machine has something to seed. */
-export function startSeeding({ local, isLending, log }: SeedAdapterOptions): Disposable {
+export function startSeeding({ local, log }: SeedAdapterOptions): Disposable {
   let seeder: Promise<Seeder | void> | undefined;
   // A damaged node.toml turns seeding off; `cell health` reports the damage.
-  const isSeed = (): boolean => isLending() || orElse(() => readNodeFile(nodeFile())?.registry?.isSeed === true, false);
+  const isSeed = (): boolean =>
+    existsSync(lendingsFile()) || orElse(() => readNodeFile(nodeFile())?.registry?.isSeed === true, false);
   const installed = (): UsedService[] =>
     local.supervisor.deployed.all().flatMap(({ releases }) => releases.flatMap(({ marks }) => marks.origin ?? []));
   const check = (): void => {

@@ -12,6 +12,7 @@ import {
 import type { OpenService } from "../../service/agent_api/mod.ts";
 import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
 import { announcedKeyOf, FollowedAuthor, openNameOf, Refreshed } from "../host/mod.ts";
+import { noteUsed } from "../seed/mod.ts";
 import { type Sampler, samplingOf } from "./sampling.ts";
 import { unvouchedProblem, vouchedUntil } from "./vouch_status.ts";
 
@@ -44,6 +45,8 @@ interface Followed {
   /** Null if no `dht` runs. */
   readonly addresses: Refreshed<string[] | null>;
   readonly types: Refreshed<SignedTypes>;
+  /** Whether the seeder has been told that this machine uses the service. */
+  isNoted?: true;
 }
 
 /** Answers the agent's `resolveOpen`. */
@@ -83,7 +86,8 @@ export class OpenResolver {
       const why = types.error?.message ?? "its package has not arrived yet";
       throw new CellError("UNAVAILABLE", `reading the types of ${title}: ${why}`);
     }
-    // The seeds learn here that this machine uses the service.
+    if (!followed.isNoted) noteUsed(authority, service);
+    followed.isNoted = true;
     const vouched = vouchedUntil(history, service, Date.now());
     const problem = problemOf(history, service, vouched.length, addresses);
     const chosen = sample(addresses.value ?? []);

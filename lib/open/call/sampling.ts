@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { packageSchema } from "../../package/mod.ts";
 import { type History, openReleasesOf, type PublicKey } from "../../registry/mod.ts";
-import type { Sampling } from "../../service/agent_api/mod.ts";
+import type { SampleTerms } from "../../service/agent_api/mod.ts";
 import { openNameOf } from "../host/mod.ts";
 import { droppedHostsOf, networkOfAddress, storeDrop } from "./dropped_hosts.ts";
 
@@ -17,7 +17,7 @@ export async function samplingOf(
   service: string,
   { localService, package: sha256 }: Sampler,
   announced: readonly string[],
-): Promise<Sampling | undefined> {
+): Promise<SampleTerms | undefined> {
   const release = openReleasesOf(history, service).findLast((one) => one.package === sha256);
   if (release?.open?.anyHost !== true) return undefined;
   const dropped = droppedHostsOf(openNameOf(release), Date.now());

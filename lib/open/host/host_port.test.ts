@@ -29,7 +29,7 @@ async function hosting(home: TestHome, allow: string[] | undefined) {
   const port = new HostPort();
   const number = await port.listen(key, "127.0.0.1", 0);
   home.defer(() => port.close());
-  port.offer([{ name: NAME, localService: "local", schema: schemaOf("local", METHODS) }]);
+  port.offer([{ name: NAME, localService: "local", package: "a".repeat(64), schema: schemaOf("local", METHODS) }]);
   const connect = async (asksFor = NAME): Promise<RpcClient> => {
     const assertKey = (shown: Uint8Array): void => expect(formatPublicKey(shown)).toBe(formatPublicKey(key.publicKey));
     const client = createClient(await dialTls({ host: "127.0.0.1", port: number, trust: { assertKey, asksFor } }));

@@ -235,7 +235,6 @@ export class FollowedAuthor {
     return this.#changes.run("", async () => {
       await work();
       const offered = this.#deployed().map(({ origin }) => origin.service).sort();
-      if (Bun.deepEquals(offered, this.lending.offered)) return;
       this.#store({ offered });
     });
   }

@@ -16,4 +16,3 @@ export { LOCK_FILE, writeLock } from "./lock_file.ts";
 export { type DependencyOptions, provideDependencies } from "./project_dependencies.ts";
 export { RegistryFetcher } from "./registry_fetcher.ts";
 export type { DeployReleases } from "./roll_out.ts";
-export { RegistryFetcher } from "./registry_fetcher.ts";

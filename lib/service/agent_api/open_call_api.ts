@@ -8,7 +8,7 @@ export interface VouchedHost {
 }
 
 /** The terms under which any host may answer the pure methods of a service. */
-export interface Sampling {
+export interface SampleTerms {
   /** The name of the lent service on this machine that runs the samples. */
   service: string;
   /** Its package, which a host has to run, too. */
@@ -35,7 +35,7 @@ export interface OpenService {
   /** Why `vouched` or `addresses` is empty, and what to do about it. */
   problem?: string;
   /** Present if the author has published with `--any-host`, and this machine lends with `--samples`. */
-  sampling?: Sampling;
+  sampling?: SampleTerms;
 }
 
 /** The methods of the service `nucleus` for names of the form AUTHOR/SERVICE. */

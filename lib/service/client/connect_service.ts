@@ -6,7 +6,8 @@ import {
   type ServiceClient,
 } from "../../rpc/routing/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
-import { ownNameOf } from "../federation/mod.ts";
+import { OpenClient, OpenDirectory, ownNameOf, resolveOpen } from "../federation/mod.ts";
+import { localAgent } from "../network/mod.ts";
 import { callerRoutingOf } from "./routing_config.ts";
 import { fullName } from "../../base/mod.ts";
 import { ownScope } from "../../host/home/mod.ts";
@@ -37,5 +38,12 @@ function clientOf(name: string, options: ConnectServiceOptions): ServiceClient {
   const scope = ownScope();
   const service = fullName(name, scope);
   const directory = chooseDirectory(service, chooseTransport(options.transport));
+  if (directory instanceof OpenDirectory) {
+    return new OpenClient(ownNameOf(service), directory, { ...options, routing }, {
+      resolve: (isUrgent) => resolveOpen(service, isUrgent),
+      drop: (sha256, key, address) => localAgent().dropHost(service, sha256, key, address),
+      open: (local) => new ServiceClient(local, chooseDirectory(local, "uds"), { ...options, transport: "uds" }),
+    });
+  }
   return new (clientClassOf(service, scope.stage?.name))(ownNameOf(service), directory, { ...options, routing });
 }

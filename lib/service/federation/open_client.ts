@@ -6,7 +6,7 @@ import {
   ServiceClient,
 } from "../../rpc/routing/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
-import type { OpenService, Sampling } from "../agent_api/mod.ts";
+import type { OpenService, SampleTerms } from "../agent_api/mod.ts";
 import { OpenDirectory } from "./open_directory.ts";
 import { NO_ANSWER, sampledCall } from "./sampled_call.ts";
 
@@ -26,7 +26,7 @@ export interface OpenClientPorts {
 
 /** The facts under which any host may answer. */
 interface Terms {
-  readonly sampling: Sampling;
+  readonly sampling: SampleTerms;
   readonly schema: Schema;
   readonly vouched: OpenService["vouched"];
 }

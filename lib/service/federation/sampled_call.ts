@@ -1,11 +1,11 @@
-import { certainlyNotStarted, type ErrorCode, toCellError } from "../../base/mod.ts";
+import { certainlyNotStarted, type Code, toCellError } from "../../base/mod.ts";
 
 /** The share of its calls of unvouched hosts that a caller also runs itself. */
 export const SAMPLE_SHARE = 0.1;
 /** The result of a call whose answer nobody has checked as planned. A vouched host has to take that call. */
 export const NO_ANSWER: unique symbol = Symbol("no answer");
 /** These errors say nothing about the method's result. */
-const NOT_OF_THE_METHOD: readonly ErrorCode[] = ["UNAVAILABLE", "RESOURCE_EXHAUSTED", "DEADLINE_EXCEEDED", "CANCELLED"];
+const NOT_OF_THE_METHOD: readonly Code[] = ["UNAVAILABLE", "RESOURCE_EXHAUSTED", "DEADLINE_EXCEEDED", "CANCELLED"];
 
 /** One call of a pure method on a host for which the author does not vouch. */
 export interface SampledCallPorts {

@@ -113,6 +113,10 @@ export class LocalAgent implements NodeAgent {
     return this.#ask("resolveOpen", [name, isUrgent], LOOKUP_MS_MAX);
   }
 
+  dropHost(name: string, sha256: string, key: string, address: string): Promise<void> {
+    return this.#ask("dropHost", [name, sha256, key, address]);
+  }
+
   watch(service: string): AgentStream<CatalogInstance[]> {
     return this.stream("watch", [service]);
   }
@@ -134,7 +138,11 @@ export class LocalAgent implements NodeAgent {
     };
   }
 
-  async #ask<T>(method: keyof Questions | "resolveOpen", args: unknown[], timeoutMs = ANSWER_MS_MAX): Promise<T> {
+  async #ask<T>(
+    method: keyof Questions | "resolveOpen" | "dropHost",
+    args: unknown[],
+    timeoutMs = ANSWER_MS_MAX,
+  ): Promise<T> {
     const client = await this.#calls.client();
     // Several RPC handlers may share this request, so it must not inherit the deadline or cancellation of any of them.
     return await outsideCalls(() => client.call(method, args, { timeoutMs })) as T;
