@@ -3,7 +3,7 @@ import {
   chooseTransport,
   type ConnectServiceOptions,
   type RemoteService,
-  type ServiceClient,
+  ServiceClient,
 } from "../../rpc/routing/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
 import { OpenClient, OpenDirectory, ownNameOf, resolveOpen } from "../federation/mod.ts";
