@@ -6,7 +6,7 @@ export const GUIDES: { readonly [page: string]: readonly string[] } = {
   "cluster/kept-services": ["move", "drain"],
   "cluster/membership": ["members", "leave"],
   "cluster/nodes": ["token", "join", "topology", "discover"],
-  "cluster/registry": ["registry"],
+  "cluster/registry": ["registry", "lend"],
   "cluster/round-trips": ["rtt", "vivaldi"],
   "cluster/secrets": ["secret"],
   "cluster/store": ["consensus", "kv", "lock"],

@@ -1,9 +1,11 @@
 import { describe, expect, test } from "bun:test";
-import { existsSync, readdirSync } from "node:fs";
+import { appendFileSync, existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { git } from "../../lib/registry/git/testing/mod.ts";
 import type { Lending } from "../../lib/service/agent_api/mod.ts";
 import { lacksLevel } from "../agent/sandbox/skip_unsupported_levels.ts";
 import { until } from "../harness/mod.ts";
+import { AuthorMachine } from "../registry/author_machine.ts";
 import { LenderMachine } from "./lender_machine.ts";
 import { PRYING_SOURCE } from "./prying_service.ts";
 
@@ -23,7 +25,14 @@ describe.skipIf(lacksLevel("bubblewrap"))("lending", () => {
     await using machine = new LenderMachine();
     await machine.begin();
     await machine.release("exchange", priceOf(1));
-    await machine.release("private", priceOf(9), {});
+    // This package comes from a mirror, and admits no stranger.
+    await using author = new AuthorMachine();
+    const mirror = join(author.folder, "mirror.git");
+    git(author.folder, "init", "--bare", "--initial-branch=main", mirror);
+    const { package: sha256 } = await author.publish(author.service("private", 9), [mirror]);
+    const { species } = await Bun.file(join(author.home, "packages", sha256, "manifest.json")).json();
+    machine.learn(machine.alice.release("private", { package: sha256, species, open: { anyHost: false } }));
+    await machine.ok(["registry", "trust", "alice", machine.alice.authority, "--mirror", mirror]);
 
     const unasked = await machine.cell(LEND);
     const printed = await machine.ok([...LEND, "--yes"]);
@@ -39,14 +48,18 @@ describe.skipIf(lacksLevel("bubblewrap"))("lending", () => {
     await machine.ok(["restart", "nucleus"]);
     expect(await price()).toBe(1);
     await machine.ok(["down"]);
+    rmSync(mirror, { recursive: true });
     await machine.ok(["up"]);
     expect(await price()).toBe(1);
     expect(await machine.lent("exchange")).toMatchObject({ release: 1, reason: expect.stringContaining("too new") });
 
-    machine.write("home/node.toml", '[registry]\nmin_age = "1s"\n');
+    appendFileSync(join(machine.home, "node.toml"), '\n[registry]\nmin_age = "1s"\n');
     await until(async () => await price() === 2, "the update");
     machine.learn(machine.alice.withdraw("exchange", 2));
     await until(async () => (await machine.lent("exchange")).release === 1, "the withdrawal");
+    expect(await price()).toBe(1);
+
+    await machine.ok([...LEND, "--memory", "256MB", "--yes"]);
     expect(await price()).toBe(1);
 
     await machine.ok(["lend", "alice", "--remove"]);

@@ -97,7 +97,11 @@ export class FollowedAuthor {
     storeLending(this.lending.authority, undefined);
     this.close();
     await this.#change(async () => {
-      for (const one of this.#deployed()) await this.#remove(one);
+      const { node } = this.ports;
+      const deployed = this.#deployed();
+      for (const { name } of deployed) await node.remove(name);
+      const standing = [...this.#standing.values()].flat().map((release) => release.package);
+      await node.discard([...standing, ...deployed.flatMap(({ packages }) => packages)]);
     });
   }
 
@@ -225,9 +229,12 @@ export class FollowedAuthor {
     });
   }
 
-  async #remove({ name, packages }: DeployedLent): Promise<void> {
+  async #remove({ name, packages, origin }: DeployedLent): Promise<void> {
     await this.ports.node.remove(name);
-    await this.ports.node.discard(packages);
+    // The author and all seeds may be gone, so the package that will run next stays, as do all during an obstacle.
+    if (this.#obstacle !== undefined) return;
+    const next = this.#choice(origin.service).release?.package;
+    await this.ports.node.discard(packages.filter((sha256) => sha256 !== next));
   }
 
   /** Runs a change of the deployed services, and records the offers that result. */

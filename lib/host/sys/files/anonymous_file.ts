@@ -1,6 +1,7 @@
 import { closeSync, openSync, unlinkSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { isMarkedAsSandboxed } from "../confinement/sandbox_mark.ts";
 import { newMemfd } from "../memory/memfd.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
@@ -13,7 +14,7 @@ const OWNER_READS_AND_WRITES = 0o600;
  * `/dev/fd/N` can be read only once: see `rereadableFile`.
  */
 export function anonymousFile(text: string | Uint8Array): number {
-  const fd = currentPlatform().memory.kinds.includes("memfd") ? newMemfd(LABEL) : unlinkedFile();
+  const fd = currentPlatform().memory.kinds.includes("memfd") ? memoryFile() : unlinkedFile();
   try {
     // A positioned write leaves the offset at 0, for platforms where /dev/fd shares the offset.
     const bytes = Buffer.from(text);
@@ -22,6 +23,16 @@ export function anonymousFile(text: string | Uint8Array): number {
   } catch (error) {
     closeSync(fd);
     throw error;
+  }
+}
+
+/** The sandbox of a lent service refuses a memfd, whose size nothing bounds. Its /tmp is private, and in memory. */
+function memoryFile(): number {
+  try {
+    return newMemfd(LABEL);
+  } catch (error) {
+    if (!isMarkedAsSandboxed()) throw error;
+    return unlinkedFile();
   }
 }
 
