@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { appendFileSync, existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { testKey } from "../../lib/registry/core/testing/test_author.ts";
 import { git } from "../../lib/registry/git/testing/mod.ts";
 import type { Lending } from "../../lib/service/agent_api/mod.ts";
 import { lacksLevel } from "../agent/sandbox/skip_unsupported_levels.ts";
@@ -68,6 +69,24 @@ describe.skipIf(lacksLevel("bubblewrap"))("lending", () => {
     expect(left.filter((path) => /lent|[0-9a-f]{64}\/manifest|offered\//.test(path))).toEqual([]);
     expect(existsSync(join(machine.home, "keys/host.pem"))).toBe(true);
   }, 120_000);
+
+  test("a release stops when the history no longer has it, as after a revocation", async () => {
+    await using machine = new LenderMachine();
+    await machine.begin();
+    const before = machine.alice;
+    await machine.release("exchange", priceOf(1));
+    await machine.ok([...LEND, "--yes"]);
+    const { localService: name } = await machine.lent("exchange");
+    await machine.ok(["call", name, "price"]);
+    machine.learn(before.keys([testKey("a new key")]));
+    await until(async () => (await machine.cell(["call", name, "price"])).stderr.includes("no service"), "its end");
+  }, 60_000);
+
+  test("needs bubblewrap", async () => {
+    await using machine = new LenderMachine();
+    await machine.begin({ PATH: "/nowhere" });
+    expect((await machine.cell([...LEND, "--yes"])).stderr).toContain("lending needs bubblewrap");
+  }, 60_000);
 
   test("a lent service wakes, divides under load, and sleeps again", async () => {
     await using machine = new LenderMachine();

@@ -69,6 +69,14 @@ describe.skipIf(lacksLevel("bubblewrap")).each(USERS)("a service lent by %s", (u
     for (const [method, args] of Object.entries({ ...calls, delayEvents: [[]], lendings: [] })) {
       await expect(client.call(method, args)).rejects.toThrow("a lent service may not");
     }
+    const instance = { service: name, instance: `${name}@1` };
+    const streams = {
+      credentials: [{ ...instance, publicKey: new Uint8Array(32) }],
+      offerEvents: [name, instance.instance, "{}"],
+    };
+    for (const [method, args] of Object.entries(streams)) {
+      await expect(Array.fromAsync(client.stream(method, args))).rejects.toThrow("a lent service may not");
+    }
     await client.close();
   });
 
@@ -111,6 +119,13 @@ describe.skipIf(lacksLevel("bubblewrap")).each(USERS)("a service lent by %s", (u
   test("is killed for more than the lent memory", async () => {
     expect((await machine.cell(["call", name, "hoard", "400"])).exit).not.toBe(0);
     expect(await machine.ok(["call", "mine", "hello"])).toContain("mine");
+  });
+
+  test("is killed for holding many connections to the agent", async () => {
+    await ask("ping");
+    const { exit, stderr } = await machine.cell(["call", name, "hold", inHome("run/nucleus.sock"), "12"]);
+    expect(exit).not.toBe(0);
+    expect(stderr).toContain("UNAVAILABLE");
   });
 
   test("does not outlive an agent that is killed, since nobody would watch its limits", async () => {

@@ -28,6 +28,10 @@ export function dialAbstract(name: string): Promise<string> {
   return outcome(() => Bun.connect({ unix: "\\0" + name, socket }));
 }
 export function dialPath(path: string): Promise<string> { return outcome(() => Bun.connect({ unix: path, socket })); }
+export async function hold(path: string, count: number): Promise<void> {
+  for (let made = 0; made < count; made++) await Bun.connect({ unix: path, socket });
+  await Bun.sleep(5000);
+}
 export function call(service: string, method: string, args: string): Promise<string> {
   return outcome(() => (cell as any).connect(service)[method](...JSON.parse(args)));
 }

@@ -26,6 +26,7 @@ class World {
       images: fake("images", "close"),
       workers: fake("workers", "open", "start", "stop"),
       notify: fake("notify", "begin"),
+      lend: fake("lend"),
       history: fake("history", "begin", "end"),
       roleRenewal: fake("roles", "settle"),
       relayDrainLimitMs: () => 0,
