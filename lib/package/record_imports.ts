@@ -2,7 +2,6 @@ import type { Schema } from "../schema/mod.ts";
 import type { RemoteImports } from "../schema/typescript/mod.ts";
 import { findPinnedSchema, isOpenName, keyedName, liveSchema, parseOpenName } from "../service/mod.ts";
 import type { PackageManifest } from "./format/mod.ts";
-import { CellError } from "../base/mod.ts";
 
 /** The manifest's fields about imported services, and a warning for each service that did not answer. */
 export interface RecordedImports extends Pick<PackageManifest, "remoteImports" | "imports" | "openImports"> {
@@ -17,8 +16,6 @@ export interface Importer {
   readonly remoteImports: RemoteImports;
   /** The services that the packed code imports, npm packages included. */
   readonly services: readonly string[];
-  /** Whether other machines must be able to build the same bytes. */
-  readonly isPublished?: boolean | undefined;
 }
 
 /**
@@ -30,11 +27,11 @@ export interface Importer {
  * changed, and calls would then succeed or fail depending on the order in which the machines started.
  */
 export async function recordImports(
-  { file, name, remoteImports, services, isPublished }: Importer,
+  { file, name, remoteImports, services }: Importer,
 ): Promise<RecordedImports> {
   const open = [...new Set([...services, ...Object.keys(remoteImports)])].filter(isOpenName).map((
     one,
-  ) => [one, keyedImport(one, isPublished)]);
+  ) => [one, keyedName(parseOpenName(one)!)]);
   const imports: { [service: string]: Schema } = {};
   for (const service of [...services, ...Object.keys(remoteImports)]) {
     const schema = findPinnedSchema(file, service);
@@ -57,17 +54,6 @@ export async function recordImports(
     warnings,
     ...open.length > 0 && { openImports: Object.fromEntries(open) },
   };
-}
-
-/** Throws for a nickname that this machine does not know, and for any nickname in published code. */
-function keyedImport(imported: string, isPublished = false): string {
-  const name = parseOpenName(imported)!;
-  if (!isPublished || name.author.includes(":")) return keyedName(name);
-  throw new CellError(
-    "INVALID_ARGUMENT",
-    `importing "cell:${imported}": other machines build published code, and do not know ${name.author}. ` +
-      `Write "cell:ed25519:KEY/${name.service}", with the key that cell registry trust lists.`,
-  );
 }
 
 function unanswered(service: string): string {

@@ -40,6 +40,25 @@ test("a stranger without a cluster calls an author's service by name", async () 
   expect(await bob.call<number>("trader", "quote")).toBe(4);
   await bob.ok(["registry", "trust", "alice", key]);
 
+  // A sandbox without a network gets no lookup from the agent.
+  bob.write("shut/cell.toml", '[cell.capsid]\nnetwork = "none"\n');
+  const asking = `import { connect } from "cell";
+export const ask = async (): Promise<string> =>
+  String(await (await connect("nucleus")).call("resolveOpen", ["alice/exchange", false]).catch(String));`;
+  await bob.ok(["deploy", bob.write("shut/shut.ts", asking)]);
+  expect(await bob.call<string>("shut", "ask")).toContain("sandbox has no network");
+
+  // Published code names the author by key.
+  const published = (author: string): string[] => {
+    const source =
+      `import { price } from "cell:${author}/exchange";\nexport const quote = (): Promise<number> => price("X");`;
+    return ["registry", "publish", bob.write("desk/desk.ts", source)];
+  };
+  expect((await bob.cell(published("alice"))).stderr).toContain('write "cell:ed25519:KEY/exchange"');
+  await bob.ok(published(key));
+  await bob.ok(["registry", "install", "self/desk"]);
+  expect(await bob.call<number>("desk", "quote")).toBe(1);
+
   // The port comes back after a reboot, and closes with the last vouch.
   await alice.kill();
   await alice.up();

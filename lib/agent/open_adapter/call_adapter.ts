@@ -75,5 +75,5 @@ function parsed(name: string): NonNullable<ReturnType<typeof parseOpenName>> {
 /** Whether all running sandboxes of a service have the whole network. The kernel reveals only a process's service. */
 function hasNetwork(service: string | undefined): boolean {
   const plans = storedSandboxes().filter(({ plan }) => parseInstanceId(plan.instance)?.service === service);
-  return service !== undefined && plans.every(({ plan }) => plan.network === "all");
+  return plans.length > 0 && plans.every(({ plan }) => plan.network === "all");
 }

@@ -9,9 +9,16 @@ import { announcedKeyOf } from "./offer.ts";
 const TTL_MS = 60 * MINUTE;
 const RENEW_MS = TTL_MS / 2;
 
+interface Announcement {
+  readonly port: number;
+  readonly atMs: number;
+  /** Whether the DHT had no other node to store it. */
+  readonly wasAlone: boolean;
+}
+
 /** Keeps the host's port announced in the DHT under the names of its offers, and forwarded by the router. */
 export class HostAnnouncer {
-  readonly #announced = new Map<string, { readonly port: number; readonly atMs: number }>();
+  readonly #announced = new Map<string, Announcement>();
   #mapper: PortMapper | undefined;
 
   constructor(private readonly port: number, private readonly log: (line: string) => void) {}
@@ -34,9 +41,11 @@ export class HostAnnouncer {
     }
     for (const name of names) {
       const last = this.#announced.get(name);
-      if (last?.port === port && performance.now() - last.atMs < RENEW_MS) continue;
+      // The role repeats an announcement for its first neighbour too, but later than that neighbour's first call.
+      const hasCompany = last?.wasAlone === true && stats.nodes > 0;
+      if (!hasCompany && last?.port === port && performance.now() - last.atMs < RENEW_MS) continue;
       await callDht("announce", { key: announcedKeyOf(name), port, ttl_secs: TTL_MS / SECOND }, "uds");
-      this.#announced.set(name, { port, atMs: performance.now() });
+      this.#announced.set(name, { port, atMs: performance.now(), wasAlone: stats.nodes === 0 });
     }
     return this.#mapper === undefined ? natWarning(stats, this.port) : undefined;
   }

@@ -1,15 +1,20 @@
-import { MINUTE } from "../../base/mod.ts";
+import { MINUTE, SECOND } from "../../base/mod.ts";
 import { knownAuthors, openReleasesOf, type PublicKey, vouchedHostsOf } from "../../registry/mod.ts";
 import { FollowedAuthor } from "./followed_author.ts";
 import { hostKeyText } from "./host_key.ts";
 import type { Offer } from "./offer.ts";
 
-/** How often a machine with an open service fetches the histories of its authors, to learn of vouches. */
-const HISTORY_MS = 1 * MINUTE;
+/**
+ * How often a machine with an open service fetches the histories of its authors, to learn of vouches. A vouch most likely
+ * follows a deploy soon, so the interval is a tenth of the time since the last change, within these bounds.
+ */
+const HISTORY_MS_MIN = 3 * SECOND;
+const HISTORY_MS_MAX = 5 * MINUTE;
 
 /** Finds the authors under which this machine's own services with `allow = ["*@*"]` are offered. */
 export class OwnOffers {
   readonly #authors = new Map<PublicKey, FollowedAuthor>();
+  #last = { subjects: "", sinceMs: 0 };
 
   constructor(private readonly log: (line: string) => void) {}
 
@@ -17,9 +22,16 @@ export class OwnOffers {
   of(services: readonly string[]): Offer[] {
     if (services.length === 0) return [];
     const key = hostKeyText();
-    return knownAuthors().flatMap(({ authority }) => {
+    const authorities = knownAuthors().map(({ authority }) => authority);
+    const subjects = [...services.toSorted(), ...authorities].join();
+    if (subjects !== this.#last.subjects) this.#last = { subjects, sinceMs: performance.now() };
+    const intervalMs = Math.min(
+      Math.max((performance.now() - this.#last.sinceMs) / 10, HISTORY_MS_MIN),
+      HISTORY_MS_MAX,
+    );
+    return authorities.flatMap((authority) => {
       const author = this.#authors.getOrInsertComputed(authority, () => new FollowedAuthor(authority, this.log));
-      void author.news.refresh(HISTORY_MS, 0);
+      void author.news.refresh(intervalMs, 0);
       const history = author.history();
       if (history === undefined) return [];
       return services

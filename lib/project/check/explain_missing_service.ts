@@ -24,6 +24,7 @@ export function explainMissing(
 }
 
 function remedy(name: string, { code }: CellError): string {
+  if (name.includes("/")) return "check again when its signed release can be fetched";
   if (code === "PERMISSION_DENIED") return "admit commands in its [cell.access], or check where it runs";
   return name.includes("@") ? "check again when its cluster answers this one" : `start ${name} and check again`;
 }

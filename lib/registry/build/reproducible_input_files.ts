@@ -3,6 +3,7 @@ import { basename, relative } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { type BuildInputs, CONFIG_FILE, type SourceEntry } from "../../package/mod.ts";
 import { isExpansionFile, locate, type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
+import { parseOpenName } from "../../service/mod.ts";
 
 /**
  * The input files of a build by their path below the service's folder. Throws FAILED_PRECONDITION for anything that
@@ -41,7 +42,10 @@ export function reproducibleFiles({ folder, name, config }: SourceEntry, inputs:
   );
   refuse(outside[0], `lies outside of ${folder}`, `Move it there, ${above}`);
   const files = inputs.files.filter(isInside);
-  const unlisted = inputs.services.filter((one) => one !== name && !Object.hasOwn(config.dependencies ?? {}, one));
+  // An import from the open network says whose service it is, if it has the key. No other machine knows a nickname.
+  const isListed = (one: string): boolean =>
+    parseOpenName(one)?.author.includes(":") ?? Object.hasOwn(config.dependencies ?? {}, one);
+  const unlisted = inputs.services.filter((one) => one !== name && !isListed(one));
   if (unlisted.length > 0) throw new SchemaErrors(unlisted.map((service) => unlistedImport(service, files)));
   return files.map((path) => relative(folder, path));
 }
@@ -62,11 +66,13 @@ function unlistedImport(service: string, files: readonly string[]): Problem {
       return match === null ? [] : [{ file, ...locate(text, match.index + match[0].length, specifier.length) }];
     })
   );
+  const open = parseOpenName(service);
   return {
     ...places[0] ?? { file: files[0]!, line: 1, column: 1, excerpt: "" },
     path: "",
     message: `${specifier} is imported, and ${CONFIG_FILE} does not say whose service that is`,
-    hint:
-      `add to ${CONFIG_FILE}, below [cell.dependencies]: ${service} = { authority = "ed25519:...", mirrors = ["URL"] }`,
+    hint: open
+      ? `write "cell:ed25519:KEY/${open.service}", since other machines do not know ${open.author}`
+      : `add to ${CONFIG_FILE}, below [cell.dependencies]: ${service} = { authority = "ed25519:...", mirrors = ["URL"] }`,
   };
 }

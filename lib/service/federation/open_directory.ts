@@ -213,8 +213,7 @@ export class OpenDirectory implements Directory {
     if (problem !== undefined) return notStartedError("NOT_FOUND", `${attempted}: ${problem}`);
     const reasons = [...this.#failures.values()];
     const lines = reasons.slice(0, 4).map(({ message }) => `\n  ${message}`).join("");
-    const isRefused = reasons.length > 0 && reasons.every(({ code }) => code === "UNAUTHENTICATED");
     const why = `none of its announced hosts (${addresses.length}) is both vouched for and reachable`;
-    return notStartedError(isRefused ? "NOT_FOUND" : "UNAVAILABLE", `${attempted}: ${why}:${lines}`);
+    return notStartedError("NOT_FOUND", `${attempted}: ${why}:${lines}`);
   }
 }

@@ -1,0 +1,23 @@
+import { expect, test } from "bun:test";
+import { rejection } from "../../base/testing/mod.ts";
+import { storeHistory } from "../../registry/authors/mod.ts";
+import { TestAuthor } from "../../registry/core/testing/test_author.ts";
+import { TestHome } from "../../service/testing/mod.ts";
+import { ADDRESSES_MAX, OpenResolver, sample } from "./open_resolver.ts";
+
+test("a flood of announcements is bounded, and does not hide the same hosts every time", () => {
+  const addresses = Array.from({ length: 1000 }, (_, index) => `192.0.2.1:${index + 1}`);
+  expect(sample(addresses)).toHaveLength(ADDRESSES_MAX);
+  expect(sample(addresses)).not.toEqual(sample(addresses));
+});
+
+test("a release that is private or withdrawn is not resolved", async () => {
+  await using _home = new TestHome();
+  const author = TestAuthor.named("alice").release("private")
+    .release("gone", { open: { anyHost: false } }).withdraw("gone", 1);
+  await storeHistory(author.history);
+  for (const service of ["private", "gone"]) {
+    const error = await rejection(new OpenResolver(() => {}).resolve(author.authority, service, false));
+    expect(error).toMatchObject({ code: "NOT_FOUND", message: expect.stringContaining("has no open release") });
+  }
+});
