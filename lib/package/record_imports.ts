@@ -26,12 +26,9 @@ export interface Importer {
  * That service's types are omitted on purpose. An instance that started while it was down would keep them after it has
  * changed, and calls would then succeed or fail depending on the order in which the machines started.
  */
-export async function recordImports(
-  { file, name, remoteImports, services }: Importer,
-): Promise<RecordedImports> {
-  const open = [...new Set([...services, ...Object.keys(remoteImports)])].filter(isOpenName).map((
-    one,
-  ) => [one, keyedName(parseOpenName(one)!)]);
+export async function recordImports({ file, name, remoteImports, services }: Importer): Promise<RecordedImports> {
+  const openNames = [...new Set([...services, ...Object.keys(remoteImports)])].filter(isOpenName);
+  const open = openNames.map((imported) => [imported, keyedName(parseOpenName(imported)!)]);
   const imports: { [service: string]: Schema } = {};
   for (const service of [...services, ...Object.keys(remoteImports)]) {
     const schema = findPinnedSchema(file, service);
