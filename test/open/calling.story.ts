@@ -60,11 +60,12 @@ export const ask = async (): Promise<string> =>
   expect(await bob.call<number>("desk", "quote")).toBe(1);
 
   // The port comes back after a reboot, and closes with the last vouch.
-  await alice.kill();
+  const isHosting = (): boolean => alice.pids().some((pid) => commandOf(pid).includes("__host"));
+  await alice.ok(["down"]);
+  expect(isHosting()).toBe(false);
   await alice.up();
   await untilHosts(bob, 1);
   expect(await bob.call<number>("trader", "quote")).toBe(4);
-  const isHosting = (): boolean => alice.pids().some((pid) => commandOf(pid).includes("__host"));
   expect(isHosting()).toBe(true);
   await alice.ok([...VOUCH_LINE.exec(stderr)![1]!.split(" "), "--for", "0"]);
   await until(() => !isHosting(), "the port to close");

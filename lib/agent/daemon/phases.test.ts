@@ -23,6 +23,7 @@ class World {
       events: fake("events", "begin", "flushed", "end"),
       gatewayFeed: fake("gateways", "endStreams", "allowStreams"),
       bridges: fake("bridges", "end"),
+      openHost: { begin: () => {}, end: () => {} },
       images: fake("images", "close"),
       workers: fake("workers", "open", "start", "stop"),
       notify: fake("notify", "begin"),

@@ -53,7 +53,11 @@ export function phasesOf(parts: AgentParts): Phases {
     events: [{ start: () => events.begin(), stop: () => events.end(), giveWay: () => events.end() }],
 
     // The last calls of the workers may use the bridges to other nodes.
-    bridges: [{ stop: () => bridges.end() }],
+    bridges: [
+      { stop: () => bridges.end() },
+      // The host's port passes the last answers on, within the same time limit. An `exec` closes its pipe, which drains it.
+      { start: () => parts.openHost.begin(), stop: () => parts.openHost.end(), giveWay: () => parts.openHost.end() },
+    ],
 
     // The other nodes get this node's last statuses when its workers have ended, and its network is still on.
     handOver: [{ stop: () => fleet.handOver() }],
@@ -94,8 +98,6 @@ export function phasesOf(parts: AgentParts): Phases {
     ],
 
     requests: [
-      // The calls of strangers finish while the workers still run. An `exec` closes the port's pipe, which drains it.
-      { start: () => parts.openHost.begin(), stop: () => parts.openHost.end(), giveWay: () => parts.openHost.end() },
       // Relayed calls may take seconds, which must not be taken from the renewed leases.
       {
         pause: async () => await cluster.network?.drainRelays(await parts.relayDrainLimitMs()),
