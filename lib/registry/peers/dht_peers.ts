@@ -1,4 +1,4 @@
-import { CellError, MINUTE, toCellError } from "../../base/mod.ts";
+import { CellError, MINUTE, setBounded, toCellError } from "../../base/mod.ts";
 import type * as Dht from "../../dht/role_api.ts";
 import DHT_SCHEMA from "../../dht/role_schema.json" with { type: "json" };
 import { isServiceNotFound } from "../../rpc/routing/mod.ts";
@@ -15,10 +15,24 @@ const DHT_PEERS_MAX = 20;
 const DHT_CALL_MS_MAX = 1 * MINUTE;
 
 /**
+ * All lookups of one key end at the same 20 nodes, and each of its seeds asks again and again. So a process reuses an
+ * answer with at least `LARGE_SWARM` addresses for this time.
+ */
+export const LARGE_SWARM_MS = 15 * MINUTE;
+const LARGE_SWARM = 2 * DHT_PEERS_MAX;
+const LARGE_SWARMS_MAX = 256;
+const largeSwarms = new Map<string, { readonly addresses: readonly string[]; readonly atMs: number }>();
+
+/**
  * Returns the peers that have announced an author's key or a package's hash in the DHT. Empty if no `dht` role runs.
  */
 export async function dhtPeers(key: string): Promise<PeerSource[]> {
-  const addresses = await callDht("providers", { key }, "auto") ?? [];
+  const known = largeSwarms.get(key);
+  const isFresh = known !== undefined && performance.now() - known.atMs < LARGE_SWARM_MS;
+  const addresses = isFresh ? known.addresses : await callDht("providers", { key }, "auto") ?? [];
+  if (!isFresh && addresses.length >= LARGE_SWARM) {
+    setBounded(largeSwarms, key, { addresses, atMs: performance.now() }, LARGE_SWARMS_MAX);
+  }
   // Shuffle, so that a flood of false announcements cannot hide the same peers every time.
   const shuffled = addresses.map((address) => ({ address, place: Math.random() })).sort((a, b) => a.place - b.place);
   return shuffled.slice(0, DHT_PEERS_MAX).map(({ address }) => httpPeer(address));
