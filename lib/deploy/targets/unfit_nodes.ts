@@ -22,7 +22,7 @@ export async function ableMembers(
     );
     if (reason === undefined) return unmetText(conditions, {});
     // An older agent has no words for a later version's condition, and would only quote it.
-    return reason && (await versionRefusal(agent, manifest) ?? reason);
+    return reason && (await versionRefusal(agent, manifest, request.env) ?? reason);
   });
   const unfit = answers.flatMap(({ member, value }) => value ? [{ node: member.name, reason: value }] : []);
   if (unfit.length > 0 && unfit.length === members.length) {
@@ -38,16 +38,23 @@ export async function ableMembers(
 }
 
 /** Throws FAILED_PRECONDITION if the agent that is to run or record a release is too old for its package. */
-export async function assertAgentReads(agent: AgentClient, { service, package: sha256 }: DeployRequest): Promise<void> {
-  const refusal = await versionRefusal(agent, packageManifest(sha256));
+export async function assertAgentReads(
+  agent: AgentClient,
+  { service, package: sha256, env }: DeployRequest,
+): Promise<void> {
+  const refusal = await versionRefusal(agent, packageManifest(sha256), env);
   if (refusal === undefined) return;
   const { node } = await agent.status();
   throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${node} ${refusal}`);
 }
 
 /** Names the keys of a package for which an agent is too old; undefined if there are none. */
-async function versionRefusal(agent: AgentClient, manifest: PackageManifest): Promise<string | undefined> {
-  for (const { condition, refusal } of versionNeeds(manifest)) {
+async function versionRefusal(
+  agent: AgentClient,
+  manifest: PackageManifest,
+  env: DeployRequest["env"],
+): Promise<string | undefined> {
+  for (const { condition, refusal } of versionNeeds(manifest, env)) {
     if (await unlessTooOld(agent.unfitFor([condition])) !== null) return refusal;
   }
   const wantsSandbox = manifest.capsid !== undefined && manifest.capsid.sandbox !== "off";

@@ -111,7 +111,7 @@ function factsOf(authority: PublicKey): Omit<AuthorFacts, "stamp"> {
   const releases = history ? [...releasesByService(history).values()].flat() : [];
   const open = releases.filter((release) => release.open !== undefined);
   const packagesOf = (some: readonly PublishedRelease[]) => new Set(some.map((release) => release.package));
-  return { head: history?.lines.at(-1)!.hash ?? "", open, closed: packagesOf(releases).difference(packagesOf(open)) };
+  return { head: history?.lines.at(-1)?.hash ?? "", open, closed: packagesOf(releases).difference(packagesOf(open)) };
 }
 
 async function hashOf(path: string): Promise<string> {

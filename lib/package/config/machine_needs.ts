@@ -44,7 +44,7 @@ export function conditionsOfPackage(manifest: PackageManifest, env?: Variables):
     ...data?.openFiles ? [OPEN_FILES_CONDITION] : [],
     ...hasSchedule ? [conditionFor("schedules")] : [],
     ...manifest.stage === undefined ? [] : [STAGE_CONDITION],
-    ...versionNeeds(manifest).map(({ condition }) => condition),
+    ...versionNeeds(manifest, env).map(({ condition }) => condition),
     ...conditionsOfNativeCode(manifest),
     ...image === undefined ? [] : hostPathConditions(hostPathsOf(image)),
   ];

@@ -20,13 +20,15 @@ export interface VersionNeed {
 }
 
 /** Returns the versions that a package needs, the oldest first. */
-export function versionNeeds(manifest: PackageManifest): VersionNeed[] {
+export function versionNeeds(manifest: PackageManifest, env?: { readonly [name: string]: string }): VersionNeed[] {
   return CELL_VERSIONS.filter(isNodeFeature).flatMap((version) => {
     const rows = keysOfVersion(manifest.settings, version);
     const names = [
       ...new Set(rows.map(featureOf)),
       ...version === "0.3.0" ? fieldsOf(manifest) : [],
       ...version === "0.4.0" ? openFeaturesOf(manifest) : [],
+      // An older role would ignore the option, and talk to any address.
+      ...version === "0.4.0" && manifest.service === "dht" && env?.["DHT_LAN"] === "true" ? ["--lan"] : [],
     ];
     if (names.length === 0) return [];
     const instead = names.length === 1 && rows[0]?.insteadOfUpgrade;
