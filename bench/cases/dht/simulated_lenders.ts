@@ -49,8 +49,9 @@ function simulate(dht: SimulatedDht): Figures {
     dht.at(caller, (node, startMs) =>
       findPeers(node, hosts, startMs, ({ peers, queries }) => {
         const up = new Set(dht.open.map(({ address }) => ipOf(address)));
-        const dialed = dht.chance.shuffled(peers).slice(0, ADDRESSES_MAX);
-        const live = dialed.filter((peer) => up.has(ipOf(peer))).length;
+        const dialed = peers.map((peer) => ({ peer, place: dht.chance.next() })).sort((a, b) => a.place - b.place)
+          .slice(0, ADDRESSES_MAX);
+        const live = dialed.filter(({ peer }) => up.has(ipOf(peer))).length;
         calls.push({ ms: dht.nowMs - startMs, queries, bytes: trafficOf(caller) - bytesBefore, live });
       }));
   }

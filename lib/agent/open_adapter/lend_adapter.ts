@@ -44,7 +44,7 @@ export class LendAdapter {
 
   async #load(): Promise<Lender> {
     const { local, log } = this.options;
-    const { Lender } = await import("../../open/lend/mod.ts");
+    const { fetchOpenRelease, Lender } = await import("../../open/mod.ts");
     const { RegistryFetcher } = await import("../../registry/mod.ts");
     const node = await this.services();
     const lender = this.#loaded.lender = new Lender({
@@ -60,11 +60,7 @@ export class LendAdapter {
         await new RegistryFetcher((line) => warnings.push(line)).history(authority, []);
         return warnings;
       },
-      fetchPackage: async (release) => {
-        const fetcher = new RegistryFetcher((line) => log(`warn: lending: ${line}`));
-        fetcher.name(release.authority, []);
-        await fetcher.package(release);
-      },
+      fetchPackage: (release) => fetchOpenRelease(release, (line) => log(`warn: lending: ${line}`)),
       now: Date.now,
       log,
     });

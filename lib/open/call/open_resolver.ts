@@ -12,7 +12,7 @@ import {
 import type { OpenService } from "../../service/agent_api/mod.ts";
 import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
 import { announcedKeyOf, FollowedAuthor, openNameOf, Refreshed } from "../host/mod.ts";
-import { noteUsed } from "../seed/mod.ts";
+import { fetchOpenRelease, noteUsed } from "../seed/mod.ts";
 import { type Sampler, samplingOf } from "./sampling.ts";
 import { unvouchedProblem, vouchedUntil } from "./vouch_status.ts";
 
@@ -125,7 +125,7 @@ async function fetchTypes(author: FollowedAuthor, releases: readonly PublishedRe
   });
   const newest = releases.at(-1)!;
   try {
-    await author.fetcher().package(newest);
+    await fetchOpenRelease(newest, (line) => author.log(`warn: ${line}`));
     return await typesOf(newest);
   } catch (error) {
     const stored = releases.slice(0, -1).findLast((release) => existsSync(packagePath(release.package)));

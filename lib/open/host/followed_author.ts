@@ -6,8 +6,8 @@ export class FollowedAuthor {
   readonly news: Refreshed<unknown>;
   #last: History | undefined;
 
-  constructor(readonly authority: PublicKey, private readonly log: (line: string) => void) {
-    this.news = new Refreshed(async () => await refreshHistory(authority, await this.fetcher().sources(authority)));
+  constructor(readonly authority: PublicKey, readonly log: (line: string) => void) {
+    this.news = new Refreshed(async () => await refreshHistory(authority, await this.#fetcher().sources(authority)));
   }
 
   /** Reads the stored history, which commands change, too. It may be old: vouches expire by themselves. */
@@ -16,7 +16,7 @@ export class FollowedAuthor {
   }
 
   /** A new fetcher that knows the author's mirrors. */
-  fetcher(): RegistryFetcher {
+  #fetcher(): RegistryFetcher {
     const fetcher = new RegistryFetcher((line) => this.log(`warn: ${line}`));
     fetcher.name(this.authority, []);
     return fetcher;

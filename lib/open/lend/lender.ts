@@ -2,7 +2,7 @@ import { answerWithin, CellError, KeyedMutex, SECOND, toCellError } from "../../
 import { authorityOf, authorTitle, knownAuthors, type PublicKey, storedHistory } from "../../registry/mod.ts";
 import type { LendApi, Lending, LendLimits } from "../../service/agent_api/mod.ts";
 import { sightingsOf, standingReleases } from "./choose_release.ts";
-import { FollowedAuthor, type LenderPorts } from "./followed_author.ts";
+import { AuthorLending, type LenderPorts } from "./author_lending.ts";
 import { assertLimits } from "./lend_limits.ts";
 import { type LendingTerms, readLendings, storeLending } from "./lendings_file.ts";
 import { isPoolOfLending, poolOf } from "./lent_name.ts";
@@ -16,14 +16,14 @@ const FIRST_FETCH_MS_MAX = 20 * SECOND;
 
 /** Follows all authors to whom this machine lends, and answers `cell lend`. */
 export class Lender implements LendApi {
-  readonly #authors = new Map<PublicKey, FollowedAuthor>();
+  readonly #authors = new Map<PublicKey, AuthorLending>();
   readonly #requests = new KeyedMutex();
   readonly #timer: Timer;
   #lastError = "";
 
   /** Resumes the stored lendings. Throws like `readLendings`. */
   constructor(private readonly ports: LenderPorts) {
-    for (const one of readLendings()) this.#authors.set(one.authority, new FollowedAuthor(one, ports));
+    for (const one of readLendings()) this.#authors.set(one.authority, new AuthorLending(one, ports));
     this.#timer = setInterval(() => void this.reconcile(), RECONCILE_MS).unref();
   }
 
@@ -83,14 +83,14 @@ export class Lender implements LendApi {
     });
   }
 
-  async #follow(authority: PublicKey, terms: LendingTerms): Promise<FollowedAuthor> {
+  async #follow(authority: PublicKey, terms: LendingTerms): Promise<AuthorLending> {
     // Without the current history, the owner would choose releases that their author may have withdrawn.
     await this.ports.renewHistory(authority);
     const releases = [...standingReleases(storedHistory(authority)!).values()].flat();
     const seen = sightingsOf(releases, {}, { nowMs: this.ports.now(), wasChosen: true });
     const lending = { authority, ...terms, seen, offered: [] };
     storeLending(authority, lending);
-    return this.#authors.getOrInsert(authority, new FollowedAuthor(lending, this.ports));
+    return this.#authors.getOrInsert(authority, new AuthorLending(lending, this.ports));
   }
 
   /** Removes the services that a crash during `endLending`, or a restored backup, has left without their lending. */

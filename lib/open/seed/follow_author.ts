@@ -35,7 +35,7 @@ export async function askSeeds(authority: PublicKey, seeds: readonly PeerSource[
  * Fetches an open release's package and sources. The cluster is not asked: it would also hand out a private package
  * whose hash a hostile author has written into a release. Throws like `fetchPackage`.
  */
-export async function fetchForSeeding(release: PublishedRelease, warn: (line: string) => void): Promise<void> {
+export async function fetchOpenRelease(release: PublishedRelease, warn: (line: string) => void): Promise<void> {
   await fetchPackage(release, mirrorsOf(release.authority), warn, () => [dhtPeers(release.package)]);
 }
 

@@ -10,7 +10,7 @@ import {
   registrySettings,
   startItemServer,
 } from "../../registry/mod.ts";
-import { askEverybody, askSeeds, fetchForSeeding } from "./follow_author.ts";
+import { askEverybody, askSeeds, fetchOpenRelease } from "./follow_author.ts";
 import { SeedCatalog } from "./seed_catalog.ts";
 import { USED_MAX, type UsedService, usedServices } from "./used_services.ts";
 
@@ -127,7 +127,7 @@ export class Seeder {
       if (isOffered(release.package) || performance.now() < dueAtMs) continue;
       if (this.#closed.signal.aborted || registrySettings().keepBytes === 0) return;
       const isFetched = await this.#orWarn(`${release.service} ${release.release}`, async () => {
-        await fetchForSeeding(release, (line) => this.#log(`warn: ${line}`));
+        await fetchOpenRelease(release, (line) => this.#log(`warn: ${line}`));
         await this.options.prune();
       });
       // A package that `[registry] keep` pushes out is not fetched again, or two would displace each other for ever.

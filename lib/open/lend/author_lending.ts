@@ -35,7 +35,7 @@ export interface LenderPorts {
 }
 
 /** Keeps the lent services of one author in line with the author's history. */
-export class FollowedAuthor {
+export class AuthorLending {
   #history: History | undefined;
   #standing = new Map<string, PublishedRelease[]>();
   /** Why nothing of the author may run now. */
