@@ -33,6 +33,7 @@ export {
   assertStageReaches,
   isAllowed,
   isSandboxed,
+  networkOfAddress,
   originOf,
   parseAccessList,
   stageOfPeer,

@@ -54,6 +54,7 @@ describe.skipIf(lacksLevel("bubblewrap"))("a service whose only host has no vouc
     await bob.ok([...LEND, "--samples"]);
     expect(await bob.call<number>("alice/math", "square", "3")).toBe(9);
     expect(await answersTo("square(n)")).toEqual(Array.from({ length: CALLS }, (_, n) => String(n * n)));
+    expect((await homes.node("carol").ok(["lend"])).stdout).toContain("running");
     expect(await refusalOf("secret", "hunter2")).toContain("does not vouch for the host");
     expect(bob.pids().filter((pid) => readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("__host"))).toEqual([]);
   });

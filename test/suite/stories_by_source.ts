@@ -63,6 +63,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
     "test/cluster/counter_example",
     "test/data/lose_a_machine",
     "test/dht/swarm_example",
+    "test/open/five_homes",
     "test/project/macros/example",
   ],
   "grafana": ["test/gateway/third_party/metrics"],

@@ -208,8 +208,7 @@ async function start(
   const entry = isImage ? opened.entry : await prepare?.(opened) ?? opened.entry;
   process.argv.splice(1, Infinity, entry);
   const serving = {
-    // Anyone may call a lent service, and its sandbox could not ask who calls.
-    allow: isLent() ? undefined : manifest.allow,
+    allow: manifest.allow,
     isPublic: manifest.isPublic,
     routing: manifest.routing,
     drainTimeoutMs: settings?.drainTimeoutMs,

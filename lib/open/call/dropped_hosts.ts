@@ -1,7 +1,6 @@
 import { CellError, DAY, jsonText } from "../../base/mod.ts";
 import { droppedHostsFile, registryDirectory } from "../../host/home/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
-import { networkOf } from "../../net/link/mod.ts";
 import { readJsonFile } from "../../registry/mod.ts";
 
 const VERSION = 1;
@@ -30,11 +29,6 @@ export function storeDrop(drop: DroppedHost): void {
   const hosts = [...readDrops(drop.atMs), drop].slice(-DROPS_MAX);
   registryDirectory();
   replaceFile(droppedHostsFile(), `${jsonText({ version: VERSION, hosts }, 2)}\n`);
-}
-
-/** Returns the IPv4 address, or the IPv6 network, of HOST:PORT. */
-export function networkOfAddress(address: string): string {
-  return networkOf(address.replace(/^\[|\]?:\d+$/g, ""));
 }
 
 function readDrops(nowMs: number): DroppedHost[] {

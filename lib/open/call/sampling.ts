@@ -2,8 +2,9 @@ import { CellError } from "../../base/mod.ts";
 import { packageSchema } from "../../package/mod.ts";
 import { type History, openReleasesOf, type PublicKey } from "../../registry/mod.ts";
 import type { SampleTerms } from "../../service/agent_api/mod.ts";
+import { networkOfAddress } from "../../service/mod.ts";
 import { openNameOf } from "../host/mod.ts";
-import { droppedHostsOf, networkOfAddress, storeDrop } from "./dropped_hosts.ts";
+import { droppedHostsOf, storeDrop } from "./dropped_hosts.ts";
 
 /** A lent service that this machine keeps for samples. */
 export interface Sampler {

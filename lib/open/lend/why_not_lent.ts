@@ -1,4 +1,4 @@
-import { MINUTE } from "../../base/mod.ts";
+import { ANYONE, MINUTE } from "../../base/mod.ts";
 import {
   beforeReleaseOf,
   dataSettings,
@@ -8,8 +8,6 @@ import {
   releaseSettings,
 } from "../../package/mod.ts";
 
-/** The pattern of an access list that admits strangers. */
-const ANYONE = "*@*";
 /** A longer start would keep the owner's services from starting, and a longer drain would let replaced code run on. */
 const TIMEOUT_MS_MAX = 1 * MINUTE;
 
