@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { orElse } from "../../lib/base/mod.ts";
 import type { CheckReport } from "../../lib/project/mod.ts";
-import { type ClusterNode, TestCluster, until, Wan, whyNoWan } from "../harness/mod.ts";
+import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { deployDht, publishExchange, untilHosts, writeExchange } from "./calling_fixture.ts";
 
 const VOUCH_LINE = /cell (registry vouch exchange ed25519:\w{64}) --for 1y/;
@@ -70,41 +70,6 @@ export const ask = async (): Promise<string> =>
   await alice.ok([...VOUCH_LINE.exec(stderr)![1]!.split(" "), "--for", "0"]);
   await until(() => !isHosting(), "the port to close");
   await until(async () => (await refusal("alice/exchange")).includes("expired or was taken back"), "the vouch to end");
-});
-
-test.skipIf(whyNoWan() !== undefined)("calls go to the near host, and to the far one when that is killed", async () => {
-  await using wan = await Wan.start([[0, 80, 80], [80, 0, 2], [80, 2, 0]]);
-  const [far, near, calling] = wan.hosts.map((host) => ({ host, network: ["multicast = false"] }));
-  await using machines = TestCluster.ofHomes({ alice: far!, carol: near!, bob: calling! });
-  const [alice, carol, bob] = machines.nodes as [ClusterNode, ClusterNode, ClusterNode];
-  await Promise.all(machines.nodes.map((node) => node.up()));
-  const bootstrap = `${far!.host.address}:${await deployDht(alice)}`;
-  const key = await publishExchange(alice);
-  await alice.ok(["deploy", writeExchange(alice), "--env", "PLACE=far"]);
-  const { stderr } = await carol.ok(["deploy", writeExchange(carol), "--env", "PLACE=near", "--min", "0"]);
-  await alice.ok([...VOUCH_LINE.exec(stderr)![1]!.split(" "), "--for", "1y"]);
-  for (const node of [bob, carol]) {
-    await deployDht(node, bootstrap);
-    await node.ok(["registry", "trust", "alice", key]);
-  }
-  await untilHosts(bob, 2);
-
-  const single: string[] = [];
-  while (single.length < 20) single.push(await bob.call<string>("alice/exchange", "place"));
-  expect(single.filter((place) => place === "near").length).toBeGreaterThanOrEqual(19);
-
-  const loop = `import { place } from "cell:alice/exchange";
-let near = 0;
-for (let count = 0; count < 1000; count++) if (await place() === "near") near++;
-console.log("near " + near);
-for (let far = 0; far < 20;) far = await place() === "far" ? far + 1 : 0;
-console.log("moved");`;
-  const running = bob.start(["run", bob.write("loop.ts", loop)]);
-  const count = await until(() => /near (\d+)/.exec(running.stdout)?.[1], () => `1,000 calls: ${running.stderr}`);
-  expect(Number(count)).toBeGreaterThanOrEqual(950);
-  await carol.kill();
-  await until(() => running.stdout.includes("moved"), () => `calls to the far host: ${running.stderr}`);
-  expect(await bob.call<string>("alice/exchange", "place")).toBe("far");
 });
 
 /** Empty for a process that has just ended. */

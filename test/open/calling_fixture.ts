@@ -4,7 +4,10 @@ import { type ClusterNode, until } from "../harness/mod.ts";
 const EXCHANGE = `import { context, method } from "cell";
 export const price = (coin: string): number => coin.length;
 export const who = (): string => JSON.stringify(context().caller);
-export const place = method({ idempotent: true }, (): string => process.env["PLACE"] ?? "");
+export const burn = method({ idempotent: true }, (ms: number): void => {
+  console.log("burning");
+  for (const endMs = performance.now() + ms; performance.now() < endMs;);
+});
 export async function* ticks(): AsyncGenerator<number> { yield* [1, 2]; }
 `;
 

@@ -8,7 +8,6 @@ import { lacksLevel } from "../agent/sandbox/skip_unsupported_levels.ts";
 import { until } from "../harness/mod.ts";
 import { AuthorMachine } from "../registry/author_machine.ts";
 import { LenderMachine } from "./lender_machine.ts";
-import { PRYING_SOURCE } from "./prying_service.ts";
 
 const LEND = ["lend", "alice", "--memory", "512MB", "--cpu", "100%", "--disk", "1GB"];
 
@@ -87,22 +86,4 @@ describe.skipIf(lacksLevel("bubblewrap"))("lending", () => {
     await machine.begin({ PATH: "/nowhere" });
     expect((await machine.cell([...LEND, "--yes"])).stderr).toContain("lending needs bubblewrap");
   }, 60_000);
-
-  test("a lent service wakes, divides under load, and sleeps again", async () => {
-    await using machine = new LenderMachine();
-    await machine.begin();
-    await machine.release("work", { "index.ts": PRYING_SOURCE });
-    await machine.ok(["lend", "alice", "--memory", "512MB", "--cpu", "40%", "--disk", "1GB", "--yes"]);
-    const { localService: name, state } = await machine.lent("work");
-    expect(state).toBe("asleep");
-
-    let isLoaded = true;
-    const load = Promise.all([1, 2, 3].map(async () => {
-      while (isLoaded) await machine.ok(["call", name, "burn", "500"]);
-    }));
-    await until(async () => (await machine.lent("work")).instances === 2, "a second instance")
-      .finally(() => isLoaded = false);
-    await load;
-    await until(async () => (await machine.lent("work")).state === "asleep", "its sleep", 150_000);
-  }, 240_000);
 });

@@ -123,6 +123,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
     "test/cluster/ipv6_and_hostnames",
     "test/home_stage",
   ],
+  "lib/open": ["test/open", "test/registry/seeds"],
   "lib/package": [
     "test/project/service_bundling",
     "test/project/npm_dependencies",
