@@ -18,7 +18,7 @@ export function command(): AnyCommand {
       ["cell lend", "each service and its state"],
       ["cell lend alice --remove", "end it"],
     ],
-    notes: "Today's releases run at once. An update waits for a day, or for [registry] min_age.",
+    notes: "The releases that exist now run at once. An update waits for a day, or for [registry] min_age.",
   })
     .argument("[author]", "a name of cell registry trust, or a key")
     .option("--memory <size>", "the memory of all its services together", (text) => size("--memory", text))
@@ -40,7 +40,7 @@ export function command(): AnyCommand {
         if (limits) {
           const watched = await agent.watchedLimits();
           if (watched.length > 0) await confirm(watchedText(watched), yes);
-          return [await agent.lend(authority!, limits, watched, samples === true)];
+          return [await agent.lend(authority!, limits, watched, samples)];
         }
         if (remove) await agent.endLending(authority!);
         return (await agent.lendings()).filter((one) => one.authority === (authority ?? one.authority));

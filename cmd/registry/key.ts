@@ -99,6 +99,7 @@ function signCommand(): AnyCommand {
       "To check a release, publish the same source yourself in another folder: your\nproposal must name the same package.",
   })
     .argument("<file>", "the proposal")
+    .option("-y, --yes", "do not ask before opening a release, or vouching")
     .addOption(mirrorOption(PUSH_HERE))
     .option("--json", PUSHED)
     .action(async (file, options) => await (await actions()).signFile(file, options));

@@ -1,12 +1,14 @@
 import { CellError, UsageError } from "../../lib/base/mod.ts";
 import * as registry from "../../lib/registry/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
+import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { amend, type AmendOptions } from "./signed_history_update.ts";
 import { parsePublicKey } from "./parse_public_key.ts";
+import { VOUCH_MS_MAX } from "./vouch.ts";
 
 const LINE_COLUMNS: readonly Column[] = [
   { title: "LINE", align: "right" },
@@ -84,13 +86,23 @@ export async function endStolenKey(text: string, options: AuthorityOptions & { k
 }
 
 /** `cell registry key sign` */
-export function signFile(file: string, options: AmendOptions): Promise<void> {
+export async function signFile(file: string, options: AmendOptions & { yes?: boolean }): Promise<void> {
   const proposal = registry.readProposal(file);
   const { record } = proposal;
   const vouch = record.kind === "release" ? record.vouch : registry.claimedVouchOf(proposal);
   const title = registry.proposalText(proposal) +
     (record.kind === "release" ? `, ${record.open ? "open " : ""}package ${record.package.slice(0, 8)},` : "");
-  return amend(
+  if (vouch !== undefined && Date.parse(vouch.until) > Date.now() + VOUCH_MS_MAX) {
+    throw new CellError("INVALID_ARGUMENT", `signing ${file}: its vouch lasts more than five years`);
+  }
+  // Comparing the package's hash does not show these two.
+  const grants = [
+    ...record.kind === "release" && record.open ? [`anyone may have ${record.service} ${record.release}`] : [],
+    ...record.kind === "release" && record.open?.anyHost ? ["any host may answer its pure methods"] : [],
+    ...vouch ? [registry.vouchText(vouch)] : [],
+  ];
+  if (grants.length > 0) await confirm(`With your signature, ${grants.join(", and ")}.`, options.yes);
+  await amend(
     `signing ${file}`,
     options,
     (amendment) => registry.signProposal(amendment, proposal),

@@ -5,7 +5,7 @@ import { parseServiceName } from "../options/service_name.ts";
 import { mirrorOption } from "./mirror_option.ts";
 
 /** The longest vouch. Nobody can end the vouch of an author who is gone, so it has to expire. */
-const VOUCH_MS_MAX = 5 * 365 * DAY;
+export const VOUCH_MS_MAX = 5 * 365 * DAY;
 
 /** `cell registry vouch` */
 export function vouchCommand(): AnyCommand {

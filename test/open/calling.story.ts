@@ -5,6 +5,8 @@ import type { CheckReport } from "../../lib/project/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { deployDht, publishExchange, untilHosts, writeExchange } from "./calling_fixture.ts";
 
+const HANDLERS = `export const onPaid = method({ on: "paid" }, (): void => {});
+export const purge = method({ cron: "0 3 1 1 *" }, (): void => {});`;
 const VOUCH_LINE = /cell (registry vouch exchange ed25519:\w{64}) --for 1y/;
 
 test("a stranger without a cluster calls an author's service by name", async () => {
@@ -13,9 +15,10 @@ test("a stranger without a cluster calls an author's service by name", async () 
   await Promise.all([alice.up(), bob.up()]);
   const refusal = async (name: string): Promise<string> => (await bob.cell(["call", name, "who"])).stderr;
   const port = await deployDht(alice);
-  const { stderr } = await alice.ok(["deploy", writeExchange(alice), "--min", "0"]);
+  const folder = writeExchange(alice, HANDLERS);
+  const { stderr } = await alice.ok(["deploy", folder, "--min", "0"]);
   expect(stderr).toContain("offered to nobody yet");
-  const key = await publishExchange(alice);
+  const key = await publishExchange(alice, folder);
 
   expect(await refusal("alice/exchange")).toContain("cell registry trust alice KEY");
   expect(await refusal(`${key}/exchange`)).toContain("no dht runs on this machine");
@@ -24,6 +27,9 @@ test("a stranger without a cluster calls an author's service by name", async () 
   await untilHosts(bob, 1);
   expect(await refusal("alice/other")).toContain("has no open release");
   expect(await bob.call<number>("alice/exchange", "price", "BTC")).toBe(3);
+  for (const handler of ["onPaid", "purge"]) {
+    expect((await bob.cell(["call", "alice/exchange", handler])).stderr).toContain("no method");
+  }
   expect(await bob.call<string>(`${key}/exchange`, "who")).toBe('{"service":"*@*"}');
   expect((await bob.ok(["call", "alice/exchange", "ticks"])).stdout).toBe("1\n2\n");
   expect((await bob.ok(["describe", "alice/exchange"])).stdout).toContain("price(coin: string)");

@@ -12,9 +12,9 @@ export async function* ticks(): AsyncGenerator<number> { yield* [1, 2]; }
 `;
 
 /** Writes the service `exchange`, which anyone may call, and returns its folder. */
-export function writeExchange(node: ClusterNode): string {
+export function writeExchange(node: ClusterNode, more: string = ""): string {
   node.write("exchange/cell.toml", '[cell.access]\nallow = ["*@*"]\n');
-  return node.write("exchange/exchange.ts", EXCHANGE).replace(/\/exchange\.ts$/, "");
+  return node.write("exchange/exchange.ts", EXCHANGE + more).replace(/\/exchange\.ts$/, "");
 }
 
 /** Deploys the role `dht`, and returns its port. */
@@ -24,8 +24,8 @@ export async function deployDht(node: ClusterNode, bootstrap?: string): Promise<
 }
 
 /** Publishes `exchange` as open, and returns the author's key. */
-export async function publishExchange(author: ClusterNode): Promise<string> {
-  const args = ["registry", "publish", writeExchange(author), "--open", "--json"];
+export async function publishExchange(author: ClusterNode, folder: string = writeExchange(author)): Promise<string> {
+  const args = ["registry", "publish", folder, "--open", "--json"];
   return (await author.json<{ authority: string }>(args)).authority;
 }
 

@@ -54,6 +54,10 @@ export class LenderMachine extends Machine {
     writeFileSync(join(this.folder, "manifest.json"), text);
     renameSync(join(this.folder, "manifest.json"), join(draft, "manifest.json"));
     renameSync(draft, join(this.home, "packages", sha256));
+    for (const mark of ["offered", "open"]) {
+      mkdirSync(join(this.home, "registry", mark), { recursive: true, mode: 0o700 });
+      writeFileSync(join(this.home, "registry", mark, sha256), "");
+    }
     this.learn(this.alice.release(service, { package: sha256, species: manifest.species, open: { anyHost: false } }));
     return sha256;
   }

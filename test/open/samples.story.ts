@@ -57,6 +57,7 @@ describe.skipIf(lacksLevel("bubblewrap"))("a service whose only host has no vouc
     expect((await homes.node("carol").ok(["lend"])).stdout).toContain("running");
     expect(await refusalOf("secret", "hunter2")).toContain("does not vouch for the host");
     expect(bob.pids().filter((pid) => readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("__host"))).toEqual([]);
+    expect((await bob.ok(["logs", "nucleus"])).stdout).not.toContain("serving open releases");
   });
 
   test("a host that answers wrongly is dropped, also for later callers and after a reboot", async () => {

@@ -127,7 +127,9 @@ test("two signers publish an open release in one round, and vouch with a proposa
   const sign = async (command: string[], file: string) => {
     expect((await alice.cell(["registry", ...command])).stderr).toContain("has 1 of the 2 signatures");
     for (const _ of ["once", "again"]) {
-      expect((await bob.ok(["registry", "key", "sign", join(alice.folder, file)])).stderr).toContain("may answer for");
+      const sign = ["registry", "key", "sign", join(alice.folder, file)];
+      expect(await bob.cell(sign)).toMatchObject({ exit: 2, stderr: expect.stringContaining("may answer for") });
+      await bob.ok([...sign, "--yes"]);
     }
   };
   await sign(["publish", "exchange", "--open"], "release-exchange-2.proposal");

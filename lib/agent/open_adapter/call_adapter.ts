@@ -17,30 +17,14 @@ export class CallAdapter implements Pick<OpenCallApi, "resolveOpen" | "dropHost"
   constructor(private readonly deployed: DeployedServices, private readonly log: (line: string) => void) {}
 
   async resolveOpen(name: string, isUrgent: boolean): Promise<OpenService> {
-    const peer = currentCall()?.peer;
-    const sandbox = peer?.kind === "process" && isSandboxed(peer) ? { service: originOf(peer)?.service() } : undefined;
-    // A lookup in the DHT would carry the name, and so any data, out of a sandbox without a network.
-    if (sandbox !== undefined && !hasNetwork(sandbox.service)) {
-      throw new CellError("PERMISSION_DENIED", `looking for ${name}: the caller's sandbox has no network`);
-    }
-    const keyed = keyedName(parsed(name));
-    const { author, service } = parseOpenName(keyed)!;
-    const [{ OpenResolver }, { knownAuthors }] = await Promise.all([
-      import("../../open/mod.ts"),
-      import("../../registry/mod.ts"),
-    ]);
-    // Otherwise a sandbox could fill this machine's disk with the packages of authors that it makes up.
-    const isTrusted = (): boolean => knownAuthors().some(({ authority }) => authority === author);
-    if (sandbox !== undefined && !this.#imports(sandbox.service!, keyed) && !isTrusted()) {
-      const advice = `Import it as "cell:${keyed}", or run: cell registry trust NAME ${author}`;
-      throw new CellError("PERMISSION_DENIED", `looking for ${name}: its author is not trusted here. ${advice}`);
-    }
+    const { author, service } = await this.#admitted(name);
+    const { OpenResolver } = await import("../../open/mod.ts");
     this.#resolver ??= new OpenResolver(this.log);
     return await this.#resolver.resolve(author, service, isUrgent, await this.#samplerOf(author, service));
   }
 
   async dropHost(name: string, sha256: string, key: string, address: string): Promise<void> {
-    const { author, service } = parseOpenName(keyedName(parsed(name)))!;
+    const { author, service } = await this.#admitted(name);
     // A sample that ran during a swap proves nothing.
     if ((await this.#samplerOf(author, service))?.package !== sha256) return;
     const [{ dropHost }, { authorityOf }] = await Promise.all([
@@ -51,11 +35,37 @@ export class CallAdapter implements Pick<OpenCallApi, "resolveOpen" | "dropHost"
     this.log(`warn: ${name}: the host ${key} at ${address} is dropped, because its answer differed from a sample`);
   }
 
+  /** Parses a name. Throws unless the caller may reach that service. */
+  async #admitted(name: string): Promise<{ author: PublicKey; service: string }> {
+    const peer = currentCall()?.peer;
+    const sandbox = peer?.kind === "process" && isSandboxed(peer) ? { service: originOf(peer)?.service() } : undefined;
+    // A lookup in the DHT would carry the name, and so any data, out of a sandbox without a network.
+    if (sandbox !== undefined && !hasNetwork(sandbox.service)) {
+      throw new CellError("PERMISSION_DENIED", `looking for ${name}: the caller's sandbox has no network`);
+    }
+    const written = parseOpenName(name);
+    if (written === undefined) {
+      throw new CellError("INVALID_ARGUMENT", "looking for a service: expected AUTHOR/SERVICE");
+    }
+    const keyed = keyedName(written);
+    const { author, service } = parseOpenName(keyed)!;
+    const { knownAuthors } = await import("../../registry/mod.ts");
+    // Otherwise a sandbox could fill this machine's disk with the packages of authors that it makes up.
+    const isTrusted = (): boolean => knownAuthors().some(({ authority }) => authority === author);
+    if (sandbox !== undefined && !this.#imports(sandbox.service!, keyed) && !isTrusted()) {
+      const advice = `Import it as "cell:${keyed}", or run: cell registry trust NAME ${author}`;
+      throw new CellError("PERMISSION_DENIED", `looking for ${name}: its author is not trusted here. ${advice}`);
+    }
+    return { author, service };
+  }
+
   async #samplerOf(author: PublicKey, service: string): Promise<Sampler | undefined> {
     const { samplerNameOf } = await import("../../open/mod.ts");
     const localService = samplerNameOf(author, service);
     const stored = localService === undefined ? undefined : this.deployed.get(localService);
-    if (stored === undefined || isStopped(stored)) return undefined;
+    if (stored === undefined || isStopped(stored) || stored.releases.some(({ role }) => role === "candidate")) {
+      return undefined;
+    }
     return { localService: stored.name, package: stored.releases.at(-1)!.package };
   }
 
@@ -64,12 +74,6 @@ export class CallAdapter implements Pick<OpenCallApi, "resolveOpen" | "dropHost"
       Object.values(orElse(() => packageManifest(release.package).openImports, undefined) ?? {}).includes(keyed)
     );
   }
-}
-
-function parsed(name: string): NonNullable<ReturnType<typeof parseOpenName>> {
-  const written = parseOpenName(name);
-  if (written !== undefined) return written;
-  throw new CellError("INVALID_ARGUMENT", "looking for a service: expected AUTHOR/SERVICE");
 }
 
 /** Whether all running sandboxes of a service have the whole network. The kernel reveals only a process's service. */

@@ -86,7 +86,10 @@ export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
     await process.offer(offers.flatMap((offer) => {
       const release = this.#open.get(offer.localService);
       if (release === undefined) return [];
-      return { name: openNameOf(offer), localService: offer.localService, package: release.package };
+      const { localService } = offer;
+      const isSwapping = this.options.deployed.get(localService)?.releases.some(({ role }) => role === "candidate") ??
+        true;
+      return { name: openNameOf(offer), localService, package: release.package, isSwapping };
     }));
   }
 }

@@ -32,7 +32,11 @@ export class LentServices implements LendingNode {
 
   /** Opens the socket without which no lent worker starts. */
   async listen(): Promise<void> {
-    await (this.#listener ??= listenToLentWorkers(this.options.handlers(), this.options.log));
+    this.#listener ??= listenToLentWorkers(this.options.handlers(), this.options.log).catch((error: unknown) => {
+      this.#listener = undefined;
+      throw error;
+    });
+    await this.#listener;
   }
 
   async close(): Promise<void> {

@@ -17,17 +17,19 @@ export interface SeedAdapterOptions {
 export function startSeeding({ local, log }: SeedAdapterOptions): Disposable {
   let seeder: Promise<Seeder | void> | undefined;
   // A damaged node.toml turns seeding off; `cell health` reports the damage.
-  const isSeed = (): boolean =>
-    existsSync(lendingsFile()) || orElse(() => readNodeFile(nodeFile())?.registry?.isSeed === true, false);
+  const isSet = (): boolean => orElse(() => readNodeFile(nodeFile())?.registry?.isSeed === true, false);
   const installed = (): UsedService[] =>
     local.supervisor.deployed.all().flatMap(({ releases }) => releases.flatMap(({ marks }) => marks.origin ?? []));
   const check = (): void => {
     const hasUsed = existsSync(usedServicesDirectory());
-    const isDue = (hasUsed && existsSync(ownAuthorFile())) || ((hasUsed || installed().length > 0) && isSeed());
+    const isDue = (hasUsed && existsSync(ownAuthorFile())) || ((hasUsed || installed().length > 0) && isSet()) ||
+      existsSync(lendingsFile());
     if (!isDue) return;
     clearInterval(timer);
     seeder = import("../../open/mod.ts")
-      .then(({ Seeder }) => new Seeder({ isSeed, installed, prune: () => local.prune(), log }))
+      .then(({ lentOffers, Seeder }) =>
+        new Seeder({ isSeed: () => isSet() || lentOffers().length > 0, installed, prune: () => local.prune(), log })
+      )
       .catch((error: unknown) => log(`warn: seed: ${toCellError(error).message}`));
   };
   const timer = setInterval(check, CHECK_EVERY_MS).unref();

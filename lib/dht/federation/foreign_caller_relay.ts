@@ -8,9 +8,9 @@ import { loadRelay, loadTransports, localAgent, type ProcessCredentials } from "
 import { agentRoutes } from "./instance_routes.ts";
 import { networkOfAddress } from "../../service/access/mod.ts";
 
-/** The maximum number of concurrent relayed connections, in total and for one address, since keys are free. */
+/** The maximum number of concurrent relayed connections, in total and for one cluster. */
 const RELAYED_MAX = 256;
-const ADDRESS_RELAYED_MAX = 64;
+const CLUSTER_RELAYED_MAX = 64;
 const DRAIN_MS_MAX = 1 * SECOND;
 
 /** The port, credentials and access check of a `ForeignCallerRelay`. */
@@ -20,6 +20,8 @@ export interface ForeignCallerRelayOptions {
   readonly port: number;
   /** Whether a cluster may call a public service; without `service`, any of them. */
   admits(clusterKey: string, service?: string): boolean;
+  /** Whether an access list has the cluster's key. Other clusters count by address, since keys are free. */
+  isNamed(clusterKey: string): boolean;
   log(line: string): void;
 }
 
@@ -34,7 +36,7 @@ export class ForeignCallerRelay {
   static async open(options: ForeignCallerRelayOptions): Promise<ForeignCallerRelay> {
     const { credentials: own, admits, log } = options;
     const { trust, certification: { host } } = await own.ready();
-    const quota = new ConnectionQuota({ max: RELAYED_MAX, nodeMax: ADDRESS_RELAYED_MAX });
+    const quota = new ConnectionQuota({ max: RELAYED_MAX, nodeMax: CLUSTER_RELAYED_MAX });
     const fn = (node: string, instance: string, bytes: AsyncIterable<Uint8Array>) =>
       pass(options, quota, node, instance, bytes);
     const schema = (await loadRelay()).relaySchema("pass");
@@ -63,7 +65,7 @@ export class ForeignCallerRelay {
 }
 
 async function* pass(
-  { credentials, admits }: ForeignCallerRelayOptions,
+  { credentials, admits, isNamed }: ForeignCallerRelayOptions,
   quota: ConnectionQuota,
   node: string,
   instance: string,
@@ -75,7 +77,7 @@ async function* pass(
   if (peer.kind !== "instance" || peer.clusterKey === undefined || !admits(peer.clusterKey, service)) {
     throw new CellError("PERMISSION_DENIED", `${what}: it is no public service that lets this cluster in`);
   }
-  using _slot = quota.take(networkOfAddress(peer.address), what);
+  using _slot = quota.take(isNamed(peer.clusterKey) ? peer.clusterKey : networkOfAddress(peer.address), what);
   const known = (await localAgent().discover(service)).find((one) => one.nodeId === node && one.instance === instance);
   if (known === undefined) throw new CellError("NOT_FOUND", `${what}: it does not run any more`);
   const [{ dialAgentAt }, { relaySchema }] = await Promise.all([loadTransports(), loadRelay()]);

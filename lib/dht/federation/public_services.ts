@@ -132,7 +132,8 @@ export class PublicServices {
         this.#exposed.values().some(({ service, clusters }) =>
           (name ?? service) === service && (clusters.includes(key) || clusters.includes(ANYONE))
         );
-      const relay = await ForeignCallerRelay.open({ credentials, port: network.port, admits, log });
+      const isNamed = (key: string): boolean => this.#exposed.values().some(({ clusters }) => clusters.includes(key));
+      const relay = await ForeignCallerRelay.open({ credentials, port: network.port, admits, isNamed, log });
       this.#relay = { relay, authority, mapper: await mapPort(relay.port) };
     }
     const { relay: { port }, mapper } = this.#relay;

@@ -1,14 +1,25 @@
 import { expect, test } from "bun:test";
+import { writeFileSync } from "node:fs";
 import { rejection } from "../../base/testing/mod.ts";
+import { nodeFile } from "../../host/home/mod.ts";
 import { storeHistory } from "../../registry/authors/mod.ts";
 import { TestAuthor } from "../../registry/core/testing/test_author.ts";
 import { TestHome } from "../../service/testing/mod.ts";
-import { ADDRESSES_MAX, OpenResolver, sample } from "./open_resolver.ts";
+import { ADDRESSES_MAX, OpenResolver, someOf } from "./open_resolver.ts";
 
 test("a flood of announcements is bounded, and does not hide the same hosts every time", () => {
   const addresses = Array.from({ length: 1000 }, (_, index) => `192.0.2.1:${index + 1}`);
-  expect(sample(addresses)).toHaveLength(ADDRESSES_MAX);
-  expect(sample(addresses)).not.toEqual(sample(addresses));
+  expect(someOf(addresses)).toHaveLength(ADDRESSES_MAX);
+  expect(someOf(addresses)).not.toEqual(someOf(addresses));
+});
+
+test("a history that is older than max_age is refused", async () => {
+  await using _home = new TestHome();
+  writeFileSync(nodeFile(), '[registry]\nmax_age = "5s"\n');
+  const author = TestAuthor.named("alice").release("exchange", { open: { anyHost: false } });
+  await storeHistory(author.history);
+  const error = await rejection(new OpenResolver(() => {}).resolve(author.authority, "exchange", false));
+  expect(error.message).toContain("max_age");
 });
 
 test("a release that is private or withdrawn is not resolved", async () => {

@@ -1,6 +1,5 @@
-import { existsSync } from "node:fs";
 import { CellError, MINUTE, SECOND, setBounded } from "../../base/mod.ts";
-import { packagePath, packageSchema } from "../../package/mod.ts";
+import { isOpenPackage } from "../../package/mod.ts";
 import {
   authorTitle,
   callDht,
@@ -8,10 +7,11 @@ import {
   openReleasesOf,
   type PublicKey,
   type PublishedRelease,
+  registrySettings,
+  stalenessOf,
 } from "../../registry/mod.ts";
 import type { OpenService } from "../../service/agent_api/mod.ts";
-import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
-import { announcedKeyOf, FollowedAuthor, openNameOf, Refreshed } from "../host/mod.ts";
+import { announcedKeyOf, FollowedAuthor, offeredSchema, openNameOf, Refreshed } from "../host/mod.ts";
 import { fetchOpenRelease, noteUsed } from "../seed/mod.ts";
 import { type Sampler, samplingOf } from "./sampling.ts";
 import { unvouchedProblem, vouchedUntil } from "./vouch_status.ts";
@@ -74,6 +74,8 @@ export class OpenResolver {
     const history = author.history();
     const title = `${authorTitle(authority)}/${service}`;
     if (history === undefined) throw noHistory(title, addresses.value === null, author.news.error);
+    const staleness = stalenessOf(history, { nowMs: Date.now(), maxAgeMs: registrySettings().maxAgeMs });
+    if (staleness !== undefined) throw new CellError("NOT_FOUND", `reading the history of ${title}: ${staleness}`);
     const releases = openReleasesOf(history, service);
     if (releases.length === 0) throw noRelease(title);
 
@@ -90,7 +92,7 @@ export class OpenResolver {
     followed.isNoted = true;
     const vouched = vouchedUntil(history, service, Date.now());
     const problem = problemOf(history, service, vouched.length, addresses);
-    const chosen = sample(addresses.value ?? []);
+    const chosen = someOf(addresses.value ?? []);
     const sampling = sampler && await samplingOf(history, service, sampler, chosen);
     return {
       name,
@@ -121,21 +123,21 @@ function refresh(value: Refreshed<unknown>, ageMsMax: number, isUnknown: boolean
 async function fetchTypes(author: FollowedAuthor, releases: readonly PublishedRelease[]): Promise<SignedTypes> {
   const typesOf = async ({ release, package: sha256 }: PublishedRelease): Promise<SignedTypes> => ({
     release,
-    schema: JSON.stringify(withoutProxyMethods(await packageSchema(sha256))),
+    schema: JSON.stringify(await offeredSchema(sha256)),
   });
   const newest = releases.at(-1)!;
   try {
     await fetchOpenRelease(newest, (line) => author.log(`warn: ${line}`));
     return await typesOf(newest);
   } catch (error) {
-    const stored = releases.slice(0, -1).findLast((release) => existsSync(packagePath(release.package)));
+    const stored = releases.slice(0, -1).findLast((release) => isOpenPackage(release.package));
     if (stored === undefined) throw error;
     return await typesOf(stored);
   }
 }
 
 /** Chooses at random, so that a flood of false announcements cannot hide the same hosts every time. */
-export function sample(addresses: readonly string[]): string[] {
+export function someOf(addresses: readonly string[]): string[] {
   return addresses.map((address) => ({ address, place: Math.random() })).sort((a, b) => a.place - b.place)
     .slice(0, ADDRESSES_MAX).map(({ address }) => address);
 }

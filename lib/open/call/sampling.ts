@@ -1,9 +1,8 @@
 import { CellError } from "../../base/mod.ts";
-import { packageSchema } from "../../package/mod.ts";
 import { type History, openReleasesOf, type PublicKey } from "../../registry/mod.ts";
 import type { SampleTerms } from "../../service/agent_api/mod.ts";
 import { networkOfAddress } from "../../service/mod.ts";
-import { openNameOf } from "../host/mod.ts";
+import { offeredSchema, openNameOf } from "../host/mod.ts";
 import { droppedHostsOf, storeDrop } from "./dropped_hosts.ts";
 
 /** A lent service that this machine keeps for samples. */
@@ -25,7 +24,7 @@ export async function samplingOf(
   return {
     service: localService,
     package: sha256,
-    schema: JSON.stringify(await packageSchema(sha256)),
+    schema: JSON.stringify(await offeredSchema(sha256)),
     addresses: announced.filter((address) => !dropped.some(({ network }) => network === networkOfAddress(address))),
     dropped: dropped.map(({ key }) => key),
   };

@@ -29,7 +29,13 @@ async function hosting(home: TestHome, allow: string[] | undefined) {
   const port = new HostPort();
   const number = await port.listen(key, "127.0.0.1", 0);
   home.defer(() => port.close());
-  port.offer([{ name: NAME, localService: "local", package: "a".repeat(64), schema: schemaOf("local", METHODS) }]);
+  port.offer([{
+    name: NAME,
+    localService: "local",
+    package: "a".repeat(64),
+    isSwapping: false,
+    schema: schemaOf("local", METHODS),
+  }]);
   const connect = async (asksFor = NAME): Promise<RpcClient> => {
     const assertKey = (shown: Uint8Array): void => expect(formatPublicKey(shown)).toBe(formatPublicKey(key.publicKey));
     const client = createClient(await dialTls({ host: "127.0.0.1", port: number, trust: { assertKey, asksFor } }));
@@ -71,6 +77,13 @@ test("a name that is not offered is refused, also the local one and a long one",
   expect((await rejection(connect("x".repeat(300)))).message).toContain("one line");
   port.offer([]);
   expect((await rejection(connect())).message).toContain("does not offer");
+});
+
+test("a caller that names a package is admitted only for that one", async () => {
+  await using home = new TestHome();
+  const { connect } = await hosting(home, ["*@*"]);
+  await connect(`${NAME}#${"a".repeat(64)}`);
+  expect((await rejection(connect(`${NAME}#${"b".repeat(64)}`))).message).toContain("another release");
 });
 
 test("one address has 64 connections, and gets a closed one back", async () => {

@@ -3,17 +3,14 @@ import type { KeyPair } from "../../net/identity/mod.ts";
 import { listenOpen, type OpenListener } from "../../net/tls/mod.ts";
 import { StrangerQuota } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
+import type { PackagedOffer } from "./host_process.ts";
 import { OfferServer } from "./offer_server.ts";
 
 /** The TCP port that a host takes if it is free, so that a firewall can name it. */
 export const HOST_PORT = 9046;
 
 /** An offer with the types of the release that answers it. */
-export interface TypedOffer {
-  /** `ed25519:KEY/SERVICE` */
-  readonly name: string;
-  readonly localService: string;
-  readonly package: string;
+export interface TypedOffer extends PackagedOffer {
   readonly schema: Schema;
 }
 
@@ -36,7 +33,7 @@ export class HostPort {
           const [name = "", sha256] = asked.split("#");
           const served = this.#served.get(name);
           if (served === undefined) throw new CellError("NOT_FOUND", "it does not offer that service");
-          if (sha256 !== undefined && sha256 !== served.offer.package) {
+          if (sha256 !== undefined && (sha256 !== served.offer.package || served.offer.isSwapping)) {
             throw new CellError("NOT_FOUND", "it runs another release");
           }
           const ticket = this.#quota.enter(network);

@@ -8,6 +8,8 @@ export interface PackagedOffer {
   readonly localService: string;
   /** The hash of the package whose types the offer has. */
   readonly package: string;
+  /** Whether another release may answer, too. */
+  readonly isSwapping: boolean;
 }
 
 type Child = Bun.Subprocess<"pipe", "ignore", "pipe">;

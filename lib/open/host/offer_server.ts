@@ -3,7 +3,6 @@ import { createServer, type Handler, ownRefusal, type RpcServer } from "../../rp
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { Method, Schema } from "../../schema/mod.ts";
 import { openService } from "../../service/mod.ts";
-import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
 
 /** The limits of one offer for all strangers together. Beyond `connectionsMax`, the oldest idle connection gives way. */
 const LIMITS = { messageBytesMax: 1 * MIB, connectionCallsMax: 128, callsMax: 1024, connectionsMax: 512 } as const;
@@ -16,8 +15,7 @@ export class OfferServer {
   readonly server: RpcServer;
   readonly #client: RemoteService;
 
-  constructor(localService: string, served: Schema) {
-    const schema = withoutProxyMethods(served);
+  constructor(localService: string, schema: Schema) {
     // Only this machine has made the offer, and the process has no certificate for others.
     const client = this.#client = openService(localService, { schema, callerService: ANYONE, transport: "uds" });
     const handlers = Object.entries(schema.methods).map(([name, method]) => [name, forwarder(client, name, method)]);

@@ -1,4 +1,4 @@
-import { MINUTE, SECOND } from "../../base/mod.ts";
+import { MINUTE, orElse, SECOND } from "../../base/mod.ts";
 import { knownAuthors, openReleasesOf, type PublicKey, vouchedHostsOf } from "../../registry/mod.ts";
 import { FollowedAuthor } from "./followed_author.ts";
 import { hostKeyText } from "./host_key.ts";
@@ -32,7 +32,8 @@ export class OwnOffers {
     return authorities.flatMap((authority) => {
       const author = this.#authors.getOrInsertComputed(authority, () => new FollowedAuthor(authority, this.log));
       void author.news.refresh(intervalMs, 0);
-      const history = author.history();
+      // One damaged history must not end the other offers. The refresh reports it.
+      const history = orElse(() => author.history(), undefined);
       if (history === undefined) return [];
       return services
         .filter((service) => openReleasesOf(history, service).length > 0)

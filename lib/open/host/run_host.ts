@@ -1,10 +1,10 @@
 import { ANYONE, CellError, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { markDescendants, NETWORK_DEFAULTS, nodeFile, readNodeFile, serviceOfProcess } from "../../host/home/mod.ts";
-import { packageSchema } from "../../package/mod.ts";
 import { HostAnnouncer } from "./host_announcer.ts";
 import { hostKey } from "./host_key.ts";
 import { HOST_PORT, HostPort, type TypedOffer } from "./host_port.ts";
 import type { PackagedOffer } from "./host_process.ts";
+import { offeredSchema } from "./offered_schema.ts";
 
 /** How often the host looks for a `dht` role that is new, and for announcements that are due. */
 const POLL_MS = 2 * SECOND;
@@ -54,7 +54,7 @@ export async function runHost(): Promise<void> {
 /** Reads an offer's types. One damaged package must not end the other offers. */
 async function typed(offer: PackagedOffer, log: (line: string) => void): Promise<TypedOffer[]> {
   try {
-    return [{ ...offer, schema: await packageSchema(offer.package) }];
+    return [{ ...offer, schema: await offeredSchema(offer.package) }];
   } catch (error) {
     log(`error: offering ${offer.localService}: ${toCellError(error).message}`);
     return [];

@@ -7,6 +7,7 @@ import {
   type PublicKey,
   type PublishedRelease,
   registrySettings,
+  stalenessOf,
   storedHistory,
   vouchedHostsOf,
 } from "../../registry/mod.ts";
@@ -166,9 +167,9 @@ export class AuthorLending {
     if (this.ports.watchedLimits().some((limit) => !watched.includes(limit))) {
       return "a limit that the kernel enforced can now only be watched. To accept that, run cell lend with the limits again";
     }
-    const last = this.#history?.lines.at(-1)?.record;
-    const isStale = last !== undefined && this.ports.now() - Date.parse(last.time) > registrySettings().maxAgeMs;
-    return isStale ? "the author's history is older than [registry] max_age" : undefined;
+    const terms = { nowMs: this.ports.now(), maxAgeMs: registrySettings().maxAgeMs };
+    const staleness = this.#history && stalenessOf(this.#history, terms);
+    return staleness && `the author's history is refused: ${staleness}`;
   }
 
   #mayRun({ origin, package: sha256 }: DeployedLent): boolean {

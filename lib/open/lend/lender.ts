@@ -5,7 +5,7 @@ import { sightingsOf, standingReleases } from "./choose_release.ts";
 import { AuthorLending, type LenderPorts } from "./author_lending.ts";
 import { assertLimits } from "./lend_limits.ts";
 import { type LendingTerms, readLendings, storeLending } from "./lendings_file.ts";
-import { isPoolOfLending, poolOf } from "./lent_name.ts";
+import { poolOf } from "./lent_name.ts";
 
 export type { LenderPorts };
 
@@ -47,7 +47,7 @@ export class Lender implements LendApi {
     return Promise.try(() => this.ports.watchedLimits());
   }
 
-  lend(key: string, limits: LendLimits, accepted: string[], isForSamples = false): Promise<Lending> {
+  lend(key: string, limits: LendLimits, accepted: string[], isForSamples?: boolean): Promise<Lending> {
     return this.#requests.run("", async () => {
       const authority = authorityOf(key);
       assertLimits(limits);
@@ -58,6 +58,8 @@ export class Lender implements LendApi {
       if (watched.some((limit) => !accepted.includes(limit))) {
         throw new CellError("FAILED_PRECONDITION", `lending: this node only watches ${watched}, which needs consent`);
       }
+      // New limits alone must not turn a machine that takes samples into a host.
+      isForSamples ??= readLendings().some((one) => one.authority === authority && one.isForSamples);
       const terms = { limits, watched, isForSamples };
       const author = this.#authors.get(authority) ?? await this.#follow(authority, terms);
       author.change(terms);
@@ -98,7 +100,7 @@ export class Lender implements LendApi {
     const { node } = this.ports;
     const pools = [...this.#authors.keys()].map(poolOf);
     for (const { name, packages, origin: { lent: { pool } } } of node.deployed()) {
-      if (!isPoolOfLending(pool) || pools.includes(pool)) continue;
+      if (pools.includes(pool)) continue;
       await node.remove(name);
       await node.discard(packages);
     }

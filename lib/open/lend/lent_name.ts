@@ -10,11 +10,6 @@ export function poolOf(authority: PublicKey): string {
   return PREFIX + authority.slice("ed25519:".length).slice(0, DIGITS);
 }
 
-/** Whether `cell lend` has made a pool, and not another caller of `runLent`. */
-export function isPoolOfLending(pool: string): boolean {
-  return pool.startsWith(PREFIX);
-}
-
 /** The name on this node of a pool's service, such as "lent-7a8f01c2d3e4f5a6-exchange". A long one ends in a hash. */
 export function lentName(pool: string, service: string): string {
   const name = `${pool}-${service}`;

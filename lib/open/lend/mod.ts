@@ -16,4 +16,4 @@
  */
 export { Lender, type LenderPorts } from "./lender.ts";
 export { lentOffers, samplerNameOf } from "./lendings_file.ts";
-export { type DeployedLent, type LendingNode, runLent } from "./run_lent.ts";
+export { type DeployedLent, type LendingNode } from "./run_lent.ts";

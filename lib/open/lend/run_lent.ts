@@ -34,8 +34,8 @@ export interface LendingNode {
 
 /**
  * Deploys an open release, whose package is stored, as a stranger's code. Returns its name on this node, under which it
- * sleeps until it is called. All services with the same `limits.pool` share the limits; the lender removes unknown
- * pools that begin with "lent-". Throws FAILED_PRECONDITION with the reason if the release cannot be lent.
+ * sleeps until it is called. All services with the same `limits.pool` share the limits.
+ * Throws FAILED_PRECONDITION with the reason if the release cannot be lent.
  */
 export async function runLent(node: LendingNode, release: PublishedRelease, limits: LentLimits): Promise<string> {
   const { authority, service, package: sha256 } = release;

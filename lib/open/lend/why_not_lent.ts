@@ -26,6 +26,7 @@ export function whyNotLent(manifest: PackageManifest): string | undefined {
   if (Object.keys(handles).length > 0) return "it handles events";
   if (Object.keys(publishes).length > 0) return "it publishes events";
   if (beforeReleaseOf(manifest) !== undefined) return "it has a before_release command";
+  if (manifest.app !== undefined) return "it was built as part of an application";
   if (manifest.stage !== undefined) return "it was built for a stage";
   const { startTimeoutMs, drainTimeoutMs } = releaseSettings(manifest);
   if (Math.max(startTimeoutMs, drainTimeoutMs) > TIMEOUT_MS_MAX) return "its start_timeout or drain_timeout exceeds 1m";

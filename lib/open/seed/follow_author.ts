@@ -1,7 +1,6 @@
 import { SECOND, toCellError } from "../../base/mod.ts";
 import {
-  dhtPeers,
-  fetchPackage,
+  fetchOpenPackage,
   fetchWholeItem,
   GitMirror,
   historySourceOf,
@@ -31,12 +30,9 @@ export async function askSeeds(authority: PublicKey, seeds: readonly PeerSource[
   if (ahead.length > 0) await refreshHistory(authority, ahead.map(historySourceOf));
 }
 
-/**
- * Fetches an open release's package and sources. The cluster is not asked: it would also hand out a private package
- * whose hash a hostile author has written into a release. Throws like `fetchPackage`.
- */
-export async function fetchOpenRelease(release: PublishedRelease, warn: (line: string) => void): Promise<void> {
-  await fetchPackage(release, mirrorsOf(release.authority), warn, () => [dhtPeers(release.package)]);
+/** Fetches an open release's package and sources from its author's mirrors and its seeds. Throws like `fetchPackage`. */
+export function fetchOpenRelease(release: PublishedRelease, warn: (line: string) => void): Promise<void> {
+  return fetchOpenPackage(release, mirrorsOf(release.authority), warn);
 }
 
 /** A seed that fails is normal, so its error is a result. */

@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
-import { eachInHome } from "../../base/testing/mod.ts";
-import { offerPackage, storeSource } from "../../package/mod.ts";
+import { eachInHome, rejection } from "../../base/testing/mod.ts";
+import { markOpen, offerPackage, storeSource } from "../../package/mod.ts";
 import { writePackage } from "../../package/store/write_package.ts";
 import { sealOf, storeHistory } from "../../registry/authors/mod.ts";
 import { TestAuthor } from "../../registry/core/testing/test_author.ts";
-import { fetchWholeItem, type PeerSource, storedHistory } from "../../registry/mod.ts";
-import { askSeeds } from "./follow_author.ts";
+import { fetchWholeItem, openReleasesOf, type PeerSource, storedHistory } from "../../registry/mod.ts";
+import { askSeeds, fetchOpenRelease } from "./follow_author.ts";
 import { SeedCatalog } from "./seed_catalog.ts";
 import { noteUsed, USED_MAX, usedServices } from "./used_services.ts";
 
@@ -16,7 +16,8 @@ const alice = TestAuthor.named("alice");
 const mallory = TestAuthor.named("mallory");
 const keyOf = ({ authority }: TestAuthor) => authority.slice("ed25519:".length);
 
-function offered(code: string): string {
+/** Stores a package that this node offers to its cluster. */
+function stored(code: string): string {
   const files = new Map([["service.js", Buffer.from(code)], ["schema.json", Buffer.from("{}")]]);
   const empty = { defaultClass: false, origins: {}, remoteImports: {}, imports: {} };
   const sha256 =
@@ -24,6 +25,13 @@ function offered(code: string): string {
       .sha256;
   offerPackage(sha256);
   storeSource(sha256, Buffer.from(code));
+  return sha256;
+}
+
+/** Stores a package that is known to be public. */
+function offered(code: string): string {
+  const sha256 = stored(code);
+  markOpen(sha256);
   return sha256;
 }
 
@@ -60,13 +68,21 @@ test("after a withdrawal a seed serves the history, but not the package", async 
   ]);
 });
 
-test("an author cannot open another's package by naming its hash", async () => {
+test("an author cannot open a package of this machine by naming its hash", async () => {
+  const sha256 = stored("a secret");
+  const author = mallory.release("exchange", { package: sha256, species: "0123456789abcdef", open });
+  const [release] = openReleasesOf(author.history, "exchange");
+  expect(await rejection(fetchOpenRelease(release!, () => {}))).toMatchObject({ code: "UNAVAILABLE" });
+  expect(await served([author], [`packages/${sha256}`, `manifests/${sha256}`])).toEqual([]);
+});
+
+test("an author cannot close another's package by naming its hash", async () => {
   const sha256 = offered("1");
   const authors = [
-    alice.release("exchange", { package: sha256 }),
-    mallory.release("exchange", { package: sha256, open }),
+    alice.release("exchange", { package: sha256, open }),
+    mallory.release("exchange", { package: sha256 }),
   ];
-  expect(await served(authors, [`packages/${sha256}`])).toEqual([]);
+  expect(await served(authors, [`packages/${sha256}`])).toHaveLength(1);
 });
 
 test("a seed does not serve the source that a closed release has stored for the same package", async () => {

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { CellError, toCellError } from "../../base/mod.ts";
-import { isOffered, storedSourceFile } from "../../package/mod.ts";
+import { isOpenPackage, storedSourceFile } from "../../package/mod.ts";
 import {
   ownAuthor,
   type PublicKey,
@@ -20,8 +20,6 @@ interface AuthorFacts {
   readonly head: string;
   /** The open releases, withdrawn ones included, oldest first. */
   readonly open: readonly PublishedRelease[];
-  /** The packages that only releases which are not open name. */
-  readonly closed: ReadonlySet<string>;
 }
 
 /** Decides which histories, packages and sources this machine serves to strangers, and serves them. */
@@ -45,7 +43,7 @@ export class SeedCatalog {
 
   /** The packages that are served. */
   get packages(): string[] {
-    return [...new Set(this.#releases.map((release) => release.package))].filter(isOffered);
+    return [...new Set(this.#releases.map((release) => release.package))].filter(isOpenPackage);
   }
 
   /** Reads the histories that have changed, and chooses the releases of `wanted` and of this machine's own author. */
@@ -58,10 +56,8 @@ export class SeedCatalog {
     const all = [...this.#facts.values()];
     const open = all.flatMap(({ open }) => open)
       .filter(({ authority, service }) => authority === own || names.has(`${authority}/${service}`));
-    // An author can write any hash into a release, also that of another author's private package which is stored here.
-    const isPrivate = (sha256: string): boolean => all.some(({ closed }) => closed.has(sha256));
     this.#authors = [...new Set(open.map(({ authority }) => authority))];
-    this.#releases = open.filter((one) => !one.withdrawal && (one.authority === own || !isPrivate(one.package)));
+    this.#releases = open.filter((one) => !one.withdrawal);
     const packages = new Set(this.#releases.map((release) => release.package));
     for (const sha256 of this.#sourceHashes.keys()) if (!packages.has(sha256)) this.#sourceHashes.delete(sha256);
   }
@@ -77,7 +73,8 @@ export class SeedCatalog {
   async #has(kind: string, id: string): Promise<boolean> {
     if (kind === "authors" || kind === "heads") return this.#authors.includes(`ed25519:${id}`);
     const releases = this.#releases.filter((release) => release.package === id);
-    if (releases.length === 0 || kind !== "sources") return releases.length > 0;
+    if (releases.length === 0 || !isOpenPackage(id)) return false;
+    if (kind !== "sources") return true;
     // A release that is not open may have the same package from other source files, and has then replaced these.
     const hash = await this.#sourceHash(id);
     return hash !== undefined && releases.some(({ source }) => source?.hash === hash);
@@ -100,7 +97,7 @@ export class SeedCatalog {
       this.#facts.set(authority, { stamp, ...factsOf(authority) });
     } catch (error) {
       // One damaged file must not end the seeding of the other authors.
-      this.#facts.set(authority, { stamp, head: "", open: [], closed: before?.closed ?? new Set() });
+      this.#facts.set(authority, { stamp, head: "", open: [] });
       this.log(`warn: ${toCellError(error).message}`);
     }
   }
@@ -110,8 +107,7 @@ function factsOf(authority: PublicKey): Omit<AuthorFacts, "stamp"> {
   const history = storedHistory(authority);
   const releases = history ? [...releasesByService(history).values()].flat() : [];
   const open = releases.filter((release) => release.open !== undefined);
-  const packagesOf = (some: readonly PublishedRelease[]) => new Set(some.map((release) => release.package));
-  return { head: history?.lines.at(-1)?.hash ?? "", open, closed: packagesOf(releases).difference(packagesOf(open)) };
+  return { head: history?.lines.at(-1)?.hash ?? "", open };
 }
 
 async function hashOf(path: string): Promise<string> {

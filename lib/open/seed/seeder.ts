@@ -1,6 +1,6 @@
 import { MINUTE, Notifier, SECOND, setBounded, toCellError } from "../../base/mod.ts";
 import { NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../host/home/mod.ts";
-import { isOffered } from "../../package/mod.ts";
+import { isOpenPackage } from "../../package/mod.ts";
 import {
   DhtAnnouncements,
   dhtPeers,
@@ -33,8 +33,8 @@ const REMEMBERED_MAX = 4 * SPECIES_MAX * USED_MAX;
 export interface SeederOptions {
   /** Whether this machine seeds other authors' releases. It always seeds those of its own author. */
   isSeed(): boolean;
-  /** The services that are installed from the registry. */
-  installed(): readonly UsedService[];
+  /** The services that are installed from the registry, or lent. */
+  installed(): readonly (UsedService & { readonly lent?: unknown })[];
   /** Removes the packages beyond `[registry] keep`. */
   prune(): unknown;
   log(line: string): void;
@@ -122,9 +122,13 @@ export class Seeder {
   }
 
   async #fetchMissing(): Promise<void> {
-    for (const release of newestOfEachSpecies(this.#catalog.releases)) {
+    // Lending fetches its own packages, within the disk that was lent.
+    const used = [...this.options.installed().filter(({ lent }) => lent === undefined), ...usedServices()];
+    const isUsed = (one: UsedService): boolean =>
+      used.some(({ authority, service }) => authority === one.authority && service === one.service);
+    for (const release of newestOfEachSpecies(this.#catalog.releases.filter(isUsed))) {
       const { dueAtMs = 0, retryMs = RETRY_MS } = this.#downloads.get(release.package) ?? {};
-      if (isOffered(release.package) || performance.now() < dueAtMs) continue;
+      if (isOpenPackage(release.package) || performance.now() < dueAtMs) continue;
       if (this.#closed.signal.aborted || registrySettings().keepBytes === 0) return;
       const isFetched = await this.#orWarn(`${release.service} ${release.release}`, async () => {
         await fetchOpenRelease(release, (line) => this.#log(`warn: ${line}`));

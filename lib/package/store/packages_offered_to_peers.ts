@@ -26,6 +26,19 @@ export function isOffered(sha256: string): boolean {
   return existsSync(markOf(sha256)) && existsSync(packagePath(sha256));
 }
 
+/**
+ * Records that a package is known to be public: this machine has published it as open, or got it from outside its
+ * cluster. A release alone does not prove that, since its author can name any hash. Throws like `replaceFile`.
+ */
+export function markOpen(sha256: string): void {
+  write(openMarkOf(sha256), "");
+}
+
+/** Whether a package is offered, and has the mark of `markOpen`. */
+export function isOpenPackage(sha256: string): boolean {
+  return isOffered(sha256) && existsSync(openMarkOf(sha256));
+}
+
 /** Returns the hashes of the offered packages, most recently installed or published first. */
 export function offeredPackages(): string[] {
   const folder = join(home(), "registry", "offered");
@@ -59,7 +72,7 @@ export async function trimOffered(needed: ReadonlySet<string>): Promise<string[]
   for (const sha256 of new Set(offered).difference(new Set(staying))) {
     for (const path of [packagePath(sha256), storedSourceFile(sha256)]) totalBytes += await inTurns(bytesOf(path));
     if (totalBytes <= keepBytes) staying.push(sha256);
-    else for (const path of [markOf(sha256), storedSourceFile(sha256)]) rmSync(path, { force: true });
+    else removeOffer(sha256);
   }
   return staying;
 }
@@ -69,10 +82,10 @@ export async function packageBytes(sha256: string): Promise<number> {
   return await inTurns(bytesOf(packagePath(sha256))) + await inTurns(bytesOf(storedSourceFile(sha256)));
 }
 
-/** Stops offering a package unless it is pinned, so that `prunePackages` removes it once no release needs it. */
+/** Stops offering an open package unless it is pinned, so that `prunePackages` removes it once no release needs it. */
 export function stopOffering(sha256: string): void {
-  if (isPinnedPackage(sha256)) return;
-  for (const path of [markOf(sha256), storedSourceFile(sha256)]) rmSync(path, { force: true });
+  if (isPinnedPackage(sha256) || !isOpenPackage(sha256)) return;
+  removeOffer(sha256);
   // A young package would be spared, since a deploy may be about to use it.
   tolerating(["ENOENT"], () => utimesSync(packagePath(sha256), 0, 0));
 }
@@ -84,6 +97,14 @@ function* bytesOf(path: string): DiskSteps<number> {
   let bytes = 0;
   for (const name of tolerating(["ENOENT"], () => readdirSync(path)) ?? []) bytes += yield* bytesOf(join(path, name));
   return bytes;
+}
+
+function removeOffer(sha256: string): void {
+  for (const path of [openMarkOf(sha256), markOf(sha256), storedSourceFile(sha256)]) rmSync(path, { force: true });
+}
+
+function openMarkOf(sha256: string): string {
+  return join(home(), "registry", "open", basename(packagePath(sha256)));
 }
 
 function isPinnedPackage(sha256: string): boolean {

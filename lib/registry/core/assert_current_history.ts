@@ -74,7 +74,11 @@ function reportText({ source, text }: SourceReport): string {
   return `${source.name} ${text}`;
 }
 
-function stalenessOf({ lines }: History, { nowMs, maxAgeMs }: FreshnessTerms): string | undefined {
+/** Says why `[registry] max_age` refuses a history; undefined if it does not. */
+export function stalenessOf(
+  { lines }: History,
+  { nowMs, maxAgeMs }: Pick<FreshnessTerms, "nowMs" | "maxAgeMs">,
+): string | undefined {
   if (maxAgeMs === Infinity) return undefined;
   const { time } = lines.at(-1)!.record;
   const ageMs = nowMs - Date.parse(time);

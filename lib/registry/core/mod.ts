@@ -21,7 +21,7 @@
  * disagree on crafted signatures, so with two an author could show different machines different histories.
  */
 export { appendProposal, appendRecord, appendVouch, proposalText, SignaturesMissing } from "./append_record.ts";
-export { assertCurrent, warningsOf } from "./assert_current_history.ts";
+export { assertCurrent, stalenessOf, warningsOf } from "./assert_current_history.ts";
 export { type History, keysInForce, parseHistory, readHistory, sharedLines, skimHistory } from "./author_history.ts";
 export { type PublishedRelease, releasesByService, releasesOf } from "./author_releases.ts";
 export { compareHistories } from "./compare_histories.ts";

@@ -1,8 +1,10 @@
 import { existsSync } from "node:fs";
 import { abridged, CellError, MINUTE, toCellError } from "../../base/mod.ts";
 import {
+  isOpenPackage,
   isStoredWhole,
   MANIFEST_BYTES_MAX,
+  markOpen,
   offerPackage,
   packageManifest,
   storeArchive,
@@ -13,6 +15,7 @@ import { sourceBytes } from "../build/mod.ts";
 import type { PublishedRelease, SourceSeal } from "../core/mod.ts";
 import type { GitMirror } from "../mirror/mod.ts";
 import { assertSigned, signedSources } from "../authors/mod.ts";
+import { dhtPeers } from "./dht_peers.ts";
 import { type DownloadSource, raceDownloads, type SourceFailure } from "./download_race.ts";
 import { fetchItem, fetchItemInto, type PeerSource } from "./peer_source.ts";
 import { fetchSourceFromPeer, packagePeers } from "./find_peers.ts";
@@ -40,9 +43,33 @@ export async function fetchPackage(
   warn: (line: string) => void,
   findPeers: () => Promise<readonly PeerSource[]>[] = () => packagePeers(release.authority, release.package),
 ): Promise<string | undefined> {
+  const winner = await isStoredWhole(release.package) ? undefined : await download(release, findPeers(), mirrors, warn);
+  return await accept(release, winner, warn);
+}
+
+/**
+ * Like `fetchPackage`, for a package that this machine will serve to strangers, or run for them. An author can name any
+ * hash, also that of a private package on this machine or in its cluster. So a mirror or a seed has to show it first.
+ */
+export async function fetchOpenPackage(
+  release: PublishedRelease,
+  mirrors: readonly GitMirror[],
+  warn: (line: string) => void,
+): Promise<void> {
+  const { package: sha256 } = release;
+  const isHere = isOpenPackage(sha256) && await isStoredWhole(sha256);
+  await accept(release, isHere ? undefined : await download(release, [dhtPeers(sha256)], mirrors, warn), warn);
+  markOpen(sha256);
+}
+
+/** Checks a stored package against its release, offers it, and fetches its source from `winner`. */
+async function accept(
+  release: PublishedRelease,
+  winner: PackageDownloadSource | undefined,
+  warn: (line: string) => void,
+): Promise<string | undefined> {
   const { package: sha256 } = release;
   const title = `${release.service} ${release.release}`;
-  const winner = await isStoredWhole(sha256) ? undefined : await download(title, sha256, findPeers(), mirrors, warn);
   const { service, species } = packageManifest(sha256);
   if (service !== release.service || species !== release.species) {
     const found = `its package is ${service} of species ${species}`;
@@ -64,12 +91,12 @@ export async function fetchPackage(
 }
 
 async function download(
-  title: string,
-  sha256: string,
+  { service, release, package: sha256 }: PublishedRelease,
   groups: readonly Promise<readonly PeerSource[]>[],
   mirrors: readonly GitMirror[],
   warn: (line: string) => void,
 ): Promise<PackageDownloadSource> {
+  const title = `${service} ${release}`;
   const peers = groups.map(async (group) => (await group).map((peer) => peerDownloadSource(peer, sha256)));
   const { winner, failures } = await raceDownloads(
     peers,

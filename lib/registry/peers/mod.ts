@@ -12,9 +12,9 @@
  */
 export { announceToDht, DhtAnnouncements } from "./announce_to_dht.ts";
 export { hasAgent } from "./cluster_peers.ts";
-export { dhtPeers, hasDht, httpPeer } from "./dht_peers.ts";
+export { dhtPeers, hasDht } from "./dht_peers.ts";
 export { fetchWholeItem, type PeerSource } from "./peer_source.ts";
-export { fetchPackage } from "./fetch_package.ts";
+export { fetchOpenPackage, fetchPackage } from "./fetch_package.ts";
 export {
   clusterAuthors,
   clusterHistorySources,

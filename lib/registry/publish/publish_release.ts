@@ -1,7 +1,7 @@
 import { version } from "../../../package.json" with { type: "json" };
 import { type CellError, MIB } from "../../base/mod.ts";
 import { GIT_FILES_BYTES_MAX, type GitFiles } from "../git/mod.ts";
-import { offerPackage, packageSchema, type SourceEntry, storeFiles, storeSource } from "../../package/mod.ts";
+import { markOpen, offerPackage, packageSchema, type SourceEntry, storeFiles, storeSource } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { buildIsolated, type IsolatedBuild, sourceBytes, sourceTree, type WorkingSource } from "../build/mod.ts";
 import {
@@ -121,6 +121,7 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   // Offer the package to peers now, so that they find it as soon as the release is signed. Pin it against pruning only
   // after the push, since pinning cannot be undone.
   offerPackage(sha256);
+  if (open !== undefined) markOpen(sha256);
   storeSource(sha256, source);
   // Push the history to the other mirrors too, or a client that has seen the new line would report them as rolled back.
   const others = signer.mirrors.filter((mirror) => !mirrors.includes(mirror));

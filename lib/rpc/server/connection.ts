@@ -389,7 +389,7 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
     stranger.admit();
     const isClosed = method >= REFLECTION_FIRST
       ? method === Reflection.stats
-      : this.server.methodAt(method).proxyKind !== undefined;
+      : !this.server.methodAt(method).isForStrangers;
     if (isClosed) throw notForStrangers(this.server.describe(method));
   }
 

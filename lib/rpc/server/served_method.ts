@@ -103,6 +103,11 @@ export class ServedMethod {
     this.wantsGate = shedsLoad && !hasStreams;
   }
 
+  /** False for HTTP, TCP, event handlers and schedules. */
+  get isForStrangers(): boolean {
+    return this.proxyKind === undefined && this.handler.options?.keyOf === undefined;
+  }
+
   /** The method's codec, compiled on first use. */
   get codec(): MethodCodec {
     return this.compiled ??= compileMethod(this.schema, this.name);

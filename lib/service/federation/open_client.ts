@@ -1,4 +1,4 @@
-import { SECOND, toCellError } from "../../base/mod.ts";
+import { SECOND } from "../../base/mod.ts";
 import {
   type ConnectServiceOptions,
   type RemoteCallOptions,
@@ -7,7 +7,8 @@ import {
 } from "../../rpc/routing/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import type { OpenService, SampleTerms } from "../agent_api/mod.ts";
-import { OpenDirectory } from "./open_directory.ts";
+import { AnyHosts } from "./any_hosts.ts";
+import type { OpenDirectory } from "./open_directory.ts";
 import { NO_ANSWER, sampledCall } from "./sampled_call.ts";
 
 /** How long a client relies on the agent's answer, and passes over a host that has failed. */
@@ -40,9 +41,8 @@ export class OpenClient extends ServiceClient {
   #termsAtMs = -Infinity;
   /** The keys of hosts that have failed under the present terms. */
   readonly #passedOver = new Set<string>();
-  readonly #anyHosts: OpenDirectory;
-  /** By a host's key and address, or by the name of the local service. */
-  readonly #clients = new Map<string, RemoteService>();
+  #anyHosts: AnyHosts | undefined;
+  #sampler: RemoteService | undefined;
 
   constructor(
     service: string,
@@ -51,12 +51,6 @@ export class OpenClient extends ServiceClient {
     private readonly ports: OpenClientPorts,
   ) {
     super(service, vouchedHosts, options);
-    this.#anyHosts = new OpenDirectory(service, async (isUrgent) => {
-      const { sampling, ...known } = await ports.resolve(isUrgent);
-      if (sampling === undefined) return { ...known, addresses: [], accepts: () => false };
-      const accepts = (key: string): boolean => !sampling.dropped.includes(key);
-      return { ...known, name: `${known.name}#${sampling.package}`, addresses: sampling.addresses, accepts };
-    });
   }
 
   /** A client that may use any host needs no vouched one until it calls a method that is not pure. */
@@ -80,8 +74,7 @@ export class OpenClient extends ServiceClient {
   }
 
   override async close(): Promise<void> {
-    this.#anyHosts.close();
-    await Promise.all([super.close(), ...[...this.#clients.values()].map((client) => client.close())]);
+    await Promise.all([super.close(), this.#anyHosts?.close(), this.#sampler?.close()]);
   }
 
   async #callAnyHost(
@@ -90,43 +83,49 @@ export class OpenClient extends ServiceClient {
     args: readonly unknown[],
     options: RemoteCallOptions = {},
   ): Promise<unknown> {
-    // Without such a host, the vouched ones get the call, or give the reason.
-    const endpoints = await this.#anyHosts.find().catch(() => []);
-    const nearest = endpoints.find(({ id }) => !this.#passedOver.has(id) && !sampling.dropped.includes(id));
+    const hosts = await this.#hostsOf(sampling.package);
+    const nearest = (await hosts.find()).find(({ id }) => !this.#passedOver.has(id) && !sampling.dropped.includes(id));
     if (nearest === undefined || vouched.some(({ key }) => key === nearest.id)) return NO_ANSWER;
-    const { id: key, place: address } = nearest;
-    const found = (): Promise<[typeof nearest]> => Promise.resolve([nearest]);
-    const host = this.#clients.getOrInsertComputed(
-      `${key} ${address}`,
-      () => new ServiceClient(this.service, { list: found, find: found }, this.options),
-    );
-    const own = this.#clients.getOrInsertComputed(sampling.service, this.ports.open);
+    const own = this.#sampler ??= this.ports.open(sampling.service);
     // A host that keeps silent leaves half of the time for the call on this machine.
     const timeoutMs = (options.timeoutMs ?? this.options.timeoutMs ?? TIMEOUT_MS_DEFAULT) / 2;
     return await sampledCall({
-      callHost: () => host.call(method, args, { ...options, timeoutMs, attempts: 1 }),
+      callHost: () => hosts.clientOf(nearest).call(method, args, { ...options, timeoutMs, attempts: 1 }),
       callHere: () => own.call(method, args, options),
-      passOver: () => this.#passedOver.add(key),
+      passOver: () => this.#passedOver.add(nearest.id),
       drop: async () => {
-        await this.ports.drop(sampling.package, key, address!);
-        this.#termsAtMs = -Infinity;
+        await Promise.all([this.ports.drop(hosts.sha256, nearest.id, nearest.place!), hosts.forget(nearest)]);
+        this.#terms = undefined;
       },
       random: Math.random,
     });
   }
 
+  /** Two releases may answer differently, so the connections of one package are not used for another. */
+  async #hostsOf(sha256: string): Promise<AnyHosts> {
+    const before = this.#anyHosts;
+    if (before?.sha256 === sha256) return before;
+    const hosts = this.#anyHosts = new AnyHosts(this.service, sha256, this.options, this.ports.resolve);
+    await before?.close();
+    return hosts;
+  }
+
+  /** Only the first call waits for the agent. Later ones start a refresh when it is due. */
   #presentTerms(): Promise<Terms | undefined> {
-    if (performance.now() - this.#termsAtMs < TERMS_MS) return this.#terms!;
+    const known = this.#terms;
+    if (known !== undefined && performance.now() - this.#termsAtMs < TERMS_MS) return known;
     this.#termsAtMs = performance.now();
-    return this.#terms = this.ports.resolve(false).then(({ sampling, vouched }) => {
+    const fresh: Promise<Terms | undefined> = this.ports.resolve(false).then(({ sampling, vouched }) => {
       this.#passedOver.clear();
+      this.#terms = fresh;
       return sampling && { sampling, vouched, schema: parseSchema(JSON.parse(sampling.schema)) };
     }, (error: unknown) => {
-      this.#termsAtMs = -Infinity;
-      // While the agent is down, the hosts that are connected go on.
-      if (this.connectedSchema() === undefined) throw toCellError(error);
+      // Without terms the vouched hosts get all calls. Those that are connected go on while the agent is down.
+      this.#terms = known && fresh;
+      if (known === undefined) throw error;
       return undefined;
     });
+    return this.#terms ??= fresh;
   }
 }
 
