@@ -4,6 +4,7 @@ import { type AnyCommand, createCommand } from "../command/command.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
+import { warn } from "../terminal/warn.ts";
 import { printLendings, watchedText } from "./lend_report.ts";
 
 const EXAMPLE = "cell lend alice --memory 512MB --cpu 100% --disk 1GB";
@@ -30,7 +31,9 @@ export function command(): AnyCommand {
     .option("--json", "print [{ author, limits, host, watched, services, ... }]")
     .action(async (author, { memory, cpu, disk, samples, remove, yes, json }) => {
       const hasLimits = (memory ?? cpu ?? disk ?? samples) !== undefined;
-      if (author === undefined && (hasLimits || remove)) throw new UsageError(`which author? As in: ${EXAMPLE}`);
+      if (author === undefined && (hasLimits || remove)) {
+        throw new UsageError(`which author? As in: ${remove ? "cell lend alice --remove" : EXAMPLE}`);
+      }
       if (hasLimits && remove) throw new UsageError("--remove takes no limits");
       const limits = memory !== undefined && cpu !== undefined && disk !== undefined &&
         { memoryBytes: memory, cpuShare: cpu, diskBytes: disk };
@@ -38,6 +41,8 @@ export function command(): AnyCommand {
       const authority = author === undefined ? undefined : await authorityCalled(author);
       const lendings = await ask(async (agent) => {
         if (limits) {
+          const { hasDht } = await import("../../lib/registry/mod.ts");
+          if (!await hasDht()) warn(["no DHT runs here, so nobody finds this machine yet: cell deploy dht --lan"]);
           const watched = await agent.watchedLimits();
           if (watched.length > 0) await confirm(watchedText(watched), yes);
           return [await agent.lend(authority!, limits, watched, samples)];

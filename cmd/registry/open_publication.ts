@@ -1,4 +1,6 @@
+import { ANYONE } from "../../lib/base/mod.ts";
 import { hostKeyText, noteUsed } from "../../lib/open/mod.ts";
+import { packageManifest } from "../../lib/package/mod.ts";
 import {
   hasAgent,
   hasDht,
@@ -8,6 +10,7 @@ import {
   type PublicKey,
 } from "../../lib/registry/mod.ts";
 import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
 import { trustCommandLine } from "./install_command_line.ts";
 
 /** The terms of `publish --open` on this machine. */
@@ -21,9 +24,15 @@ export async function announceOpen({ release, history, pushed }: Publication, ho
   noteUsed(authority, service);
   const until = latestVouchesOf(history, service).get(host)?.until.slice(0, "2026-01-31".length);
   say(`${service} ${release.release} is open: anyone may have it with its source, and read your history`);
-  if (until !== undefined) say(`this machine may answer for it until ${until}`);
+  const isCallable = packageManifest(release.package).allow?.includes(ANYONE) === true;
+  if (isCallable && until !== undefined) say(`this machine may answer for it until ${until}`);
   if (!hasAgent()) say("no agent runs here, so this machine does not seed it yet: cell up");
   if (!await hasDht()) say("no DHT runs here, so nobody finds this machine yet: cell deploy dht --lan");
+  if (!isCallable) {
+    return warn([
+      `others can install ${service}, but not call or lend it. For that, write below [cell.access]: allow = ["${ANYONE}"]`,
+    ]);
+  }
   const { trust, name } = trustCommandLine(release, pushed);
   for (const line of ["others call it with:", `  ${trust}`, `  cell call ${name} METHOD`]) say(line);
 }

@@ -130,6 +130,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     name: plain,
     remoteImports: source.remoteImports,
     services: code.services,
+    isPublished: options.isPublished,
   });
   const stored = await store(name, options, config, schema, withErrorPage(code, { ...entry, config }), {
     entry: basename(file),

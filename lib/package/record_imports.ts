@@ -16,6 +16,8 @@ export interface Importer {
   readonly remoteImports: RemoteImports;
   /** The services that the packed code imports, npm packages included. */
   readonly services: readonly string[];
+  /** See `BuildOptions.isPublished`. Such a package must not depend on the state of this machine. */
+  readonly isPublished?: boolean | undefined;
 }
 
 /**
@@ -26,12 +28,16 @@ export interface Importer {
  * That service's types are omitted on purpose. An instance that started while it was down would keep them after it has
  * changed, and calls would then succeed or fail depending on the order in which the machines started.
  */
-export async function recordImports({ file, name, remoteImports, services }: Importer): Promise<RecordedImports> {
+export async function recordImports(
+  { file, name, remoteImports, services, isPublished }: Importer,
+): Promise<RecordedImports> {
   const openNames = [...new Set([...services, ...Object.keys(remoteImports)])].filter(isOpenName);
   const open = openNames.map((imported) => [imported, keyedName(parseOpenName(imported)!)]);
   const imports: { [service: string]: Schema } = {};
   for (const service of [...services, ...Object.keys(remoteImports)]) {
-    const schema = findPinnedSchema(file, service);
+    // A stranger decides when an open service changes, so its callers keep the types that they were deployed with.
+    const schema = findPinnedSchema(file, service) ??
+      (isOpenName(service) && !isPublished ? await liveSchema(service, "leave") : undefined);
     if (schema !== undefined) imports[service] = schema;
   }
   const used = new Map(Object.entries(remoteImports));

@@ -81,6 +81,18 @@ describe.skipIf(lacksLevel("bubblewrap"))("lending", () => {
     await until(async () => (await machine.cell(["call", name, "price"])).stderr.includes("no service"), "its end");
   }, 60_000);
 
+  test("a lent service that fails leaves its lender healthy, and cell rm leaves it alone", async () => {
+    await using machine = new LenderMachine();
+    await machine.begin();
+    const source = 'if (process.env.CELL_INSTANCE) throw new Error("no token"); export const hi = (): void => {};';
+    await machine.release("crashy", { "index.ts": source });
+    await machine.ok([...LEND, "--yes"]);
+    const { localService: name } = await machine.lent("crashy");
+    expect((await machine.cell(["call", name, "hi"])).stderr).toContain("no token");
+    expect(await machine.ok(["health"])).toBe("healthy\n");
+    expect((await machine.cell(["rm", name])).stderr).toContain("would come back");
+  }, 60_000);
+
   test("needs bubblewrap", async () => {
     await using machine = new LenderMachine();
     await machine.begin({ PATH: "/nowhere" });

@@ -57,7 +57,7 @@ import {
 } from "../services/mod.ts";
 import { askGatewayRequests, machineUsage, NodeFindings } from "../health/mod.ts";
 import { assertCount, assertTogether, scalingModeOf, unknownServiceError } from "../deployed/mod.ts";
-import type { StoredService } from "../state/mod.ts";
+import { isLent, type StoredService } from "../state/mod.ts";
 import { healthOf, type KnownFinding } from "../../service/findings/mod.ts";
 import { claimInstanceName } from "./claim_instance_name.ts";
 
@@ -200,6 +200,18 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, F
   }
 
   async remove(service: string, species?: string): Promise<void> {
+    const stored = this.local.supervisor.deployed.get(service);
+    if (stored !== undefined && isLent(stored)) {
+      const advice = `Run cell lend ${
+        stored.releases.at(-1)!.marks.origin!.authority
+      } --remove, or cell stop ${service}`;
+      throw new CellError("FAILED_PRECONDITION", `removing ${service}: it is lent, and would come back. ${advice}`);
+    }
+    await this.removeAny(service, species);
+  }
+
+  /** Like `remove`, for lent services too. It is no RPC method. */
+  async removeAny(service: string, species?: string): Promise<void> {
     await this.#change(`removing ${service}`, service, (stored) => {
       const { store } = this.local;
       // Prune unused packages before the service is removed, so that its draining instances keep their package.

@@ -12,6 +12,7 @@ import { secretFindings } from "./secret_findings.ts";
 import { deployedGateways, settingFindings } from "./setting_findings.ts";
 import { stateFindings } from "./state_findings.ts";
 import { unsandboxedInstalls } from "./unsandboxed_installs.ts";
+import { isLent } from "../state/mod.ts";
 import { hostPathFindings } from "./host_path_findings.ts";
 import { UnsavedDataFindings } from "./unsaved_data_findings.ts";
 
@@ -53,6 +54,11 @@ export class NodeFindings {
         answerWithin(this.#unsaved.of(supervisor.core.instances()), SEARCH_MS_MAX),
         hostPathFindings(instances),
       ]);
+    // A stranger's code must not fail this machine's health, or block its upgrade. `cell lend` shows its state.
+    const isOfOwner = ({ service }: Finding): boolean => {
+      const stored = service === undefined ? undefined : supervisor.deployed.get(service);
+      return stored === undefined || !isLent(stored);
+    };
     const isNetworkOn = network.state === "on";
     return [
       ...ofStates,
@@ -71,7 +77,7 @@ export class NodeFindings {
       ...diskFindings(),
       ...this.#disks.findings(performance.now()),
       ...gateways === undefined ? [] : await settingFindings(nodeFile(), { isNetworkOn, gateways, ofGateway }),
-    ].map(withRule);
+    ].filter(isOfOwner).map(withRule);
   }
 
   /** See `AgentApi.portNews`. */

@@ -18,7 +18,7 @@ const KILL_MS = 500 * MS;
 /** The parts of the agent that lending needs. */
 export interface LendAdapterOptions {
   readonly local: LocalServices;
-  readonly node: Pick<AgentService, "remove">;
+  readonly node: Pick<AgentService, "removeAny">;
   /** Returns the objects that handle the agent's RPC methods. */
   handlers(): readonly object[];
   log(line: string): void;
@@ -71,7 +71,7 @@ export class LentServices implements LendingNode {
     const { local: { supervisor: { core, processes } }, node } = this.options;
     // A drain would let withdrawn code run on for as long as its package asks.
     const killing = setInterval(() => core.instancesOf(name).forEach(({ id }) => processes.kill(id)), KILL_MS);
-    await node.remove(name).finally(() => clearInterval(killing));
+    await node.removeAny(name).finally(() => clearInterval(killing));
     removeLogs(name);
     removeView(name);
     removeTree(join(home(), "data", name));

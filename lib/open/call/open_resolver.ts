@@ -152,7 +152,7 @@ function problemOf(
   if (vouchedCount === 0) return unvouchedProblem(history, service);
   if (value !== undefined && value.length > 0) return undefined;
   if (error !== undefined) return `looking for its hosts: ${error.message}`;
-  return "no host has announced it. One has to deploy or lend it, with a dht in the same network. See: cell dht stats";
+  return 'no host has announced it. It needs allow = ["*@*"], and a host with a dht in the same network. See: cell dht stats';
 }
 
 function noHistory(title: string, lacksDht: boolean, error: CellError | undefined): CellError {

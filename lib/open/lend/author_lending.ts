@@ -1,7 +1,6 @@
 import { CellError, formatExactDuration, KeyedMutex, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { LENT_SERVICES_MAX, type LentLimits } from "../../host/sandbox/mod.ts";
 import {
-  authorTitle,
   type History,
   knownAuthors,
   type PublicKey,
@@ -114,7 +113,7 @@ export class AuthorLending {
     const problem = this.#obstacle ?? this.#problem;
     return {
       authority,
-      author: authorTitle(authority),
+      author: knownAuthors().find((one) => one.authority === authority)?.name ?? authority,
       limits,
       isForSamples,
       host,
@@ -135,8 +134,13 @@ export class AuthorLending {
       due && `release ${due.release}: ${failed?.why ?? "its package is being fetched"}`,
       waiting &&
       `release ${waiting.release} is too new, and waits for ${
-        formatExactDuration(Math.ceil(waiting.leftMs / MINUTE) * MINUTE)
+        formatExactDuration(
+          waiting.leftMs < MINUTE
+            ? Math.ceil(waiting.leftMs / SECOND) * SECOND
+            : Math.ceil(waiting.leftMs / MINUTE) * MINUTE,
+        )
       }`,
+      deployed?.state === "failing" && `see cell logs ${deployed.name}`,
       !release && !waiting && "its author has withdrawn every open release",
     ].filter((reason) => typeof reason === "string");
     return {

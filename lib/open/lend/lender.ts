@@ -87,7 +87,11 @@ export class Lender implements LendApi {
 
   async #follow(authority: PublicKey, terms: LendingTerms): Promise<AuthorLending> {
     // Without the current history, the owner would choose releases that their author may have withdrawn.
-    await this.ports.renewHistory(authority);
+    await this.ports.renewHistory(authority).catch((thrown: unknown) => {
+      const { code, message } = toCellError(thrown);
+      const advice = "See cell dht stats, or name a mirror with cell registry trust --mirror";
+      throw new CellError(code, message.replace("Name a mirror with --mirror.", advice), { cause: thrown });
+    });
     const releases = [...standingReleases(storedHistory(authority)!).values()].flat();
     const seen = sightingsOf(releases, {}, { nowMs: this.ports.now(), wasChosen: true });
     const lending = { authority, ...terms, seen, offered: [] };

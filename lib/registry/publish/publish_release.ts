@@ -36,6 +36,7 @@ import {
 } from "../authors/mod.ts";
 import { peerHistorySources } from "../peers/mod.ts";
 import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
+import { assertFitsOpen } from "./assert_fits_open.ts";
 import { dueOwnVouch } from "./vouch_for_host.ts";
 
 /**
@@ -102,6 +103,7 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
     ...open && { open: { anyHost: open.anyHost } },
   };
   const signer = await ownSigner();
+  if (open !== undefined) await assertFitsOpen(signer.authority, entry.name, await packageSchema(sha256), warn);
   const { mirrors, unconfirmed } = named
     ? { mirrors: named, unconfirmed: [] }
     : await defaultMirrors(signer, entry.name, warn);
