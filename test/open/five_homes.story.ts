@@ -80,6 +80,13 @@ describe.skipIf(isSkipped)("five unrelated homes on one LAN", () => {
     await home("carol").up();
     await until(async () => (await home("bob").cell(["call", "alice/exchange", "price", "BTC"])).exit === 0, "a host");
   });
+
+  test("a lender and a caller find each other again in another subnet", async () => {
+    for (const index of [1, 2]) lan.readdress(index, `10.5.0.${index + 1}`);
+    const isAnswered = async (): Promise<boolean> =>
+      (await home("bob").cell(["call", "alice/exchange", "price", "BTC"])).exit === 0;
+    await until(isAnswered, "a host", 150_000);
+  });
 });
 
 test.skipIf(lacksLevel("bubblewrap"))("the example script does the same on loopback", async () => {

@@ -31,6 +31,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "cmd/gateway": ["test/gateway"],
   "cmd/guide": ["test/docs"],
   "cmd/hidden": ["test/agent"],
+  "cmd/lend": ["test/open"],
   "cmd/node": ["test/agent", "test/recipes"],
   "cmd/notify": ["test/notify"],
   "cmd/observe": [

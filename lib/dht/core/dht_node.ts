@@ -152,6 +152,9 @@ export class DhtNode implements OwnNode {
     if (this.#tableCheckAtMs > nowMs) return;
     this.#tableCheckAtMs = nowMs + TABLE_CHECK_MS;
     for (const part of [this.items, this.peers, this.#queries]) part.sweep(nowMs);
+    // After a move to another LAN, the old addresses are never asked, so they would never fail.
+    this.#table.retain((address) => this.admits(address));
+    if (this.#votes.address !== undefined && !this.admits(this.#votes.address)) this.#votes.clear();
     this.#refresher.check(nowMs);
     this.republisher.runDue();
   }

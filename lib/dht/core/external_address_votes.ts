@@ -24,6 +24,12 @@ export class ExternalAddressVotes {
     return this.#isCertain;
   }
 
+  clear(): void {
+    this.#votes.clear();
+    this.#leading = undefined;
+    this.#isCertain = false;
+  }
+
   vote(voter: Binary, seen: Address): void {
     setBounded(this.#votes, voter, seen, VOTERS_MAX);
     if (seen === this.#leading && this.#isCertain) return;

@@ -99,6 +99,11 @@ export class RoutingTable {
     return entry;
   }
 
+  /** Removes the entries at other addresses. */
+  retain(isKept: (address: Address) => boolean): void {
+    for (const entry of this.#byAddressGroup.values()) if (!isKept(entry.address)) this.#remove(entry);
+  }
+
   /** Removes and returns the newest replacement candidate of each bucket that has room. */
   takeReplacements(): Contact[] {
     const isOpen = (bucket: Bucket): boolean => bucket.entries.length < K || victimIn(bucket, false) !== undefined;

@@ -8,7 +8,7 @@ import {
 import { parseHostPort } from "../../host/home/mod.ts";
 import { type Address, packAddress } from "../core/mod.ts";
 import type { DhtSocket, MultihomedDht } from "../network/mod.ts";
-import type { OwnSubnets } from "./own_subnets.ts";
+import { type OwnSubnets, REREAD_MS } from "./own_subnets.ts";
 
 /** Another group and port than those of a cluster's hellos, so that neither sees the other's datagrams. */
 const GROUP = "239.255.42.2";
@@ -32,6 +32,7 @@ export class LanNeighbours {
   #receiver: MulticastReceiver | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #hellos = 0;
+  #hostBesideNeighbour: string | undefined;
   #problem: string | undefined;
   #isClosed = false;
 
@@ -50,7 +51,23 @@ export class LanNeighbours {
     if (problem !== undefined && problem !== this.#problem) this.log(`warn: looking for neighbours: ${problem}`);
     this.#problem = problem;
     const delayMs = helloDelayMs(++this.#hellos, this.network.nodes === 0, Math.random());
-    this.#timer = setTimeout(() => void this.greet(), delayMs).unref();
+    this.#greetAt(performance.now() + delayMs, this.subnets.hosts.join());
+  }
+
+  /** Greets at `atMs`, or as soon as this machine has other addresses than `hosts`. */
+  #greetAt(atMs: number, hosts: string): void {
+    const leftMs = atMs - performance.now();
+    if (this.subnets.hosts.join() !== hosts) this.#hellos = 0;
+    if (leftMs <= 0 || this.#hellos === 0) return void this.greet();
+    this.#timer = setTimeout(() => this.#greetAt(atMs, hosts), Math.min(leftMs, REREAD_MS)).unref();
+  }
+
+  /** Read-only neighbours never tell this node its address, and would not find what it announces. */
+  #assumeAddress(): void {
+    const hosts = this.#multicastOptions().interfaces ?? [];
+    // The first interface may be a bridge for containers, or a VPN.
+    const host = hosts.find((one) => one === this.#hostBesideNeighbour) ?? hosts[0];
+    this.socket.node.assumedAddress = host === undefined ? undefined : packAddress(host, this.socket.udp.port);
   }
 
   close(): void {
@@ -64,9 +81,7 @@ export class LanNeighbours {
 
   async #sendHello(): Promise<string | undefined> {
     const options = this.#multicastOptions();
-    // Read-only neighbours never tell this node its address, and would not find what it announces.
-    const [host] = options.interfaces ?? [];
-    this.socket.node.assumedAddress = host === undefined ? undefined : packAddress(host, this.socket.udp.port);
+    this.#assumeAddress();
     this.#sender ??= await MulticastSender.open(
       options,
       (hello, from) => this.#hear(hello, from, false),
@@ -110,6 +125,8 @@ export class LanNeighbours {
     const isOwn = hello.toString("latin1", MAGIC.length, HELLO_BYTES - 2) === node.id;
     if (isOwn || hello.toString("latin1", 0, MAGIC.length) !== MAGIC) return;
     if (!this.subnets.has(packAddress(source.host, source.port))) return;
+    this.#hostBesideNeighbour = this.subnets.hostBeside(packAddress(source.host, source.port));
+    this.#assumeAddress();
     if (isQuestion && !node.isReadOnly && this.#answers.take(performance.now())) {
       this.#sender?.answer(from, this.#hello());
     }

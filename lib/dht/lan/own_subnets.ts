@@ -3,7 +3,7 @@ import { orElse, packIp, SECOND } from "../../base/mod.ts";
 import { type Address, type Binary, packAddress, scopeOf } from "../core/mod.ts";
 
 /** How long the list of subnets is used before the system is asked again. A laptop changes networks. */
-const REREAD_MS = 5 * SECOND;
+export const REREAD_MS = 5 * SECOND;
 
 /** An address of one of this machine's interfaces. */
 export interface InterfaceAddress {
@@ -26,10 +26,15 @@ export class OwnSubnets {
   has(address: Address): boolean {
     const scope = scopeOf(address);
     if (scope !== "private") return scope === "loopback";
-    return this.#current().some(({ ip, mask }) =>
+    return this.hostBeside(address) !== undefined;
+  }
+
+  /** This machine's address in the private subnet of another. */
+  hostBeside(address: Address): string | undefined {
+    return this.#current().find(({ ip, mask }) =>
       ip.length + 2 === address.length &&
       [...mask].every((byte, at) => ((ip.charCodeAt(at) ^ address.charCodeAt(at)) & byte.charCodeAt(0)) === 0)
-    );
+    )?.host;
   }
 
   #current() {

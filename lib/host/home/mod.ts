@@ -80,8 +80,8 @@ export {
   sealedFolder,
   socketFile,
   stateFile,
-  visitMarkFile,
   usedServicesDirectory,
+  visitMarkFile,
   volumeFolder,
 } from "./home_paths.ts";
 export * from "./node_config/node_keys.ts";

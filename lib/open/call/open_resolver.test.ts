@@ -15,9 +15,9 @@ test("a flood of announcements is bounded, and does not hide the same hosts ever
 
 test("a history that is older than max_age is refused", async () => {
   await using _home = new TestHome();
-  writeFileSync(nodeFile(), '[registry]\nmax_age = "5s"\n');
   const author = TestAuthor.named("alice").release("exchange", { open: { anyHost: false } });
   await storeHistory(author.history);
+  writeFileSync(nodeFile(), '[registry]\nmax_age = "5s"\n');
   const error = await rejection(new OpenResolver(() => {}).resolve(author.authority, "exchange", false));
   expect(error.message).toContain("max_age");
 });

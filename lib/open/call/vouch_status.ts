@@ -12,6 +12,8 @@ export function vouchedUntil(history: History, service: string, nowMs: number): 
 export function unvouchedProblem(history: History, service: string): string {
   const why = latestVouchesOf(history, service).size === 0
     ? "its author vouches for no host"
-    : "every vouch for a host has expired or was taken back";
+    : `every vouch for a host has expired or was taken back, by this machine's date ${
+      new Date().toISOString().slice(0, 10)
+    }`;
   return `${why}. The author runs: cell registry vouch ${service} HOST-KEY --for 1y`;
 }
