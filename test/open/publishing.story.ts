@@ -22,5 +22,6 @@ test("an open release has to fit the last one in both directions", async () => {
   expect(await publish("{ euros: number; cents?: number }", "export const ping = (): void => {};"))
     .toMatchObject({ exit: 0 });
   for (const release of ["1", "2"]) await alice.ok(["registry", "withdraw", "exchange", release]);
-  expect(await publish("number")).toMatchObject({ exit: 0 });
+  alice.write("exchange/cell.toml", '[cell.access]\nallow = ["*@*"]');
+  expect((await publish("number")).stderr).toMatch(/cell registry trust (\S+) ed25519:.*\n.*cell call \1\/exchange/);
 });

@@ -94,7 +94,6 @@ test.skipIf(whyNoReleasedBinary() !== undefined)("released versions install from
   );
   const opened = await publish(alice, "exchange", 42, "--open", "--any-host");
   expect([opened.release, (await publish(alice, "exchange", 42, "--open", "--any-host")).release]).toEqual([2, 2]);
-  expect(opened.said).toMatch(/cell registry trust (\S+) ed25519:.*\n.*cell call \1\/exchange/);
   expect((await publish(alice, "exchange", 43)).said).toContain("exchange 3 is not open");
   await alice.ok(["registry", "vouch", "exchange", HOST, "--for", "1y"]);
   expect(await hostsAt(alice, authority)).toEqual([expect.any(String), HOST]);

@@ -17,7 +17,7 @@ test("a history that is older than max_age is refused", async () => {
   await using _home = new TestHome();
   const author = TestAuthor.named("alice").release("exchange", { open: { anyHost: false } });
   await storeHistory(author.history);
-  writeFileSync(nodeFile(), '[registry]\nmax_age = "5s"\n');
+  writeFileSync(nodeFile(), '[node]\nid = "bob"\n[registry]\nmax_age = "5s"\n');
   const error = await rejection(new OpenResolver(() => {}).resolve(author.authority, "exchange", false));
   expect(error.message).toContain("max_age");
 });
