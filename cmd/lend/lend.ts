@@ -16,16 +16,14 @@ export function command(): AnyCommand {
       "share the limits. Without limits, list what is lent.",
     examples: [
       [EXAMPLE, "begin, or change limits"],
-      ["cell lend", "each service and its state"],
-      ["cell lend alice --remove", "end it"],
     ],
-    notes: "The releases that exist now run at once. An update waits for a day, or for [registry] min_age.",
+    notes: "The releases that exist now run at once.\nAn update waits for a day, or for [registry] min_age.",
   })
     .argument("[author]", "a name of cell registry trust, or a key")
     .option("--memory <size>", "the memory of all its services together", (text) => size("--memory", text))
     .option("--cpu <share>", "their CPU; 100% is one core", share)
     .option("--disk <size>", "their packages, scratch space and logs", (text) => size("--disk", text))
-    .option("--samples", "offer nothing: let any host answer this machine's pure calls, and check a tenth here")
+    .option("--samples", "offer nothing; check the answers of unvouched hosts")
     .option("--remove", "end lending, and remove the services")
     .option("-y, --yes", "accept limits that can only be watched")
     .option("--json", "print [{ author, limits, host, watched, services, ... }]")

@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { orElse } from "../../lib/base/mod.ts";
 import type { CheckReport } from "../../lib/project/mod.ts";
+import { lacksLevel } from "../agent/sandbox/skip_unsupported_levels.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { deployDht, publishExchange, untilHosts, writeExchange } from "./calling_fixture.ts";
 
@@ -64,6 +65,14 @@ export const ask = async (): Promise<string> =>
   await bob.ok(published(key));
   await bob.ok(["registry", "install", "self/desk"]);
   expect(await bob.call<number>("desk", "quote")).toBe(1);
+
+  // A lookup would carry the name out of a sandbox without a network.
+  if (!lacksLevel("bubblewrap")) {
+    bob.write("boxed/cell.toml", '[cell.capsid]\nnetwork = "none"\n');
+    bob.write("boxed/index.ts", `${imported}export const quote = (): Promise<number> => price("BTC");\n`);
+    await bob.ok(["deploy", "boxed"]);
+    expect((await bob.cell(["call", "boxed", "quote"])).stderr).toContain('network = "none"');
+  }
 
   // The port comes back after a reboot, and closes with the last vouch.
   const isHosting = (): boolean => alice.pids().some((pid) => commandOf(pid).includes("__host"));

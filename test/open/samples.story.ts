@@ -1,7 +1,8 @@
 /** Hosts for which the author does not vouch, and the samples by which a caller checks them. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { readFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Lending } from "../../lib/service/agent_api/mod.ts";
 import { lacksLevel } from "../agent/sandbox/skip_unsupported_levels.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { deployDht } from "./calling_fixture.ts";
@@ -58,6 +59,28 @@ describe.skipIf(lacksLevel("bubblewrap"))("a service whose only host has no vouc
     expect(await refusalOf("secret", "hunter2")).toContain("does not vouch for the host");
     expect(bob.pids().filter((pid) => readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("__host"))).toEqual([]);
     expect((await bob.ok(["logs", "nucleus"])).stdout).not.toContain("serving open releases");
+  });
+
+  test("a host that still runs the release before is not dropped", async () => {
+    const alice = homes.node("alice");
+    appendFileSync(join(bob.home, "node.toml"), '[registry]\nmin_age = "1s"\n');
+    const script = `import { square } from "cell:alice/math";
+      for (;;) console.log(String(await square(3).catch((error) => error.code)));`;
+    const running = bob.start(["run", bob.write("loop.ts", script)]);
+    await until(() => running.stdout.includes("9"), "an answer");
+    alice.write("math/math.ts", SOURCE.replace("n * n", "n * n + 1"));
+    await alice.ok(["registry", "publish", "math", "--open", "--any-host"]);
+    const releaseOfSamples = async (): Promise<number | null> =>
+      (await bob.json<Lending[]>(["lend", "--json"]))[0]!.services[0]!.release;
+    // A lender asks for news once a minute.
+    await until(async () => await releaseOfSamples() === 2, "the update", 120_000);
+    await until(() => running.stdout.includes("NOT_FOUND"), "the caller to leave the host");
+    running.kill();
+    expect(existsSync(join(bob.home, "registry/dropped-hosts.json"))).toBe(false);
+    await alice.ok(["registry", "withdraw", "math", "2"]);
+    await bob.ok(["lend", "alice", "--remove"]);
+    await bob.ok([...LEND, "--samples"]);
+    await until(async () => await releaseOfSamples() === 1, "the earlier release");
   });
 
   test("a host that answers wrongly is dropped, also for later callers and after a reboot", async () => {

@@ -48,6 +48,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/cluster/member_rights",
   "test/cluster/membership",
   "test/cluster/random_operations",
+  "test/open/lent_sandbox",
   "test/cluster/unauthenticated_peers",
   "test/cluster/fleet/authority_promotion_and_recovery",
   "test/cluster/fleet/copied_home",

@@ -76,8 +76,9 @@ export class HealthCommand {
     const code = await answerWithin(child.exited, timeoutMs);
     signal.removeEventListener("abort", kill);
     if (code === 0) return undefined;
+    // After the kill, a shell would only add that its child was killed.
     if (code === undefined) kill();
-    await answerWithin(read, OUTPUT_WAIT_MS);
+    else await answerWithin(read, OUTPUT_WAIT_MS);
     const line = output.trim().split("\n").at(-1)!.slice(0, LINE_LENGTH_MAX);
     const how = code === undefined ? `took more than ${timeoutMs / SECOND} s` : `exited with code ${code}`;
     return `${subject} ${signal.aborted ? "had not ended" : how}${line && `: ${line}`}`;
