@@ -14,6 +14,7 @@ const METHODS: TestMethods = {
     const { caller, http, priority } = currentActiveCall()!;
     return JSON.stringify({ caller, http, priority });
   },
+  huge: () => "x".repeat(2 ** 21),
   ticks: {
     async *fn() {
       yield* [1, 2];
@@ -84,6 +85,13 @@ test("a caller that names a package is admitted only for that one", async () => 
   const { connect } = await hosting(home, ["*@*"]);
   await connect(`${NAME}#${"a".repeat(64)}`);
   expect((await rejection(connect(`${NAME}#${"b".repeat(64)}`))).message).toContain("another release");
+});
+
+test("the port does not read an answer that is too large to pass on", async () => {
+  await using home = new TestHome();
+  const client = await (await hosting(home, ["*@*"])).connect();
+  expect((await rejection(client.call("huge", []))).message).toContain("the limit of this client");
+  expect(await Array.fromAsync(client.stream("ticks", []))).toEqual([1, 2]);
 });
 
 test("one address has 64 connections, and gets a closed one back", async () => {

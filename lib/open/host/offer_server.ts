@@ -17,7 +17,13 @@ export class OfferServer {
 
   constructor(localService: string, schema: Schema) {
     // Only this machine has made the offer, and the process has no certificate for others.
-    const client = this.#client = openService(localService, { schema, callerService: ANYONE, transport: "uds" });
+    const client = this.#client = openService(localService, {
+      schema,
+      callerService: ANYONE,
+      transport: "uds",
+      // A lent service must not make this process decode more than it could pass on.
+      answerBytesMax: LIMITS.messageBytesMax,
+    });
     const handlers = Object.entries(schema.methods).map(([name, method]) => [name, forwarder(client, name, method)]);
     this.server = createServer({ schema, handlers: Object.fromEntries(handlers), instance: "host", limits: LIMITS });
   }

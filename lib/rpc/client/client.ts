@@ -38,6 +38,8 @@ export interface ClientOptions {
   callerService?: string;
   /** The deadline of every call. @default 30_000 for calls without streams, none for streams */
   timeoutMs?: number;
+  /** A larger answer fails its call, unread. @default 16 MiB */
+  answerBytesMax?: number;
   /** Called once when no further call can be made, because the server has sent a goaway or the link is lost. */
   onDraining?: (error: CellError) => void;
 }
@@ -131,6 +133,7 @@ type Ahead = true | CellError | undefined;
 /** Implements `RpcClient`. It holds calls until their method is known and the connection has capacity. */
 class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
   readonly timeoutMs: number | undefined;
+  readonly answerBytesMax: number;
   readonly metadata: MetadataWriter;
   readonly connection: ClientConnection;
   observer: CallObserver | undefined = undefined;
@@ -142,12 +145,13 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
 
   constructor(link: Link, options: ClientOptions) {
     this.timeoutMs = options.timeoutMs;
+    this.answerBytesMax = options.answerBytesMax ?? DEFAULT_LIMITS.messageBytesMax;
     this.givenService = options.service ?? "the server";
     this.toldDraining = options.onDraining;
     this.metadata = new MetadataWriter(options.callerService);
     this.setup = new ClientSetup((name, index, args) => this.reflect(name, index, args), options.schema);
     this.connection = new ClientConnection(link, this);
-    link.start(this.connection, DEFAULT_LIMITS.messageBytesMax);
+    link.start(this.connection, this.answerBytesMax);
   }
 
   get service(): string {

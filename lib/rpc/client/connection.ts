@@ -39,6 +39,7 @@ const GOAWAY_CODES: { [reason in GoawayReason]: Code } = {
 
 /** The callbacks of a `ClientConnection` for events that concern more than one call. */
 export interface ClientConnectionOwner extends ClientFramesOwner {
+  readonly answerBytesMax: number;
   /** Called when the connection may have room to send a waiting call. */
   onCapacity(): void;
   /** No further call can be sent. */
@@ -296,8 +297,8 @@ export class ClientConnection implements CallConnection, LinkReceiver, KeepAlive
     this.callOf(frame)?.abort(
       new CellError(
         "RESOURCE_EXHAUSTED",
-        `the answer of ${this.owner.service} has more than ${DEFAULT_LIMITS.messageBytesMax} bytes, the limit of this client`,
-        { data: { limit: "messageBytesMax", messageBytesMax: DEFAULT_LIMITS.messageBytesMax } },
+        `the answer of ${this.owner.service} has more than ${this.owner.answerBytesMax} bytes, the limit of this client`,
+        { data: { limit: "messageBytesMax", messageBytesMax: this.owner.answerBytesMax } },
       ),
     );
     this.isReading = false;

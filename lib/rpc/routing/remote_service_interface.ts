@@ -19,6 +19,8 @@ export interface ConnectServiceOptions {
   schema?: Schema;
   /** The calling service's name. */
   callerService?: string;
+  /** See `ClientOptions`. */
+  answerBytesMax?: number;
   /**
    * The transport to use. "uds" and "shm" reach only this machine; "quic" and "tls" use the network even for local
    * instances. If the transport cannot be used, calls fail with FAILED_PRECONDITION and the reason.

@@ -312,7 +312,7 @@ export class ServiceClient implements RemoteService {
   }
 
   async #connect(endpoint: Endpoint): Promise<RpcClient> {
-    const { schema = endpoint.signedSchema, callerService, timeoutMs } = this.defaults;
+    const { schema = endpoint.signedSchema, callerService, timeoutMs, answerBytesMax } = this.defaults;
     const link = await endpoint.dial(this.#transport);
     const hold = this.service === NUCLEUS ? undefined : outputHold();
     return createClient(hold?.wrap(link, "client") ?? link, {
@@ -320,6 +320,7 @@ export class ServiceClient implements RemoteService {
       ...(schema === undefined ? {} : { schema }),
       ...(callerService === undefined ? {} : { callerService }),
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
+      ...(answerBytesMax === undefined ? {} : { answerBytesMax }),
     });
   }
 }
