@@ -129,7 +129,7 @@ async function remoteStats(path: string): Promise<Stats | string> {
     // The last slash makes an automounter mount the folder. A plain file answers it with ENOTDIR.
     const stats = await stat(`${path}/`).catch(() => stat(path));
     const real = await realpath(path);
-    // Whoever may write to the server could lead such a link to any folder of this machine.
+    // A user who may write to the server could lead such a link to any folder of this machine.
     return real === path ? stats : `${path} has a link on its server, which Cell does not follow. It leads to ${real}`;
   } catch (error) {
     return `the server of ${path} lacks it, or is away (${errorCode(error)})`;

@@ -31,7 +31,7 @@ function hasHarmlessShape(value: string): boolean {
     /^\0\d+\0$/.test(value);
 }
 
-/** Whoever knows the path of a webhook or of a topic can use it, so the path of a public site has to be a usual one. */
+/** The path of a webhook or of a topic works as a password, so the path of a public site has to be a usual one. */
 function isHarmlessUrl(url: string): boolean {
   const { scheme, login = "", host = "", rest = "" } = URL_PARTS.exec(url)?.groups ?? {};
   if (scheme === undefined || !hasOnlyWords(`${login} ${host} ${rest}`)) return false;

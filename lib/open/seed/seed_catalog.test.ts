@@ -35,7 +35,7 @@ function offered(code: string): string {
   return sha256;
 }
 
-/** Which of the items a seed serves that has these histories, and wants each author's `exchange`. */
+/** Returns the items that a seed serves. The seed has these histories, and wants each author's `exchange`. */
 async function served(authors: readonly TestAuthor[], items: readonly string[]): Promise<string[]> {
   for (const { history } of authors) await storeHistory(history);
   const catalog = new SeedCatalog(() => {});
@@ -46,7 +46,9 @@ async function served(authors: readonly TestAuthor[], items: readonly string[]):
 }
 
 test("a seed serves the open releases that it wants, and nothing else that the node has", async () => {
-  const [wanted, closed, unwanted] = ["1", "2", "3"].map(offered) as [string, string, string];
+  const wanted = offered("1");
+  const closed = offered("2");
+  const unwanted = offered("3");
   const author = alice.release("exchange", { package: wanted, open, source: sealOf(Buffer.from("1")) })
     .release("exchange", { package: closed }).release("ledger", { package: unwanted, open });
   const itemsOf = (sha256: string) => ["manifests", "packages", "sources"].map((kind) => `${kind}/${sha256}`);

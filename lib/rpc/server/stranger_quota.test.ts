@@ -14,7 +14,9 @@ test("the calls in flight of all connections of one address count together, unti
     server.accept(there, undefined, quota.enter(address));
     return createClient(here);
   };
-  const [first, second, other] = [from("192.0.2.1"), from("192.0.2.1"), from("192.0.2.2")];
+  const first = from("192.0.2.1");
+  const second = from("192.0.2.1");
+  const other = from("192.0.2.2");
   const calls = [first.call("wait", []), other.call("wait", [])];
   await until(() => server.stats().inFlight === 2);
   expect(await rejection(second.call("wait", []))).toMatchObject({ code: "RESOURCE_EXHAUSTED" });

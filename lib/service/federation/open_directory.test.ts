@@ -54,7 +54,8 @@ function clientOf(announced: Host[], vouched: Host[], until = new Date(Date.now(
 
 test("only a vouched host learns the name and gets calls, and the types are the signed ones", async () => {
   await using home = new TestHome();
-  const [other, vouched] = [await startHost(home), await startHost(home)];
+  const other = await startHost(home);
+  const vouched = await startHost(home);
   await using client = clientOf([other, vouched], [vouched]);
   expect(await client.call("who", [])).toBe(vouched.key);
   expect(Object.keys((await client.schema()).methods)).toEqual(["who"]);
@@ -63,7 +64,8 @@ test("only a vouched host learns the name and gets calls, and the types are the 
 
 test("the error names the key of a host without a vouch", async () => {
   await using home = new TestHome();
-  const [other, vouched] = [await startHost(home), await startHost(home)];
+  const other = await startHost(home);
+  const vouched = await startHost(home);
   await using client = clientOf([other], [vouched]);
   expect((await rejection(client.call("who", []))).message).toContain(`cell registry vouch exchange ${other.key}`);
 });
