@@ -373,6 +373,15 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../project/import.ts"),
   },
   {
+    name: "add",
+    group: "Services",
+    usage: "add DATABASE [SERVICE...]",
+    summary: "write postgres, mariadb or redis into an application",
+    operands: [],
+    remote: "client",
+    load: () => import("../project/add.ts"),
+  },
+  {
     name: "doctor",
     group: "Node",
     usage: "doctor",

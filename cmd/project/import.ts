@@ -1,9 +1,10 @@
 import { join } from "node:path";
-import { type Import, planFiles, ProjectFolder, proposeImport, type Todo, writeFiles } from "../../lib/import/mod.ts";
+import { type Import, planFiles, ProjectFolder, proposeImport, writeFiles } from "../../lib/import/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
+import { saySection, todoLines } from "./todo_lines.ts";
 
 const SECRETS_COMMAND = /^(?:COMPOSE_.* )?cell secret import\b/;
 
@@ -48,12 +49,4 @@ function sayReport({ from, choices, todos }: Import): void {
   saySection(`Chosen from ${from}:`, choices);
   saySection("Left to do before a deploy:", todos.filter((todo) => todo.isEssential).flatMap(todoLines));
   saySection("Left to do:", todos.filter((todo) => !todo.isEssential).flatMap(todoLines));
-}
-
-function saySection(heading: string, lines: readonly string[]): void {
-  if (lines.length > 0) say([`\n${heading}`, ...lines].join("\n  "));
-}
-
-function todoLines({ at, text, lines = [] }: Todo): string[] {
-  return [`- ${at === undefined ? "" : `${at}: `}${text}`, ...lines.map((line) => `    ${line}`)];
 }

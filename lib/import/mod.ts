@@ -12,6 +12,7 @@
  *     proposal/   the project's folder, and the settings that are proposed for it
  *     compose/    Compose files and Dockerfiles
  *     languages/  the recipes for Node, Python, Go and PHP, and Procfiles
+ *     add/        `cell add`: a database for an application
  *
  * **Invariants.** An import runs none of the project's code, overwrites no file, publishes no host, and copies no value of
  * a secret.

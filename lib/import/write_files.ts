@@ -2,7 +2,7 @@ import { lstatSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { CellError, orElse, toCellError, tolerating } from "../base/mod.ts";
 import { configFile } from "../package/mod.ts";
-import { type ProjectFolder, type Proposal, tomlText } from "./proposal/mod.ts";
+import { assertNoLink, type ProjectFolder, type Proposal, tomlText } from "./proposal/mod.ts";
 
 /** A proposed file, compared with the project. */
 export interface PlannedFile {
@@ -58,15 +58,5 @@ export function writeFiles(project: ProjectFolder, files: readonly PlannedFile[]
     throw new CellError("FAILED_PRECONDITION", `importing ${project.path}: ${toCellError(error).message}`, {
       cause: error,
     });
-  }
-}
-
-function assertNoLink(project: ProjectFolder, folder: string): void {
-  for (let path = folder; path !== dirname(path); path = dirname(path)) {
-    if (!lstatSync(join(project.path, path), { throwIfNoEntry: false })?.isSymbolicLink()) continue;
-    throw new CellError(
-      "FAILED_PRECONDITION",
-      `${path} is a link, which may lead out of the project. Make it a folder`,
-    );
   }
 }

@@ -104,7 +104,11 @@ function namesBeyond(deployments: readonly Deployment[], known: readonly string[
  * Queries the service's deployments on this node and on `nodes`. Nodes that do not answer are skipped, because a
  * warning must not fail a deploy.
  */
-async function deploymentsOn(agent: AgentClient, service: string, nodes: readonly string[]): Promise<Deployment[]> {
+export async function deploymentsOn(
+  agent: AgentClient,
+  service: string,
+  nodes: readonly string[],
+): Promise<Deployment[]> {
   const members = (await agent.members()).filter(({ name, isSelf }) => isSelf || nodes.includes(name));
   const answers = await askNodes(members, async (other, { name: node }): Promise<Deployment> => {
     const [[release], secrets, guards] = await Promise.all([

@@ -17,6 +17,6 @@ export { ambiguousAmounts, durationReading } from "./ambiguous_amounts.ts";
 export { findTomlFile, unreadTomlFiles } from "./find_toml_file.ts";
 export { KeyReader } from "./key_reader.ts";
 export * from "./key_table.ts";
-export { isTable, type TomlTable, valueAt } from "./toml_file.ts";
+export { isTable, type Statement, TomlFile, type TomlTable, valueAt } from "./toml_file.ts";
 export { parseToml } from "./parse_toml.ts";
 export * from "./value_types.ts";

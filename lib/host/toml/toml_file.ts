@@ -4,6 +4,18 @@ import { parseToml } from "./parse_toml.ts";
 /** A table of a parsed TOML file. */
 export type TomlTable = { [key: string]: unknown };
 
+/** A header, an assignment, a comment or an empty line. */
+export interface Statement {
+  /** The index of its first line. */
+  readonly start: number;
+  /** The index after its last line. */
+  readonly end: number;
+  /** The keys of the header below which it stands. */
+  readonly table: readonly string[];
+  /** The document that it would be with only that header. */
+  readonly document: object;
+}
+
 /** The search for an error's line gives up after this many lines, because each line parses all earlier ones again. */
 const STATEMENT_LINES_MAX = 1000;
 /** A share, a duration or a size without quotes. */
@@ -33,21 +45,30 @@ export class TomlFile {
   /** Returns `FILE:LINE` for the value at `keys` or, if the value is missing, for its table. */
   placeOf(keys: readonly string[]): string {
     if (keys.length === 0) return this.path;
+    const found = this.statements().find(({ document }) => valueAt(document, keys) !== undefined);
+    if (found === undefined) return this.placeOf(keys.slice(0, -1));
+    // An inline table may span lines.
+    const assignment = new RegExp(`(?:^|[{,.])\\s*["']?${RegExp.escape(keys.at(-1)!)}["']?\\s*=`);
+    const lines = this.#lines.slice(found.start, found.end);
+    return this.#place(found.start + Math.max(0, lines.findIndex((line) => assignment.test(line))));
+  }
+
+  /** Yields the headers, assignments, comments and empty lines of the file. */
+  *statements(): Generator<Statement> {
     let header = "";
+    let table: string[] = [];
     for (let start = 0, end = 1; end <= this.#lines.length && end - start <= STATEMENT_LINES_MAX; end++) {
       const lines = this.#lines.slice(start, end);
       const isHeader = /^\s*\[/.test(lines[0]!);
       const document = documentOf(isHeader ? lines : [header, ...lines]);
       if (document === undefined) continue;
-      if (valueAt(document, keys) !== undefined) {
-        // An inline table may span lines.
-        const assignment = new RegExp(`(?:^|[{,.])\\s*["']?${RegExp.escape(keys.at(-1)!)}["']?\\s*=`);
-        return this.#place(start + Math.max(0, lines.findIndex((line) => assignment.test(line))));
+      if (isHeader) {
+        header = lines[0]!;
+        table = keysOfHeader(document);
       }
-      if (isHeader) header = lines[0]!;
+      yield { start, end, table, document };
       start = end;
     }
-    return this.placeOf(keys.slice(0, -1));
   }
 
   #place(index: number): string {
@@ -73,4 +94,8 @@ export function valueAt(document: unknown, keys: readonly string[]): unknown {
 
 function documentOf(lines: readonly string[]): object | undefined {
   return orElse(() => parseToml(lines.join("\n")), undefined);
+}
+
+function keysOfHeader(document: unknown): string[] {
+  return isTable(document) ? Object.entries(document).flatMap(([key, inner]) => [key, ...keysOfHeader(inner)]) : [];
 }

@@ -27,3 +27,4 @@ export { COMPOSE } from "./compose_kind.ts";
 export { buildSettings, readDockerfile } from "./dockerfile.ts";
 export { DOCKERFILE } from "./dockerfile_kind.ts";
 export { isHttpPort } from "./servers.ts";
+export { dataSettings, portSettings, serverOf } from "./servers.ts";

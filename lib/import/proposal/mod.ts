@@ -2,3 +2,4 @@
 export { ProjectFolder, validName } from "./project_folder.ts";
 export * from "./proposal.ts";
 export { tomlText, tomlValue } from "./toml_text.ts";
+export { assertNoLink } from "./assert_no_link.ts";

@@ -29,6 +29,7 @@ export {
   type DependencyConfig,
   hasBuildListOrSource,
   NO_CONFIG,
+  parseServiceConfig,
   readConfigText,
   readServiceConfig,
   type ServiceConfig,

@@ -1,0 +1,65 @@
+/** Compares a service's new `cell.toml` with the variables and secrets that it has on the nodes. */
+import { nameList } from "../../base/mod.ts";
+import type { ServiceConfig } from "../../package/mod.ts";
+import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
+import { VARIABLE_PREFIX } from "./change_summary.ts";
+import { deploymentsOn } from "./other_deployments.ts";
+
+/** A service whose `cell.toml` has got the variables that lead to a database. */
+export interface NewlyConnected {
+  readonly deployedName: string;
+  /** The path of the `cell.toml`. */
+  readonly file: string;
+  readonly config: ServiceConfig;
+  readonly variables: readonly string[];
+}
+
+/**
+ * Names the settings that the next deploy of the application drops, and the secrets that hide the new variables. Returns
+ * undefined if the cluster does not know the service. `database` is the cluster's name of the database's service.
+ */
+export async function nodeVariableWarnings(
+  agent: AgentClient,
+  { deployedName: service, file, config, variables: added }: NewlyConnected,
+  database: string,
+): Promise<string[] | undefined> {
+  const kept = await findKept(agent, service);
+  const everywhere = (await agent.members()).map(({ name }) => name);
+  const byHand = kept?.release ? [] : await deploymentsOn(agent, service, everywhere);
+  const sha256 = kept?.releases.find(({ number }) => number === kept.release)?.package;
+  // A preview of the same code without variables would remove each of them.
+  const preview = sha256 && await agent.previewKeep({ service, package: sha256, mode: "swap", env: {} });
+  const keys = preview ? preview.changes.map(({ key }) => key).filter((key) => key.startsWith(VARIABLE_PREFIX)) : [];
+  const variables = new Set([
+    ...keys.map((key) => key.slice(VARIABLE_PREFIX.length)),
+    ...byHand.flatMap((one) => one.variables),
+  ]);
+  const secrets = [...(await agent.secrets(service)).map(({ name }) => name), ...byHand.flatMap((one) => one.secrets)];
+  if (kept === null && secrets.length === 0 && !byHand.some(({ isDeployed }) => isDeployed)) return undefined;
+  const isUnreadable = variables.delete("*");
+  const dropped = [...variables].filter((name) => !(name in { ...config.env })).sort();
+  const hidden = added.filter((name) => secrets.includes(name));
+  const isDatabaseNew = await findKept(agent, database) === null;
+  const replaced = added.filter((name) => isDatabaseNew && variables.has(name) && !hidden.includes(name));
+  const where = config.cluster?.where === undefined ? kept?.where ?? [] : [];
+  return [
+    isUnreadable && `this node cannot read the variables of ${service}. The next deploy drops those that ${file} lacks`,
+    dropped.length > 0 &&
+    `the next deploy drops the variables ${
+        nameList(dropped)
+      } of ${service}. To keep them, write them below [cell.env] ` +
+      `in ${file}, or make them secrets: cell secret set ${service} NAME`,
+    where.length > 0 &&
+    `the next deploy drops --where ${
+      where.join(",")
+    } of ${service}. To keep it, write it below [cell.cluster] in ${file}`,
+    ...replaced.map((name) =>
+      `${service} runs with another ${name}, which the next deploy drops for that of the new, empty database. ` +
+      `To keep it until the rows are copied, make it a secret: cell secret set ${service} ${name}`
+    ),
+    ...hidden.map((name) =>
+      `the secret ${name} of ${service} hides the new one. ` +
+      `To switch to the new, empty database after the deploy: cell secret rm ${service} ${name}`
+    ),
+  ].filter((line) => line !== false);
+}

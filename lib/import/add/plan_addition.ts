@@ -1,0 +1,125 @@
+import { lstatSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { CellError, nameList, orElse, templateIn } from "../../base/mod.ts";
+import { parseServiceConfig, programSettings, type ServiceConfig } from "../../package/mod.ts";
+import { dataSettings, portSettings, serverOf } from "../compose/mod.ts";
+import { SERVICES_FOLDER, setting, type Todo, tomlText } from "../proposal/mod.ts";
+import type { Database } from "./databases.ts";
+import { type FileChange, newFile, withItem, withSetting } from "./file_change.ts";
+import { ProgramSigns } from "./program_signs.ts";
+import { type Client, programSteps } from "./program_steps.ts";
+import { readTargetApp, refusal, type TargetApp, type TargetService } from "./target_app.ts";
+import { urlVariables } from "./url_variables.ts";
+
+/** A service that gets the database, with its new settings. */
+export interface ConnectedService extends Pick<Client, "name" | "file" | "config"> {
+  /** Its name in the cluster. */
+  readonly deployedName: string;
+  /** The variables that lead to the database, that of the URL first. */
+  readonly variables: readonly string[];
+}
+
+/** The changes that give an application a database. */
+export interface Addition {
+  /** The absolute path of the application's folder. */
+  readonly folder: string;
+  /** The name of the database's service. */
+  readonly service: string;
+  /** That name in the cluster. */
+  readonly deployedName: string;
+  readonly clients: readonly ConnectedService[];
+  /** The files that change, in the order in which to write them. */
+  readonly files: readonly FileChange[];
+  readonly todos: readonly Todo[];
+}
+
+/**
+ * Plans to add a database to the application or the service in `path`, for the services `names`. Throws INVALID_ARGUMENT
+ * for faulty settings or names, and ALREADY_EXISTS if a service has another URL, or the database's place is taken.
+ */
+export function planAddition(path: string, database: Database, names: readonly string[]): Addition {
+  const app = readTargetApp(path, names);
+  const existing = app.services.find((one) => isServerOf(database, one));
+  // All applications of a cluster share the names of services. A template's variable cannot begin with a digit.
+  const ownName = /^\d/.test(app.name) ? `${database.name}-${app.name}` : `${app.name}-${database.name}`;
+  const service = existing?.name ?? (app.hasPrefix ? database.name : ownName);
+  if (existing !== undefined && app.clients.includes(existing)) {
+    throw refusal(`${service} is the database itself. Name the services that use it`);
+  }
+  const clients = app.clients.map((client) => connect(app, client, database, service));
+  const files = [
+    ...existing === undefined ? [serverFile(app, database, service)] : [],
+    ...clients.map(({ change }) => change),
+    withItem(app.file, ["app", "generated_secrets"], database.secret),
+  ];
+  const deployed = (name: string): string => app.hasPrefix ? `${app.name}-${name}` : name;
+  return {
+    folder: app.folder,
+    service,
+    deployedName: deployed(service),
+    clients: clients.map(({ name, file, config, variables }) => (
+      { name, deployedName: deployed(name), file, config, variables: Object.keys(variables) }
+    )),
+    files: files.filter(({ lines }) => lines.length > 0),
+    todos: clients.flatMap((client) => programSteps(database, client)),
+  };
+}
+
+/** Whether an earlier run has written this service. The user may have renamed it since, or changed its image. */
+function isServerOf({ secret, volume }: Database, { config }: TargetService): boolean {
+  return config.secrets?.includes(secret) === true && programSettings(config).image?.volumes.includes(volume) === true;
+}
+
+function serverFile(app: TargetApp, database: Database, service: string): FileChange {
+  const { title, image, volume, secret } = database;
+  const parent = dirname(dirname(app.clients[0]!.file.path));
+  const folder = [parent, SERVICES_FOLDER].map((one) => join(one, database.name))
+    .find((one) => orElse(() => lstatSync(join(app.folder, one)), undefined) === undefined);
+  const other = app.services.find(({ name, file }) => name === service || dirname(file.path) === folder);
+  if (folder === undefined || other !== undefined) {
+    const taken = other === undefined ? join(parent, database.name) : `the service ${other.name}`;
+    throw new CellError("ALREADY_EXISTS", `adding ${title}: ${taken} exists already, so nothing was written`);
+  }
+  const server = serverOf(image)!;
+  const text = tomlText([
+    { table: "cell", comment: `${title}. Written by cell add; see cell help guide databases.` },
+    ...setting("cell", "name", service),
+    ...setting("cell", "image", image, "Read that page before you change the major version."),
+    ...setting("cell", "volumes", [volume]),
+    ...database.settings(secret),
+    ...portSettings("cell.tcp", server.port),
+    ...dataSettings(server),
+  ]);
+  const path = join(folder, "cell.toml");
+  parseServiceConfig(path, text);
+  return newFile(path, text);
+}
+
+function connect(
+  app: TargetApp,
+  { name, source, config: before, file }: TargetService,
+  database: Database,
+  service: string,
+): Client & { change: FileChange } {
+  const program = new ProgramSigns(source);
+  const variables = urlVariables(database, service, program);
+  const isConnected = Object.values(before.env ?? {}).some((value) => templateIn(value)?.includes(database.secret));
+  let change = withItem(file, ["cell", "uses"], service);
+  if (!isConnected) {
+    assertNoUrl(app, file, before, [...Object.keys(variables), database.variables[0]]);
+    for (const [key, value] of Object.entries(variables)) {
+      change = withSetting(change, ["cell", "env", key], value.includes("${") ? { template: value } : value);
+    }
+  }
+  return { name, file: file.path, config: parseServiceConfig(change.path, change.text), program, variables, change };
+}
+
+function assertNoUrl({ folder }: TargetApp, file: FileChange, { env = {} }: ServiceConfig, names: string[]): void {
+  const taken = Object.keys(env).filter((name) => names.includes(name));
+  if (taken.length === 0) return;
+  throw new CellError(
+    "ALREADY_EXISTS",
+    `adding a database: ${join(folder, file.from!)} sets ${nameList(taken)} already, so nothing was written. ` +
+      "To switch to a new, empty database, remove that setting and try again",
+  );
+}

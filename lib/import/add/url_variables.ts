@@ -1,0 +1,87 @@
+import { addressPrefix } from "../../base/mod.ts";
+import type { Database } from "./databases.ts";
+import type { ProgramSigns } from "./program_signs.ts";
+
+/** Variables by their names. A value with `${` is a template. The first one has the URL. */
+export type Variables = Readonly<Record<string, string>>;
+
+/** The parts of a connection, as they stand in a template. */
+interface Connection {
+  readonly database: Database;
+  readonly program: ProgramSigns;
+  /** The variable that the program's code names, or else the usual one. */
+  readonly variable: string;
+  readonly password: string;
+  readonly address: string;
+  /** The URL after its scheme. */
+  readonly rest: string;
+}
+
+/** Python's drivers, each with its name in SQLAlchemy. Those for asyncio come first, since Alembic often adds another. */
+export const PYTHON_DRIVERS: Readonly<Record<Database["scheme"], readonly (readonly [RegExp, string])[]>> = {
+  postgresql: [[/asyncpg/i, "asyncpg"], [/psycopg(?!2)/i, "psycopg"], [/psycopg2/i, "psycopg2"], [/pg8000/i, "pg8000"]],
+  mysql: [
+    [/asyncmy/i, "asyncmy"],
+    [/aiomysql/i, "aiomysql"],
+    [/pymysql/i, "pymysql"],
+    [/mysqlclient/i, "mysqldb"],
+    [/mysql.connector/i, "mysqlconnector"],
+  ],
+  redis: [],
+};
+
+/** The programs that do not take the usual URL. The first row that returns variables decides. */
+const CLIENTS: readonly ((connection: Connection) => Variables | false)[] = [spring, python, goMysql, rails, laravel];
+
+/** Returns the variables that lead a program to the database that runs as `service`. */
+export function urlVariables(database: Database, service: string, program: ProgramSigns): Variables {
+  const { scheme, user, path, secret, variables } = database;
+  const prefix = addressPrefix(service);
+  const password = `\${${secret}}`;
+  const address = `\${${prefix}HOST}:\${${prefix}PORT}`;
+  const rest = `://${user}:${password}@${address}/${path}`;
+  const variable = variables.find((name) => program.mentions(name)) ?? variables[0];
+  const connection = { database, program, variable, password, address, rest };
+  // Go's lib/pq insists on TLS by default. The connection is local, and Cell encrypts it between nodes.
+  const query = scheme === "postgresql" ? "?sslmode=disable" : "";
+  return CLIENTS.map((client) => client(connection)).find(Boolean) || { [variable]: scheme + rest + query };
+}
+
+function spring({ database, program, password, address, rest }: Connection): Variables | false {
+  const { scheme, user, path } = database;
+  if (!program.dependsOn("java", /springframework/)) return false;
+  if (scheme === "redis") return { SPRING_DATA_REDIS_URL: scheme + rest };
+  const driver = scheme === "mysql" && program.dependsOn("java", /mariadb-java-client/) ? "mariadb" : scheme;
+  return {
+    SPRING_DATASOURCE_URL: `jdbc:${driver}://${address}/${path}`,
+    SPRING_DATASOURCE_USERNAME: user,
+    SPRING_DATASOURCE_PASSWORD: password,
+  };
+}
+
+/** SQLAlchemy needs the driver in the scheme, and passes a query to drivers that do not know `sslmode`. */
+function python({ database: { scheme }, program, variable, rest }: Connection): Variables | false {
+  if (!program.dependsOn("python", /^/)) return false;
+  const hasAlchemy = program.dependsOn("python", /sqlalchemy|sqlmodel/i) && !program.hasFile("manage.py");
+  const isAsync = program.mentions("create_async_engine");
+  const driver = PYTHON_DRIVERS[scheme]
+    .find(([pattern, name]) => program.dependsOn("python", pattern) && (isAsync || !/^a(?:sync|io)/.test(name)))?.[1];
+  return { [variable]: (hasAlchemy && driver ? `${scheme}+${driver}` : scheme) + rest };
+}
+
+function goMysql(
+  { database: { scheme, user, path }, program, variable, password, address }: Connection,
+): Variables | false {
+  return scheme === "mysql" && program.dependsOn("go", /go-sql-driver\/mysql|gorm\.io\/driver\/mysql/) &&
+    { [variable]: `${user}:${password}@tcp(${address})/${path}?parseTime=true` };
+}
+
+function rails({ database: { scheme }, program, variable, rest }: Connection): Variables | false {
+  const adapter = ["mysql2", "trilogy"].find((name) => program.dependsOn("ruby", new RegExp(name)));
+  return scheme === "mysql" && adapter !== undefined && { [variable]: adapter + rest };
+}
+
+function laravel({ database: { scheme }, program, variable, rest }: Connection): Variables | false {
+  return scheme !== "redis" && program.dependsOn("php", /laravel\/framework/) &&
+    { [variable]: scheme + rest, DB_CONNECTION: scheme === "mysql" ? scheme : "pgsql" };
+}

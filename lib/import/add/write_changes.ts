@@ -1,0 +1,51 @@
+import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { CellError, textEncodingOf, toCellError } from "../../base/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
+import { assertNoLink, ProjectFolder } from "../proposal/mod.ts";
+import type { FileChange } from "./file_change.ts";
+
+/** A deploy ignores settings that other users can change, so the modes do not rely on the umask. */
+const FILE_MODE = 0o644;
+const FOLDER_MODE = 0o755;
+const PERMISSION_BITS = 0o777;
+const BYTE_ORDER_MARK = "\ufeff";
+
+/** Writes all files, or restores all. Each keeps its encoding and its mode. Throws FAILED_PRECONDITION. */
+export function writeChanges(root: string, changes: readonly FileChange[]): void {
+  try {
+    using undo = new DisposableStack();
+    for (const { path, from, text } of changes) {
+      const file = join(root, path);
+      const origin = from === null ? undefined : join(root, from);
+      const bytes = origin === undefined ? text : encodedLike(readFileSync(origin), text);
+      const mode = origin === undefined ? FILE_MODE : modeOf(origin);
+      if (existsSync(file)) {
+        const target = realpathSync(file);
+        const old = { bytes: readFileSync(target), mode: modeOf(target) };
+        replaceFile(target, bytes, mode);
+        undo.defer(() => replaceFile(target, old.bytes, old.mode));
+        continue;
+      }
+      assertNoLink(new ProjectFolder(root), dirname(path));
+      const created = mkdirSync(dirname(file), { recursive: true, mode: FOLDER_MODE }) ?? file;
+      undo.defer(() => rmSync(created, { recursive: true, force: true }));
+      replaceFile(file, bytes, mode);
+    }
+    undo.move();
+  } catch (error) {
+    const message = `adding a database: ${toCellError(error).message}. Nothing was written`;
+    throw new CellError("FAILED_PRECONDITION", message, { cause: error });
+  }
+}
+
+function modeOf(file: string): number {
+  return statSync(file).mode & PERMISSION_BITS;
+}
+
+function encodedLike(original: Uint8Array, text: string): Uint8Array {
+  const encoding = textEncodingOf(original);
+  const hasMark = new TextDecoder(encoding, { ignoreBOM: true }).decode(original).startsWith(BYTE_ORDER_MARK);
+  const bytes = Buffer.from(hasMark ? BYTE_ORDER_MARK + text : text, encoding === "utf-8" ? "utf8" : "utf16le");
+  return encoding === "utf-16be" ? bytes.swap16() : bytes;
+}
