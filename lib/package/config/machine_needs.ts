@@ -1,4 +1,4 @@
-import { isAbsolute, join } from "node:path";
+import { dirname, isAbsolute, join } from "node:path";
 import {
   BEFORE_RELEASE_CONDITION,
   CellError,
@@ -101,5 +101,14 @@ function machineProgramOf(manifest: PackageManifest): string | undefined {
   if (word.includes("/")) return isAbsolute(word) ? word : undefined;
   const { folder = "", links = {}, executables = [] } = manifest.tree ?? {};
   const isPacked = (name: string): boolean => executables.includes(name) || Object.hasOwn(links, name);
-  return [join(folder, word), join(folder, "node_modules/.bin", word)].some(isPacked) ? undefined : word;
+  const isOwn = [join(folder, word), join(folder, "node_modules/.bin", word)].some(isPacked);
+  return isOwn || isPythonCommand(word, executables, manifest.files) ? undefined : word;
+}
+
+/** Whether an installed Python package has this command. The machine still has to bring the interpreter. */
+function isPythonCommand(word: string, executables: readonly string[], files: PackageManifest["files"]): boolean {
+  return !/^python[\d.]*$/.test(word) && executables.filter((name) => name.endsWith(`/bin/${word}`)).some((command) => {
+    const target = `${dirname(dirname(command))}/`;
+    return Object.keys(files).some((name) => name.endsWith(".dist-info/METADATA") && name.startsWith(target));
+  });
 }

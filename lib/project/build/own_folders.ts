@@ -29,6 +29,11 @@ export function isNpmInstall(command: Command): boolean {
   return NPM_INSTALL.test(command.join(" "));
 }
 
+/** The folder into which a command of pip or uv installs, as it is written. */
+export function pipTarget(command: Command): string | undefined {
+  return PIP_FOLDER.exec(command.join(" "))?.[1];
+}
+
 /**
  * Returns the folders that some commands install dependencies into. Throws INVALID_ARGUMENT if pip's target has other
  * files, which the package would then lack.
@@ -36,7 +41,7 @@ export function isNpmInstall(command: Command): boolean {
 export function installedFolders(folder: string, commands: readonly Command[]): string[] {
   const paths = commands.flatMap((command) => {
     const text = command.join(" ");
-    const target = PIP_FOLDER.exec(text)?.[1];
+    const target = pipTarget(command);
     const project = resolve(folder, NPM_FOLDER.exec(text)?.[1] ?? ".");
     return [
       ...isNpmInstall(command) ? moduleFolders(project) : [],

@@ -1,5 +1,6 @@
 import { existsSync, statSync } from "node:fs";
-import { CellError, orElse, plainVariables, toCellError } from "../../base/mod.ts";
+import { resolve } from "node:path";
+import { answerWithin, CellError, orElse, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
 import { describeUser } from "../../host/file_trust/mod.ts";
 import { parseImageReference } from "../../image/format/mod.ts";
 import {
@@ -11,12 +12,22 @@ import {
   sourceFolder,
 } from "../../package/mod.ts";
 import { imageTarget, type Interpreters, interpretersOf, machineTarget } from "./build_target.ts";
-import { installedFolders, isNpmInstall, lockAndRecover, removeSavedImages, setAside } from "./own_folders.ts";
+import {
+  installedFolders,
+  isNpmInstall,
+  lockAndRecover,
+  pipTarget,
+  removeSavedImages,
+  setAside,
+} from "./own_folders.ts";
 import { ownMachine } from "./own_machine.ts";
+import { installWithPip, isPipInstall } from "./pip_sources.ts";
+import { completeEnvironment } from "./python_environment.ts";
 import { type Command, placeholdersIn, type TargetCommands, targetCommands } from "./target_commands.ts";
 
 const ROOT = 0;
 const STDERR = 2;
+const LAST_LINES_MS_MAX = 1 * SECOND;
 const ENDING_SIGNALS = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
 /** Matches the variables that Vite, Next.js, Astro and similar tools write into the pages that they build. */
 const PAGE_VARIABLE = /^(?:VITE|(?:NEXT_|NUXT_|EXPO_)?PUBLIC|REACT_APP|VUE_APP|GATSBY)_/;
@@ -29,6 +40,8 @@ export interface Build {
   readonly perTarget: readonly Command[];
   /** The interpreters whose versions `perTarget` depends on. */
   readonly interpreters: Interpreters;
+  /** The program that runs the service's Python. */
+  readonly python: string;
   /** The value of `[cell] image`. */
   readonly image: string | undefined;
   readonly makesImage: boolean;
@@ -83,14 +96,14 @@ export function readBuild(fileOrFolder: string, { tell }: BuildOutput, stage?: B
   const makesImage = image !== undefined && parseImageReference(image.reference).kind !== "registry" &&
     (names.includes("platform") || Object.keys(interpreters).length === 0);
   const variables = buildVariables(env);
-  return { folder, variables, once: commands, perTarget, interpreters, image: image?.reference, makesImage };
+  return { folder, variables, once: commands, perTarget, interpreters, python, image: image?.reference, makesImage };
 }
 
 /** Runs the commands before the first placeholder. Throws FAILED_PRECONDITION if one fails. */
 export async function buildOnce(build: Build, output: BuildOutput): Promise<void> {
   const paths = installedFolders(build.folder, build.perTarget);
   if (paths.length > 0) lockAndRecover(build.folder, paths)[Symbol.dispose]();
-  for (const command of build.once) await start(build, command, {}, output).ended;
+  for (const command of build.once) await run(build, command, { commands: build.once, env: {} }, output);
 }
 
 /**
@@ -99,10 +112,11 @@ export async function buildOnce(build: Build, output: BuildOutput): Promise<void
  */
 export async function buildFor(
   build: Build,
-  { commands, env }: TargetCommands,
+  target: TargetCommands,
   output: BuildOutput,
   pack: () => Promise<void>,
 ): Promise<void> {
+  const { commands } = target;
   using held = setAside(build.folder, installedFolders(build.folder, commands));
   removeSavedImages(build.folder, commands);
   held.defer(() => removeSavedImages(build.folder, commands));
@@ -120,12 +134,16 @@ export async function buildFor(
     process.once(signal, listener);
     held.defer(() => void process.off(signal, listener));
   }
-  for (const command of commands) {
-    running = start(build, command, env, output);
-    await running.ended.finally(() => ending);
-    // With another listener, as under `--remote`, the process outlives the signal. The user's folders are back by now.
+  const launch: typeof start = (...args) => {
+    assertNotEnding();
+    running = start(...args);
+    return { ...running, ended: running.ended.finally(() => ending).then(assertNotEnding) };
+  };
+  // With another listener, as under `--remote`, the process outlives the signal. The user's folders are back by now.
+  const assertNotEnding = (): void => {
     if (ending !== undefined) throw new CellError("CANCELLED", `[cell] build in ${build.folder}: it was interrupted`);
-  }
+  };
+  for (const command of commands) await run(build, command, target, output, launch);
   await pack();
 }
 
@@ -141,13 +159,36 @@ export async function buildHere(
   if (perTarget.length === 0) return;
   const own = machineTarget("this machine", await ownMachine(Object.values(interpreters)), interpreters);
   const target = image === undefined || makesImage ? own : imageTarget(own, (await findImage?.(image))?.runtime);
-  const { commands, env } = targetCommands(perTarget, target, own);
+  const ofTarget = targetCommands(perTarget, target, own);
+  const { commands } = ofTarget;
   removeSavedImages(folder, commands);
   for (const command of commands) {
     // An install for production would remove the user's tools.
     if (isNpmInstall(command) && installedFolders(folder, [command]).some((path) => existsSync(path))) continue;
-    await start(build, command, env, output).ended;
+    await run(build, command, ofTarget, output);
   }
+}
+
+/** Runs one command of a build, and completes the Python packages that it installs. */
+async function run(
+  build: Build,
+  command: Command,
+  target: TargetCommands,
+  output: BuildOutput,
+  launch: typeof start = start,
+): Promise<void> {
+  const { folder, python } = build;
+  if (isPipInstall(command) && "PIP_ONLY_BINARY" in target.env) {
+    const { tell, onOutput: print = (line) => void process.stderr.write(`${line}\n`) } = output;
+    await installWithPip(command, target, {
+      folder,
+      tell,
+      print,
+      run: async (command, env, onOutput) => await launch(build, command, env, { tell, onOutput }).ended,
+    });
+  } else await launch(build, command, target.env, output).ended;
+  const installed = resolve(folder, pipTarget(command) ?? ".");
+  if (installed.startsWith(`${folder}/`)) completeEnvironment(installed, python);
 }
 
 interface RunningCommand {
@@ -182,11 +223,13 @@ function start(
   } catch (error) {
     throw failed(`${text} did not start: ${toCellError(error).message}`);
   }
-  for (const stream of [child.stdout, child.stderr]) {
-    if (stream instanceof ReadableStream) void readLines(stream, onOutput!);
-  }
-  const ended = child.exited.then((code) => {
+  const reads = [child.stdout, child.stderr].flatMap((stream) =>
+    stream instanceof ReadableStream ? readLines(stream, onOutput!) : []
+  );
+  const ended = child.exited.then(async (code) => {
     if (code === 0) return;
+    // The last lines tell the cause. A process that the command has left behind may keep the pipes open.
+    await answerWithin(Promise.all(reads), LAST_LINES_MS_MAX);
     const advice = "Correct the cause that it has printed, and repeat this command";
     throw failed(`${text} ended with ${child.signalCode ?? `exit code ${code}`}. ${advice}`);
   });

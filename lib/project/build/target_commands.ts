@@ -25,6 +25,8 @@ export type Command = readonly string[];
 export interface TargetCommands {
   readonly commands: readonly Command[];
   readonly env: Readonly<Record<string, string>>;
+  /** Whether the target has another platform than this machine. */
+  readonly isForeign?: boolean;
 }
 
 /** Returns the names of the placeholders in some commands. */
@@ -63,6 +65,7 @@ export function targetCommands(commands: readonly Command[], target: BuildTarget
   };
   return {
     commands: commands.map((command) => command.map((word) => word.replace(PLACEHOLDER, valueOf))),
+    isForeign,
     env: {
       GOOS: os,
       GOARCH: goarch,

@@ -3,7 +3,7 @@ import { basename, delimiter, isAbsolute, join, resolve } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
 import { assertMountExecutes } from "./noexec_mount.ts";
-import { ownedFile } from "../../host/sys/mod.ts";
+import { namesIfReadable, ownedFile } from "../../host/sys/mod.ts";
 
 /** Linux reads this much of the first line of a script. */
 const SHEBANG_BYTES_MAX = 256;
@@ -27,13 +27,34 @@ export function localLaunch(
 ): Launch {
   // Python holds its output back unless it goes to a terminal.
   const inherited = { PYTHONUNBUFFERED: "1", ...process.env as Launch["env"] };
-  return { command, env: { ...inherited, ...env, PATH: searchPath(filesFolder), PWD: folder }, files: [], folder };
+  const paths = { PATH: searchPath(filesFolder), PWD: folder, ...pythonPath(filesFolder, folder) };
+  return { command, env: { ...inherited, ...env, ...paths }, files: [], folder };
 }
 
 /** The `PATH` of a program whose files are in `folder`. */
 function searchPath(folder: string): string {
   const binaries = join(folder, "node_modules", ".bin");
-  return [...existsSync(binaries) ? [binaries] : [], process.env["PATH"] ?? "/usr/bin:/bin"].join(delimiter);
+  const ofPython = pythonFolders(folder).map((name) => join(folder, name, "bin"));
+  return [...[binaries, ...ofPython].filter((path) => existsSync(path)), process.env["PATH"] ?? "/usr/bin:/bin"].join(
+    delimiter,
+  );
+}
+
+/** The relative folders of `PYTHONPATH` into which pip or uv has installed packages. */
+function pythonFolders(folder: string): string[] {
+  return (process.env["PYTHONPATH"]?.split(delimiter) ?? []).filter((name) =>
+    !isAbsolute(name) && resolve(folder, name) !== folder && hasPythonPackages(join(folder, name))
+  );
+}
+
+/** Names the installed packages by absolute paths too, so that a command finds them after a change of directory. */
+function pythonPath(filesFolder: string, workingFolder: string): Launch["env"] {
+  const absolute = pythonFolders(filesFolder).map((name) => join(workingFolder, name));
+  return absolute.length === 0 ? {} : { PYTHONPATH: [process.env["PYTHONPATH"], ...absolute].join(delimiter) };
+}
+
+function hasPythonPackages(folder: string): boolean {
+  return namesIfReadable(folder).some((name) => name.endsWith(".dist-info"));
 }
 
 /**
