@@ -30,11 +30,15 @@ export function recipeForLine(project: ProjectFolder, line: string): Recipe | un
 
 function recipeOf(language: Language, project: ProjectFolder, line?: string): Recipe | undefined {
   const recipe = language.recipe(project, line);
-  const assets: Todo[] = when(language !== NODE && project.text("package.json")?.includes('"build"'), {
-    text:
-      "Nothing runs this build script. If the site needs it, add it to [cell] build, and its output to [cell] files.",
-    at: "package.json",
-    isEssential: false,
-  });
+  const assets: Todo[] = when(
+    language !== NODE && !recipe?.build?.some((command) => command.includes("run")) &&
+      project.text("package.json")?.includes('"build"'),
+    {
+      text:
+        "Nothing runs this build script. If the site needs it, add it to [cell] build, and its output to [cell] files.",
+      at: "package.json",
+      isEssential: false,
+    },
+  );
   return recipe && withCommandData(project, { ...recipe, todos: [...recipe.todos ?? [], ...assets] });
 }

@@ -1,25 +1,33 @@
+import { dirname, join } from "node:path";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
+import { NpmProject } from "./npm_project.ts";
 import { PACKAGES_FOLDER, PythonPackages, REQUIREMENTS_FILES } from "./python_packages.ts";
 import { findServer } from "./python_servers.ts";
 import { type Language, type Recipe, when } from "./recipe.ts";
-import { fixedPortTodos, readSources } from "./sources.ts";
+import { fixedPortTodos, readSources, type Source } from "./sources.ts";
 import { writtenPaths } from "./written_paths.ts";
 
 const MODULES = /^(?:gunicorn|uvicorn|hypercorn|daphne|celery|flask|fastapi|alembic|streamlit)$/;
+const STREAMLIT_OPTIONS = [
+  "--server.address={host}",
+  "--server.port={port}",
+  "--server.headless=true",
+  "--server.fileWatcherType=none",
+];
 const WEB_SERVER = /\b(?:gunicorn|uvicorn|hypercorn|daphne|waitress|fastapi run)\b/;
 
-/** Projects of FastAPI, Flask and Django, and any Python program of a Procfile. */
+/** Projects of FastAPI, Flask, Django and Streamlit, and any Python program of a Procfile. */
 export const PYTHON: Language = {
   name: "python",
   markers: ["pyproject.toml", ...REQUIREMENTS_FILES, "Pipfile", "manage.py"],
-  programs: /\b(?:python[\d.]*|gunicorn|uvicorn|celery) /,
+  programs: /\b(?:python[\d.]*|gunicorn|uvicorn|celery|streamlit) /,
   recipe,
 };
 
 function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const sources = readSources(project, /\.py$/);
-  const server = findServer(project, sources);
+  const server = findServer(project, sources, given === undefined ? project.name : "web");
   const line = given ?? server?.line;
   if (line === undefined) return undefined;
   const packages = new PythonPackages(project);
@@ -28,22 +36,26 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     ...when(server?.title === "Django", "django"),
     ...when(given === undefined, ...server?.packages ?? []),
   ];
-  const build = packages.build(needed);
+  const install = packages.build(needed, line);
+  const assets = server && assetBuild(project, sources);
   const prepare = WEB_SERVER.test(line) ? server?.prepare : undefined;
   const migrate = server?.migrate ?? (project.hasFile("alembic.ini") ? "alembic upgrade head" : undefined);
   const start = withInterpreter(line, packages);
   const root = server?.root ?? (project.hasFolder("src") ? "src" : ".");
   return {
     title: `${server?.title ?? "A Python program"}, with ${packages.installer}`,
-    build,
+    build: [...assets?.build ?? [], ...install],
     command: commandOf(prepare === undefined ? start : `${prepare} && ${start}`),
     commandComment: given === undefined ? server?.comment : undefined,
     beforeRelease: migrate === undefined ? undefined : commandOf(withInterpreter(migrate, packages)),
     // The first start compiles all modules, which takes long on a board.
     startTimeout: "2m",
-    files: when(build.length > 0, PACKAGES_FOLDER),
-    exclude: project.list(".").filter((name) => name === "node_modules" || project.hasFile(`${name}/pyvenv.cfg`)),
-    data: writtenPaths(project, sources),
+    files: [...when(install.length > 0, PACKAGES_FOLDER), ...assets?.files ?? []],
+    exclude: [
+      ...when(assets !== undefined || project.hasFolder("node_modules"), "node_modules"),
+      ...project.list(".").filter((name) => project.hasFile(`${name}/pyvenv.cfg`)),
+    ],
+    data: withDataFolder(project, writtenPaths(project, sources)),
     caches: server?.caches ?? [],
     env: { PYTHONPATH: [...new Set([root, ".", PACKAGES_FOLDER])].join(":"), ...server?.env },
     http: {},
@@ -55,7 +67,22 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   };
 }
 
-/** Runs each installed command with the node's `python3`. The command's own first line names the laptop's. */
+/** The commands of a `package.json` that builds the site's scripts and styles, and the folders that get the results. */
+function assetBuild(project: ProjectFolder, sources: readonly Source[]): Pick<Recipe, "build" | "files"> | undefined {
+  if (!project.text("package.json")?.includes('"build"')) return undefined;
+  const build = new NpmProject(project).build();
+  const files = [...new Set(sources.map(({ path }) => join(dirname(path), "static")))]
+    .filter((folder) => project.list(folder).length > 0);
+  return build.length > 0 && files.length > 0 ? { build, files } : undefined;
+}
+
+/** Keeps all of a folder `data` that the project lacks, because a program puts more than its database there. */
+function withDataFolder(project: ProjectFolder, paths: readonly string[]): string[] {
+  const isInData = (path: string): boolean => path.startsWith("data/") && project.list("data").length === 0;
+  return [...new Set(paths.map((path) => isInData(path) ? "data/" : path))];
+}
+
+/** Runs each installed command with `python3`, so that the deploy finds the nodes that have one. */
 function withInterpreter(line: string, packages: PythonPackages): string {
   return mapSteps(line, (written) => {
     const step = written.replace(/^(?:uv|poetry|pipenv) run +/, "").replace(/^python[\d.]* /, "python3 ");
@@ -64,6 +91,11 @@ function withInterpreter(line: string, packages: PythonPackages): string {
     const address = { gunicorn: " --bind={host}:{port}", uvicorn: " --port={port}" };
     if ((word === "gunicorn" || word === "uvicorn") && !step.includes("{port}")) {
       return `python3 -m ${step}${address[word]}`;
+    }
+    if (word === "streamlit" && / run /.test(step)) {
+      const missing = STREAMLIT_OPTIONS.filter((option) => !step.includes(option.split("=")[0]!));
+      // Streamlit passes the words after `--` to the script.
+      return `python3 -m ${step.replace(/(?= -- |$)/, ["", ...missing].join(" "))}`;
     }
     if (MODULES.test(word)) return `python3 -m ${step}`;
     if (word.endsWith(".py")) return `python3 ${step}`;

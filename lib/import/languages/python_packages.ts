@@ -36,16 +36,29 @@ export class PythonPackages {
   }
 
   /** The commands that install the dependencies and `further` packages for a node's platform and Python. */
-  build(further: readonly string[]): Command[] {
+  build(further: readonly string[], line: string): Command[] {
+    // uWSGI has no wheels and needs a compiler, so it is left out if another server runs the site.
+    const unused = when(this.has("uwsgi") && !line.includes("uwsgi"), "uwsgi");
     const exported = `${BUILD_FOLDER}/requirements.txt`;
     const file = this.#file === "uv.lock" ? exported : this.#file;
     const missing = further.filter((line) => !this.has(nameOf(line)));
     if (missing.length === 0 && this.#requirements.every((line) => /^\s*(?:#|$)/.test(line))) return [];
-    const wanted = [...file === undefined ? this.#locked() : ["-r", file], ...missing];
+    const listed = file === undefined ? this.#locked().filter((one) => !unused.includes(nameOf(one))) : ["-r", file];
+    const wanted = [...listed, ...missing];
     const install = ["pip", "install", ...wanted, `--target=${PACKAGES_FOLDER}`, "--python-version={python}"];
     if (this.installer === "pip") return [["python3", "-m", ...install, "--no-compile"]];
     return [
-      ...when(file === exported, ["uv", "export", "-q", "--frozen", "--no-dev", "--no-emit-project", "-o", exported]),
+      ...when(file === exported, [
+        "uv",
+        "export",
+        "-q",
+        "--frozen",
+        "--no-dev",
+        "--no-emit-project",
+        ...unused.map((name) => `--no-emit-package=${name}`),
+        "-o",
+        exported,
+      ]),
       ["uv", ...install, "--python-platform={python_platform}"],
     ];
   }

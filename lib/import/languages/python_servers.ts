@@ -1,5 +1,7 @@
 import { basename, dirname, join } from "node:path";
+import { shellText } from "../../schema/json/mod.ts";
 import type { ProjectFolder, Todo } from "../proposal/mod.ts";
+import { DjangoProduction } from "./python_django.ts";
 import { when } from "./recipe.ts";
 import { type Source, todoAt } from "./sources.ts";
 import { pathBesideCode } from "./written_paths.ts";
@@ -40,13 +42,41 @@ const DJANGO_SERVERS = {
   },
 };
 const ENTRY_NAME = /(?:^|\/)(?:main|app|[aw]sgi|server|run)\.py$/;
+const USES_STREAMLIT = /^(?:import|from) streamlit\b/m;
+/** The usual names of the main script, the preferred one first. */
+const STREAMLIT_NAMES = ["streamlit_app.py", "app.py", "main.py", "home.py"];
 
-/** Finds the web application among the sources. */
-export function findServer(project: ProjectFolder, sources: readonly Source[]): PythonServer | undefined {
-  return django(sources) ?? fastApi(project, sources) ?? flask(project, sources);
+/** Finds the web application among the sources. `service` is the name that it gets. */
+export function findServer(
+  project: ProjectFolder,
+  sources: readonly Source[],
+  service: string,
+): PythonServer | undefined {
+  const server = django(project, sources, service) ?? fastApi(project, sources) ?? flask(project, sources);
+  if (server === undefined) return streamlit(sources);
+  const omitted = todoAt(service === project.name ? sources : [], USES_STREAMLIT, {
+    text: `Only the application of ${server.title} runs. For this one of Streamlit too, list both in a Procfile.`,
+    isEssential: true,
+  });
+  return { ...server, todos: [...server.todos ?? [], ...omitted] };
 }
 
-function django(sources: readonly Source[]): PythonServer | undefined {
+function streamlit(sources: readonly Source[]): PythonServer | undefined {
+  const scripts = sources.filter(({ path, text }) => USES_STREAMLIT.test(text) && !/(?:^|\/)pages\//.test(path));
+  const [entry] = [
+    ...STREAMLIT_NAMES.flatMap((name) => scripts.filter(({ path }) => basename(path).toLowerCase() === name)),
+    ...scripts.filter(({ text }) => /\.(?:navigation|set_page_config)\(/.test(text)),
+    ...scripts,
+  ];
+  return entry && {
+    title: "Streamlit",
+    root: ".",
+    line: `streamlit run ${shellText(entry.path)}`,
+    packages: ["streamlit"],
+  };
+}
+
+function django(project: ProjectFolder, sources: readonly Source[], service: string): PythonServer | undefined {
   const [manage, wsgi, asgi] = ["manage.py", "wsgi.py", "asgi.py"].map((name) =>
     sources.find(({ path }) => basename(path) === name)
   );
@@ -55,14 +85,15 @@ function django(sources: readonly Source[]): PythonServer | undefined {
   const server = DJANGO_SERVERS[entry === asgi ? "asgi" : "wsgi"];
   if (manage === undefined || !entry?.text.includes("django")) return undefined;
   const root = dirname(manage.path);
-  const module = /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)/.exec(entry.text)?.[1];
-  const settings = sources.filter(({ path }) => path.includes("settings"));
+  const production = new DjangoProduction(project, sources, entry, root);
+  const { settings } = production;
   const staticRoot =
     settings.flatMap((file) => pathBesideCode(file, /^STATIC_ROOT.*/m.exec(file.text)?.[0] ?? "") ?? [])[0];
-  const has = (pattern: RegExp): boolean => settings.some(({ text }) => pattern.test(text));
+  const has = (pattern: RegExp): boolean => production.has(pattern);
   const servesFiles = has(/WhiteNoiseMiddleware/) || !has(/contrib\.staticfiles/);
   const options = moduleOf(entry.path, root) + server.options;
-  const advice = (pattern: RegExp, text: string): Todo[] => todoAt(settings, pattern, { text, isEssential: false });
+  // Without DEBUG, django-compressor fails on each page whose files it has not compressed in advance.
+  const steps = ["collectstatic --noinput", ...when(has(/^COMPRESS_OFFLINE *= *True/m), "compress --force")];
   return {
     title: "Django",
     root,
@@ -71,21 +102,12 @@ function django(sources: readonly Source[]): PythonServer | undefined {
       comment: `${server.title}, with WhiteNoise added to serve the static files.`,
       packages: [...server.packages, "whitenoise"],
     },
-    ...staticRoot !== undefined && !staticRoot.startsWith("..") && has(/WhiteNoiseMiddleware|ManifestStatic/) &&
-      { prepare: `python3 ${manage.path} collectstatic --noinput`, caches: [`${staticRoot}/`] },
+    ...staticRoot !== undefined && !staticRoot.startsWith("..") &&
+      has(/WhiteNoiseMiddleware|ManifestStatic|^COMPRESS_OFFLINE *= *True/m) &&
+      { prepare: steps.map((step) => `python3 ${manage.path} ${step}`).join(" && "), caches: [`${staticRoot}/`] },
     migrate: `python3 ${manage.path} migrate --noinput`,
-    ...module !== undefined && { env: { DJANGO_SETTINGS_MODULE: module } },
-    todos: [
-      ...advice(
-        /^ALLOWED_HOSTS\b(?!.*["']\*["'])/m,
-        "Add your host name to ALLOWED_HOSTS, or Django answers it with 400.",
-      ),
-      ...advice(
-        /^DEBUG *= *True/m,
-        "Set DEBUG = False before you publish the site: error pages show code and settings.",
-      ),
-      ...advice(/^SECRET_KEY *= *["']/m, "Read SECRET_KEY from a secret before you publish the site."),
-    ],
+    env: production.env(),
+    todos: production.todos(service),
   };
 }
 
