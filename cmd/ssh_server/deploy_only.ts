@@ -24,6 +24,7 @@ const QUERIES: readonly AgentMethod[] = [
   "sites", "publicNode", "renewCertificate", "eventParties", "eventsStatus", "delayedStatus", "schedules",
   "publicPorts", "retryPort", "secretsLostWith", "retainedSecrets", "look", "visitSite",
   "nodeExposures", "appMembers", "packagedApps", "serviceImports", "lockApp", "packageFiles", "latestPackage",
+  "packageFilePages",
   "waitingApp", "tryBackup", "resolveImage", "downloadImage", "pullImage", "blobOffset", "storeBlob", "imageNodes",
 ];
 

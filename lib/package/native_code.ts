@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { orElse } from "../base/mod.ts";
-import { hasNativeMagic, MAGIC_BYTES, platformsOf, PROJECT_FOLDER } from "./format/mod.ts";
+import { hasNativeMagic, MAGIC_BYTES, NATIVE_MARKS, platformsOf, PROJECT_FOLDER } from "./format/mod.ts";
 import type { PackedCode } from "./unbundled/mod.ts";
-import { type FileContent, headOf } from "./store/mod.ts";
+import { type FileContent, headOf, nativeExcerpt } from "./store/mod.ts";
 
 /** Most files of a large package have these endings, and need not be opened. */
 const TEXT_FILE = /\.(?:[cm]?[jt]sx?|json|map|md|py[ci]?|[mp]o|html|css|svg|txt|php|rb|h)$/;
@@ -70,15 +70,17 @@ function nativeFileOf(name: string, content: FileContent): NativeFile | undefine
   const head = headOf(content, MAGIC_BYTES);
   if (head.startsWith("MZ") && isModule(name)) return { platforms: ["windows"] };
   if (!hasNativeMagic(head)) return undefined;
-  const bytes = bytesOf(content);
+  const bytes = nativeExcerpt(content);
   const platforms = platformsOf(bytes);
   if (platforms.length === 0) return undefined;
   const python = PYTHON_MODULE.exec(name)?.[1];
-  const glibcMinors = platforms[0]!.endsWith("-glibc") ? numbersAfter("\0GLIBC_2.", bytes) : [];
+  const glibcMinors = platforms[0]!.endsWith("-glibc") ? numbersAfter(NATIVE_MARKS.glibcMinor, bytes) : [];
+  // The end of a chunk may have cut a number short.
+  const nodeAbis = name.endsWith(".node") ? numbersAfter(NATIVE_MARKS.nodeAbi, bytes) : [];
   return {
     platforms,
     python: python && `3.${python}`,
-    nodeAbi: name.endsWith(".node") ? numbersAfter("node_register_module_v", bytes)[0]?.toString() : undefined,
+    nodeAbi: nodeAbis.length === 0 ? undefined : String(Math.max(...nodeAbis)),
     glibc: glibcMinors.length === 0 ? undefined : `2.${Math.max(...glibcMinors)}`,
   };
 }

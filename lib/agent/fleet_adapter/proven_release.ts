@@ -1,6 +1,6 @@
 import { orElse } from "../../base/mod.ts";
 import type { Variables } from "../../fleet/artifacts/mod.ts";
-import { packageManifest, programSettings, releaseSettings } from "../../package/mod.ts";
+import { openingTimeMs, packageManifest, programSettings, releaseSettings } from "../../package/mod.ts";
 import { PROVEN_VARIABLE } from "../../service/agent_api/mod.ts";
 import type { ReleaseCode, StoredRelease } from "../state/mod.ts";
 
@@ -12,6 +12,7 @@ export function provenVariables(
   const manifest = orElse(() => packageManifest(sha256), undefined);
   if (manifest === undefined || programSettings(manifest).health === undefined) return {};
   // A first release is active at once, so only its age tells that its deploy has ended.
-  const isOld = role === "active" && Date.now() - createdAt.getTime() > releaseSettings(manifest).startTimeoutMs;
+  const startMs = releaseSettings(manifest).startTimeoutMs + openingTimeMs(manifest);
+  const isOld = role === "active" && Date.now() - createdAt.getTime() > startMs;
   return isRollingOut === false || isOld ? { [PROVEN_VARIABLE]: "1" } : {};
 }

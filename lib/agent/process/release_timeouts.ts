@@ -1,6 +1,6 @@
 import { orElse, programStopMs } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { packageManifest, PROGRAM_FORMAT, programSettings, releaseSettings } from "../../package/mod.ts";
+import { openingTimeMs, packageManifest, PROGRAM_FORMAT, programSettings, releaseSettings } from "../../package/mod.ts";
 import { DEFAULT_TIMEOUTS, type ReleaseTimeouts } from "../core/mod.ts";
 import { instanceProcesses } from "./process_scan.ts";
 
@@ -12,7 +12,11 @@ export function timeoutsOf(sha256: string | undefined): ReleaseTimeouts {
     // Add the time to stop the service's external program, which is signalled only after its calls have drained.
     const stopMs = programSettings(manifest).command === undefined ? 0 : programStopMs(drainTimeoutMs);
     const boundsAllAttempts = manifest.format === PROGRAM_FORMAT;
-    return { startTimeoutMs, drainTimeoutMs: drainTimeoutMs + stopMs, ...boundsAllAttempts && { boundsAllAttempts } };
+    return {
+      startTimeoutMs: startTimeoutMs + openingTimeMs(manifest),
+      drainTimeoutMs: drainTimeoutMs + stopMs,
+      ...boundsAllAttempts && { boundsAllAttempts },
+    };
   }, DEFAULT_TIMEOUTS);
 }
 

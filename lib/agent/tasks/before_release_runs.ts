@@ -1,7 +1,7 @@
 import { orElse, retryWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
-import { beforeReleaseOf, dataSettings, packageManifest, packagePath } from "../../package/mod.ts";
+import { beforeReleaseOf, dataSettings, openingTimeMs, packageManifest, packagePath } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { LINES_SHOWN_MAX } from "../crash_log/mod.ts";
 import { needsOwnFolder } from "../process/mod.ts";
@@ -99,7 +99,7 @@ export class BeforeReleaseRuns {
       this.#runs.set(service, { release, task });
       host.tell(service, "info", "before_release runs");
       const overdue = `ran for more than ${timeoutMs / SECOND} s (before_release_timeout)`;
-      using _timeout = host.setRunTimeout(task.pid, timeoutMs, () => task.stop(overdue));
+      using _timeout = host.setRunTimeout(task.pid, timeoutMs + openingTimeMs(manifest), () => task.stop(overdue));
       const exitCode = await follow(task, output);
       if (exitCode === 0) return void await started.copied();
       const { serviceFolders, writeAdvice } = await import("../worker/file_advice.ts");

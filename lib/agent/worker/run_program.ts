@@ -1,7 +1,14 @@
 import { join, normalize } from "node:path";
 import type { Interceptor } from "../../data/intercept/mod.ts";
 import { assetFolder, type Claim, dataDirectory, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
-import { type Package, programSettings, releaseSettings, seesOwnFiles, serviceFiles } from "../../package/mod.ts";
+import {
+  openingTimeMs,
+  type Package,
+  programSettings,
+  releaseSettings,
+  seesOwnFiles,
+  serviceFiles,
+} from "../../package/mod.ts";
 import type { SiteAdvice } from "../../rpc/routing/mod.ts";
 import { KEPT_RELEASE_VARIABLE } from "../../service/agent_api/mod.ts";
 import { handlersOf, importFile, type ServeOptions } from "../../service/mod.ts";
@@ -38,7 +45,7 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
   const { manifest, schema } = opened;
   const { claim, serving, children, startedAtMs, note } = worker;
   const { folder, hasEntry } = serviceFiles(opened);
-  const { startTimeoutMs } = releaseSettings(manifest);
+  const startTimeoutMs = releaseSettings(manifest).startTimeoutMs + openingTimeMs(manifest);
   const hasMethods = !Object.keys(schema.methods).every(isProxyMethod);
   const settings = settingsOf(opened);
   const site = settings.http && siteAdvice(opened, settings.http);

@@ -24,6 +24,9 @@ import type { MembershipApi } from "../authorities/mod.ts";
 import { issueCredentials, ProcessAttestor } from "../credentials/mod.ts";
 import { assertStageReaches } from "../../service/mod.ts";
 
+/** A page of the longest names still fits into a message. */
+const FILES_PER_PAGE = 2000;
+
 /** Implements the agent's cluster methods, except the membership methods, which are in `AuthorityService`. */
 export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "leave" | "lookup"> {
   /** `disk.makeRoom` prepares for a new package, and spares the package `base`. */
@@ -131,6 +134,14 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
 
   async packageFiles(sha256: string): Promise<Record<string, string>> {
     return packageManifest(sha256).files;
+  }
+
+  async *packageFilePages(sha256: string): AsyncGenerator<Record<string, string>, void, void> {
+    const { files } = packageManifest(sha256);
+    const names = Object.keys(files);
+    for (let at = 0; at < names.length; at += FILES_PER_PAGE) {
+      yield Object.fromEntries(names.slice(at, at + FILES_PER_PAGE).map((name) => [name, files[name]!]));
+    }
   }
 
   async storePackageChanges(sha256: string, base: string, archive: AsyncIterable<Uint8Array>): Promise<void> {

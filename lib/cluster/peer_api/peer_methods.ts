@@ -246,7 +246,7 @@ export const PEER_METHODS = {
     params: [{ name: "service", type: name }, { name: "sha256", type: name }, { name: "settings", type: name }],
     result: { kind: "undefined" },
     idempotent: true,
-    // Long enough to send the largest package over a residential uplink.
+    // Long enough to send 256 MiB over a residential uplink. For more, the caller repeats the call.
     timeoutMs: 10 * MINUTE,
     isTimeoutInSchema: true,
   },

@@ -33,9 +33,9 @@ async function sendChanges(agent: AgentClient, { sha256, service }: BuiltPackage
   // An older agent lacks the method, and an older ssh server refuses it to a deploy-only key.
   const latest = await agent.latestPackage(service).catch(() => null);
   const candidates = new Set([await deployedPackage(agent, service) ?? [], latest ?? []].flat());
-  const { files } = packageManifest(sha256);
+  const { files, largeBytes } = packageManifest(sha256);
   const answers = await Promise.allSettled([...candidates].map(async (base) => {
-    const stored = await agent.packageFiles(base);
+    const stored = await (largeBytes === undefined ? agent.packageFiles(base) : pagedFiles(agent, base));
     return { base, stored, sameCount: Object.keys(files).filter((name) => files[name] === stored[name]).length };
   }));
   const [best] = answers.flatMap((answer) => answer.status === "fulfilled" ? [answer.value] : [])
@@ -43,6 +43,12 @@ async function sendChanges(agent: AgentClient, { sha256, service }: BuiltPackage
   if (best === undefined) return false;
   await agent.storePackageChanges(sha256, best.base, readArchive(sha256, best.stored));
   return true;
+}
+
+async function pagedFiles(agent: AgentClient, sha256: string): Promise<Record<string, string>> {
+  const files: Record<string, string> = {};
+  for await (const page of agent.packageFilePages(sha256)) Object.assign(files, page);
+  return files;
 }
 
 /**

@@ -21,6 +21,11 @@ const SHARE_PAUSES_MS = [100 * MS, 400 * MS, 1 * SECOND];
  * records.
  */
 const AWAITS_RECORD_MS_MAX = 60 * MINUTE;
+/**
+ * The ten minutes of `holdLoad` are part of a released schema. Five calls allow for 2 GiB at 6 Mbit/s, and end before
+ * a package without a record is pruned.
+ */
+const HOLD_CALLS_MAX = 5;
 
 /** The dependencies of `ArtifactManager`. */
 export interface ArtifactManagerOptions {
@@ -76,11 +81,7 @@ export class ArtifactManager {
     const addSource = async (): Promise<void> => {
       for (let node; (node = waiting.shift()) !== undefined;) {
         try {
-          await this.options.cluster.peer(node.id).holdLoad(
-            artifacts.service,
-            artifacts.package,
-            artifacts.settings ?? "",
-          );
+          await this.#askToHold(node.id, artifacts);
           return void sources.push(node.name);
         } catch (error) {
           refusals.push({ node: node.name, reason: toCellError(error).message });
@@ -89,6 +90,17 @@ export class ArtifactManager {
     };
     await Promise.all(Array.from({ length: SOURCE_COUNT - 1 }, addSource));
     return { sources, refusals };
+  }
+
+  /** A download outlives the call that has started it, so the next call waits for the same download. */
+  async #askToHold(node: string, { service, package: sha256, settings = "" }: ArtifactSet): Promise<void> {
+    for (let calls = 1;; calls++) {
+      try {
+        return await this.options.cluster.peer(node).holdLoad(service, sha256, settings);
+      } catch (error) {
+        if (toCellError(error).code !== "DEADLINE_EXCEEDED" || calls === HOLD_CALLS_MAX) throw error;
+      }
+    }
   }
 
   /**

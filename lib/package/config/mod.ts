@@ -20,7 +20,7 @@ export {
   publicPortsOf,
   withStaticRoot,
 } from "./program_settings.ts";
-export { releaseSettings } from "./release_settings.ts";
+export { openingTimeMs, releaseSettings } from "./release_settings.ts";
 export {
   assertCapsidPaths,
   type ClusterConfig,

@@ -1,3 +1,5 @@
+import { MIB, MS, SECOND } from "../../base/mod.ts";
+import type { PackageManifest } from "../format/mod.ts";
 import { type Values, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { dataSettings } from "./data_settings.ts";
@@ -7,6 +9,11 @@ import { imageSettings } from "./image_settings.ts";
 const WITH_OPEN_FILES: WrittenSettings = { "cell.start_timeout": "10m" };
 /** The defaults of an image with volumes. A kill during its first setup or an upgrade leaves them half written. */
 const WITH_VOLUMES: WrittenSettings = { "cell.start_timeout": "5m" };
+
+/** The speed at which a board reads and hashes a package on an SD card. */
+const READ_BYTES_PER_SECOND = 10 * MIB;
+/** The time in which a board opens a file of a package, and links it into the working directory. */
+const FILE_MS = 2 * MS;
 
 /** The settings that belong to a release. */
 export type ReleaseSettings = Values<typeof CELL_KEYS.settings>;
@@ -21,6 +28,12 @@ export function releaseSettings(source: { readonly settings?: WrittenSettings })
     ...dataSettings(source)?.openFiles && WITH_OPEN_FILES,
     ...source.settings,
   });
+}
+
+/** The time that a worker gets for checking and linking a large package, in addition to its timeouts. */
+export function openingTimeMs({ largeBytes, files }: PackageManifest): number {
+  if (largeBytes === undefined) return 0;
+  return Math.ceil(largeBytes / READ_BYTES_PER_SECOND) * SECOND + Object.keys(files).length * FILE_MS;
 }
 
 function hasVolumes({ settings }: { readonly settings?: WrittenSettings }): boolean {

@@ -7,7 +7,7 @@
  */
 import { ANYONE, CELL_VERSIONS, conditionFor, isNodeFeature, nameList, tooOldFor } from "../../base/mod.ts";
 import { type CellKey, rowsOf, valuesOrDefaults, versionFor, type WrittenSettings } from "../../host/toml/mod.ts";
-import type { PackageManifest } from "../format/mod.ts";
+import { LARGE_PACKAGE, type PackageManifest } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { PEERS_KEY } from "./network_keys.ts";
 
@@ -27,6 +27,7 @@ export function versionNeeds(manifest: PackageManifest, env?: { readonly [name: 
       ...new Set(rows.map(featureOf)),
       ...version === "0.3.0" ? fieldsOf(manifest) : [],
       ...version === "0.4.0" ? openFeaturesOf(manifest) : [],
+      ...version === "0.4.0" && manifest.largeBytes !== undefined ? [LARGE_PACKAGE] : [],
       // An older role would ignore the option, and talk to any address.
       ...version === "0.4.0" && manifest.service === "dht" && env?.["DHT_LAN"] === "true" ? ["--lan"] : [],
     ];

@@ -6,7 +6,7 @@ import type { MethodOrigin, RemoteImports } from "../../schema/typescript/mod.ts
 import { isOpenName, type ServiceRouting, usableServiceRouting } from "../../service/mod.ts";
 import type { WrittenSettings } from "../../host/toml/mod.ts";
 import { ownPart } from "./native_platform.ts";
-import { PACKAGE_FILES_MAX } from "./package_limits.ts";
+import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX, SMALL_PACKAGE } from "./package_limits.ts";
 import { parsePinnedImage, type PinnedImage } from "./pinned_image.ts";
 import { parseParts, PARTS_MAX, type PlatformPart } from "./platform_parts.ts";
 import { isTreeName, parseTree, type TreeManifest } from "./tree_manifest.ts";
@@ -91,6 +91,8 @@ export interface PackageManifest {
   tree?: TreeManifest;
   /** The only platforms that the package runs on, if it was built for its nodes. */
   parts?: PlatformPart[];
+  /** The size of the files in bytes, if they exceed `SMALL_PACKAGE`. With `parts`, that of the largest part. */
+  largeBytes?: number;
   /** The SHA-256 of every other file of the package, by name. */
   files: { [name: string]: string };
 }
@@ -136,6 +138,7 @@ export function manifestText(manifest: PackageManifest, conditions: readonly str
       },
     }),
     ...manifest.parts && { parts: manifest.parts },
+    ...manifest.largeBytes !== undefined && { largeBytes: manifest.largeBytes },
     files: sortedByName(files),
   };
   const format = GUARDS.findLast(({ condition }) => conditions.includes(condition))?.format;
@@ -178,7 +181,9 @@ function checked(value: unknown, path: string): PackageManifest {
   assertServiceName(service);
   const files: PackageManifest["files"] = {};
   const names = Object.entries(record(fields["files"], "files"));
-  const filesMax = PACKAGE_FILES_MAX * (fields["parts"] === undefined ? 1 : PARTS_MAX);
+  const largeBytes = fields["largeBytes"] === undefined ? undefined : size(fields["largeBytes"]);
+  const filesMax = (largeBytes === undefined ? SMALL_PACKAGE.filesMax : PACKAGE_FILES_MAX) *
+    (fields["parts"] === undefined ? 1 : PARTS_MAX);
   if (names.length > filesMax) throw wrong("files", `at most ${filesMax}`, names.length);
   for (const [name, hash] of names) {
     const isInside = isFileName(name) || (isTree && isTreeName(name));
@@ -222,8 +227,14 @@ function checked(value: unknown, path: string): PackageManifest {
       { sidecarImages: table(fields["sidecarImages"], "sidecarImages", parsePinnedImage) }),
     ...tree && { tree: ownPart(parts ?? [])?.tree ?? tree },
     ...parts && { parts },
+    ...largeBytes !== undefined && { largeBytes },
     files,
   };
+}
+
+function size(value: unknown): number {
+  if (typeof value === "number" && value >= 0 && value <= PACKAGE_BYTES_MAX) return value;
+  throw wrong("largeBytes", `at most ${PACKAGE_BYTES_MAX}`, value);
 }
 
 function openName(value: unknown): string {

@@ -3,7 +3,7 @@
  * Every worker loads this part.
  */
 export * from "./manifest.ts";
-export { hasNativeMagic, MAGIC_BYTES, ownPlatform, platformsOf, runsOn } from "./native_platform.ts";
+export { hasNativeMagic, MAGIC_BYTES, NATIVE_MARKS, ownPlatform, platformsOf, runsOn } from "./native_platform.ts";
 export { assertRunsHere } from "./runs_here.ts";
 export * from "./package_limits.ts";
 export type { PinnedImage } from "./pinned_image.ts";

@@ -19,6 +19,14 @@ const UNIVERSAL_PART_BYTES = 20;
 /** The minimum size of a native binary, which also covers every header that is read. */
 const PROGRAM_BYTES_MIN = 256;
 
+/** The texts that tell what a native file needs. The last two are followed by a number. */
+export const NATIVE_MARKS = {
+  musl: ["libc.musl-", "ld-musl-", "\0libc.so\0"],
+  glibc: "libc.so.6",
+  glibcMinor: "\0GLIBC_2.",
+  nodeAbi: "node_register_module_v",
+} as const;
+
 /**
  * Returns the platforms that a native program or library runs on, such as "linux-x64-glibc". Empty for any other file.
  */
@@ -28,8 +36,8 @@ export function platformsOf(content: Uint8Array): string[] {
   const darwin = (type: number): string => `darwin-${MACH_O_PROCESSORS[type] ?? "other"}`;
   switch (bytes.readUInt32BE(0)) {
     case ELF: {
-      const isMusl = bytes.includes("libc.musl-") || bytes.includes("ld-musl-") || bytes.includes("\0libc.so\0");
-      const library = bytes.includes("libc.so.6") ? "-glibc" : isMusl ? "-musl" : "";
+      const isMusl = NATIVE_MARKS.musl.some((mark) => bytes.includes(mark));
+      const library = bytes.includes(NATIVE_MARKS.glibc) ? "-glibc" : isMusl ? "-musl" : "";
       return [`linux-${ELF_PROCESSORS[bytes.readUInt16LE(18)] ?? "other"}${library}`];
     }
     case MACH_O:

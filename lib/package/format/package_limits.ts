@@ -1,11 +1,20 @@
-import { KIB, MIB } from "../../base/mod.ts";
+import { GIB, KIB, MIB } from "../../base/mod.ts";
 
 /** The maximum total size of a package's files, including code and assets. */
-export const PACKAGE_BYTES_MAX = 256 * MIB;
+export const PACKAGE_BYTES_MAX = 2 * GIB;
 /** The maximum number of files in a package. */
-export const PACKAGE_FILES_MAX = 32_768;
+export const PACKAGE_FILES_MAX = 200_000;
 /** The maximum size of `manifest.json`, which includes the schemas of the called services. */
-export const MANIFEST_BYTES_MAX = 64 * MIB;
+export const MANIFEST_BYTES_MAX = 256 * MIB;
+
+/**
+ * The limits of a small package. Cell 0.3.0 knows no others. The registry takes no others, because its packages come
+ * from strangers. The manifest of any other package has `largeBytes`.
+ */
+export const SMALL_PACKAGE = { bytesMax: 256 * MIB, filesMax: 32_768, manifestBytesMax: 64 * MIB } as const;
+/** The name of a package that is not small, in messages. */
+export const LARGE_PACKAGE = "a package above 256 MiB or 32,768 files";
+
 /** The maximum size of a `cell.toml`, which normally has a few lines. */
 export const CONFIG_BYTES_MAX = 64 * KIB;
 

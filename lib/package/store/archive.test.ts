@@ -3,7 +3,7 @@ import { chmodSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync }
 import { join } from "node:path";
 import { TestHome } from "../../service/testing/mod.ts";
 import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
-import { PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
+import { SMALL_PACKAGE } from "../format/package_limits.ts";
 import { buildPackage, openPackage, packageManifest, packagePath, readArchive, storeArchive } from "../mod.ts";
 import { inLongRun, rejection } from "../../base/testing/mod.ts";
 
@@ -96,7 +96,7 @@ test("lengths that nothing holds are refused before anything of that size is rea
   const manifestBytes = new DataView(archive.buffer, archive.byteOffset).getUint32(0);
   for (const at of [0, PREFIX_BYTES + manifestBytes]) {
     const hostile = Uint8Array.from(archive);
-    new DataView(hostile.buffer).setUint32(at, PACKAGE_BYTES_MAX + 1);
+    new DataView(hostile.buffer).setUint32(at, SMALL_PACKAGE.bytesMax + 1);
     const error = await rejection(storeArchive(sha256, inPieces(hostile, 50_000)));
     expect(error).toMatchObject({ code: "RESOURCE_EXHAUSTED", message: expect.stringContaining("268435457 bytes") });
   }

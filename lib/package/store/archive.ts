@@ -1,6 +1,7 @@
 import { fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KIB, periodicYield, toCellError } from "../../base/mod.ts";
+import { transferGarbage } from "../../net/mod.ts";
 import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 import {
   duplicatesIn,
@@ -10,9 +11,11 @@ import {
   type PackageManifest,
   parseManifest,
   sha256Of,
+  SMALL_PACKAGE,
 } from "../format/mod.ts";
 import { type DiskSteps, inTurns } from "./disk_steps.ts";
 import { BasePackage, EarlierPackages } from "./earlier_packages.ts";
+import { assertSmall } from "./package_file_contents.ts";
 import { packageManifest, packagePath, verification } from "./open_package.ts";
 import { isStoredWhole, PackageDraft, type StoredPackage } from "./package_draft.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
@@ -26,19 +29,21 @@ type FileHashes = PackageManifest["files"];
 /**
  * Streams a stored package to another machine: `manifest.json` and then the files in manifest order, each with a length
  * prefix. It leaves out duplicates, and the files that are unchanged since `baseFiles`, which the receiver has.
- * Throws NOT_FOUND for a missing package and DATA_LOSS for a damaged one, before the first byte.
+ * Throws NOT_FOUND for a missing package and DATA_LOSS for a damaged one, before the first byte. Only the receiver
+ * finds the damage of a package with `largeBytes`, because it would give up while a board hashes that much.
  */
 export async function* readArchive(sha256: string, baseFiles: FileHashes = {}): AsyncGenerator<Uint8Array, void, void> {
   const path = packagePath(sha256);
-  const { files } = packageManifest(sha256);
+  const { files, largeBytes } = packageManifest(sha256);
   const duplicates = duplicatesIn(files);
   const names = Object.keys(files).filter((name) => files[name] !== baseFiles[name] && !duplicates.has(name));
-  await inTurns(verification(path, sha256, names));
+  if (largeBytes === undefined) await inTurns(verification(path, sha256, names));
   const step = periodicYield();
   // Read the files again in chunks, so that they need not stay in memory during the transfer.
   for (const name of [MANIFEST_FILE, ...names]) {
     for (const chunk of part(path, name)) {
       yield chunk;
+      transferGarbage.count(chunk.length);
       await step();
     }
   }
@@ -54,26 +59,30 @@ export async function* readArchive(sha256: string, baseFiles: FileHashes = {}): 
  * shared too.
  *
  * With `trustsBase`, the files of a large `base` are hashed only if their times show a write. The caller must verify the
- * package and fetch it again if a worker fails, because a failing disk changes no times.
+ * package and fetch it again if a worker fails, because a failing disk changes no times. With `isOfRegistry`, only a
+ * small package is accepted.
  */
 export async function storeArchive(
   sha256: string,
   archive: AsyncIterable<Uint8Array>,
   base?: string,
-  { trustsBase = false } = {},
+  { trustsBase = false, isOfRegistry = false } = {},
 ): Promise<StoredPackage> {
   if (await isStoredWhole(sha256)) return { sha256, path: packagePath(sha256), isNew: false };
   await using reader = new ArchiveReader(archive);
   await using draft = new PackageDraft();
-  const manifestBytes = await reader.whole(MANIFEST_FILE, MANIFEST_BYTES_MAX);
+  const manifestBytesMax = isOfRegistry ? SMALL_PACKAGE.manifestBytesMax : MANIFEST_BYTES_MAX;
+  const manifestBytes = await reader.whole(MANIFEST_FILE, manifestBytesMax);
   if (sha256Of(manifestBytes) !== sha256) throw different(MANIFEST_FILE, `its name, ${sha256.slice(0, 16)}...`);
   const manifest = receivedManifest(manifestBytes);
+  if (isOfRegistry) assertSmall(manifest);
   const omitted = base === undefined ? undefined : new BasePackage(base, manifest, { trustsBase });
   const earlier = new EarlierPackages(manifest);
   const duplicates = duplicatesIn(manifest.files);
   const names = Object.keys(manifest.files).filter((name) => !duplicates.has(name));
   const step = periodicYield();
-  let roomBytes = PACKAGE_BYTES_MAX * (manifest.parts?.length ?? 1);
+  const partBytesMax = manifest.largeBytes === undefined ? SMALL_PACKAGE.bytesMax : PACKAGE_BYTES_MAX;
+  let roomBytes = partBytesMax * (manifest.parts?.length ?? 1);
   if (omitted !== undefined) roomBytes -= await inTurns(takeOmitted(names, omitted, draft, roomBytes));
   for (const name of names.filter((name) => !omitted?.has(name))) {
     await step();
@@ -83,6 +92,7 @@ export async function storeArchive(
     const isShared = await inTurns(earlier.give(name, byteCount, draft));
     using file = isShared ? undefined : draft.create(name);
     for await (const chunk of reader.chunks(name, byteCount)) {
+      transferGarbage.count(chunk.length);
       hasher.update(chunk);
       file?.write(chunk);
       await step();

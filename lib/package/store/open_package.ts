@@ -15,6 +15,7 @@ import {
   PROJECT_FOLDER,
   SCHEMA_FILE,
   sha256Of,
+  SMALL_PACKAGE,
 } from "../format/mod.ts";
 import { atOnce, type DiskSteps, inTurns } from "./disk_steps.ts";
 import { hashing } from "./file_content.ts";
@@ -141,11 +142,13 @@ export function isLargeAndFresh(sha256: string): boolean {
 }
 
 /**
- * Whether the agent may leave the hashing of a package to the workers: it has many files, and no damage was found in
+ * Whether the agent may leave the hashing of a package to the workers: it is large or has many files, and no damage was found in
  * this home. Throws like `packageManifest`.
  */
 export function mayLeaveToWorkers(sha256: string): boolean {
-  return !withDamage.has(dirname(packagePath(sha256))) && hasManyFiles(packageManifest(sha256));
+  if (withDamage.has(dirname(packagePath(sha256)))) return false;
+  const manifest = packageManifest(sha256);
+  return manifest.largeBytes !== undefined || hasManyFiles(manifest);
 }
 
 /** Whether work for each file of a package takes noticeable time and memory. */
@@ -209,7 +212,7 @@ function readPart<T>(folder: string, name: string, bytesMax: number, read: (file
 }
 
 function readSchema(folder: string, { files }: PackageManifest): Schema {
-  const text = verifiedText(folder, SCHEMA_FILE, files[SCHEMA_FILE], PACKAGE_BYTES_MAX);
+  const text = verifiedText(folder, SCHEMA_FILE, files[SCHEMA_FILE], SMALL_PACKAGE.bytesMax);
   try {
     return parseSchema(JSON.parse(text));
   } catch (error) {

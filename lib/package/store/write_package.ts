@@ -1,12 +1,14 @@
 import { CellError, MIB } from "../../base/mod.ts";
 import {
   duplicatesIn,
+  MANIFEST_BYTES_MAX,
   MANIFEST_FILE,
   manifestText,
   PACKAGE_BYTES_MAX,
   PACKAGE_FILES_MAX,
   type PackageManifest,
   sha256Of,
+  SMALL_PACKAGE,
 } from "../format/mod.ts";
 import { conditionsOfPackage } from "../config/mod.ts";
 import { atOnce } from "./disk_steps.ts";
@@ -29,6 +31,13 @@ export function writePackage(
   collectGarbage(files);
   const whole = withHashes(manifest, files);
   let manifestBytes = encode(whole);
+  if (manifestBytes.length > MANIFEST_BYTES_MAX) {
+    throw new CellError(
+      "RESOURCE_EXHAUSTED",
+      `packing ${manifest.service}: the list of its ${files.size} files exceeds ${MANIFEST_BYTES_MAX / MIB} MiB. ` +
+        "Leave out files with [cell] exclude, or platforms with [cell.cluster] where",
+    );
+  }
   collectGarbage(files);
   const sha256 = sha256Of(manifestBytes);
   if (atOnce(storedState(sha256)) === "whole") return { sha256, path: packagePath(sha256), isNew: false };
@@ -71,7 +80,15 @@ function withHashes(
   files: ReadonlyMap<string, FileContent>,
 ): PackageManifest {
   const hashes = files.entries().map(([name, content]) => [name, atOnce(hashing(content))]);
-  return { ...manifest, files: Object.fromEntries(hashes) };
+  const bytes = bytesOf(files);
+  // The limits apply to each part, so the parts have decided.
+  const isLarge = manifest.parts === undefined &&
+    (bytes > SMALL_PACKAGE.bytesMax || files.size > SMALL_PACKAGE.filesMax);
+  return { ...manifest, ...isLarge && { largeBytes: bytes }, files: Object.fromEntries(hashes) };
+}
+
+function bytesOf(files: ReadonlyMap<string, FileContent>): number {
+  return files.values().reduce((sum, { length }) => sum + length, 0);
 }
 
 /** Frees the garbage of a pass over many files, so that the next pass reuses its memory. */
@@ -84,8 +101,7 @@ function encode(manifest: PackageManifest): Uint8Array {
 }
 
 function assertSize(service: string, files: ReadonlyMap<string, FileContent>): void {
-  let bytes = 0;
-  for (const content of files.values()) bytes += content.length;
+  const bytes = bytesOf(files);
   if (bytes <= PACKAGE_BYTES_MAX && files.size <= PACKAGE_FILES_MAX) return;
   throw new CellError(
     "RESOURCE_EXHAUSTED",

@@ -1,10 +1,10 @@
-import { existsSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
+import { existsSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { CellError, counted, formatSize } from "../../base/mod.ts";
 import { CONFIG_FILE, configFile, hasBuildListOrSource, programSettings, type ServiceConfig } from "../config/mod.ts";
 import { platformsOf, type TreeManifest } from "../format/mod.ts";
 import type { PackedCode } from "./packed_code.ts";
-import { sourceFile } from "../store/mod.ts";
+import { nativeExcerpt, sourceFile } from "../store/mod.ts";
 import { beforeReleaseFiles } from "./before_release_files.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { databaseWarnings, type DataPaths, dataPaths } from "./data_paths.ts";
@@ -80,7 +80,7 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
   const contents = new Map(
     [...content.files].sort().map((file) => [file, seeded.includes(file) ? consistentCopy(file) : sourceFile(file)]),
   );
-  const platforms = program === undefined ? [] : platformsOf(readFileSync(program));
+  const platforms = program === undefined ? [] : platformsOf(nativeExcerpt(sourceFile(program)));
   const inner = [...content.files, ...content.links.keys()].filter((path) =>
     isInside(path, folder) && !seeded.includes(path)
   );

@@ -3,19 +3,12 @@ import { basename, join, relative } from "node:path";
 import { CellError, counted, formatSize } from "../../base/mod.ts";
 import { isInstalled } from "../bundler/mod.ts";
 import { beforeReleaseOf, configFile, needsProgramFormat, programSettings } from "../config/mod.ts";
-import {
-  hasNativeMagic,
-  MAGIC_BYTES,
-  ownPlatform,
-  platformsOf,
-  runsOn,
-  type TreeManifest,
-  withPaths,
-} from "../format/mod.ts";
+import { ownPlatform, platformsOf, runsOn, type TreeManifest, withPaths } from "../format/mod.ts";
 import {
   atOnce,
   hashing,
   headOf,
+  nativeExcerpt,
   openPackage,
   protectsPackages,
   type SourceFile,
@@ -196,7 +189,7 @@ function assertUnchanged(
 }
 
 function platformsOfFile(file: SourceFile): string[] {
-  return hasNativeMagic(headOf(file, MAGIC_BYTES)) ? platformsOf(readFileSync(file.path)) : [];
+  return platformsOf(nativeExcerpt(file));
 }
 
 function changesItself(file: string): CellError {
@@ -214,7 +207,7 @@ function changesItself(file: string): CellError {
 function addonsOf(folder: string, { content }: NeededFiles): string[] {
   const all = [...content.files].filter((file) => file.endsWith(".node") && packageFolderOf(file) === folder);
   if (all.length === 0 && packageNameOf(folder) === SQLITE) throw unloadable(SQLITE, "it has no native addon");
-  return all.filter((file) => runsOn(ownPlatform(), platformsOf(readFileSync(file))));
+  return all.filter((file) => runsOn(ownPlatform(), platformsOfFile(sourceFile(file))));
 }
 
 function unloadable(name: string, why: string): CellError {

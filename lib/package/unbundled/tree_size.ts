@@ -6,8 +6,8 @@ import type { TreeContent } from "./tree_layout.ts";
 
 /** The maximum number of names that a message lists. */
 const NAMES_LISTED_MAX = 6;
-/** Matches the npm package in a relative path, or else its first name. */
-const PART = /^.*?node_modules\/(?:(?:@[^/]+|\.pnpm)\/)?[^/]+|^(?:\.\.\/)*[^/]+/s;
+/** Matches the npm or Python package in a relative path, or else its first name. */
+const PART = /^.*?node_modules\/(?:(?:@[^/]+|\.pnpm)\/)?[^/]+|^.*?site-packages\/[^/]+|^(?:\.\.\/)*[^/]+/s;
 
 /** Throws RESOURCE_EXHAUSTED, naming the largest parts, if the files exceed the limits of a package. */
 export function assertSize({ files }: TreeContent, folder: string): void {

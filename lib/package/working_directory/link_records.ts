@@ -14,6 +14,7 @@ import {
   tryLockExclusive,
   tryLockShared,
 } from "../../host/sys/mod.ts";
+import { openingTimeMs } from "../config/mod.ts";
 import { isInnerName } from "../format/mod.ts";
 import type { Package } from "../store/mod.ts";
 import { LinkedFolder } from "./linked_folder.ts";
@@ -55,7 +56,7 @@ export class LinkRecords {
     mkdirSync(this.#folder, { recursive: true });
     using stack = new DisposableStack();
     const fd = stack.adopt(openSync(this.#folder, "r"), closeSync);
-    await holdsWithin(LOCK_WAIT_MS_MAX, () => tryLockExclusive(fd));
+    await holdsWithin(LOCK_WAIT_MS_MAX + openingTimeMs(this.own.manifest), () => tryLockExclusive(fd));
     return stack.move();
   }
 

@@ -50,7 +50,9 @@ export function joinPackages(
     }
     return { ...part, tree: movedTree(tree, moved) };
   });
-  const stored = writePackage({ ...base, ...images, parts }, files);
+  const sizes = builds.flatMap(({ sha256 }) => packageManifest(sha256).largeBytes ?? []);
+  const large = sizes.length > 0 && { largeBytes: Math.max(...sizes) };
+  const stored = writePackage({ ...base, ...images, ...large, parts }, files);
   // Each part has been compared with its own nodes.
   return { ...first, ...stored, nativeCode: [], warnings: [...new Set(builds.flatMap(({ warnings }) => warnings))] };
 }

@@ -3,10 +3,10 @@ import { abridged, CellError, MINUTE, toCellError } from "../../base/mod.ts";
 import {
   isOpenPackage,
   isStoredWhole,
-  MANIFEST_BYTES_MAX,
   markOpen,
   offerPackage,
   packageManifest,
+  SMALL_PACKAGE,
   storeArchive,
   storedSourceFile,
   storeSource,
@@ -115,12 +115,16 @@ function peerDownloadSource(peer: PeerSource, sha256: string): PackageDownloadSo
       const hasher = new Bun.CryptoHasher("sha256");
       const bounded = AbortSignal.any([signal, AbortSignal.timeout(EXTRA_MS_MAX)]);
       const take = (chunk: Uint8Array) => void hasher.update(chunk);
-      if (!await fetchItemInto(take, peer, `manifests/${sha256}`, MANIFEST_BYTES_MAX, bounded)) return false;
+      if (!await fetchItemInto(take, peer, `manifests/${sha256}`, SMALL_PACKAGE.manifestBytesMax, bounded)) {
+        return false;
+      }
       if (hasher.digest("hex") === sha256) return true;
       throw new CellError("DATA_LOSS", "its manifest has a wrong hash");
     },
     async download(signal, onBytes) {
-      await storeArchive(sha256, counted(fetchItem(peer, `packages/${sha256}`, signal), onBytes));
+      await storeArchive(sha256, counted(fetchItem(peer, `packages/${sha256}`, signal), onBytes), undefined, {
+        isOfRegistry: true,
+      });
       return true;
     },
     source: (seals, signal) => fetchSourceFromPeer(peer, sha256, seals, signal),

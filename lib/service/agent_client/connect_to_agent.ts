@@ -27,12 +27,16 @@ const TRANSFERS_PACKAGES: readonly (keyof AgentMethods)[] = [
   "setSecrets",
 ];
 
+/** The methods that may hash a package, which takes minutes for the largest one on a board. */
+const CHECKS_PACKAGES: readonly (keyof AgentMethods)[] = ["deploy", "deployCanary", "deployScaled", "previewDeploy"];
+
 /** The timeouts of the methods that may take longer than the default. */
 const TIMEOUTS_MS: ReadonlyMap<string, number> = new Map([
   // The agent waits for the instances to drain.
   ["remove", SERVICE_STOP_MS_MAX],
-  // The agent gives each transfer ten minutes, and may need two in a row.
-  ...TRANSFERS_PACKAGES.map((method) => [method, 21 * MINUTE] as const),
+  // The agent gives each transfer 50 minutes, and may need two in a row.
+  ...TRANSFERS_PACKAGES.map((method) => [method, 101 * MINUTE] as const),
+  ...CHECKS_PACKAGES.map((method) => [method, 10 * MINUTE] as const),
 ]);
 
 /** The options of `connectToAgent`. */
