@@ -7,24 +7,26 @@ import { warn } from "../terminal/warn.ts";
 import { saySection, todoLines } from "./todo_lines.ts";
 
 const SECRETS_COMMAND = /^(?:COMPOSE_.* )?cell secret import\b/;
+const ADD_COMMAND = /\bcell add /;
 
 /** `cell import` */
 export function command(): AnyCommand {
   return createCommand("import", {
     description:
-      "Write cell.toml for a project with a package.json, Python, Go, PHP, a Procfile, a Compose file or a " +
-      "Dockerfile, and say what is left to do. Nothing that exists is overwritten.",
+      "Write cell.toml for a project of JavaScript, Python, Go, PHP, Java, Rust, Hugo or MkDocs, or with a " +
+      "Procfile, a Compose file or a Dockerfile, and say what is left to do. Nothing that exists is overwritten.",
     examples: [
       ["cell import", "this folder; then: cell deploy ."],
       ["cell import shop --dry-run", "only print the settings"],
     ],
   })
     .argument("[folder]", "the project (default: this folder)")
+    .option("--from <file>", "import this file instead of the first that fits")
     .option("--dry-run", "print the files instead of writing them")
     .option("--json", "print { kind, from, dryRun, files, choices, todos }")
-    .action(async (folder = ".", { dryRun = false, json }) => {
+    .action(async (folder = ".", { from: chosen, dryRun = false, json }) => {
       const project = new ProjectFolder(folder);
-      const proposal = proposeImport(project);
+      const proposal = proposeImport(project, chosen);
       const files = planFiles(project, proposal);
       if (!dryRun) writeFiles(project, files);
       const { kind, from, choices, todos } = proposal;
@@ -37,11 +39,12 @@ export function command(): AnyCommand {
       }
       sayReport(proposal);
       if (dryRun) return say("\nNothing was written.");
-      const secrets = todos.flatMap(({ lines = [] }) => lines).filter((line) => SECRETS_COMMAND.test(line));
-      saySection(
-        "Next:",
-        [...secrets, `cell deploy ${Bun.$.escape(folder)}`].map((line) => `${line} --remote USER@HOST`),
-      );
+      const steps = todos.filter(({ isEssential }) => isEssential).flatMap(({ lines = [] }) => lines);
+      const remote = [...steps.filter((line) => SECRETS_COMMAND.test(line)), `cell deploy ${Bun.$.escape(folder)}`];
+      saySection("Next:", [
+        ...new Set(steps.filter((line) => ADD_COMMAND.test(line))),
+        ...remote.map((line) => `${line} --remote USER@HOST`),
+      ]);
     });
 }
 

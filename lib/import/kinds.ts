@@ -1,60 +1,94 @@
-import { CellError } from "../base/mod.ts";
-import { COMPOSE, DOCKERFILE } from "./compose/mod.ts";
-import { LANGUAGE_KINDS, PROCFILE } from "./languages/mod.ts";
+import { basename, dirname, relative, resolve } from "node:path";
+import { CellError, tolerating } from "../base/mod.ts";
+import { CONFIG_FILE } from "../package/mod.ts";
+import { COMPOSE, DOCKERFILE, isComposeImport, isImportBeside, surveyCompose } from "./compose/mod.ts";
+import { withDatabases } from "./databases/mod.ts";
+import { LANGUAGE_KINDS, MKDOCS_KIND, PROCFILE } from "./languages/mod.ts";
+import { omissionTodos } from "./omissions.ts";
 import { otherPlatformTodos } from "./other_platforms.ts";
-import type { ProjectFolder, ProjectKind, Proposal } from "./proposal/mod.ts";
+import type { Import, ProjectFolder, ProjectKind } from "./proposal/mod.ts";
 
 /** The kinds whose file lists several processes. A deploy without settings would run only one of them. */
 const APPLICATION_KINDS: readonly ProjectKind[] = [COMPOSE, PROCFILE];
 
-/** The table of kinds. The first row that proposes something wins. */
-const KINDS: readonly ProjectKind[] = [...APPLICATION_KINDS, ...LANGUAGE_KINDS, DOCKERFILE];
+/** The table of kinds. The first row that proposes something wins. Beside a program, MkDocs makes only its manual. */
+const PROGRAM_KINDS: readonly ProjectKind[] = [PROCFILE, ...LANGUAGE_KINDS, DOCKERFILE, MKDOCS_KIND];
+const KINDS: readonly ProjectKind[] = [COMPOSE, ...PROGRAM_KINDS];
+const FROM_COMMENT = "Imported with --from ";
 
-/** A proposal, with the name of its kind and the file that indicated it. */
-export interface Import extends Proposal {
-  readonly kind: string;
-  readonly from: string;
+/**
+ * Proposes the settings of a project, or of its file `from`. Throws INVALID_ARGUMENT if it is of no known kind, or has a
+ * malformed file.
+ */
+export function proposeImport(project: ProjectFolder, from?: string): Import {
+  const earlier = tolerating(CellError, () => project.text(CONFIG_FILE));
+  const chosen = from ?? chosenIn(project, earlier);
+  const found = chosen === undefined ? guessed(project, earlier) : fromFile(project, chosen);
+  const todos = [...found.todos, ...omissionTodos(project, found, PROGRAM_KINDS), ...otherPlatformTodos(project)];
+  return { ...found, todos: todos.toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential)) };
 }
 
-/** Proposes the settings of a project. Throws INVALID_ARGUMENT if it is of no known kind, or has a malformed file. */
-export function proposeImport(project: ProjectFolder): Import {
-  let fallback: Import | undefined;
-  for (const kind of KINDS) {
-    const [from] = markersIn(project, [kind]);
-    const proposal = from && kind.propose(project, from);
-    if (!proposal) continue;
-    const unused = processListsIn(project).filter((file) => file !== from)
-      .map((at) => ({ at, text: `Cell imported ${from}, and runs nothing of this file.`, isEssential: false }));
-    const todos = [
-      ...proposal.todos,
-      ...unused,
-      ...kind === COMPOSE ? leftOutProgram(project, proposal) : [],
-      ...otherPlatformTodos(project),
-    ]
-      .toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential));
-    const found = { ...proposal, kind: kind.name, from, todos };
-    if (!proposal.isFallback) return found;
-    fallback = found;
+/** The file that `--from` has chosen for the existing settings. `cell secret import` and a deploy read the same file. */
+function chosenIn(project: ProjectFolder, earlier = ""): string | undefined {
+  const file = earlier.split("\n").find((line) => line.startsWith(`# ${FROM_COMMENT}`))?.slice(FROM_COMMENT.length + 2);
+  return file !== undefined && project.hasFile(file) ? file : undefined;
+}
+
+function guessed(project: ProjectFolder, earlier: string | undefined): Import {
+  const [file] = markersIn(project, [COMPOSE]);
+  const services = file === undefined ? [] : surveyCompose(project, file);
+  const roles = services.map(({ role }) => role);
+  // Without a server, an unknown image is more likely the product than something that a program needs.
+  const isWhole = roles.includes("program") || (roles.includes("other") && !roles.includes("server")) ||
+    isComposeImport(earlier ?? "");
+  const own = isWhole && file !== undefined ? undefined : ownProgram(project);
+  if (own !== undefined) {
+    // Settings that were written without the Compose file stay valid.
+    const joins = file !== undefined && (earlier === undefined || isImportBeside(earlier));
+    const proposal = withDatabases(project, own, joins ? { file, services } : undefined);
+    return { ...own, ...proposal, composeFile: joins ? file : undefined };
   }
-  if (fallback !== undefined) return fallback;
-  throw new CellError("INVALID_ARGUMENT", `importing ${project.path}: ${whyUnknown(project)}`);
+  if (file === undefined) throw new CellError("INVALID_ARGUMENT", `importing ${project.path}: ${whyUnknown(project)}`);
+  return { ...COMPOSE.propose(project, file)!, kind: COMPOSE.name, from: file, composeFile: file };
 }
 
-/** Names the project's own program if the Compose file only has the services that its developers run beside it. */
-function leftOutProgram(project: ProjectFolder, { files }: Proposal): Proposal["todos"] {
-  const [at] = markersIn(project, LANGUAGE_KINDS);
-  const usesSources = files.some(({ settings }) =>
-    settings.some(({ key, value }) => key === "build" || (key === "mounts" && Object.values(value!).includes(".")))
-  );
-  if (at === undefined || usesSources) return [];
-  const text = `No service of the Compose file builds the program of ${at}, so it is not deployed. ` +
-    "To deploy it, add a service with build: . to that file, and import again.";
-  return [{ at, text, isEssential: false }];
+function ownProgram(project: ProjectFolder): Import | undefined {
+  for (const kind of PROGRAM_KINDS) {
+    const [from] = markersIn(project, [kind]);
+    const proposal = from && !kind.yields?.(project) && kind.propose(project, from);
+    if (proposal) return { ...proposal, kind: kind.name, from };
+  }
+  return undefined;
+}
+
+function fromFile(project: ProjectFolder, given: string): Import {
+  const refused = (why: string): CellError => new CellError("INVALID_ARGUMENT", `importing ${given}: ${why}`);
+  const from = relative(project.path, project.hasFile(given) ? resolve(project.path, given) : resolve(given));
+  if (from.startsWith("../") || !project.hasFile(from)) throw refused(`expected a file in ${project.path}`);
+  const named = (file: string): ProjectKind[] => KINDS.filter(({ markers }) => markers.includes(file));
+  const kinds = named(from).length > 0 ? named(from) : KINDS.filter((kind) => kind.otherNames?.test(basename(from)));
+  for (const kind of kinds) {
+    const proposal = kind.propose(project, from);
+    if (proposal === undefined) continue;
+    const whole = kind === COMPOSE ? proposal : withDatabases(project, proposal);
+    const files = whole.files.map(({ folder, settings }) => ({
+      folder,
+      settings: folder === "." ? [{ table: settings[0]!.table, comment: FROM_COMMENT + from }, ...settings] : settings,
+    }));
+    return { ...whole, files, kind: kind.name, from, composeFile: kind === COMPOSE ? from : undefined };
+  }
+  if (kinds.length > 0) throw refused("found no program to run. Write its command into a Procfile, and import that");
+  if (named(basename(from)).length > 0) throw refused(`import its folder: cell import ${Bun.$.escape(dirname(given))}`);
+  throw refused(`expected a file such as ${firstMarkers()}`);
+}
+
+function firstMarkers(): string {
+  return [...new Set(KINDS.map(({ markers }) => markers[0]))].join(", ");
 }
 
 /** The files of a project that indicate one of these kinds, at most one for each. */
 export function markersIn(project: ProjectFolder, kinds: readonly ProjectKind[] = KINDS): string[] {
-  return kinds.flatMap(({ markers }) => markers.find((name) => project.hasFile(name)) ?? []);
+  return [...new Set(kinds.flatMap(({ markers }) => markers.find((name) => project.hasFile(name)) ?? []))];
 }
 
 /** A project's Compose file and Procfile. */
@@ -70,7 +104,7 @@ function whyUnknown(project: ProjectFolder): string {
   );
   const why = found.length > 0
     ? `found ${found.join(" and ")}, but no start script and no known framework`
-    : `found none of ${KINDS.map(({ markers }) => markers[0]).join(", ")}`;
+    : `found none of ${firstMarkers()}`;
   const advice = inner.length > 0
     ? `Import a folder below it: ${inner.join(", ")}`
     : 'Write the command into a Procfile, as "web: COMMAND", and import again';

@@ -13,6 +13,10 @@
  *     compose/    Compose files and Dockerfiles
  *     languages/  the recipes for Node, Python, Go and PHP, and Procfiles
  *     add/        `cell add`: a database for an application
+ *     languages/  the recipes for each language and site generator, workspaces, and Procfiles
+ *     databases/  the servers that a program needs, and the variables that lead to them
+ *
+ * **Nothing is dropped in silence.** `omissions.ts` names each program that the chosen kind does not deploy.
  *
  * **Invariants.** An import runs none of the project's code, overwrites no file, publishes no host, and copies no value of
  * a secret.
@@ -22,7 +26,7 @@
  *   and the user would have no place to correct a wrong guess.
  * - Parsing the sources: that takes a parser for each language. Patterns find the usual forms, and the user reads the result.
  */
-export { type Import, markersIn, processListsIn, proposeImport } from "./kinds.ts";
-export { ProjectFolder, type Todo } from "./proposal/mod.ts";
+export { markersIn, processListsIn, proposeImport } from "./kinds.ts";
+export { type Import, ProjectFolder, type Todo } from "./proposal/mod.ts";
 export { planFiles, writeFiles } from "./write_files.ts";
 export { hasComposeFile, type ProjectSecrets, readProjectSecrets } from "./project_secrets.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { eachInFolder } from "../base/testing/mod.ts";
-import { type Import, proposeImport } from "./kinds.ts";
+import { type Import, proposeImport } from "./mod.ts";
 import { readProjectSecrets } from "./project_secrets.ts";
 import { ProjectFolder } from "./proposal/mod.ts";
 

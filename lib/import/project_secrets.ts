@@ -1,9 +1,9 @@
 import { realpathSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { CellError } from "../base/mod.ts";
+import { CellError, tolerating } from "../base/mod.ts";
 import { COMPOSE } from "./compose/mod.ts";
-import { markersIn } from "./kinds.ts";
-import { ProjectFolder, type Proposal } from "./proposal/mod.ts";
+import { markersIn, proposeImport } from "./kinds.ts";
+import { type Import, ProjectFolder, type Proposal } from "./proposal/mod.ts";
 
 /** The values that a Compose project has for the secrets of its services. */
 export interface ProjectSecrets {
@@ -20,15 +20,16 @@ export function hasComposeFile(folder: string): boolean {
 /** Reads a Compose project as its import did, so that the secrets get the same names. Throws INVALID_ARGUMENT. */
 export function readProjectSecrets(folder: string): ProjectSecrets {
   const project = new WatchedFolder(folder);
-  const [marker] = markersIn(project, [COMPOSE]);
-  if (marker === undefined) {
+  const propose = (): Import => proposeImport(project);
+  // Without a Compose file of the usual names, `--from` may have chosen one.
+  const { composeFile, secretOf } = (hasComposeFile(folder) ? propose() : tolerating(CellError, propose)) ?? {};
+  if (composeFile === undefined) {
     throw new CellError(
       "INVALID_ARGUMENT",
       `importing the secrets of ${project.path}: found no Compose file. ` +
         "To set the variables of an env file: cell secret set SERVICE --env-file FILE",
     );
   }
-  const { secretOf } = COMPOSE.propose(project, marker)!;
   return { secretOf: secretOf!, outsideFiles: [...project.outsideFiles] };
 }
 

@@ -16,6 +16,7 @@ import { withImageSidecars } from "./image_sidecars.ts";
 import { withoutJobs } from "./jobs.ts";
 import { withoutLabelProxies } from "./label_proxy.ts";
 import { chooseListener, type Listener, unpublishedSite } from "./listeners.ts";
+import { type Peer, peerOf } from "./peers.ts";
 import { demandSite, notePorts } from "./port_notes.ts";
 import { chooseSecrets, hidePasswords, hideRepeatedPasswords, nameAll, type Secrets } from "./secrets.ts";
 import { readServices } from "./read_services.ts";
@@ -23,16 +24,42 @@ import { folderOf, type Service } from "./service.ts";
 import { serviceSettings } from "./service_settings.ts";
 import { withoutSidecars } from "./sidecars.ts";
 import { noteSharedVolumes, readStorage } from "./storage.ts";
+import type { SurveyedService } from "./survey.ts";
 
 /** Every import has written this comment. */
 const NAME_COMMENT = "If another application has services of the same names, add prefix = true.";
+const BESIDE_COMMENT = "The project's own program, and the services of its Compose file.";
 
 /** A Compose file becomes an application of images. */
-export const COMPOSE: ProjectKind = { name: "compose", markers: COMPOSE_FILES, propose };
+export const COMPOSE: ProjectKind = {
+  name: "compose",
+  markers: COMPOSE_FILES,
+  otherNames: /compose.*\.ya?ml$|^(?!hugo|config|mkdocs).*\.ya?ml$/,
+  propose: (project, marker) => translate(openContext(project, marker)),
+};
 
-function propose(project: ProjectFolder, marker: string): Proposal {
-  const context = openContext(project, marker);
-  const { notes, root } = context;
+/** Whether the import of a Compose file has written the `cell.toml` with this text. */
+export function isComposeImport(text: string): boolean {
+  return text.includes(NAME_COMMENT);
+}
+
+/** Whether `composeBeside` has written the `cell.toml` with this text. */
+export function isImportBeside(text: string): boolean {
+  return text.includes(BESIDE_COMMENT);
+}
+
+/** Imports some services of a Compose file for the project's own programs, whose names are `taken`. */
+export function composeBeside(
+  project: ProjectFolder,
+  marker: string,
+  kept: readonly SurveyedService[],
+  taken: readonly string[],
+): Proposal & { readonly peers: readonly Peer[] } {
+  return translate({ ...openContext(project, marker), beside: { keys: kept.map(({ key }) => key), taken } });
+}
+
+function translate(context: Context): Proposal & { readonly peers: readonly Peer[] } {
+  const { project, notes, root, beside } = context;
   const written = withoutLabelProxies(context, readServices(context));
   writeDefaultLogins(context, written);
   hidePasswords(context, written);
@@ -44,7 +71,7 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   const hasSite = services.flatMap((one) => [one, ...one.guests]).some((one) => chooseListener(context, one)?.site);
   const assumed = hasSite ? undefined : unpublishedSite(context, services);
   const listeners = new Map(services.map((service) => [service, joinedListener(context, service, assumed)]));
-  if (!listeners.values().some((listener) => listener?.site)) demandSite(context);
+  if (!beside && !listeners.values().some((listener) => listener?.site)) demandSite(context);
   const connections = connect(context, services);
   const secrets = chooseSecrets(context, services);
   const files = services.map((service): SettingsFile => ({
@@ -84,19 +111,18 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   }
   const name = validName(context.name);
   const settings = [
-    ...setting("app", "name", name, NAME_COMMENT),
+    ...setting("app", "name", name, beside ? BESIDE_COMMENT : NAME_COMMENT),
     ...setting("app", "network", "shared", "The services reach each other by name, as in Compose."),
     ...setting("app", "generated_secrets", secrets.generated, "Random values, made once by the first deploy."),
   ];
-  // A file with only databases usually serves the development of the program beside it.
-  const isFallback = services.every(({ server, image = "" }) => server || /adminer|pgadmin|phpmyadmin/.test(image));
   const keepsFiles = isEarlierImport(project, services);
   if (keepsFiles) {
     const text = "an earlier import without the shared network has written the settings, and they stay. " +
       `To import anew, remove ${CONFIG_FILE} and cells/`;
     notes.mention(CONFIG_FILE, text);
   }
-  return { ...withoutMarks(context, secrets, [{ folder: ".", settings }, ...files]), isFallback, keepsFiles };
+  const peers = services.filter(({ server }) => server).map((service) => peerOf(context, service, secrets));
+  return { ...withoutMarks(context, secrets, [{ folder: ".", settings }, ...files]), keepsFiles, peers };
 }
 
 /** Whether all files are those of an import that still guessed `uses`. They work, but differ in many lines. */

@@ -22,6 +22,8 @@ export interface Context {
   readonly passwords: Passwords;
   /** The files whose text stands in the Compose file. */
   readonly otherFiles: OtherFile[];
+  /** Set if only the services `keys` are imported, for programs of the project whose names are `taken`. */
+  readonly beside?: { readonly keys: readonly string[]; readonly taken: readonly string[] };
 }
 
 /** Reads a project's Compose files with the variables of the shell and of `.env`. Throws INVALID_ARGUMENT. */

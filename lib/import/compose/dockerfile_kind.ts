@@ -9,6 +9,7 @@ import { dataSettings, isHttpPort, portSettings, serverOf } from "./servers.ts";
 export const DOCKERFILE: ProjectKind = {
   name: "dockerfile",
   markers: ["Dockerfile", "dockerfile", "Containerfile"],
+  otherNames: /^(?:Docker|Container)file\b|\.Dockerfile$/i,
   propose,
 };
 

@@ -23,8 +23,11 @@
  * names of the variables that held the passwords.
  */
 export { withPasswordVariables } from "./command_secrets.ts";
-export { COMPOSE } from "./compose_kind.ts";
+export { COMPOSE, composeBeside, isComposeImport, isImportBeside } from "./compose_kind.ts";
 export { buildSettings, readDockerfile } from "./dockerfile.ts";
 export { DOCKERFILE } from "./dockerfile_kind.ts";
 export { isHttpPort } from "./servers.ts";
 export { dataSettings, portSettings, serverOf } from "./servers.ts";
+export type { Peer } from "./peers.ts";
+export { surveyCompose, type SurveyedService } from "./survey.ts";
+export { type Placed, Variables } from "./variables.ts";

@@ -21,15 +21,17 @@ const CLIENT_COMMAND = /\b(?:psql|pg_dump\w*|mysqldump|mongosh|mongodump|redis-c
 /** Reads the services that `docker compose up` would start. Throws INVALID_ARGUMENT. */
 export function readServices(context: Context): Service[] {
   const all = context.root.get("services");
-  const active = [...all.fields()].filter(([key, entry]) => isActive(context, key, entry));
+  const active = [...all.fields()].filter(([key, entry]) => isActive(context, key, entry))
+    .filter(([key]) => context.beside?.keys.includes(key) ?? true);
   if (active.length === 0 || active.length > SERVICES_MAX) {
     throw all.refused(
       `expected 1 to ${SERVICES_MAX} services below "services:" that start without a profile, found ${active.length}`,
     );
   }
-  const names = new Set(active.map(([key]) => key));
+  const taken = context.beside?.taken ?? [];
+  const names = new Set([...active.map(([key]) => key), ...taken]);
   const services = active.map(([key, entry]) => {
-    const name = freeName(key, names);
+    const name = freeName(taken.includes(key) ? `${key}-server` : key, names);
     names.add(name);
     if (name !== key) {
       context.notes.mention(entry.at, `${key} is now ${name}, because Cell does not allow its name. It stays an alias`);
@@ -63,7 +65,7 @@ function isActive({ notes, root }: Context, key: string, entry: Entry): boolean 
   const chosen = root.origin.variables.find("COMPOSE_PROFILES")?.split(/ *, */) ?? [""];
   const profiles = entry.get("profiles").texts();
   if (profiles.length > 0 && ![...profiles, "*"].some((profile) => chosen.includes(profile))) {
-    notes.mention(
+    notes.demand(
       entry.get("profiles").at,
       `${key} is left out, because it has profiles. To have it, import with COMPOSE_PROFILES=${
         Bun.$.escape(profiles[0]!)
@@ -72,7 +74,7 @@ function isActive({ notes, root }: Context, key: string, entry: Entry): boolean 
     return false;
   }
   const isOff = replicasOf(entry).text() === "0";
-  if (isOff) notes.mention(replicasOf(entry).at, `${key} is left out, because it has 0 replicas`);
+  if (isOff) notes.demand(replicasOf(entry).at, `${key} is left out, because it has 0 replicas`);
   return !isOff;
 }
 

@@ -100,7 +100,8 @@ export function chooseSecrets(context: Context, services: readonly Service[]): S
     const file = otherFiles.find(({ text }) => passwords.within(text).includes(password));
     const form = needsCut(password, holders) ? `key of ${cut!.length + cut!.suffix.length} characters` : "value";
     const wanted = password.wanted ?? (file && `the ${form} that you write into ${file.path}`);
-    const isGenerated = wanted === undefined && !passwords.isKept(password) && mayBeNew(password, held, services);
+    const isGenerated = wanted === undefined && !passwords.isKept(password) &&
+      (isOwnDatabase(context, password, holders[0]!, services) || mayBeNew(password, held, services));
     if (!isGenerated && (value ?? wanted) === undefined && !isRequired) {
       notes.mention(at, `${password.name} is not set, so it is left out. If it is needed, set it with cell secret set`);
       continue;
@@ -139,6 +140,16 @@ function noteCommand({ project, passwords, notes }: Context, { names, generated 
   if (names.entries().some(([{ value }, name]) => value !== undefined && generated.includes(name))) {
     notes.choices.push(`data that you bring along needs the old passwords. To keep them: ${command} --all`);
   }
+}
+
+/** Whether only the project's own program logs in with a password, and so gets it from a template. */
+function isOwnDatabase(
+  { beside }: Context,
+  password: Password,
+  holder: Service,
+  services: readonly Service[],
+): boolean {
+  return beside !== undefined && services.every(({ server }) => server) && isServerPassword(holder, password);
 }
 
 /** Whether a random value can replace a password, because no service depends on the old one. */

@@ -91,7 +91,9 @@ export function serviceSettings(context: Context, service: Service, translated: 
     );
   }
   noteOtherKeys(context, service, HANDLED_KEYS);
-  if (volumes.size > 0) noteDataRisks(context, service);
+  // A file for development often names no volume, and its database is now to keep real data.
+  const hasData = volumes.size > 0 || (context.beside !== undefined && service.server?.openFiles !== undefined);
+  if (hasData) noteDataRisks(context, service);
   else if (service.server?.openFiles !== undefined) {
     notes.mention(
       entry.at,
@@ -128,7 +130,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
     NO_PORT_VARIABLES,
     ...listenerSettings(listener),
     ...healthSettings(context, service, names),
-    ...volumes.size > 0 ? dataSettings(service.server) : [],
+    ...hasData ? dataSettings(service.server) : [],
     ...setting(
       "cell.cluster",
       "where",

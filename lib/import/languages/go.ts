@@ -14,7 +14,10 @@ export const GO: Language = { name: "go", markers: ["go.mod"], programs: /^(?:go
 
 function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const sources = readSources(project, /\.go$/);
-  const mains = sources.filter(({ text }) => /^package main\b/m.test(text));
+  // A generator beside a library is a `main` too, and Go builds none that has this line.
+  const mains = sources.filter(({ path, text }) =>
+    /^package main\b/m.test(text) && !/^\/\/(?:go:| \+)build (?:ignore|mage|tools)\b/m.test(project.text(path)!)
+  );
   const folders = [...new Set(mains.map(({ path }) => dirname(path)))];
   const textOf = (folder: string): string =>
     mains.filter(({ path }) => dirname(path) === folder).map(({ text }) => text).join("\n");
@@ -43,6 +46,8 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     files: [BINARIES],
     exclude: ["vendor", "node_modules"].filter((name) => project.hasFolder(name)),
     data: writtenPaths(project, sources),
+    // Such a program refuses to start with an old schema.
+    env: sources.some(({ text }) => text.includes('"RUN_MIGRATIONS"')) ? { RUN_MIGRATIONS: "1" } : {},
     http: sources.some(({ text }) => LISTENS.test(text)) ? {} : undefined,
     todos: [
       ...when(flag === undefined, ...fixedPortTodos(sources, LISTENS, 'os.Getenv("HOST") + ":" + os.Getenv("PORT")')),
@@ -50,7 +55,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
         text: `Of the programs ${
           folders.join(", ")
         }, only ${main} runs. For several, write a Procfile and import again.`,
-        isEssential: false,
+        isEssential: true,
       }),
       ...when(needsC, {
         text: "go-sqlite3 needs a C compiler for each platform of your nodes. modernc.org/sqlite needs none.",

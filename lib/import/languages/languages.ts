@@ -1,29 +1,50 @@
+import { DOCKERFILE } from "../compose/mod.ts";
 import type { ProjectFolder, ProjectKind, Todo } from "../proposal/mod.ts";
+import { CARGO } from "./cargo.ts";
 import { withCommandData } from "./command_data.ts";
 import { GO } from "./go.ts";
+import { GRADLE, MAVEN } from "./java.ts";
 import { NODE } from "./node.ts";
 import { PHP } from "./php.ts";
 import { PYTHON } from "./python.ts";
 import { type Language, type Recipe, when } from "./recipe.ts";
 import { serviceProposal } from "./service_proposal.ts";
+import { HUGO, MKDOCS } from "./sites.ts";
+import { WORKSPACE } from "./workspace_kind.ts";
 
 /** Projects of any language have a `package.json` for their assets, so Node comes last. */
-const LANGUAGES: readonly Language[] = [PYTHON, GO, PHP, NODE];
+const LANGUAGES: readonly Language[] = [PYTHON, GO, PHP, MAVEN, GRADLE, CARGO, HUGO, NODE];
 
-/** A kind for each language, whose project becomes one service. */
-export const LANGUAGE_KINDS: readonly ProjectKind[] = LANGUAGES.map((language) => ({
-  name: language.name,
-  markers: language.markers,
-  propose: (project) => {
-    const recipe = recipeOf(language, project);
-    return recipe && serviceProposal(project, recipe, { name: project.name, folder: "." });
-  },
-}));
+/** A kind for each language, whose project becomes one service. A workspace has several. */
+export const LANGUAGE_KINDS: readonly ProjectKind[] = LANGUAGES.flatMap((language) => [
+  ...when(language === NODE, WORKSPACE),
+  kindOf(language),
+]);
+
+/** The kind for a site of MkDocs. */
+export const MKDOCS_KIND: ProjectKind = kindOf(MKDOCS);
+
+function kindOf(language: Language): ProjectKind {
+  return {
+    name: language.name,
+    markers: language.markers,
+    yields: (project) => isBuiltInImage(project, language),
+    propose: (project) => {
+      const recipe = recipeOf(language, project);
+      return recipe && serviceProposal(project, recipe, { name: project.name, folder: "." });
+    },
+  };
+}
+
+function isBuiltInImage(project: ProjectFolder, { imageBuild }: Language): boolean {
+  return DOCKERFILE.markers.some((name) => imageBuild?.test(project.text(name) ?? ""));
+}
 
 /** The recipe for a line of a Procfile; undefined if the project is in no known language. */
 export function recipeForLine(project: ProjectFolder, line: string): Recipe | undefined {
-  const present = LANGUAGES.filter(({ markers }) => markers.some((name) => project.hasFile(name)));
-  const language = present.find(({ programs }) => programs.test(line)) ??
+  const present = LANGUAGES.filter(({ markers }) => markers.some((name) => project.hasFile(name)))
+    .filter((language) => language.programs !== undefined && !isBuiltInImage(project, language));
+  const language = present.find(({ programs }) => programs!.test(line)) ??
     (project.hasFile("Gemfile") ? undefined : present[0]);
   return language && recipeOf(language, project, line);
 }

@@ -1,4 +1,8 @@
 /** The recipes that build and start a program, one for each language. */
-export { LANGUAGE_KINDS } from "./languages.ts";
+export { javaBuildTexts } from "./java.ts";
+export { LANGUAGE_KINDS, MKDOCS_KIND } from "./languages.ts";
 export { PROCFILE } from "./procfile.ts";
 export { positionOf, readSources, type Source } from "./sources.ts";
+export { ENV_FILES } from "./service_proposal.ts";
+export { readSources } from "./sources.ts";
+export { usedFolders, workspaceOf } from "./workspace.ts";

@@ -81,7 +81,7 @@ function ownServer(npm: NpmProject, script: string, sources: readonly Source[]):
       step.replace(/^nodemon\b.* (\S+\.[cm]?js)$/, "node $1").replace(/^nest start.*/, "node dist/main")
         .replace(DEVELOPMENT_OPTIONS, ""),
   );
-  const files = npm.build().length === 0 ? [] : builtFolders(npm, line);
+  const files = npm.ownBuild().length === 0 ? [] : builtFolders(npm, line);
   // Compiled code finds its neighbours in the output folder.
   const running = sources.map(({ path, text }) => ({
     path: path.replace(/^src(?=\/.*\.ts$)/, files[0] ?? "src"),

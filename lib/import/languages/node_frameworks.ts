@@ -3,6 +3,7 @@ import type { Todo } from "../proposal/mod.ts";
 import { ADDONS_SCRIPT, installAddons } from "./addons_script.ts";
 import type { NpmProject } from "./npm_project.ts";
 import { type Recipe, when } from "./recipe.ts";
+import { sourcesAtTop } from "./sources.ts";
 
 /** A framework whose build decides how the project runs. */
 interface Framework {
@@ -38,8 +39,7 @@ export function outputFolder(config: string, option: string, otherwise: string):
 }
 
 function site(npm: NpmProject, framework: string, folder: string, spa?: true): Recipe {
-  // A deploy would take any other source at the top for the site's server.
-  const exclude = npm.project.list(".").filter((name) => /(?<!\.config|\.d)\.(?:m?[jt]s|tsx)$/.test(name));
+  const exclude = sourcesAtTop(npm.project);
   return { title: `${framework} as a static site`, build: npm.build(), exclude, http: { static: folder, spa } };
 }
 
@@ -58,8 +58,8 @@ function next(npm: NpmProject, data: readonly string[]): Recipe {
   return {
     title: "Next.js as a standalone server",
     build: [
-      [npm.manager, "install"],
-      ["env", "NEXT_PRIVATE_STANDALONE=true", ...npm.build().at(-1) ?? ["next", "build"]],
+      ...npm.preparation(),
+      ["env", "NEXT_PRIVATE_STANDALONE=true", ...npm.ownBuild()[0] ?? ["next", "build"]],
       ["cp", "-R", `${output}/static`, `${server}/${output}/`],
       ...when(npm.project.hasFolder("public"), ["cp", "-R", "public", `${server}/`]),
       installAddons(standalone),

@@ -5,6 +5,7 @@ import { valueAt } from "../../host/toml/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { mapSteps } from "./command_line.ts";
 import { type Command, when } from "./recipe.ts";
+import { type Workspace, workspaceOf } from "./workspace.ts";
 
 /** The package manager of each lock file. */
 const LOCK_FILES = {
@@ -14,6 +15,7 @@ const LOCK_FILES = {
   "bun.lockb": "bun",
   "package-lock.json": "npm",
 };
+const FOLDER_OPTIONS: Readonly<Record<string, string>> = { npm: "--prefix", pnpm: "--dir", yarn: "--cwd" };
 const RUNS_SCRIPT = /^(?:npm|pnpm|yarn|bun) (?:run(?:-script)? )?([\w:-]+)(?: --)?( .*)?$/;
 /** Ends the expansion of scripts that call each other. */
 const SCRIPT_DEPTH_MAX = 4;
@@ -31,6 +33,7 @@ export class NpmProject {
   /** The path from the topmost folder with a lock file to the project. It is empty outside a workspace. */
   readonly pathInWorkspace: string;
   readonly #devDependencies: ReadonlyMap<string, string>;
+  readonly #workspace: Workspace | undefined;
 
   /** Throws INVALID_ARGUMENT if `package.json` is malformed. */
   constructor(readonly project: ProjectFolder) {
@@ -45,7 +48,9 @@ export class NpmProject {
         .map(([, manager]) => ({ folder, manager }))
     );
     const [engine] = [valueAt(json, ["devEngines", "packageManager"])].flat();
-    const pinned = stringsOf(json).get("packageManager") ?? stringsOf(engine).get("name") ?? "";
+    this.#workspace = workspaceOf(project);
+    const pinned = stringsOf(json).get("packageManager") ?? stringsOf(engine).get("name") ?? this.#workspace?.manager ??
+      "";
     const [, declared, version = ""] = /^(npm|pnpm|yarn|bun)(?:@([\d.]*)|$)/.exec(pinned) ?? [];
     this.hasOldPnpm = declared === "pnpm" && version !== "" && Bun.semver.satisfies(version, "<10.14");
     this.nodeVersions = stringsOf(json["engines"]).get("node");
@@ -74,10 +79,33 @@ export class NpmProject {
     });
   }
 
-  /** The commands that install all dependencies on this machine, and run the build script. None without that script. */
+  /** The commands that install all dependencies on this machine, and run the build scripts. None without a script. */
   build(): Command[] {
+    const steps = [...this.preparation(), ...this.ownBuild()];
+    return steps.length === 1 ? [] : steps;
+  }
+
+  /** The command that runs the build script, if there is one. */
+  ownBuild(): Command[] {
     const script = ["heroku-postbuild", "build"].find((name) => this.scripts.has(name));
-    return script === undefined ? [] : [[this.manager, "install"], [this.manager, "run", script]];
+    return script === undefined ? [] : [[this.manager, "run", script]];
+  }
+
+  /** The commands that install all dependencies, and build those in the workspace. */
+  preparation(): Command[] {
+    // In a package of a workspace, npm would leave out the tools of the other packages.
+    const root = relative(this.project.path, this.#workspace?.root ?? this.project.path);
+    const options = when(this.manager === "npm" && root !== "", "--prefix", root);
+    return [[this.manager, ...options, "install"], ...this.#workspaceBuilds()];
+  }
+
+  /** Builds the packages of the workspace that the project uses. Otherwise a deploy would pack their last build. */
+  #workspaceBuilds(): Command[] {
+    return (this.#workspace?.usedBy(this.project.path) ?? []).filter(({ hasBuild }) => hasBuild).map(({ path }) => {
+      const folder = relative(this.project.path, path);
+      if (this.manager === "bun") return ["bun", "run", "--cwd", folder, "build"];
+      return [this.manager, FOLDER_OPTIONS[this.manager]!, folder, "run", "build"];
+    });
   }
 
   /** The command that installs the dependencies for a node's platform. None without dependencies. */

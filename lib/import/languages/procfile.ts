@@ -17,7 +17,12 @@ import { type Recipe, when } from "./recipe.ts";
 import { serviceProposal } from "./service_proposal.ts";
 
 /** An application with a service for each process. Only `web` gets requests, as on Heroku. */
-export const PROCFILE: ProjectKind = { name: "procfile", markers: ["Procfile", "procfile", "Procfile.txt"], propose };
+export const PROCFILE: ProjectKind = {
+  name: "procfile",
+  markers: ["Procfile", "procfile", "Procfile.txt"],
+  otherNames: /^Procfile\b/i,
+  propose,
+};
 
 function propose(project: ProjectFolder, marker: string): Proposal | undefined {
   const lines = parseProcfile(project.text(marker)!);

@@ -11,6 +11,8 @@ export interface Recipe {
   /** Names the framework and its tools, such as "Next.js, built with pnpm". */
   readonly title: string;
   readonly build?: readonly Command[];
+  /** Explains an unusual build. */
+  readonly buildComment?: string;
   /** The settings that build an image, in which the commands then run. */
   readonly image?: readonly Setting[];
   /** The scripts that `build` or `command` runs. */
@@ -43,8 +45,10 @@ export interface Recipe {
 export interface Language {
   readonly name: string;
   readonly markers: readonly string[];
-  /** Matches the lines of a Procfile that start a program of this language. */
-  readonly programs: RegExp;
+  /** Matches the lines of a Procfile that start a program of this language. A site generator has none. */
+  readonly programs?: RegExp;
+  /** Matches a Dockerfile that builds the program itself, and is then preferred: its nodes need no further software. */
+  readonly imageBuild?: RegExp;
   /** The recipe for a `line` of a Procfile, or else for the project's server. Undefined if it finds nothing to run. */
   readonly recipe: (project: ProjectFolder, line?: string) => Recipe | undefined;
 }

@@ -5,6 +5,9 @@ import { withPasswordVariables } from "../compose/mod.ts";
 import { type ProjectFolder, type Proposal, type Setting, setting, STAY_UP_LINE, type Todo } from "../proposal/mod.ts";
 import { BUILD_FOLDER, type Command, type Recipe, when } from "./recipe.ts";
 
+/** The files with a program's variables, the one for a server first. */
+export const ENV_FILES: readonly string[] = [".env.production", ".env", ".env.local"];
+
 /** The service that runs a recipe. */
 export interface Placement {
   readonly name: string;
@@ -19,14 +22,12 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
   const { title, image, build = [], data = [], caches = [], possibleData = [], env = {}, http } = recipe;
   const { commands: [command, beforeRelease], secrets } = withPasswordVariables([recipe.command, recipe.beforeRelease]);
   const file = join(folder, "cell.toml");
-  const envFile = [".env.production", ".env", ".env.local"].find((file) =>
-    secretNames(project, recipe, file).length > 0
-  );
+  const envFile = ENV_FILES.find((file) => secretNames(project, recipe, file).length > 0);
   const settings = [
     { table: "cell", comment: `${title}. Written by cell import; see cell help guide import.` },
     ...setting("cell", "name", name),
     ...placement.settings ?? [],
-    ...setting("cell", "build", build, "Runs on this machine at each deploy."),
+    ...setting("cell", "build", build, recipe.buildComment ?? "Runs on this machine at each deploy."),
     ...image ?? [],
     ...recipe.entry === undefined
       ? setting("cell", "command", command, recipe.commandComment)

@@ -18,13 +18,18 @@ export interface Source {
   readonly text: string;
 }
 
-/** Reads the sources whose names match, the topmost first. Tests, dependencies and unreadable files are left out. */
-export function readSources(project: ProjectFolder, names: RegExp): Source[] {
-  const paths = ["."];
+/**
+ * Reads the sources whose names match, the topmost first. Tests, dependencies and unreadable files are left out. A
+ * `root` has only the program's code, so no name below it is skipped: Java has packages such as `com/example`.
+ */
+export function readSources(project: ProjectFolder, names: RegExp, root?: string): Source[] {
+  const paths = [root ?? "."];
   for (let index = 0; index < paths.length && paths.length < PATHS_MAX; index++) {
     const folder = paths[index]!;
     const inner = project.hasFolder(folder) ? project.list(folder).slice(0, PATHS_MAX) : [];
-    paths.push(...inner.filter((name) => !SKIPPED_NAME.test(name)).map((name) => join(folder, name)));
+    paths.push(
+      ...inner.filter((name) => root !== undefined || !SKIPPED_NAME.test(name)).map((name) => join(folder, name)),
+    );
   }
   return paths.filter((path) => names.test(path)).map((path) => {
     const lines = tolerating(CellError, () => project.text(path))?.split("\n") ?? [];
@@ -48,11 +53,21 @@ export function todoAt(sources: readonly Source[], pattern: RegExp, todo: Todo):
 }
 
 /** Asks to write `expression` instead of a fixed port in a source that matches `listens`, if no source reads PORT. */
-export function fixedPortTodos(sources: readonly Source[], listens: RegExp, expression: string): Todo[] {
+export function fixedPortTodos(
+  sources: readonly Source[],
+  listens: RegExp,
+  expression: string,
+  fixed: RegExp = FIXED_PORT,
+): Todo[] {
   if (sources.some(({ text }) => READS_PORT.test(text))) return [];
-  return todoAt(sources.filter(({ text }) => listens.test(text)), FIXED_PORT, {
+  return todoAt(sources.filter(({ text }) => listens.test(text)), fixed, {
     text: "The port is fixed, and Cell gives each instance its own. Listen at:",
     lines: [expression],
     isEssential: true,
   });
+}
+
+/** The scripts at the top of a static site's project. A deploy would take one of them for the site's server. */
+export function sourcesAtTop(project: ProjectFolder): string[] {
+  return project.list(".").filter((name) => /(?<!\.config|\.d)\.(?:m?[jt]s|tsx)$/.test(name));
 }

@@ -58,13 +58,19 @@ export interface Proposal {
   readonly keepsFiles?: boolean;
   readonly files: readonly SettingsFile[];
   readonly otherFiles?: readonly OtherFile[];
-  /** Whether it lacks the project's own program, so that any other kind is preferred. */
-  readonly isFallback?: boolean;
   /** Finds the value of a service's secret. It is a function, so that no printed proposal has a value. */
   readonly secretOf?: (service: string, name: string) => SecretValue | undefined;
   /** The decisions of the import, one short sentence each. */
   readonly choices: readonly string[];
   readonly todos: readonly Todo[];
+}
+
+/** A proposal, with the name of its kind and the file that indicated it. */
+export interface Import extends Proposal {
+  readonly kind: string;
+  readonly from: string;
+  /** The Compose file whose services the proposal accounts for. */
+  readonly composeFile?: string | undefined;
 }
 
 /** A row of the table of kinds. */
@@ -73,6 +79,10 @@ export interface ProjectKind {
   readonly name: string;
   /** The files that indicate this kind, the preferred one first. */
   readonly markers: readonly string[];
+  /** Matches the names of further files that `--from` takes for this kind, in any folder. */
+  readonly otherNames?: RegExp;
+  /** Whether another kind suits the project better, unless `--from` asks for this one. */
+  readonly yields?: (project: ProjectFolder) => boolean;
   /**
    * Proposes settings, given the first of `markers` that exists. Returns undefined if the project is not of this kind
    * after all. Throws INVALID_ARGUMENT for a malformed file.

@@ -1,0 +1,48 @@
+/** Finds the servers that the variables of an env file lead to. */
+import type { Placed } from "../compose/mod.ts";
+import { type Engine, ENGINES } from "./engines.ts";
+
+const LOCAL_HOST = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1\]?|host\.docker\.internal)$/i;
+const URL_PARTS =
+  /^(?<scheme>[\w+:]+):\/\/(?:(?<user>[^:@/]*)(?::(?<password>[^/]*))?@)?(?<host>\[::1\]|[\w.-]+)(?::(?<port>\d+))?(?<path>\/[^?#]*)?(?:\?(?<query>[^#]*))?$/;
+/** Matches the start of a name that means a project's SQL server, of whichever engine. */
+export const SQL_NAME: RegExp = /(?:^|_)(?:DB|DATABASE|SQL)(?:_|$)/;
+
+/** The parts of a URL. */
+export type UrlParts =
+  & { readonly scheme: string; readonly host: string }
+  & {
+    readonly [part in "user" | "password" | "port" | "path" | "query"]?: string | undefined;
+  };
+
+/** A variable with a URL or a host. */
+export interface Address {
+  readonly name: string;
+  readonly at: string;
+  readonly host: string;
+  readonly port: number | undefined;
+  readonly engine: Engine | undefined;
+  /** Undefined for a variable such as DB_HOST, whose neighbours have the other parts. */
+  readonly url: UrlParts | undefined;
+}
+
+/** Returns the addresses among some variables. `sql` is the engine that a name such as DB_HOST stands for. */
+export function addressesIn(variables: ReadonlyMap<string, Placed>, sql: Engine | undefined): Address[] {
+  return [...variables].flatMap(([name, { text, at }]): Address[] => {
+    const url = URL_PARTS.exec(text)?.groups as UrlParts | undefined;
+    if (url !== undefined) {
+      const engine = ENGINES.find(({ schemes }) => schemes.test(url.scheme.replace("+srv", "")));
+      return [{ name, at, host: url.host, port: Number(url.port) || engine?.port, engine, url }];
+    }
+    if (!/.HOST$/.test(name) || text === "") return [];
+    const port = Number(variables.get(name.replace(/HOST$/, "PORT"))?.text) || undefined;
+    const engine = ENGINES.find((one) => one.port === port) ?? ENGINES.find(({ names }) => names.test(name)) ??
+      (SQL_NAME.test(name) ? sql : undefined);
+    return [{ name, at, host: text, port: port ?? engine?.port, engine, url: undefined }];
+  });
+}
+
+/** Whether an address leads to the machine that uses it. */
+export function isLocal({ host }: Address): boolean {
+  return LOCAL_HOST.test(host);
+}

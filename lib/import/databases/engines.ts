@@ -1,0 +1,98 @@
+import type { Peer } from "../compose/mod.ts";
+
+/** The login that a server's image creates, as texts of a template. */
+export interface Login {
+  readonly user: string | undefined;
+  readonly password: string | undefined;
+  readonly database: string | undefined;
+}
+
+/** A kind of database server, as its clients name it. */
+export interface Engine {
+  readonly title: string;
+  /** The argument of `cell add`; undefined if that command does not know it. */
+  readonly added?: string;
+  readonly port: number;
+  readonly isSql?: true;
+  /** Matches the schemes of its URLs. */
+  readonly schemes: RegExp;
+  /** Matches the names of variables that can only mean it. */
+  readonly names: RegExp;
+  /** Matches its clients in a list of dependencies. */
+  readonly drivers: RegExp;
+  /** The usual variable and scheme of its URL. */
+  readonly variable: string;
+  readonly scheme: string;
+  /** `user` is the user that the program asks for. */
+  readonly login: (server: Peer, user?: string) => Login;
+}
+
+/** The engines. A program with drivers for several SQL servers gets the first. */
+export const ENGINES: readonly Engine[] = [
+  {
+    title: "PostgreSQL",
+    added: "postgres",
+    port: 5432,
+    isSql: true,
+    schemes: /^(?:jdbc:|r2dbc:)?(?:postgres|postgis|pgsql|psql)/,
+    names: /(?:^|_)(?:PG|POSTGRES)/,
+    drivers:
+      /"(?:pg|pg-promise|postgres|postgresql)"|\b(?:psycopg|asyncpg|lib\/pq|jackc\/pgx|org\.postgresql)|-postgres\b|driver\/postgres/,
+    variable: "DATABASE_URL",
+    scheme: "postgresql",
+    login: ({ setting }) => {
+      const user = setting("POSTGRES_USER", "POSTGRESQL_USERNAME") ?? "postgres";
+      return {
+        user,
+        password: setting("POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD"),
+        database: setting("POSTGRES_DB", "POSTGRESQL_DATABASE") ?? user,
+      };
+    },
+  },
+  {
+    title: "MariaDB or MySQL",
+    added: "mariadb",
+    port: 3306,
+    isSql: true,
+    schemes: /^(?:jdbc:|r2dbc:)?(?:mysql|mariadb)/,
+    names: /MYSQL|MARIADB/,
+    drivers: /"(?:mysql2?|mariadb)"|\b(?:mysqlclient|pymysql|go-sql-driver\/mysql|mysql-connector|mariadb-java)/i,
+    variable: "DATABASE_URL",
+    scheme: "mysql",
+    login: ({ setting }, wanted) => {
+      const either = (name: string): string | undefined => setting(`MARIADB_${name}`, `MYSQL_${name}`);
+      const user = wanted === "root" ? wanted : either("USER") ?? "root";
+      return { user, password: either(user === "root" ? "ROOT_PASSWORD" : "PASSWORD"), database: either("DATABASE") };
+    },
+  },
+  {
+    title: "Redis",
+    added: "redis",
+    port: 6379,
+    schemes: /^(?:redis|valkey)$/,
+    names: /REDIS|VALKEY/,
+    drivers:
+      /"(?:ioredis|redis|bull|bullmq)"|^\s*"?(?:rq|django-redis)\b|\[redis\]|go-redis|redigo|hibiken\/asynq|data-redis/m,
+    variable: "REDIS_URL",
+    scheme: "redis",
+    login: ({ setting }) => ({
+      user: undefined,
+      password: setting("--requirepass", "REDIS_PASSWORD", "VALKEY_PASSWORD"),
+      database: undefined,
+    }),
+  },
+  {
+    title: "MongoDB",
+    port: 27017,
+    schemes: /^mongodb$/,
+    names: /MONGO/,
+    drivers: /"(?:mongoose|mongodb)"|\b(?:pymongo|mongo-driver|data-mongodb)/,
+    variable: "MONGODB_URI",
+    scheme: "mongodb",
+    login: ({ setting }) => ({
+      user: setting("MONGO_INITDB_ROOT_USERNAME"),
+      password: setting("MONGO_INITDB_ROOT_PASSWORD"),
+      database: undefined,
+    }),
+  },
+];

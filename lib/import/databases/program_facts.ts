@@ -1,0 +1,69 @@
+import { join } from "node:path";
+import { CellError, tolerating } from "../../base/mod.ts";
+import { type Placed, Variables } from "../compose/mod.ts";
+import { ENV_FILES, javaBuildTexts, readSources } from "../languages/mod.ts";
+import type { ProjectFolder } from "../proposal/mod.ts";
+import { type Engine, ENGINES } from "./engines.ts";
+
+const EXAMPLE_FILES = [".env.example", ".env.sample", ".env.template", ".env.dist", "env.example", "example.env"];
+const DEPENDENCY_FILES = ["requirements.txt", "pyproject.toml", "Pipfile", "go.mod", "Cargo.toml"];
+const PRISMA_FILES = ["prisma/schema.prisma", "src/prisma/schema.prisma"];
+/** Matches the databases that need no server. */
+const EMBEDDED = /sqlite|libsql|h2database|hsqldb/i;
+/** Matches a comment, and the line of a Go module that only another module needs. */
+const IGNORED_LINE = /^\s*(?:#|\/\/)|\/\/ indirect|testcontainers/;
+const URL_VARIABLE = /(?:env\.|["'`])([A-Z][A-Z\d_]{0,40}_(?:UR[LI]|DSN))\b/g;
+
+/** The evidence of the databases that a program uses. */
+export interface ProgramFacts {
+  /** The variables of its env file, or else of an example of that file. */
+  readonly variables: ReadonlyMap<string, Placed>;
+  readonly isExample: boolean;
+  /** The engines for which it has a driver, with the file that says so. */
+  readonly drivers: ReadonlyMap<Engine, string>;
+  /** Whether it can also do without a server. */
+  readonly hasEmbedded: boolean;
+  /** The names of the URLs that its code reads. */
+  readonly urlNames: readonly string[];
+  readonly isGo: boolean;
+  /** The profiles that a Spring program has settings for; undefined for any other program. */
+  readonly springProfiles: readonly string[] | undefined;
+}
+
+/** Reads the program in the first of `folders`. The others are the packages of its workspace that it uses. */
+export function readProgramFacts(project: ProjectFolder, folders: readonly string[]): ProgramFacts {
+  const inFolders = (names: readonly string[], all = folders): string[] =>
+    all.flatMap((folder) => names.map((name) => join(folder, name))).filter((path) => project.hasFile(path));
+  const [envFile] = inFolders(ENV_FILES, [folders[0]!, "."]);
+  const file = envFile ?? inFolders(EXAMPLE_FILES, [folders[0]!, "."])[0];
+  const reader = new Variables(() => undefined, ({ value }) => value ?? "");
+  const variables = file && tolerating(CellError, () => reader.readFile(project.text(file)!, file));
+  const textOf = (path: string): string => tolerating(CellError, () => project.text(path)) ?? "";
+  const java = javaBuildTexts(project);
+  const lists = [
+    ...inFolders(DEPENDENCY_FILES).map((path) => ({ path, text: textOf(path) })),
+    ...inFolders(["package.json"]).map((path) => ({ path, text: /"dependencies"\s*:[^}]*/.exec(textOf(path))?.[0] })),
+    ...inFolders(PRISMA_FILES).map((path) => ({ path, text: /datasource[^}]*/.exec(textOf(path))?.[0] })),
+    ...java,
+  ].map(({ path, text = "" }) => ({
+    path,
+    text: text.split("\n").filter((one) => !IGNORED_LINE.test(one)).join("\n"),
+  }));
+  const sources = readSources(project, /\.(?:[cm]?[jt]sx?|py|go|rs|php|prisma)$/);
+  const isSpring = java.some(({ text }) => text.includes("org.springframework.boot"));
+  return {
+    variables: variables || new Map(),
+    isExample: envFile === undefined,
+    drivers: new Map(
+      ENGINES.flatMap((engine) =>
+        lists.filter(({ text }) => engine.drivers.test(text)).slice(0, 1).map(({ path }) => [engine, path] as const)
+      ),
+    ),
+    hasEmbedded: lists.some(({ text }) => EMBEDDED.test(text)),
+    urlNames: [...new Set(sources.flatMap(({ text }) => [...text.matchAll(URL_VARIABLE)].map(([, name]) => name!)))],
+    isGo: project.hasFile(join(folders[0]!, "go.mod")),
+    springProfiles: isSpring
+      ? project.list("src/main/resources").flatMap((name) => /^application-(\w+)\./.exec(name)?.[1] ?? [])
+      : undefined,
+  };
+}
