@@ -11,9 +11,8 @@
  *
  *     proposal/   the project's folder, and the settings that are proposed for it
  *     compose/    Compose files and Dockerfiles
- *     languages/  the recipes for Node, Python, Go and PHP, and Procfiles
- *     add/        `cell add`: a database for an application
  *     languages/  the recipes for each language and site generator, workspaces, and Procfiles
+ *     add/        `cell add`: a database for an application
  *     databases/  the servers that a program needs, and the variables that lead to them
  *
  * **Nothing is dropped in silence.** `omissions.ts` names each program that the chosen kind does not deploy.

@@ -98,7 +98,7 @@ function unknownVariable({ name }: Peer, guessed: readonly string[]): Todo {
 
 /** Asks for a server that the env file expects on the laptop, or for which the program has a driver. */
 function missingTodo(engine: Engine, facts: ProgramFacts, addresses: readonly Address[], at: Situation): Todo[] {
-  const { drivers, hasEmbedded, isExample, springProfiles, urlNames } = facts;
+  const { drivers, hasEmbedded, isExample } = facts;
   const isAlike = (other: Engine | undefined): boolean => other === engine || Boolean(other?.isSql && engine.isSql);
   const known = addresses.filter((one) => isAlike(one.engine) && !one.name.includes("TEST"));
   const [address] = known.filter((one) => one.engine === engine && (isLocal(one) || !one.host.includes(".")));
@@ -111,9 +111,5 @@ function missingTodo(engine: Engine, facts: ProgramFacts, addresses: readonly Ad
   const place = { at: address?.at ?? drivers.get(engine), isEssential: !canDoWithout };
   const start = `The program ${need} ${engine.title}, and no service provides it.`;
   if (engine.added === undefined) return [{ ...place, text: `${start} Add its image: cell help guide images` }];
-  const read = address?.name ?? (springProfiles && "SPRING_DATASOURCE_URL") ?? urlNameOf(engine, urlNames);
-  const renaming = read === undefined || read === engine.variable
-    ? ""
-    : ` It writes ${engine.variable}, so then write ${read} and its neighbours from that template.`;
-  return [{ ...place, text: `${start} This adds it.${renaming}`, lines: [at.addCommand(engine.added)] }];
+  return [{ ...place, text: `${start} Add it:`, lines: [at.addCommand(engine.added)] }];
 }

@@ -26,6 +26,8 @@ export interface ComposeBeside {
 interface Program {
   readonly name: string;
   readonly file: SettingsFile;
+  /** The folder of its code. */
+  readonly source: string;
   readonly facts: ProgramFacts;
 }
 
@@ -45,16 +47,19 @@ export function withDatabases(project: ProjectFolder, own: Proposal, compose?: C
   const choices = [...base.choices];
   let todos = [...base.todos];
   for (const program of programs) {
+    // The processes of a Procfile have the same code, and get one command together.
+    const alike = programs.filter(({ source }) => source === program.source).map(({ name }) => ` ${name}`);
+    const names = programs.length + kept.length > 1 ? alike.join("") : "";
     const { name, file, facts } = program;
     const connection = connect(facts, {
       peers,
       hasOwnFile: programs.length === 1 && listOf(file, "writable").some((path) => DATABASE_FILE.test(path)),
-      addCommand: (engine) => `${folder && `cd ${Bun.$.escape(folder)} && `}cell add ${engine}`,
+      addCommand: (engine) => `${folder && `cd ${Bun.$.escape(folder)} && `}cell add ${engine}${names}`,
     });
     files.set(file, withConnection(file, connection, peers.map((peer) => peer.name)));
     todos = [...todos.flatMap((todo) => withoutSecrets(todo, program, connection)), ...connection.todos];
-    const names = Object.keys(connection.templates);
-    if (names.length > 0) choices.push(`${name} uses ${nameList(peers.map((one) => one.name))}: ${names.join(", ")}`);
+    const variables = Object.keys(connection.templates).join(", ");
+    if (variables !== "") choices.push(`${name} uses ${nameList(peers.map((one) => one.name))}: ${variables}`);
   }
   for (const [{ key, at }, why] of omitted) {
     todos.push({ text: `${key} is not deployed: ${why}.`, at, isEssential: true });
@@ -84,7 +89,7 @@ function programsOf(project: ProjectFolder, { files }: Proposal): Program[] {
   return files.filter(isProgram).map((file) => {
     const source = join(file.folder, String(valueOf(file, "source") ?? "."));
     const facts = readProgramFacts(project, [source, ...usedFolders(project, source)]);
-    return { name: String(valueOf(file, "name")), file, facts };
+    return { name: String(valueOf(file, "name")), file, source, facts };
   });
 }
 

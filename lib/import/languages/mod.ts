@@ -4,5 +4,4 @@ export { LANGUAGE_KINDS, MKDOCS_KIND } from "./languages.ts";
 export { PROCFILE } from "./procfile.ts";
 export { positionOf, readSources, type Source } from "./sources.ts";
 export { ENV_FILES } from "./service_proposal.ts";
-export { readSources } from "./sources.ts";
 export { usedFolders, workspaceOf } from "./workspace.ts";
