@@ -17,6 +17,10 @@ test.each<[string, Origin["kind"], Partial<ServiceFacts>, Partial<ServiceFacts>]
   ["a new caller of a running database", "new", RUNNING, {}],
   ["a removed caller of a running database", "refused", RUNNING, { state: "removed" }],
   ["a caller of restored files", "refused", { ...RUNNING, state: "new" }, {}],
+  ["a new database for a running caller with files", "new", { isTcp: true }, { ...RUNNING, names: ["KEY"] }],
+  ["a new worker for a running caller with files", "refused", {}, { ...RUNNING, names: ["KEY"] }],
+  ["a new database for restored files", "refused", { isTcp: true }, { filesOn: ["ann"] }],
+  ["a restored database for a running caller", "refused", { isTcp: true, filesOn: ["ann"] }, { state: "deployed" }],
   ["a deployment on another node", "refused", { state: "elsewhere" }, {}],
   ["a database shared with production", "refused", { state: "shared" }, {}],
 ])("with %s, the origin of a secret is: %s", (_, kind, db, web) => {

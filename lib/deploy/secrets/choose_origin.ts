@@ -8,6 +8,8 @@ export interface ServiceFacts {
   readonly names: readonly string[];
   /** The cluster's names of the services in its `uses`. */
   readonly uses: readonly string[];
+  /** Whether it has `[cell.tcp]`, as a database has. @default false */
+  readonly isTcp?: boolean;
   /** A service `elsewhere` is deployed by hand on another node. A `shared` one belongs to production. */
   readonly state: "new" | "deployed" | "removed" | "elsewhere" | "shared";
   /** The nodes that have files of it. */
@@ -68,10 +70,16 @@ export function chooseOrigin(
     // A running database does not depend on a secret that only its callers list, unless a caller has had it before.
     const mayDepend = one.names.includes(name) || one.state === "new" || one.state === "removed" ||
       (one.state !== "shared" && listing.some(({ state }) => state === "removed"));
-    const why = backupDoubt(name, one) ?? (mayDepend ? existingData(one) : undefined);
+    const why = backupDoubt(name, one) ?? (mayDepend && !getsNewDatabase(one, listing) ? existingData(one) : undefined);
     if (why !== undefined) return refused(why);
   }
   return { kind: "new" };
+}
+
+/** Whether a running service lists the secret as the password of a new database, on which its own files cannot depend. */
+function getsNewDatabase({ state, uses }: ServiceFacts, listing: readonly ServiceFacts[]): boolean {
+  return state === "deployed" &&
+    listing.some((other) => other.isTcp && other.state === "new" && uses.includes(other.service));
 }
 
 /** Says why a backup may have the secret although this node did not find it there. */

@@ -19,11 +19,12 @@ export async function serviceFacts(
   const files = await findFiles(agent, holders.map(({ service }) => service));
   return await Promise.all(holders.map(async (holder) => {
     const { service, names } = holder;
-    const { uses } = programSettings(services.find((one) => one.service === service)?.config ?? {});
+    const { uses, isTcp } = programSettings(services.find((one) => one.service === service)?.config ?? {});
     return {
       service,
       names,
       uses: uses.map((used) => fullName(used, { app, stage })),
+      isTcp,
       state: await stateOf(agent, service, members),
       filesOn: files.get(service) ?? [],
       backup: await backupOf(agent, holder),

@@ -60,7 +60,7 @@ function* withNewKey(
       yield inserted(lines.length, [...lines.at(-1)?.trim() ? [""] : [], `[${table}]`, assignment(depth)]);
     }
     const inline = statements.find(({ document }) => valueAt(document, keys.slice(0, depth)) !== undefined);
-    for (const tail of [",", " "]) yield* replacements(lines, inline, /\{/g, () => `{ ${assignment(depth)}${tail}`);
+    for (const tail of [" ", ","]) yield* replacements(lines, inline, /\{/g, () => `{ ${assignment(depth)}${tail}`);
   }
 }
 

@@ -40,9 +40,8 @@ export interface Addition {
 export function planAddition(path: string, database: Database, names: readonly string[]): Addition {
   const app = readTargetApp(path, names);
   const existing = app.services.find((one) => isServerOf(database, one));
-  // All applications of a cluster share the names of services. A template's variable cannot begin with a digit.
-  const ownName = /^\d/.test(app.name) ? `${database.name}-${app.name}` : `${app.name}-${database.name}`;
-  const service = existing?.name ?? (app.hasPrefix ? database.name : ownName);
+  // All applications of a cluster share the names of services.
+  const service = existing?.name ?? (app.hasPrefix ? database.name : `${app.name}-${database.name}`);
   if (existing !== undefined && app.clients.includes(existing)) {
     throw refusal(`${service} is the database itself. Name the services that use it`);
   }
@@ -106,7 +105,7 @@ function connect(
   const isConnected = Object.values(before.env ?? {}).some((value) => templateIn(value)?.includes(database.secret));
   let change = withItem(file, ["cell", "uses"], service);
   if (!isConnected) {
-    assertNoUrl(app, file, before, [...Object.keys(variables), database.variables[0]]);
+    assertNoUrl(app, file, before, [...Object.keys(variables), ...database.variables]);
     for (const [key, value] of Object.entries(variables)) {
       change = withSetting(change, ["cell", "env", key], value.includes("${") ? { template: value } : value);
     }

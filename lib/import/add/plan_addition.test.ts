@@ -1,0 +1,131 @@
+import { afterAll, expect, test } from "bun:test";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { templateIn } from "../../base/mod.ts";
+import { makeTemporaryFolder } from "../../host/sys/mod.ts";
+import { dataSettings, sourceFolder } from "../../package/mod.ts";
+import { readApp } from "../../project/app/mod.ts";
+import { type Addition, DATABASES, planAddition, writeChanges } from "./mod.ts";
+
+const root = makeTemporaryFolder("cell-add-");
+afterAll(() => rmSync(root, { recursive: true }));
+
+const PROGRAM = '[cell]\ncommand = ["./run"]\n';
+type Files = Record<string, string | Uint8Array>;
+
+function project(files: Files): string {
+  const folder = join(mkdtempSync(join(root, "case-")), "shop");
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true, mode: 0o700 });
+    writeFileSync(join(folder, path), content, { mode: 0o600 });
+  }
+  return folder;
+}
+
+function add(folder: string, database = "postgres", ...names: string[]): Addition {
+  const addition = planAddition(folder, DATABASES.find(({ name }) => name === database)!, names);
+  writeChanges(addition.folder, addition.files);
+  return addition;
+}
+
+function clientsOf({ clients }: Addition): string[] {
+  return clients.map(({ name }) => name);
+}
+
+test.each(DATABASES.map(({ name }) => name))(
+  "%s gets copies and a password, and a second run changes nothing",
+  (name) => {
+    const folder = project({ "cell.toml": PROGRAM });
+    add(folder, name);
+    const { services: [shop, server], generatedSecrets } = readApp(folder);
+    expect([shop!.name, sourceFolder(shop!), server!.name]).toEqual(["shop", folder, `shop-${name}`]);
+    expect(dataSettings(server!.config)).toMatchObject({ openFiles: true });
+    for (const { config } of [shop!, server!]) expect(config.secrets).toEqual([...generatedSecrets]);
+    expect(add(folder, name).files).toEqual([]);
+  },
+);
+
+test("a single service keeps its name, its source, and the encoding and mode of its file", () => {
+  const text = '\ufeff# mine\r\n[cell]\r\nname = "www"\r\nsource = "code" # here\r\ncommand = ["./run"]\r\n';
+  const folder = project({ "Cell.toml": Buffer.from(text, "utf16le"), "code/run": "" });
+  add(folder);
+  const moved = join(folder, "cells/www/cell.toml");
+  expect(readFileSync(moved, "utf16le")).toStartWith(text.replace('"code"', '"../../code"'));
+  expect(statSync(moved).mode & 0o777).toBe(0o600);
+  expect(readApp(folder).services.map(({ name }) => name)).toEqual(["www", "www-postgres"]);
+});
+
+test("a service that may be deployed under the name of its file has to be named", () => {
+  const folder = project({ "orders.ts": "export function hi(): void {}" });
+  expect(() => add(folder)).toThrow("shop if you deploy its folder, and orders if you deploy its file");
+  expect(clientsOf(add(folder, "postgres", "orders"))).toEqual(["orders"]);
+});
+
+test("the services of one program get the database, and others only by name or from their folder", () => {
+  const shared = `${PROGRAM}source = "../.."`;
+  const files = { "cell.toml": "[app]", "cells/web/cell.toml": shared, "cells/jobs/cell.toml": shared };
+  expect(clientsOf(add(project(files)))).toEqual(["jobs", "web"]);
+  const folder = project({ ...files, "api/cell.toml": PROGRAM });
+  expect(() => add(folder)).toThrow("out of api, jobs and web");
+  expect(() => add(folder, "redis", "wep")).toThrow("there is no service wep");
+  expect(clientsOf(add(join(folder, "api")))).toEqual(["api"]);
+  expect(add(folder, "postgres", "web").files.map(({ path }) => path)).toEqual(["cells/web/cell.toml"]);
+  expect(() => add(folder, "postgres", "shop-postgres")).toThrow("is the database itself");
+});
+
+test.each([
+  ['name = "blog"\nprefix = true', "postgres", "blog-postgres"],
+  ['name = "blog"', "blog-postgres", "blog-postgres"],
+])("the application %j names its database %s", (settings, service, deployedName) => {
+  const folder = project({ "cell.toml": `[app]\n${settings}`, "web/cell.toml": PROGRAM });
+  expect(add(folder)).toMatchObject({ service, deployedName });
+  expect(readApp(folder).services).toHaveLength(2);
+});
+
+test.each<[string, Files]>([
+  ["sets DATABASE_URL already", { "cell.toml": `${PROGRAM}env.DATABASE_URL = "postgres://old"` }],
+  ["sets DB_URL already", { "cell.toml": `${PROGRAM}env.DB_URL = "postgres://old"` }],
+  ["Run cell import first", { "app.py": "" }],
+  ["is a static site", { "index.html": "" }],
+  ["would become a service", { "cell.toml": PROGRAM, "old/cell.toml": PROGRAM }],
+  ["cells/postgres exists already", { "cell.toml": PROGRAM, "cells/postgres/notes": "" }],
+  ["it is not TOML", { "cell.toml": "[cell" }],
+])("a project is refused: %s", (message, files) => {
+  expect(() => add(project(files))).toThrow(message);
+});
+
+test("a failed write restores all files", () => {
+  const folder = project({ "cell.toml": PROGRAM, "cells/notes": "" });
+  symlinkSync(root, join(folder, "cells/shop"));
+  expect(() => add(folder)).toThrow();
+  expect(readFileSync(join(folder, "cell.toml"), "utf8")).toBe(PROGRAM);
+  expect(statSync(join(folder, "cells/postgres"), { throwIfNoEntry: false })).toBeUndefined();
+});
+
+test.each<[string, Files, string, RegExp]>([
+  ["postgres", { "go.mod": "require github.com/lib/pq" }, "DATABASE_URL", /^postgresql:.*\?sslmode=disable$/],
+  ["postgres", { "db.js": "process.env.POSTGRES_URL" }, "POSTGRES_URL", /^postgresql:/],
+  ["postgres", { "requirements.txt": "django\npsycopg", "manage.py": "" }, "DATABASE_URL", /^postgresql:.*postgres$/],
+  ["postgres", { "requirements.txt": "Flask-SQLAlchemy\npsycopg2-binary" }, "DATABASE_URL", /^postgresql\+psycopg2:/],
+  ["postgres", { "pyproject.toml": '"sqlmodel", "psycopg[binary]"' }, "DATABASE_URL", /^postgresql\+psycopg:/],
+  ["postgres", { "Pipfile": "sqlalchemy asyncpg", "a.py": "create_async_engine" }, "DATABASE_URL", /asyncpg:[^?]*$/],
+  ["postgres", { "pom.xml": "org.springframework.boot" }, "SPRING_DATASOURCE_URL", /^jdbc:postgresql:[^@]*$/],
+  ["mariadb", { "requirements.txt": "sqlalchemy\nPyMySQL\n# mysqlclient" }, "DATABASE_URL", /^mysql\+pymysql:/],
+  ["mariadb", { "go.mod": "github.com/go-sql-driver/mysql" }, "DATABASE_URL", /^app:.*@tcp\(.*\)\/app\?/],
+  ["mariadb", { "Gemfile": 'gem "mysql2"' }, "DATABASE_URL", /^mysql2:/],
+  ["redis", { "build.gradle": "org.springframework.boot" }, "SPRING_DATA_REDIS_URL", /^redis:/],
+])("%s for %j is in %s", (database, files, variable, url) => {
+  const { clients: [client] } = add(project({ "cell.toml": PROGRAM, ...files }), database);
+  expect(templateIn(client!.config.env![variable])).toMatch(url);
+});
+
+test.each<[Files, RegExp[]]>([
+  [{ "app.js": "process.env.DATABASE_URL" }, []],
+  [{ "app.js": "// DATABASE_URL" }, [/no code of shop that reads DATABASE_URL/]],
+  [{ "requirements.txt": "Django", "shop/settings.py": "DATABASES = {}" }, [/dj-database-url/, /psycopg\[binary\]/]],
+  [{ "options.go": '"DATABASE_URL", "RUN_MIGRATIONS"' }, [/no tables/]],
+  [{ "pom.xml": "springframework", "src/main/resources/application-postgres.properties": "" }, [/has a profile/]],
+])("the steps that are left for %j", (files, steps) => {
+  const { todos } = add(project({ "cell.toml": PROGRAM, ...files }));
+  expect(todos.map(({ text }) => text)).toEqual(steps.map((step) => expect.stringMatching(step)));
+});
