@@ -2,7 +2,7 @@
 import { join, relative } from "node:path";
 import { CellError, nameList, tolerating } from "../base/mod.ts";
 import { COMPOSE, DOCKERFILE, surveyCompose } from "./compose/mod.ts";
-import { MKDOCS_KIND, PROCFILE, usedFolders, workspaceOf } from "./languages/mod.ts";
+import { MKDOCS_KIND, PROCFILE, workspaceOf } from "./languages/mod.ts";
 import { type Import, ProjectFolder, type ProjectKind, type Todo } from "./proposal/mod.ts";
 
 /** Matches the folders whose programs are no part of the product. */
@@ -25,10 +25,10 @@ export function omissionTodos(project: ProjectFolder, found: Import, kinds: read
         : join(folder, String(settings.find(({ key }) => key === "source")?.value ?? "."))
     );
   const advice = (file: string): string[] => [importCommand(project, file)];
-  const [own] = programsIn(project, kinds);
+  const [own] = services.some(({ isForDevelopment }) => isForDevelopment) ? programsIn(project, kinds) : [];
   return [
     ...composeTodos(project, found),
-    ...services.filter(({ isForDevelopment }) => isForDevelopment && own).map(({ key, at }) => ({
+    ...services.filter(({ isForDevelopment }) => isForDevelopment && own !== undefined).map(({ key, at }) => ({
       text:
         `${key} runs a server for development. To build the program of ${own} instead, remove the written files, and run:`,
       lines: advice(own!),
@@ -114,17 +114,26 @@ function leftOutBelow(
     : [];
   const isImage = found.kind === COMPOSE.name || JSON.stringify(found.files).includes("docker-archive:");
   // The build of an image may take any folder of its context.
-  if (isImage && (members.length > 0 ? sources.includes(".") : sources.length === 0)) return [];
-  const used = new Set([".", ...sources].flatMap((folder) => [folder, ...usedFolders(project, folder)]));
+  if (isImage && members.length > 0 && sources.includes(".")) return [];
   const scripts = [
-    JSON.stringify(found.files.flatMap(({ settings }) => settings.map(({ value }) => value))),
+    // The top of a workspace may build packages that nothing runs.
+    JSON.stringify(
+      found.files.flatMap(({ settings }) => settings).filter(({ key }) => key !== "build" || members.length === 0).map((
+        { value },
+      ) => value),
+    ),
     ...[found.from, ...isImage ? DOCKERFILE.markers : []].map((file) =>
       members.length > 0 && file === "package.json" ? "" : project.text(file)
     ),
   ].join("\n");
-  const isUsed = (folder: string): boolean =>
-    used.has(folder) || sources.some((source) => source.startsWith(`${folder}/`)) ||
+  const isNamed = (folder: string): boolean =>
+    sources.some((source) => `${source}/`.startsWith(`${folder}/`)) ||
     new RegExp(`(?<![\\w-])${RegExp.escape(folder)}(?![\\w-])`).test(scripts);
+  const needed = [".", ...members.filter(isNamed)].flatMap((folder) =>
+    workspace?.usedBy(join(project.path, folder)) ?? []
+  );
+  const isUsed = (folder: string): boolean =>
+    isNamed(folder) || needed.some(({ path }) => path === join(project.path, folder));
   const programs = [".", ...GROUPS].flatMap((group) =>
     project.list(group).filter((name) => !AUXILIARY.test(name)).map((name) => join(group, name))
   ).filter((folder) => !members.includes(folder) && markersOf(project, folder, kinds).length > 0 && !isUsed(folder))

@@ -1,7 +1,7 @@
 /** Compares a project's `cell.toml` files with the Compose file, Procfile or Dockerfile from which they were imported. */
 import { basename, join } from "node:path";
 import { CellError, nameList, SECOND, tolerating } from "../../base/mod.ts";
-import { planFiles, processListsIn, ProjectFolder, proposeImport } from "../../import/mod.ts";
+import { type Import, planFiles, processListsIn, ProjectFolder, proposeImport } from "../../import/mod.ts";
 import { CONFIG_FILE } from "../../package/mod.ts";
 import { shownPath } from "../app/mod.ts";
 import { laterFiles } from "./later_files.ts";
@@ -9,6 +9,10 @@ import { laterFiles } from "./later_files.ts";
 /** A copy of a project gives its files times that lie this close, in any order. */
 const COPY_MS_MAX = 2 * SECOND;
 const KINDS: readonly string[] = ["compose", "procfile", "dockerfile"];
+/** Matches the words of a command that builds one package of a workspace. */
+const PACKAGE_BUILD = /\0--(?:prefix|dir|cwd)\0([^\0]+)\0(?:run\0)?build$/;
+/** Matches a build that finds the packages itself. */
+const BUILDS_WORKSPACE = /\b(?:turbo|nx|lerna|workspaces)\b|--filter|"-r"/;
 
 /** The result of `compareWithImport`. */
 export interface ImportComparison {
@@ -37,7 +41,8 @@ export async function compareWithImport(folder: string): Promise<ImportCompariso
   const none = { warnings: [], carried: [] };
   // A file that cannot be imported may serve only the project's development.
   const proposal = tolerating(CellError, () => proposeImport(project));
-  if (proposal === undefined || !KINDS.includes(proposal.kind)) return none;
+  if (proposal === undefined) return none;
+  if (!KINDS.includes(proposal.kind)) return { ...none, warnings: unbuiltPackages(project, proposal) };
   // The recipes of a Procfile read the program's own files, which change all the time.
   const sources = proposal.kind === "procfile" ? [proposal.from] : [...project.read];
   const files = planFiles(project, proposal).filter(({ path }) => basename(path) === CONFIG_FILE);
@@ -73,6 +78,24 @@ export async function compareWithImport(folder: string): Promise<ImportCompariso
     }
   }
   return { warnings, carried: proposal.kind === "compose" ? sources.map((path) => join(project.path, path)) : [] };
+}
+
+/** Names the packages of a workspace that a service has come to use since its import, and that its build lacks. */
+function unbuiltPackages(project: ProjectFolder, { files }: Import): string[] {
+  return files.flatMap(({ folder, settings }) => {
+    const file = join(folder, CONFIG_FILE);
+    const text = tolerating(CellError, () => project.text(file)) ?? "";
+    if (!text.includes("Written by cell import") || BUILDS_WORKSPACE.test(text)) return [];
+    const commands = settings.find(({ key }) => key === "build")?.value as readonly string[][] | undefined ?? [];
+    return commands.flatMap((command) => {
+      const path = PACKAGE_BUILD.exec(command.join("\0"))?.[1];
+      if (path === undefined || text.includes(path)) return [];
+      return `nothing builds the workspace package ${path}, so the deploy packs its last build. ` +
+        `Add this after the install in [cell] build of ${shownPath(join(project.path, file))}: ${
+          JSON.stringify(command)
+        }`;
+    });
+  });
 }
 
 function lacksLine(found: string, proposed: string): boolean {

@@ -66,6 +66,24 @@ test("a service without a cell.toml is reported, unless the project was never im
   expect(await project.warnings()).toBe("");
 });
 
+test("a workspace package that became a dependency after the import is reported until the build has it", async () => {
+  await using home = new TestHome();
+  const api = { name: "api", scripts: { start: "node a.js" } };
+  home.write("shop/package.json", JSON.stringify({ workspaces: ["*"] }));
+  home.write("shop/words/package.json", JSON.stringify({ name: "words", scripts: { build: "tsc" } }));
+  home.write("shop/api/package.json", JSON.stringify(api));
+  const project = new ProjectFolder(join(home.folder, "shop/api"));
+  const importAnew = (): void => {
+    rmSync(join(project.path, "cell.toml"), { force: true });
+    writeFiles(project, planFiles(project, proposeImport(project)));
+  };
+  importAnew();
+  home.write("shop/api/package.json", JSON.stringify({ ...api, dependencies: { words: "*" } }));
+  expect((await compareWithImport(project.path)).warnings.join()).toContain("workspace package ../words");
+  importAnew();
+  expect((await compareWithImport(project.path)).warnings).toEqual([]);
+});
+
 test.skipIf(lacksTools("git"))("commits decide, and not the times that a clone gives its files", async () => {
   await using project = new Project();
   project.commit();

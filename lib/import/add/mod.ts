@@ -17,3 +17,5 @@ export { DATABASES } from "./databases.ts";
 export type { FileChange } from "./file_change.ts";
 export { type Addition, planAddition } from "./plan_addition.ts";
 export { writeChanges } from "./write_changes.ts";
+export { ProgramSigns } from "./program_signs.ts";
+export { urlVariables } from "./url_variables.ts";

@@ -10,7 +10,7 @@ import {
 } from "../proposal/mod.ts";
 import { COMPOSE_FILES } from "./compose_files.ts";
 import { connect } from "./connections.ts";
-import { type Context, openContext } from "./context.ts";
+import { type Context, isAlone, openContext } from "./context.ts";
 import { writeDefaultLogins } from "./default_logins.ts";
 import { withImageSidecars } from "./image_sidecars.ts";
 import { withoutJobs } from "./jobs.ts";
@@ -112,7 +112,12 @@ function translate(context: Context): Proposal & { readonly peers: readonly Peer
   const name = validName(context.name);
   const settings = [
     ...setting("app", "name", name, beside ? BESIDE_COMMENT : NAME_COMMENT),
-    ...setting("app", "network", "shared", "The services reach each other by name, as in Compose."),
+    ...setting(
+      "app",
+      "network",
+      isAlone(context) ? undefined : "shared",
+      "The services reach each other by name, as in Compose.",
+    ),
     ...setting("app", "generated_secrets", secrets.generated, "Random values, made once by the first deploy."),
   ];
   const keepsFiles = isEarlierImport(project, services);

@@ -68,3 +68,8 @@ export function openContext(project: ProjectFolder, marker: string): Context {
   }
   return { project, name, root, sitePort: templatePort(text), notes, passwords, otherFiles: [] };
 }
+
+/** Whether one service is imported for the project's own program, which reaches it without a shared network. */
+export function isAlone({ beside }: Context): boolean {
+  return beside?.keys.length === 1;
+}

@@ -6,7 +6,8 @@ import type { Entry } from "./entry.ts";
 import { type Service, textsOf } from "./service.ts";
 import { problemOf } from "./value_problem.ts";
 
-const DEFAULT_NETWORK = "default";
+/** The network of a service that names none. */
+export const DEFAULT_NETWORK = "default";
 
 /** The services by all the names under which `from` reaches them in Compose. */
 export function hostsFor(from: Service, services: readonly Service[]): Map<string, Service> {

@@ -6,7 +6,7 @@ import { SITE_VARIABLE } from "./coolify.ts";
 import { readBuild } from "./docker_build.ts";
 import type { Entry } from "./entry.ts";
 import { readCheck } from "./health_check.ts";
-import { containerNamesOf, hostsFor, networksOf } from "./host_names.ts";
+import { containerNamesOf, DEFAULT_NETWORK, hostsFor, networksOf } from "./host_names.ts";
 import { problemOf } from "./value_problem.ts";
 import type { Context } from "./context.ts";
 import { serverOf } from "./servers.ts";
@@ -102,7 +102,10 @@ function readService(context: Context, key: string, name: string, entry: Entry):
   const script = [...commands.values()].flat().join(" ");
   const isClient = CLIENT_COMMAND.test(script) && !/entrypoint\.sh|\b(?:mongod|server)\b/.test(script);
   const server = isClient ? undefined : serverOf(build?.dockerfile.base ?? image ?? "");
-  const network = { aliases: new Set<string>(), networks: networksOf(entry) };
+  const network = {
+    aliases: new Set<string>(),
+    networks: context.beside ? new Set([DEFAULT_NETWORK]) : networksOf(entry),
+  };
   return {
     key,
     name,

@@ -5,7 +5,7 @@ import { CELL_KEYS } from "../../package/mod.ts";
 import { type Setting, setting, type SettingValue, STAY_UP_LINE } from "../proposal/mod.ts";
 import { commandWithSecrets } from "./command_secrets.ts";
 import type { Connections } from "./connections.ts";
-import type { Context } from "./context.ts";
+import { type Context, isAlone } from "./context.ts";
 import { SITE_VARIABLE, UNCHOSEN_DOMAIN } from "./coolify.ts";
 import { buildSettings } from "./dockerfile.ts";
 import type { Entry } from "./entry.ts";
@@ -121,7 +121,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
     ...checked(settings.drainTimeoutMs, "stop_grace_period"),
     ...volumes.size > 0 ? checked(image.volumes, "volumes", [...volumes.keys()]) : [],
     ...files.length > 0 ? checked(image.mounts, "volumes", Object.fromEntries(files)) : [],
-    ...networkSettings(context, service),
+    ...isAlone(context) ? [] : networkSettings(context, service),
     ...uses.length > 0 ? checked(program.uses, "depends_on", uses) : [],
     ...setting("cell", "after", after, "A deploy finishes these first."),
     ...setting("cell", "secrets", passwords.within(textsOf(service).join()).flatMap((one) => names.get(one) ?? [])),

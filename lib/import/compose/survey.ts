@@ -10,7 +10,7 @@ import { volumesOf } from "./short_syntax.ts";
 const TOOL_IMAGE = /adminer|pgadmin|pgweb|phpmyadmin|mongo-express|redis-?(?:commander|insight)|kafka-ui|cloudbeaver/;
 /** Matches the usual names of the service that runs a project's own program. */
 const PROGRAM_KEY = /^(?:app|application|web|webapp|api|server|backend|frontend|site)$/;
-const DEVELOPMENT_COMMAND = /\b(?:dev|runserver|nodemon|watch|air|sleep infinity|hugo|server -D)\b|--reload|--poll/;
+const DEVELOPMENT_COMMAND = /\b(?:dev|runserver|nodemon|watch|air|sleep infinity|hugo)\b|^server\b|--reload|--poll/;
 
 /** The part that a service of a Compose file plays. */
 export interface SurveyedService {

@@ -6,7 +6,7 @@ const LOCAL_HOST = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1\]?|host\.docker
 const URL_PARTS =
   /^(?<scheme>[\w+:]+):\/\/(?:(?<user>[^:@/]*)(?::(?<password>[^/]*))?@)?(?<host>\[::1\]|[\w.-]+)(?::(?<port>\d+))?(?<path>\/[^?#]*)?(?:\?(?<query>[^#]*))?$/;
 /** Matches the start of a name that means a project's SQL server, of whichever engine. */
-export const SQL_NAME: RegExp = /(?:^|_)(?:DB|DATABASE|SQL)(?:_|$)/;
+const SQL_NAME = /(?:^|_)(?:DB|DATABASE|SQL)(?:_|$)/;
 
 /** The parts of a URL. */
 export type UrlParts =

@@ -1,10 +1,11 @@
-import { nameList } from "../../base/mod.ts";
+import { addressPrefix, nameList } from "../../base/mod.ts";
+import { ProgramSigns } from "../add/mod.ts";
 import type { Peer, SurveyedService } from "../compose/mod.ts";
 import type { Todo } from "../proposal/mod.ts";
 import { type Address, addressesIn, isLocal } from "./addresses.ts";
 import { type Engine, ENGINES } from "./engines.ts";
 import type { ProgramFacts } from "./program_facts.ts";
-import { replacing, type Templates, urlNameOf, usual } from "./templates.ts";
+import { replacing, type Templates, usual } from "./templates.ts";
 
 /** How a program reaches its databases. */
 export interface Connection {
@@ -63,8 +64,10 @@ export function connect(facts: ProgramFacts, situation: Situation): Connection {
     const isFirst = peers.find(({ port }) => port === peer.port) === peer;
     const guessed = engine && isFirst ? usual(engine, peer, facts) : {};
     for (const [name, text] of Object.entries(guessed)) templates[name] ??= text;
-    const isRead = facts.springProfiles !== undefined || (engine && urlNameOf(engine, facts.urlNames));
-    if (!isRead || !isFirst) todos.push(unknownVariable(peer, Object.keys(guessed)));
+    const [first] = Object.keys(guessed);
+    const isRead = first !== undefined &&
+      (first.startsWith("SPRING_") || new ProgramSigns(facts.folder).mentions(first));
+    if (!isRead) todos.push(unknownVariable(peer, Object.keys(guessed)));
   }
   const stranded = addresses.filter((one) => isLocal(one) && !peerAt(one, peers) && !one.name.includes("TEST"));
   const missing = ENGINES.filter((engine) => !peers.some(({ port }) => port === engine.port))
@@ -89,8 +92,8 @@ function peerAt(address: Address, peers: readonly Peer[]): Peer | undefined {
 }
 
 function unknownVariable({ name }: Peer, guessed: readonly string[]): Todo {
-  const prefix = name.toUpperCase().replaceAll("-", "_");
-  const given = guessed.length > 0 ? guessed : [`${prefix}_HOST`, `${prefix}_PORT`];
+  const prefix = addressPrefix(name);
+  const given = guessed.length > 0 ? guessed : [`${prefix}HOST`, `${prefix}PORT`];
   const text = `Cell found no variable for the address of ${name}. Have the program read ${nameList(given)}, ` +
     "or write its own variables as templates: cell help guide secrets";
   return { text, isEssential: true };

@@ -1,7 +1,7 @@
 import type { Peer } from "../compose/mod.ts";
 
 /** The login that a server's image creates, as texts of a template. */
-export interface Login {
+interface Login {
   readonly user: string | undefined;
   readonly password: string | undefined;
   readonly database: string | undefined;
@@ -20,9 +20,6 @@ export interface Engine {
   readonly names: RegExp;
   /** Matches its clients in a list of dependencies. */
   readonly drivers: RegExp;
-  /** The usual variable and scheme of its URL. */
-  readonly variable: string;
-  readonly scheme: string;
   /** `user` is the user that the program asks for. */
   readonly login: (server: Peer, user?: string) => Login;
 }
@@ -38,8 +35,6 @@ export const ENGINES: readonly Engine[] = [
     names: /(?:^|_)(?:PG|POSTGRES)/,
     drivers:
       /"(?:pg|pg-promise|postgres|postgresql)"|\b(?:psycopg|asyncpg|lib\/pq|jackc\/pgx|org\.postgresql)|-postgres\b|driver\/postgres/,
-    variable: "DATABASE_URL",
-    scheme: "postgresql",
     login: ({ setting }) => {
       const user = setting("POSTGRES_USER", "POSTGRESQL_USERNAME") ?? "postgres";
       return {
@@ -57,8 +52,6 @@ export const ENGINES: readonly Engine[] = [
     schemes: /^(?:jdbc:|r2dbc:)?(?:mysql|mariadb)/,
     names: /MYSQL|MARIADB/,
     drivers: /"(?:mysql2?|mariadb)"|\b(?:mysqlclient|pymysql|go-sql-driver\/mysql|mysql-connector|mariadb-java)/i,
-    variable: "DATABASE_URL",
-    scheme: "mysql",
     login: ({ setting }, wanted) => {
       const either = (name: string): string | undefined => setting(`MARIADB_${name}`, `MYSQL_${name}`);
       const user = wanted === "root" ? wanted : either("USER") ?? "root";
@@ -73,8 +66,6 @@ export const ENGINES: readonly Engine[] = [
     names: /REDIS|VALKEY/,
     drivers:
       /"(?:ioredis|redis|bull|bullmq)"|^\s*"?(?:rq|django-redis)\b|\[redis\]|go-redis|redigo|hibiken\/asynq|data-redis/m,
-    variable: "REDIS_URL",
-    scheme: "redis",
     login: ({ setting }) => ({
       user: undefined,
       password: setting("--requirepass", "REDIS_PASSWORD", "VALKEY_PASSWORD"),
@@ -87,8 +78,6 @@ export const ENGINES: readonly Engine[] = [
     schemes: /^mongodb$/,
     names: /MONGO/,
     drivers: /"(?:mongoose|mongodb)"|\b(?:pymongo|mongo-driver|data-mongodb)/,
-    variable: "MONGODB_URI",
-    scheme: "mongodb",
     login: ({ setting }) => ({
       user: setting("MONGO_INITDB_ROOT_USERNAME"),
       password: setting("MONGO_INITDB_ROOT_PASSWORD"),

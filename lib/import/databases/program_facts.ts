@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { CellError, tolerating } from "../../base/mod.ts";
 import { type Placed, Variables } from "../compose/mod.ts";
-import { ENV_FILES, javaBuildTexts, readSources } from "../languages/mod.ts";
+import { ENV_FILES, javaBuildTexts } from "../languages/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { type Engine, ENGINES } from "./engines.ts";
 
@@ -12,7 +12,6 @@ const PRISMA_FILES = ["prisma/schema.prisma", "src/prisma/schema.prisma"];
 const EMBEDDED = /sqlite|libsql|h2database|hsqldb/i;
 /** Matches a comment, and the line of a Go module that only another module needs. */
 const IGNORED_LINE = /^\s*(?:#|\/\/)|\/\/ indirect|testcontainers/;
-const URL_VARIABLE = /(?:env\.|["'`])([A-Z][A-Z\d_]{0,40}_(?:UR[LI]|DSN))\b/g;
 
 /** The evidence of the databases that a program uses. */
 export interface ProgramFacts {
@@ -23,9 +22,8 @@ export interface ProgramFacts {
   readonly drivers: ReadonlyMap<Engine, string>;
   /** Whether it can also do without a server. */
   readonly hasEmbedded: boolean;
-  /** The names of the URLs that its code reads. */
-  readonly urlNames: readonly string[];
-  readonly isGo: boolean;
+  /** The absolute path of its code. */
+  readonly folder: string;
   /** The profiles that a Spring program has settings for; undefined for any other program. */
   readonly springProfiles: readonly string[] | undefined;
 }
@@ -49,7 +47,6 @@ export function readProgramFacts(project: ProjectFolder, folders: readonly strin
     path,
     text: text.split("\n").filter((one) => !IGNORED_LINE.test(one)).join("\n"),
   }));
-  const sources = readSources(project, /\.(?:[cm]?[jt]sx?|py|go|rs|php|prisma)$/);
   const isSpring = java.some(({ text }) => text.includes("org.springframework.boot"));
   return {
     variables: variables || new Map(),
@@ -60,8 +57,7 @@ export function readProgramFacts(project: ProjectFolder, folders: readonly strin
       ),
     ),
     hasEmbedded: lists.some(({ text }) => EMBEDDED.test(text)),
-    urlNames: [...new Set(sources.flatMap(({ text }) => [...text.matchAll(URL_VARIABLE)].map(([, name]) => name!)))],
-    isGo: project.hasFile(join(folders[0]!, "go.mod")),
+    folder: join(project.path, folders[0]!),
     springProfiles: isSpring
       ? project.list("src/main/resources").flatMap((name) => /^application-(\w+)\./.exec(name)?.[1] ?? [])
       : undefined,

@@ -1,7 +1,9 @@
 /** Writes the variables that lead a program to a server of its application. Each value is the text of a template. */
+import { addressPrefix } from "../../base/mod.ts";
+import { DATABASES, ProgramSigns, urlVariables } from "../add/mod.ts";
 import type { Peer, Placed } from "../compose/mod.ts";
-import { type Address, SQL_NAME, type UrlParts } from "./addresses.ts";
-import type { Engine, Login } from "./engines.ts";
+import type { Address, UrlParts } from "./addresses.ts";
+import type { Engine } from "./engines.ts";
 import type { ProgramFacts } from "./program_facts.ts";
 
 const SECRET_NAME = /pass|pwd|secret|token|key/i;
@@ -25,33 +27,20 @@ export function replacing(address: Address, peer: Peer, variables: ReadonlyMap<s
   };
 }
 
-/** The templates for a program whose env file does not name the server. */
-export function usual(engine: Engine, peer: Peer, { springProfiles, urlNames, isGo }: ProgramFacts): Templates {
-  const login = engine.login(peer);
-  if (springProfiles !== undefined && engine.isSql) return forSpring(engine, peer, login, springProfiles);
-  // Go's lib/pq insists on TLS, which Cell adds between the nodes.
-  const query = isGo && engine.added === "postgres" ? "sslmode=disable" : undefined;
-  const url = urlOf(peer, { scheme: engine.scheme, host: "", path: login.database && "/", query }, engine);
-  if (springProfiles !== undefined) {
-    return { [engine.added === "redis" ? "SPRING_DATA_REDIS_URL" : "SPRING_DATA_MONGODB_URI"]: url };
-  }
-  return { [urlNameOf(engine, urlNames) ?? engine.variable]: url };
-}
-
-/** The variable from which the code reads the URL of an engine. */
-export function urlNameOf({ variable, names, isSql }: Engine, urlNames: readonly string[]): string | undefined {
-  if (urlNames.includes(variable)) return variable;
-  return urlNames.find((name) => !name.includes("TEST") && (names.test(name) || (isSql && SQL_NAME.test(name))));
-}
-
-/** These variables win over each file of settings. A profile with the engine's name chooses its dialect and scripts. */
-function forSpring(engine: Engine, peer: Peer, login: Login, profiles: readonly string[]): Templates {
-  const profile = profiles.find((name) => engine.schemes.test(name));
+/** The templates for a program whose env file does not name the server. They are those of `cell add`. */
+export function usual(engine: Engine, peer: Peer, { folder, springProfiles }: ProgramFacts): Templates {
+  const { user = "", password, database } = engine.login(peer);
+  const added = DATABASES.find(({ name }) => name === engine.added);
+  if (added === undefined) return {};
+  const server = { ...added, user, path: database ?? (engine.isSql ? "" : added.path), secret: "" };
+  const withPassword = (text: string): string =>
+    password === undefined ? text.replace("://:${}@", "://").replace(/:?\$\{\}/, "") : text.split("${}").join(password);
+  const variables = Object.entries(urlVariables(server, peer.name, new ProgramSigns(folder)));
+  // A profile with the engine's name chooses its dialect and its scripts.
+  const profile = springProfiles?.find((name) => engine.isSql && engine.schemes.test(name));
   return {
+    ...Object.fromEntries(variables.map(([name, text]) => [name, withPassword(text)])),
     ...profile && { SPRING_PROFILES_ACTIVE: profile },
-    SPRING_DATASOURCE_URL: `jdbc:${engine.scheme}://${hostAndPort(peer)}/${login.database ?? ""}`,
-    SPRING_DATASOURCE_USERNAME: login.user!,
-    ...login.password && { SPRING_DATASOURCE_PASSWORD: login.password },
   };
 }
 
@@ -75,7 +64,7 @@ function hostAndPort(peer: Peer): string {
 }
 
 function variableOf({ name }: Peer, part: "HOST" | "PORT"): string {
-  return `\${${name.toUpperCase().replaceAll("-", "_")}_${part}}`;
+  return `\${${addressPrefix(name)}${part}}`;
 }
 
 function escaped(text: string): string {

@@ -4,7 +4,7 @@ import { parseToml, type TomlTable, valueAt } from "../../host/toml/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
-import { fixedPortTodos, readSources } from "./sources.ts";
+import { portTodos, readSources, settingsOf } from "./sources.ts";
 import { writtenPaths } from "./written_paths.ts";
 
 const WEB_CRATE = /^(?:\[dependencies\.)?(?:axum|actix-web|rocket|warp|hyper|poem|salvo|tide|tiny_http|loco-rs)\b/m;
@@ -58,12 +58,12 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
       : commandOf(line),
     files: [program],
     exclude: ["target"],
-    data: writtenPaths(project, sources),
+    data: writtenPaths(project, [...sources, ...settingsOf(project)]),
     http: WEB_CRATE.test(main.manifest) || sources.some(({ text }) => LISTENS.test(text)) ? {} : undefined,
     todos: [
       ...when(
-        !isRocket,
-        ...fixedPortTodos(sources, LISTENS, 'format!("127.0.0.1:{}", std::env::var("PORT").unwrap())', FIXED_PORT),
+        !isRocket && !line?.includes("{port}"),
+        ...portTodos(sources, LISTENS, 'format!("127.0.0.1:{}", std::env::var("PORT").unwrap())', FIXED_PORT),
       ),
       ...when(given === undefined && others.length > 0, {
         text: `Only ${main.name} is deployed, and none of ${

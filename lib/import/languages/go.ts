@@ -2,7 +2,7 @@ import { basename, dirname } from "node:path";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
-import { fixedPortTodos, readSources } from "./sources.ts";
+import { portTodos, readSources, settingsOf } from "./sources.ts";
 import { writtenPaths } from "./written_paths.ts";
 
 const LISTENS = /ListenAndServe|http\.Serve|\b(?:gin\.(?:Default|New)|echo\.New|fiber\.New)\(/;
@@ -45,12 +45,15 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     command: commandOf(line),
     files: [BINARIES],
     exclude: ["vendor", "node_modules"].filter((name) => project.hasFolder(name)),
-    data: writtenPaths(project, sources),
+    data: writtenPaths(project, [...sources, ...settingsOf(project)]),
     // Such a program refuses to start with an old schema.
     env: sources.some(({ text }) => text.includes('"RUN_MIGRATIONS"')) ? { RUN_MIGRATIONS: "1" } : {},
     http: sources.some(({ text }) => LISTENS.test(text)) ? {} : undefined,
     todos: [
-      ...when(flag === undefined, ...fixedPortTodos(sources, LISTENS, 'os.Getenv("HOST") + ":" + os.Getenv("PORT")')),
+      ...when(
+        flag === undefined && !line.includes("{port}"),
+        ...portTodos(sources, LISTENS, 'os.Getenv("HOST") + ":" + os.Getenv("PORT")'),
+      ),
       ...when(given === undefined && folders.length > 1, {
         text: `Of the programs ${
           folders.join(", ")

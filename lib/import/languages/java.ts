@@ -2,7 +2,7 @@ import { basename, dirname, join } from "node:path";
 import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
 import { BUILD_FOLDER, type Command, type Language, type Recipe, when } from "./recipe.ts";
-import { fixedPortTodos, readSources, type Source } from "./sources.ts";
+import { portTodos, readSources, type Source } from "./sources.ts";
 
 const GRADLE_FILES = ["build.gradle", "build.gradle.kts"];
 const MAIN = /\bvoid\s+main\s*\(|^fun main\s*\(/m;
@@ -107,7 +107,7 @@ function recipe(
     todos: [
       ...when(
         properties === undefined,
-        ...fixedPortTodos(module.sources, LISTENS, 'Integer.parseInt(System.getenv("PORT"))', FIXED_PORT),
+        ...portTodos(module.sources, LISTENS, 'Integer.parseInt(System.getenv("PORT"))', FIXED_PORT),
       ),
       ...when(others.length > 0, {
         text: `Only the program of ${module.folder} is deployed, and none of ${others.join(", ")}. ` +

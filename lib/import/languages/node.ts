@@ -28,7 +28,8 @@ export const NODE: Language = {
 function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const npm = new NpmProject(project);
   const script = ["start:prod", "start"].find((name) => npm.scripts.has(name));
-  const written = withoutBuild(npm, npm.expanded(given ?? (script === undefined ? "" : `npm run ${script}`)));
+  const written = withoutBuild(npm, npm.expanded(given ?? (script === undefined ? "" : `npm run ${script}`)))
+    .replace(/^dotenv (?:-e \S+ )*-- /, "").replace(/^nx serve$/, (line) => nxOutput(project) ?? line);
   // In the command of a worker or a migration, a port is that of another server.
   const start = given === undefined || /\b(?:start|start:prod|serve)$/.test(given)
     ? withAssignedAddress(written)
@@ -58,6 +59,13 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
       }),
     ],
   };
+}
+
+/** The command line for the result of Nx's build. `nx serve` would build again on the node. */
+function nxOutput(project: ProjectFolder): string | undefined {
+  const text = project.text("project.json") ?? "";
+  const folder = /"outputPath":\s*"([\w./-]+)"/.exec(text)?.[1];
+  return folder && /"(?:platform|target)":\s*"node"/.test(text) ? `node ${folder}/main.js` : undefined;
 }
 
 /** Removes the build from a start script, because the node gets its result. */

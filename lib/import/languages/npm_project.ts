@@ -101,7 +101,10 @@ export class NpmProject {
 
   /** Builds the packages of the workspace that the project uses. Otherwise a deploy would pack their last build. */
   #workspaceBuilds(): Command[] {
-    return (this.#workspace?.usedBy(this.project.path) ?? []).filter(({ hasBuild }) => hasBuild).map(({ path }) => {
+    // A script at the top may start any package. A build script there knows which ones to build.
+    const takesAll = this.#workspace?.root === this.project.path && this.ownBuild().length === 0;
+    const packages = takesAll ? this.#workspace!.members : this.#workspace?.usedBy(this.project.path) ?? [];
+    return packages.filter(({ hasBuild }) => hasBuild).map(({ path }) => {
       const folder = relative(this.project.path, path);
       if (this.manager === "bun") return ["bun", "run", "--cwd", folder, "build"];
       return [this.manager, FOLDER_OPTIONS[this.manager]!, folder, "run", "build"];

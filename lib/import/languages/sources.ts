@@ -71,3 +71,21 @@ export function fixedPortTodos(
 export function sourcesAtTop(project: ProjectFolder): string[] {
   return project.list(".").filter((name) => /(?<!\.config|\.d)\.(?:m?[jt]s|tsx)$/.test(name));
 }
+
+/** Like `fixedPortTodos`, and also asks if the port comes from elsewhere, such as a file of settings. */
+export function portTodos(sources: readonly Source[], listens: RegExp, expression: string, fixed?: RegExp): Todo[] {
+  const todos = fixedPortTodos(sources, listens, expression, fixed);
+  if (todos.length > 0 || sources.some(({ text }) => READS_PORT.test(text))) return todos;
+  return todoAt(sources, listens, {
+    text: "Found no code that reads PORT, and Cell gives each instance its own. If the program has an option or a " +
+      "variable for it, pass {port} in [cell] command. Otherwise listen at:",
+    lines: [expression],
+    isEssential: true,
+  });
+}
+
+/** The files of settings that may name a database, whose URL's options are cut off. */
+export function settingsOf(project: ProjectFolder): Source[] {
+  return readSources(project, /^(?:config\w*\/)?(?:config|settings|base|default|production)\.(?:ya?ml|toml)$/)
+    .map(({ path, text }) => ({ path, text: text.replace(/\?[^\s"']*/g, "") }));
+}

@@ -24,9 +24,9 @@ export interface Workspace {
   readonly root: string;
   /** The value of `packageManager` at the top. */
   readonly manager: string | undefined;
-  /** The packages below the top. */
+  /** The packages below the top. Each stands after those that it needs. */
   readonly members: readonly Member[];
-  /** The packages that the one at `path` needs, also through others. Each stands after those that it needs. */
+  /** The packages that the one at `path` needs, also through others, in the same order. */
   usedBy(path: string): Member[];
 }
 
@@ -47,16 +47,18 @@ export function workspaceOf(project: ProjectFolder): Workspace | undefined {
   return {
     root,
     manager: typeof pinned === "string" ? pinned : isPnpm ? "pnpm" : undefined,
-    members,
-    usedBy: (path) => {
-      const seen = new Set([path]);
-      const visit = ({ needs }: Member): Member[] =>
-        members.filter(({ name }) => needs.includes(name)).flatMap((one) =>
-          seen.has(one.path) || !seen.add(one.path) ? [] : [...visit(one), one]
-        );
-      return visit(memberAt(project, path));
-    },
+    members: inOrder(members, members.map(({ name }) => name)),
+    usedBy: (path) => inOrder(members.filter((one) => one.path !== path), memberAt(project, path).needs),
   };
+}
+
+/** The members with these names and all that they need, each after its dependencies. */
+function inOrder(members: readonly Member[], names: readonly string[], seen = new Set<Member>()): Member[] {
+  return members.filter(({ name }) => names.includes(name)).flatMap((one) => {
+    if (seen.has(one)) return [];
+    seen.add(one);
+    return [...inOrder(members, one.needs, seen), one];
+  });
 }
 
 /** The folders of the workspace's packages that the package in `folder` uses. All paths are relative to the project. */

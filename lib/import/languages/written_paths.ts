@@ -40,7 +40,7 @@ export function writtenPaths(project: ProjectFolder, sources: readonly Source[])
 
 /** Whether a path usually holds code or pages, or lies outside. No later deploy changes a writable path. */
 export function isShipped(path: string): boolean {
-  return /^(?:\.|\.\.(?:\/.*)?|public|static|dist|build|package\.json)$/.test(path);
+  return /^(?:\.|\.\.(?:\/.*)?|public|static|dist|build|package\.json|\.env[\w.]*)$/.test(path);
 }
 
 /** The path that a line builds from the location of its file, relative to the project. */
