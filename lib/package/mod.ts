@@ -56,6 +56,9 @@
  * only the linked files that were written to. If a worker then fails, the agent verifies and repairs the package, and
  * after finding damage it skips no hash until it restarts.
  *
+ * **A package above 256 MiB or 32,768 files says so in its manifest** (`largeBytes`). Older nodes and the registry refuse
+ * it for that, and a worker gets more time to open it. Files are read in chunks, so memory grows only with their number.
+ *
  * **No package blocks the agent.** On a slow machine, checking, sending, storing or removing thousands of files takes
  * longer than peers wait for a heartbeat. So this work is done in steps, and the agent answers between them
  * (`store/disk_steps.ts`).

@@ -14,6 +14,9 @@ const SETUP_STEP =
   /^(?:python[\d.]* +|\.\/)(manage\.py (?!(?:migrate|makemigrations|collectstatic|compress|runserver|flush|reset_db)\b)\w+)$/gm;
 /** Matches a `DEBUG` that is on unless a variable says otherwise. */
 const DEBUG_BY_DEFAULT = /^DEBUG *=.*\(\s*["'](\w+)["'], *(?:default *= *)?["']?(True|true|1)\b/m;
+const HOSTS_VARIABLE = /[([]\s*["'](\w*ALLOWED_HOSTS)["']/;
+/** Matches a variable for the site's own address, which is the developer's by default. */
+const ADDRESS_VARIABLE = /["'](\w*(?:SITE|BASE|PUBLIC)_(?:ROOT|URL))["'], *(?:default *= *)?["']http:\/\/localhost\b/;
 const SECRET_KEY_VARIABLE = /^SECRET_KEY *=.*?(?:env\w*|\.get|\.str|config)[([]\s*["'](\w+)["']/m;
 
 /** The settings of a Django project in production. */
@@ -57,13 +60,14 @@ export class DjangoProduction {
     const [, secret] = this.#match(SECRET_KEY_VARIABLE);
     return [
       ...advice(
-        /^ALLOWED_HOSTS\b(?!.*["']\*["'])/m,
+        /^ALLOWED_HOSTS\b(?!.*["']\*["']|.*ALLOWED_HOSTS["'])/m,
         "Add your host name to ALLOWED_HOSTS, or Django answers it with 400.",
       ),
       ...advice(
-        /(?:env\w*|\.get|\.list)[([]\s*["']\w*ALLOWED_HOSTS["']/,
-        "The host names come from a variable. Set it in [cell.env], with any other that holds the site's address.",
-      ).filter(() => !this.has(/^ALLOWED_HOSTS\b/m)),
+        HOSTS_VARIABLE,
+        "Set your host name in [cell.env], or Django answers it with 400:",
+        ...this.#hostLines(),
+      ),
       ...advice(
         /^DEBUG *= *True/m,
         "Set DEBUG = False before you publish the site: error pages show code and settings.",
@@ -88,6 +92,12 @@ export class DjangoProduction {
         (steps) => steps,
       ),
     ];
+  }
+
+  #hostLines(): string[] {
+    const [, hosts] = this.#match(HOSTS_VARIABLE);
+    const [, address] = this.#match(ADDRESS_VARIABLE);
+    return [`${hosts} = "example.com"`, ...when(address !== undefined, `${address} = "https://example.com"`)];
   }
 
   #commandTodo(pattern: RegExp, text: string, linesOf: (commands: string[]) => string[]): Todo[] {

@@ -71,7 +71,7 @@ function streamlit(sources: readonly Source[]): PythonServer | undefined {
   return entry && {
     title: "Streamlit",
     root: ".",
-    line: `streamlit run ${shellText(entry.path)}`,
+    line: `streamlit run ${/^[\w./-]+$/.test(entry.path) ? entry.path : `'${shellText(entry.path, "'")}'`}`,
     packages: ["streamlit"],
   };
 }

@@ -11,6 +11,8 @@ import type { Command, TargetCommands } from "./target_commands.ts";
 /** The maximum number of packages that one install builds. */
 const BUILT_MAX = 32;
 const MISSING = /^ERROR: No matching distribution found for (\w[^;]*)/;
+/** Matches the errors that are held back, because they would mislead if the next attempt succeeds. */
+const ABOUT_MISSING = /^ERROR: (?:No matching distribution|Could not find a version|Ignored the following)/;
 /** Matches an option that tells pip where packages come from, with its value. */
 const SOURCE_OPTION =
   /^(?:--no-index|--pre|(?:-i|-f|--index-url|--extra-index-url|--find-links|--trusted-host)[= ]+\S+)(?=\s|$)/;
@@ -38,19 +40,22 @@ export async function installWithPip(command: Command, target: TargetCommands, r
   for (;;) {
     const links = `${Bun.pathToFileURL(wheels.path)}`;
     const platforms = [target.env["PIP_PLATFORM"], ...target.isForeign ? [] : nativeTags(wheels.path)];
-    // The errors of an attempt that is repeated would only mislead.
     const errors: string[] = [];
+    const onOutput = (line: string): void => {
+      if (line.startsWith("ERROR: ")) errors.push(line);
+      if (!ABOUT_MISSING.test(line)) runner.print(line);
+    };
     const failure = await runner.run(
       built.size === 0 ? command : [...command, `--find-links=${links}`],
       { ...target.env, PIP_PLATFORM: platforms.join(" ") },
-      (line) => line.startsWith("ERROR: ") ? errors.push(line) : runner.print(line),
+      onOutput,
     ).catch(toCellError);
     const missing = errors.flatMap((line) => MISSING.exec(line)?.[1]?.trim() ?? [])[0];
     if (failure && missing !== undefined && !built.has(missing) && built.size < BUILT_MAX) {
       built.add(missing);
       if (await buildWheel(missing, command, wheels.path, runner)) continue;
     }
-    errors.forEach(runner.print);
+    for (const line of errors) if (ABOUT_MISSING.test(line)) runner.print(line);
     if (failure) {
       throw errors.length === 0 ? failure : amended(failure, { message: `${failure.message}.\n${advice(missing)}` });
     }

@@ -1,0 +1,86 @@
+import { expect, test } from "bun:test";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { eachInFolder } from "../../base/testing/mod.ts";
+import { ProjectFolder } from "../proposal/mod.ts";
+import { PYTHON } from "./python.ts";
+import type { Recipe } from "./recipe.ts";
+
+let project: ProjectFolder;
+eachInFolder((folder) => project = new ProjectFolder(join(folder, "shop")));
+
+const DJANGO = { "manage.py": "", "shop/wsgi.py": "import django" };
+const STREAMLIT = "import streamlit as st";
+
+function recipeOf(files: Record<string, string>, line?: string): Recipe {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(project.path, name)), { recursive: true });
+    writeFileSync(join(project.path, name), text);
+  }
+  return PYTHON.recipe(project, line)!;
+}
+
+function linesOf({ todos = [] }: Recipe): string[] {
+  return todos.flatMap(({ lines = [] }) => lines);
+}
+
+test.each([
+  [{ "charts.py": STREAMLIT, "streamlit_app.py": STREAMLIT }, "streamlit_app.py"],
+  [{ "charts.py": STREAMLIT, "My Site.py": STREAMLIT, "pages/app.py": STREAMLIT }, "My Site.py"],
+  [{ "charts.py": STREAMLIT, "ui/start.py": `${STREAMLIT}\nst.navigation([])` }, "ui/start.py"],
+])("Streamlit runs the main script of %j", (files, script) => {
+  const { command, build } = recipeOf(files);
+  expect(command!.slice(2, 7)).toEqual(["streamlit", "run", script, "--server.address={host}", "--server.port={port}"]);
+  expect(build![0]).toContain("streamlit");
+});
+
+test("a line that runs Streamlit keeps its own options, and the arguments of its script", () => {
+  expect(recipeOf({}, "streamlit run a.py --server.port {port} -- --fast").command!.join(" "))
+    .toMatch(/a\.py --server\.port \{port\} --server\.address=\{host\} \S+ \S+ -- --fast$/);
+});
+
+test("Streamlit beside another application is named as left out", () => {
+  const { todos } = recipeOf({ "api.py": "app = FastAPI()", "ui.py": STREAMLIT });
+  expect(todos).toContainEqual(expect.objectContaining({ at: "ui.py:1", isEssential: true }));
+});
+
+test("Django with its settings in variables, compressed files and background processes", () => {
+  const recipe = recipeOf({
+    ...DJANGO,
+    "shop/settings.py": `SECRET_KEY = envsecret("SECRET_KEY", "-")\nDEBUG = envbool("DEBUG", "True")
+SITE_ROOT = os.getenv("SITE_ROOT", "http://localhost:8000")\nif v := os.getenv("ALLOWED_HOSTS"): pass
+STATIC_ROOT = BASE_DIR / "collected"\nCOMPRESS_OFFLINE = True`,
+    "docker/uwsgi.ini": "attach-daemon = ./manage.py alerts\nattach-daemon = ./manage.py smtpd --port %(_)",
+  });
+  expect(recipe.env).toMatchObject({ DEBUG: "False" });
+  expect(recipe.command!.at(-1)).toContain("compress --force && exec");
+  expect(linesOf(recipe)).toEqual([
+    'ALLOWED_HOSTS = "example.com"',
+    'SITE_ROOT = "https://example.com"',
+    "cell secret set shop SECRET_KEY --new",
+    "python3 manage.py alerts",
+  ]);
+});
+
+test("Django with settings for production, built assets, a folder of data and a start script", () => {
+  const recipe = recipeOf({
+    ...DJANGO,
+    "pyproject.toml": '[project]\ndependencies = ["django", "uwsgi"]',
+    "poetry.lock": "",
+    "uwsgi.ini": "env = DJANGO_SETTINGS_MODULE=shop.settings.prod",
+    "shop/settings/dev.py": "DEBUG = True",
+    "shop/settings/prod.py": '"NAME": os.path.join(BASE_DIR, "data", "db.sqlite3")',
+    "shop/static/logo.svg": "",
+    "package.json": '{"scripts": {"build": "rollup -c"}}',
+    "bootstrap.sh": "python manage.py make_key\r\npython manage.py migrate\r\npython manage.py flush\r\n",
+  });
+  expect(recipe).toMatchObject({
+    env: { DJANGO_SETTINGS_MODULE: "shop.settings.prod" },
+    data: ["data/"],
+    files: [".cell-build/site-packages", "shop/static"],
+  });
+  expect(recipe.build![1]).toEqual(["npm", "run", "build"]);
+  expect(recipe.build!.flat()).not.toContain("uwsgi");
+  expect(JSON.stringify(recipe.todos)).not.toContain("DEBUG");
+  expect(linesOf(recipe)).toEqual(["cell exec shop -- python3 manage.py make_key", "cell restart shop"]);
+});
