@@ -23,6 +23,7 @@ export {
 } from "./build_target.ts";
 export { misfitOf } from "./native_fit.ts";
 export { ownMachine } from "./own_machine.ts";
-export { type Build, buildFor, buildHere, buildOnce, buildVariables, readBuild } from "./run_build.ts";
+export { type Build, buildFor, buildHere, buildOnce, buildVariables, installForTypes, readBuild } from "./run_build.ts";
 export { targetCommands } from "./target_commands.ts";
 export { joinPackages, type TargetPackage } from "./join_packages.ts";
+export { lockProjects } from "./project_mutex.ts";

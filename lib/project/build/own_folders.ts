@@ -1,21 +1,11 @@
 /** Keeps the user's own dependencies safe while a build installs those of the nodes in their place. */
-import {
-  closeSync,
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { CellError, tolerating } from "../../base/mod.ts";
 import { foldersAbove } from "../../host/file_trust/mod.ts";
-import { textIfReadable, tryLockExclusive } from "../../host/sys/mod.ts";
+import { textIfReadable } from "../../host/sys/mod.ts";
 import type { Command } from "./target_commands.ts";
+import { tryLockForBuild } from "./project_mutex.ts";
 
 const NPM_INSTALL = /\b(?:p?npm|yarn|bun)\b[^;&|]* (?:ci|i|install|focus)(?![\w:-])|\byarn(?: --\S+)*$/;
 const NPM_FOLDER = / (?:--prefix|--dir|--cwd|-C)[= ]([^\s;&|]+)/;
@@ -78,7 +68,7 @@ export function setAside(project: string, paths: readonly string[]): DisposableS
 /** Keeps other builds out of a project, and brings back the `paths` that are still aside. Throws like `setAside`. */
 export function lockAndRecover(project: string, paths: readonly string[]): Disposable {
   using held = new DisposableStack();
-  if (!tryLockExclusive(held.adopt(openSync(project, "r"), closeSync))) {
+  if (held.use(tryLockForBuild(project)) === undefined) {
     throw new CellError("ABORTED", `[cell] build in ${project}: another build runs there. Try again after it`);
   }
   for (const path of paths) putBack(path);

@@ -32,6 +32,9 @@ const ENDING_SIGNALS = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
 /** Matches the variables that Vite, Next.js, Astro and similar tools write into the pages that they build. */
 const PAGE_VARIABLE = /^(?:VITE|(?:NEXT_|NUXT_|EXPO_)?PUBLIC|REACT_APP|VUE_APP|GATSBY)_/;
 
+/** The options with which npm, pnpm, Yarn and Bun leave out `devDependencies`. */
+const WITHOUT_TOOLS: readonly string[] = ["--omit=dev", "--prod", "--production"];
+
 /** The `[cell] build` of a service. */
 export interface Build {
   readonly folder: string;
@@ -189,6 +192,22 @@ async function run(
   } else await launch(build, command, target.env, output).ended;
   const installed = resolve(folder, pipTarget(command) ?? ".");
   if (installed.startsWith(`${folder}/`)) completeEnvironment(installed, python);
+}
+
+/**
+ * Installs the npm packages of a fresh clone for this machine, with the tools, since `@types` are among them. The
+ * install for each platform comes too late for that: an application's types are read before it, and checked after it.
+ */
+export async function installForTypes(build: Build, output: BuildOutput): Promise<void> {
+  const { folder, perTarget, interpreters } = build;
+  const isMissing = (command: Command): boolean =>
+    !installedFolders(folder, [command]).some((path) => existsSync(path));
+  const installs = perTarget.filter((command) => isNpmInstall(command) && isMissing(command))
+    .map((command) => command.filter((word) => !WITHOUT_TOOLS.includes(word)));
+  if (installs.length === 0) return;
+  const own = machineTarget("this machine", await ownMachine(Object.values(interpreters)), interpreters);
+  const { commands, env } = targetCommands(installs, own, own);
+  for (const command of commands) await start(build, command, env, output).ended;
 }
 
 interface RunningCommand {

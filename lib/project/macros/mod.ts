@@ -20,7 +20,7 @@
  *
  * **Writing.** `planned_changes.ts` compares the wanted files with the disk, and reports conflicts before anything is
  * written. `journaled_write.ts` first records all changes in a journal, which the next command completes after a kill.
- * Commands of one project run one at a time (`project_mutex.ts`).
+ * Commands of one project run one at a time (`build/project_mutex.ts`).
  *
  * **The usual case is cheap.** `lock_freshness_cache.ts` loads no compiler. A file without tags or aliases costs one
  * scan of its text. After a full comparison, a stamp in the cache holds the hash of every file that was involved.

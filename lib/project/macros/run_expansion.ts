@@ -16,7 +16,7 @@ import { warnIfIgnored } from "./gitignore_warning.ts";
 import { lineDifference } from "./unified_diff.ts";
 import { BUILT_IN, MACRO_TIMEOUT_MS, MacroCaller } from "./macro_caller.ts";
 import { planChanges, type ProjectPlan } from "./planned_changes.ts";
-import { lockProjects } from "./project_mutex.ts";
+import { lockProjects } from "../build/mod.ts";
 import { recordStamp } from "./record_lock_freshness.ts";
 import { TaggedTypes } from "./tagged_type_reader.ts";
 import { type Change, finishWriting, writeTogether } from "./journaled_write.ts";
