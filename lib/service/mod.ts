@@ -68,6 +68,7 @@ export {
   bundlerMode,
   cacheSchema,
   compilePlugin,
+  explainUnknownServices,
   importFile,
   initializeThread,
   installModules,

@@ -19,6 +19,8 @@ export class ProblemList {
   isTooDeep = false;
   /** Diagnostics that do not prevent the file from being a service. */
   readonly warnings = new Map<string, Problem>();
+  /** For each problem about an `any` that nobody has written, the offsets of the declaration that has that type. */
+  readonly inferredAny = new Map<Problem, { start: number; end: number }>();
   private readonly found = new Map<string, Problem>();
 
   add(place: Place, message: string, hint: string, missing?: Problem["missing"]): void {
@@ -30,6 +32,14 @@ export class ProblemList {
       hint,
       ...missing && { missing },
     });
+  }
+
+  /** Records that the compiler has inferred `any`, which a type error may have caused. */
+  addInferredAny(place: Place, message: string, hint: string): void {
+    const count = this.found.size;
+    this.add(place, message, hint);
+    const { pos: start, end } = place.node.parent ?? place.node;
+    if (this.found.size > count) this.inferredAny.set([...this.found.values()].at(-1)!, { start, end });
   }
 
   /** Records that a type cannot be read, and returns the placeholder for it. */

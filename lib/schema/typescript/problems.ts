@@ -32,6 +32,8 @@ export interface Problem {
   excerpt: string;
   /** The module whose missing types may be the cause, and the type's name if the module lacks only that one. */
   missing?: { readonly module: string; readonly name?: string };
+  /** Set for an error of the compiler, which a type check reports too. */
+  isTypeError?: true;
 }
 
 /** Thrown when a file cannot be read as a service. Lists all of its problems. */

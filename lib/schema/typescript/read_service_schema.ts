@@ -15,6 +15,7 @@ import { withReducedJit } from "./program/reduced_jit.ts";
 import { loadRuntimeTypes } from "./declarations/bun_and_node_declarations.ts";
 import { includedDeclarations, readSettings, type Settings } from "./program/compiler_settings.ts";
 import { isVirtual, RUNTIME_TYPES_FOLDER } from "./program/virtual_files.ts";
+import { withTypeErrors } from "./explain_inferred_any.ts";
 
 /** How a service is read. */
 export interface ReadOptions {
@@ -119,6 +120,9 @@ async function readTypes(
     if (more !== undefined) reading = readParts({ ...parts, ...more });
   }
   const { attempt: { problems, about }, remotes, files: ownFiles } = reading;
+  if (problems.inferredAny.size > 0) {
+    throw new SchemaErrors(withTypeErrors(compiler, createProgram(reading.parts), problems));
+  }
   if (problems.size > 0 || about === undefined) throw new SchemaErrors(problems.sorted());
   const { draft, publishes } = recoverConstraints(reading);
   const declared = reading.attempt.events!;

@@ -21,6 +21,7 @@ export { type Exports, importFile, SLOW_IMPORT_MS } from "./import_file.ts";
 export { cacheSchema, readSourceSchema } from "./read_source_schema.ts";
 export { resolveSourceFile } from "./resolve_source_file.ts";
 export { setRuntimeOptions, tsconfigText } from "./runtime_tsconfig.ts";
+export { explainUnknownServices } from "./explain_unknown_service.ts";
 export { scanImports } from "./scan_imports.ts";
 export { aliasOf, installedModules, installModules } from "./virtual_modules.ts";
 export { initializeThread, passModulesToThreads } from "./worker_threads.ts";

@@ -13,6 +13,7 @@ import { scanImports, type ScannedImports } from "./scan_imports.ts";
 import { findPinnedSchema, liveSchema } from "../client/mod.ts";
 import { assertTextsReadable } from "./text_import_encoding.ts";
 import { remoteNode } from "../discovery/mod.ts";
+import { explainUnknownServices } from "./explain_unknown_service.ts";
 
 /** The exit code with which shells and posix_spawn report that a program could not be executed. */
 const NOT_EXECUTABLE_EXIT = 127;
@@ -43,6 +44,14 @@ export async function readSourceSchema(
   name: string,
   schemaCommand?: readonly string[],
 ): Promise<ReadResult> {
+  try {
+    return await readSchema(file, name, schemaCommand);
+  } catch (error) {
+    throw error instanceof SchemaErrors ? explainUnknownServices(error) : error;
+  }
+}
+
+async function readSchema(file: string, name: string, schemaCommand?: readonly string[]): Promise<ReadResult> {
   const imports = scanImports(file);
   assertTextsReadable(imports);
   const options = await readOptions(file, name, imports);

@@ -4,6 +4,7 @@ import { isOwnFile, type ReadContext } from "../read_context.ts";
 import type { Place } from "../place.ts";
 import { symbolOf, type Written } from "./source_type_nodes.ts";
 
+const IS_ANY = "the type is any, which says nothing about what crosses the wire";
 const ANYTHING = "write the type, or unknown for any value";
 
 /** The number types of the module `cell`. */
@@ -59,11 +60,12 @@ export function reportAny(context: ReadContext, place: Place, written: Written):
     return;
   }
   const unknownRemote = [...source.remotes].find(([, declarations]) => declarations === undefined)?.[0];
-  const advice = unknownRemote === undefined
-    ? ANYTHING
-    : `if it comes from "cell:${unknownRemote}", run \`cell check\` first; otherwise ${ANYTHING}`;
-  const missing = unknownRemote === undefined ? undefined : { module: `cell:${unknownRemote}` };
-  problems.add(place, "the type is any, which says nothing about what crosses the wire", advice, missing);
+  if (unknownRemote !== undefined) {
+    const module = `cell:${unknownRemote}`;
+    const advice = `if it comes from "${module}", run \`cell check\` first; otherwise ${ANYTHING}`;
+    problems.add(place, IS_ANY, advice, { module });
+  } else if (written === undefined) problems.addInferredAny(place, IS_ANY, ANYTHING);
+  else problems.add(place, IS_ANY, ANYTHING);
 }
 
 /** Returns the advice for a module without types. */
