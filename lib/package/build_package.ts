@@ -36,6 +36,7 @@ import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_so
 import { findSidecarImages, type FoundSidecar, sidecarWarnings } from "./sidecar_images.ts";
 import { sourceFolder } from "./source_folder.ts";
 import { withErrorPage } from "./error_page.ts";
+import { type DeployedImports, differOnlyInUnused } from "./unchanged_imports.ts";
 
 /** The options of `buildPackage`. */
 export interface BuildOptions {
@@ -76,6 +77,11 @@ export interface BuildOptions {
    * the manifest: a package of the registry must have the hash that Cell 0.2.0 builds too.
    */
   deployedPackageOf?: (service: string) => Promise<string | undefined>;
+  /**
+   * Returns the package that the service runs now, with the schemas of its imports. If only types that the code does
+   * not use have changed since, the build makes that same package.
+   */
+  deployedImportsOf?: (service: string) => Promise<DeployedImports | undefined>;
   /** Changes the configuration that the package gets. */
   configure?: (config: ServiceConfig) => ServiceConfig;
   /** Finds the image that `[cell] image` or a sidecar names now. Without this option, a source with an image is refused. */
@@ -233,7 +239,7 @@ async function packProgram(
 
 async function store(
   service: string,
-  { stage, app, deployedPackageOf }: BuildOptions,
+  { stage, app, deployedPackageOf, deployedImportsOf }: BuildOptions,
   config: ServiceConfig,
   schema: Schema,
   code: PackedCode,
@@ -286,7 +292,10 @@ async function store(
   const deployed = (secrets ?? app ?? tree) && !app?.prefixed.length ? await deployedPackageOf?.(service) : undefined;
   const isDeployed = deployed !== undefined && deployed === packageHash(manifest, files);
   const added = !isDeployed && { ...secrets && { secrets }, ...app && { app }, ...tree && { tree } };
-  return { ...writePackage({ ...manifest, ...added }, files), nativeCode };
+  const complete = { ...manifest, ...added };
+  const earlier = Object.keys(manifest.imports).length > 0 ? await deployedImportsOf?.(service) : undefined;
+  const kept = earlier && differOnlyInUnused(earlier.imports, manifest) && { ...complete, imports: earlier.imports };
+  return { ...writePackage(kept && packageHash(kept, files) === earlier.sha256 ? kept : complete, files), nativeCode };
 }
 
 /** Records the platforms of a foreign program's required modules, for placement. Undefined if there are none. */

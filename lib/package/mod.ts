@@ -97,3 +97,4 @@ export type { NativeCode, NativeFile } from "./native_code.ts";
 export * from "./npm_trial/mod.ts";
 export { hasSqliteHeader } from "./sqlite_header.ts";
 export { imageOfPackage } from "./image_of_package.ts";
+export type { DeployedImports } from "./unchanged_imports.ts";

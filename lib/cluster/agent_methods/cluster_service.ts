@@ -144,6 +144,10 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
     }
   }
 
+  async packageImports(sha256: string): Promise<string> {
+    return JSON.stringify(packageManifest(sha256).imports);
+  }
+
   async storePackageChanges(sha256: string, base: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
     await this.disk.makeRoom(base);
     await receivePackage(sha256, archive, base);

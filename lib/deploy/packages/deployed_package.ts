@@ -1,8 +1,38 @@
-import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import { type AgentClient, findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { type DeployedImports } from "../../package/mod.ts";
 
 /** Returns the hash of the package of a service's newest release, in the cluster or else on the agent's node. */
 export async function deployedPackage(agent: AgentClient, service: string): Promise<string | undefined> {
   const release = (await findKept(agent, service))?.releases[0] ??
     (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);
   return release?.package;
+}
+
+/**
+ * Asks about the package of a service's newest release. Undefined if there is none, if the agent's node does not store
+ * it, or if the agent or its ssh server is too old for the question.
+ */
+export async function askOfDeployed<T>(
+  agent: AgentClient,
+  service: string,
+  ask: (sha256: string) => Promise<T>,
+): Promise<T | undefined> {
+  const sha256 = await deployedPackage(agent, service);
+  try {
+    return sha256 === undefined ? undefined : await unlessTooOld(ask(sha256));
+  } catch (error) {
+    if (error instanceof CellError && (error.code === "NOT_FOUND" || error.code === "PERMISSION_DENIED")) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+/** Returns the package of a service's newest release with the schemas of its imports, if `askOfDeployed` can tell. */
+export function deployedImports(agent: AgentClient, service: string): Promise<DeployedImports | undefined> {
+  return askOfDeployed(agent, service, async (sha256) => ({
+    sha256,
+    imports: JSON.parse(await agent.packageImports(sha256)),
+  }));
 }

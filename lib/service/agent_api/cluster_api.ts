@@ -321,6 +321,8 @@ export interface ClusterApi {
   packageFiles(sha256: string): Promise<Record<string, string>>; // @remote @idempotent
   /** Like `packageFiles`, in pages, because the list of a large package does not fit into one message. */
   packageFilePages(sha256: string): AsyncGenerator<Record<string, string>, void, void>; // @remote
+  /** The schemas that a stored package has of the services that it imports, as JSON. Throws like `packageFiles`. */
+  packageImports(sha256: string): Promise<string>; // @remote @idempotent
   /** Like `storePackage`, for an archive that leaves out the files that are the same in the stored package `base`. */
   storePackageChanges(sha256: string, base: string, archive: AsyncIterable<Uint8Array>): Promise<void>; // @remote
   /** The package of a service that the node stored last, even if its deploy failed. It suits `storePackageChanges`. */

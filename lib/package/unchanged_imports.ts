@@ -1,0 +1,37 @@
+import { type Definitions, partsOf, type Schema, type Type } from "../schema/mod.ts";
+import type { PackageManifest } from "./format/mod.ts";
+
+/** The schemas that a package has of the services that it imports. */
+type ImportedSchemas = PackageManifest["imports"];
+
+/** A deployed package, with the schemas of its imports. */
+export interface DeployedImports {
+  readonly sha256: string;
+  readonly imports: ImportedSchemas;
+}
+
+/** Whether two sets of imported schemas differ only in methods and types that the code does not import. */
+export function differOnlyInUnused(
+  before: ImportedSchemas,
+  { imports: now, remoteImports }: Pick<PackageManifest, "imports" | "remoteImports">,
+): boolean {
+  const usedParts = (schemas: ImportedSchemas): unknown[] =>
+    Object.keys(schemas).sort().map((service) => [service, usedPart(schemas[service]!, remoteImports[service])]);
+  return !Bun.deepEquals(before, now) && Bun.deepEquals(usedParts(before), usedParts(now));
+}
+
+/** Returns the imported methods with the types that they reach, or the whole schema if any method may be called. */
+function usedPart(schema: Schema, names: readonly string[] | undefined): unknown {
+  if (names === undefined || names.includes("*") || names.includes("default")) return schema;
+  const methods = Object.entries(schema.methods).filter(([name]) => names.includes(name));
+  const types: Definitions = {};
+  const due: Type[] = methods.flatMap(([, { params, result }]) => [result, ...params.map(({ type }) => type)]);
+  for (const type of due) {
+    if (type.kind !== "ref") due.push(...partsOf(type));
+    else if (!Object.hasOwn(types, type.name)) {
+      types[type.name] = schema.types[type.name]!;
+      due.push(types[type.name]!.type);
+    }
+  }
+  return { methods, types };
+}
