@@ -1,7 +1,8 @@
+import { statSync } from "node:fs";
 import { Option } from "@commander-js/extra-typings";
-import { UsageError } from "../../lib/base/mod.ts";
+import { orElse, UsageError } from "../../lib/base/mod.ts";
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
-import { isAppFolder } from "../../lib/project/app/mod.ts";
+import { assertNoPlainServices, isAppFolder } from "../../lib/project/app/mod.ts";
 import { CELL_KEYS } from "../../lib/package/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { assertAppOptions } from "../options/app_options.ts";
@@ -63,6 +64,7 @@ export function command(program: Program): AnyCommand {
         assertAppOptions(deploy, APP_OPTIONS, advice ? `${APP_ADVICE}.\n${advice}` : APP_ADVICE);
         return await (await import("./app/deploy_app.ts")).deployApp(program, path, given);
       }
+      if (orElse(() => statSync(path).isDirectory(), false)) assertNoPlainServices(path);
       const stray = (["prune", "breaking"] as const).find((option) => given[option]);
       if (stray) throw new UsageError(`--${stray} is for an application, and ${path} has no cell.toml with [app]`);
       const options: DeployFlags = withRoleVariables(given, path, roles);

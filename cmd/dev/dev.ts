@@ -16,12 +16,12 @@ export function command({ roles }: Program): AnyCommand {
     examples: [
       ["cell dev", "one log; prints the URLs"],
       ["cell dev --inspect orders", "prints the debugger's address"],
-      ["CELL_HOME=.cell/dev cell ps", "from a second terminal"],
+      ["cell call orders list", "from a second terminal; also ps and logs"],
     ],
     notes: "It reads .env, keeps its state in .cell/dev, and touches no cluster. It listens\n" +
       "on loopback at $PORT or 4000, or at the next free port.",
   })
-    .argument("[folder]", "an application, or one service", ".")
+    .argument("[folder]", "an application, a folder of services, or one service", ".")
     .option("--inspect <service>", "let a debugger attach to this service", parseServiceName)
     .action(async (folder, { inspect }) => (await import("./dev_session.ts")).runDev(folder, inspect, roles));
 }

@@ -23,7 +23,7 @@ export async function buildForDev(
   source: ServiceSource,
   callees: ReadonlyMap<string, Schema>,
   isInspected: boolean,
-  options: Pick<BuildOptions, "findImage" | "network">,
+  options: Pick<BuildOptions, "findImage" | "network" | "deployedImportsOf">,
 ): Promise<{ built: BuiltPackage; reading: ReadResult | undefined }> {
   const { folder, name, config } = source;
   const entry = source.kind === "typescript" ? source.file : undefined;

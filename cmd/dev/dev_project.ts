@@ -1,5 +1,12 @@
 import { type AppNames, CellError, toCellError, tolerating } from "../../lib/base/mod.ts";
-import { appAround, findServiceFolders, readApp } from "../../lib/project/app/mod.ts";
+import {
+  appAround,
+  findPlainServices,
+  findServiceFolders,
+  isAppFolder,
+  readApp,
+  servicesDirectlyIn,
+} from "../../lib/project/app/mod.ts";
 import { configFile, type ServiceIdentity, serviceIdentity, sourceFolder } from "../../lib/package/mod.ts";
 import { assertTrusted } from "./dev_variables.ts";
 
@@ -15,8 +22,16 @@ export interface DevProject {
   readonly problems: ReadonlyMap<string, string>;
 }
 
-/** Reads an application, or the folder of one service. One faulty `cell.toml` does not hide the other services. */
-export function readDevProject(root: string, isApp: boolean): DevProject {
+/** The contents of the folder that `cell dev` runs. "services" are folders of services without an application. */
+export type ProjectKind = "application" | "services" | "service";
+
+/** Returns what a folder contains. */
+export function projectKind(root: string): ProjectKind {
+  return isAppFolder(root) ? "application" : findPlainServices(root).length > 0 ? "services" : "service";
+}
+
+/** Reads the services of a project. One faulty `cell.toml` does not hide the other services. */
+export function readDevProject(root: string, kind: ProjectKind): DevProject {
   const services: ServiceIdentity[] = [];
   const problems = new Map<string, string>();
   const attempt = (folder: string, read: () => void): void => {
@@ -27,7 +42,7 @@ export function readDevProject(root: string, isApp: boolean): DevProject {
     }
   };
   attempt(root, () => {
-    for (const folder of isApp ? findServiceFolders(root) : [root]) {
+    for (const folder of foldersOf(root, kind)) {
       attempt(folder, () => {
         assertTrusted(configFile(folder), root);
         const service = serviceIdentity(folder, undefined);
@@ -36,8 +51,14 @@ export function readDevProject(root: string, isApp: boolean): DevProject {
         services.push(service);
       });
     }
-    if (isApp && problems.size === 0) readApp(root);
+    if (kind === "application" && problems.size === 0) readApp(root);
   });
   const app = tolerating(CellError, () => appAround(root) ?? {});
   return { services, app, problems };
+}
+
+function foldersOf(root: string, kind: ProjectKind): string[] {
+  if (kind === "service") return [root];
+  // A folder of services can become an application while `cell dev` runs.
+  return kind === "application" ? findServiceFolders(root) : servicesDirectlyIn(root);
 }

@@ -24,6 +24,7 @@ import { type DevVariables, devVariables } from "./dev_variables.ts";
 import { MigrationId } from "./migration_id.ts";
 import { ServiceInputs } from "./service_inputs.ts";
 import { generateSecret } from "./dev_secrets.ts";
+import { deployedImports } from "../../lib/deploy/packages/mod.ts";
 
 /** The maximum wait for another service's build or start. It is shorter after a save, when the developer is waiting. */
 const WAIT_MS_MAX = { first: 30 * SECOND, later: 2 * SECOND };
@@ -203,7 +204,11 @@ export class DevService {
       source,
       this.#used.callees = this.#callees(),
       name === inspected,
-      { findImage: (reference) => this.#obtainImage(reference), network: this.#used.network },
+      {
+        findImage: (reference) => this.#obtainImage(reference),
+        network: this.#used.network,
+        deployedImportsOf: (service) => deployedImports(this.context.agent, service),
+      },
     );
     for (const line of built.warnings.filter((line) => !this.#built?.warnings.includes(line))) {
       tell(`${stderrStyle().yellow("warning:")} ${line}`);

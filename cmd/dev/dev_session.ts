@@ -3,7 +3,6 @@ import { constants } from "node:os";
 import { CellError, counted, didYouMean, orElse, UsageError } from "../../lib/base/mod.ts";
 import { home } from "../../lib/host/home/mod.ts";
 import { TreeWatcher } from "../../lib/host/sys/mod.ts";
-import { isAppFolder } from "../../lib/project/app/mod.ts";
 import { serviceSource, sourceEntry } from "../../lib/package/mod.ts";
 import { TRACES_VARIABLE } from "../../lib/rpc/recording/mod.ts";
 import { shellText } from "../../lib/schema/json/mod.ts";
@@ -15,7 +14,7 @@ import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { DevLog } from "./dev_log.ts";
 import { assertDevHome, claimDevHome, DevAgent, resetDevHome, watchDevHome } from "./dev_node.ts";
-import { readDevProject } from "./dev_project.ts";
+import { type ProjectKind, projectKind, readDevProject } from "./dev_project.ts";
 import { startGateway, startStore } from "./dev_roles.ts";
 import type { DevService } from "./dev_service.ts";
 import { DevWatcher } from "./dev_watcher.ts";
@@ -37,8 +36,8 @@ export async function runDev(
     throw new UsageError(`there is no folder ${folder}. For a single file: cell run FILE --watch`);
   }
   const root = realpathSync(folder);
-  const isApp = isAppFolder(root);
-  const settings = checkedSettings(root, isApp, inspected);
+  const kind = projectKind(root);
+  const settings = checkedSettings(root, kind, inspected);
   const wanted = wantedPort(process.env["PORT"] || "0") || PORT_DEFAULT;
   claimDevHome(root);
   const deployed = await resetDevHome(inspected !== undefined);
@@ -56,13 +55,14 @@ export async function runDev(
   await node.ready();
   const agent = stack.use(await connectToAgent());
   const port = Promise.all([startGateway(agent, roles, wanted), startStore(agent, roles)]).then(([port]) => port);
-  const watcher = stack.use(new DevWatcher({ root, isApp, agent, log, inspected, deployed, port }));
+  const watcher = stack.use(new DevWatcher({ root, kind, agent, log, inspected, deployed, port }));
   const running = port.then(async (port) => {
     say(`dashboard: http://127.0.0.1:${port}/`);
     // The suggested command unsets CELL_REMOTE and CELL_STAGE, which would direct it at another node or stage.
     say(
       `in a second terminal: env -u CELL_REMOTE -u CELL_STAGE CELL_HOME=${shellText(home())} cell call SERVICE METHOD`,
     );
+    say("in this folder, cell call, ps and logs need none of that while no other agent runs");
     sayOutcome(await watcher.settled);
     await printing;
   });
@@ -76,10 +76,10 @@ export async function runDev(
   });
 }
 
-function checkedSettings(root: string, isApp: boolean, inspected: string | undefined): DevSettings {
-  const { services, problems } = readDevProject(root, isApp);
+function checkedSettings(root: string, kind: ProjectKind, inspected: string | undefined): DevSettings {
+  const { services, problems } = readDevProject(root, kind);
   if (problems.has(root)) throw new CellError("INVALID_ARGUMENT", problems.get(root)!);
-  if (!isApp && services[0]!.config.build === undefined) assertService(root);
+  if (kind === "service" && services[0]!.config.build === undefined) assertService(root);
   if (inspected === undefined) return {};
   const service = services.find(({ name }) => name === inspected);
   if (service !== undefined) {
@@ -97,7 +97,7 @@ function assertService(root: string): void {
     serviceSource(root, undefined);
   } catch (error) {
     if (!(error instanceof CellError)) throw error;
-    throw new CellError(error.code, `${error.message}. For a folder of several services, write [app] there`);
+    throw new CellError(error.code, `${error.message}. For several services, give each a folder of its own`);
   }
 }
 

@@ -3,7 +3,7 @@ import { MS } from "../../lib/base/mod.ts";
 import { configFile, sourceFolder } from "../../lib/package/mod.ts";
 import { FileWatcher } from "../../lib/service/watch/mod.ts";
 import { warn } from "../terminal/warn.ts";
-import { type DevApp, readDevProject } from "./dev_project.ts";
+import { type DevApp, type ProjectKind, readDevProject } from "./dev_project.ts";
 import { type DevContext, DevService } from "./dev_service.ts";
 import { listSources } from "./service_inputs.ts";
 
@@ -15,7 +15,7 @@ const SETTLE_MS = 15 * MS;
 
 /** The dependencies of `DevWatcher`. */
 export interface DevWatcherOptions extends Pick<DevContext, "root" | "agent" | "log" | "inspected"> {
-  readonly isApp: boolean;
+  readonly kind: ProjectKind;
   /** The services that are still deployed on the agent from the previous run of `cell dev`. */
   readonly deployed: readonly string[];
   /** Resolves to the gateway's port when the roles are up. */
@@ -61,8 +61,8 @@ export class DevWatcher implements Disposable {
   #refresh(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    const { root, isApp, log } = this.options;
-    const { services: found, app, problems } = readDevProject(root, isApp);
+    const { root, kind, log } = this.options;
+    const { services: found, app, problems } = readDevProject(root, kind);
     this.#app = app ?? this.#app;
     for (const [folder, text] of problems) {
       if (this.#problems.get(folder) !== text) log.error(relative(root, folder) || "cell", text);
@@ -94,7 +94,7 @@ export class DevWatcher implements Disposable {
       ...places.flatMap((folder) => [configFile(folder), join(folder, ".env")]),
       ...found.map((service) => join(sourceFolder(service), ".env")),
       ...services.flatMap(({ inputs }) => [...inputs.files, ...inputs.folders]),
-      ...isApp ? listSources(root, places).folders : [],
+      ...kind === "service" ? [] : listSources(root, places).folders,
     ]);
     this.#files.watch(watched);
     // Schedule another refresh if new paths are watched. A cell.toml may have been created in a new folder after it was

@@ -1,7 +1,7 @@
-import { counted, orElse, UsageError } from "../../lib/base/mod.ts";
+import { counted, UsageError } from "../../lib/base/mod.ts";
 import { expand, pinsFit, reportLines, verifyPins } from "../../lib/project/macros/mod.ts";
 import { checkFiles } from "../../lib/project/mod.ts";
-import { serviceSource, sourceEntry } from "../../lib/package/mod.ts";
+import type { Schema } from "../../lib/schema/mod.ts";
 import { isAppFolder } from "../../lib/project/app/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
@@ -13,6 +13,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
+import { filesOf } from "./source_files.ts";
 
 /** `cell check` */
 export function command(): AnyCommand {
@@ -21,7 +22,7 @@ export function command(): AnyCommand {
       'their calls fit the services they import from "cell:NAME" as these run now.',
     examples: [
       ["cell check hello.ts", "one file, and what it imports"],
-      ["cell check .", "an application, against its own sources"],
+      ["cell check", "an application, against its own sources"],
       ["cell check *.ts --offline", "against .cell/types as it is"],
       ["cell check shop.ts --json", "problems for a program"],
     ],
@@ -29,20 +30,21 @@ export function command(): AnyCommand {
       "the services are written to .cell/types, for editors and --offline.\n" +
       "Types with @expand that have changed are expanded anew, except with --offline.",
   })
-    .argument("<files...>", "TypeScript files, or the folder of an application")
+    .argument("[files...]", "TypeScript files or folders (default: this folder)")
     .option("--offline", "do not ask running services; use what .cell/types has")
     .option("--json", "print { files, services, problems, warnings }")
-    .action(async (files, { offline, json }) => {
-      warnUntrustedFiles(files);
-      files.forEach(assertNoForeignFolder);
-      const app = files.find(isAppFolder);
-      if (app !== undefined && files.length > 1) throw new UsageError(`${app} is an application: check it alone`);
+    .action(async (given, { offline, json }) => {
+      const paths = given.length === 0 ? ["."] : given;
+      warnUntrustedFiles(paths);
+      const app = paths.find(isAppFolder);
+      if (app !== undefined && paths.length > 1) throw new UsageError(`${app} is an application: check it alone`);
+      const files = app === undefined ? paths.flatMap(filesOf) : paths;
       if (app === undefined && !offline && files.every(mayHavePrefix)) {
         await (await import("../options/source_prefix.ts")).enterPrefixOf(files[0]!);
       }
       const options = offline
         ? { offline, expand: verifyPins }
-        : { dependenciesOf: dependenciesToCheck, expand: expandStale };
+        : { dependenciesOf: dependenciesToCheck, undeployed, expand: expandStale };
       const report = app === undefined
         ? await checkFiles(files, options)
         : await (await import("../../lib/deploy/app/mod.ts")).checkApp(app, options);
@@ -51,16 +53,15 @@ export function command(): AnyCommand {
         warn(report.warnings);
         await printLines(report.problems.flatMap((problem) => problemLines(problem, stdoutStyle())));
         say(
-          summary(report.problems.length, files, [...new Set(report.services.map(({ name }) => name))], stderrStyle()),
+          summary(report.problems.length, paths, [...new Set(report.services.map(({ name }) => name))], stderrStyle()),
         );
       }
       if (report.problems.length > 0) process.exitCode = EXIT.failed;
     });
 }
 
-/** Throws for the folder of a foreign program or a site, which has no types. */
-function assertNoForeignFolder(path: string): void {
-  if (orElse(() => serviceSource(path, undefined).kind, "typescript") !== "typescript") sourceEntry(path, undefined);
+async function undeployed(service: string, importer: string): Promise<Schema | undefined> {
+  return await (await import("../../lib/deploy/app/mod.ts")).neighbourSchema(service, importer);
 }
 
 async function expandStale(files: readonly string[]): Promise<string[]> {

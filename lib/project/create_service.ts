@@ -1,5 +1,5 @@
 import { existsSync, lstatSync, mkdirSync, openSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { CellError, toCellError } from "../base/mod.ts";
 import { assertServiceName } from "../host/home/mod.ts";
 import { configFileOf } from "../schema/typescript/mod.ts";
@@ -18,6 +18,7 @@ import {
 import { APP_MAIN_FILE, appFiles } from "./app_template.ts";
 import { DEFAULT_COMPILER_OPTIONS } from "./check/mod.ts";
 import { ownedFile } from "../host/sys/mod.ts";
+import { findServiceFolders, recordAppTypes, typedEntries } from "./app/mod.ts";
 
 /**
  * The text of a new project's .gitignore. `.cell/types` is meant to be committed, so that a clone builds while the
@@ -51,16 +52,21 @@ export function createApp(name: string, folder: string): Promise<CreatedService>
   return create(name, resolve(folder), { kind: "application", main: APP_MAIN_FILE, files: appFiles(name) });
 }
 
+/** Adds only the editor's settings to a project whose services are written already. `file` is one of them. */
+export function createEditorSettings(folder: string, file: string): Promise<CreatedService> {
+  return create(undefined, resolve(folder), { kind: "settings", main: relative(folder, file), files: {} });
+}
+
 interface Template {
-  readonly kind: "service" | "application";
+  readonly kind: "service" | "application" | "settings";
   /** The text of each file, by relative path. */
   readonly files: Readonly<Record<string, string>>;
   /** The file for which the editor is set up. */
   readonly main: string;
 }
 
-async function create(name: string, root: string, template: Template): Promise<CreatedService> {
-  assertServiceName(name);
+async function create(name: string | undefined, root: string, template: Template): Promise<CreatedService> {
+  if (name !== undefined) assertServiceName(name);
   const taken = Object.keys(template.files).map((path) => join(root, path)).find((path) => existsSync(path));
   if (taken !== undefined) {
     throw new CellError(
@@ -76,9 +82,13 @@ async function create(name: string, root: string, template: Template): Promise<C
     // Remove the partial result: a leftover file would block the next attempt, and may be empty.
     for (const path of created) rmSync(path, { force: true });
     if (error instanceof CellError) throw error;
-    throw new CellError("FAILED_PRECONDITION", `making the ${template.kind} ${name}: ${toCellError(error).message}`, {
-      cause: error,
-    });
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `making the ${template.kind} ${name ?? `of ${root}`}: ${toCellError(error).message}`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 
@@ -86,7 +96,11 @@ async function create(name: string, root: string, template: Template): Promise<C
  * Writes a template's files and the editor configuration into `root`. Appends each path to `created` at once, so that
  * the caller can clean up after a failure.
  */
-async function writeTemplate(root: string, { files, main }: Template, created: string[]): Promise<CreatedService> {
+async function writeTemplate(
+  root: string,
+  { kind, files, main }: Template,
+  created: string[],
+): Promise<CreatedService> {
   const file = join(root, main);
   const kept: string[] = [];
   const write = (path: string, text: string): void => {
@@ -109,11 +123,17 @@ async function writeTemplate(root: string, { files, main }: Template, created: s
   // Do not write `node_modules/cell` into a folder that other users can write to, since their programs would import it
   // too.
   if (!canOthersAddTo(project, usersThatCount(file))) await provideSdk(project, file);
+  if (kind === "application") await recordTemplateTypes(root);
   const configFile = kept.length === 0 ? undefined : configFileOf(file);
   const editor = configFile === undefined
     ? {}
     : await pointToTypes(project, await readProjectConfig(configFile), realpathSync(file));
   return { file, created: [...created, ...[editor.created ?? []].flat()], kept, advice: editor.advice };
+}
+
+/** Declares the services of a new application for each other, so that `tsc` passes before the first `cell check`. */
+async function recordTemplateTypes(root: string): Promise<void> {
+  await recordAppTypes(typedEntries(findServiceFolders(root)), () => Promise.resolve(undefined));
 }
 
 /** Throws if `.cell` belongs to another user. In a shared folder, its contents could point anywhere. */

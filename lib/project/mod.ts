@@ -21,7 +21,7 @@
  * A file whose content would not change is not touched, so that editors do not check again for nothing.
  */
 export { checkFiles, type CheckOptions, type CheckReport, type Problem } from "./check/mod.ts";
-export { createApp, createService } from "./create_service.ts";
+export { createApp, type CreatedService, createEditorSettings, createService } from "./create_service.ts";
 export { recordServices } from "./editor_setup/mod.ts";
 export { isFile, schemaOf, type SchemaSource } from "./resolve_schema_argument.ts";
 export { testCommand } from "./test_command.ts";

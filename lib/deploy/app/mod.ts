@@ -17,3 +17,4 @@ export { withRecognizedApp } from "./other_checkout.ts";
 export { askedApp, removeStage } from "./remove_stage.ts";
 export { failuresOf, restoreSteps, reverseSteps } from "./restore_steps.ts";
 export { executeRollback, planRollback } from "./roll_back_app.ts";
+export { neighbourSchema } from "./neighbour_types.ts";

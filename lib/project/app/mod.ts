@@ -14,3 +14,4 @@ export { type AppPlan, planDeploy, reachableFrom, type ServiceLinks, stepsOf } f
 export { recordAppTypes } from "./sibling_types.ts";
 export { type App, appAround, readApp, readAppName } from "./read_app.ts";
 export { assertOwnHosts, overridesOf } from "./stage_tables.ts";
+export { assertNoPlainServices, findPlainServices, servicesDirectlyIn, typedEntries } from "./plain_services.ts";

@@ -17,6 +17,7 @@ import {
 import { APP_KEYS } from "./app_keys.ts";
 import { appFolderAround, findServiceFolders } from "./find_services.ts";
 import { readStageTables, type StageTables } from "./stage_tables.ts";
+import { appFilesCommand, servicesDirectlyIn } from "./plain_services.ts";
 
 /** One service of an application. */
 export interface AppService {
@@ -142,7 +143,9 @@ function readServices(root: string): AppService[] {
     services.set(service.name, service);
   }
   if (services.size === 0) {
-    throw refusal(root, `it has no service. A service is a folder below it with a ${CONFIG_FILE}`);
+    const command = appFilesCommand(root, servicesDirectlyIn(root));
+    const how = command === "" ? "" : `, which may be empty: ${command}`;
+    throw refusal(root, `it has no service. A service is a folder below it with a ${CONFIG_FILE}${how}`);
   }
   return [...services.values()].sort((a, b) => a.name < b.name ? -1 : 1);
 }

@@ -1,7 +1,7 @@
 import { cacheDirectory } from "../../host/home/mod.ts";
 import { declareModule, type Schema } from "../../schema/mod.ts";
 import { loadService, SchemaErrors } from "../../schema/typescript/mod.ts";
-import { findPinnedSchema, scanImports } from "../../service/mod.ts";
+import { explainUnknownServices, findPinnedSchema, scanImports } from "../../service/mod.ts";
 import { recordServices } from "../editor_setup/mod.ts";
 import { stepsOf } from "./plan.ts";
 
@@ -39,7 +39,7 @@ export async function recordAppTypes(
     for (const name of order) {
       if (!due.delete(name)) continue;
       const schema = await readSchema(name, entries.get(name)!);
-      if (schema instanceof SchemaErrors) failures.set(name, schema);
+      if (schema instanceof SchemaErrors) failures.set(name, explainUnknownServices(schema));
       else failures.delete(name);
       if (schema instanceof SchemaErrors || Bun.deepEquals(schema, schemas.get(name))) continue;
       schemas.set(name, schema);

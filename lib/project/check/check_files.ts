@@ -12,6 +12,7 @@ import {
   projectFolder,
   readProjectConfig,
   readServiceSchema,
+  restoreRuntimeTypes,
   writeFileDeclaration,
   writeSdkDeclaration,
   writeServiceDeclaration,
@@ -35,6 +36,8 @@ export interface CheckOptions {
   offline?: boolean;
   /** Returns the schemas of a file's dependencies, so that they need not be running. @default none */
   dependenciesOf?: (file: string) => Promise<ReadonlyMap<string, Schema>>;
+  /** Returns the schema of a service that neither runs nor is deployed, from its source. @default none */
+  undeployed?: (service: string, importer: string) => Promise<Schema | undefined>;
   /**
    * Updates the macros' declarations, after the services' declarations were written. Resolves to warnings. @default
    * none
@@ -60,16 +63,16 @@ export interface CheckReport {
  */
 export async function checkFiles(
   files: readonly string[],
-  { offline = false, dependenciesOf, expand }: CheckOptions = {},
+  options: CheckOptions = {},
 ): Promise<CheckReport> {
   const paths = [...new Set(files.map(resolveSourceFile))];
   const report: CheckReport = { files: paths, services: [], problems: [], warnings: [] };
   for (const [project, members] of Map.groupBy(paths, projectFolder)) {
     const known = new Map<string, Schema>();
     for (const file of members) {
-      for (const [name, schema] of await dependenciesOf?.(file) ?? []) known.set(name, schema);
+      for (const [name, schema] of await options.dependenciesOf?.(file) ?? []) known.set(name, schema);
     }
-    const { services, problems, warnings } = await checkProject(project, members, offline, known, expand);
+    const { services, problems, warnings } = await checkProject(project, members, known, options);
     report.services.push(...services);
     report.warnings.push(...warnings);
     report.problems.push(...problems);
@@ -81,9 +84,8 @@ export async function checkFiles(
 async function checkProject(
   project: string,
   files: readonly string[],
-  offline: boolean,
   known: ReadonlyMap<string, Schema>,
-  expand: CheckOptions["expand"],
+  { offline = false, undeployed, expand }: CheckOptions,
 ): Promise<Omit<CheckReport, "files">> {
   const schemas = new Map<string, Schema>();
   const missing = new Map<string, CellError>();
@@ -93,7 +95,10 @@ async function checkProject(
       schemas.set(name, known.get(name) ?? (offline ? recordedSchema(project, name) : await liveSchema(name)));
     } catch (error) {
       if (!(error instanceof CellError)) throw error;
-      missing.set(name, error);
+      const importer = files.find((file) => scanImports(file).services.has(name))!;
+      const schema = error.code === "NOT_FOUND" && !offline ? await undeployed?.(name, importer) : undefined;
+      if (schema === undefined) missing.set(name, error);
+      else schemas.set(name, schema);
     }
   }
   for (const [name, schema] of schemas) declarations.push(writeServiceDeclaration(project, name, schema));
@@ -108,6 +113,7 @@ async function checkProject(
   for (const [name, type] of importedFiles(files)) declarations.push(writeFileDeclaration(project, name, type));
   const configFile = configFileOf(files[0]!);
   const config = configFile === undefined ? undefined : await readProjectConfig(configFile);
+  if (config !== undefined) await restoreRuntimeTypes(project, config, files[0]!);
   const user = files.find((file) => [...scanImports(file).files].some(importsCell));
   const { advice } = config === undefined || user === undefined ? {} : await pointToTypes(project, config, user);
   // The type checker runs in a child process, in parallel with the schema reader in this process.
@@ -162,8 +168,9 @@ async function readExports(
   } catch (error) {
     if (!(error instanceof SchemaErrors)) throw error;
     const follows = (hint: string): boolean => [...missing.keys()].some((name) => hint.includes(`"cell:${name}"`));
-    // Drop the problems caused by an unknown service. It is reported once, at its import.
-    const own = error.problems.filter(({ hint }) => !follows(hint));
+    // Drop the problems caused by an unknown service. It is reported once, at its import. The type checker reports its
+    // own errors, with their codes.
+    const own = error.problems.filter(({ hint, isTypeError }) => !follows(hint) && !isTypeError);
     // Ignore errors about "cell/test", which only the type checker knows.
     return { problems: own.filter(({ message }) => !message.endsWith('"cell/test"')).map(problemOf), warnings: [] };
   }

@@ -28,6 +28,7 @@ export const DEFAULT_COMPILER_OPTIONS = {
   skipLibCheck: true,
 } as const;
 
+const UNTYPED_PACKAGE = "TS7016";
 /** `file(line,column): error TS1234: message`, as `tsc --pretty false` prints it. */
 const LOCATED = /^(.+?)\((\d+),(\d+)\): error (TS\d+): (.*)$/;
 const UNLOCATED = /^error (TS\d+): (.*)$/;
@@ -50,7 +51,8 @@ export async function typeCheck(
     if (exitCode !== 0 && problems.length === 0) {
       throw new CellError("INTERNAL", `the type checker ended with exit code ${exitCode}: ${(stdout + stderr).trim()}`);
     }
-    if (config === undefined) return problems;
+    // Only Cell's own defaults forbid a package without types, and they are no reason to refuse a user's program.
+    if (config === undefined) return problems.filter(({ code }) => code !== UNTYPED_PACKAGE);
     return problems.filter((problem) => !isOutdatedOption(problem, config))
       .map((problem) => (problem.file ?? configuration) === configuration ? inConfig(problem, config) : problem);
   } finally {

@@ -7,6 +7,7 @@ import { textIfReadable } from "../../host/sys/mod.ts";
 import { foldersAbove, UntrustedPackageFilter } from "../../host/file_trust/mod.ts";
 import { testDeclarations } from "./embed_sdk.ts" with { type: "macro" };
 import { projectFolder, typesFolder } from "./project_folder.ts";
+import type { ProjectConfig } from "./read_tsconfig.ts";
 import { writeIfChanged } from "./write_if_changed.ts";
 
 /** A marker file, written after all of the runtime's types. Its text changes with the runtime's version. */
@@ -78,6 +79,13 @@ export async function writeRuntimeTypes(folder: string): Promise<void> {
   // Use the usual package name, so that installing the real package later needs no configuration change.
   writeIfChanged(join(folder, "@types/bun/index.d.ts"), '/// <reference types="bun-types" />\n');
   writeIfChanged(join(folder, COMPLETE_MARK), mark);
+}
+
+/** Writes the runtime's types again if the project's tsconfig.json looks for them in `.cell/types`. A clone lacks them. */
+export async function restoreRuntimeTypes(project: string, { options }: ProjectConfig, source: string): Promise<void> {
+  const folder = join(typesFolder(project), "node_modules");
+  const isExpected = options.typeRoots?.includes(join(folder, "@types")) === true;
+  if (isExpected && !hasInstalledRuntimeTypes(source)) await writeRuntimeTypes(folder);
 }
 
 /** Whether types of the runtime are installed for a source file. */
