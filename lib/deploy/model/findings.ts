@@ -45,6 +45,7 @@ export const FINDING_LEVELS = {
   "also-deployed-elsewhere": "warning",
   "author-unrecorded": "warning",
   "count-follows-load": "note",
+  "database-kept": "warning",
   "files-elsewhere": "warning",
   "files-found": "warning",
   "files-left-behind": "warning",

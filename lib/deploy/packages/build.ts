@@ -1,7 +1,7 @@
-import { mapConcurrent, shortName, UsageError } from "../../base/mod.ts";
+import { CellError, mapConcurrent, shortName, tolerating, UsageError } from "../../base/mod.ts";
 import { passedOver } from "../../host/file_trust/mod.ts";
 import { appVariables, stageVariables } from "../../host/home/mod.ts";
-import { type Build, buildOnce, buildVariables, readBuild } from "../../project/build/mod.ts";
+import { type Build, buildOnce, buildVariables, installForTypes, readBuild } from "../../project/build/mod.ts";
 import { verifyPins } from "../../project/macros/mod.ts";
 import {
   buildPackage,
@@ -28,13 +28,14 @@ import {
   TaskProgress,
 } from "../model/mod.ts";
 import { carriesOver } from "./carry_over.ts";
-import { deployedPackage } from "./deployed_package.ts";
+import { deployedImports, deployedPackage } from "./deployed_package.ts";
 import { ignoredConfigWarning } from "./ignored_config_warning.ts";
 import { InheritedGuards } from "./inherited_guards.ts";
 import { assertInterpreters, buildForPlatforms, type PlatformBuild } from "./platform_builds.ts";
 import { sizeOf } from "./request.ts";
 import { buildKey, withSharedVariables } from "./shared_builds.ts";
 import { unreadEnvFiles } from "./unread_env_file.ts";
+import { leftOutOfBuild } from "./left_out_of_build.ts";
 
 /** The number of services packed concurrently. Each may start a child process that test-loads npm packages. */
 const PACKS_AT_ONCE = 2;
@@ -75,6 +76,7 @@ export async function prepareSources(
     Object.assign(process.env, stageVariables(stage), appVariables(app), buildVariables(variables));
     const build = builds[index];
     if (build !== undefined && due.delete(buildKey(build))) await buildOnce(build, output);
+    if (build !== undefined && isInApp && isTypeScript(source, name, stage)) await installForTypes(build, output);
     await context.provideDependencies(source, name && shortName(name, { app }), {
       dryRun,
       node: on,
@@ -82,6 +84,11 @@ export async function prepareSources(
     });
   }
   return builds;
+}
+
+/** Whether a source has a TypeScript entry by now. One that a later command of its build writes has none yet. */
+function isTypeScript(source: string, name: string | undefined, stage: Release["stage"]): boolean {
+  return tolerating(CellError, () => serviceSource(source, name, stage).kind) === "typescript";
 }
 
 /** Builds the packages of prepared sources, and reports their warnings. Throws if a source has errors. */
@@ -102,6 +109,10 @@ export async function buildReleases(
     const built = joined[wanted.findIndex((one) => one === planned[index])] ??
       (typeof source === "string" ? await pack(context, source, release, guards) : await rolePackage(source, name));
     reportWarnings(context, release, built, options);
+    const build = builds[index];
+    if (build !== undefined) {
+      report(context, "build-warning", built.service, await leftOutOfBuild(build, built, release));
+    }
     return built;
   });
 }
@@ -187,6 +198,7 @@ async function pack(
     // The build asks for the guards only if the source has no cell.toml.
     ...carriesOver("guards", { hasConfig: false, isInApp }) && { guardsOf: (service: string) => guards.of(service) },
     deployedPackageOf: (service) => deployedPackage(context.agent, service),
+    deployedImportsOf: (service) => deployedImports(context.agent, service),
     findImage: async (reference, { name: service }) =>
       (reference === programSettings(source.config).image?.reference ? image : undefined) ??
         (await import("../images/mod.ts")).findImage(context.agent, { service, reference }, sourceFolder(source)),

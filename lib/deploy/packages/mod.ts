@@ -6,4 +6,5 @@ export { type NodeMachine, nodeMachines } from "./node_machines.ts";
 export { requestOf, sizeOf } from "./request.ts";
 export { deployPackage, namingBreaks, previewPackage, refusalOf, startRole } from "./submit.ts";
 export { unreadAppEnvFiles } from "./unread_env_file.ts";
-export { sendPackage } from "./upload.ts";
+export { sendPackage, storedFiles } from "./upload.ts";
+export { askOfDeployed, deployedImports } from "./deployed_package.ts";

@@ -35,7 +35,7 @@ async function sendChanges(agent: AgentClient, { sha256, service }: BuiltPackage
   const candidates = new Set([await deployedPackage(agent, service) ?? [], latest ?? []].flat());
   const { files, largeBytes } = packageManifest(sha256);
   const answers = await Promise.allSettled([...candidates].map(async (base) => {
-    const stored = await (largeBytes === undefined ? agent.packageFiles(base) : pagedFiles(agent, base));
+    const stored = await storedFiles(agent, base, largeBytes !== undefined);
     return { base, stored, sameCount: Object.keys(files).filter((name) => files[name] === stored[name]).length };
   }));
   const [best] = answers.flatMap((answer) => answer.status === "fulfilled" ? [answer.value] : [])
@@ -45,7 +45,13 @@ async function sendChanges(agent: AgentClient, { sha256, service }: BuiltPackage
   return true;
 }
 
-async function pagedFiles(agent: AgentClient, sha256: string): Promise<Record<string, string>> {
+/** Returns the hash of each file of a package that the agent stores. The list of a large package comes in pages. */
+export async function storedFiles(
+  agent: AgentClient,
+  sha256: string,
+  isLarge: boolean,
+): Promise<Record<string, string>> {
+  if (!isLarge) return await agent.packageFiles(sha256);
   const files: Record<string, string> = {};
   for await (const page of agent.packageFilePages(sha256)) Object.assign(files, page);
   return files;

@@ -24,6 +24,7 @@ import { checkSticky } from "./sticky_advice.ts";
 import { checkTypes } from "./type_check.ts";
 import { checkUnappliedFiles } from "./unapplied_files.ts";
 import { checkUsedPorts, checkUses } from "./used_services.ts";
+import { checkKeptDatabases } from "./kept_databases.ts";
 
 /** The moments of planning, in their order. Each is named for what has just happened. */
 export type Moment = "read" | "built" | "locked" | "previewed";
@@ -49,6 +50,7 @@ const CHECKS: readonly Check[] = [
   { run: checkPrefix, alone: ["built"], inApp: ["read", "locked"] },
   { run: checkGuards, alone: ["built"], inApp: [] },
   { run: checkDatabases, alone: ["built"], inApp: ["built"] },
+  { run: checkKeptDatabases, alone: ["built"], inApp: ["built"] },
   { run: checkNativeFiles, alone: ["built"], inApp: ["built"] },
   { run: checkHosts, alone: [], inApp: ["built"] },
   { run: checkPublicPorts, alone: ["built"], inApp: ["built"] },

@@ -7,8 +7,8 @@ import type { Draft } from "./draft.ts";
 export async function checkTypes(context: Context, { scope, packages, schemas, options }: Draft): Promise<void> {
   if (scope === undefined) return;
   const { app, services } = scope;
-  // A package contains the schemas that it imports, so its hash also changes when the types of a service that it calls
-  // change.
+  // A package contains the schemas that it imports, so its hash also changes when types that it uses of another
+  // service change.
   const running = new Set((await context.agent.fleet()).services.map(({ releases }) => releases[0]?.package));
   const changed = services.filter((_, index) => !running.has(packages[index]!.sha256));
   using progress = new TaskProgress(context);

@@ -1,5 +1,5 @@
 import { counted, toCellError } from "../../base/mod.ts";
-import { STORE } from "../../store/client/mod.ts";
+import { hasMajorityWithout, STORE } from "../../store/client/mod.ts";
 import { type Context, type DeployContext, report } from "../model/mod.ts";
 
 /**
@@ -19,7 +19,7 @@ export async function settleStoreMembers(
     const voters = members.filter(({ role }) => role !== "learner");
     const nodes = (await agent.members()).filter(({ state }) => state === "alive").map(({ name }) => name);
     const needed = (leaving !== undefined ? [leaving] : nodes.length >= 3 ? nodes : []).filter((name) =>
-      2 * voters.filter(({ node, is_reachable }) => is_reachable && node !== name).length <= voters.length
+      !hasMajorityWithout(voters, name)
     );
     if (needed.length === 0) return;
     const advice = voters.length < 3 && nodes.length >= 3
