@@ -14,8 +14,12 @@ let project: string | undefined;
 
 /** Stands in for a service until the result is restored. Throws NOT_FOUND for a method that its recorded schema lacks. */
 export function mock(service: string, handlers: Handlers): Mock {
-  assertCalledName(service);
-  const mocked = new MockedService(service, handlers, findPinnedSchema(project ?? process.cwd(), service));
+  const site = new Error();
+  Error.captureStackTrace(site, mock);
+  const mocked = blaming(site, () => {
+    assertCalledName(service);
+    return new MockedService(service, handlers, findPinnedSchema(project ?? process.cwd(), service), site);
+  });
   mocks.set(service, [...mocks.get(service) ?? [], mocked]);
   const restore = (): void => void mocks.set(service, mocks.get(service)!.filter((other) => other !== mocked));
   return { calls: mocked.calls, restore, [Symbol.dispose]: restore };
@@ -35,17 +39,22 @@ export function findSchemasFrom(file: string): void {
 export class MockedService {
   readonly calls: { method: string; args: readonly unknown[] }[] = [];
 
-  constructor(readonly service: string, private readonly handlers: Handlers, private readonly recorded?: Schema) {
+  constructor(
+    readonly service: string,
+    private readonly handlers: Handlers,
+    private readonly recorded: Schema | undefined,
+    private readonly site: Error,
+  ) {
     for (const method of Object.keys(handlers)) this.#codecsOf(method);
   }
 
   async call(method: string, args: readonly unknown[], options: RemoteCallOptions = {}): Promise<unknown> {
     const codecs = this.#codecsOf(method);
-    return copied(await this.#within(method, options, () => this.#invoke(method, args, options)), codecs?.result);
+    return this.#result(method, await this.#within(method, options, () => this.#invoke(method, args, options)), codecs);
   }
 
   callSync(method: string, args: readonly unknown[]): unknown {
-    return copied(this.#invoke(method, args, {}), this.#codecsOf(method)?.result);
+    return this.#result(method, this.#invoke(method, args, {}), this.#codecsOf(method));
   }
 
   async *stream(method: string, args: readonly unknown[], options: RemoteCallOptions = {}) {
@@ -62,7 +71,7 @@ export class MockedService {
           () => this.#as(method, options, () => items.next()),
         );
         if (done) return;
-        yield copied(value, codecs?.result);
+        yield this.#result(method, value, codecs);
       }
     } finally {
       items.return().catch(() => {});
@@ -85,8 +94,14 @@ export class MockedService {
     const args = given.some(isAsyncIterable) ? given : copied([...given], codecs?.args);
     this.calls.push({ method, args });
     const handler = this.handlers[method] as ((...args: unknown[]) => unknown) | undefined;
-    if (handler === undefined) throw new CellError("UNIMPLEMENTED", `the mock of ${this.service} has no ${method}`);
+    if (handler === undefined) {
+      throw at(this.site, new CellError("UNIMPLEMENTED", `the mock of ${this.service} has no ${method}`));
+    }
     return this.#as(method, options, () => handler(...args));
+  }
+
+  #result(method: string, value: unknown, codecs: MethodCodec | undefined): unknown {
+    return blaming(this.site, () => copied(value, codecs?.result), `the mock of ${this.service}.${method}: `);
   }
 
   #as<T>(method: string, options: RemoteCallOptions, action: () => T): T {
@@ -123,6 +138,22 @@ export class MockedService {
       `${this.service} has no method ${method}.${didYouMean(method, Object.keys(methods))}`,
     );
   }
+}
+
+/** Runs `action`. Its error gets `prefix` before its message, and the stack of `site`. */
+function blaming<T>(site: Error, action: () => T, prefix = ""): T {
+  try {
+    return action();
+  } catch (error) {
+    if (!(error instanceof CellError)) throw error;
+    throw at(site, new CellError(error.code, prefix + error.message, { data: error.data }));
+  }
+}
+
+/** Gives an error the stack of the call of `mock`, so that a test runner shows the user's line, and not Cell's code. */
+function at(site: Error, error: CellError): CellError {
+  error.stack = [`${error.name}: ${error.message}`, ...site.stack?.split("\n").slice(1) ?? []].join("\n");
+  return error;
 }
 
 /** A value as the other side of a call gets it. */
