@@ -1,5 +1,5 @@
 #!/bin/sh
-# A client keeps placing orders. Three times the machine that has the database is destroyed, and a new one joins.
+# A client places orders. Meanwhile, three times, the machine that has the database is destroyed, and a new one joins.
 # In the end the database has every order that was answered. The machines are homes on this Linux computer.
 #
 #     sh examples/lose-a-machine.sh
@@ -14,7 +14,6 @@ on() {
   CELL_HOME=$home "$@"
 }
 the_end() {
-  touch "$work/stop"
   for node in $(ls "$work/nodes"); do on "$node" cell down >/dev/null 2>&1 & done
   wait
   rm -rf "$work"
@@ -31,19 +30,15 @@ add_node() {
   new_home "$1"
   on "$1" cell join "$(on vps cell token create 2>/dev/null)"
 }
-await() {
-  tries=120
-  until "$@"; do
-    [ $((tries -= 1)) -gt 0 ] || { echo "gave up waiting for: $*" >&2 && exit 1; }
-    sleep 1
+# Reads a text field of a command's --json. With jq: jq -r .NAME
+field() {
+  sed -n "s/^  \"$1\": \"\(.*\)\",*$/\1/p"
+}
+# Places 20 orders, and notes those that were answered.
+place_orders() {
+  for number in $(seq 20); do
+    if on vps cell call orders place "$1-$number" --json >/dev/null; then echo "$1-$number" >>"$work/answered"; fi
   done
-}
-can_lose_a_machine() {
-  [ "$(on vps cell data orders 2>/dev/null | grep -c ' in sync ')" = 2 ] &&
-    [ "$(on vps cell consensus members 2>/dev/null | awk '$2 ~ /leader|voter/ { print $3 }' | xargs)" = "answers answers answers" ]
-}
-has_answered() {
-  [ "$(wc -l <"$work/answered")" -ge "$1" ]
 }
 
 # The client runs on vps, and the data lies on the other nodes.
@@ -53,28 +48,21 @@ for node in ann bob cid; do add_node "$node"; done
 on vps cell deploy "$here/orders" --where 'node!=vps'
 
 : >"$work/answered"
-(
-  number=0
-  until [ -e "$work/stop" ] || [ $((number += 1)) -gt 100000 ]; do
-    if on vps cell call orders place "item-$number" 2>/dev/null; then echo "item-$number" >>"$work/answered"; fi
-    sleep 0.2
-  done
-) &
-
 for fresh in dan eve fay; do
-  await can_lose_a_machine
-  owner=$(on vps cell data orders | awk '$2 == "owner" { print $1 }')
+  on vps cell wait synced orders
+  owner=$(on vps cell data orders --json | field owner)
+  place_orders "before-$fresh"
+  place_orders "during-$fresh" &
   echo "destroying $owner after $(wc -l <"$work/answered") orders"
   kill -9 $(grep -lxzF "CELL_HOME=$work/nodes/$owner" /proc/[0-9]*/environ 2>/dev/null | cut -d/ -f3) || true
   chmod -R u+w "$work/nodes/$owner"
   rm -rf "$work/nodes/$owner"
-  await has_answered $(($(wc -l <"$work/answered") + 20))
+  on vps cell wait up orders
+  wait
   on vps cell members remove "$owner"
   add_node "$fresh"
 done
 
-touch "$work/stop"
-wait
 on vps cell call orders list --raw >"$work/stored"
 lost=$(grep -cvxFf "$work/stored" "$work/answered" || true)
 echo "$(wc -l <"$work/answered") orders were answered, and $lost of them are lost"

@@ -36,6 +36,7 @@ done
 token=$(on ann cell token create --uses 2)
 on bob cell join "$token"
 on cid cell join "$token"
+on ann cell wait members 3
 on ann cell members
 
 # Three instances, as far from each other as they can be.
@@ -48,12 +49,14 @@ for node in $nodes; do on "$node" cell call hello greet "name=$node"; done
 
 # Only bob has a counter; the others call it all the same.
 on bob cell deploy "$here/counter.ts"
+on ann cell wait up counter
 on ann cell call counter increment
+on cid cell wait up counter
 on cid cell call counter increment
 
 # A machine dies: its agent and everything that it runs, at once. Nobody has to do anything.
-pid=$(on cid cell status --json | sed -n 's/.*"pid": *\([0-9]*\).*/\1/p' | head -n 1)
-for worker in $(on cid cell ps --json | sed -n 's/.*"pid": *\([0-9]*\).*/\1/p') "$pid"; do kill -9 "$worker" || true; done
+pids() { sed -n 's/.*"pid": *\([0-9]*\).*/\1/p'; } # with jq: jq '.[].pid'
+kill -9 $(on cid cell ps --json | pids) $(on cid cell ps nucleus --json | pids)
 on ann cell call hello greet name=survivor
 on bob cell call hello greet name=survivor
 

@@ -1,3 +1,4 @@
+import { Option } from "@commander-js/extra-typings";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { attemptReporter } from "./attempt_reporter.ts";
 import { callAndPrint } from "./call_and_print.ts";
@@ -60,15 +61,19 @@ export function command(): AnyCommand {
     .argument("[args...]", "see below")
     .option("-t, --timeout <duration>", "give up after this long, such as 500ms, 2s, 1m (exit code 4)", parseDuration)
     .option("-r, --raw", "print strings without quotes and bytes as they are")
+    .addOption(
+      new Option("--json", "print a failure as { code, message, ... }, and no result as null").conflicts("raw"),
+    )
     .option("-v, --verbose", "say which instance answered, and where the time went")
     .addOption(strategyOption())
     .addOption(priorityOption())
-    .action(async (serviceName, methodName, words, { timeout, raw, verbose, ...flags }) => {
+    .action(async (serviceName, methodName, words, { timeout, raw, json, verbose, ...flags }) => {
       if (serviceName === undefined) throw await whichService();
       if (methodName === undefined) throw await whichMethod(serviceName);
       await callAndPrint(serviceName, methodName, words, {
         timeoutMs: timeout,
         raw,
+        json,
         reporterOf: verbose && attemptReporter,
         ...routingOf(flags),
       });

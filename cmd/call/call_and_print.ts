@@ -12,6 +12,7 @@ import { printData, StreamOutput } from "../terminal/stdout.ts";
 export interface CallFlags {
   readonly timeoutMs?: number | undefined;
   readonly raw?: true | undefined;
+  readonly json?: true | undefined;
   /** Creates the callback that receives a report of each attempt. */
   readonly reporterOf?: ((service: RemoteService) => (report: AttemptReport) => void) | undefined;
   readonly routing?: RoutingOptions;
@@ -27,7 +28,7 @@ export async function callAndPrint(
   serviceName: string,
   methodName: string,
   words: readonly string[],
-  { timeoutMs, raw, reporterOf, routing = {} }: CallFlags,
+  { timeoutMs, raw, json, reporterOf, routing = {} }: CallFlags,
 ): Promise<void> {
   const deadline = new Deadline(timeoutMs);
   await using service = await deadline.within(
@@ -37,22 +38,23 @@ export async function callAndPrint(
   try {
     const prepared = Invocation.prepare(service, methodName, words);
     const invocation = await deadline.within(prepared, `asking ${serviceName} for its types`);
-    await call(invocation, raw === true, {
+    await call(invocation, { raw, json }, {
       ...deadline.options,
       ...(reporterOf && { onAttempt: reporterOf(service) }),
     });
   } catch (error) {
     // An error thrown by the method itself, or by a service that it calls, is not a signature mismatch.
-    if (!(error instanceof CellError) || error.code !== "INVALID_ARGUMENT" || isAnswered(error)) throw error;
+    if (json || !(error instanceof CellError) || error.code !== "INVALID_ARGUMENT" || isAnswered(error)) throw error;
     await (await import("./explain_invalid_argument.ts")).explainInvalidArgument(error, service, methodName);
     process.exitCode = exitCodeOf(error);
   }
 }
 
-async function call(invocation: Invocation, raw: boolean, options: RemoteCallOptions): Promise<void> {
+async function call(invocation: Invocation, { raw, json }: CallFlags, options: RemoteCallOptions): Promise<void> {
   const { method, schema } = invocation;
   const isVoid = method.result.kind === "undefined" && !method.resultStream;
   const encode = (value: unknown): string | Uint8Array => {
+    if (isVoid) return "null\n";
     if (raw && typeof value === "string") return `${value}\n`;
     if (raw && value instanceof Uint8Array) return value;
     return jsonText(toJson(value, method.result, schema.types)) + "\n";
@@ -61,7 +63,7 @@ async function call(invocation: Invocation, raw: boolean, options: RemoteCallOpt
   if (goesOn || invocation.stdin === "stream") compileAsUsual();
   const output = goesOn ? new StreamOutput() : undefined;
   const take = (value: unknown): Promise<void> | void => {
-    if (isVoid) return;
+    if (isVoid && !json) return;
     return output === undefined ? printData(encode(value)) : output.writeData(encode(value));
   };
   if (invocation.stdin === "calls") await invocation.forEachInput(take, options);

@@ -277,6 +277,15 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../events/events.ts"),
   },
   {
+    name: "wait",
+    group: "Services",
+    usage: "wait CONDITION",
+    summary: "block until a service or a cluster is ready",
+    operands: ["action"],
+    remote: "server",
+    load: () => import("../wait/wait.ts"),
+  },
+  {
     name: "up",
     group: "Node",
     usage: "up",
@@ -531,7 +540,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "check",
     group: "Development",
-    usage: "check FILE...",
+    usage: "check [FILE...]",
     summary: "check types, and calls of services as they run",
     operands: ["file"],
     operandsRepeat: true,

@@ -1,7 +1,7 @@
 import type { Program } from "../command/command.ts";
 import { hideDebuggerFromChildren } from "../process/debugger_variables.ts";
 import { postponeCompiling } from "../process/jit_policy.ts";
-import { noteHome } from "./wrong_home_hint_loader.ts";
+import { chooseHome } from "./choose_home.ts";
 
 /** The internal commands with which the binary starts itself. No help lists them. */
 const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Program): Promise<void> }>> = {
@@ -57,13 +57,13 @@ async function run(program: Program, name: string | undefined, args: string[]): 
   // tenth of the time of `cell call`, and a tenth of a service's memory.
   const isPlain = !args.some((word) => word.startsWith("-"));
   if (isPlain && name === "call" && args.length >= 2) {
-    await noteHome();
+    await chooseHome(name, args);
     await (await import("../call/call_and_print.ts")).runPlain(args);
     return false;
   }
   const [file, ...scriptArgs] = args;
   if (isPlain && name === "run" && file !== undefined) {
-    await noteHome();
+    await chooseHome(name, args);
     if (scriptArgs.length > 0) (await import("../run/further_services.ts")).warnOfFurtherServices(file, scriptArgs);
     await (await import("../run/serve_file.ts")).serveFile(file, { args: scriptArgs });
     return true;

@@ -3,7 +3,7 @@ import { EXIT } from "../command/exit_code.ts";
 import { withOwnerNote } from "../options/owner_hook.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { type CommandEntry, commandsOf } from "./commands.ts";
-import { noteHome } from "./wrong_home_hint_loader.ts";
+import { chooseHome } from "./choose_home.ts";
 import { say } from "../terminal/stderr.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { withStageOption } from "../options/stage_option.ts";
@@ -13,14 +13,14 @@ export async function runCommand(program: Program, name: string | undefined, arg
   if (name === undefined) {
     const { helpText } = await import("./help.ts");
     say(helpText(stderrStyle()));
-    await noteHome();
+    await chooseHome(name, args);
     process.exitCode = EXIT.usage;
     return false;
   }
   const commands = commandsOf(program);
   if (name === "help") return await help(program, commands, args);
   const entry = await find(commands, name, args);
-  if (entry.group !== "Development" && name !== "setup" && !args.includes("--help")) await noteHome();
+  if (entry.group !== "Development" && name !== "setup" && !args.includes("--help")) await chooseHome(name, args);
   const { command } = await entry.load();
   const { parse } = await import("./parse_command.ts");
   await parse(withOwnerNote(name, withStageOption(name, command(program))), args);

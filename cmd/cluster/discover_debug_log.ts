@@ -20,7 +20,7 @@ export async function traceSearch(agent: AgentClient): Promise<void> {
     agent.cluster(),
     agent.members(),
   ]);
-  trace(`asked the nucleus: node ${node}, pid ${pid}, version ${version}`);
+  trace(`asked the agent: node ${node}, pid ${pid}, version ${version}`);
   if (nodePort === null) return trace(`the network is ${network.state}: only this node was looked at`);
   trace(`listening at ${addresses.join(", ")}, port ${nodePort}, gossip port ${gossipPort}`);
   for (const { name, address, state, isSelf } of members) {

@@ -13,6 +13,7 @@ import { openStore } from "../store/kv/open_store.ts";
 import { neededCopyWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { settleStoreMembers } from "../../lib/deploy/rollout/mod.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
+import { printJson } from "../terminal/stdout.ts";
 
 const OFF_ADVICE =
   "\nIf that node has stopped, it needs no drain: other nodes take its replicas after their replace_after. " +
@@ -36,7 +37,8 @@ export function command(program: Program): AnyCommand {
     .option("--undo", "let the node take kept services again")
     .option("--leave-data", "also move services with files in data/; the files stay behind")
     .option("-d, --detach", "do not wait until it is done")
-    .action(async (node, { undo, leaveData, detach }) => {
+    .option("--json", "print { node, isDrained, remaining, staying }")
+    .action(async (node, { undo, leaveData, detach, json }) => {
       if (undo && leaveData) throw new UsageError("--undo moves no data: leave out --leave-data");
       await using agent = await connectFleet(node).catch((error: unknown) => {
         if (!undo && error instanceof CellError && error.code === "UNAVAILABLE") error.message += OFF_ADVICE;
@@ -45,6 +47,7 @@ export function command(program: Program): AnyCommand {
       const { node: name, nodeId } = await agent.cluster();
       if (undo) {
         await agent.undrain();
+        if (json) await printJson({ node: name, isDrained: false, remaining: [], staying: [] });
         return say(`${name} takes kept services again`);
       }
       const wasPublic = await askForAdvice(`whether ${name} is public`, agent.publicNode()) !== null;
@@ -65,6 +68,7 @@ export function command(program: Program): AnyCommand {
       // Leave the Raft store out of the warning about services that stay, if the drain has already checked it for
       // services with replicated data. Its member may have moved off this node.
       const staying = byHand.filter((service) => copied.length === 0 || service !== STORE);
+      if (json) await printJson({ node: name, isDrained: remaining.length === 0, remaining, staying });
       if (staying.length > 0) warn([`deployed by hand, and still on ${name}: ${nameList(staying)}`]);
       if (wasPublic && !byHand.includes("gateway")) {
         warn([`${name} closes its public ports. Take its address out of DNS, or run: cell drain ${name} --undo`]);

@@ -8,6 +8,7 @@ import { onlyAuthorityWarnings, onlyDataWarnings } from "../node/absence_warning
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { decommissionRole } from "../../lib/deploy/rollout/mod.ts";
+import { printJson } from "../terminal/stdout.ts";
 
 /** `cell leave` */
 export function command(program: Program): AnyCommand {
@@ -21,10 +22,12 @@ export function command(program: Program): AnyCommand {
     ],
     notes: "A machine that is only restarted need not leave: it rejoins by itself.",
   })
-    .action(async () => {
+    .option("--json", "print { node, cluster, wasMember }")
+    .action(async ({ json }) => {
       await using agent = await connectToAgent();
       const { cluster, node, nodeId, network, state, problem } = await agent.cluster();
       if (!network && state !== "failed") {
+        if (json) await printJson({ node, cluster, wasMember: false });
         return say(problem ?? `node ${node} is in no cluster with others: its network is off`);
       }
       const kept = await keptOrWarn(agent);
@@ -42,6 +45,7 @@ export function command(program: Program): AnyCommand {
       const eventProblem = await handOverEvents(agent, node, nodeId);
       const warnings = [...onlyDataWarnings(kept, nodeId), ...await onlyAuthorityWarnings(agent, nodeId)];
       await agent.leave();
+      if (json) await printJson({ node, cluster, wasMember: true });
       say(`node ${node} has left cluster ${shortNodeId(cluster)}; \`cell join\` brings it back`);
       if (eventProblem !== undefined) warn([eventProblem]);
       warn(warnings);

@@ -1,23 +1,27 @@
 import { CellError, errorCode, jsonText, OutcomeError, shortened, UsageError } from "../../lib/base/mod.ts";
-import { isServiceAway } from "../../lib/rpc/routing/mod.ts";
-import { toJson } from "../../lib/schema/json/mod.ts";
 import { effectiveUserId } from "../../lib/host/sys/mod.ts";
 import { describeUser } from "../../lib/host/file_trust/mod.ts";
-import { exitCodeOf, isAnswered } from "./exit_code.ts";
+import { exitCodeOf } from "./exit_code.ts";
 import { stderrStyle } from "../terminal/color.ts";
-import { say } from "../terminal/stderr.ts";
+import { say, sayJson } from "../terminal/stderr.ts";
+import { failureObject, methodData } from "./failure_object.ts";
+import { asksForJson } from "./json_option.ts";
 
 /** The maximum length of an error's data on the terminal. */
 const DATA_CHARACTERS_MAX = 2000;
 /** The error codes that are not printed before the message, which is clear without them. */
 const PLAIN_CODES = new Set(["UNKNOWN", "INVALID_ARGUMENT", "NOT_FOUND", "ALREADY_EXISTS"]);
 
-/** Prints an error on stderr, with a stack trace if it is a bug in Cell. */
+/** Prints an error on stderr, with a stack trace if it is a bug in Cell. With `--json`, an object is the last line. */
 export function reportError(error: unknown, command?: string): void {
   const style = stderrStyle();
-  for (const line of describeError(error, command)) {
+  const isJson = asksForJson();
+  // Scripts read the sentences of the other commands, so these stay before the object.
+  const lines = isJson && command === "call" ? [] : describeError(error, command);
+  for (const line of lines) {
     say(line.startsWith("error: ") ? style.red("error:") + line.slice("error:".length) : style.dim(line));
   }
+  if (isJson) sayJson(failureObject(error));
 }
 
 /** Reports an error, and ends the process with the error's exit code. */
@@ -35,10 +39,7 @@ export function describeError(error: unknown, command?: string): string[] {
   if (error instanceof OutcomeError) return [`error: ${error.message}`];
   if (error instanceof CellError) {
     const code = PLAIN_CODES.has(error.code) ? "" : `${error.code}: `;
-    // A method may rethrow the error of its own call to an unreachable service. That error's data is Cell's, not the
-    // method's.
-    const hasOwnData = isAnswered(error) && !isServiceAway(error);
-    return [`error: ${code}${error.message}`, ...(hasOwnData ? dataLines(error.data) : [])];
+    return [`error: ${code}${error.message}`, ...dataLines(methodData(error).data)];
   }
   if (error instanceof Error && "syscall" in error) {
     if (error.syscall === "uv_cwd" && errorCode(error) === "ENOENT") {
@@ -50,13 +51,10 @@ export function describeError(error: unknown, command?: string): string[] {
   return [`error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`];
 }
 
-/**
- * Formats the data that a method attached to its error as one line of JSON. The data of Cell's own errors is for
- * programs.
- */
+/** Formats the data that a method attached to its error as one line of JSON. */
 function dataLines(data: unknown): string[] {
-  if (data === undefined || data === null) return [];
-  const text = jsonText(toJson(data, { kind: "unknown" }, {}));
+  if (data === undefined) return [];
+  const text = jsonText(data);
   if (text === "{}") return [];
   return [`data: ${shortened(text, DATA_CHARACTERS_MAX)}`];
 }

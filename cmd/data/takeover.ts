@@ -15,6 +15,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { localTime } from "../options/time.ts";
+import { asksForJson } from "../command/json_option.ts";
 
 /**
  * How long `cell data takeover` waits for the service to start on the new node. It allows for the lease of the data's
@@ -33,7 +34,8 @@ export function takeoverCommand(): AnyCommand {
     .argument("<service>", "a service with [cell.data]", parseDeployedName)
     .option("--from <node>", "take the copy of this node")
     .option("--yes", "do not ask")
-    .action(async (service, { from, yes }, command) => {
+    .option("--json", "print { service, owner }")
+    .action(async (service, { from, yes }) => {
       const survey = await chosenFirst(service, from);
       await confirm(consequencesOf(service, survey, await lastReceived(service, survey)), yes);
       // Survey again: the copies may have changed while the user was deciding.
@@ -51,7 +53,7 @@ export function takeoverCommand(): AnyCommand {
       );
       await attribute(printingContext(agent), { service });
       await untilOwned(agent, service);
-      if ("json" in command.optsWithGlobals()) await printJson({ service, owner: node });
+      if (asksForJson()) await printJson({ service, owner: node });
       say(`${service}: ${node} owns the data`);
       if (mayBeBehindBackup(now.nodes[0]!)) say(backupAdvice(service, beganAt));
     });

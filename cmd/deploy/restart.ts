@@ -16,6 +16,7 @@ import { isAppOperand } from "../remote/app_operand.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { restartKept } from "./kept/lifecycle_commands.ts";
+import { printJson } from "../terminal/stdout.ts";
 
 /**
  * The time that the agent has to drain the calls that it relays, re-execute its binary and adopt the running workers.
@@ -44,11 +45,18 @@ export function command(): AnyCommand {
     )
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
-    .action(async (service, { detach, on }, command) => {
-      if (!isAppOperand(service)) return await restart(service, on, detach);
-      assertAppOptions(command, ["detach"]);
-      const { changeEachService } = await import("./app/each_service.ts");
-      await changeEachService(service, { first: "callees", apply: (one, node) => restart(one, node, detach) });
+    .option("--json", "print { services }")
+    .action(async (service, { detach, on, json }, command) => {
+      let services = [service];
+      if (isAppOperand(service)) {
+        assertAppOptions(command, ["detach"]);
+        const { changeEachService } = await import("./app/each_service.ts");
+        services = await changeEachService(service, {
+          first: "callees",
+          apply: (one, node) => restart(one, node, detach),
+        });
+      } else await restart(service, on, detach);
+      if (json) await printJson({ services });
     });
 }
 
@@ -89,13 +97,13 @@ async function successorOf(before: NodeStatus, node: string | undefined): Promis
     if (status !== undefined && status.startedAt.getTime() !== before.startedAt.getTime()) return status;
     // The agent keeps the lock on its name while it re-executes its binary, so a free lock means that it has exited.
     if (node !== undefined || ownerOf({ service: NUCLEUS, number: undefined }) !== undefined) return undefined;
-    throw new CellError("UNAVAILABLE", "restarting the nucleus: it has ended. See why: cell logs nucleus");
+    throw new CellError("UNAVAILABLE", "restarting the agent: it has ended. See why: cell logs nucleus");
   };
   const successor = await pollWithin(EXECUTE_MS_MAX, ask, (status) => status !== undefined);
   if (successor !== undefined) return successor;
   throw new CellError(
     "DEADLINE_EXCEEDED",
-    `restarting the nucleus: no new agent has answered within ${EXECUTE_MS_MAX / SECOND} s. See: cell logs nucleus`,
+    `restarting the agent: no new agent has answered within ${EXECUTE_MS_MAX / SECOND} s. See: cell logs nucleus`,
   );
 }
 

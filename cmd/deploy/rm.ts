@@ -13,6 +13,7 @@ import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { confirmKeyRemoval, retainOrConfirm } from "./kept/confirm_key_removal.ts";
+import { printJson } from "../terminal/stdout.ts";
 
 /** `cell rm` */
 export function command(program: Program): AnyCommand {
@@ -23,7 +24,6 @@ export function command(program: Program): AnyCommand {
       ["cell rm hello", "all of it"],
       ["cell rm hello --species a7474d0577529b8c", "one of several"],
       ["cell rm --stage pr-17", "its services, events and keys"],
-      ["cell stop hello", "stop it, but keep it deployed"],
     ],
     notes: "A service that the cluster keeps is removed from all nodes.",
   })
@@ -33,27 +33,40 @@ export function command(program: Program): AnyCommand {
     .option("--app <name>", "only this application's (default: this folder's)", parseServiceName)
     .option("--delete-data", "delete the stage's files in data/, on all nodes")
     .option("--yes", "do not ask about an application, a key or a secret")
-    .action(async (service, { species, on, yes, app, deleteData }, rm) => {
-      if (service === undefined) {
-        // Require an explicit `--stage` and ignore CELL_STAGE, or `cell rm $NAME` with an unset variable would remove a
-        // whole stage.
-        const stage = rm.getOptionValue("stage");
-        if (typeof stage !== "string") {
-          throw new UsageError("missing required argument 'service'. Write `cell rm <service>`");
-        }
-        if ((species ?? on) !== undefined) throw new UsageError("--species and --on are about one service: name it");
-        return await (await import("./app/rm_stage.ts")).rmStage(program, stage, { app, deleteData, yes });
-      }
-      if (isAppOperand(service)) {
-        if (app !== undefined) throw new UsageError("--app: the path names an application already");
-        assertAppOptions(rm, ["yes", "delete-data"]);
-        return await removeApp(program, service, yes, deleteData);
-      }
-      if (app !== undefined || deleteData) {
-        throw new UsageError("--app and --delete-data are for a whole stage: give --stage, and no service");
-      }
-      await remove(program, service, { species, on, yes });
+    .option("--json", "print { services }")
+    .action(async (service, options, rm) => {
+      const services = await removeNamed(program, service, options, rm);
+      if (options.json) await printJson({ services });
     });
+}
+
+/** Removes a service, an application or a stage. Returns the names of the services. */
+async function removeNamed(
+  program: Program,
+  service: string | undefined,
+  { species, on, yes, app, deleteData }: { species?: string; on?: string; yes?: true; app?: string; deleteData?: true },
+  rm: AnyCommand,
+): Promise<readonly string[]> {
+  if (service === undefined) {
+    // Require an explicit `--stage` and ignore CELL_STAGE, or `cell rm $NAME` with an unset variable would remove a
+    // whole stage.
+    const stage = rm.getOptionValue("stage");
+    if (typeof stage !== "string") {
+      throw new UsageError("missing required argument 'service'. Write `cell rm <service>`");
+    }
+    if ((species ?? on) !== undefined) throw new UsageError("--species and --on are about one service: name it");
+    return await (await import("./app/rm_stage.ts")).rmStage(program, stage, { app, deleteData, yes });
+  }
+  if (isAppOperand(service)) {
+    if (app !== undefined) throw new UsageError("--app: the path names an application already");
+    assertAppOptions(rm, ["yes", "delete-data"]);
+    return await removeApp(program, service, yes, deleteData);
+  }
+  if (app !== undefined || deleteData) {
+    throw new UsageError("--app and --delete-data are for a whole stage: give --stage, and no service");
+  }
+  await remove(program, service, { species, on, yes });
+  return [service];
 }
 
 interface RemoveOptions {
@@ -69,7 +82,7 @@ async function removeApp(
   operand: string,
   yes: boolean | undefined,
   deleteData: boolean | undefined,
-): Promise<void> {
+): Promise<readonly string[]> {
   const stage = currentStage();
   if (stage !== undefined) {
     const { rmStage } = await import("./app/rm_stage.ts");
@@ -77,7 +90,7 @@ async function removeApp(
   }
   if (deleteData) throw new UsageError("--delete-data is for a stage. The files of production stay in data/");
   const { changeEachService } = await import("./app/each_service.ts");
-  await changeEachService(operand, {
+  return await changeEachService(operand, {
     first: "callers",
     async approve(agent, services) {
       for (const service of services) {

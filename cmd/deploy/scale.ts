@@ -37,7 +37,7 @@ export function command(program: Program): AnyCommand {
     .argument("[count]", "how many instances; it ends scaling by load", parseInstances)
     .option("--auto", "let the load decide the number again")
     .option("--why", "explain the number")
-    .option("--json", "with --why: print { service, mode, wanted, gauges, ... }")
+    .option("--json", "print { service, wanted, ... }; with --why the gauges too")
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
     .action(async (service, count, { auto, why, json, detach, on }) => {
@@ -48,21 +48,31 @@ export function command(program: Program): AnyCommand {
         );
       }
       if (asked > 1) throw new UsageError("a count, --auto and --why exclude each other: give one of them");
-      if (json && !why) throw new UsageError("--json belongs to --why");
-      if (count === undefined) return await (why ? explain(service, on, json) : free(service, on));
-      await using agent = await connectToAgent({ node: on });
-      if (await meansCluster(agent, service, on)) {
-        await scaleKept(agent, service, count, detach);
-        return await tellIfFixed(agent, service, on);
-      }
-      // Scaling to zero only stops a role. Its instances will return, so they are not decommissioned.
-      if (count > 0) await decommissionRole(program, agent, service, on, count);
-      await sayingWhere(service, on, () => agent.scale(service, count));
-      await attribute(printingContext(agent), { service });
-      if (!detach) await followProgress(printingContext(agent), service);
-      say(`${service}: ${counted(count, "instance")}${detach ? " wanted" : ""}${onNode(on)}`);
-      await tellIfFixed(agent, service, on);
+      if (count === undefined) return await (why ? explain(service, on, json) : free(service, on, json));
+      await scale(program, service, count, on, detach);
+      if (json) await printJson({ service, wanted: count });
     });
+}
+
+async function scale(
+  program: Program,
+  service: string,
+  count: number,
+  on: string | undefined,
+  detach: true | undefined,
+): Promise<void> {
+  await using agent = await connectToAgent({ node: on });
+  if (await meansCluster(agent, service, on)) {
+    await scaleKept(agent, service, count, detach);
+    return await tellIfFixed(agent, service, on);
+  }
+  // Scaling to zero only stops a role. Its instances will return, so they are not decommissioned.
+  if (count > 0) await decommissionRole(program, agent, service, on, count);
+  await sayingWhere(service, on, () => agent.scale(service, count));
+  await attribute(printingContext(agent), { service });
+  if (!detach) await followProgress(printingContext(agent), service);
+  say(`${service}: ${counted(count, "instance")}${detach ? " wanted" : ""}${onNode(on)}`);
+  await tellIfFixed(agent, service, on);
 }
 
 async function explain(service: string, on: string | undefined, isJson: boolean | undefined): Promise<void> {
@@ -75,10 +85,11 @@ async function explain(service: string, on: string | undefined, isJson: boolean 
   await (isJson ? printJson(report) : printLines(scalingLines(report, stdoutStyle(), new Date())));
 }
 
-async function free(service: string, on: string | undefined): Promise<void> {
+async function free(service: string, on: string | undefined, isJson: boolean | undefined): Promise<void> {
   await using agent = await connectToAgent({ node: on });
   await sayingWhere(service, on, () => callScalingRpc(`scaling ${service}`, () => agent.scaleByLoad(service)));
   const report = await agent.scaling(service);
+  if (isJson) await printJson(report);
   say(`${service} follows its load${onNode(on)}: ${boundsText(report)}`);
   if (report.notes.includes(STOPPED_NOTE)) say(`It stays stopped. To start it: cell restart ${service}${onOption(on)}`);
 }

@@ -9,6 +9,7 @@ import { parseDeployedName } from "../options/service_name.ts";
 import { isAppOperand } from "../remote/app_operand.ts";
 import { say } from "../terminal/stderr.ts";
 import { stopKept } from "./kept/lifecycle_commands.ts";
+import { printJson } from "../terminal/stdout.ts";
 
 /** `cell stop` */
 export function command(): AnyCommand {
@@ -26,11 +27,18 @@ export function command(): AnyCommand {
     .argument("<service>", "a deployed service, or . for this application", orApp(parseDeployedName))
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
-    .action(async (service, { detach, on }, command) => {
-      if (!isAppOperand(service)) return await stop(service, on, detach);
-      assertAppOptions(command, ["detach"]);
-      const { changeEachService } = await import("./app/each_service.ts");
-      await changeEachService(service, { first: "callers", apply: (one, node) => stop(one, node, detach) });
+    .option("--json", "print { services }")
+    .action(async (service, { detach, on, json }, command) => {
+      let services = [service];
+      if (isAppOperand(service)) {
+        assertAppOptions(command, ["detach"]);
+        const { changeEachService } = await import("./app/each_service.ts");
+        services = await changeEachService(service, {
+          first: "callers",
+          apply: (one, node) => stop(one, node, detach),
+        });
+      } else await stop(service, on, detach);
+      if (json) await printJson({ services });
     });
 }
 

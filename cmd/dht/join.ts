@@ -2,6 +2,7 @@ import { counted } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { withDht } from "./open_dht.ts";
+import { printJson } from "../terminal/stdout.ts";
 
 /** `cell dht join` */
 export function joinCommand(program: Program): AnyCommand {
@@ -13,8 +14,10 @@ export function joinCommand(program: Program): AnyCommand {
     ],
   })
     .argument("<address...>", "HOST:PORT")
-    .action(async (addresses) => {
+    .option("--json", "print { nodes }, how many it knows")
+    .action(async (addresses, { json }) => {
       const { nodes } = await withDht(program, undefined, (dht) => dht.join({ addresses }));
+      if (json) await printJson({ nodes });
       say(`joined: this node knows ${counted(nodes, "other")}`);
     });
 }

@@ -1,6 +1,6 @@
 import { formatPublicKey, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
-import { printLines } from "../terminal/stdout.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
 
 /** `cell dht key` */
 export function keyCommand(): AnyCommand {
@@ -14,9 +14,11 @@ export function keyCommand(): AnyCommand {
   })
     .argument("[file]", "a private Ed25519 key, PKCS#8 PEM")
     .option("--cluster", "the key of this node's cluster instead")
-    .action(async (file, { cluster }) => {
+    .option("--json", "print { key }")
+    .action(async (file, { cluster, json }) => {
       if (cluster && file !== undefined) throw new UsageError("--cluster takes no file");
       const { clusterKey, openKeyFile } = await import("../../lib/dht/mod.ts");
-      await printLines([formatPublicKey(cluster ? clusterKey() : openKeyFile(file).publicKey)]);
+      const key = formatPublicKey(cluster ? clusterKey() : openKeyFile(file).publicKey);
+      await (json ? printJson({ key }) : printLines([key]));
     });
 }

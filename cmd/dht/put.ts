@@ -84,12 +84,15 @@ export function rmCommand(program: Program): AnyCommand {
     .addOption(plainSaltOption().conflicts("immutable"))
     .addOption(keyOption())
     .addOption(bootstrapOption())
-    .action(async (word, { immutable, plainSalt, key: private_key, bootstrap }) => {
+    .option("--json", "print { key }")
+    .action(async (word, { immutable, plainSalt, key: private_key, bootstrap, json }) => {
       const named = immutable ? itemHash(word) : itemKey(word, plainSalt);
       const { key } = named;
       const request = immutable ? { hash: key } : { ...named, ...given({ private_key }) };
-      if (await withDht(program, bootstrap, (dht) => dht.remove(request))) return;
-      if (!immutable && isHash(key)) say("the hash of an immutable value needs --immutable");
-      throw noKey(key);
+      if (!await withDht(program, bootstrap, (dht) => dht.remove(request))) {
+        if (!immutable && isHash(key)) say("the hash of an immutable value needs --immutable");
+        throw noKey(key);
+      }
+      if (json) await printJson({ key });
     });
 }

@@ -1,5 +1,4 @@
 import { CellError, DAY, didYouMean, MINUTE, SECOND, UsageError, wildcardOf } from "../../lib/base/mod.ts";
-import { parseHosts } from "../../lib/package/mod.ts";
 import type { CertificatePem, Domain } from "../../lib/service/agent_api/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { formatDuration } from "../options/duration.ts";
@@ -10,6 +9,8 @@ import { type Column, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { readCertificateFiles } from "./certificate_files.ts";
 import { dayText, GO_PUBLIC, PublicNodes } from "./public_nodes.ts";
+import { parseHost } from "./parse_host.ts";
+import { asksForJson } from "../command/json_option.ts";
 
 const COLUMNS: readonly Column[] = ["HOST", "SERVICE", "CERTIFICATE", "RENEWAL", "LAST ERROR"].map((title) => ({
   title,
@@ -77,14 +78,15 @@ function certCommand(): AnyCommand {
     .argument("[chain]", "a file with the certificate and its intermediates")
     .argument("[key]", "a file with its private key, unless the first has it")
     .option("--remove", "remove the certificate")
-    .action(async (host, chain, key, { remove }, cert) => {
+    .option("--json", "print { host, services, certificate, ... }, or null")
+    .action(async (host, chain, key, { remove }) => {
       if ((chain === undefined) !== (remove === true)) {
         throw new UsageError("expected HOST CHAIN KEY, or HOST --remove");
       }
       const pem = chain === undefined ? null : await checkedFiles(host, [chain, key ?? chain]);
       await using nodes = await PublicNodes.connect();
       const domain = await setCertificate(nodes, host, pem);
-      if (wantsJson(cert)) await printJson(domain ?? null);
+      if (asksForJson()) await printJson(domain ?? null);
     });
 }
 
@@ -135,7 +137,8 @@ function renewCommand(): AnyCommand {
     examples: [["cell domains renew shop.example.com", "waits for the result"]],
   })
     .argument("<host>", "as cell domains shows it", parseHost)
-    .action(async (host, _, renew) => {
+    .option("--json", "print { host, services, certificate, expiresAt, ... }")
+    .action(async (host) => {
       await using nodes = await PublicNodes.connect();
       await nodes.first.agent.renewCertificate(host);
       if (!await nodes.untilOrdered([host], RENEW_MS_MAX)) {
@@ -148,19 +151,7 @@ function renewCommand(): AnyCommand {
       if (!domain?.expiresAt || domain.error !== null) {
         throw new CellError("FAILED_PRECONDITION", `renewing ${host}: ${domain?.error ?? "it is no longer published"}`);
       }
-      if (wantsJson(renew)) await printJson(domain);
+      if (asksForJson()) await printJson(domain);
       say(`${host} has a new certificate until ${dayText(domain.expiresAt)}`);
     });
-}
-
-function wantsJson(subcommand: { optsWithGlobals(): object }): boolean {
-  return "json" in subcommand.optsWithGlobals();
-}
-
-function parseHost(text: string): string {
-  try {
-    return parseHosts([text], "the host")[0]!;
-  } catch {
-    throw new UsageError(`expected a host such as shop.example.com or '*.example.com', found ${JSON.stringify(text)}`);
-  }
 }

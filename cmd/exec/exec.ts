@@ -31,6 +31,7 @@ export function command(): AnyCommand {
     .argument("<command...>", "what to run, with its arguments")
     .option("--on <node>", "the node of the replica: its name or id")
     .option("--inside", "run among the processes of a running instance, and end with it")
+    .option("--json", "print Cell's own failure as an object")
     .action(async (service, words, { on, inside }) => {
       await using agent = await connectToServiceNode(service, on);
       const terminal = [STDIN, STDOUT, STDERR].every(isTerminal) &&
@@ -80,7 +81,7 @@ async function* explainingLoss(events: AsyncIterable<ExecEvent>): AsyncGenerator
   } catch (error) {
     if (!hasStarted || !hasReason(error, "unserved")) throw error;
     const { code, message } = toCellError(error);
-    throw new CellError(code, `${message}. That kills the command, as every restart of the nucleus does`, {
+    throw new CellError(code, `${message}. That kills the command, as every restart of the agent does`, {
       cause: error,
     });
   }

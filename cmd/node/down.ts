@@ -18,6 +18,7 @@ import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { stayingEvents } from "../events/departing_node.ts";
 import { onlyDataWarnings } from "./absence_warnings.ts";
+import { printJson } from "../terminal/stdout.ts";
 
 /** The timeout for asking the agent which data stays on its node. */
 const ASK_MS_MAX = 5 * SECOND;
@@ -35,22 +36,33 @@ export function command(): AnyCommand {
     ],
     notes: "Services under `cell run` keep running. It is no error if no agent runs.",
   })
-    .action(async () => {
-      const limitMs = stopBudget(longestDrainMs()).nodeMs;
-      const agent = await connectOrAbsent(limitMs);
-      const deployed = deployedOwners();
-      if (agent === undefined) return await endOrphans(deployed, limitMs);
-      if (deployed.length > 0) say(`draining ${listed(deployed)}`);
-      await using _ = agent;
-      const hold = (): NameOwner[] =>
-        nameOwners().filter(({ service, number }) => number !== undefined || service === NUCLEUS);
-      const staying = await Promise.all([stayingEvents(agent, "this node"), stayingData(agent)]);
-      const ending = processesOf(hold());
-      await shutDown(agent);
-      await untilGone(ending, hold, limitMs);
-      say(`nucleus is down${deployed.length === 0 ? "" : `, ${counted(deployed.length, "instance")} drained`}`);
-      warn(staying.flat());
+    .option("--json", "print { drained }, the instances that ran")
+    .action(async ({ json }) => {
+      const drained = await stopNode();
+      if (json) await printJson({ drained: drained.map(({ instance }) => instance) });
     });
+}
+
+/** Stops the deployed instances and the agent. Returns the instances. */
+async function stopNode(): Promise<NameOwner[]> {
+  const limitMs = stopBudget(longestDrainMs()).nodeMs;
+  const agent = await connectOrAbsent(limitMs);
+  const deployed = deployedOwners();
+  if (agent === undefined) {
+    await endOrphans(deployed, limitMs);
+    return deployed;
+  }
+  if (deployed.length > 0) say(`draining ${listed(deployed)}`);
+  await using _ = agent;
+  const hold = (): NameOwner[] =>
+    nameOwners().filter(({ service, number }) => number !== undefined || service === NUCLEUS);
+  const staying = await Promise.all([stayingEvents(agent, "this node"), stayingData(agent)]);
+  const ending = processesOf(hold());
+  await shutDown(agent);
+  await untilGone(ending, hold, limitMs);
+  say(`nucleus is down${deployed.length === 0 ? "" : `, ${counted(deployed.length, "instance")} drained`}`);
+  warn(staying.flat());
+  return deployed;
 }
 
 /**
@@ -84,8 +96,8 @@ async function shutDown(agent: AgentClient): Promise<void> {
 
 /** Stops the instances whose agent has died. They drain on SIGTERM, as they would with an agent. */
 async function endOrphans(instances: readonly NameOwner[], limitMs: number): Promise<void> {
-  if (instances.length === 0) return say("nucleus is not running, nor is any deployed service");
-  say(`nucleus is not running; draining its remaining instances: ${listed(instances)}`);
+  if (instances.length === 0) return say("the agent is not running, nor is any deployed service");
+  say(`the agent is not running; draining its remaining instances: ${listed(instances)}`);
   const ending = processesOf(instances);
   // A process may have exited already.
   for (const { pid } of instances) if (pid !== undefined) succeeds(() => process.kill(pid, "SIGTERM"));

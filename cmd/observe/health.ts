@@ -49,7 +49,7 @@ async function askCluster(roles: readonly string[]): Promise<HealthReport> {
   const { clusterHealth } = await import("./cluster_health.ts");
   try {
     await using agent = await new Deadline(ANSWER_MS_MAX)
-      .within(connectToAgent({ timeoutMs: ANSWER_MS_MAX }), "connecting to the nucleus");
+      .within(connectToAgent({ timeoutMs: ANSWER_MS_MAX }), "connecting to the agent");
     return await clusterHealth(agent, roles);
   } catch (error) {
     return unanswered(error);
@@ -64,13 +64,13 @@ async function askHealth(node: string | undefined): Promise<HealthReport> {
   try {
     const agent = await deadline.within(
       connectToAgent({ timeoutMs: ANSWER_MS_MAX, node }),
-      "connecting to the nucleus",
+      "connecting to the agent",
     );
     try {
       const keptWarnings: string[] = [];
       const listing = keptOrWarn(agent, KEPT_MS_MAX, (line) => keptWarnings.push(line));
       const asking = Promise.all([askFindings(agent), listing]);
-      const report = nodeReport(...await deadline.within(asking, "asking the nucleus"));
+      const report = nodeReport(...await deadline.within(asking, "asking the agent"));
       return { ...report, warnings: [...report.warnings, ...keptWarnings] };
     } finally {
       void agent.close();

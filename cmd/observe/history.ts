@@ -93,10 +93,10 @@ async function readTimeline(query: HistoryQuery): Promise<Timeline> {
   } catch (error) {
     const entries = isAbsent(error) ? new Journal(say).read() : [];
     if (entries.length === 0) throw error;
-    say("note: the nucleus does not run, so these are the entries of this node only");
+    say("note: the agent does not run, so these are the entries of this node only");
     const node = readNodeFile(nodeFile())?.id ?? nodeIdOfHost();
     const others = new Set(entries.flatMap((entry) => entry.isObserved && entry.node !== node ? entry.node ?? [] : []));
-    const unasked = [...others].map((other) => ({ node: other, reason: `the nucleus of ${node} does not run` }));
+    const unasked = [...others].map((other) => ({ node: other, reason: `the agent of ${node} does not run` }));
     return { entries: selectEntries(mergeHistories([{ node, entries }]), query), unasked };
   }
 }

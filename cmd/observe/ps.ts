@@ -178,12 +178,12 @@ function notes(
     .filter(({ name }) => isSelected(name, service))
     .filter(({ name }) => !shown.some((process) => process.service === name))
     .map(({ name, state }) => `${name} (${state}${idleAdvice(state)})`);
-  const silence = refusal === undefined ? "the nucleus does not answer" : `the nucleus refuses (${refusal})`;
+  const silence = refusal === undefined ? "the nucleus does not answer" : `the agent refuses (${refusal})`;
   return [
     ...(withoutInstances.length === 0 ? [] : [`without instances: ${withoutInstances.join(", ")}`]),
     ...(agent === "silent" ? [`${silence}: the instances report their own states`] : []),
     ...(agent === "absent" && shown.some(({ number }) => number !== null)
-      ? ["the nucleus is not running, so these instances are not supervised: cell up"]
+      ? ["the agent is not running, so these instances are not supervised: cell up"]
       : []),
     ...(shown.length === 0 && withoutInstances.length === 0
       ? ["nothing is running; `cell run FILE` starts a service, `cell deploy FILE` keeps it running"]

@@ -2,7 +2,7 @@ import { UsageError } from "../../lib/base/mod.ts";
 import type { AnyCommand } from "../command/command.ts";
 import { isAppOperand } from "../remote/app_operand.ts";
 
-const GLOBAL_OPTIONS = ["stage", "remote"];
+const GLOBAL_OPTIONS = ["stage", "remote", "json"];
 
 /** Throws UsageError for an option on the command line that is not `allowed` for an application. */
 export function assertAppOptions(

@@ -25,5 +25,5 @@ export function locationOf({ region, zone }: { region?: string | undefined; zone
  */
 export function sayUnread({ home, isMoved }: Pick<InitResult, "home" | "isMoved">, isRunning: boolean): void {
   warn([...unreadTomlFiles(home, "node.toml"), ...ambiguousAmounts(nodeFile())]);
-  if (isMoved && isRunning) say("the nucleus that runs has not read where this node is: cell restart nucleus");
+  if (isMoved && isRunning) say("the agent that runs has not read where this node is: cell restart nucleus");
 }

@@ -7,7 +7,7 @@ import type { AnyCommand } from "../command/command.ts";
 const STAGED_COMMANDS: readonly string[] = [
   ...["deploy", "swap", "rollback", "scale", "stop", "restart", "move", "rm", "secret", "data", "exec"],
   ...["run", "call", "forward", "bench", "route", "publish", "events", "kv", "lock", "gateway token"],
-  ...["ps", "status", "top", "logs", "history", "discover", "describe", "check", "diff", "generate", "test"],
+  ...["ps", "status", "top", "logs", "history", "discover", "describe", "check", "diff", "generate", "test", "wait"],
 ];
 
 /**

@@ -16,7 +16,7 @@ import { ClientFile } from "./generated_client_file.ts";
 import { readReference } from "./read_schema_reference.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
-import { printData } from "../terminal/stdout.ts";
+import { printData, printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
 import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
@@ -40,6 +40,7 @@ export function command(): AnyCommand {
     .option("--package <name>", "its package in Go and Java, its prefix in C")
     .addOption(new Option("--check", "write nothing; exit with 1 if the file is out of date").conflicts("force"))
     .option("--force", "replace a file that was not generated")
+    .option("--json", "print { service, language, species, file, code, warnings }")
     .action(async (reference, options) => {
       const { check, force } = options;
       const output = options.output === "-" ? undefined : options.output;
@@ -60,12 +61,19 @@ export function command(): AnyCommand {
       const named = { ...schema, name: options.name ?? plainName(schema.name, currentStage()) };
       const packageName = options.package ?? (language.hasPackages && file?.packageName);
       const client = generated(named, language, packageName);
-      warn([...warnings, ...client.warnings, ...misnamed(client, language, output)]);
+      const allWarnings = [...warnings, ...client.warnings, ...misnamed(client, language, output)];
+      warn(allWarnings);
 
-      if (file === undefined) return await printData(new TextEncoder().encode(client.text));
-      if (check) file.assertHolds(client.text, (found) => isReleasedClient(found, named, language, packageName));
-      else file.write(client.text);
-      if (!check) say(`${output}: ${counted(Object.keys(schema.methods).length, "method")}, species ${schema.species}`);
+      if (check) file?.assertHolds(client.text, (found) => isReleasedClient(found, named, language, packageName));
+      else file?.write(client.text);
+      const { species, methods } = schema;
+      if (options.json) {
+        const result = file === undefined ? { file: null, code: client.text } : { file: output, code: null };
+        await printJson({ service: named.name, language: language.name, species, ...result, warnings: allWarnings });
+      } else if (file === undefined) await printData(new TextEncoder().encode(client.text));
+      if (file !== undefined && !check) {
+        say(`${output}: ${counted(Object.keys(methods).length, "method")}, species ${species}`);
+      }
     });
 }
 

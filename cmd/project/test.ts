@@ -1,5 +1,7 @@
-import { statSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { Option } from "@commander-js/extra-typings";
+import { mkdtempSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
 import { answerWithin, SECOND, TIMER_MS_MAX } from "../../lib/base/mod.ts";
 import { isAppFolder } from "../../lib/project/app/mod.ts";
 import { configIn, macroFailuresOfTests } from "../../lib/package/mod.ts";
@@ -12,6 +14,10 @@ import { selfCommand } from "../process/self_exec_argv.ts";
 import { signalExitCode, SignalRelay } from "../process/signal_relay.ts";
 import { say } from "../terminal/stderr.ts";
 import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
+import { printJson } from "../terminal/stdout.ts";
+import { STDERR } from "../terminal/tty.ts";
+import { textIfReadable } from "../../lib/host/sys/mod.ts";
+import { testReportOf } from "./test_report.ts";
 
 /** If the tests still run after this time, the command checks whether a macro has failed. */
 const MACRO_CHECK_AFTER_MS = 3 * SECOND;
@@ -42,11 +48,11 @@ export function command(): AnyCommand {
     .option("--coverage", "say which lines the tests have run")
     .option("--update-snapshots", "write snapshots anew")
     .option("--junit <file>", "write a report for CI")
+    .addOption(new Option("--json", "print { passed, failed, skipped, failures }").conflicts("watch"))
     .action(
-      async (
-        paths,
-        { filter, watch, timeout, coverage, updateSnapshots, junit },
-      ) => {
+      async (paths, { filter, watch, timeout, coverage, updateSnapshots, json, ...given }) => {
+        using stack = new DisposableStack();
+        const junit = given.junit ?? (json && join(temporaryFolder(stack), "report.xml"));
         const places = paths.length === 0 ? ["."] : paths;
         warnUntrustedFiles(places);
         const { command, env, runtimeOptions } = await testCommand(paths, [
@@ -64,7 +70,7 @@ export function command(): AnyCommand {
             ...process.env,
             ...env,
           },
-          stdio: ["inherit", "inherit", "inherit"],
+          stdio: ["inherit", json ? STDERR : "inherit", "inherit"],
         });
         signals.onSignal = (signal) => runner.kill(signal);
         const isSlow = await answerWithin(
@@ -90,8 +96,14 @@ export function command(): AnyCommand {
         await runner.exited;
         process.exitCode = runner.exitCode ??
           signalExitCode(runner.signalCode!);
+        // The runner writes no report if it finds no test.
+        if (json) await printJson(testReportOf(textIfReadable(junit!) ?? ""));
       },
     );
+}
+
+function temporaryFolder(stack: DisposableStack): string {
+  return stack.adopt(mkdtempSync(join(tmpdir(), "cell-test-")), (folder) => rmSync(folder, { recursive: true }));
 }
 
 /** Ends a runner that hangs in a macro, and throws `error`. A runner that has ended by itself keeps its result. */

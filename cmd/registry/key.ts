@@ -43,7 +43,8 @@ function exportCommand(): AnyCommand {
     examples: [["cell registry key export /media/stick/authority.pem", "PKCS#8, without a password"]],
   })
     .argument("<file>", "a new file")
-    .action(async (file) => await (await actions()).exportKey(file));
+    .option("--json", "print { file }")
+    .action(async (file, { json }) => await (await actions()).exportKey(file, json));
 }
 
 function joinCommand(): AnyCommand {
@@ -54,7 +55,8 @@ function joinCommand(): AnyCommand {
   })
     .argument("<authority>", "the author's key")
     .addOption(mirrorOption("a git repository with its history"))
-    .action(async (authority, { mirror = [] }) => await (await actions()).joinAuthor(authority, mirror));
+    .option("--json", "print { authority, releaseKey }")
+    .action(async (authority, { mirror = [], json }) => await (await actions()).joinAuthor(authority, mirror, json));
 }
 
 function addCommand(): AnyCommand {

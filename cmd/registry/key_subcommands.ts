@@ -39,14 +39,15 @@ export async function showKeys(json: true | undefined): Promise<void> {
 }
 
 /** `cell registry key export` */
-export async function exportKey(file: string): Promise<void> {
+export async function exportKey(file: string, isJson: boolean | undefined): Promise<void> {
   if (file === "-") throw new UsageError("name a file: the key is removed here only after it was read back");
   registry.exportAuthority(await registry.existingSigner("exporting the authority's key"), file);
+  if (isJson) await printJson({ file });
   say(`the authority's key is in ${file}, and no longer in the home. Earlier backups of the home still have it.`);
 }
 
 /** `cell registry key join` */
-export async function joinAuthor(text: string, given: readonly string[]): Promise<void> {
+export async function joinAuthor(text: string, given: readonly string[], isJson: boolean | undefined): Promise<void> {
   const authority = parsePublicKey(text);
   const mirrors = given.map((mirror) => registry.mirrorText(mirror));
   if (mirrors.length === 0) throw new UsageError("name a --mirror: the signers of one author share its history there");
@@ -54,7 +55,7 @@ export async function joinAuthor(text: string, given: readonly string[]): Promis
   warn(warnings);
   await registry.noteOwnAuthor({ authority, mirrors });
   const { publicKey } = (await registry.ownSigner()).releaseKey;
-  await printLines([publicKey]);
+  await (isJson ? printJson({ authority, releaseKey: publicKey }) : printLines([publicKey]));
   say(`this is the release key of this machine. The authority admits it: cell registry key add ${publicKey}`);
 }
 

@@ -36,6 +36,7 @@ export function command(program: Program): AnyCommand {
     .option("--ttl <duration>", "after a crash, others get it this much later (default: 15s)", parseTtl)
     .option("--wait <duration>", "wait no longer than this", parseDuration)
     .option("--no-wait", "do not wait at all")
+    .option("--json", "print Cell's own failure as an object")
     .action(async (name, words, { ttl = TTL_MS, wait }) => {
       const signals = new SignalRelay();
       await withStore(program, async (store) => {

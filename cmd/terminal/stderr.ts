@@ -1,7 +1,7 @@
 import { writeSync } from "node:fs";
 import { escapeControls, withStyles } from "./escape_controls.ts";
 import { notePrinted } from "./printed_text.ts";
-import { succeeds } from "../../lib/base/mod.ts";
+import { jsonText, succeeds } from "../../lib/base/mod.ts";
 
 const STDERR_FD = 2;
 /** Matches suggested commands that name no service. Without `--stage` they would act on production. */
@@ -21,6 +21,11 @@ export function say(line: string): void {
   writeStderr(
     `${footer.length === 0 ? "" : footerEraser()}${withStyles(escapeControls(withStage(line)))}\n${footer.join("\n")}`,
   );
+}
+
+/** Writes a value to stderr as one line of JSON. */
+export function sayJson(value: unknown): void {
+  writeStderr(`${footer.length === 0 ? "" : footerEraser()}${jsonText(value)}\n`);
 }
 
 /**

@@ -3,6 +3,7 @@
 /** The commands that each guide explains, by the guide's path below `docs`. */
 export const GUIDES: { readonly [page: string]: readonly string[] } = {
   "cluster/dht": ["dht"],
+  "operating/scripting": ["wait"],
   "cluster/kept-services": ["move", "drain"],
   "cluster/membership": ["members", "leave"],
   "cluster/nodes": ["token", "join", "topology", "discover"],
@@ -69,9 +70,8 @@ export const INTRODUCTION = `The executable has the same reference:
 /** The conventions that all commands share. */
 export const IN_SCRIPTS = `## In scripts
 
-Commands print data to stdout, and everything else to stderr. Listings take \`--json\`. On Linux a command refuses an
-argument that is not UTF-8, with exit code 2. [Formats](formats.md#json-output) lists the fields of a deploy, a rollback
-and an import.`;
+Commands print data to stdout, and everything else to stderr. Every command that ends by itself takes \`--json\`: see
+[scripting](../operating/scripting.md). On Linux a command refuses an argument that is not UTF-8, with exit code 2.`;
 
 /** The forms of commands that the guides do not teach. */
 export const OTHER_FORMS = `## Other forms

@@ -52,6 +52,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "cmd/ssh_server": ["test/remote"],
   "cmd/store": ["test/store", "test/recipes/lost_majority"],
   "cmd/terminal": ["test/service/operator_shell_session"],
+  "cmd/wait": ["test/service/scripting", "test/docs/three_nodes_example", "test/data/lose_a_machine"],
   "cmd/upgrade": ["test/upgrade"],
   "cmd/version": ["cmd/cli", "test/upgrade"],
   "docs": ["test/docs"],

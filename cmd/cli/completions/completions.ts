@@ -1,6 +1,6 @@
 import { Argument } from "@commander-js/extra-typings";
 import { type AnyCommand, createCommand } from "../../command/command.ts";
-import { print } from "../../terminal/stdout.ts";
+import { print, printJson } from "../../terminal/stdout.ts";
 
 /**
  * The completion script of each shell. The scripts ask the binary for candidates, so they stay valid when commands
@@ -70,5 +70,6 @@ export function command(): AnyCommand {
     ],
   })
     .addArgument(new Argument("<shell>", "which shell").choices(SHELLS))
-    .action(async (shell) => await print(SCRIPTS[shell]));
+    .option("--json", "print { shell, script }")
+    .action((shell, { json }) => json ? printJson({ shell, script: SCRIPTS[shell] }) : print(SCRIPTS[shell]));
 }

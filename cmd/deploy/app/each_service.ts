@@ -14,8 +14,11 @@ export interface AppChange {
   apply(service: string, on: string | undefined): Promise<void>;
 }
 
-/** Changes all services of an application, in the order of their calls. One failure does not stop the others. */
-export async function changeEachService(operand: string, { first, approve, apply }: AppChange): Promise<void> {
+/**
+ * Changes all services of an application, in the order of their calls, and returns their names. One failure does not
+ * stop the others.
+ */
+export async function changeEachService(operand: string, { first, approve, apply }: AppChange): Promise<string[]> {
   const services = await servicesOfApp(operand);
   await using agent = await connectToAgent();
   await approve?.(agent, services);
@@ -28,7 +31,7 @@ export async function changeEachService(operand: string, { first, approve, apply
   for (const step of first === "callees" ? steps : steps.reverse()) {
     failures.push(...await failuresOf(step, applyEverywhere));
   }
-  if (failures.length === 0) return;
+  if (failures.length === 0) return services;
   const headline = `${nameList(failures.map(([service]) => service))} failed:`;
   throw new OutcomeError([headline, ...failures.map(([, message]) => message)].join("\n"), EXIT.failed);
 }

@@ -7,12 +7,13 @@ import { openStore } from "../../store/kv/open_store.ts";
 import { say } from "../../terminal/stderr.ts";
 import { confirmKeyRemoval, retainOrConfirm } from "../kept/confirm_key_removal.ts";
 
-/** `cell rm --stage`. */
+/** `cell rm --stage`. Returns the names of the removed services. */
 export async function rmStage(
   program: Program,
   stage: string,
   { app, deleteData, yes }: { app: string | undefined; deleteData: boolean | undefined; yes: boolean | undefined },
-): Promise<void> {
+): Promise<readonly string[]> {
+  let names: readonly string[] = [];
   const asked = askedApp(app);
   await using agent = await connectFleet();
   const { services, events, keys, secrets, folders, others, isComplete } = await removeStage(
@@ -22,6 +23,7 @@ export async function rmStage(
       asked,
       deleteData,
       async approve(services) {
+        names = services;
         for (const service of services) await confirmKeyRemoval(agent, service, yes);
         // Even with --delete-data, a node that is down keeps its files.
         await retainOrConfirm(agent, services, yes || deleteData);
@@ -43,4 +45,5 @@ export async function rmStage(
   say(isAbsent ? `there is no ${subject}: nothing to remove` : `the ${subject} is ${state}: ${removed.join(", ")}`);
   if (others.length > 0) say(`the keys, delayed events and waiting secrets of ${stage} stay, for ${nameList(others)}`);
   if (folders > deleted) say(`its files stay in ${counted(folders, "data folder")}. --delete-data deletes them`);
+  return names;
 }

@@ -29,7 +29,7 @@ export async function nodesFor(service: string): Promise<LogNodes> {
   const alone = { nodes: [{ id: name, name, isSelf: true }], isCluster: service === ALL_SERVICES };
   if (service === NUCLEUS) return alone;
   try {
-    return await new Deadline(ANSWER_MS_MAX).within(askAgent(service), "asking the nucleus for other nodes");
+    return await new Deadline(ANSWER_MS_MAX).within(askAgent(service), "asking the agent for other nodes");
   } catch (error) {
     if (isAbsent(error) && !alone.isCluster) return alone;
     return { ...alone, note: `these are the lines of this node only: ${toCellError(error).message}` };

@@ -3,6 +3,7 @@ import { restoreSnapshot, STORE } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
+import { printJson } from "../../terminal/stdout.ts";
 
 /** `cell consensus recover` */
 export function recoverCommand(program: Program): AnyCommand {
@@ -17,15 +18,17 @@ export function recoverCommand(program: Program): AnyCommand {
       "comes back puts its files aside and joins the new store. Fences go on growing.",
   })
     .argument("[file]", "a snapshot, if no member has a whole copy")
-    .action(async (file) => {
-      if (file === undefined) return await recover(program, undefined);
-      await restoreSnapshot(file, (snapshot) => recover(program, { file, snapshot }));
+    .option("--json", "print { revision, members, warnings }, or null if nothing was lost")
+    .action(async (file, { json }) => {
+      if (file === undefined) return await recover(program, undefined, json);
+      await restoreSnapshot(file, (snapshot) => recover(program, { file, snapshot }, json));
     });
 }
 
 async function recover(
   program: Program,
   source: { file: string; snapshot: AsyncIterable<Uint8Array> } | undefined,
+  isJson: boolean | undefined,
 ): Promise<void> {
   const { recoverStore } = await import("../../../lib/store/mod.ts");
   const { assertAllAnswer, assertNoneStopped, describeLoss, startReplacements, warnOfSilentNodes } = await import(
@@ -50,6 +53,7 @@ async function recover(
       return await startReplacements(program, wanted - store.answering.length);
     },
   });
+  if (isJson) await printJson(recovered ?? null);
   if (recovered === undefined) return say("the store was recovered already, and has a majority: nothing was changed");
   const { revision, members, warnings } = recovered;
   say(`the store is recovered with ${counted(members, "member")}, and goes on from revision ${revision}`);

@@ -3,6 +3,7 @@ import { withStore } from "../kv/open_store.ts";
 import { say } from "../../terminal/stderr.ts";
 import { resolveMember } from "./resolve_member.ts";
 import { removeMember } from "./remove_member.ts";
+import { printJson } from "../../terminal/stdout.ts";
 
 /** `cell consensus remove` */
 export function removeCommand(program: Program): AnyCommand {
@@ -15,10 +16,12 @@ export function removeCommand(program: Program): AnyCommand {
     ],
   })
     .argument("<member>", "its name, or that of its node")
-    .action(async (name) => {
+    .option("--json", "print { member }")
+    .action(async (name, { json }) => {
       await withStore(program, async (store) => {
         const member = await resolveMember(store, name);
         await removeMember(store, member);
+        if (json) await printJson({ member });
         say(`${member} is removed`);
       });
     });

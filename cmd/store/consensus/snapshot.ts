@@ -5,6 +5,7 @@ import { type AnyCommand, createSubcommand, type Program } from "../../command/c
 import { withStore } from "../kv/open_store.ts";
 import { consistencyOption } from "../kv/store_options.ts";
 import { say } from "../../terminal/stderr.ts";
+import { printJson } from "../../terminal/stdout.ts";
 
 /** `cell consensus snapshot` */
 export function snapshotCommand(program: Program): AnyCommand {
@@ -22,16 +23,20 @@ export function snapshotCommand(program: Program): AnyCommand {
     .addArgument(new Argument("<action>", "what to do").choices(["save", "restore"] as const))
     .argument("<file>", "a new file, or a snapshot")
     .addOption(consistencyOption())
-    .action(async (action, file, { consistency }) => {
-      if (action === "restore") return await restore(file);
-      say(`${file}: ${formatSize(await withStore(program, (store) => saveSnapshot(store, file, consistency)))}`);
+    .option("--json", "print { file, bytes }, or { file, revision }")
+    .action(async (action, file, { consistency, json }) => {
+      if (action === "restore") return await restore(file, json);
+      const bytes = await withStore(program, (store) => saveSnapshot(store, file, consistency));
+      if (json) await printJson({ file, bytes });
+      say(`${file}: ${formatSize(bytes)}`);
     });
 }
 
-async function restore(file: string): Promise<void> {
+async function restore(file: string, isJson: boolean | undefined): Promise<void> {
   const { bootstrapFromSnapshot } = await import("../../../lib/store/mod.ts");
   const onWait = (waitMs: number) => say(`waiting ${waitMs / SECOND} s to see whether the store has a majority`);
   const { revision, isRunning } = await restoreSnapshot(file, (bytes) => bootstrapFromSnapshot(STORE, bytes, onWait));
+  if (isJson) await printJson({ file, revision });
   say(`the store has the keys of ${file}, and goes on from revision ${revision}`);
   if (!isRunning) say("start it with: cell deploy consensus");
 }

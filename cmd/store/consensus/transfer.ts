@@ -4,6 +4,7 @@ import { type AnyCommand, createSubcommand, type Program } from "../../command/c
 import { withStore } from "../kv/open_store.ts";
 import { say } from "../../terminal/stderr.ts";
 import { resolveMember } from "./resolve_member.ts";
+import { printJson } from "../../terminal/stdout.ts";
 
 /** `cell consensus transfer` */
 export function transferCommand(program: Program): AnyCommand {
@@ -15,10 +16,12 @@ export function transferCommand(program: Program): AnyCommand {
     ],
   })
     .argument("[member]", "the new leader: its name, or that of its node")
-    .action(async (name) => {
+    .option("--json", "print { leader }")
+    .action(async (name, { json }) => {
       await withStore(program, async (store) => {
         const to = name === undefined ? anotherVoter(await store.ask("members")) : await resolveMember(store, name);
         await store.ask("transfer", { to });
+        if (json) await printJson({ leader: to });
         say(`${to} leads`);
       });
     });

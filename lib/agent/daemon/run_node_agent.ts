@@ -50,7 +50,7 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
     if (service.lost !== undefined) throw service.lost;
   } catch (error) {
     if (error instanceof CellError && error.code === "ALREADY_EXISTS") {
-      throw new CellError("ALREADY_EXISTS", `running the nucleus of ${home()}: ${error.message}`, { cause: error });
+      throw new CellError("ALREADY_EXISTS", `running the agent of ${home()}: ${error.message}`, { cause: error });
     }
     throw error;
   } finally {

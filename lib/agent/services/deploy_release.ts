@@ -218,7 +218,7 @@ export function refuseTaken(service: string): void {
   const who = owner.pid === undefined ? "a process" : `pid ${owner.pid}`;
   throw new CellError(
     "ALREADY_EXISTS",
-    `deploying ${service}: ${who} serves this name outside of the nucleus (cell run). Stop it, or deploy under another ` +
+    `deploying ${service}: ${who} serves this name outside of the agent (cell run). Stop it, or deploy under another ` +
       "name with --name.",
   );
 }

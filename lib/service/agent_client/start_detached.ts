@@ -73,10 +73,10 @@ export async function waitForAgent(timeoutMs: number, started?: StartedAgent): P
   return await retryWithin(Infinity, ask, (error) => {
     if (!(error instanceof CellError) || !NO_ANSWER.includes(error.code)) return false;
     if (hasEnded && error.code === "UNAVAILABLE") {
-      throw new CellError("FAILED_PRECONDITION", `starting the nucleus: it ended. ${started!.output()}`);
+      throw new CellError("FAILED_PRECONDITION", `starting the agent: it ended. ${started!.output()}`);
     }
     if (performance.now() >= endMs) {
-      throw new CellError("DEADLINE_EXCEEDED", `the nucleus did not answer within ${timeoutMs} ms`, { cause: error });
+      throw new CellError("DEADLINE_EXCEEDED", `the agent did not answer within ${timeoutMs} ms`, { cause: error });
     }
     return true;
   }, { intervalMs: POLL_MS });

@@ -37,6 +37,8 @@ export async function registerEvents(
   if (agent.state() !== "absent") await answerWithin(answered.promise, REGISTER_MS_MAX, () => {});
   else if (Object.keys(events.handles).length > 0) {
     log(`warning: ${name} gets events once the node agent runs: cell up`);
+  } else if (Object.keys(events.publishes).length > 0) {
+    log(`warning: ${name} can publish events once the node agent runs: cell up`);
   }
   return registration;
 }

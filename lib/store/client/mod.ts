@@ -32,6 +32,7 @@ export { AGENT_KEY_PREFIX, connectAsAgent, STORE } from "./agent_connection.ts";
 export { type CountingOperation, runCounterTransaction } from "./counter_transaction.ts";
 export { deletePrefix } from "./delete_prefix.ts";
 export { JsonRecords } from "./json_records.ts";
+export { hasMajorityWithout } from "./majority.ts";
 export { restoreSnapshot, saveSnapshot } from "./snapshot_file.ts";
 export { isSilence, STORE_TIMEOUT_MS, StoreClient } from "./store_client.ts";
 export { type HeldLock, takeLock } from "./store_lock.ts";

@@ -1,0 +1,8 @@
+/**
+ * Whether a command line has `--json`. It reads the words instead of the parsed options, because a command can fail
+ * before they are parsed. The words after `--`, and all those of `cell run`, belong to the user's program.
+ */
+export function asksForJson(words: readonly string[] = process.argv.slice(2)): boolean {
+  const end = words.indexOf("--");
+  return words[0] !== "run" && words.slice(0, end === -1 ? undefined : end).includes("--json");
+}
