@@ -8,13 +8,13 @@ import { SignalRelay } from "../process/signal_relay.ts";
 import { enterAgentHome } from "./agent_home.ts";
 import { ChildCommand } from "./child_command.ts";
 import { DeployOnly } from "./deploy_only.ts";
-import { handlersOf, proxyOf, serveBytes } from "./service_proxy.ts";
+import { handlersOf, PACKING_MS_MAX, proxyOf, serveBytes } from "./service_proxy.ts";
 import { GREETING, HEARTBEAT_MS, type RunRequest, SERVER_COMMAND, SESSION_SCHEMA } from "../remote/protocol.ts";
 import { findRole } from "../../lib/service/role/mod.ts";
 import { STORE } from "../../lib/store/client/mod.ts";
 import { ROLES } from "../roles.ts";
 
-/** The number of missed heartbeats after which the server exits. A build on the client may delay several. */
+/** The number of missed heartbeats after which the server hangs up the commands that it runs for a client. */
 const MISSED_HEARTBEATS_MAX = 30;
 
 /** `cell ssh-server [--deploy-only]`: serves one client on stdin and stdout, until that client is gone. */
@@ -34,6 +34,7 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
   const server = createServer({
     schema: SESSION_SCHEMA,
     instance: SERVER_COMMAND,
+    limits: { keepAliveTimeoutMs: PACKING_MS_MAX },
     restrict: (_, method) => limit?.sessionRefusal(method),
     handlers: handlersOf({
       heartbeat: () => void (missed = 0),
@@ -75,7 +76,8 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
       resize: (columns: number, rows: number) => commands.at(-1)?.resize(columns, rows),
     }),
   });
-  using _ = setInterval(() => ++missed > MISSED_HEARTBEATS_MAX && gone.resolve(undefined), HEARTBEAT_MS);
+  const missedMax = (): number => commands.length > 0 ? MISSED_HEARTBEATS_MAX : PACKING_MS_MAX / HEARTBEAT_MS;
+  using _ = setInterval(() => ++missed > missedMax() && gone.resolve(undefined), HEARTBEAT_MS);
   new SignalRelay().onSignal = gone.resolve;
   process.stdin.on("end", gone.resolve);
   process.stdout.on("error", gone.resolve).write(GREETING);

@@ -1,4 +1,4 @@
-import { CellError, HOUR } from "../../lib/base/mod.ts";
+import { CellError, HOUR, MINUTE } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { tunnelLink } from "../../lib/net/mod.ts";
 import { createServer, type Handler, outsideCalls, type RpcServer } from "../../lib/rpc/mod.ts";
@@ -11,6 +11,8 @@ import type { DeployOnly } from "./deploy_only.ts";
 
 /** The proxy's call timeout. It is long because the client's own deadline applies first. */
 const CALL_MS_MAX = 24 * HOUR;
+/** How long a client may be silent. It answers nothing while it packs, which takes minutes for the largest package. */
+export const PACKING_MS_MAX = 30 * MINUTE;
 
 /**
  * Creates a server that forwards each call to a service or to this node's agent, unless `limit` refuses the call.
@@ -57,6 +59,7 @@ function agentProxy(agent: AgentClient, limit: DeployOnly | undefined): RpcServe
   return createServer({
     schema: AGENT_SCHEMA,
     instance: NUCLEUS,
+    limits: { keepAliveTimeoutMs: PACKING_MS_MAX },
     handlers: handlersOf({ ...agent, ...limit && { ...limit.checkedMethods(agent), tunnel } }),
     restrict: (_, method) => limit?.callRefusal(NUCLEUS, method),
   });
