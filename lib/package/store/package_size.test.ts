@@ -43,7 +43,7 @@ test("a package above 256 MiB is sent to a node, and refused by name for older n
   expect(refusal.code).toBe("RESOURCE_EXHAUSTED");
   expect(readdirSync(join(other.home, "packages"))).toEqual([]);
   expect((await storeArchive(sha256, archives[1]!)).path).not.toBe(path);
-}, 120_000);
+});
 
 test("a small package needs no newer node and no more time, and one above 2 GiB is refused", async () => {
   await using place = new TestHome();
