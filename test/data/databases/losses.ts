@@ -1,11 +1,13 @@
 import { expect } from "bun:test";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MINUTE, MS, retryWithin, toCellError } from "../../../lib/base/mod.ts";
 import { Random } from "../../../lib/base/sim/mod.ts";
+import { lacksTools, skipsWithout } from "../../../lib/base/testing/mod.ts";
 import type { Mistake } from "../../../lib/data/capture/testing/mistakes.ts";
 import { scanFolder } from "../../../lib/data/changes/mod.ts";
+import { canInterceptWrites } from "../../../lib/host/sys/file_calls/mod.ts";
 import { textIfReadable } from "../../../lib/host/sys/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { LoopDisk } from "../faults/loop_disk.ts";
@@ -23,6 +25,13 @@ type Fault = (typeof FAULTS)[number];
 
 /** The number of losses in which each fault occurs. */
 export const LOSSES_MIN: number = FAULTS.indexOf("none");
+
+/** Whether tests are skipped because this machine lacks what `loseOwners` needs. */
+export function cannotLoseOwners(): boolean {
+  const hasLoopDisks = process.geteuid!() === 0 && existsSync("/dev/loop-control");
+  return !canInterceptWrites() || lacksTools("mkfs.ext4", "python3", "unshare") ||
+    (!hasLoopDisks && skipsWithout("root and loop devices"));
+}
 
 /** Loses a database's owner again and again, and goes on from the copy. Throws at the first bad copy. */
 export async function loseOwners(database: Database, losses: number, seed: number, mistake?: Mistake): Promise<string> {

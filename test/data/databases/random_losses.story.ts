@@ -5,18 +5,8 @@
  * @soak 30 minutes
  */
 import { describe, expect, test } from "bun:test";
-import { existsSync } from "node:fs";
-import {
-  inSoak,
-  IS_SOAK,
-  lacksTools,
-  propertySeeds,
-  skipsWithout,
-  SOAK_LIMIT_MS,
-  soakSize,
-} from "../../../lib/base/testing/mod.ts";
-import { canInterceptWrites } from "../../../lib/host/sys/file_calls/mod.ts";
-import { loseOwners, LOSSES_MIN } from "./losses.ts";
+import { inSoak, IS_SOAK, propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../../lib/base/testing/mod.ts";
+import { cannotLoseOwners, loseOwners, LOSSES_MIN } from "./losses.ts";
 import { bbolt } from "./programs/bolt.ts";
 import { mariadb } from "./programs/mariadb.ts";
 import { postgres, postgresWithDsync } from "./programs/postgres.ts";
@@ -25,11 +15,8 @@ import { lacksDatabases } from "./tools.ts";
 
 const LOSSES = Number(process.env["CELL_LOSSES"] ?? soakSize(LOSSES_MIN, 200));
 const SEED = propertySeeds().at(-1)!;
-const hasLoopDisks = process.geteuid!() === 0 && existsSync("/dev/loop-control");
-const isSkipped = !canInterceptWrites() || lacksDatabases() || lacksTools("mkfs.ext4", "python3") ||
-  (!hasLoopDisks && skipsWithout("root and loop devices"));
 
-describe.skipIf(isSkipped)("random losses", () => {
+describe.skipIf(cannotLoseOwners() || lacksDatabases())("random losses", () => {
   test.each(Object.entries({ postgres, redis, mariadb, bbolt, ...IS_SOAK && { postgresWithDsync } }))(
     "%s keeps every acknowledged write",
     async (name, database) => {

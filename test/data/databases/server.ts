@@ -35,8 +35,9 @@ export class Server implements AsyncDisposable {
       folder,
       launcher: LAUNCHER,
       durable: (isForced) => gate.durable(isForced),
-      log() {},
-      exit: () => process.exit(1),
+      log: (line) => line.startsWith("error") && console.error(line),
+      // After a power cut, the disk refuses the record of a last write. At other times the clients notice the end.
+      exit: () => void this.kill(),
     })
       .wrap({ command: [...ISOLATED, ...command], env: ENV, files: [], folder });
     const log = openSync(logPath, "w");

@@ -29,38 +29,43 @@ const CHORES = [
 ];
 
 /** PostgreSQL with page checksums, log files of 1 MiB, and a cache that is smaller than its tables. */
-export const postgres: Database = {
-  setUp: () =>
-    `${postgresFolder()}/initdb -D db -U app --auth trust --locale C --no-sync --data-checksums --wal-segsize 1
-    echo "${SCHEMA}" | ${postgresFolder()}/postgres --single -D db -c exit_on_error=on postgres`,
-  command: (
-    port,
-  ) => [`${postgresFolder()}/postgres`, "-D", "db", `--port=${port}`, ...SETTINGS.map((one) => `--${one}`)],
-  signal: "SIGHUP",
-  async connect(port) {
-    await Bun.$`${postgresFolder()}/pg_isready -h 127.0.0.1 -p ${port} -U app -d postgres`.quiet();
-    const url = `postgres://app@127.0.0.1:${port}/postgres`;
-    const sql = new Bun.SQL(url, { max: 5 });
-    return {
-      add: (id) =>
-        sql.unsafe(
-          `UPDATE accounts SET balance = balance + 1 WHERE id = ${
-            id * 37 % 1000
-          }; INSERT INTO ledger VALUES (${id}, md5('${id}'))`,
-        ),
-      chores: CHORES.map((statement) => () => sql.unsafe(statement)),
-      async read() {
-        await Bun
-          .$`${postgresFolder()}/pg_amcheck --heapallindexed --parent-check -s public -t pg_class -t pg_attribute ${url}`
-          .quiet();
-        const [{ ids, sum }] =
-          await sql`SELECT (SELECT json_agg(id) FROM ledger) AS ids, sum(balance)::int FROM accounts`;
-        return { ids: ids ?? [], sum };
-      },
-      close: () => sql.close({ timeout: 0.001 }),
-    };
-  },
-};
+export function postgresIn(folder: () => string): Database {
+  return {
+    setUp: () =>
+      `${folder()}/initdb -D db -U app --auth trust --locale C --no-sync --data-checksums --wal-segsize 1
+    echo "${SCHEMA}" | ${folder()}/postgres --single -D db -c exit_on_error=on postgres`,
+    command: (
+      port,
+    ) => [`${folder()}/postgres`, "-D", "db", `--port=${port}`, ...SETTINGS.map((one) => `--${one}`)],
+    signal: "SIGHUP",
+    async connect(port) {
+      await Bun.$`${folder()}/pg_isready -h 127.0.0.1 -p ${port} -U app -d postgres`.quiet();
+      const url = `postgres://app@127.0.0.1:${port}/postgres`;
+      const sql = new Bun.SQL(url, { max: 5 });
+      return {
+        add: (id) =>
+          sql.unsafe(
+            `UPDATE accounts SET balance = balance + 1 WHERE id = ${
+              id * 37 % 1000
+            }; INSERT INTO ledger VALUES (${id}, md5('${id}'))`,
+          ),
+        chores: CHORES.map((statement) => () => sql.unsafe(statement)),
+        async read() {
+          await Bun
+            .$`${folder()}/pg_amcheck --heapallindexed --parent-check -s public -t pg_class -t pg_attribute ${url}`
+            .quiet();
+          const [{ ids, sum }] =
+            await sql`SELECT (SELECT json_agg(id) FROM ledger) AS ids, sum(balance)::int FROM accounts`;
+          return { ids: ids ?? [], sum };
+        },
+        close: () => sql.close({ timeout: 0.001 }),
+      };
+    },
+  };
+}
+
+/** Debian's PostgreSQL. */
+export const postgres: Database = postgresIn(postgresFolder);
 
 /** PostgreSQL that commits by writes with O_DSYNC, and not by syncs. */
 export const postgresWithDsync: Database = {
