@@ -76,3 +76,24 @@ story("the copies of a stopped service get the writes of a command", async () =>
   await bob.ok(["exec", "orders", "--", "sh", "-c", "printf e >> runs"]);
   await until(() => runsOf("orders").join() === "abcde,abcde", "the copy");
 });
+
+story.each([["plain", ""], ["confined", "[cell.capsid]"]])(
+  "the commands of a %s service reach a service on another node, which knows their name",
+  async (name, sandbox) => {
+    const site = 'export default { fetch: () => new Response("from bob") };';
+    bob.write(`${name}-site/index.ts`, site);
+    bob.write(`${name}-site/cell.toml`, `[cell.http]\n[cell.access]\nallow = ["${name}"]`);
+    await bob.ok(["deploy", `${name}-site`, "--observe", "0s"]);
+    await until(async () => (await ann.discover(`${name}-site`))[0], "its instance");
+    const address = `\${process.env.${name.toUpperCase()}_SITE_PORT}`;
+    ann.write(`${name}/index.ts`, "export const pid = (): number => process.pid;");
+    ann.write(
+      `${name}/visit.ts`,
+      `console.log(await (await fetch(\`http://127.0.0.1:${address}\`)).text()); export {};`,
+    );
+    ann.write(`${name}/cell.toml`, `[cell]\nuses = ["${name}-site"]\nbefore_release = ["visit.ts"]\n${sandbox}`);
+    await ann.ok(["deploy", name, "--observe", "0s"]);
+    expect((await ann.ok(["logs", name])).stdout).toContain("from bob");
+    expect((await ann.ok(["exec", name, "--", "visit.ts"])).stdout).toBe("from bob\n");
+  },
+);

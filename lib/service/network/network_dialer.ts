@@ -1,5 +1,6 @@
 import type { CatalogInstance } from "../agent_api/mod.ts";
 import { CellError, COMMAND_SERVICE, notStartedError } from "../../base/mod.ts";
+import { isTaskInstance } from "../../host/home/mod.ts";
 import { type Link, staggeredDial, tlsFirst } from "../../net/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import { ownInstance, ownService } from "../process/mod.ts";
@@ -84,11 +85,17 @@ export class NetworkDialer {
   }
 }
 
-/** Returns this process's certificate subject. A command or script is identified by its pid. */
+/**
+ * Returns this process's certificate subject. A command or script is identified by its pid. So is a task, which holds no
+ * instance's lock: the agent certifies it as the service that has started it.
+ */
 function whoAmI(): CertificateSubject {
   const service = ownService();
-  if (service === undefined) return { service: COMMAND_SERVICE, instance: String(process.pid) };
-  return { service, instance: ownInstance() ?? service };
+  const instance = ownInstance() ?? "";
+  if (service === undefined || isTaskInstance(instance)) {
+    return { service: COMMAND_SERVICE, instance: String(process.pid) };
+  }
+  return { service, instance: instance || service };
 }
 
 /** Whether the relaying agent reports that the instance is gone, so that the other routes need not be awaited. */

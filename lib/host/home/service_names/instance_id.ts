@@ -60,3 +60,8 @@ export const STAND_IN_NUMBERS = { first: 9_000, count: 100 } as const;
 export function isStandIn({ number = 0 }: InstanceId): boolean {
   return number >= STAND_IN_NUMBERS.first && number < STAND_IN_NUMBERS.first + STAND_IN_NUMBERS.count;
 }
+
+/** Whether an instance's name is that of `cell exec` or `before_release`, whose numbers lie above `STAND_IN_NUMBERS`. */
+export function isTaskInstance(instance: string): boolean {
+  return (parseInstanceId(instance)?.number ?? 0) >= STAND_IN_NUMBERS.first + STAND_IN_NUMBERS.count;
+}
