@@ -46,6 +46,7 @@ export const GUIDES: { readonly [page: string]: readonly string[] } = {
   "services/dev": ["dev"],
   "services/events": ["publish", "events"],
   "services/import": ["import"],
+  "services/databases": ["add"],
   "services/macros": ["expand"],
   "services/programs": ["forward"],
   "services/testing": ["test"],

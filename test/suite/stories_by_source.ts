@@ -43,7 +43,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   ],
   "cmd/options": ["test/agent/invalid_input"],
   "cmd/process": ["cmd/cli", "test/service", "test/exec", "test/store/commands"],
-  "cmd/project": ["test/project"],
+  "cmd/project": ["test/project", "test/import"],
   "cmd/registry": ["test/registry"],
   "cmd/remote": ["test/remote", "test/setup"],
   "cmd/run": ["test/service"],

@@ -6,7 +6,7 @@ export interface Server {
   readonly image: RegExp;
   readonly port: number;
   /** Whether the tests of `open_files` cover it; undefined if it does not need that key. */
-  readonly openFiles?: "tested" | "tested with fsync" | "untested";
+  readonly openFiles?: "tested" | "tested with fsync" | "tested with journal" | "untested";
   /** The volume that its image declares. Without copies of it, the application would wait for a lost node. */
   readonly volume?: string;
   /** The word that is its user and its password, unless these variables are set. */
@@ -24,11 +24,11 @@ const SERVERS: readonly Server[] = [
     port: POSTGRES_PORT,
     openFiles: "tested",
   },
-  { image: /mariadb$/, port: 3306, openFiles: "tested" },
-  { image: /(?:mysql|percona)(?:-server)?$/, port: 3306, openFiles: "untested" },
-  { image: /(?:redis|redis-stack(?:-server)?)$/, port: 6379, openFiles: "tested with fsync", volume: "/data" },
-  { image: /(?:valkey|keydb|dragonfly|redismod)$/, port: 6379, openFiles: "untested", volume: "/data" },
-  { image: /mongo(?:db(?:-community-server)?)?$/, port: 27017, openFiles: "untested" },
+  { image: /(?:mariadb|mysql(?:-server)?)$/, port: 3306, openFiles: "tested" },
+  { image: /percona(?:-server)?$/, port: 3306, openFiles: "untested" },
+  { image: /(?:redis|valkey|redis-stack(?:-server)?)$/, port: 6379, openFiles: "tested with fsync", volume: "/data" },
+  { image: /(?:keydb|dragonfly|redismod)$/, port: 6379, openFiles: "untested", volume: "/data" },
+  { image: /mongo(?:db(?:-community-server)?)?$/, port: 27017, openFiles: "tested with journal" },
   { image: /(?:mssql\/server|azure-sql-edge)$/, port: 1433, openFiles: "untested" },
   { image: /clickhouse(?:-server)?$/, port: 8123, openFiles: "untested" },
   { image: /(?:elastic|open)search$/, port: 9200, openFiles: "untested" },
@@ -36,7 +36,7 @@ const SERVERS: readonly Server[] = [
   { image: /influxdb$/, port: 8086, openFiles: "untested" },
   { image: /(?:cassandra|scylla)$/, port: 9042, openFiles: "untested" },
   { image: /neo4j$/, port: 7687, openFiles: "untested" },
-  { image: /etcd$/, port: 2379, openFiles: "untested" },
+  { image: /etcd$/, port: 2379, openFiles: "tested" },
   { image: /meilisearch$/, port: 7700, openFiles: "untested" },
   { image: /typesense$/, port: 8108, openFiles: "untested" },
   { image: /qdrant$/, port: 6333, openFiles: "untested" },

@@ -225,6 +225,9 @@ function noteDataRisks({ notes }: Context, service: Service): void {
   if (server?.openFiles === "untested") {
     notes.mention(at, `${name}: Cell's tests of open_files do not cover this server. Keep its own backups too`);
   }
+  if (server?.openFiles === "tested with journal") {
+    notes.mention(at, `${name} loses its latest writes in a failover, unless its clients' URLs have journal=true`);
+  }
   if (server?.openFiles === "tested with fsync" && !textsOf(service).join(" ").includes("appendfsync always")) {
     notes.mention(
       at,

@@ -3,4 +3,4 @@ export { busyboxImage, busyboxLayer } from "./busybox_image.ts";
 export { debianImage, installDebianImages, lacksDebianImages } from "./debian_images.ts";
 export { lacksRegistry, REGISTRY_LOGIN, startRegistry, type TestRegistry } from "./docker_registry.ts";
 export { lacksPodman, Podman } from "./podman.ts";
-export type { Recipe } from "./debian_recipes.ts";
+export { type Recipe, RECIPES } from "./debian_recipes.ts";
