@@ -29,3 +29,4 @@ export { markersIn, processListsIn, proposeImport } from "./kinds.ts";
 export { type Import, ProjectFolder, type Todo } from "./proposal/mod.ts";
 export { planFiles, writeFiles } from "./write_files.ts";
 export { hasComposeFile, type ProjectSecrets, readProjectSecrets } from "./project_secrets.ts";
+export { workspaceOf } from "./languages/mod.ts";

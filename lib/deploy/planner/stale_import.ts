@@ -1,7 +1,7 @@
 /** Compares a project's `cell.toml` files with the Compose file, Procfile or Dockerfile from which they were imported. */
 import { basename, join } from "node:path";
 import { CellError, nameList, SECOND, tolerating } from "../../base/mod.ts";
-import { type Import, planFiles, processListsIn, ProjectFolder, proposeImport } from "../../import/mod.ts";
+import { type Import, planFiles, processListsIn, ProjectFolder, proposeImport, workspaceOf } from "../../import/mod.ts";
 import { CONFIG_FILE } from "../../package/mod.ts";
 import { shownPath } from "../app/mod.ts";
 import { laterFiles } from "./later_files.ts";
@@ -9,6 +9,7 @@ import { laterFiles } from "./later_files.ts";
 /** A copy of a project gives its files times that lie this close, in any order. */
 const COPY_MS_MAX = 2 * SECOND;
 const KINDS: readonly string[] = ["compose", "procfile", "dockerfile"];
+const IMAGE_FILE = /^(?:docker|container)file$/i;
 /** Matches the words of a command that builds one package of a workspace. */
 const PACKAGE_BUILD = /\0--(?:prefix|dir|cwd)\0([^\0]+)\0(?:run\0)?build$/;
 /** Matches a build that finds the packages itself. */
@@ -39,6 +40,9 @@ class WatchedFolder extends ProjectFolder {
 export async function compareWithImport(folder: string): Promise<ImportComparison> {
   const project = new WatchedFolder(folder);
   const none = { warnings: [], carried: [] };
+  // Most folders with a package.json were never imported, and reading their sources would slow each deploy down.
+  const isOnlyPackage = processListsIn(project).length === 0 && !project.list(".").some((name) => IMAGE_FILE.test(name));
+  if (isOnlyPackage && workspaceOf(new ProjectFolder(folder)) === undefined) return none;
   // A file that cannot be imported may serve only the project's development.
   const proposal = tolerating(CellError, () => proposeImport(project));
   if (proposal === undefined) return none;

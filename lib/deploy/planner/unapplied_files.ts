@@ -9,7 +9,7 @@ import { unreadAppEnvFiles } from "../packages/mod.ts";
 import type { Draft } from "./draft.ts";
 
 /** The files that an import translates. Only a project with one of them loads the import's code. */
-const IMPORTED = /^(?:(?:docker-)?compose\.ya?ml|procfile(?:\.txt)?|dockerfile|containerfile)$/i;
+const IMPORTED = /^(?:(?:docker-)?compose\.ya?ml|procfile(?:\.txt)?|dockerfile|containerfile|package\.json)$/i;
 /** How deep, and through how many folders, a service is searched for further `cell.toml` files. */
 const DEPTH_MAX = 2;
 const FOLDERS_MAX = 200;
