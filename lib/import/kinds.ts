@@ -6,7 +6,7 @@ import { withDatabases } from "./databases/mod.ts";
 import { LANGUAGE_KINDS, MKDOCS_KIND, PROCFILE } from "./languages/mod.ts";
 import { omissionTodos } from "./omissions.ts";
 import { otherPlatformTodos } from "./other_platforms.ts";
-import type { Import, ProjectFolder, ProjectKind } from "./proposal/mod.ts";
+import { type Import, ProjectFolder, type ProjectKind } from "./proposal/mod.ts";
 
 /** The kinds whose file lists several processes. A deploy without settings would run only one of them. */
 const APPLICATION_KINDS: readonly ProjectKind[] = [COMPOSE, PROCFILE];
@@ -24,7 +24,9 @@ export function proposeImport(project: ProjectFolder, from?: string): Import {
   const earlier = tolerating(CellError, () => project.text(CONFIG_FILE));
   const chosen = from ?? chosenIn(project, earlier);
   const found = chosen === undefined ? guessed(project, earlier) : fromFile(project, chosen);
-  const todos = [...found.todos, ...omissionTodos(project, found, PROGRAM_KINDS), ...otherPlatformTodos(project)];
+  // A deploy watches `project` for the files that the settings depend on, and the search for omissions reads all sources.
+  const unwatched = new ProjectFolder(project.path);
+  const todos = [...found.todos, ...omissionTodos(unwatched, found, PROGRAM_KINDS), ...otherPlatformTodos(project)];
   return { ...found, todos: todos.toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential)) };
 }
 

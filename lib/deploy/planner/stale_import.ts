@@ -41,14 +41,18 @@ export async function compareWithImport(folder: string): Promise<ImportCompariso
   const project = new WatchedFolder(folder);
   const none = { warnings: [], carried: [] };
   // Most folders with a package.json were never imported, and reading their sources would slow each deploy down.
-  const isOnlyPackage = processListsIn(project).length === 0 && !project.list(".").some((name) => IMAGE_FILE.test(name));
+  const isOnlyPackage = processListsIn(project).length === 0 &&
+    !project.list(".").some((name) => IMAGE_FILE.test(name));
   if (isOnlyPackage && workspaceOf(new ProjectFolder(folder)) === undefined) return none;
   // A file that cannot be imported may serve only the project's development.
   const proposal = tolerating(CellError, () => proposeImport(project));
   if (proposal === undefined) return none;
-  if (!KINDS.includes(proposal.kind)) return { ...none, warnings: unbuiltPackages(project, proposal) };
-  // The recipes of a Procfile read the program's own files, which change all the time.
-  const sources = proposal.kind === "procfile" ? [proposal.from] : [...project.read];
+  const { kind, from, composeFile } = proposal;
+  const lists = [...KINDS.includes(kind) ? [from] : [], ...composeFile === undefined ? [] : [composeFile]];
+  // The other kinds read the program's own files, which change all the time.
+  const sources = kind === "compose" ? [...project.read] : lists;
+  const unbuilt = unbuiltPackages(project, proposal);
+  if (lists.length === 0) return { ...none, warnings: unbuilt };
   const files = planFiles(project, proposal).filter(({ path }) => basename(path) === CONFIG_FILE);
   const services = files.length === 1 ? files : files.filter(({ path }) => path !== CONFIG_FILE);
   if (services.every(({ state }) => state === "new")) return none;
@@ -56,7 +60,7 @@ export async function compareWithImport(folder: string): Promise<ImportCompariso
   const shown = (path: string): string => shownPath(join(folder, path));
   const command = `cell import${shown(".") === "." ? "" : ` ${Bun.$.escape(shown("."))}`} --dry-run`;
   const warnings = services.filter(({ state }) => state === "new").map(({ path }) =>
-    `${shown(proposal.from)} has a service that is not deployed, because there is no ${
+    `${shown(composeFile ?? from)} has a service that is not deployed, because there is no ${
       shown(path)
     }. To see that file: ${command}`
   );
@@ -81,7 +85,10 @@ export async function compareWithImport(folder: string): Promise<ImportCompariso
       );
     }
   }
-  return { warnings, carried: proposal.kind === "compose" ? sources.map((path) => join(project.path, path)) : [] };
+  return {
+    warnings: [...warnings, ...unbuilt],
+    carried: kind === "compose" ? sources.map((path) => join(project.path, path)) : [],
+  };
 }
 
 /** Names the packages of a workspace that a service has come to use since its import, and that its build lacks. */

@@ -66,6 +66,14 @@ test("a service without a cell.toml is reported, unless the project was never im
   expect(await project.warnings()).toBe("");
 });
 
+test("a change of the program beside an imported Compose file is not reported", async () => {
+  await using project = new Project();
+  project.edit(WEB, (text) => text.replace("fast", "slow"));
+  project.edit("package.json", () => '{ "scripts": { "start": "node a.js" } }');
+  project.edit("a.js", () => "");
+  expect(await project.warnings()).toBe("");
+});
+
 test("a workspace package that became a dependency after the import is reported until the build has it", async () => {
   await using home = new TestHome();
   const api = { name: "api", scripts: { start: "node a.js" } };
