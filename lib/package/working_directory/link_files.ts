@@ -1,9 +1,9 @@
-import { readFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { dataDirectory, ownersOf } from "../../host/home/mod.ts";
-import { isBehindLink, sha256Of } from "../format/mod.ts";
-import type { Package } from "../store/mod.ts";
+import { isBehindLink } from "../format/mod.ts";
+import { atOnce, hashing, type Package, sourceFile } from "../store/mod.ts";
 import { fillWritable } from "./fill_writable.ts";
 import { type LinkRecord, LinkRecords, type OtherRecord, readRecord } from "./link_records.ts";
 import { LinkedFolder } from "./linked_folder.ts";
@@ -137,7 +137,7 @@ function untouchedSeeds(
 ): Set<string> {
   const untouched = ended.flatMap(({ seeds }) => Object.entries(seeds)).filter(([name, sha256]) =>
     Object.hasOwn(shown, name) && !running.some(({ seeds }) => Object.hasOwn(seeds, name)) &&
-    folder.entry(name)?.isFile() && orElse(() => sha256Of(readFileSync(join(folder.path, name))) === sha256, false)
+    folder.entry(name)?.isFile() && orElse(() => atOnce(hashing(sourceFile(join(folder.path, name)))) === sha256, false)
   );
   return new Set(untouched.map(([name]) => name));
 }

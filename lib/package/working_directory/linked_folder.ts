@@ -1,9 +1,10 @@
 import {
+  fsyncSync,
   linkSync,
   lstatSync,
   mkdirSync,
+  openSync,
   readdirSync,
-  readFileSync,
   readlinkSync,
   renameSync,
   rmdirSync,
@@ -15,6 +16,8 @@ import {
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { orElse, succeeds, tolerating } from "../../base/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
+import { chunksOf, sourceFile } from "../store/mod.ts";
 
 /** Matches the target of a link that Cell made from a working directory into a view, or directly into a package. */
 const INTO_PACKAGE = /^(?:\.\.\/)+packages\/(?:\.shown|[0-9a-f]{64})\//;
@@ -84,7 +87,12 @@ export class LinkedFolder {
     if (!this.makeFolder(dirname(name)) || (this.entry(name) !== undefined && !this.isLink(name))) return;
     const draft = this.#draftBeside(name);
     const path = join(this.path, name);
-    writeFileSync(draft, readFileSync(file), { flush: true, mode: statSync(file).mode & 0o100 ? 0o777 : 0o666 });
+    {
+      const fd = openSync(draft, "w", statSync(file).mode & 0o100 ? 0o777 : 0o666);
+      using _ = ownedFile(fd);
+      for (const chunk of chunksOf(sourceFile(file))) writeFileSync(fd, chunk);
+      fsyncSync(fd);
+    }
     if (this.isLink(name)) return renameSync(draft, path);
     // A running instance may have created the file meanwhile, and a hard link never overwrites.
     tolerating(["EEXIST"], () => linkSync(draft, path));
