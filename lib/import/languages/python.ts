@@ -54,7 +54,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     exclude: [
       ...when(assets !== undefined || project.hasFolder("node_modules"), "node_modules"),
       ...project.list(".").filter((name) => project.hasFile(`${name}/pyvenv.cfg`)),
-    ],
+    ].sort(),
     data: withDataFolder(project, writtenPaths(project, sources)),
     caches: server?.caches ?? [],
     env: { PYTHONPATH: [...new Set([root, ".", PACKAGES_FOLDER])].join(":"), ...server?.env },
