@@ -68,7 +68,7 @@ export function withDatabases(project: ProjectFolder, own: Proposal, compose?: C
     // A program has the passwords of its servers.
     secretOf: (service, name) =>
       (taken.includes(service) ? peers.map((peer) => peer.name) : [service])
-        .map((holder) => beside?.secretOf!(holder, name)).find((value) => value !== undefined),
+        .map((holder) => beside?.secretOf?.(holder, name)).find((value) => value !== undefined),
     files: [...beside?.files ?? [], ...files.values()],
     otherFiles: [...base.otherFiles ?? [], ...beside?.otherFiles ?? []],
     choices: [...choices, ...beside?.choices ?? []],

@@ -80,7 +80,10 @@ function workspace(manager: string): Files {
       scripts: { build: "mkdir -p dist && cp words.js dist/" },
     }),
     "packages/words/words.js": 'module.exports = "WORD";',
-    [`apps/${manager}/package.json`]: json("api", { scripts: { start: "node a.js" }, dependencies: { words: version } }),
+    [`apps/${manager}/package.json`]: json("api", {
+      scripts: { start: "node a.js" },
+      dependencies: { words: version },
+    }),
     [`apps/${manager}/a.js`]:
       'require("http").createServer((_, answer) => answer.end(require("words"))).listen(process.env.PORT);',
   };
