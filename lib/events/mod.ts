@@ -23,6 +23,14 @@
  *
  * **An agent loads this module lazily**: only once it has a handler, a stored event, or a request about either.
  */
-export { DeadLetterFindings, EventHub, EventsService, StoredEventsService } from "./service/mod.ts";
+export {
+  absentNodeFindings,
+  type BundledEvents,
+  DeadLetterFindings,
+  EventHub,
+  EventsService,
+  StoredEventsService,
+  takePage,
+} from "./service/mod.ts";
 export type { LocalParty } from "./instances/mod.ts";
-export type { EventCluster } from "./peers/mod.ts";
+export { ACKNOWLEDGEMENTS, type EventCluster, NUMBERED_EVENTS, SYNC_MESSAGE } from "./peers/mod.ts";

@@ -97,6 +97,7 @@ export const FINDING_LEVELS = {
   // The roll-out
   "backup-failing": "warning",
   "data-not-rewound": "note",
+  "awaits-bundle": "note",
   "detached": "note",
   "file-problem": "warning",
   "image-missing": "warning",

@@ -42,7 +42,10 @@ export type StoreChange =
     readonly payload: Uint8Array;
     /** Whether the event is added again to retry its dead letters, which its new deliveries (jobs) then replace. */
     readonly isRevived: boolean;
+    /** See `NewEvent.bundledRow`. */
+    readonly bundledRow?: number | undefined;
   }
+  | { readonly kind: "bundled"; readonly sequence: number; readonly handler: string; readonly peer: string }
   | { readonly kind: "done"; readonly sequence: number; readonly handler: string }
   | ({ readonly kind: "retry"; readonly sequence: number; readonly handler: string } & JobProgress)
   | {

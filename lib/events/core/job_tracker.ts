@@ -31,6 +31,8 @@ export interface NewEvent {
    * have moved here.
    */
   readonly isAdopted?: boolean;
+  /** The row of the bundled event that this one replaces. One transaction adds the one and deletes the other. */
+  readonly bundledRow?: number;
   /** The publishing service; undefined if a user published the event directly. */
   readonly publisher?: string | undefined;
 }
@@ -87,7 +89,7 @@ export class JobTracker {
   }
 
   /** Stores an event, and calls `then` when the write has succeeded or failed. Throws RESOURCE_EXHAUSTED. */
-  add({ id, publishedAtMs, payload, jobs, isRevived, isAdopted, publisher }: NewEvent, then: Then): void {
+  add({ id, publishedAtMs, payload, jobs, isRevived, isAdopted, bundledRow, publisher }: NewEvent, then: Then): void {
     const known = isRevived ? undefined : this.#published.get(id);
     if (known !== undefined) return known.waiting === null ? then() : void known.waiting.push(then);
     this.#assertHeadroom(payload.length);
@@ -106,7 +108,7 @@ export class JobTracker {
     const isHeld = !this.#isDiskSound || this.#heldEvents > 0;
     if (isHeld) this.#heldEvents++;
     else for (const job of event.jobs) job.backlog.enqueue(job);
-    this.host.journal.write({ kind: "add", event: stored, payload, isRevived }, (error) => {
+    this.host.journal.write({ kind: "add", event: stored, payload, isRevived, bundledRow }, (error) => {
       this.#isDiskSound = error === undefined;
       if (isHeld) this.#heldEvents--;
       if (error !== undefined) this.#withdraw(event);
@@ -186,6 +188,11 @@ export class JobTracker {
   release(job: Job): void {
     if (job.state === "over") return;
     this.#end(job, { kind: "done", sequence: job.event.sequence, handler: job.backlog.handler });
+  }
+
+  /** Moves a job out of its backlog, into the events that bundles carry to `peer`. */
+  moveToBundles(job: Job, peer: string): void {
+    this.#end(job, { kind: "bundled", sequence: job.event.sequence, handler: job.backlog.handler, peer });
   }
 
   /** Makes a dead letter of a job. */

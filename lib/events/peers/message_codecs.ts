@@ -16,6 +16,7 @@ import {
 } from "../core/mod.ts";
 import { OPEN_RUNS_MAX, type RunResult, type ScheduleRecord, SPANS_MAX } from "../schedule_core/mod.ts";
 import {
+  type Acknowledgement,
   COMPARED_MAX,
   type Comparison,
   type DeadPage,
@@ -23,6 +24,7 @@ import {
   type DelayedCount,
   type DelayedHead,
   type DelayedRow,
+  type NumberedEvent,
   type StoredTotals,
   type Superseded,
 } from "../storage/mod.ts";
@@ -96,6 +98,8 @@ export interface Questions {
   adopt: [{ id: string | null; events: MovedEvent[]; remaining: number }, null];
   adoptDelayed: [DelayedRow[], null];
   adoptDead: [DeadRow[], null];
+  /** Continues over a link what bundles began. The reply names the handlers that have such events left to run. */
+  numbered: [NumberedEvent[], { acknowledgements: Acknowledgement[]; unfinished: string[] }];
 }
 
 const name: Type = { kind: "string", maxLength: 1024 };
@@ -163,6 +167,16 @@ const movedJob = object({ handler: name, key, keyRule: { kind: "string" }, attem
 const movedEvent = object({ id: name, publishedAtMs: number, payload, jobs: listOf(movedJob) });
 const NOTHING = codecOf<null>({ kind: "null" });
 
+const eventNumber: Type = { kind: "number", minimum: 0, maximum: 2 ** 52 };
+const acknowledgements = listOf(object({ handler: name, last: eventNumber, firstHeld: orNull(eventNumber) }));
+
+/** The codecs for the events in a bundle, and for their acknowledgements. */
+export const NUMBERED_EVENTS: MessageCodec<NumberedEvent[]> = codecOf(listOf(object({
+  ...{ handler: name, number: eventNumber, previous: eventNumber },
+  ...{ id: name, key, keyRule: { kind: "string" }, publishedAtMs: number, payload },
+})));
+export const ACKNOWLEDGEMENTS: MessageCodec<Acknowledgement[]> = codecOf(acknowledgements);
+
 /** The latest time in a schedule's record. */
 export const SCHEDULE_TIME_MS_MAX: number = Date.UTC(9999, 0);
 
@@ -225,6 +239,7 @@ export const QUESTIONS: {
     NOTHING,
   ],
   adoptDead: [codecOf(listOf(deadRow)), NOTHING],
+  numbered: [NUMBERED_EVENTS, codecOf(object({ acknowledgements, unfinished: listOf(name) }))],
 };
 
 function codecOf<T>(type: Type): MessageCodec<T> {

@@ -11,9 +11,11 @@
  */
 export { type EventCluster, HandlerSyncer } from "./handler_syncer.ts";
 export {
+  ACKNOWLEDGEMENTS,
   type MessageCodec,
   type MovedEvent,
   type NodeCounts,
+  NUMBERED_EVENTS,
   QUESTIONS,
   type Questions,
   RECORD_COPY,
@@ -21,6 +23,7 @@ export {
   SCHEDULE_FILE,
   SCHEDULE_TIME_MS_MAX,
   type StartedAttempt,
+  SYNC_MESSAGE,
 } from "./message_codecs.ts";
 export { PeerChannels } from "./peer_channels.ts";
 export { askPeer, requireAnswer } from "./ask_peer.ts";

@@ -12,6 +12,7 @@ import { CpuMemoryMeter } from "./cpu_memory_meter.ts";
 import { HandlerConnectionPool, type InstanceSupervisor, type LocalParty } from "../instances/mod.ts";
 import { type EventCluster, HandlerSyncer, PeerChannels } from "../peers/mod.ts";
 import type { HubParts } from "./hub_parts.ts";
+import { BundledEvents } from "./bundled_events.ts";
 
 /** How long `cell run` processes have to register their event declarations again after the agent restarts. */
 const OFFER_AGAIN_MS = 5 * SECOND;
@@ -39,6 +40,7 @@ export class EventHub implements HubParts {
   readonly channels: PeerChannels;
   readonly schedules: Scheduler;
   readonly delayed: DelayedEvents;
+  readonly bundled: BundledEvents;
   readonly reporter = new BacklogReporter(this);
   readonly handOver: EventHandOver;
   #core!: EventCore;
@@ -61,6 +63,7 @@ export class EventHub implements HubParts {
     this.syncer = new HandlerSyncer(join(folder, "handlers"), cluster, () => this.#onHandlersChanged(), log);
     this.channels = new PeerChannels({ link: () => this.syncer.link, tell, log });
     this.delayed = new DelayedEvents(this, cluster, log);
+    this.bundled = new BundledEvents(this, cluster, log);
     this.schedules = new Scheduler({
       self: options.nodeId,
       path: join(folder, "schedules"),
@@ -80,8 +83,12 @@ export class EventHub implements HubParts {
   /** Creates the hub, loads the stored events and starts delivering them. */
   static async open(options: EventHubOptions): Promise<EventHub> {
     const hub = new EventHub(options);
-    const stored = await hub.store.load((late) => hub.tell((core) => core.restore(late)));
+    const stored = await hub.store.load((late) => {
+      hub.tell((core) => core.restore(late));
+      void hub.bundled.load().then(() => hub.bundled.refresh());
+    });
     hub.#core = new EventCore(hub.#host(), hub.syncer.registry, stored);
+    await hub.bundled.load();
     const deployed = new Set(options.deployed().map(({ party }) => party.service));
     hub.#expected = hub.syncer.registry.own.parties.filter(({ service }) => !deployed.has(service));
     setTimeout(() => {
@@ -180,6 +187,7 @@ export class EventHub implements HubParts {
     this.#ending.abort();
     this.#timer.stop();
     this.delayed.close();
+    this.bundled.close();
     this.schedules.close();
     this.syncer.close();
     this.channels.close();
@@ -239,6 +247,7 @@ export class EventHub implements HubParts {
     for (const { signal } = this.#ending; !signal.aborted;) {
       const seen = changed.count;
       this.syncer.refresh();
+      this.bundled.refresh();
       this.reporter.schedule();
       this.schedules.refresh();
       await changed.after(seen, signal);

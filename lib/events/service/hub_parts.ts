@@ -9,5 +9,6 @@ export interface HubParts {
   /** The core's queries. Changes go through `tell`. */
   readonly core: Pick<EventCore, "counts" | "demand" | "has" | "jobs" | "queuedHandlers">;
   add(event: NewEvent): Promise<void>;
+  addAll(events: readonly NewEvent[]): Promise<void>;
   tell(action: (core: EventCore) => void): void;
 }

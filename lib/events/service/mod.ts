@@ -12,3 +12,5 @@ export { DeadLetterFindings } from "./dead_letter_findings.ts";
 export { EventHub } from "./event_hub.ts";
 export { EventsService } from "./events_service.ts";
 export { StoredEventsService } from "./stored_events_service.ts";
+export { absentNodeFindings } from "./absent_node_findings.ts";
+export { type BundledEvents, takePage } from "./bundled_events.ts";

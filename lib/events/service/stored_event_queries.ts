@@ -10,7 +10,7 @@ import { type MessageCodec, type NodeCounts, QUESTIONS, type Questions } from ".
 const ANY_VALUE = unknownCodec("event");
 
 /** The names of the requests about this node's stored events. */
-export type StoreQuestion = Exclude<keyof Questions, "news" | "backlog">;
+export type StoreQuestion = Exclude<keyof Questions, "news" | "backlog" | "numbered">;
 
 /**
  * The requests about stored events that any member may send. The others are only for the nodes in this node's
@@ -36,7 +36,11 @@ export class StoredEventQueries implements Answers {
     await this.hub.store.flushed();
     const open = this.hub.core.counts().map((counts) => ({ ...counts, dead: 0 }));
     const dead = await this.hub.store.deadCounts();
-    return [...open, ...dead.map((counts) => ({ ...counts, waiting: 0, running: 0, oldestMs: null }))];
+    const bundled = this.hub.bundled.streams.map(({ handler, events, oldestAtMs }) => {
+      const oldestMs = oldestAtMs === null ? null : Math.max(0, Date.now() - Math.floor(oldestAtMs));
+      return { handler, waiting: events, running: 0, oldestMs, dead: 0 };
+    });
+    return [...open, ...bundled, ...dead.map((counts) => ({ ...counts, waiting: 0, running: 0, oldestMs: null }))];
   }
 
   async delayedCounts(): Promise<Questions["delayedCounts"][1]> {
@@ -157,6 +161,10 @@ export class StoredEventQueries implements Answers {
     if (question === "backlog") {
       this.hub.reporter.onReport(requester.node, QUESTIONS.backlog[0].decode(bytes));
       return QUESTIONS.backlog[1].encode(null);
+    }
+    if (question === "numbered") {
+      const [events, reply] = QUESTIONS.numbered;
+      return reply.encode(await this.hub.bundled.answer(requester.node, events.decode(bytes)));
     }
     if (!FOR_MEMBERS.includes(question)) requester.assertManager();
     const [argument, answer] = QUESTIONS[question as StoreQuestion] as [MessageCodec<never>, MessageCodec<unknown>];

@@ -3,6 +3,7 @@ import { closeSync, openSync } from "node:fs";
 import { MIB, MINUTE } from "../../base/mod.ts";
 import type { StoreChange, StoredJob, WaitingEvent } from "../core/mod.ts";
 import { DELAYED_TABLES, DelayedTable } from "./delayed_table.ts";
+import { BundledTable } from "./bundled_table.ts";
 
 /** A dead letter is kept this long. */
 export const DEAD_MS_MAX = 7 * 24 * 60 * MINUTE;
@@ -133,7 +134,8 @@ export class EventDatabase {
   totals(): StoredTotals {
     const sql = `SELECT (SELECT count(DISTINCT sequence) FROM jobs) AS waiting, (SELECT count(*) FROM dead) AS dead,
       (SELECT total(events) FROM delayed_totals) AS delayed`;
-    return this.#database.query(sql).get() as StoredTotals;
+    const totals = this.#database.query(sql).get() as StoredTotals;
+    return { ...totals, waiting: totals.waiting + new BundledTable(this.#database).size() };
   }
 
   /** Returns a page of dead letters in order of arrival. Pass 0 for the first page. */
@@ -210,6 +212,11 @@ export class EventDatabase {
     return (new DelayedTable(this.#database)[method] as (...args: unknown[]) => unknown)(...args);
   }
 
+  /** Calls a method of `BundledTable`. */
+  bundled(method: keyof BundledTable, args: unknown[]): unknown {
+    return (new BundledTable(this.#database)[method] as (...args: unknown[]) => unknown)(...args);
+  }
+
   close(): void {
     this.#database.close();
   }
@@ -223,6 +230,7 @@ export class EventDatabase {
       const sql = `UPDATE jobs SET attempts = ?, failures = ?, dueAtMs = ? WHERE ${job}`;
       return void this.#run(sql, attempts, failures, dueAtMs, sequence, handler);
     }
+    if (change.kind === "bundled") new BundledTable(this.#database).append(change.peer, sequence, handler, Date.now());
     if (change.kind === "dead") {
       const sql = `INSERT OR REPLACE INTO dead SELECT id, handler, key, publishedAtMs, ?, ?, ?, ?, payload
         FROM jobs JOIN events USING (sequence) WHERE ${job}`;
@@ -235,7 +243,10 @@ export class EventDatabase {
     );
   }
 
-  #add({ event: { sequence, id, publishedAtMs, jobs }, payload, isRevived }: StoreChange & { kind: "add" }): void {
+  #add(
+    { event: { sequence, id, publishedAtMs, jobs }, payload, isRevived, bundledRow }: StoreChange & { kind: "add" },
+  ): void {
+    if (bundledRow !== undefined) new BundledTable(this.#database).remove(bundledRow);
     this.#run("INSERT INTO events VALUES (?, ?, ?, ?)", sequence, id, publishedAtMs, payload);
     for (const { handler, key, attempts, failures, keyRule } of jobs) {
       this.#run("INSERT INTO jobs VALUES (?, ?, ?, ?, ?, 0, ?)", sequence, handler, key, attempts, failures, keyRule);

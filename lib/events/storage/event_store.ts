@@ -2,6 +2,7 @@ import { Database } from "bun:sqlite";
 import { existsSync, statSync } from "node:fs";
 import { CellError, MIB, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { EventJournal, StoreChange, WaitingEvent } from "../core/mod.ts";
+import type { BundledTable, StreamCounts } from "./bundled_table.ts";
 import type { DelayedTable } from "./delayed_table.ts";
 import type { DeadPage, DeadRow, StoredTotals } from "./event_database.ts";
 import { DatabaseThreadClient } from "./database_thread_client.ts";
@@ -172,6 +173,20 @@ export class EventStore implements EventJournal {
     if (this.#isClosed) throw new CellError("UNAVAILABLE", "the nucleus is going down");
     if (method !== "put" && !this.#exists) return undefined;
     return await this.#database.ask("delayed", method, args) as ReturnType<DelayedTable[Method]>;
+  }
+
+  /** Calls a method of `BundledTable`. */
+  async bundled<Method extends keyof BundledTable>(
+    method: Method,
+    ...args: Parameters<BundledTable[Method]>
+  ): Promise<ReturnType<BundledTable[Method]>> {
+    this.assertLoaded();
+    if (this.#isClosed) throw new CellError("UNAVAILABLE", "the nucleus is going down");
+    return await this.#database.ask("bundled", method, args) as ReturnType<BundledTable[Method]>;
+  }
+
+  async bundledCounts(): Promise<StreamCounts[]> {
+    return this.#exists && this.#unusable === undefined ? await this.bundled("counts") : [];
   }
 
   /** Resolves when the changes so far are written, or a write has failed. */

@@ -2,7 +2,7 @@
  * Stores this node's events and dead letters on disk. `EventStore` batches the core's changes: all that arrive during
  * one flush share the next. `EventDatabase` has the SQLite tables. Its methods block, so it runs in
  * `database_thread.ts`, and the store calls it through `DatabaseThreadClient`. `DelayedTable` has the events that are
- * not due yet.
+ * not due yet, and `BundledTable` those that travel in bundles.
  */
 export {
   type ArrivingRow,
@@ -16,3 +16,4 @@ export {
 } from "./delayed_table.ts";
 export { type DeadPage, type DeadRow, PAGE_BYTES_MAX, PAGE_ROWS_MAX, type StoredTotals } from "./event_database.ts";
 export { EventStore } from "./event_store.ts";
+export type { Acknowledgement, NumberedEvent, OutgoingHead, StreamCounts } from "./bundled_table.ts";

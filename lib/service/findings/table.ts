@@ -397,6 +397,14 @@ export const FINDING_RULES = {
     advice:
       "`cell events dead` lists them with their errors. Repair the cause and run `cell events retry ID`, or give one up with `cell events drop ID`.",
   },
+  "events-wait-for-node": {
+    group: "node",
+    severity: "warning",
+    isPerNode: true,
+    meaning: "Events have waited more than a day for a handler whose nodes are all away.",
+    advice:
+      "Bring the node back, or carry the events there with `cell bundle export`. If it is gone for good, `cell members remove` turns them into dead letters.",
+  },
   "events-unreadable": {
     group: "node",
     severity: "problem",
