@@ -50,5 +50,5 @@ export {
 } from "./peer_api/mod.ts";
 export { Cluster } from "./lifecycle/mod.ts";
 export { ClusterService } from "./agent_methods/mod.ts";
-export type { EventTransport } from "./network/mod.ts";
+export type { BundleTransport, EventTransport } from "./network/mod.ts";
 export { AuthorityService } from "./authorities/mod.ts";

@@ -72,6 +72,7 @@ export class FleetSession {
       },
       failSuspect: (suspect) => this.#isStopped || link?.failSuspect(suspect),
       healthScore: () => link?.healthScore ?? 0,
+      hasBundles: (node) => link?.hasBundles(node) === true,
       hasJoined: options.identity.authority === undefined,
       sha256: sha256OfText,
       machineLabels: ownMachineLabels,

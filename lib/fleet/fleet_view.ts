@@ -25,6 +25,7 @@ import {
 } from "./core/mod.ts";
 import { readRepair } from "./read_repair.ts";
 import { sha256OfText } from "./sha256_of_text.ts";
+import { RecordOffers } from "./record_offers.ts";
 
 /**
  * The fleet's records as the rest of the agent reads them, and the things that it adds itself: its claims to
@@ -51,6 +52,10 @@ export class FleetView {
 
   get extensions(): Pick<Extensions, "read" | "write"> {
     return this.core.extensions;
+  }
+
+  get offers(): RecordOffers {
+    return new RecordOffers(this.core);
   }
 
   /** Exchanges records with the node that runs a service and with a few others now, ahead of gossip. */

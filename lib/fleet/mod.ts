@@ -76,6 +76,7 @@ export {
   type ExtensionType,
   type ListedName,
   type LocalState,
+  type MemberNode,
   NO_VERSION,
   nodesWithWantedData,
   obeys,
@@ -107,3 +108,4 @@ export type { RuleCheck } from "./deploy_scaling_rules.ts";
 export type { ArtifactsPort, DeployPort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
 export { ownMachineLabels } from "./local_node_spec.ts";
 export { sha256OfText } from "./sha256_of_text.ts";
+export type { FleetView } from "./fleet_view.ts";

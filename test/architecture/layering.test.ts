@@ -16,7 +16,7 @@ const LAYERS = [
   ["lib/project", "lib/cluster"],
   ["lib/import", "lib/fleet"],
   ["lib/events", "lib/dht", "lib/gateway", "lib/data"],
-  ["lib/registry", "lib/deploy"],
+  ["lib/bundle", "lib/registry", "lib/deploy"],
   ["lib/open"],
   ["lib/agent"],
   ["sdk"],

@@ -1,5 +1,5 @@
 import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
-import { type Claim, keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
+import { bundlesFolder, type Claim, keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
 import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
 import { type AgentProcess, AgentService, RegistryInstallService, ServiceTrustService } from "../api/mod.ts";
@@ -163,6 +163,7 @@ export class AgentParts {
   #createHandlers(node: AgentService): object[] {
     const { services: local, cluster, events, kept: { fleet, leases }, options: { settings, log } } = this;
     const { supervisor } = local;
+    let bundles: Promise<object> | undefined;
     let upgrades: Promise<object> | undefined;
     return [
       node,
@@ -173,6 +174,7 @@ export class AgentParts {
       this.gatewayFeed,
       this.notify.methods,
       lazyPart("LendApi", () => this.lend.lender()),
+      lazyPart("BundleApi", () => bundles ??= this.#loadBundles()),
       lazyPart("DataTransferApi", async () => (await leases.load()).transfers),
       lazyPart("DataApi", () => leases.load()),
       lazyPart("UpgradeApi", () => upgrades ??= this.#loadUpgrades(node)),
@@ -189,6 +191,20 @@ export class AgentParts {
       new CallAdapter(supervisor.deployed, log),
       this.openHost,
     ];
+  }
+
+  async #loadBundles(): Promise<object> {
+    const { BundleService } = await import("../../bundle/mod.ts");
+    const { fleet, artifacts } = this.kept;
+    return new BundleService(async (what) => ({
+      cluster: this.cluster.networkFor(what).bundles,
+      folder: bundlesFolder(),
+      fleet,
+      view: (await fleet.opened(what)).view,
+      artifacts: artifacts.manager,
+      sealKey: artifacts.key,
+      events: await this.events.bundled(),
+    }));
   }
 
   async #loadUpgrades(node: AgentService): Promise<object> {

@@ -3,6 +3,7 @@ import { SECOND, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { type Fleet, obeys } from "../../fleet/mod.ts";
 import type {
+  BundledEvents,
   DeadLetterFindings,
   EventCluster,
   EventHub,
@@ -96,11 +97,21 @@ export class EventHubAdapter {
     await this.#opened?.hub.store.flushed();
   }
 
-  /** The findings about schedules and dead letters. */
+  /** The events that travel in bundles. */
+  async bundled(): Promise<BundledEvents> {
+    return (await this.#open()).hub.bundled;
+  }
+
+  /** The findings about schedules, dead letters, and events that wait for an absent node. */
   async eventFindings(): Promise<KnownFinding[]> {
     if (this.#opened === undefined || this.local.isEnding) return [];
     const { hub, deadLetters } = this.#opened;
-    return [...hub.schedules.findings(), ...await deadLetters.read()];
+    const { absentNodeFindings } = await import("../../events/mod.ts");
+    return [
+      ...hub.schedules.findings(),
+      ...absentNodeFindings(hub, hub.bundled.streams, Date.now()),
+      ...await deadLetters.read(),
+    ];
   }
 
   async end(): Promise<void> {

@@ -60,6 +60,22 @@ export class CertificateRenewer implements Disposable {
   }
 
   /**
+   * Adopts a certificate that has arrived without a request, if it lasts longer than the present one. `verify` may throw
+   * to refuse it. Returns whether it was adopted.
+   */
+  offer(certificatePem: string, verify: (renewed: NodeIdentity) => void): boolean {
+    const { key, authorityPem, notAfterMs } = this.options.current().node;
+    const renewed = new NodeIdentity(key, certificatePem, authorityPem);
+    if (this.#isEnded || renewed.notAfterMs <= notAfterMs || this.#isOrphan(renewed)) return false;
+    verify(renewed);
+    this.options.adopt({ key, certificatePem, authorityPem });
+    this.options.log(
+      `this node's certificate was renewed; it is good until ${new Date(renewed.notAfterMs).toISOString()}`,
+    );
+    return true;
+  }
+
+  /**
    * Stops renewing. A certificate that arrives later is discarded, since this node may be in another cluster by then.
    */
   [Symbol.dispose](): void {

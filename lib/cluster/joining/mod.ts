@@ -22,3 +22,4 @@ export { Admission } from "./admission.ts";
 export { isNumbered } from "./numbered_node_name.ts";
 export { Tokens } from "./tokens.ts";
 export { InvalidTokenLog } from "./invalid_token_log.ts";
+export { renewCertificate } from "./grant_certificate_renewal.ts";

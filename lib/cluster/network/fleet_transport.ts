@@ -21,7 +21,7 @@ export class FleetTransport {
   constructor(
     private readonly gossip: GossipNode,
     private readonly remoteNodes: RemoteNodes,
-    private readonly own: { identity(): NodeIdentity; trust(): Trust },
+    private readonly own: { identity(): NodeIdentity; trust(): Trust; hasBundles(node: string): boolean },
   ) {}
 
   /** Returns all members, including this node and remembered nodes that have been missing since it started. */
@@ -34,6 +34,11 @@ export class FleetTransport {
       ...known,
       ...missed.map(({ id, name, sinceMs }) => ({ id, name, isLive: false, forMs: sinceMs, startedAtMs: 0 })),
     ];
+  }
+
+  /** Whether only bundles reach a node. */
+  hasBundles(node: string): boolean {
+    return this.own.hasBundles(node);
   }
 
   /** See `Membership.healthScore`. */

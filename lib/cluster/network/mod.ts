@@ -11,6 +11,7 @@
  * certificate. A node that learns of its own removal turns its network off.
  */
 export { ClockJumpDetector } from "./clock_jump_detector.ts";
+export type { BundleTransport } from "./bundle_transport.ts";
 export type { EventTransport } from "./event_transport.ts";
 export type { FleetTransport } from "./fleet_transport.ts";
 export { Network } from "./network.ts";

@@ -35,6 +35,7 @@ import {
 import { shutOut } from "./member_change_handlers.ts";
 import { NetworkContext, type NetworkInputs } from "./network_context.ts";
 import { startGossip } from "./start_gossip.ts";
+import { BundleTransport } from "./bundle_transport.ts";
 
 /** The time for other agents' calls when a relay restarts. Its tunnels never end sooner, and visitors wait meanwhile. */
 const RELAY_STOP_MS = 150 * MS;
@@ -160,7 +161,11 @@ export class Network implements CredentialsIssuer {
 
   /** The transport for the service scheduler's records. It is the same object for as long as the network is on. */
   get fleet(): FleetTransport {
-    const own = { identity: () => this.identity, trust: () => this.#context.trust };
+    const own = {
+      identity: () => this.identity,
+      trust: () => this.#context.trust,
+      hasBundles: (node: string) => this.#context.known.bundlePeers().some(({ id }) => id === node),
+    };
     return this.#fleet ??= new FleetTransport(this.#context.startedGossip(), this.remoteNodes, own);
   }
 
@@ -173,6 +178,11 @@ export class Network implements CredentialsIssuer {
       context.known,
       context.revocations,
     );
+  }
+
+  /** The parts of membership that travel in bundles. */
+  get bundles(): BundleTransport {
+    return new BundleTransport(this.#context, this.authorities);
   }
 
   /** See `ClusterApi.measureRtt`. `node` is the id of another node. */

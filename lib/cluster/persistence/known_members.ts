@@ -42,6 +42,12 @@ interface Admitted extends Pick<Known, "id" | "name"> {
   readonly admittedAt: number;
 }
 
+/** A node with which this one exchanges bundles, and that gossip has not reported alive since. */
+interface BundlePeer extends Pick<Known, "id" | "name"> {
+  /** The time of the last export or import, in milliseconds since 1970. */
+  readonly bundleAt: number;
+}
+
 /**
  * Persists the other cluster members across restarts. Gossip reports only the nodes that are running, so without this
  * list a node that is down while this agent, or the whole site, restarts would never be reported as missing.
@@ -52,6 +58,7 @@ export class KnownMembers {
   readonly #members: Map<string, Known>;
   readonly #departed: Map<string, Departed>;
   #admitted: Admitted[];
+  readonly #bundlePeers: Map<string, BundlePeer>;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   /** `cluster` is the id of the current cluster. Stored members of any other cluster are ignored. */
@@ -60,7 +67,8 @@ export class KnownMembers {
     private readonly cluster: string,
     private readonly log: (line: string) => void,
   ) {
-    const { members = [], departed = [], admitted = [] } = this.#read();
+    const { members = [], departed = [], admitted = [], bundlePeers = [] } = this.#read();
+    this.#bundlePeers = new Map(bundlePeers.map((peer) => [peer.id, peer]));
     this.#admitted = admitted.filter(({ admittedAt }) => Date.now() - admittedAt < NODE_LIFETIME_MS);
     this.#members = new Map(members.map((member) => [member.id, member]));
     this.#departed = new Map(departed.map((member) => [member.id, member]));
@@ -68,7 +76,7 @@ export class KnownMembers {
 
   /** Whether no other node belongs to the cluster, may come back to it, or is about to arrive. */
   get isEmpty(): boolean {
-    return this.#members.size === 0 && this.#admitted.length === 0 && this.#recentlyDeparted().length === 0;
+    return this.everybody().length === 0 && this.#admitted.length === 0;
   }
 
   /** Records at once that a node gets a certificate, so that it counts after a crash too. */
@@ -76,6 +84,18 @@ export class KnownMembers {
     this.#admitted = [...this.#admitted, { id, name, admittedAt: Date.now() }].slice(-MEMBERS_MAX);
     this.#writeSoon();
     this.flush();
+  }
+
+  /** Records at once that a bundle has gone to a node, or has come from it. */
+  noteBundle(id: string, name: string): void {
+    setBounded(this.#bundlePeers, id, { id, name, bundleAt: Date.now() }, MEMBERS_MAX);
+    this.#writeSoon();
+    this.flush();
+  }
+
+  /** The nodes that only bundles reach. Like a node that has left, one counts for the lifetime of a certificate. */
+  bundlePeers(): BundlePeer[] {
+    return [...this.#bundlePeers.values()].filter(({ bundleAt }) => Date.now() - bundleAt < NODE_LIFETIME_MS);
   }
 
   /** Records a member's change, as reported by gossip. */
@@ -87,6 +107,7 @@ export class KnownMembers {
   ): void {
     const listensAt = isBehindRouter ? null : { addresses, gossipPort, nodePort };
     this.#admitted = this.#admitted.filter((other) => other.id !== id && other.name !== name);
+    if (state === "alive" && this.#bundlePeers.delete(id)) this.#writeSoon();
     if (state === "left") return this.#depart({ id, name, address, listensAt, leftAt: Date.now() });
     this.#departed.delete(id);
     const before = this.#members.get(id);
@@ -110,7 +131,8 @@ export class KnownMembers {
     const { address } = this.#members.get(id) ?? this.#departed.get(id) ?? {};
     const wasAdmitted = this.#admitted.some((other) => other.id === id);
     this.#admitted = this.#admitted.filter((other) => other.id !== id);
-    if (this.#members.delete(id) || this.#departed.delete(id) || wasAdmitted) this.#writeSoon();
+    const hadBundles = this.#bundlePeers.delete(id);
+    if (this.#members.delete(id) || this.#departed.delete(id) || wasAdmitted || hadBundles) this.#writeSoon();
     this.flush();
     const others = [...this.#members.values(), ...this.#departed.values()];
     return others.some((other) => other.address === address) ? undefined : address;
@@ -118,7 +140,8 @@ export class KnownMembers {
 
   /** All nodes that may come back, also those that have said goodbye. */
   everybody(): Pick<Member, "id" | "name">[] {
-    return [...this.#members.values(), ...this.#recentlyDeparted()];
+    const linked = [...this.#members.values(), ...this.#recentlyDeparted()];
+    return [...linked, ...this.bundlePeers().filter((peer) => linked.every(({ id }) => id !== peer.id))];
   }
 
   /**
@@ -190,6 +213,7 @@ export class KnownMembers {
         members: [...this.#members.values()],
         departed: this.#recentlyDeparted(),
         admitted: this.#admitted,
+        ...this.#bundlePeers.size > 0 && { bundlePeers: this.bundlePeers() },
       };
       writeJson(this.path, { format: FORMAT, cluster: this.cluster, ...nodes }, { isIndented: true });
     } catch (error) {
@@ -213,22 +237,28 @@ export class KnownMembers {
     this.#timer.unref();
   }
 
-  #read(): { readonly members?: Known[]; readonly departed?: Departed[]; readonly admitted?: Admitted[] } {
+  #read(): { members?: Known[]; departed?: Departed[]; admitted?: Admitted[]; bundlePeers?: BundlePeer[] } {
     type Document = {
       format: unknown;
       cluster: unknown;
       members: unknown[];
       departed?: unknown[];
       admitted?: unknown[];
+      bundlePeers?: unknown[];
     };
-    return readJson(this.path, ({ format, cluster, members, departed = [], admitted = [] }: Document) => {
-      if (format !== FORMAT || cluster !== this.cluster) return {};
-      return {
-        members: members.filter(isKnown),
-        departed: departed.filter(isDeparted),
-        admitted: admitted.filter(isAdmitted),
-      };
-    }, { onDamage: ({ message }) => this.log(`warn: reading ${this.path}: ${message}`) }) ?? {};
+    return readJson(
+      this.path,
+      ({ format, cluster, members, departed = [], admitted = [], bundlePeers = [] }: Document) => {
+        if (format !== FORMAT || cluster !== this.cluster) return {};
+        return {
+          members: members.filter(isKnown),
+          departed: departed.filter(isDeparted),
+          admitted: admitted.filter(isAdmitted),
+          bundlePeers: bundlePeers.filter(isBundlePeer),
+        };
+      },
+      { onDamage: ({ message }) => this.log(`warn: reading ${this.path}: ${message}`) },
+    ) ?? {};
   }
 }
 
@@ -254,6 +284,11 @@ function isDeparted(value: unknown): value is Departed {
 function isAdmitted(value: unknown): value is Admitted {
   const { id, name, admittedAt } = (value ?? {}) as Partial<Admitted>;
   return typeof id === "string" && typeof name === "string" && typeof admittedAt === "number";
+}
+
+function isBundlePeer(value: unknown): value is BundlePeer {
+  const { id, name, bundleAt } = (value ?? {}) as Partial<BundlePeer>;
+  return typeof id === "string" && typeof name === "string" && typeof bundleAt === "number";
 }
 
 function isKnown(value: unknown): value is Known {

@@ -1,4 +1,4 @@
-import { CellError, nameList } from "../../base/mod.ts";
+import { CellError, nameList, sum } from "../../base/mod.ts";
 import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import {
@@ -41,13 +41,14 @@ export async function followRollout(context: Context, service: string): Promise<
 export async function settleKept(context: Context, service: string): Promise<KeptService> {
   const kept = await followRollout(context, service);
   if (kept === null) throw removedError(service);
+  reportBundles(context, kept);
   assertComplete(await withFailureLogs(kept));
   return kept;
 }
 
 /**
  * Follows a deploy or a rollback, and emits its outcome. Throws unless the release runs on every chosen node. Returns
- * the service, or undefined with `detach`.
+ * the service, or undefined with `detach` and if only bundles can bring the release to a node.
  */
 export async function settleRelease(
   context: Context,
@@ -58,7 +59,8 @@ export async function settleRelease(
   const { service, release } = answer;
   const end = await endOfRollout(context, answer, detach === true);
   await context.emit({ kind: "release-outcome", outcome: outcomeOf(answer, end.kept, end.absent, detach === true) });
-  if (!detach) return requireSuccess(context, answer, end, before);
+  if (!detach && !isOnlyFar(end.kept)) return requireSuccess(context, answer, end, before);
+  reportBundles(context, end.kept);
   report(context, "detached", service, `${service}: release ${release} is recorded; see cell status --all`);
   return undefined;
 }
@@ -94,6 +96,7 @@ function requireSuccess(
   const { service } = answer;
   assertCurrent(answer, kept, before);
   report(context, "service-note", service, kept.notes.map((note) => `${service}: ${note}`));
+  reportBundles(context, kept);
   report(context, "node-absent", service, absent.map(({ node, reason }) => `${node} ${reason}`));
   assertComplete(kept);
   report(context, "file-problem", service, kept.fileProblems?.map((problem) => `${service}: ${problem}`) ?? []);
@@ -104,9 +107,10 @@ function requireSuccess(
  * Returns the nodes that report no status for the service because they are unreachable or too old. The former catch up
  * when they return.
  */
-async function absentNodes(agent: AgentClient, { holders }: KeptService): Promise<AbsentNode[]> {
+async function absentNodes(agent: AgentClient, { holders, bundleNodes = [] }: KeptService): Promise<AbsentNode[]> {
   const { nodes } = await agent.fleet();
   return nodes.filter(({ id }) => !holders.some(({ nodeId }) => nodeId === id)).flatMap(({ name, isLive, canKeep }) => {
+    if (bundleNodes.includes(name)) return [];
     if (!isLive) {
       return [{
         node: name,
@@ -163,9 +167,13 @@ function assertCurrent({ release, id }: KeepAnswer, kept: KeptService, before: K
  * is off would fail every deploy.
  */
 function assertComplete(kept: KeptService): void {
-  const behind = nodesIn(kept, "skipped", "missing", "failed");
+  if (isOnlyFar(kept)) return;
+  const behind = nodesIn(kept, "skipped", "missing", "failed").filter(({ node }) => !kept.bundleNodes?.includes(node));
+  const farReplicas = sum(
+    kept.holders.filter(({ node }) => kept.bundleNodes?.includes(node)).map(({ wanted }) => wanted),
+  );
   const { name, release, problems } = kept;
-  if (behind.length === 0 && (problems.length === 0 || kept.isStopped || kept.up >= kept.wanted)) return;
+  if (behind.length === 0 && (problems.length === 0 || kept.isStopped || kept.up + farReplicas >= kept.wanted)) return;
   const failed = nodesIn(kept, "failed");
   const nodes = nameList((failed.length > 0 ? failed : behind).map(({ node }) => node));
   const how = failed.length > 0 ? `it fails on ${nodes}` : `it skipped ${nodes}`;
@@ -179,6 +187,18 @@ function assertComplete(kept: KeptService): void {
       "The cluster goes on trying; cell status --all shows how far it is.",
     ].join("\n"),
   );
+}
+
+/** Whether no node on this side of the bundles runs the service, so that nothing here can tell how a change went. */
+function isOnlyFar({ bundleNodes = [], holders }: KeptService): boolean {
+  return bundleNodes.length > 0 && holders.every(({ node }) => bundleNodes.includes(node));
+}
+
+function reportBundles(context: Reporter, { name, bundleNodes = [] }: KeptService): void {
+  const texts = bundleNodes.map((node) =>
+    `${node} gets this change of ${name} by a bundle: cell bundle export --for ${node} FILE`
+  );
+  report(context, "awaits-bundle", name, texts);
 }
 
 function removedError(service: string): CellError {

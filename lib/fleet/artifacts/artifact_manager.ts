@@ -7,7 +7,7 @@ import { Prefetcher } from "./prefetcher.ts";
 import type { SealKey } from "./node_seal_key.ts";
 import { RetainedSecrets } from "./retained_secrets.ts";
 import { notSealedHere, SealedSettings } from "./sealed_settings.ts";
-import { asEnvelope, EnvelopeStore } from "./secret_envelope_store.ts";
+import { asEnvelope, asList, EnvelopeStore } from "./secret_envelope_store.ts";
 import type { ArtifactSet, ClusterPort, KeptArtifactSet, PackageStore } from "./cluster_interface.ts";
 
 /**
@@ -172,6 +172,35 @@ export class ArtifactManager {
     if (!this.#isNeeded(envelope.service, id) || !envelope.shareWith(reader, this.options.key)) return bytes!;
     if (!isKnown) this.#store.putEnvelope(envelope);
     return envelope.encode();
+  }
+
+  /** Like `serveFile`, for the list `settings` and then all of its envelopes. This node must hold them. */
+  serveSettings(settings: string, caller: string): { id: string; bytes: Uint8Array }[] {
+    return [settings, ...envelopesOf(this.#store.list(settings)!)].map((id) => ({
+      id,
+      bytes: this.serveFile(id, caller),
+    }));
+  }
+
+  /** Stores a file of `serveSettings`, unless it does not match its hash. For a list, returns the ids of its envelopes. */
+  takeFile(id: string, bytes: Uint8Array): { isNew: boolean; listed: string[] } {
+    const isNew = this.#store.read(id) === undefined;
+    const list = asList(bytes, id);
+    if (list !== undefined) this.#store.putList(list);
+    const envelope = list === undefined ? asEnvelope(bytes, id) : undefined;
+    if (envelope !== undefined) this.#fetcher.merge(envelope);
+    return { isNew, listed: list === undefined ? [] : envelopesOf(list) };
+  }
+
+  /** Whether this node stores all files of some settings, and with `mustOpen` whether it can decrypt them. */
+  hasSettings(settings: string, mustOpen: boolean): boolean {
+    const list = this.#store.list(settings);
+    return list !== undefined && envelopesOf(list).map((id) => this.#store.envelope(id))
+      .every((envelope) => envelope !== undefined && (!mustOpen || envelope.open(this.options.key) !== undefined));
+  }
+
+  get packages(): PackageStore {
+    return this.options.packages;
   }
 
   /** Returns a stored package of another release of the service, if possible that of the running release. */

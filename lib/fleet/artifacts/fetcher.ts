@@ -93,8 +93,12 @@ export class Fetcher {
    */
   async copyOf(node: string, id: string): Promise<Envelope | undefined> {
     const copy = asEnvelope(await this.#file(node, id), id);
-    if (copy === undefined) return undefined;
-    const own = this.store.envelope(id);
+    return copy && this.merge(copy);
+  }
+
+  /** Stores an envelope, or merges its readers into the local copy. Returns the result. */
+  merge(copy: Envelope): Envelope {
+    const own = this.store.envelope(copy.id);
     if (own === undefined || own.merge(copy, this.key)) this.store.putEnvelope(own ?? copy);
     return own ?? copy;
   }

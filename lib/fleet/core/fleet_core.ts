@@ -59,6 +59,8 @@ export interface FleetCoreOptions
   machineLabels(programs: readonly string[]): Labels;
   /** Whether this node has a public gateway. Call `requestReconcile` when this may have changed. */
   isPublic(): boolean;
+  /** Whether only bundles reach a node. @default no node */
+  readonly hasBundles?: (node: string) => boolean;
   /** See `Membership.healthScore`. */
   healthScore(): number;
   store(entry: StoredEntry): void;
@@ -143,6 +145,7 @@ export class FleetCore implements FleetState {
   /** The current inputs for computing placement plans. */
   get context(): ChoiceContext {
     return {
+      hasBundles: this.options.hasBundles,
       records: this.records,
       membership: this.membership,
       sha256: this.options.sha256,

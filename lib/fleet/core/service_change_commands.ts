@@ -37,7 +37,7 @@ import { hasEarlierRelease } from "./secret_changes.ts";
 import { canaryOf } from "./canary.ts";
 import { runningSpeciesOf, type Succession, survivorsOf } from "./old_species.ts";
 import { replicaNodesOf } from "./record_endorser.ts";
-import { unfitOf, waitText } from "./service_status_report.ts";
+import { bundleNodesOf, unfitOf, waitText } from "./service_status_report.ts";
 import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { MOVES_MAX } from "./size_codec.ts";
 import { knowsSpecies, type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
@@ -163,7 +163,7 @@ export class ServiceChanges {
   }
 
   /**
-   * Throws FAILED_PRECONDITION unless a live node can run the service, and RESOURCE_EXHAUSTED at the limit of kept
+   * Throws FAILED_PRECONDITION unless a live node, or one that bundles reach, can run the service, and RESOURCE_EXHAUSTED at the limit of kept
    * services. A service that stays on its nodes may be changed while they are down, so that a leaked secret can be
    * replaced before they return.
    */
@@ -178,7 +178,9 @@ export class ServiceChanges {
     const plan = this.current(service);
     if (plan?.reports.values().some(isAwaited)) return;
     if ((plan?.dataNode ?? plan?.copies) !== undefined && plan!.size.where.join() === sizing.where.join()) return;
-    const unfit = unfitOf({ size: nextSize(undefined, sizing, this.newId()), authors: [self] }, context);
+    const wanted = { size: nextSize(undefined, sizing, this.newId()), authors: [self] };
+    if (bundleNodesOf(wanted, context).length > 0) return;
+    const unfit = unfitOf(wanted, context);
     if (unfit.length === context.membership.size) throw unfitError(`keeping ${service}: no node fits`, unfit);
   }
 

@@ -10,6 +10,8 @@ export interface PlanContext {
   readonly sha256: Sha256;
   /** The current time, by the monotonic clock. */
   readonly nowMs: number;
+  /** Whether only bundles reach a node. It changes messages and refusals, and never a plan. */
+  readonly hasBundles?: ((node: string) => boolean) | undefined;
 }
 
 /** The inputs of a choice that one node makes for all. */

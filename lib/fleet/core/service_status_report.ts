@@ -53,6 +53,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
   const isRollingOut = plan.trial !== undefined && tracker.rolloutResult(plan) === undefined;
   const oldSpecies = oldSpeciesOf(releases[0], releases).map(({ species, number }) => ({ species, release: number }));
   const canary = canaryOf(plan)?.share;
+  const bundleNodes = bundleNodesOf(plan, context);
   const facts = {
     name,
     ...size.isStaged && { stage: stageSuffix(name) ?? "" },
@@ -76,6 +77,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     holders,
     byHand: takenOverOn(plan),
     unfit: unfitOf(plan, context),
+    ...bundleNodes.length > 0 && { bundleNodes },
     conflicts: conflictsOf(plan, context),
   };
   const isComing = holders.some(({ state }) => state === "waiting" || state === "starting");
@@ -118,11 +120,21 @@ function lacksFirstOwner(plan: Plan): boolean {
 }
 
 /** The nodes that get no replica of a service, and why. */
-export function unfitOf({ size, authors }: Pick<Plan, "size" | "authors">, { membership }: PlanContext): UnfitNode[] {
-  return [...membership.values()].flatMap((node) => {
-    const reason = node.isLive ? unfitness(node, size.where, authors) : `is ${NOT_REACHABLE}`;
+export function unfitOf({ size, authors }: Pick<Plan, "size" | "authors">, context: PlanContext): UnfitNode[] {
+  return [...context.membership.values()].flatMap((node) => {
+    const absence = context.hasBundles?.(node.id) ? "is reached only by bundles" : `is ${NOT_REACHABLE}`;
+    const reason = node.isLive ? unfitness(node, size.where, authors) : absence;
     return reason === undefined ? [] : [{ node: node.name, reason }];
   }).sort(byNode);
+}
+
+/** The sorted names of the nodes that may run a service, and that only bundles reach. */
+export function bundleNodesOf({ size, authors }: Pick<Plan, "size" | "authors">, context: PlanContext): string[] {
+  return [...context.membership.values()]
+    .filter((node) =>
+      !node.isLive && context.hasBundles?.(node.id) && unfitness(node, size.where, authors) === undefined
+    )
+    .map(({ name }) => name).sort();
 }
 
 /**

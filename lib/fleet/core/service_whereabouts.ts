@@ -47,6 +47,19 @@ export function isDeployedByHand(service: string, core: FleetCore): boolean {
  * stopped.
  */
 export function absenceOf(service: string, core: FleetCore): Absence | undefined {
+  const absence = plainAbsenceOf(service, core);
+  if (!absence?.isAway) return absence;
+  const far = [...reportsOf(service, core.context).values()]
+    .filter(({ node, status }) =>
+      (status.isHeld || status.isByHand) && !node.isLive && core.context.hasBundles?.(node.id)
+    );
+  if (far.length === 0) return absence;
+  const message = `${service} runs on ${abbreviatedList(namesOf(far))}, which only bundles reach. A call cannot ` +
+    "cross such a link: publish an event instead";
+  return { message, isAway: true };
+}
+
+function plainAbsenceOf(service: string, core: FleetCore): Absence | undefined {
   const { context, self } = core;
   const plan = core.plan(service);
   if (plan === undefined || plan.releases.length === 0) {

@@ -111,6 +111,11 @@ export function eventsFolder(): string {
   return join(home(), "events");
 }
 
+/** The folder with this node's knowledge of the nodes that it exchanges bundles with. It need not exist. */
+export function bundlesFolder(): string {
+  return join(home(), "bundles");
+}
+
 /** The file with the authors to whom this machine lends. Only the agent writes it, and it exists only while it lends. */
 export function lendingsFile(): string {
   return join(home(), "registry", "lent.json");

@@ -55,6 +55,7 @@ export { sudoCommand } from "./sudo_command.ts";
 export {
   assetFolder,
   assetFolders,
+  bundlesFolder,
   cacheDirectory,
   copiesFolder,
   dataDirectory,

@@ -16,6 +16,7 @@ import type { ImagesApi } from "./images_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
 import type { ReadingsApi } from "./process_counters_api.ts";
+import type { BundleApi } from "./bundle_api.ts";
 import type { LendApi } from "./lend_api.ts";
 import type { LookApi } from "./look_api.ts";
 import type { NotifyApi } from "./notify_api.ts";
@@ -53,6 +54,7 @@ export type AgentMethods =
   & RegistryApi
   & OpenCallApi
   & LendApi
+  & BundleApi
   & AuthorityApi
   & ReadingsApi
   & SitesApi

@@ -162,6 +162,8 @@ export interface KeptService {
    */
   byHand: string[];
   unfit: UnfitNode[];
+  /** The nodes that may run it, and that get its changes only by bundles; absent if there are none. */
+  bundleNodes?: string[];
   conflicts: LostChange[];
   /**
    * For a single replica with local files, the node that has them, if the service would wait indefinitely for that node
