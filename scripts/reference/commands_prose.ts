@@ -3,6 +3,7 @@
 /** The commands that each guide explains, by the guide's path below `docs`. */
 export const GUIDES: { readonly [page: string]: readonly string[] } = {
   "cluster/dht": ["dht"],
+  "cluster/far-links": ["bundle"],
   "operating/scripting": ["wait"],
   "cluster/kept-services": ["move", "drain"],
   "cluster/membership": ["members", "leave"],

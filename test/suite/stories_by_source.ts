@@ -15,6 +15,7 @@ const DEPLOY_STORIES = [
 export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   ".github": ["test/release/workflows"],
   "bin": ["test/project/installed_from_npm"],
+  "cmd/bundle": ["test/bundles"],
   "cmd/call": ["test/service"],
   "cmd/cli": ["test/docs", "test/service/operator_shell_session", "test/remote", "test/setup"],
   "cmd/cluster": ["test/cluster/commands", "test/cluster/join_tokens", "test/cluster/membership", "test/recipes"],
@@ -84,6 +85,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/agent/tasks": ["test/exec"],
   "lib/agent/upgrade": ["test/upgrade", "test/release/newest"],
   "lib/base": ["test/service"],
+  "lib/bundle": ["test/bundles"],
   "lib/cluster": ["test/cluster", "test/home_stage"],
   "lib/cluster/connections": [
     "test/cluster/nat_routers",

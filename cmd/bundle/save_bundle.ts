@@ -1,0 +1,35 @@
+import { renameSync, rmSync, statSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { CellError } from "../../lib/base/mod.ts";
+import { BUNDLE_MAGIC, type BundlePiece, type BundleReport } from "../../lib/service/agent_api/mod.ts";
+
+/**
+ * Writes an export to `path` in one step, so that a carrier never picks up half a file. Throws ALREADY_EXISTS rather
+ * than replace anything but a bundle.
+ */
+export async function saveBundle(path: string, pieces: AsyncIterable<BundlePiece>): Promise<BundleReport> {
+  await assertReplaceable(path);
+  const draft = `${path}.${process.pid}.part`;
+  try {
+    await using file = await open(draft, "wx");
+    for await (const piece of pieces) {
+      if (piece.kind === "bytes") await file.appendFile(piece.bytes);
+      else {
+        await file.sync();
+        renameSync(draft, path);
+        return piece.report;
+      }
+    }
+    throw new CellError("UNAVAILABLE", "exporting a bundle: the agent has ended before it was complete");
+  } finally {
+    rmSync(draft, { force: true });
+  }
+}
+
+async function assertReplaceable(path: string): Promise<void> {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found === undefined) return;
+  const start = found.isFile() ? await Bun.file(path).slice(0, BUNDLE_MAGIC.length).text() : undefined;
+  if (start === BUNDLE_MAGIC || start === "") return;
+  throw new CellError("ALREADY_EXISTS", `${path} exists, and is no bundle. Name another file`);
+}
