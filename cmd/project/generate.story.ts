@@ -115,7 +115,26 @@ test.concurrent("a file keeps its package", async () => {
   expect(read(machine, "api.go")).toMatch(/^package mine$[\s\S]*\) Two\(/m);
 });
 
+test.concurrent("an embedded client keeps its options, and is checked against them", async () => {
+  await using machine = withSchema("one");
+  const command = ["generate", "test.json", "--output", "api.h"];
+  expect(await machine.cell([...command, "--embedded", "--max-items", "3"])).toMatchObject({
+    exit: 0,
+    stderr: expect.not.stringContaining("warning"),
+  });
+  const exits = [[], ["--embedded"], ["--embedded", "--max-items", "4"]]
+    .map(async (flags) => (await machine.cell([...command, "--check", ...flags])).exit);
+  expect(await Promise.all(exits)).toEqual([0, 0, 1]);
+  writeSchema(machine, "two");
+  expect((await machine.cell([...command, "--embedded", "--check"])).exit).toBe(1);
+  await machine.cell(command);
+  expect(read(machine, "api.h")).toMatch(/--max-items 3$[\s\S]*^cell_mcu_code test_two\(/m);
+});
+
 test.concurrent.each([
+  [["test.json", "-l", "go", "--embedded"], 2, "--embedded is for C"],
+  [["test.json", "-l", "c", "--max-items", "3"], 2, "need --embedded"],
+  [["test.json", "-l", "c", "--embedded", "--max-length", "0"], 2, "from 1 to"],
   [["test.json", "-l", "pyhton"], 2, LANGUAGES.map(({ name }) => name).join(", ")],
   [["test.json"], 2, "--language"],
   [["test.json", "-l", "c", "--check"], 2, "--output"],

@@ -2,12 +2,15 @@ import { Option } from "@commander-js/extra-typings";
 import { basename, extname } from "node:path";
 import { CellError, counted, didYouMean, jsonText, plainName, UsageError } from "../../lib/base/mod.ts";
 import {
+  DEFAULT_BOUNDS,
+  embeddedC,
   generateClient,
   type GeneratedClient,
   isReleasedClient,
   type Language,
   languageNamed,
   LANGUAGES,
+  VALUE_BYTES_MAX,
 } from "../../lib/codegen/mod.ts";
 import { isFile } from "../../lib/project/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
@@ -29,18 +32,20 @@ export function command(): AnyCommand {
     description: "Write a typed client of a service: one file, with nothing to install.",
     examples: [
       ["cell generate hello -o hello.py", "the extension says the language"],
-      ["cell generate hello.ts --language rust", "from a file, to stdout"],
       ["cell generate hello -o hello.py --check", "in CI: is the file up to date?"],
     ],
   })
-    .argument("<service|file>", "a running service, a .ts file or its folder, or a schema's .json file")
+    .argument("<service|file>", "a service, its .ts file or folder, or a .json schema")
     .addOption(new Option("-l, --language <name>", "the client's language").choices(NAMES).argParser(parseLanguage))
     .option("-o, --output <file>", "write this file instead of printing the code")
     .option("-n, --name <name>", "the service that it calls (default: the source's)", parseServiceName)
     .option("--package <name>", "its package in Go and Java, its prefix in C")
+    .option("--embedded", "C for microcontrollers: no heap, calls the gateway")
+    .option("--max-length <bytes>", `its bound on strings (default: ${DEFAULT_BOUNDS.maxLength})`, parseBound)
+    .option("--max-items <count>", `its bound on lists (default: ${DEFAULT_BOUNDS.maxItems})`, parseBound)
     .addOption(new Option("--check", "write nothing; exit with 1 if the file is out of date").conflicts("force"))
     .option("--force", "replace a file that was not generated")
-    .option("--json", "print { service, language, species, file, code, warnings }")
+    .option("--json", "print { service, language, species, file, code, ... }")
     .action(async (reference, options) => {
       const { check, force } = options;
       const output = options.output === "-" ? undefined : options.output;
@@ -48,11 +53,12 @@ export function command(): AnyCommand {
       if (output === undefined && (check || force)) {
         throw new UsageError(`${check ? "--check" : "--force"} is about a file: name it with --output`);
       }
-      const language = chosenLanguage(options.language, output);
-      if (options.package !== undefined && !language.hasPackages) {
-        throw new UsageError(`--package: a ${language.name} client has no package; its file's name is its module's`);
+      const chosen = chosenLanguage(options.language, output);
+      if (options.package !== undefined && !chosen.hasPackages) {
+        throw new UsageError(`--package: a ${chosen.name} client has no package; its file's name is its module's`);
       }
       const file = output === undefined ? undefined : new ClientFile(output);
+      const language = embeddedIfAsked(chosen, options, file);
 
       warnUntrustedFiles([reference].filter(isFile));
       const { schema, path, warnings = [] } = await readReference(reference);
@@ -89,6 +95,25 @@ function chosenLanguage(name: string | undefined, output: string | undefined): L
   return language;
 }
 
+function parseBound(text: string): number {
+  if (/^[1-9]\d*$/.test(text) && Number(text) < VALUE_BYTES_MAX) return Number(text);
+  throw new UsageError(`expected a whole number from 1 to ${VALUE_BYTES_MAX - 1}, found ${jsonText(text)}`);
+}
+
+/** Returns the generator of embedded clients if the options ask for it, or if the file is such a client already. */
+function embeddedIfAsked(
+  language: Language,
+  { embedded, maxLength, maxItems }: { embedded?: true; maxLength?: number; maxItems?: number },
+  file: ClientFile | undefined,
+): Language {
+  if (embedded && language.name !== "c") throw new UsageError(`--embedded is for C, and not for ${language.name}`);
+  const earlier = language.name === "c" ? file?.embeddedBounds : undefined;
+  const bounds = earlier ?? (embedded && DEFAULT_BOUNDS);
+  if (bounds) return embeddedC({ maxLength: maxLength ?? bounds.maxLength, maxItems: maxItems ?? bounds.maxItems });
+  if ((maxLength ?? maxItems) !== undefined) throw new UsageError("--max-length and --max-items need --embedded");
+  return language;
+}
+
 function languageOfFile(path: string): Language | undefined {
   return LANGUAGES.find(({ extension }) => extension === extname(path).toLowerCase());
 }
@@ -104,7 +129,7 @@ function generated(schema: Schema, language: Language, packageName: string | und
 function misnamed({ requiredFileName }: GeneratedClient, language: Language, output: string | undefined): string[] {
   if (output === undefined) return [];
   const expected = languageOfFile(output) ?? language;
-  if (expected !== language) {
+  if (expected.name !== language.name) {
     return [`${output}: the client is in ${language.name}, but the file's extension is that of ${expected.name}`];
   }
   const name = basename(output);

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { CellError, errorCode, textEncodingOf } from "../../lib/base/mod.ts";
-import { isGenerated, packageOf } from "../../lib/codegen/mod.ts";
+import { type EmbeddedBounds, embeddedBoundsOf, isGenerated, packageOf } from "../../lib/codegen/mod.ts";
 import { replaceFile } from "../../lib/host/sys/mod.ts";
 
 /** The file that `cell generate --output` names. Its methods throw FAILED_PRECONDITION. */
@@ -27,6 +27,11 @@ export class ClientFile {
   /** The `--package` that the file was generated with. */
   get packageName(): string | undefined {
     return packageOf(this.#text ?? "");
+  }
+
+  /** The bounds that the file was generated with, if it is an embedded client. */
+  get embeddedBounds(): EmbeddedBounds | undefined {
+    return embeddedBoundsOf(this.#text ?? "");
   }
 
   /**

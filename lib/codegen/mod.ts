@@ -17,7 +17,8 @@
  * `model/identifiers.ts`, and each language quotes its literals and escapes its comments.
  *
  * **The macros `codegen.*` generate only the types** (`built_in_macros.ts`), with the same model and the same printers.
- * Only the Pydantic models keep constraints, because checking them is the purpose of that library.
+ * Only the Pydantic models keep constraints, because checking them is the purpose of that library. The client for
+ * microcontrollers reads them too, for the sizes of its arrays.
  *
  * **A released client stays up to date** until its service changes (`released_clients.ts`). A generator that changes
  * its output keeps the earlier form under `asVersion`. Turned down: comparing only the species in the header, which
@@ -33,13 +34,14 @@
  *     go/           the Go client and models
  *     rust/         the Rust client and models
  *     java/         the Java client and models
- *     c/            the C client and models
+ *     c/            the C client and models, and the client for microcontrollers
  *
  * **To add a language**, add a folder that exports a `Language`, a line in `languages.ts`, and a program for the suite
  * in `test/project/clients`, which all languages pass. The suite also runs the language's example in
  * `docs/services/clients.md`.
  */
 export { builtInMacros, loadBuiltInMacro } from "./built_in_macros.ts";
+export { DEFAULT_BOUNDS, type EmbeddedBounds, embeddedBoundsOf, embeddedC, VALUE_BYTES_MAX } from "./c/mod.ts";
 export { generateClient, type GeneratedClient } from "./generate_client.ts";
 export { isGenerated, packageOf } from "./generated_file_banner.ts";
 export { isReleasedClient } from "./released_clients.ts";

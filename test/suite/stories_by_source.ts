@@ -93,7 +93,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
     "test/cluster/dead_tls_connections",
     "test/home_stage",
   ],
-  "lib/codegen": ["test/project/clients", "test/release/previous/generated_clients"],
+  "lib/codegen": ["test/project/clients", "test/project/embedded", "test/release/previous/generated_clients"],
   "lib/data": ["test/data"],
   "lib/deploy": DEPLOY_STORIES,
   "lib/deploy/images": ["test/images"],

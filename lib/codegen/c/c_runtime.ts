@@ -43,7 +43,7 @@ const PARTS = [
 ];
 
 /** Concatenates runtime files, without their local includes and `#pragma once`. */
-function joined(...files: string[]): string {
+export function joined(...files: string[]): string {
   return files.map((file) => file.replace(/^(?:#pragma once|#include ".*")\n/gm, "").trimEnd()).join("\n\n")
     .replace(/\n{3,}/g, "\n\n");
 }

@@ -74,7 +74,7 @@ export class CTypes {
   readonly #globals = new Set<string>();
   readonly #names = new Map<unknown, string>();
 
-  constructor(model: Declarations, readonly prefix: string, private readonly warn: (message: string) => void) {
+  constructor(model: Declarations, readonly prefix: string, readonly warn: (message: string) => void) {
     this.#root = "root" in model ? pascalCase(model.name) : undefined;
     this.clientName = `${pascalCase(prefix)}Client`;
     const own = [

@@ -11,9 +11,11 @@
  * **Several clients fit into one program.** Public names begin with the service's name, or with `--package`. The
  * runtime is static, and is compiled once in a file that implements several clients. The types that begin with `cell_`
  * are shared.
+ *
+ * `embedded/` has the client for microcontrollers, which shares only the names and the syntax with this one.
  */
-import { CellError, jsonText } from "../../base/mod.ts";
 import { type Language, type Lines, lines, type Model } from "../model/mod.ts";
+import { cPrefix, inCpp } from "./c_file.ts";
 import { type CFunction, clientFunctions, methodFunctions, serviceTables } from "./c_functions.ts";
 import { cRuntime, sharedDeclarations } from "./c_runtime.ts";
 import { typeDeclarations } from "./c_structs.ts";
@@ -24,8 +26,8 @@ import { CTypes } from "./c_types.ts";
 export { passingOf, streamNames } from "./c_functions.ts";
 export { cModels } from "./c_models.ts";
 export { type CTypes, isUnit } from "./c_types.ts";
-
-const PREFIX = /^[a-z][a-z0-9]*(?:_[a-z0-9]+)*$/;
+export { DEFAULT_BOUNDS, type EmbeddedBounds, VALUE_BYTES_MAX } from "./embedded/bounded_types.ts";
+export { embeddedBoundsOf, embeddedC } from "./embedded/embedded_client.ts";
 
 /** The generator of C clients. */
 export const c: Language = {
@@ -36,14 +38,7 @@ export const c: Language = {
   hasPackages: true,
   runtimeIn: () => lines(runtimeOnce()),
   generate(model, { packageName, warn }) {
-    if (packageName !== undefined && (!PREFIX.test(packageName) || packageName === "cell")) {
-      const expected = 'words in lower case such as my_service, other than "cell"';
-      throw new CellError(
-        "INVALID_ARGUMENT",
-        `the prefix of C names: expected ${expected}, found ${jsonText(packageName)}`,
-      );
-    }
-    return cClient(model, packageName ?? model.name.replace(/-+/g, "_"), warn).text;
+    return cClient(model, cPrefix(model, packageName), warn).text;
   },
 };
 
@@ -102,10 +97,6 @@ function usage({ name }: Model, macro: string): string[] {
     "A member `x` that may be absent or null counts only if `has_x` is set, or if it is a pointer other than NULL. Where",
     "it may be both, `x_is_null` tells them apart. The call of a stream begins when you ask for its first item.",
   ];
-}
-
-function inCpp(line: string): Lines {
-  return ["#ifdef __cplusplus", line, "#endif"];
 }
 
 function declarationOf({ doc, signature, typedef }: CFunction): Lines {

@@ -7,8 +7,8 @@ import { type Constraints, ShapeTable } from "./shapes_from_types.ts";
 import { cyclicSlots, partsFirst } from "./recursive_type_cycles.ts";
 
 /** Builds the generators' model from a schema. */
-export function modelOf(schema: Schema, asVersion?: ReleasedVersion): Model {
-  const table = new ShapeTable(schema.types, "dropped", asVersion);
+export function modelOf(schema: Schema, asVersion?: ReleasedVersion, constraints: Constraints = "dropped"): Model {
+  const table = new ShapeTable(schema.types, constraints, asVersion);
   const methods = Object.keys(schema.methods).sort()
     .map((name, index) => operationOf(name, index, schema.methods[name]!, table));
   const declared = declarationsOf(table);
