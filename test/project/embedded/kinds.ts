@@ -24,7 +24,7 @@ interface All {
   mixed: (string | number | null | { a: u8 } | { a: u8; b: u8 })[];
   byName: Record<string, u8>;
   byNumber: Map<u8, Label>;
-  gaps: [u8, u8?, u8?];
+  gaps: [u8, (u8 | undefined)?, u8?];
   maybe?: u8;
   either?: u8 | null;
   unset: u8 | undefined;
