@@ -107,6 +107,17 @@ static void scripted(void) {
     CHECK(kinds_nothing(&client) == CELL_MCU_TIMED_OUT && strncmp(request, "POST /api/nothing ", 18) == 0);
 }
 
+/** The sanitizers do not see an overrun inside a struct. So this makes a full value of the sample one longer. */
+static void exceed(const char *sample, const char *part, const char *longer) {
+    static char body[TEXT_MAX];
+    static KindsAll all;
+    const char *at = strstr(sample, part);
+    CHECK(at != NULL);
+    answering(OK_HEAD, 2048);
+    append_chunks(body, (size_t)sprintf(body, "%.*s%s%s", (int)(at - sample), sample, longer, at + strlen(part)));
+    CHECK(kinds_sample(&client, true, &all) == CELL_MCU_TOO_LONG);
+}
+
 /** The C library judges both directions of the conversion, for doubles and for floats. */
 static void convert(void) {
     char text[64];
@@ -182,6 +193,10 @@ int main(int count, char **args) {
     CHECK(count == 4);
     state = strtoull(args[2], NULL, 10) * 2654435761u + 1;
     scripted();
+    exceed(args[3], "名前名前", "名前名前a");
+    exceed(args[3], "名前名前", "名前名a\\u540d");
+    exceed(args[3], ",100]", ",100,1]");
+    exceed(args[3], "==\"]", "A=\"]");
     long accepted = 0;
     for (long round = atol(args[1]); round > 0; round--) {
         convert();
