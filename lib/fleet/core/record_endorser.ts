@@ -68,14 +68,16 @@ export class RecordEndorser {
   }
 
   /**
-   * Signs the result of a roll-out, and re-signs records whose signer was removed from the cluster, if `deputyOf`
+   * Signs the result of a roll-out, and re-signs records whose signer was removed from the cluster or had an expired certificate, if `deputyOf`
    * chooses this node.
    */
   endorse(plan: Plan, rolloutResult: CodeRecord | undefined, { records, membership }: PlanContext): void {
     for (const kind of KINDS) {
       const record = records.table.get(kind, plan.service)!;
       const body = kind === "code" ? rolloutResult : undefined;
-      if (body === undefined && records.writers.get(record.writer)?.isVouched) continue;
+      // A node whose own certificate has expired would sign the same record again and again.
+      const needsSigner = !records.isCertified(record) && records.isCertified({ ...record, writer: this.self });
+      if (body === undefined && !needsSigner) continue;
       if (deputyOf(authorsOf(record, records), plan, membership) === this.self) records.endorse(record, body);
     }
   }

@@ -268,3 +268,20 @@ test("a record from a clock that was hours ahead gives way to the next one, also
     ],
   );
 });
+
+test("a node that has joined again with a new key does not offer what it signed after its old certificate's end", () => {
+  const bench = new Bench();
+  const stored: StoredEntry[] = [];
+  bench.authority.notAfterMs = bench.nowMs - 20 * 24 * 60 * MINUTE;
+  const expired = bench.recordStore("old bob", { stored });
+  const late = [written(expired, SAMPLE_NODE_SPEC, ""), written(expired, SAMPLE_CODE)];
+  expired.sweep();
+  expect([...expired.table.all()]).toHaveLength(2);
+
+  const bob = bench.recordStore("new bob", { stored });
+  const ann = bench.recordStore("ann");
+  expect(late.map(({ bytes }) => ann.take(bytes))).toEqual(["stranger", "stranger"]);
+  expect(late.map((record) => bob.canTravel(record))).toEqual([false, false]);
+  bob.sweep();
+  expect([...bob.table.all()].map(({ body }) => body.kind)).toEqual(["code"]);
+});

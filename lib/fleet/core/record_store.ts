@@ -110,7 +110,16 @@ export class RecordStore {
 
   /** Reports whether other nodes would accept the record. */
   canTravel(record: Signed): boolean {
-    return this.writers.get(record.writer)?.isVouched === true && !this.isMisdated(record);
+    return this.isCertified(record) && !this.isMisdated(record);
+  }
+
+  /**
+   * Reports whether the writer's certificate is trusted, and had not expired at the record's date. A node that starts
+   * after its certificate's end writes such records, and still holds them when it has joined again with a new key.
+   */
+  isCertified({ writer: id, clock }: Pick<Signed, "writer" | "clock">): boolean {
+    const writer = this.writers.get(id);
+    return writer?.isVouched === true && clock <= writer.notAfterMs + FUTURE_MS_MAX;
   }
 
   /** Checks a record from another node, and keeps it if it is new. The caller counts a refusal. */
@@ -120,9 +129,9 @@ export class RecordStore {
     if (record === undefined) return "malformed";
     if (!this.#isNewer(record) || this.#hasExpired(record)) return "known";
     if (record.clock > this.options.wallMs() + FUTURE_MS_MAX) return "future";
-    const writer = this.writers.get(record.writer);
-    if (writer?.isVouched !== true || record.clock > writer.notAfterMs + FUTURE_MS_MAX) return "stranger";
-    if (!isSigned(record, writer.verify) || hasForeignSubject(record, this.options.sha256)) return "forged";
+    if (!this.isCertified(record)) return "stranger";
+    const { verify } = this.writers.get(record.writer)!;
+    if (!isSigned(record, verify) || hasForeignSubject(record, this.options.sha256)) return "forged";
     const before = this.#held(record);
     if (before === undefined && this.table.countOf(record.writer) >= WRITER_RECORDS_MAX) return "surplus";
     this.#put(record);
@@ -170,10 +179,10 @@ export class RecordStore {
     this.publish(this.#sign({ ...record, body, endorsements, writer: this.options.keys.self }));
   }
 
-  /** Drops expired records, the records that removed nodes wrote about themselves, and unused certificates. */
+  /** Drops expired records, the records that removed or expired nodes wrote about themselves, and unused certificates. */
   sweep(): void {
     for (const record of [...this.table.all()]) {
-      const isDisowned = isPersonal(record.body.kind) && this.writers.get(record.writer)?.isVouched !== true;
+      const isDisowned = isPersonal(record.body.kind) && record.writer !== this.self && !this.isCertified(record);
       if (isDisowned || this.#hasExpired(record) || this.#isOrphan(record)) this.drop(record);
     }
     for (const { id } of [...this.writers.all()]) if (this.table.countOf(id) === 0) this.writers.forget(id);
