@@ -1,6 +1,6 @@
 import { type ClusterStatus, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { decodeText, KIB, MS, pollWithin, SECOND, UsageError } from "../../lib/base/mod.ts";
+import { decodeText, KIB, MS, pathTimeoutMs, pollWithin, RTT_MS_MAX, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { dependenceWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
@@ -14,8 +14,8 @@ import { warn } from "../terminal/warn.ts";
 import type { JoinArguments } from "./join_arguments.ts";
 import { collectBytes } from "../../lib/host/sys/mod.ts";
 
-/** The timeout of a join. It allows for every address in the token to time out, followed by LAN discovery. */
-const JOIN_MS_MAX = 90 * SECOND;
+/** The timeout of a join. It allows for every address in the token to time out, followed by LAN discovery and the slowest path. */
+const JOIN_MS_MAX = pathTimeoutMs(90 * SECOND, "conversation", RTT_MS_MAX);
 /** The maximum wait for the first peer, so that the output can name it. */
 const FIRST_PEER_MS_MAX = 3 * SECOND;
 const POLL_MS = 50 * MS;

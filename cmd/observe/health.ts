@@ -1,6 +1,6 @@
 import type { Health } from "../../lib/service/agent_api/mod.ts";
 import { askFindings, withRule } from "../../lib/service/findings/mod.ts";
-import { connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
+import { answerMsOf, connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, Deadline, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
@@ -60,15 +60,19 @@ async function askCluster(roles: readonly string[]): Promise<HealthReport> {
  * Returns a node's health. An agent that does not answer is reported as unhealthy, so that monitoring notices a hang.
  */
 async function askHealth(node: string | undefined): Promise<HealthReport> {
-  const deadline = new Deadline(ANSWER_MS_MAX);
   try {
+    const answerMs = await new Deadline(ANSWER_MS_MAX).within(
+      answerMsOf(node, ANSWER_MS_MAX),
+      "connecting to the agent",
+    );
+    const deadline = new Deadline(answerMs);
     const agent = await deadline.within(
       connectToAgent({ timeoutMs: ANSWER_MS_MAX, node }),
       "connecting to the agent",
     );
     try {
       const keptWarnings: string[] = [];
-      const listing = keptOrWarn(agent, KEPT_MS_MAX, (line) => keptWarnings.push(line));
+      const listing = keptOrWarn(agent, KEPT_MS_MAX + answerMs - ANSWER_MS_MAX, (line) => keptWarnings.push(line));
       const asking = Promise.all([askFindings(agent), listing]);
       const report = nodeReport(...await deadline.within(asking, "asking the agent"));
       return { ...report, warnings: [...report.warnings, ...keptWarnings] };

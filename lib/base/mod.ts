@@ -13,6 +13,7 @@
  *                  `ipText`; `counted`, `shortened`, `abridged`, `nameList` and `formatSize` for messages
  *     waiting      `holdsWithin`, `pollWithin` and `retryWithin` for a condition; `DeadlineTimer`, `Notifier`,
  *                  `answerWithin`, `Deadline`, `KeyedMutex`, `mapConcurrent`, `backoffMs`, `periodicYield`
+ *     paths        `pathTimeoutMs` and `PathTimer` for every timeout between two machines; `isFar`, `RoundTripTable`
  *     stopping     `stopBudget`: the time limits of a drain, a worker, the agent and its node
  *     limits       `TokenBucket`, `KeyedBuckets`, `ConnectionQuota`, `LineQuota`, `setBounded`, `validateOptions`
  *     collections  `MinHeap`, `sum`
@@ -26,6 +27,8 @@
  *     sim/      the deterministic simulator: virtual time, machines and a lossy network
  */
 export { Deadline } from "./deadline.ts";
+export { FAR_RTT_MS, isFar, isSlowPath, pathTimeoutMs, PathTimer, RTT_MS_MAX } from "./path_timeout.ts";
+export { RoundTripTable } from "./round_trip_table.ts";
 export { DeadlineTimer } from "./deadline_timer.ts";
 export { AmbiguousName } from "./ambiguous_name_error.ts";
 export { alignedDelayMs, repeatAligned } from "./aligned_timers.ts";

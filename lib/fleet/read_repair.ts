@@ -1,10 +1,10 @@
-import { answerWithin, MS } from "../base/mod.ts";
+import { answerWithin, MS, pathTimeoutMs } from "../base/mod.ts";
 import type { FleetCore } from "./core/mod.ts";
 
 /** The maximum number of nodes asked for their records before a change. In a small cluster, that is all nodes. */
 const ASKED_MAX = 4;
 /**
- * The timeout for syncing records with other nodes before a change, so that an unreachable node delays it only briefly.
+ * The timeout for syncing records with other nodes before a change, so that an unreachable or far node delays it only briefly.
  */
 const REPAIR_MS_MAX = 500 * MS;
 /** The longer timeout for the `source` node, whose records the change depends on. */
@@ -26,9 +26,10 @@ export async function readRepair(core: FleetCore, service: string, source?: stri
   };
   const authors = core.plan(service)?.authors.map(({ id }) => id) ?? [];
   const peers = [...new Set([...authors, ...core.membership.keys()])].filter((id) => id !== source && isPeer(id));
+  const sourceMs = pathTimeoutMs(SOURCE_MS_MAX, "conversation", core.membership.get(source ?? "")?.slowRttMs);
   await Promise.all([
     ask(peers.slice(0, ASKED_MAX), REPAIR_MS_MAX),
-    ask(source !== undefined && isPeer(source) ? [source] : [], SOURCE_MS_MAX),
+    ask(source !== undefined && isPeer(source) ? [source] : [], sourceMs),
   ]);
   core.reconcileNow(service);
 }

@@ -1,4 +1,4 @@
-import { answerWithin, CellError, SECOND, stagedName, toCellError } from "../../../lib/base/mod.ts";
+import { answerWithin, CellError, pathTimeoutMs, SECOND, stagedName, toCellError } from "../../../lib/base/mod.ts";
 import { currentStage } from "../../../lib/host/home/mod.ts";
 import {
   ALL_SERVICES,
@@ -18,7 +18,7 @@ import { LogCursor } from "./log_cursor.ts";
 import { isSelected, type LogSelection } from "./log_selection.ts";
 
 /** A node whose logs are read. */
-export type LogNode = Pick<Member, "id" | "name" | "isSelf">;
+export type LogNode = Pick<Member, "id" | "name" | "isSelf" | "slowRttMs">;
 
 /**
  * Reads one node's logs: from files for this node, and through the agent for another node. Failures are printed on
@@ -100,7 +100,7 @@ export class NodeLogs {
     const lines: LogLine[] = [];
     const reading = Array.fromAsync(stream, (line) => lines.push(line));
     // A long log does not time out as long as lines keep arriving.
-    for (let count = 0; await answerWithin(reading, ANSWER_MS_MAX) === undefined; count = lines.length) {
+    for (let count = 0; await answerWithin(reading, this.#answerMsMax) === undefined; count = lines.length) {
       if (lines.length === count) throw silence();
     }
     const cursor = new LogCursor(this.query.since?.getTime() ?? 0);
@@ -141,8 +141,12 @@ export class NodeLogs {
     }
   }
 
+  get #answerMsMax(): number {
+    return pathTimeoutMs(ANSWER_MS_MAX, "conversation", this.node.slowRttMs);
+  }
+
   #inTime<T>(answer: Promise<T>): Promise<T> {
-    return answerWithin(answer, ANSWER_MS_MAX, () => {
+    return answerWithin(answer, this.#answerMsMax, () => {
       throw silence();
     });
   }

@@ -7,6 +7,7 @@ import {
   type Code,
   notStartedError,
   ONLY_IF_GONE,
+  pathTimeoutMs,
   SECOND,
   toCellError,
 } from "../../base/mod.ts";
@@ -94,8 +95,13 @@ async function probe(network: AuthorityNetwork, authority: Member): Promise<{ au
 
 async function callAt<T>(network: AuthorityNetwork, authority: Member, call: AuthorityCall<T>): Promise<T> {
   const peer = agentPeer(network.identity.clusterId, authority.id, authority.name);
-  const { link, ended } = tunnelLink((bytes) => network.remoteNodes.agentOf(authority.id).agent(bytes), peer);
-  await using client = createClient(link, { schema: AGENT_SCHEMA, service: NUCLEUS, timeoutMs: CALL_MS_MAX });
+  const { link, ended } = tunnelLink(
+    (bytes) => network.remoteNodes.agentOf(authority.id).agent(bytes),
+    peer,
+    authority.slowRttMs,
+  );
+  const timeoutMs = pathTimeoutMs(CALL_MS_MAX, "call", authority.slowRttMs);
+  await using client = createClient(link, { schema: AGENT_SCHEMA, service: NUCLEUS, timeoutMs });
   await client.hello().catch(async (error: unknown) => {
     // Prefer the tunnel's error, which is more informative than "connection closed".
     const { code, message } = toCellError(await answerWithin(ended, END_MS_MAX) ?? error);

@@ -28,6 +28,10 @@ export interface AgentListenerOptions {
   readonly handlers: Record<string, Handler>;
   /** Handles a join request from a machine without a certificate. `address` is the caller's host, without a port. */
   join(request: JoinRequest, address: string): Promise<JoinAnswer>;
+  /** Called for each member's connection, before its first call. */
+  onLink?(link: Link): void;
+  /** See `ListenTlsOptions.farthestRttMs`. */
+  farthestRttMs?(): number;
   log(line: string): void;
 }
 
@@ -50,9 +54,12 @@ export class AgentListener {
     const { host, ports, credentials, trust, log } = options;
     const members = memberServer(options);
     const joiners = joinServer(options);
-    const onLink = (link: Link) => members.accept(link);
+    const onLink = (link: Link): void => {
+      options.onLink?.(link);
+      members.accept(link);
+    };
     const onRefused = (error: CellError) => log(refusalLogLine(error));
-    const common = { host, credentials, trust, onLink, onRefused };
+    const common = { host, credentials, trust, onLink, onRefused, farthestRttMs: () => options.farthestRttMs?.() ?? 0 };
     const onAnonymous = (link: Link) => joiners.accept(link);
     return new AgentListener(await listenAtOnePort(ports, { ...common, onAnonymous }, common), members, joiners);
   }

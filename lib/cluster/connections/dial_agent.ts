@@ -1,8 +1,8 @@
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError, isFar, pathTimeoutMs, SECOND } from "../../base/mod.ts";
 import type { NodeRecord, StreamTarget } from "../gossip/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { shortId, type Trust } from "../../net/identity/mod.ts";
-import { type Dial, type DialCandidate, type Link, staggeredDial, tlsFirst } from "../../net/mod.ts";
+import { type Dial, type DialCandidate, isDialTimeout, type Link, staggeredDial, tlsFirst } from "../../net/mod.ts";
 import { dialQuic } from "../../net/quic/mod.ts";
 import { bytePipe, type CredentialsSource, dialTls, type LinkRegistry } from "../../net/tls/mod.ts";
 import type { PeerApi } from "../peer_api/mod.ts";
@@ -22,6 +22,12 @@ export interface AgentDialer {
   readonly ownHost: string;
   /** Receives each TLS handshake whose TCP connection was accepted. */
   onHandshake?(handshake: Promise<Link>): void;
+  /** The round trip to the target, which the timeouts follow. @default near */
+  rttMs?(): number | undefined;
+  /** Receives the round trip of each TCP connect that succeeds. */
+  onConnected?(host: string, rttMs: number): void;
+  /** Called for each attempt that times out. */
+  onSilence?(): void;
   /** Returns the other members that relay connections to `node`. */
   relaysOf(node: string): readonly NodeRecord[];
   agentOf(node: string): Pick<PeerApi, "pass">;
@@ -51,11 +57,12 @@ export function dialAgent(
   const relayed = (node === undefined ? [] : dialer.relaysOf(node)).map((relay): DialCandidate => (
     { transport: "relay", host: relay.addresses[0]!, port: relay.nodePort, through: relay.nodeId }
   ));
-  const dial: Dial<DialCandidate, Link> = ({ transport, host, port, through }, signal, onAnswer) => {
-    const options = { host, port, credentials, trust, expect, signal };
+  const connect: Dial<DialCandidate, Link> = ({ transport, host, port, through }, signal, onAnswer) => {
+    const options = { host, port, credentials, trust, expect, signal, rttMs: dialer.rttMs };
     if (transport === "quic") return dialQuic({ ...options, ownHost });
     if (through === undefined) {
-      const onConnected = (): void => {
+      const onConnected = (rttMs: number | undefined): void => {
+        if (rttMs !== undefined) dialer.onConnected?.(host, rttMs);
         onAnswer();
         dialer.onHandshake?.(handshake);
       };
@@ -66,9 +73,22 @@ export function dialAgent(
     const pipe = bytePipe((bytes) => relay.pass(node!, NUCLEUS, bytes));
     return dialTls({ ...options, registry, pipe });
   };
+  const dial: typeof connect = (...attempt) =>
+    connect(...attempt).catch((error: unknown) => {
+      if (isDialTimeout(error)) dialer.onSilence?.();
+      throw error;
+    });
   const target = node === undefined ? `an agent at ${hosts[0]}` : `the agent of node ${shortId(node)}`;
   if (node !== undefined && dialer.isOnLargeLan(node)) {
     return staggeredDial([...relayed, ...tls, ...quic], dial, { target, signal, answeredMs: HANDSHAKE_PATIENCE_MS });
+  }
+  const rttMs = dialer.rttMs?.();
+  if (isFar(rttMs)) {
+    // The runtime's QUIC gives up after fixed times, so it starts only when TLS has failed or had its time.
+    const headStartMs = pathTimeoutMs(0, "handshake", rttMs);
+    const streams = [...relayed, ...tls];
+    const first = streams.map((one, index) => index === streams.length - 1 ? { ...one, headStartMs } : one);
+    return staggeredDial([...first, ...quic], dial, { target, signal, answeredMs: headStartMs });
   }
   const direct = node !== undefined && dialer.isTlsFaster(node) ? tlsFirst([...quic, ...tls]) : [...quic, ...tls];
   return staggeredDial([...relayed, ...isBulk ? [...tls, ...quic] : direct], dial, { target, signal });
@@ -79,7 +99,7 @@ export function dialAgent(
  * connection but is too busy for the handshake, since a relay would only add to its load.
  */
 export async function isReachable(target: StreamTarget, dialer: AgentDialer): Promise<boolean> {
-  const timeout = AbortSignal.timeout(REACH_MS_MAX);
+  const timeout = AbortSignal.timeout(pathTimeoutMs(REACH_MS_MAX, "handshake", dialer.rttMs?.()));
   const unfinished = new Set<Promise<Link>>();
   const onHandshake = (handshake: Promise<Link>): void => {
     unfinished.add(handshake);

@@ -25,6 +25,7 @@ export { portsToTry } from "./port_binding.ts";
 export { isBehindRouter, rankRelays, reachBack, RELAYS_PER_NODE } from "./relay_ranking.ts";
 export { relayToSandbox, sandboxSocketOf } from "./relay_to_sandbox.ts";
 export { ReverseTunnels } from "./reverse_tunnels.ts";
+export { SlowPathDialer } from "./slow_path_dialer.ts";
 export { TransportSelector } from "./transport_selector.ts";
 export { RelayTable } from "./relay_table.ts";
 export { routerOf } from "./shared_routers.ts";

@@ -1,4 +1,4 @@
-import { CellError, MS, SECOND } from "../../base/mod.ts";
+import { CellError, MS, pathTimeoutMs, SECOND } from "../../base/mod.ts";
 import type { StreamTarget } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import type { Link } from "../../net/mod.ts";
@@ -60,13 +60,14 @@ export class PeerPool {
 
   /**
    * `whereabouts` returns a string that changes whenever a node's address changes or its agent restarts. `onRoundTrip`
-   * receives the round-trip times that calls measure on direct connections.
+   * receives the round-trip times that calls measure on direct connections. The timeouts of calls follow `rttOf`.
    */
   constructor(
     private readonly dial: DialAgent,
     private readonly whereabouts: (node: string) => string | undefined = () => undefined,
     private readonly onRoundTrip: (node: string, rttMs: number) => void = () => {},
     private readonly bulk?: BulkConnections,
+    private readonly rttOf: (target: StreamTarget) => number | undefined = () => undefined,
   ) {}
 
   get hasReverseTunnels(): boolean {
@@ -81,7 +82,11 @@ export class PeerPool {
     const key = keyOf(target);
     const mayUseBulk = isBulk && !this.#reverseTunnels.has(key);
     if (mayUseBulk && this.bulk?.isWanted(key)) return this.bulk.pool.of(target, false, name);
-    return peerClient(name, () => this.#client(target), (method, tookMs) => this.#onAnswer(target, method, tookMs));
+    return peerClient(
+      name,
+      () => this.#clientOnPath(target),
+      (method, tookMs) => this.#onAnswer(target, method, tookMs),
+    );
   }
 
   /** Routes calls to a node's agent over `link` until the link closes. Closes the node's previous reverse tunnel. */
@@ -160,6 +165,15 @@ export class PeerPool {
     waiting.dials.add(this.dial(target, this.#ending.signal));
   }
 
+  /** Takes a connection that was made outside the pool. Closes it if the pool has one to that target. */
+  offer(target: StreamTarget, link: Link): void {
+    const key = keyOf(target);
+    const connection = this.#connections.get(key);
+    if (this.#ending.signal.aborted) link.destroy();
+    else if (connection !== undefined) connection.dials.add(Promise.resolve(link));
+    else this.#connections.set(key, this.#connect(key, target, Promise.resolve(link)));
+  }
+
   #dropRetired(connection: Connection, why: CellError): void {
     this.#retired.delete(connection);
     void connection.dials.winner.then((open) => open.destroy(why), () => {});
@@ -192,6 +206,15 @@ export class PeerPool {
     ]);
   }
 
+  /** Returns the client for a target, after telling its link the latest round trip. */
+  async #clientOnPath(target: StreamTarget): Promise<RpcClient> {
+    const client = await this.#client(target);
+    const key = keyOf(target);
+    const link = this.#reverseTunnels.get(key)?.link ?? this.#connections.get(key)?.openLink;
+    if (link !== undefined) link.pathRttMs = this.rttOf(target) ?? link.pathRttMs;
+    return client;
+  }
+
   #client(target: StreamTarget): Promise<RpcClient> {
     if (this.#ending.signal.aborted) {
       return Promise.reject(new CellError("UNAVAILABLE", "the network of this node is being turned off"));
@@ -201,7 +224,7 @@ export class PeerPool {
     if (tunnel !== undefined) return Promise.resolve(tunnel.client);
     this.#closeFinished();
     this.#dropStale();
-    const connection = this.#connections.get(key) ?? this.#connect(key, target);
+    const connection = this.#connections.get(key) ?? this.#connect(key, target, this.dial(target, this.#ending.signal));
     connection.usedAtMs = performance.now();
     this.#connections.delete(key);
     this.#connections.set(key, connection);
@@ -222,18 +245,21 @@ export class PeerPool {
 
   #dropStale(): void {
     for (const [key, { usedAtMs, open }] of this.#connections) {
-      if (performance.now() - usedAtMs <= UNUSED_MS_MAX) return;
-      if (open?.inFlight === 0) this.#dropAt(key);
+      const unusedMs = performance.now() - usedAtMs;
+      if (unusedMs <= UNUSED_MS_MAX) return;
+      if (open?.inFlight === 0 && unusedMs > pathTimeoutMs(UNUSED_MS_MAX, "conversation", open.pathRttMs)) {
+        this.#dropAt(key);
+      }
     }
   }
 
-  #connect(key: string, target: StreamTarget): Connection {
+  #connect(key: string, target: StreamTarget, dial: Promise<Link>): Connection {
     const dials = new DialRace((spare) => void clientOver(spare, key).close());
-    dials.add(this.dial(target, this.#ending.signal));
+    dials.add(dial);
     const client: Promise<RpcClient> = dials.winner.then((made) => clientOver(connection.openLink = made, key));
     const whereabouts = target.node === undefined ? undefined : this.whereabouts(target.node);
     const { promise: first, resolve: divert, reject } = Promise.withResolvers<RpcClient>();
-    const times = { redialFromMs: performance.now() + REDIAL_AFTER_MS, usedAtMs: 0 };
+    const times = { redialFromMs: performance.now() + REDIAL_AFTER_MS, usedAtMs: performance.now() };
     const connection: Connection = { dials, client, first, divert, open: undefined, whereabouts, ...times };
     const forget = () => {
       if (this.#connections.get(key) === connection) this.#connections.delete(key);

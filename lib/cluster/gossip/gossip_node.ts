@@ -227,6 +227,21 @@ export class GossipNode {
     this.#schedule();
   }
 
+  /** See `MemberDistances.of`. */
+  rttOf(node: NodeId): number | undefined {
+    return this.#state.membership.distances.of(node);
+  }
+
+  /** See `MemberDistances.farthestMs`. */
+  get farthestRttMs(): number {
+    return this.#state.membership.distances.farthestMs;
+  }
+
+  /** Replaces the round trip to a node by the measurement of a handshake. The node need not be a member yet. */
+  measured(node: NodeId, rttMs: number): void {
+    this.#state.measured(node, rttMs);
+  }
+
   /** Sends a member an extra ping, outside the probe schedule. The answer is reported to `onRoundTrip`. */
   ping(node: NodeId): void {
     this.#state.ping(node);

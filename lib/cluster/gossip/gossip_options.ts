@@ -20,6 +20,8 @@ export interface ClusterMember {
   readonly record: NodeRecord;
   /** How long it has been in this state. */
   readonly forMs: number;
+  /** The round trip to it, if the path is slow (see `isSlowPath`). */
+  readonly slowRttMs?: number | undefined;
 }
 
 /** The stream operations that the user of `GossipNode` must provide. Both ends are authenticated as cluster nodes. */
@@ -31,6 +33,8 @@ export interface GossipStreams {
   exchange(target: StreamTarget, request: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
   /** Resolves when the node at `target` answers. */
   probe(target: StreamTarget, signal: AbortSignal): Promise<void>;
+  /** The round trip that the timeout of an exchange follows. @default near */
+  rttOf?(target: StreamTarget): number | undefined;
 }
 
 /** The event callbacks of a `GossipNode`. They must not throw. */
@@ -48,6 +52,8 @@ export interface GossipEvents {
    * none.
    */
   onRoundTrip?(node: NodeId, rttMs: number, sample: Uint8Array | undefined): void;
+  /** A member has become far, or near again (see `isFar`). */
+  onDistances?(): void;
   /** A member has not answered a probe in time, so it is tried in other ways. */
   onUnanswered?(node: NodeId): void;
   /**

@@ -1,4 +1,4 @@
-import { ByteReader, formatAddress, SECOND } from "../../base/mod.ts";
+import { ByteReader, formatAddress, isSlowPath, SECOND } from "../../base/mod.ts";
 import {
   type NodeId,
   type NodeIdentity,
@@ -69,6 +69,7 @@ export class GossipState implements ExchangeState {
   /** The coordinate sample in the packet that is being processed. */
   #sample: Uint8Array | undefined;
   #mappingsAtMs = 0;
+  #distancesRevision = 0;
   readonly #catalogChanges: CatalogChangeBatcher;
   readonly #toldGone = new Cooldown(TELL_GONE_MS, TOLD_GONE_KEPT_MAX);
   readonly #revocationHandler: RevocationHandler;
@@ -183,6 +184,13 @@ export class GossipState implements ExchangeState {
 
   ping(node: NodeId): void {
     this.#apply(this.membership.touch(node, this.options.clocks.steadyMs()));
+  }
+
+  /** See `GossipNode.measured`. */
+  measured(node: NodeId, rttMs: number): void {
+    this.membership.distances.outdate(node);
+    this.membership.distances.note(node, rttMs);
+    this.#reportDistances();
   }
 
   /** Stops the notifications about catalog changes. */
@@ -325,11 +333,21 @@ export class GossipState implements ExchangeState {
     const isHeardDirectly = isSelf || this.routes.isHeardDirectly(id);
     const mappedAddress = this.routes.mappedAddress(id);
     const forMs = this.options.clocks.steadyMs() - sinceMs;
-    return { id, state, isSelf, isHeardDirectly, mappedAddress, record, forMs };
+    const rttMs = isSelf ? undefined : this.membership.distances.of(id);
+    const path = isSlowPath(rttMs) && { slowRttMs: Math.round(rttMs) };
+    return { id, state, isSelf, isHeardDirectly, mappedAddress, record, forMs, ...path };
   }
 
   #apply(effects: readonly Effect[]): void {
     for (const effect of effects) this.#do(effect);
+    this.#reportDistances();
+  }
+
+  #reportDistances(): void {
+    const { revision } = this.membership.distances;
+    if (revision === this.#distancesRevision) return;
+    this.#distancesRevision = revision;
+    this.options.events.onDistances?.();
   }
 
   #do(effect: Effect): void {

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { memoryLinks } from "../../net/testing/memory_links.ts";
-import { CellError, MINUTE } from "../../base/mod.ts";
+import { CellError, MINUTE, RTT_MS_MAX } from "../../base/mod.ts";
 import { eachAtTime } from "../../base/testing/mod.ts";
 import {
   type Authority,
@@ -11,6 +11,7 @@ import {
   parseToken,
   readNodeRequest,
 } from "../../net/identity/mod.ts";
+import { dialTimeoutError } from "../../net/mod.ts";
 import { createServer } from "../../rpc/mod.ts";
 import { askToJoin, type JoinDialer } from "./ask_to_join.ts";
 import { JOIN_SCHEMA, type JoinRequest } from "../peer_api/join_schema.ts";
@@ -165,4 +166,16 @@ test("a name that nobody chose makes room for the next one that is free", async 
   // As a node of an earlier version refuses, and one that names what is none of this node's names.
   expect(await join(false)).toEqual(["pi", "pi-2", "pi-3", "pi-4"]);
   expect(await join(false, "admin")).toEqual(["pi", "pi-2", "pi-3", "pi-4"]);
+});
+
+test("when every address has timed out, they get the time of the slowest path", async () => {
+  const authority = await createAuthority(Date.now());
+  const { own } = dialer(authority, [ADDRESSES[1]!]);
+  const far: JoinDialer = {
+    ...own,
+    dial: (address, fingerprint, signal, node, rttMs) =>
+      rttMs === RTT_MS_MAX ? own.dial(address, fingerprint, signal, node) : Promise.reject(dialTimeoutError("silent")),
+  };
+  const joined = await askToJoin({ token: tokenOf(authority), address: undefined, name: "two", signal }, far);
+  expect(joined.contacts).toEqual(["192.0.2.1:9044"]);
 });

@@ -1,4 +1,4 @@
-import { CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, MINUTE, pathTimeoutMs, RTT_MS_MAX, SECOND, toCellError } from "../../base/mod.ts";
 import {
   type AdoptedIdentity,
   CLOCK_TOLERANCE_MS,
@@ -10,7 +10,7 @@ import {
   NodeIdentity,
 } from "../../net/identity/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
-import type { Link } from "../../net/mod.ts";
+import { isDialTimeout, type Link } from "../../net/mod.ts";
 import { isNumbered, numbered } from "./numbered_node_name.ts";
 import { JOIN_SCHEMA, type JoinAnswer, KNOWS_ROOTS } from "../peer_api/mod.ts";
 
@@ -22,8 +22,8 @@ const NAMES_MAX = 32;
 
 /** Lets a machine without a certificate find and connect to nodes that can admit it. */
 export interface JoinDialer {
-  /** Connects to a node that must be of the cluster with this fingerprint, and `node` if one is named. */
-  dial(address: string, fingerprint: Uint8Array, signal: AbortSignal, node?: string): Promise<Link>;
+  /** Connects to a node that must be of the cluster with this fingerprint, and `node` if one is named. The timeout allows for a round trip of `rttMs`. */
+  dial(address: string, fingerprint: Uint8Array, signal: AbortSignal, node?: string, rttMs?: number): Promise<Link>;
   /** Returns the HOST:PORT of nodes on the LAN that know the token; empty after a timeout. */
   seek(token: JoinToken): Promise<string[]>;
 }
@@ -54,7 +54,7 @@ export interface JoinAttempt {
 /**
  * Asks a node of the cluster to certify this machine's key, creating the key if needed, and verifies the answer against
  * the token. Tries the token's addresses one at a time, since each request may consume a use of the token. If none
- * answers, searches the LAN.
+ * answers, searches the LAN. Then it waits for the silent addresses as long as the slowest path needs.
  *
  * Throws UNAVAILABLE with the error of each address; UNAUTHENTICATED if a node answered but either side failed to
  * authenticate the other; FAILED_PRECONDITION if this machine's clock differs from the cluster's; the answering node's
@@ -65,6 +65,7 @@ export async function askToJoin(attempt: JoinAttempt, dialer: JoinDialer): Promi
   const sought = address === undefined ? dialer.seek(token) : Promise.resolve([]);
   const failures: CellError[] = [];
   const tried = new Set<string>();
+  const silent: string[] = [];
   for (const candidates of [Promise.resolve(address === undefined ? token.addresses : [address]), sought]) {
     for (const candidate of await candidates) {
       if (tried.has(candidate)) continue;
@@ -73,10 +74,31 @@ export async function askToJoin(attempt: JoinAttempt, dialer: JoinDialer): Promi
       const link = await dialOrTell(() => dialer.dial(candidate, token.fingerprint, signal, token.node), failures);
       // Wait for the answer even if `signal` is aborted, because the request consumes one use of the token.
       if (link !== undefined) return await ask(link, attempt);
+      if (isDialTimeout(failures.at(-1))) silent.push(candidate);
     }
   }
+  // A node that has refused this machine is an answer, and another address of it would give the same.
+  const isRefused = failures.some(({ code }) => code === "UNAUTHENTICATED");
+  const link = isRefused ? undefined : await dialFar(silent, attempt, dialer);
+  if (link !== undefined) return await ask(link, attempt);
   signal.throwIfAborted();
   throw nobody(failures, address === undefined);
+}
+
+/** Dials all `addresses` at once, with time for the slowest path. Returns the first link; undefined if none answers. */
+async function dialFar(
+  addresses: readonly string[],
+  { token, signal }: JoinAttempt,
+  dialer: JoinDialer,
+): Promise<Link | undefined> {
+  const decided = new AbortController();
+  const ended = AbortSignal.any([signal, decided.signal]);
+  const dials = addresses.map((address) => dialer.dial(address, token.fingerprint, ended, token.node, RTT_MS_MAX));
+  // The first attempt at each address has recorded its error.
+  const link = await Promise.any(dials).catch(() => undefined);
+  decided.abort();
+  for (const dial of dials) dial.then((other) => other === link || other.destroy(), () => {});
+  return link;
 }
 
 /**
@@ -111,7 +133,8 @@ async function dialOrTell(dial: () => Promise<Link>, failures: CellError[]): Pro
 
 async function ask(link: Link, attempt: JoinAttempt): Promise<Joined> {
   const { token, token: { fingerprint }, name, isChosen = true, key = createKeyPair() } = attempt;
-  await using client = createClient(link, { schema: JOIN_SCHEMA, service: "the cluster", timeoutMs: ANSWER_MS_MAX });
+  const timeoutMs = pathTimeoutMs(ANSWER_MS_MAX, "call", link.pathRttMs);
+  await using client = createClient(link, { schema: JOIN_SCHEMA, service: "the cluster", timeoutMs });
   const askWith = (secret: Uint8Array, name: string) =>
     client.call("join", [{ secret, request: createNodeRequest(key, name) }]) as Promise<JoinAnswer>;
   const marked = Uint8Array.of(...token.secret, KNOWS_ROOTS);

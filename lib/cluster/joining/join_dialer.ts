@@ -12,7 +12,7 @@ const SEEK_MS_MAX = 3 * SECOND;
 /** Returns the `JoinDialer` for a machine with these network settings. */
 export function joinDialerOf({ isMulticast, multicastPort }: NetworkSettings): JoinDialer {
   return {
-    async dial(address, authorityFingerprint, signal, node) {
+    async dial(address, authorityFingerprint, signal, node, rttMs) {
       const at = parseHostPort(address);
       if (at === undefined) {
         throw new CellError("INVALID_ARGUMENT", `${address.slice(0, 64)} is not HOST:PORT, such as 192.0.2.7:9043`);
@@ -20,7 +20,7 @@ export function joinDialerOf({ isMulticast, multicastPort }: NetworkSettings): J
       const trust = { authorityFingerprint };
       // Require an agent, so that the token is never sent to an ordinary service that listens at this address.
       const expect = { service: NUCLEUS, ...(node !== undefined && { node }) };
-      return await dialTls({ ...at, trust, expect, timeoutMs: DIAL_MS_MAX, signal });
+      return await dialTls({ ...at, trust, expect, timeoutMs: DIAL_MS_MAX, rttMs: () => rttMs, signal });
     },
     seek({ secret }) {
       if (!isMulticast) return Promise.resolve([]);

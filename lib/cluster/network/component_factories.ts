@@ -1,3 +1,4 @@
+import { isFar } from "../../base/mod.ts";
 import { type GossipNode, type NodeRecord, targetOf } from "../gossip/mod.ts";
 import { dialBypass, isBehindRouter, isReachable, reachBack, ReverseTunnels } from "../connections/mod.ts";
 import { canAbandonConnect } from "../../host/sys/mod.ts";
@@ -74,7 +75,8 @@ export function makeSchemas(context: NetworkContext): SchemaCache {
 /** The handlers for the agent's port. It opens before the gossip starts, so the gossip's methods are registered here. */
 export function makePortHandlers(context: NetworkContext, admission: Admission): Record<string, Handler> {
   const { handlers, advertisements, instanceHost, peers, options: { node } } = context;
-  const reaches = (record: NodeRecord) => isReachable(targetOf(record), context.dialer);
+  const reaches = (record: NodeRecord) =>
+    isReachable(targetOf(record), { ...context.dialer, rttMs: () => context.rttOf(record.nodeId) });
   const peerOf = (id: string) => context.peerOf(id);
   handlers.answer({
     probe: () => true,
@@ -92,6 +94,7 @@ export function makePortHandlers(context: NetworkContext, admission: Admission):
     instanceHost,
     peers,
     peerOf,
+    rttOf: (id) => context.rttOf(id),
     nodePort: () => context.nodePort,
   }));
   return handlers.guarded({
@@ -123,9 +126,13 @@ export function makeReverseTunnels(context: NetworkContext): ReverseTunnels {
     dialBypass(node) {
       const relay = context.gossip?.member(node)?.record;
       if (relay === undefined || !canAbandonConnect() || context.transports.losesPackets(node)) return undefined;
-      return dialBypass(relay, context.dialer);
+      // The tunnel to a far relay runs over TLS already.
+      return isFar(context.rttOf(node)) ? undefined : dialBypass(relay, context.dialer);
     },
-    accept: (link) => context.listener.accept(link),
+    accept(link) {
+      context.followPath(link);
+      context.listener.accept(link);
+    },
     ping: (node) => context.startedGossip().ping(node),
     greet: (node) => context.startedGossip().greet(node),
     onBehindRouter: (isBehindRouter) => context.startedGossip().describe({ isBehindRouter }),

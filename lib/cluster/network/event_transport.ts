@@ -35,6 +35,11 @@ export class EventTransport {
       .map(({ id, record }) => ({ id, startedAtMs: record.startedAtMs }));
   }
 
+  /** See `MemberDistances.of`. */
+  rttOf(node: string): number | undefined {
+    return this.gossip.rttOf(node);
+  }
+
   failedNames(): string[] {
     return this.remoteNodes.members().filter(({ state }) => state === "failed").map(({ name }) => name);
   }

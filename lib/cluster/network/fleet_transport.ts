@@ -14,6 +14,8 @@ export interface LinkedMember {
   readonly forMs: number;
   /** When the member's agent joined the gossip, by that member's clock; 0 if gossip does not know the member. */
   readonly startedAtMs: number;
+  /** See `ClusterMember.slowRttMs`. */
+  readonly slowRttMs?: number | undefined;
 }
 
 /** Gives the service scheduler (the fleet) access to the cluster's members, broadcasts and record exchanges. */
@@ -26,9 +28,10 @@ export class FleetTransport {
 
   /** Returns all members, including this node and remembered nodes that have been missing since it started. */
   members(): LinkedMember[] {
-    const known = this.gossip.members().map(({ id, state, forMs, record: { name, startedAtMs } }) => (
-      { id, name, isLive: state === "alive" || state === "suspect", isSuspect: state === "suspect", forMs, startedAtMs }
-    ));
+    const known = this.gossip.members().map(({ id, state, forMs, slowRttMs, record: { name, startedAtMs } }) => {
+      const isSuspect = state === "suspect";
+      return { id, name, isLive: state === "alive" || isSuspect, isSuspect, forMs, startedAtMs, slowRttMs };
+    });
     const missed = this.remoteNodes.missing(new Set(known.map(({ id }) => id)));
     return [
       ...known,

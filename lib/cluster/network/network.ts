@@ -259,6 +259,7 @@ export class Network implements CredentialsIssuer {
     const context = this.#context;
     const { file, log } = this.options;
     this.#ended.abort();
+    context.paths[Symbol.dispose]();
     this.authorities[Symbol.dispose]();
     this.#periodicRefresh?.[Symbol.dispose]();
     context.renewer?.[Symbol.dispose]();
@@ -297,6 +298,8 @@ export class Network implements CredentialsIssuer {
       trust: context.trust,
       handlers: makePortHandlers(context, this.#admission),
       join: (request, address) => this.#admission.admit(request, address),
+      onLink: (link) => context.followPath(link),
+      farthestRttMs: () => context.gossip?.farthestRttMs ?? 0,
       log,
     });
     context.gossip = await startGossip(context, this.authorities, (node) => this.#onRevoked(node));

@@ -1,4 +1,13 @@
-import { ANY_HOSTS, formatAddress, holdsWithin, MS, Notifier, notStartedError, SECOND } from "../../base/mod.ts";
+import {
+  ANY_HOSTS,
+  formatAddress,
+  holdsWithin,
+  isSlowPath,
+  MS,
+  Notifier,
+  notStartedError,
+  SECOND,
+} from "../../base/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
@@ -10,7 +19,7 @@ import {
   type StoredIdentity,
   type Trust,
 } from "../../net/identity/mod.ts";
-import type { RemotePeer } from "../../net/mod.ts";
+import type { Link, RemotePeer } from "../../net/mod.ts";
 import { LinkRegistry } from "../../net/tls/mod.ts";
 import { canAbandonConnect } from "../../host/sys/mod.ts";
 import {
@@ -31,6 +40,7 @@ import {
   PeerPool,
   RelayTable,
   type ReverseTunnels,
+  SlowPathDialer,
   TransportSelector,
 } from "../connections/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
@@ -82,6 +92,12 @@ export class NetworkContext {
   readonly #startedAt = performance.now();
   readonly links = new LinkRegistry();
   readonly transports = new TransportSelector((node) => this.#onTransport(node));
+  readonly paths: SlowPathDialer = new SlowPathDialer({
+    dial: (target, path, signal, isBulk) => dialAgent(target, { ...this.dialer, ...path }, signal, isBulk),
+    rttOfNode: (node) => this.rttOf(node),
+    onSlowPath: (node, rttMs) => this.gossip?.measured(node, rttMs),
+    onLateLink: (target, link) => this.peers.offer(target, link),
+  });
   readonly peers: PeerPool;
   readonly relayTable = new RelayTable((peer, why) => this.listener.dismiss(peer, why));
   /** Answers calls from other agents. It has the handlers of `options`, and this network's components add their own. */
@@ -110,16 +126,20 @@ export class NetworkContext {
     this.revocations.restore(Buffer.from(file.memory.revocations, "base64"), Date.now());
     this.trust = { ...createTrust(stored.node.authorityPem, (node) => this.revocations.has(node)), roots };
     this.peers = new PeerPool(
-      (target, signal) => dialAgent(target, this.dialer, signal),
+      (target, signal) => this.paths.dial(target, signal),
       (node) => this.#whereabouts(node),
       (node, rttMs) => this.coordinates?.onCallTrip(node, rttMs),
       {
         pool: new PeerPool(
-          (target, signal) => dialAgent(target, this.dialer, signal, true),
+          (target, signal) => this.paths.dial(target, signal, true),
           (node) => this.#whereabouts(node),
+          undefined,
+          undefined,
+          (target) => this.paths.rttOf(target),
         ),
         isWanted: (node) => canAbandonConnect() && this.transports.isTlsFasterForBulk(node),
       },
+      (target) => this.paths.rttOf(target),
     );
     this.known = new KnownMembers(options.membersFile, this.identity.clusterId, options.log);
     const missing = (present: ReadonlySet<string>) => this.known.missing(present, this.onForMs);
@@ -169,6 +189,18 @@ export class NetworkContext {
    */
   isTlsFaster(node: string): boolean {
     return canAbandonConnect() && this.transports.isTlsFaster(node);
+  }
+
+  /** See `MemberDistances.of`. */
+  rttOf(node: string): number | undefined {
+    return this.gossip?.rttOf(node);
+  }
+
+  /** Takes the round trip that an accepted link has measured on a slow path, or else tells the link the known one. */
+  followPath(link: Link): void {
+    const { node } = link.peer as RemotePeer;
+    if (isSlowPath(link.pathRttMs)) this.gossip?.measured(node, link.pathRttMs);
+    else link.pathRttMs = this.rttOf(node);
   }
 
   /** Returns the peer identity of a node's agent, for a link that is tunneled through a call. */

@@ -34,6 +34,8 @@ export interface PipeEnds {
   nodePort(): number;
   /** Returns the peer identity of a node's agent, for a tunneled link. */
   peerOf(node: string): RemotePeer;
+  /** The round trip to a node, for a tunneled link. @default near */
+  rttOf?(node: string): number | undefined;
 }
 
 /**
@@ -80,7 +82,7 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
       using _slot = reverseTunnels.take(node, "keeping a connection to this agent");
       const tunnel = new Tunnel();
       const { open, response } = answering(bytes);
-      const { link } = tunnelLink((sent) => tunnel.run(open, sent), ends.peerOf(node));
+      const { link } = tunnelLink((sent) => tunnel.run(open, sent), ends.peerOf(node), ends.rttOf?.(node));
       newestTunnels.set(node, tunnel);
       try {
         ends.peers.takeReverseTunnel(node, link, () => ends.relayTable.dismissCallersOf(node, "all"));
@@ -105,7 +107,7 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
     async *agent({ node }, bytes) {
       using _slot = tunnels.take(node, "reaching this agent");
       const { open, response } = answering(bytes);
-      const { link } = tunnelLink(open, ends.peerOf(node));
+      const { link } = tunnelLink(open, ends.peerOf(node), ends.rttOf?.(node));
       try {
         ends.node.acceptAgent(link);
         yield* await response;

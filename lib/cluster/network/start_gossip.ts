@@ -3,7 +3,7 @@ import { LAN, LOCAL, WAN } from "../gossip/membership/mod.ts";
 import { type GossipEvents, GossipNode, type GossipStreams, interfacesAt } from "../gossip/mod.ts";
 import { GOSSIP_PORT } from "../../host/home/mod.ts";
 import type { AuthorityManager } from "../authorities/mod.ts";
-import { type PeerPool, portsToTry } from "../connections/mod.ts";
+import { portsToTry } from "../connections/mod.ts";
 import { onHello, onMember, onRemapped } from "./member_change_handlers.ts";
 import type { NetworkContext } from "./network_context.ts";
 
@@ -52,7 +52,7 @@ function gossipAt(
       isAuthority: authorities.own !== undefined,
       knowsRoots: true,
     },
-    streams: streamsOver(context.peers, authorities),
+    streams: streamsOver(context, authorities),
     events,
     revocations,
     roots: authorities.signedRoots,
@@ -82,6 +82,7 @@ function eventsOf(context: NetworkContext, onRevoked: (node: string) => void): G
       context.transports.onPing(node, rttMs);
       context.coordinates?.onRoundTrip(node, rttMs, sample);
     },
+    onDistances: () => changes.notify(),
     onUnanswered: (node) => context.transports.onPing(node, undefined),
     onCoordinate: (statement) => context.coordinates?.onCoordinate(statement),
     onRecord: (record) => localNode.onRecord?.(record),
@@ -92,7 +93,7 @@ function eventsOf(context: NetworkContext, onRevoked: (node: string) => void): G
   };
 }
 
-function streamsOver(peers: PeerPool, authorities: AuthorityManager): GossipStreams {
+function streamsOver({ peers, paths }: NetworkContext, authorities: AuthorityManager): GossipStreams {
   return {
     async exchange(target, request, signal) {
       // Drop the connection to a node that has rebooted or moved, since it would hang until it timed out.
@@ -105,6 +106,7 @@ function streamsOver(peers: PeerPool, authorities: AuthorityManager): GossipStre
       });
       return await agent.exchange(request, signal);
     },
+    rttOf: (target) => paths.rttOf(target),
     probe: async (target, signal) => void await peers.of(target).probe(signal),
   };
 }

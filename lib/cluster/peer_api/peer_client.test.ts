@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { until } from "../../../test/harness/until.ts";
 import { KIB } from "../../base/mod.ts";
 import { memoryLinks } from "../../net/testing/memory_links.ts";
-import { createClient, createServer } from "../../rpc/mod.ts";
+import { createClient, createServer, type RpcClient } from "../../rpc/mod.ts";
 import { finishSchema } from "../../schema/mod.ts";
 import { isTooOld } from "../../service/agent_client/mod.ts";
 import { peerClient } from "./peer_client.ts";
@@ -39,4 +39,17 @@ test("a method that an older agent lacks fails with the node's name and the vers
     expect(isTooOld(error)).toBe(true);
   }
   await client.close();
+});
+
+test("the timeouts of calls follow a slow path, except that of a lease, and a stream gets none", async () => {
+  const timeouts: Record<string, number | undefined> = {};
+  const note = (name: string, _: unknown, { timeoutMs }: { timeoutMs?: number }) => void (timeouts[name] = timeoutMs);
+  const client = {
+    pathRttMs: 20_000,
+    call: (...call: Parameters<typeof note>) => Promise.resolve(note(...call)),
+    stream: (...call: Parameters<typeof note>) => note(...call) ?? [],
+  };
+  const agent = peerClient("bob", () => Promise.resolve(client as unknown as RpcClient));
+  await Promise.all([agent.probe(), agent.wake("shop"), agent.leaseApp("shop", "", true), agent.lend("item").next()]);
+  expect(timeouts).toStrictEqual({ probe: 105_000, wake: 130_000, leaseApp: 5000, lend: undefined });
 });

@@ -1,5 +1,13 @@
-import type { RpcClient } from "../../rpc/mod.ts";
-import { amended, CELL_VERSIONS, hasReason, toCellError, tooOldFor } from "../../base/mod.ts";
+import { DEFAULT_TIMEOUT_MS, type RpcClient } from "../../rpc/mod.ts";
+import {
+  amended,
+  CELL_VERSIONS,
+  hasReason,
+  isSlowPath,
+  pathTimeoutMs,
+  toCellError,
+  tooOldFor,
+} from "../../base/mod.ts";
 import type { PeerMethod } from "./peer_methods.ts";
 import { PEER_ROWS, type PeerApi } from "./peer_schema.ts";
 
@@ -13,8 +21,9 @@ export function peerClient(
   onAnswer?: (method: PeerMethod, tookMs: number) => void,
 ): PeerApi {
   const calls = PEER_ROWS.map(([name, method]) => {
-    const { params: { length }, since, timeoutMs, windowBytes } = method;
-    const optionsOf = (args: unknown[]) => {
+    const { params: { length }, since, windowBytes } = method;
+    const optionsOf = (args: unknown[], { pathRttMs }: RpcClient) => {
+      const timeoutMs = timeoutOf(method, pathRttMs);
       const signal = args[length] as AbortSignal | undefined;
       return {
         ...timeoutMs !== undefined && { timeoutMs },
@@ -29,7 +38,8 @@ export function peerClient(
     }
     async function* stream(...args: unknown[]): AsyncGenerator<unknown, void, void> {
       try {
-        yield* (await connect()).stream(name, args.slice(0, length), optionsOf(args));
+        const client = await connect();
+        yield* client.stream(name, args.slice(0, length), optionsOf(args, client));
       } catch (thrown) {
         fail(thrown);
       }
@@ -37,11 +47,22 @@ export function peerClient(
     async function call(...args: unknown[]): Promise<unknown> {
       const client = await connect();
       const sentAtMs = performance.now();
-      const answer = await client.call(name, args.slice(0, length), optionsOf(args)).catch(fail);
+      const answer = await client.call(name, args.slice(0, length), optionsOf(args, client)).catch(fail);
       onAnswer?.(method, performance.now() - sentAtMs);
       return answer;
     }
     return [name, method.resultStream ? stream : call];
   });
   return Object.fromEntries(calls) as PeerApi;
+}
+
+/** Returns how long the caller of `method` waits on a path with this round trip; undefined for the default. */
+function timeoutOf(
+  { timeoutMs, isLease, params, resultStream }: PeerMethod,
+  rttMs: number | undefined,
+): number | undefined {
+  if (isLease || !isSlowPath(rttMs)) return timeoutMs;
+  const hasStream = resultStream === true || params.some(({ stream }) => stream === true);
+  if (timeoutMs === undefined && hasStream) return undefined;
+  return pathTimeoutMs(timeoutMs ?? DEFAULT_TIMEOUT_MS, "call", rttMs);
 }

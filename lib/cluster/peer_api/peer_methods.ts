@@ -13,13 +13,15 @@ export interface PeerMethod extends Pick<Method, "params" | "result" | "resultSt
    * runs code that its agent does not vouch for. "manager": only the agent of a node in this node's `managers`.
    */
   readonly from: "member" | "agent" | "manager";
-  /** How long the caller waits. @default 30 s, and no limit for a method with a stream */
+  /** How long the caller waits for a near node. @default 30 s, and no limit for a method with a stream */
   readonly timeoutMs?: number;
   /**
    * Whether `timeoutMs` is part of this method's wire schema, as in a released version. New methods omit it, so that
    * their timeout can change.
    */
   readonly isTimeoutInSchema?: true;
+  /** The call takes or renews a lease, so its timeout does not follow the path: other leases would lapse meanwhile. */
+  readonly isLease?: true;
   /** The handler answers at once, so the duration of a call measures the round trip. */
   readonly isInstant?: true;
   /** See `CallOptions.windowBytes`. */
@@ -317,6 +319,7 @@ export const PEER_METHODS = {
     params: [{ name: "app", type: name }, { name: "token", type: name }, { name: "isWanted", type: boolean }],
     result: name,
     idempotent: true,
+    isLease: true,
     timeoutMs: 5 * SECOND,
   },
   /**

@@ -5,7 +5,7 @@ import type { Member } from "../../service/agent_api/mod.ts";
 /**
  * Converts a gossip member to the `Member` that the agent's API returns. `instances` is its number of catalog entries.
  */
-export function memberSummary({ id, state, record, forMs }: ClusterMember, instances: number): Member {
+export function memberSummary({ id, state, record, forMs, slowRttMs }: ClusterMember, instances: number): Member {
   const [host = ""] = record.addresses;
   return {
     name: record.name,
@@ -19,5 +19,6 @@ export function memberSummary({ id, state, record, forMs }: ClusterMember, insta
     instances,
     isAuthority: record.isAuthority,
     isSelf: false,
+    ...slowRttMs !== undefined && { slowRttMs },
   };
 }

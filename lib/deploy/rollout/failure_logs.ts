@@ -1,6 +1,6 @@
 import { answerWithin, SECOND, toCellError } from "../../base/mod.ts";
 import type { KeptService } from "../../service/agent_api/mod.ts";
-import { connectToAgent } from "../../service/agent_client/mod.ts";
+import { answerMsOf, connectToAgent } from "../../service/agent_client/mod.ts";
 
 /** The maximum number of nodes to ask for log lines, and the timeout for each. */
 const ASKED_MAX = 5;
@@ -36,7 +36,7 @@ async function wholeReason(service: string, node: string, reason: string): Promi
   };
   const silent = `${reason}\nIts last lines are on ${node}, which does not answer`;
   try {
-    return await answerWithin(ask(), ANSWER_MS_MAX) ?? silent;
+    return await answerWithin(ask(), await answerMsOf(node, ANSWER_MS_MAX)) ?? silent;
   } catch (error) {
     if (toCellError(error).code !== "PERMISSION_DENIED") return silent;
     return `${reason}\nIts last lines are shown only on ${node} and on the managers of ${node}`;

@@ -80,6 +80,8 @@ export interface EventHost {
   wallMs(): number;
   random(): number;
   resources(): NodeResources;
+  /** The round trip to a node, which the silence limit of its channel follows. @default near */
+  rttOf?(node: string): number | undefined;
   /** Opens a channel. `EventCore.onReply` gets its replies, and `onChannelLost` its end. */
   dial(node: string): void;
   /** Closes the channel to a node. The core gets no further callbacks for that channel. */

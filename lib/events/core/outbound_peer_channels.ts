@@ -1,4 +1,4 @@
-import { backoffMs, MINUTE, SECOND } from "../../base/mod.ts";
+import { backoffMs, MINUTE, pathTimeoutMs, SECOND } from "../../base/mod.ts";
 import { SILENCE_MS_MAX } from "./event_limits.ts";
 import type { EventHost } from "./driver_interfaces.ts";
 import type { KnownHandler } from "./handler_registry.ts";
@@ -52,7 +52,7 @@ export class OutboundPeerChannels {
   readonly #channels = new Map<string, Channel>();
 
   constructor(
-    private readonly host: Pick<EventHost, "selfId" | "steadyMs" | "dial" | "hangUp">,
+    private readonly host: Pick<EventHost, "selfId" | "steadyMs" | "rttOf" | "dial" | "hangUp">,
     private readonly onEnded: (node: string) => void,
   ) {}
 
@@ -143,12 +143,17 @@ export class OutboundPeerChannels {
     const nowMs = this.host.steadyMs();
     for (const [node, channel] of this.#channels) {
       const isUnused = nowMs - channel.neededMs > UNUSED_MS_MAX;
-      const isSilent = node !== LOCAL && nowMs - channel.sinceMs > SILENCE_MS_MAX;
+      const isSilent = node !== LOCAL && nowMs - channel.sinceMs > this.#silenceMsMax(node, channel);
       if (channel.isDialed && (isUnused || isSilent)) {
         this.host.hangUp(node);
         this.onLost(node);
       }
       if (isUnused) this.#channels.delete(node);
     }
+  }
+
+  /** The first report follows a handshake and a call. A later one may wait for a lost packet. */
+  #silenceMsMax(node: string, { report }: Channel): number {
+    return pathTimeoutMs(SILENCE_MS_MAX, report === undefined ? "conversation" : "call", this.host.rttOf?.(node));
   }
 }

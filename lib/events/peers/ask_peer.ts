@@ -1,4 +1,4 @@
-import { answerWithin, CellError } from "../../base/mod.ts";
+import { answerWithin, CellError, pathTimeoutMs } from "../../base/mod.ts";
 import type { EventTransport } from "../../cluster/mod.ts";
 import { QUESTIONS, type Questions } from "./message_codecs.ts";
 
@@ -14,7 +14,8 @@ export async function askPeer<Name extends keyof Questions>(
   timeoutMs: number,
 ): Promise<Questions[Name][1] | undefined> {
   try {
-    return await answerWithin(requireAnswer(link, node, question, argument), timeoutMs);
+    const limitMs = pathTimeoutMs(timeoutMs, "answer", link.rttOf(node));
+    return await answerWithin(requireAnswer(link, node, question, argument), limitMs);
   } catch (error) {
     if (error instanceof CellError) return undefined;
     throw error;

@@ -206,6 +206,7 @@ export class EventHub implements HubParts {
       wallMs: Date.now,
       random: Math.random,
       resources: () => machine.resources,
+      rttOf: (node) => this.syncer.link?.rttOf(node),
       dial: (node) => channels.dial(node),
       hangUp: (node) => channels.hangUp(node),
       request: (node, request) => channels.request(node, request),

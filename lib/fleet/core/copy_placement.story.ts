@@ -269,3 +269,21 @@ test.each([[3, 20], [5, 45], [12, 90]])("of %d nodes, only the one with gaps of 
   );
   expect(blamed).toEqual(["", ...others.map(() => laptop!.name)]);
 });
+
+test("a far node becomes no new follower, and stays one once it has a copy", () => {
+  const { world, owner, second, third } = copied();
+  const copyNodes = (...current: SimulatedAgent[]): string[] => {
+    const { context, self } = owner.core;
+    const membership = new Map(context.membership).set(third.id, {
+      ...context.membership.get(third.id)!,
+      slowRttMs: 2600,
+    });
+    return copyNodesOf(owner.core.plan("hello")!, self, 3, current.map(({ id }) => id), { ...context, membership });
+  };
+  expect(copyNodes(owner)).toEqual([owner.id, second.id]);
+  // The owner chose the node before it had measured the path.
+  expect(copyNodes(owner, third)).toEqual([owner.id, second.id]);
+  hint(third, "ready");
+  world.run(SECOND);
+  expect(copyNodes(owner, third)).toContain(third.id);
+});

@@ -3,7 +3,7 @@
  * Each node gossips its copy's state as a `CopyHint`. The hints only choose which node asks the store, so a stale hint
  * can cause delay but never data loss.
  */
-import { type Conditions, programsIn, type Reach, takeoverAdvice, unmetCondition } from "../../base/mod.ts";
+import { type Conditions, isFar, programsIn, type Reach, takeoverAdvice, unmetCondition } from "../../base/mod.ts";
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import { readsIntermittentCopies } from "./intermittent_copies.ts";
 import { LAPTOP_LABEL } from "./node_absences.ts";
@@ -107,8 +107,12 @@ export function copyNodesOf(
     current.includes(id) && (isLive || nowMs < goneSinceMs + size.replaceAfterMs) &&
     unmetCondition(where, labels) === undefined;
   const mayRun = (node: MemberNode): boolean => node.isLive && fits(node);
+  // Every write would wait for a far follower. It stays once it has a copy, and a user may move the data there.
+  const isTooFar = (node: MemberNode): boolean =>
+    isFar(node.slowRttMs) && node !== copies?.target &&
+    !(current.includes(node.id) && reports.get(node.id)?.status.copy !== undefined);
   const able = [...membership.values()].filter((node) =>
-    areMutualManagers(node, owner) && (mayRun(node) || mayStay(node))
+    areMutualManagers(node, owner) && !isTooFar(node) && (mayRun(node) || mayStay(node))
   );
   const chosen = [owner];
   const addBest = (nodes: readonly MemberNode[]): void => {
@@ -154,7 +158,8 @@ export function isCopyBeingReplaced(
   // A node to which the owner has begun copying reports the state "behind".
   const isNext = (node: MemberNode): boolean =>
     node.isLive && !others.includes(node) && (hasDrainedCopy || reports.get(node.id)?.status.copy !== undefined) &&
-    unfitness(node, size.where, authors) === undefined && areMutualManagers(node, owner!);
+    unfitness(node, size.where, authors) === undefined && areMutualManagers(node, owner!) &&
+    (isFar(node.slowRttMs) === isFar(owner!.slowRttMs) || reports.get(node.id)?.status.copy !== undefined);
   return owner !== undefined && others.length < count && membership.values().some(isNext);
 }
 

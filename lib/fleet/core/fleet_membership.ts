@@ -25,6 +25,8 @@ export interface FleetMember {
   readonly goneSinceMs: number;
   /** When its agent joined the gossip, by its own clock. Its statuses from before that time describe an earlier run. */
   readonly startedAtMs: number;
+  /** The round trip from this node to the member, if the path is slow (see `isSlowPath`). */
+  readonly slowRttMs?: number | undefined;
 }
 
 /** A member together with its spec. */

@@ -3,14 +3,14 @@ import { isCanaryStopped } from "./canary.ts";
 import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { attemptOf, hasPassed, isHeard, type Plan, type Report } from "./service_plan.ts";
 import { undoneCode } from "./service_record_edits.ts";
-import { RolloutWaves, SILENCE_MS_MAX, type WaveProgress } from "./rollout_waves.ts";
+import { RolloutWaves, silenceMsAt, type WaveProgress } from "./rollout_waves.ts";
 
 /**
  * Tracks the progress of a service's changes on its chosen nodes: a release on trial, a restart, or any other change.
  */
 export class RolloutTracker {
-  readonly release = new RolloutWaves();
-  readonly restart = new RolloutWaves();
+  readonly release = new RolloutWaves((node) => this.#silenceMsOf(node));
+  readonly restart = new RolloutWaves((node) => this.#silenceMsOf(node));
   /** When the wait began for each chosen live node that has not yet reported having the service. */
   readonly #unheard = new Map<string, number>();
   #unheardAtMs = Infinity;
@@ -18,6 +18,10 @@ export class RolloutTracker {
   #changedAtMs = 0;
   /** When the last release was on trial. */
   #triedAtMs = 0;
+  /** The round trips to the service's nodes that are on slow paths. */
+  #slowRttsMs = new Map<string, number>();
+  /** The longest silence that any of the chosen nodes is allowed. */
+  #silenceMs = silenceMsAt(undefined);
 
   /** The next time at which `follow` can change its result without new input. */
   get nextAtMs(): number {
@@ -26,6 +30,8 @@ export class RolloutTracker {
 
   follow(plan: Plan, nowMs: number): void {
     const { trial, size, reports, live } = plan;
+    this.#slowRttsMs = new Map(plan.candidates.flatMap(({ id, slowRttMs }) => slowRttMs ? [[id, slowRttMs]] : []));
+    this.#silenceMs = silenceMsAt(live.reduce((maxMs, node) => Math.max(maxMs, this.#slowRttsMs.get(node) ?? 0), 0));
     // Include each agent's start time, so that a restart resets the silence timeout even if gossip never saw the node
     // fail.
     const starts = live.map((node) => `${node}@${reports.get(node)?.node.startedAtMs}`);
@@ -50,17 +56,19 @@ export class RolloutTracker {
 
   /** Returns the chosen nodes that have not responded in time. Other nodes must run their replicas. */
   silentAt(nowMs: number): Set<string> {
-    return new Set([...this.#unheard].filter(([, sinceMs]) => nowMs >= sinceMs + SILENCE_MS_MAX).map(([node]) => node));
+    return new Set(
+      [...this.#unheard].filter(([node, sinceMs]) => nowMs >= sinceMs + this.#silenceMsOf(node)).map(([node]) => node),
+    );
   }
 
   /** The time at which a node that has not reported on the last change counts as silent. */
   get silenceEndsAtMs(): number {
-    return this.#changedAtMs + SILENCE_MS_MAX;
+    return this.#changedAtMs + this.#silenceMs;
   }
 
   /** The time at which a command stops waiting for surplus replicas to stop. */
   get surplusEndsAtMs(): number {
-    return Math.max(this.#changedAtMs, this.#triedAtMs) + SILENCE_MS_MAX;
+    return Math.max(this.#changedAtMs, this.#triedAtMs) + this.#silenceMs;
   }
 
   /**
@@ -73,6 +81,10 @@ export class RolloutTracker {
     // The release must have passed on at least one node; it is not enough that all nodes skipped it.
     const isProved = this.release.isOver && [...shares.keys()].some((node) => hasPassed(reports.get(node), trial));
     return isProved ? { ...code, phase: "done", releases: code.releases.slice(0, RELEASES_KEPT) } : undefined;
+  }
+
+  #silenceMsOf(node: string): number {
+    return silenceMsAt(this.#slowRttsMs.get(node));
   }
 
   /**
@@ -89,7 +101,7 @@ export class RolloutTracker {
         ? candidates.some(({ id, isLive }) => id === node && isLive)
         : live.includes(node);
       if (!isAwaited || isHeard(reports.get(node))) this.#unheard.delete(node);
-      else if (!silent?.has(node)) this.#unheardAtMs = Math.min(this.#unheardAtMs, sinceMs + SILENCE_MS_MAX);
+      else if (!silent?.has(node)) this.#unheardAtMs = Math.min(this.#unheardAtMs, sinceMs + this.#silenceMsOf(node));
     }
   }
 }

@@ -1,7 +1,12 @@
-import { SECOND } from "../../base/mod.ts";
+import { pathTimeoutMs, SECOND } from "../../base/mod.ts";
 
-/** How long a roll-out waits for a live node to report on a change before it skips that node. */
+/** How long a roll-out waits for a live, near node to report on a change before it skips that node. */
 export const SILENCE_MS_MAX = 60 * SECOND;
+
+/** Returns `SILENCE_MS_MAX` for a node at this round trip. The change and the report may each need a new connection. */
+export function silenceMsAt(rttMs: number | undefined): number {
+  return pathTimeoutMs(SILENCE_MS_MAX, "conversation", rttMs);
+}
 
 /**
  * A node's progress with a change: it has not reported yet, is applying the change, or need not be waited for any
@@ -23,6 +28,9 @@ export class RolloutWaves {
   readonly #awaited = new Map<string, number>();
   #begun = new Set<string>();
   #isOver = false;
+
+  /** `silenceMsOf` returns how long a node may stay silent. */
+  constructor(private readonly silenceMsOf: (node: string) => number = () => SILENCE_MS_MAX) {}
 
   /** Whether all waves are over. */
   get isOver(): boolean {
@@ -66,8 +74,9 @@ export class RolloutWaves {
     }
     const sinceMs = this.#awaited.get(node) ?? nowMs;
     this.#awaited.set(node, sinceMs);
-    if (nowMs >= sinceMs + SILENCE_MS_MAX) this.silent.add(node);
-    else this.nextAtMs = Math.min(this.nextAtMs, sinceMs + SILENCE_MS_MAX);
+    const endMs = sinceMs + this.silenceMsOf(node);
+    if (nowMs >= endMs) this.silent.add(node);
+    else this.nextAtMs = Math.min(this.nextAtMs, endMs);
     return this.silent.has(node);
   }
 }

@@ -92,6 +92,11 @@ export interface Link {
   /** The transport's smoothed round-trip time, if it measures one. */
   readonly rttMs?: number | undefined;
   /**
+   * The round trip that the timeouts on this link follow (see `pathTimeoutMs`). A TLS handshake measures it, and an owner
+   * that knows the path better may set it.
+   */
+  pathRttMs?: number | undefined;
+  /**
    * Reads the TCP state; undefined if the kernel does not report it. Present only if the transport does not detect a
    * dead peer itself.
    */

@@ -35,6 +35,7 @@ export { lost, STALL_MS, type Stallable, StallWatch } from "./stall_watch.ts";
 export * from "./stream_link.ts";
 export { countStreamGarbage } from "./stream_garbage.ts";
 export { type OpenTunnel, tunnelLink } from "./tunnel_link.ts";
+export { dialTimeoutError, isDialTimeout } from "./dial_timeout.ts";
 export { lossReason } from "./loss_reason.ts";
 export { abandonedHandshake, refusalLogLine } from "./abandoned_handshake.ts";
 export { transferGarbage } from "./transfer_garbage.ts";

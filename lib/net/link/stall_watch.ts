@@ -1,4 +1,4 @@
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError, pathTimeoutMs, SECOND } from "../../base/mod.ts";
 
 /** A link is closed if its peer reads no queued byte, or adds no byte to a partial frame, for this long. */
 export const STALL_MS = 30 * SECOND;
@@ -13,6 +13,8 @@ export interface Stallable {
   readonly receivedBytes: number;
   /** Whether a frame has begun to arrive and is not complete. */
   readonly midFrame: boolean;
+  /** See `Link.pathRttMs`. */
+  readonly pathRttMs?: number | undefined;
   /** Called to close the link when it has stalled. */
   destroy(error: CellError): void;
 }
@@ -28,11 +30,12 @@ export class StallWatch {
   /** Schedules a check after STALL_MS, unless one is already scheduled. */
   start(): void {
     if (this.timer !== undefined) return;
-    const { leftBytes, receivedBytes } = this.link;
+    const { leftBytes, receivedBytes, pathRttMs } = this.link;
+    const stallMs = pathTimeoutMs(STALL_MS, "call", pathRttMs);
     this.timer = setTimeout(() => {
       this.timer = undefined;
-      this.check(leftBytes, receivedBytes);
-    }, STALL_MS);
+      this.check(leftBytes, receivedBytes, stallMs);
+    }, stallMs);
     this.timer.unref();
   }
 
@@ -40,13 +43,13 @@ export class StallWatch {
     clearTimeout(this.timer);
   }
 
-  private check(leftBytesBefore: number, receivedBytesBefore: number): void {
+  private check(leftBytesBefore: number, receivedBytesBefore: number, stallMs: number): void {
     const { link } = this;
     const waits = link.queuedBytes > 0;
     if (waits && link.leftBytes === leftBytesBefore) {
-      link.destroy(lost(`the peer did not read for ${STALL_MS} ms while ${link.queuedBytes} bytes waited for it`));
+      link.destroy(lost(`the peer did not read for ${stallMs} ms while ${link.queuedBytes} bytes waited for it`));
     } else if (link.midFrame && !waits && link.receivedBytes === receivedBytesBefore) {
-      link.destroy(lost(`the peer stopped in the middle of a frame ${STALL_MS} ms ago`));
+      link.destroy(lost(`the peer stopped in the middle of a frame ${stallMs} ms ago`));
     } else if (waits || link.midFrame) this.start();
   }
 }

@@ -72,6 +72,7 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
   readonly writer = new GrowableBuffer(WRITER_BYTES);
   committedBytes = 0;
   writable = true;
+  pathRttMs: number | undefined = undefined;
   readonly readTcpState: Link["readTcpState"];
 
   private sent = 0;

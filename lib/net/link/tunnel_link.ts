@@ -20,10 +20,11 @@ export interface TunnelLink {
 }
 
 /** Creates a link over a tunnel: a pair of byte streams that the local agent forwards to another agent. */
-export function tunnelLink(open: OpenTunnel, peer: Peer): TunnelLink {
+export function tunnelLink(open: OpenTunnel, peer: Peer, pathRttMs?: number): TunnelLink {
   const stream = new TunnelStream();
   // The transport is "uds", because this process only sees the Unix socket to its own agent.
   const link = new StreamLink(stream, peer, "uds");
+  link.pathRttMs = pathRttMs;
   return { link, ended: stream.run(open, link) };
 }
 

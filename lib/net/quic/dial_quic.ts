@@ -1,5 +1,5 @@
 import { isIPv6 } from "node:net";
-import { ANY_HOSTS, formatAddress, notStartedError, toCellError } from "../../base/mod.ts";
+import { ANY_HOSTS, formatAddress, notStartedError, PathTimer, toCellError } from "../../base/mod.ts";
 import { resolveHost } from "./address.ts";
 import { type DialQuicOptions, OutboundHandshake } from "./outbound_handshake.ts";
 import { withDialEndpoint } from "./dial_endpoint.ts";
@@ -24,7 +24,7 @@ export async function dialQuic(given: DialQuicOptions, begin: Begin = connect): 
   const options = { ...DEFAULT_QUIC_OPTIONS, ...given.options };
   const timeoutMs = given.timeoutMs ?? options.handshakeMs;
   let handshake = new OutboundHandshake(given, options);
-  const timer = setTimeout(() => handshake.giveUp(timeoutMs), timeoutMs);
+  using _timer = new PathTimer(timeoutMs, "handshake", () => given.rttMs?.(), (waitedMs) => handshake.giveUp(waitedMs));
   const onAbort = () => handshake.cancel();
   given.signal?.addEventListener("abort", onAbort);
   if (given.signal?.aborted) onAbort();
@@ -40,7 +40,6 @@ export async function dialQuic(given: DialQuicOptions, begin: Begin = connect): 
       handshake = new OutboundHandshake(given, options);
     }
   } finally {
-    clearTimeout(timer);
     given.signal?.removeEventListener("abort", onAbort);
   }
 }

@@ -1,4 +1,4 @@
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, PathTimer, toCellError } from "../../base/mod.ts";
 import { PROOF_BYTES_MAX, type Trust, verifyProof } from "../identity/mod.ts";
 import type { CredentialsSource } from "../tls/mod.ts";
 import { describeAddress } from "./address.ts";
@@ -39,6 +39,8 @@ export interface ListenerContext {
   readonly credentials: CredentialsSource;
   readonly trust: Trust;
   readonly options: QuicOptions;
+  /** See `ListenTlsOptions.farthestRttMs`. */
+  farthestRttMs(): number;
   onLink(link: QuicLink): void;
   /** Called once for each handshake: without `error` if the client is admitted, and with it if refused. */
   onDecided(handshake: InboundHandshake, error: CellError | undefined): void;
@@ -52,18 +54,18 @@ export class InboundHandshake implements QuicStreamOwner {
   /** The client's address, which the runtime reports only after the handshake. */
   private address = UNKNOWN_ADDRESS;
   private readonly reader = new IntroductionReader([IntroductionKind.proof]);
-  private readonly timer: ReturnType<typeof setTimeout>;
+  private readonly timer: PathTimer;
   private bytes: QuicByteStream | undefined;
   private grants: QuicStream | undefined;
   private isDecided = false;
 
   constructor(private readonly session: QuicSession, private readonly listener: ListenerContext) {
-    const { handshakeMs } = listener.options;
-    this.timer = setTimeout(() => {
+    const pathMs = (): number => listener.farthestRttMs();
+    this.timer = new PathTimer(listener.options.handshakeMs, "handshake", pathMs, (waitedMs) => {
       // A node that dials several addresses may leave a handshake unfinished. An operator could do nothing about that.
       const isAbandoned = this.address === UNKNOWN_ADDRESS;
-      this.abandon(`it did not authenticate within ${handshakeMs} ms`, isAbandoned ? { isAbandoned } : undefined);
-    }, handshakeMs);
+      this.abandon(`it did not authenticate within ${waitedMs} ms`, isAbandoned ? { isAbandoned } : undefined);
+    });
     // The promises below report errors. Without this handler, the runtime would also report them as unhandled
     // rejections.
     session.onerror = () => {};
@@ -144,6 +146,8 @@ export class InboundHandshake implements QuicStreamOwner {
   }
 
   private onFailed(error: Error): void {
+    // The runtime ends an unfinished handshake without a code, as when a far client has connected over TLS meanwhile.
+    if (errorCodeOf(error) === undefined && this.address === UNKNOWN_ADDRESS) return this.onGone();
     const code = errorCodeOf(error) ?? 0;
     if (code === (isApplicationError(error) ? CloseCode.destroyed : APPLICATION_ERROR)) return this.onGone();
     this.decide(this.refusal(OWN_ALERTS[code] ?? `the handshake failed: ${error.message}`, error));
@@ -156,7 +160,7 @@ export class InboundHandshake implements QuicStreamOwner {
   private decide(error: CellError | undefined): void {
     if (this.isDecided) return;
     this.isDecided = true;
-    clearTimeout(this.timer);
+    this.timer[Symbol.dispose]();
     this.listener.onDecided(this, error);
   }
 

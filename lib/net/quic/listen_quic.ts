@@ -20,7 +20,7 @@ import { listenOptions, SOCKET_OPTIONS } from "./session_options.ts";
 import { unrefLinger } from "./unref_linger.ts";
 
 /** The options of `listenQuic`. */
-export interface ListenQuicOptions extends Pick<ListenTlsOptions, "port" | "credentials" | "trust"> {
+export interface ListenQuicOptions extends Pick<ListenTlsOptions, "port" | "credentials" | "trust" | "farthestRttMs"> {
   /** An address of this machine; "0.0.0.0" and "::" are all of them. */
   readonly host: string;
   /** Receives each connection whose client has proved which instance it is. */
@@ -106,6 +106,10 @@ class PortListener implements QuicListener, ListenerContext {
     for (const handshake of [...this.handshakes]) handshake.abandon("this instance stopped listening");
     unrefLinger.onListenEnd();
     return Promise.resolve();
+  }
+
+  farthestRttMs(): number {
+    return this.given.farthestRttMs?.() ?? 0;
   }
 
   onLink(link: QuicLink): void {

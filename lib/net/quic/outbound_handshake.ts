@@ -10,6 +10,7 @@ import {
   verifyIdentity,
 } from "../identity/mod.ts";
 import type { CredentialsSource, DialTlsOptions, Expected } from "../tls/mod.ts";
+import { dialTimeoutError } from "../link/mod.ts";
 import { CloseCode, errorCodeOf, isApplicationError } from "./close_codes.ts";
 import { verifyEndorsement } from "./renewed_certificate_endorsement.ts";
 import {
@@ -27,7 +28,7 @@ import type { QuicSession } from "./runtime_bindings.ts";
 const CRYPTO_ERROR = 0x100;
 
 /** The instance to connect to, and how. */
-export interface DialQuicOptions extends Pick<DialTlsOptions, "host" | "port" | "expect" | "signal"> {
+export interface DialQuicOptions extends Pick<DialTlsOptions, "host" | "port" | "expect" | "rttMs" | "signal"> {
   readonly credentials: CredentialsSource;
   readonly trust: Trust;
   /**
@@ -99,7 +100,7 @@ export class OutboundHandshake implements QuicStreamOwner {
 
   /** Fails the handshake with a timeout error. */
   giveUp(timeoutMs: number): void {
-    this.fail(this.unavailable(`${this.stage} within ${timeoutMs} ms`));
+    this.fail(dialTimeoutError(`connecting to ${this.address} by QUIC: ${this.stage} within ${timeoutMs} ms`));
   }
 
   cancel(): void {
@@ -206,7 +207,7 @@ export class OutboundHandshake implements QuicStreamOwner {
       return isIP(this.given.host) === 0 ? "its name was not found" : "this process was too busy to send anything";
     }
     return this.bytes === undefined
-      ? "nothing answered there (UDP may be blocked on the way)"
+      ? "nothing answered there (it may be down, far away or behind a firewall)"
       : "the other side neither accepted nor refused the connection";
   }
 

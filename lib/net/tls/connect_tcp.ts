@@ -9,8 +9,8 @@ import { networkError } from "./tls_errors.ts";
 const EVENTS: Bun.SocketHandler<OutboundHandshake> = {
   binaryType: "uint8array",
   open(socket) {
-    prepare(socket);
-    socket.data.begin(socket);
+    // Without the kernel's figure, the time of the connect is an upper bound.
+    socket.data.begin(socket, prepare(socket) ?? performance.now() - socket.data.startedAtMs);
   },
   handshake: (socket, _, error) => socket.data.onHandshake(presentedTo(socket), error),
   data: (socket, chunk) => socket.data.onData(chunk),

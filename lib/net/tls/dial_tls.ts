@@ -1,5 +1,5 @@
-import { type CellError, formatAddress, notStartedError, SECOND } from "../../base/mod.ts";
-import type { RemotePeer, StreamLink } from "../link/mod.ts";
+import { type CellError, formatAddress, notStartedError, PathTimer, SECOND } from "../../base/mod.ts";
+import { dialTimeoutError, type RemotePeer, type StreamLink } from "../link/mod.ts";
 import type { Pipe } from "./relay_byte_pipe.ts";
 import { connectPipe } from "./connect_through_relay.ts";
 import { connectTcp } from "./connect_tcp.ts";
@@ -18,8 +18,10 @@ export interface DialTlsOptions extends OutboundOptions {
   readonly pipe?: Pipe;
   /** The client's credentials. A joining machine has none, so its server must admit anonymous clients. */
   readonly credentials?: CredentialsSource;
-  /** The timeout for the name lookup, the connect and the handshake together. @default DIAL_MS */
+  /** The timeout for the name lookup, the connect and the handshake together, on a near path. @default DIAL_MS */
   readonly timeoutMs?: number;
+  /** The expected round trip. The timeout follows it until the connect has measured the path. @default near */
+  readonly rttMs?: (() => number | undefined) | undefined;
   /** Cancels the dial. */
   readonly signal?: AbortSignal;
 }
@@ -33,7 +35,12 @@ export async function dialTls(options: DialTlsOptions): Promise<StreamLink<Remot
   const { host, port, pipe, timeoutMs = DIAL_MS, signal } = options;
   const address = formatAddress(host, port);
   const outgoing = new OutboundHandshake(options, address);
-  const timer = setTimeout(() => outgoing.fail(tooLate(address, timeoutMs, outgoing.stage)), timeoutMs);
+  const giveUp = (waitedMs: number): void => outgoing.fail(tooLate(address, waitedMs, outgoing.stage));
+  using _whole = new PathTimer(timeoutMs, "handshake", () => outgoing.rttMs ?? options.rttMs?.(), giveUp);
+  // An address that is silent for one round trip is not worth the time of a whole handshake.
+  using _connect = new PathTimer(timeoutMs, "connect", () => options.rttMs?.(), (waitedMs) => {
+    if (pipe === undefined && outgoing.rttMs === undefined) giveUp(waitedMs);
+  });
   const onAbort = () => outgoing.fail(cancelled(address, signal?.reason));
   signal?.addEventListener("abort", onAbort, { once: true });
   if (signal?.aborted) onAbort();
@@ -41,7 +48,6 @@ export async function dialTls(options: DialTlsOptions): Promise<StreamLink<Remot
   try {
     return await outgoing.done;
   } finally {
-    clearTimeout(timer);
     signal?.removeEventListener("abort", onAbort);
     if (outgoing.link === undefined) pipe?.destroy();
   }
@@ -53,7 +59,7 @@ async function connect({ host, port, pipe, credentials }: DialTlsOptions, outgoi
 }
 
 function tooLate(address: string, timeoutMs: number, stage: string): CellError {
-  return notStartedError("UNAVAILABLE", `connecting to ${address}: ${stage} within ${timeoutMs} ms`);
+  return dialTimeoutError(`connecting to ${address}: ${stage} within ${timeoutMs} ms`);
 }
 
 function cancelled(address: string, cause: unknown): CellError {

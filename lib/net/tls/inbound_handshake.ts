@@ -1,4 +1,4 @@
-import { CellError, KIB, toCellError } from "../../base/mod.ts";
+import { CellError, KIB, pathTimeoutMs, PathTimer, toCellError } from "../../base/mod.ts";
 import { alertError, alertOfErrorCode, type Trust, type VerifiedIdentity } from "../identity/mod.ts";
 import { abandonedHandshake, type AnonymousPeer, CLOSE_LINGER_MS, type RemotePeer, StreamLink } from "../link/mod.ts";
 import { ADMITTED, refusalFrame } from "./admission_frame.ts";
@@ -19,6 +19,8 @@ export interface InboundOwner {
   /** Whether clients without a certificate are let in. */
   readonly takesAnonymous: boolean;
   readonly admitsCluster: AdmitsCluster | undefined;
+  /** See `ListenTlsOptions.farthestRttMs`. */
+  farthestRttMs(): number;
   /** Called when the client is admitted. */
   onAdmitted(incoming: InboundHandshake, link: StreamLink<RemotePeer> | StreamLink<AnonymousPeer>): void;
   /** Called when the client is refused, or disconnects before it is admitted. */
@@ -51,6 +53,9 @@ const DISCONNECTED = "Client network socket disconnected";
 export class InboundHandshake {
   private socket: InboundSocket | undefined;
   private timer: ReturnType<typeof setTimeout> | undefined;
+  private handshakeTimer: PathTimer | undefined;
+  /** The round trip of the client's TCP connect; undefined where the kernel does not tell it. */
+  private rttMs: number | undefined;
   /** The link, once the client is admitted. */
   link: StreamLink<RemotePeer> | StreamLink<AnonymousPeer> | undefined;
   /** The client's remaining allowances: plaintext bytes, and TLS record bytes during the handshake. */
@@ -63,14 +68,17 @@ export class InboundHandshake {
   constructor(private readonly owner: InboundOwner, readonly host: string, private readonly address: string) {}
 
   /** The handshake begins on `socket`. */
-  begin(socket: InboundSocket): void {
+  begin(socket: InboundSocket, rttMs: number | undefined): void {
     this.socket = socket;
-    const { handshakeMs } = this.owner.limits;
-    this.timer = setTimeout(() => {
-      const why = `it did not finish its handshake within ${handshakeMs} ms`;
+    this.rttMs = rttMs;
+    // A relayed client connects from this machine, so its connect does not measure its path.
+    const isMeasured = rttMs !== undefined && socket.remoteAddress !== socket.localAddress;
+    const pathMs = (): number => isMeasured ? rttMs : this.owner.farthestRttMs();
+    this.handshakeTimer = new PathTimer(this.owner.limits.handshakeMs, "handshake", pathMs, (waitedMs) => {
+      const why = `it did not finish its handshake within ${waitedMs} ms`;
       if (!this.isDecided) this.decide(abandonedHandshake(this.address, why));
       this.socket?.terminate();
-    }, handshakeMs);
+    });
   }
 
   /**
@@ -124,6 +132,7 @@ export class InboundHandshake {
   onClosed(error?: Error): void {
     if (this.isGone) return;
     this.isGone = true;
+    this.handshakeTimer?.[Symbol.dispose]();
     clearTimeout(this.timer);
     if (!this.isDecided) this.decide(abandonedHandshake(this.address));
     this.link?.onClosed(error);
@@ -152,7 +161,7 @@ export class InboundHandshake {
 
   private admit(socket: InboundSocket, peer: RemotePeer | AnonymousPeer): void {
     this.isDecided = true;
-    clearTimeout(this.timer);
+    this.handshakeTimer?.[Symbol.dispose]();
     const { owner } = this;
     // A client at this machine's own address may be a relay. Its TCP acknowledgements do not show whether the caller
     // behind it is alive.
@@ -160,8 +169,9 @@ export class InboundHandshake {
     const link = this.link = peer.kind === "instance"
       ? new StreamLink(socket, peer, "tls", { gathers: true, readTcpState: isDirect ? readTcpState : undefined })
       : new StreamLink(socket, peer, "tls", { gathers: true, queueHighBytes: ANONYMOUS_QUEUE_BYTES });
+    link.pathRttMs = this.rttMs;
     if (peer.kind === "anonymous") {
-      const { anonymousMs } = owner.limits;
+      const anonymousMs = pathTimeoutMs(owner.limits.anonymousMs, "call", this.rttMs);
       this.bytesLeft = ANONYMOUS_BYTES_MAX;
       this.timer = setTimeout(() => {
         link.destroy(refusal(this.address, `without a certificate it may stay ${anonymousMs} ms at most`));

@@ -40,6 +40,8 @@ export interface ListenTlsOptions {
    * clients.
    */
   onRefused?(error: CellError): void;
+  /** The longest round trip to a known peer, for a client whose own path cannot be measured. @default near */
+  farthestRttMs?(): number;
   /** Overrides of the limits for unauthenticated clients. @default DEFAULT_TLS_LIMITS */
   readonly limits?: Partial<TlsLimits>;
 }
@@ -110,6 +112,10 @@ class PortListener implements TlsListener, InboundOwner {
     this.listener.stop();
     for (const incoming of [...this.handshakes]) incoming.abandon();
     return Promise.resolve();
+  }
+
+  farthestRttMs(): number {
+    return this.options.farthestRttMs?.() ?? 0;
   }
 
   onAdmitted(incoming: InboundHandshake, link: StreamLink<RemotePeer> | StreamLink<AnonymousPeer>): void {
@@ -193,14 +199,14 @@ class PortListener implements TlsListener, InboundOwner {
       const attempted = `accepting a connection of ${host} at ${this.address}`;
       return this.turnedAway.report(new CellError("RESOURCE_EXHAUSTED", `${attempted}: ${why}. It may try again.`));
     }
-    prepare(raw);
+    const rttMs = prepare(raw);
     const incoming = new InboundHandshake(this, host, formatAddress(host, remotePort));
     raw.data = incoming;
     this.handshakes.add(incoming);
     this.inside.add(incoming);
     try {
       const [, socket] = raw.upgradeTLS<InboundHandshake | undefined>(this.upgrade(incoming));
-      incoming.begin(socket);
+      incoming.begin(socket, rttMs);
     } catch (error) {
       // The credentials are missing, or the TLS stack has rejected them.
       raw.terminate();

@@ -41,8 +41,8 @@ export interface OutboundOptions {
   readonly trust: Trust | Pin | KeyPin;
   /** The instance that must answer there. @default any of the cluster */
   readonly expect?: Expected;
-  /** Called when the port has been reached and the handshake begins. */
-  readonly onConnected?: (() => void) | undefined;
+  /** Called when the port has been reached and the handshake begins. A relayed connect has no `rttMs`. */
+  readonly onConnected?: ((rttMs: number | undefined) => void) | undefined;
   /** The registry that tracks the open link, so that it can be closed when its node is revoked. */
   readonly registry?: LinkRegistry;
 }
@@ -56,6 +56,9 @@ export class OutboundHandshake {
   private peer: RemotePeer | undefined;
   /** The link, once the server has admitted this client. */
   link: StreamLink<RemotePeer> | undefined;
+  /** The round trip of the TCP connect, once that has succeeded. */
+  rttMs: number | undefined;
+  readonly startedAtMs: number = performance.now();
   private readonly admission: AdmissionReader;
   private readonly outcome = Promise.withResolvers<StreamLink<RemotePeer>>();
   private isSettled = false;
@@ -79,11 +82,12 @@ export class OutboundHandshake {
   }
 
   /** Attaches the connected stream, on which the TLS handshake now begins. */
-  begin(stream: ByteStream): void {
+  begin(stream: ByteStream, rttMs?: number): void {
     this.stream = stream;
+    this.rttMs = rttMs;
     // The connection may have opened after the dial was given up.
     if (this.isSettled) stream.terminate();
-    else this.options.onConnected?.();
+    else this.options.onConnected?.(rttMs);
   }
 
   /**
@@ -117,6 +121,7 @@ export class OutboundHandshake {
       const rest = this.admission.push(chunk);
       if (rest === undefined) return;
       const link = this.link = new StreamLink(this.stream, this.peer, "tls", { gathers: true, readTcpState });
+      link.pathRttMs = this.rttMs;
       this.isSettled = true;
       this.options.registry?.add(link);
       if (rest.length > 0) link.onData(rest);

@@ -1,5 +1,5 @@
-import { CellError, errorCode, MS, plainHost, PORT_MAX, SECOND } from "../../base/mod.ts";
-import { RawDatagramSocket, resendSooner, tcpBacklog } from "../../host/sys/mod.ts";
+import { CellError, errorCode, isSlowPath, MS, plainHost, PORT_MAX, SECOND } from "../../base/mod.ts";
+import { RawDatagramSocket, resendSooner, spaceKeepAlives, tcpBacklog, tcpRttMs } from "../../host/sys/mod.ts";
 import type { ByteStream, StreamLink, TcpState } from "../link/mod.ts";
 
 /**
@@ -20,11 +20,21 @@ export interface PortRange {
   readonly to: number;
 }
 
-/** Configures a TCP socket: no Nagle delay, keep-alive, and a short retransmission timeout. */
-export function prepare(socket: Pick<Bun.Socket, "setNoDelay" | "setKeepAlive"> & Pick<ByteStream, "fd">): void {
+/**
+ * Configures a TCP socket: no Nagle delay, keep-alive, and a short retransmission timeout. Returns the round trip of its
+ * connect, where the kernel tells it.
+ */
+export function prepare(
+  socket: Pick<Bun.Socket, "setNoDelay" | "setKeepAlive"> & Pick<ByteStream, "fd">,
+): number | undefined {
   socket.setNoDelay(true);
   socket.setKeepAlive(true, KEEP_ALIVE_MS);
-  if (socket.fd !== undefined) resendSooner(socket.fd, RESEND_MS);
+  if (socket.fd === undefined) return undefined;
+  resendSooner(socket.fd, RESEND_MS);
+  const rttMs = tcpRttMs(socket.fd);
+  // Ten probes within ten seconds would end a connection before the first answer can arrive.
+  if (isSlowPath(rttMs)) spaceKeepAlives(socket.fd, rttMs);
+  return rttMs;
 }
 
 /** See `Link.readTcpState`. The backlog counts the bytes of TLS as well, so `deliveredBytes` errs on the low side. */

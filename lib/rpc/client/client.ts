@@ -1,4 +1,4 @@
-import { CellError, notStartedError, SECOND } from "../../base/mod.ts";
+import { CellError, notStartedError, pathTimeoutMs, SECOND } from "../../base/mod.ts";
 import type { Link, LinkTransport } from "../../net/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { MetadataWriter } from "../../net/wire/mod.ts";
@@ -106,6 +106,8 @@ export interface RpcClient extends AsyncDisposable {
   readonly draining: boolean;
   /** The current transport. A connection can switch to a faster one while it is in use. */
   readonly transport: LinkTransport;
+  /** See `Link.pathRttMs`. */
+  readonly pathRttMs?: number | undefined;
   /**
    * Hints that the server may be dead. The client pings it, now if calls are in flight or else with the next call, and
    * closes the link if nothing arrives within `timeoutMs`. A wrong hint costs only a ping.
@@ -180,6 +182,10 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
 
   running(): readonly RunningCall[] {
     return this.connection.running();
+  }
+
+  get pathRttMs(): number | undefined {
+    return this.connection.link.pathRttMs;
   }
 
   doubt(timeoutMs: number): void {
@@ -404,10 +410,11 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
    */
   private reflect(name: string, index: number, args: unknown[], isBackground = false): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const options = { timeoutMs: isBackground ? Infinity : REFLECTION_TIMEOUT_MS };
+      const limitMs = pathTimeoutMs(REFLECTION_TIMEOUT_MS, "call", this.pathRttMs);
+      const options = { timeoutMs: isBackground ? Infinity : limitMs };
       const call = new PendingCall(this, name, args, options, undefined, resolve, reject, undefined);
       call.method = reservedMethod(name, index);
-      call.begin(REFLECTION_TIMEOUT_MS);
+      call.begin(limitMs);
       if (isBackground) this.connection.background = call;
       // Defer the request if user code, such as a getter, has triggered it while another request is being encoded.
       if (this.connection.isEncoding) queueMicrotask(() => this.sendReflection(call));

@@ -1,4 +1,4 @@
-import { CellError, type Code, unserved } from "../../base/mod.ts";
+import { CellError, type Code, pathTimeoutMs, unserved } from "../../base/mod.ts";
 import { countStreamGarbage, type Link, type LinkReceiver, lossReason } from "../../net/mod.ts";
 import {
   Cursor,
@@ -316,7 +316,7 @@ export class ClientConnection implements CallConnection, LinkReceiver, KeepAlive
 
   /** See `RpcClient.doubt`. */
   doubt(timeoutMs: number): void {
-    if (!this.isClosed) this.keepAlive.doubt(timeoutMs);
+    if (!this.isClosed) this.keepAlive.doubt(pathTimeoutMs(timeoutMs, "answer", this.link.pathRttMs));
   }
 
   /** See `RpcClient.believe`. */

@@ -1,4 +1,4 @@
-import { SECOND } from "../../base/mod.ts";
+import { pathTimeoutMs, SECOND } from "../../base/mod.ts";
 import { type Link, lost } from "../../net/mod.ts";
 import type { KeepAliveOwner } from "./keep_alive.ts";
 
@@ -11,7 +11,7 @@ const PING_CHECKS = 5;
 const SILENT_CHECKS_MAX = 15;
 
 /** The parts of a link that a `DeadPeerDetector` uses. */
-export type WatchedLink = Pick<Link, "committedBytes" | "destroy" | "readTcpState">;
+export type WatchedLink = Pick<Link, "committedBytes" | "destroy" | "pathRttMs" | "readTcpState">;
 
 /**
  * Detects a dead TCP connection as fast as QUIC would. TCP's own keep-alive is inactive while data is unacknowledged,
@@ -73,7 +73,9 @@ export class DeadPeerDetector {
 
   private onSilentCheck(): void {
     this.silentChecks++;
-    if (this.silentChecks === SILENT_CHECKS_MAX) return this.owner.onSilence(SILENT_CHECKS_MAX * CHECK_MS);
+    const silentMs = this.silentChecks * CHECK_MS;
+    const limitMs = pathTimeoutMs(SILENT_CHECKS_MAX * CHECK_MS, "call", this.link.pathRttMs);
+    if (silentMs >= limitMs) return this.owner.onSilence(silentMs);
     if (this.silentChecks !== PING_CHECKS) return;
     this.owner.sendPing();
     this.pingEnd = this.link.committedBytes;

@@ -1,4 +1,4 @@
-import { CellError, type Code, notStartedError, orElse, unserved } from "../../base/mod.ts";
+import { CellError, type Code, notStartedError, orElse, pathTimeoutMs, unserved } from "../../base/mod.ts";
 import { countStreamGarbage, describePeer, type Link, type LinkReceiver, type Peer } from "../../net/mod.ts";
 import {
   CANCEL_LATE,
@@ -117,7 +117,8 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
       timeoutMs: limits.keepAliveTimeoutMs,
     });
     this.deadPeerDetector = link.readTcpState && new DeadPeerDetector(this, link);
-    this.handshakeTimer = setTimeout(() => this.onHandshakeTimeout(), limits.handshakeMs);
+    const handshakeMs = pathTimeoutMs(limits.handshakeMs, "answer", link.pathRttMs);
+    this.handshakeTimer = setTimeout(() => this.onHandshakeTimeout(handshakeMs), handshakeMs);
     this.handshakeTimer.unref();
   }
 
@@ -527,8 +528,7 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
     link.pause();
   }
 
-  private onHandshakeTimeout(): void {
-    const { handshakeMs } = this.server.limits;
+  private onHandshakeTimeout(handshakeMs: number): void {
     this.goaway("idle", `nothing was asked within ${handshakeMs} ms`);
     this.link.close();
   }

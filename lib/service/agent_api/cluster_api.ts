@@ -65,6 +65,8 @@ export interface Member {
   isAuthority: boolean;
   /** Whether the node got its authority key by promotion instead of founding the cluster. Absent means false. */
   isPromoted?: boolean;
+  /** The round trip to it, if that is so long that timeouts follow it. */
+  slowRttMs?: number;
   /** Whether it is this node. */
   isSelf: boolean;
 }

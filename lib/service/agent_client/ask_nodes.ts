@@ -1,5 +1,5 @@
-import type { Member } from "../agent_api/mod.ts";
-import { CellError, Deadline, mapConcurrent, SECOND, toCellError } from "../../base/mod.ts";
+import { findMember, type Member } from "../agent_api/mod.ts";
+import { CellError, Deadline, mapConcurrent, pathTimeoutMs, SECOND, toCellError } from "../../base/mod.ts";
 import { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 
 /** The default timeout for a node's answer. */
@@ -15,6 +15,16 @@ export type NodeAnswer<T> =
 /** Returns the members that are alive or suspect, and so may answer. */
 export function answeringMembers(members: readonly Member[]): Member[] {
   return members.filter(({ state }) => state === "alive" || state === "suspect");
+}
+
+/**
+ * Returns how long a command gives `node` to connect and answer, if it gives a near node `nearMs`. Throws like
+ * `connectToAgent`.
+ */
+export async function answerMsOf(node: string | undefined, nearMs: number): Promise<number> {
+  if (node === undefined) return nearMs;
+  await using agent = await connectToAgent({ timeoutMs: nearMs });
+  return pathTimeoutMs(nearMs, "conversation", findMember(await agent.members(), node).slowRttMs);
 }
 
 /**
@@ -45,7 +55,7 @@ async function askOne<T>(
   timeoutMs: number,
   connect: (node: string) => Promise<AgentClient>,
 ): Promise<NodeAnswer<T>> {
-  const deadline = new Deadline(timeoutMs);
+  const deadline = new Deadline(pathTimeoutMs(timeoutMs, "conversation", member.slowRttMs));
   const connecting = connect(member.id);
   try {
     const agent = await deadline.within(connecting, `connecting to node ${member.name}`);

@@ -1,4 +1,5 @@
 import {
+  AGENT_SCHEMA,
   type AgentConnection,
   type ClusterStatus,
   findMember,
@@ -7,9 +8,17 @@ import {
   type Signatures,
 } from "../agent_api/mod.ts";
 import { lossReason, tunnelLink } from "../../net/mod.ts";
-import { answerWithin, CellError, MINUTE, notStartedError, SECOND, toCellError } from "../../base/mod.ts";
+import {
+  answerWithin,
+  CellError,
+  MINUTE,
+  notStartedError,
+  pathTimeoutMs,
+  SECOND,
+  toCellError,
+} from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
-import { createClient, type RpcClient } from "../../rpc/mod.ts";
+import { createClient, DEFAULT_TIMEOUT_MS, type RpcClient } from "../../rpc/mod.ts";
 
 /** How long to wait for a closing tunnel to deliver its last bytes. */
 const END_MS_MAX = 1 * SECOND;
@@ -55,10 +64,11 @@ class RemoteAgent implements AgentConnection {
     cluster: string,
     signatures: Signatures,
   ): Promise<RemoteAgent> {
-    const { id, name, address } = member;
+    const { id, name, address, slowRttMs } = member;
     const { link, ended } = tunnelLink(
       (bytes) => own.stream("tunnel", [id, bytes]) as AsyncGenerator<Uint8Array, void, void>,
       { kind: "instance", cluster, node: id, nodeName: name, service: NUCLEUS, instance: NUCLEUS, address },
+      slowRttMs,
     );
     const client = createClient(link, { ...schemaOption(signatures), service: NUCLEUS, callerService: "cell" });
     try {
@@ -75,7 +85,7 @@ class RemoteAgent implements AgentConnection {
 
   async call(method: string, args: readonly unknown[], options?: { timeoutMs?: number }): Promise<unknown> {
     try {
-      return await this.client.call(method, args, options);
+      return await this.client.call(method, args, this.#onPath(method, options));
     } catch (error) {
       throw this.#named(error);
     }
@@ -102,6 +112,15 @@ class RemoteAgent implements AgentConnection {
     await this.client.close();
     await answerWithin(this.ended, END_MS_MAX);
     await this.own.close();
+  }
+
+  /** Extends a call's timeout on a slow path. A call with a stream has no timeout by default, and gets none. */
+  #onPath(method: string, options: { timeoutMs?: number } | undefined): { timeoutMs?: number } | undefined {
+    const { pathRttMs } = this.client;
+    if (pathRttMs === undefined) return options;
+    const hasStream = AGENT_SCHEMA.methods[method]?.params.some(({ stream }) => stream === true);
+    const nearMs = options?.timeoutMs ?? (hasStream ? Infinity : DEFAULT_TIMEOUT_MS);
+    return { timeoutMs: pathTimeoutMs(nearMs, "call", pathRttMs) };
   }
 
   /** Adds the node's name to a lost-connection error, since several agents are involved. */

@@ -13,7 +13,14 @@
  */
 export { isAbsent, runningAgent } from "./agent_status_probe.ts";
 export { answerOrWarning } from "./answer_or_warning.ts";
-export { ANSWER_MS_MAX, answeringMembers, askNodes, type NodeAnswer, NODES_AT_ONCE_MAX } from "./ask_nodes.ts";
+export {
+  ANSWER_MS_MAX,
+  answeringMembers,
+  answerMsOf,
+  askNodes,
+  type NodeAnswer,
+  NODES_AT_ONCE_MAX,
+} from "./ask_nodes.ts";
 export { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 export { AgentBackedRole } from "./agent_backed_role.ts";
 export { connectToOwner, type DataSurvey, noOwnerText, placedOwner, surveyData } from "./data_nodes.ts";

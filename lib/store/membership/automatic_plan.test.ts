@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
+import type { FleetStatus, Member } from "../../service/agent_api/mod.ts";
 import type { MemberStatus } from "../role_api.ts";
-import { GONE_MS, hasUsersMember, type MemberChange, nextChange } from "./automatic_plan.ts";
+import { GONE_MS, hasUsersMember, type MemberChange, nextChange, storeNodesOf } from "./automatic_plan.ts";
 
 /**
  * Members: the first leads, "?" is silent, "!" long silent, "+" learns. Nodes: "*" owns, "!" is away, "'" is in another
@@ -93,4 +94,16 @@ test.each([
   const nodes = [..."abcd"].map((id) => ({ id }));
   const isAutomaticOn = (node: string) => Promise.resolve(node !== usersNode);
   expect(await hasUsersMember(statusesOf(members), nodes, { remove: "d.1" }, isAutomaticOn)).toBe(expected);
+});
+
+test("a far node gets no new member, and keeps the one that it has", () => {
+  const fleet = {
+    nodes: [..."abcd"].map((id) => ({ id, name: id, isLive: true, managers: ["*"] })),
+    services: [{ copies: 3, unfit: [], holders: [{ nodeId: "a", up: 1 }] }],
+  } as unknown as FleetStatus;
+  const known = [..."abcd"].map((id) => ({ id, state: "alive", ...id === "b" && { slowRttMs: 2600 } }) as Member);
+  const nodes = storeNodesOf(fleet, known, "a.1");
+  expect(nextChange(statusesOf("a"), nodes, () => 0)).toEqual({ add: ["c", "d"] });
+  expect(nextChange(statusesOf("a b c"), nodes, () => 0)).toBeUndefined();
+  expect(nextChange(statusesOf("a b! c"), nodes, (member) => member === "b.1" ? GONE_MS : 0)).toBeUndefined();
 });

@@ -2,7 +2,7 @@
  * Plans the members of an automatically founded store: three on three nodes, or else one on the node that owns the
  * data.
  */
-import { MINUTE, SECOND } from "../../base/mod.ts";
+import { isFar, MINUTE, SECOND } from "../../base/mod.ts";
 import type { FleetNode, FleetStatus, Member as Node } from "../../service/agent_api/mod.ts";
 import { nodeOfMember } from "../identity/mod.ts";
 import type { MemberStatus } from "../role_api.ts";
@@ -20,7 +20,7 @@ const WITNESSES_MIN = 2;
 export interface StoreNode {
   readonly id: string;
   readonly isLive: boolean;
-  /** Whether a store member may be deployed on this node. */
+  /** Whether a store member may be deployed on this node. A member that is there already stays, even if not. */
   readonly isAble: boolean;
   /** Whether the node runs a service with replicated data (`[cell.data]`). */
   readonly isOwner: boolean;
@@ -56,8 +56,8 @@ export function storeNodesOf({ nodes, services }: FleetStatus, known: readonly N
   const misfitsOf = ({ name }: FleetNode) =>
     copied.filter(({ unfit }) => unfit.some(({ node }) => node === name)).length;
   return nodes.toSorted((one, other) => misfitsOf(one) - misfitsOf(other)).map((node) => {
-    const { state, region, zone } = known.find(({ id }) => id === node.id) ?? {};
-    const isAble = state === "alive" && !node.isDrained && obeys(node, own) && obeys(own, node);
+    const { state, region, zone, slowRttMs } = known.find(({ id }) => id === node.id) ?? {};
+    const isAble = state === "alive" && !isFar(slowRttMs) && !node.isDrained && obeys(node, own) && obeys(own, node);
     return { id: node.id, isLive: node.isLive, isAble, isOwner: owners.includes(node.id), place: `${region}/${zone}` };
   });
 }

@@ -1,4 +1,4 @@
-import { compareBytes } from "../../../base/mod.ts";
+import { compareBytes, isFar, pathTimeoutMs } from "../../../base/mod.ts";
 import type { Awareness } from "./local_health_awareness.ts";
 import type { Change } from "./membership_effect.ts";
 import {
@@ -9,6 +9,7 @@ import {
 } from "./protocol_limits.ts";
 import type { PacketBuilder } from "./packet_builder.ts";
 import { isLive, type Member, type NodeId, type RecordFacts, type RecordReader, type Self, viewOf } from "./member.ts";
+import type { MemberDistances } from "./member_distances.ts";
 import { MemberTable } from "./member_table.ts";
 import type { Alive, Gone, Message, Suspect } from "./message.ts";
 import type { MembershipOptions } from "./membership_options.ts";
@@ -35,6 +36,7 @@ export interface MemberStatesContext {
   readonly random: () => number;
   readonly packets: PacketBuilder;
   readonly awareness: Awareness;
+  readonly distances: MemberDistances;
   readonly stats: MembershipStats;
   readonly incarnation: number;
   /** Called for a newly known member, so that it gets probed. */
@@ -98,12 +100,16 @@ export class MemberStates {
     if (member === undefined) return;
     if (member.suspicion !== undefined) return this.#confirm(member, from);
     if (member.state !== "alive") return;
-    const { options } = this.context;
+    const { options, distances } = this.context;
     const minMs = suspicionMsMin(options, this.live);
-    const expected = confirmationsExpected(options, this.live);
+    // The confirmations of far members come too late to shorten a suspicion, so none are expected.
+    const far = distances.knownFar().filter((other) => other !== id && this.table.get(other)?.state === "alive");
+    const expected = confirmationsExpected(options, this.live - far.length);
     this.#setState(member, "suspect", nowMs);
     const maxMs = minMs * options.suspicionMaxMultiplier;
-    this.#suspicionTimers.begin(member, new Suspicion(from, expected, minMs, maxMs, nowMs));
+    const rttMs = distances.of(id);
+    const pathMs = isFar(rttMs) && !options.isPlainSwim ? pathTimeoutMs(0, "answer", rttMs) : 0;
+    this.#suspicionTimers.begin(member, new Suspicion(from, expected, minMs + pathMs, maxMs + pathMs, nowMs));
     this.#tell({ kind: "suspect", id, incarnation, from });
     this.#change("suspected", member);
   }
@@ -135,6 +141,7 @@ export class MemberStates {
     if (member.state === "left" || member.state === kind) return;
     const { id, incarnation } = member;
     this.#setState(member, kind, nowMs);
+    this.context.distances.outdate(id);
     this.#tell({ kind, id, incarnation });
     this.#change(kind, member);
   }
@@ -208,6 +215,7 @@ export class MemberStates {
   forget(member: Member): void {
     this.#suspicionTimers.end(member);
     this.table.remove(member);
+    this.context.distances.forget(member.id);
     this.context.packets.rumours.remove(member.id);
     this.#change("removed", member);
   }

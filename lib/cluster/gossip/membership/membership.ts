@@ -1,5 +1,6 @@
 import { CellError } from "../../../base/mod.ts";
 import { Awareness, AWARENESS_MAX } from "./local_health_awareness.ts";
+import { MemberDistances } from "./member_distances.ts";
 import { MemberStates } from "./member_states.ts";
 import type { Effect } from "./membership_effect.ts";
 import { ADDRESS_BYTES_MAX, BROADCAST_BYTES_MAX } from "./protocol_limits.ts";
@@ -23,6 +24,8 @@ export class Membership {
   readonly stats: MembershipStats = newStats();
   /** The live members that are behind a router, which the ring leaves out. The driver maintains the set. */
   readonly behindRouters: Set<NodeId> = new Set();
+  /** The round trips to the members. The driver adds those that handshakes measure. */
+  readonly distances: MemberDistances;
   readonly #options: MembershipOptions;
   readonly #packets: PacketBuilder;
   readonly #awareness: Awareness;
@@ -46,9 +49,10 @@ export class Membership {
     this.#options = { ...LAN, ...options };
     this.#sinceMs = nowMs;
     const { membersMax, isPlainSwim } = this.#options;
-    const shared = { options: this.#options, random, stats: this.stats };
     const awareness = new Awareness(isPlainSwim ? 1 : AWARENESS_MAX);
     const packets = new PacketBuilder(this.#options, this.stats, () => this.#states.live);
+    this.distances = new MemberDistances(membersMax);
+    const shared = { options: this.#options, random, stats: this.stats, distances: this.distances };
     const order = new ProbeOrder(membersMax, random, (member) => this.#states.table.get(member.id) === member);
     this.#states = new MemberStates({
       ...shared,

@@ -1,4 +1,4 @@
-import { MINUTE, setBounded } from "../../../base/mod.ts";
+import { isFar, MINUTE, setBounded } from "../../../base/mod.ts";
 import type { Awareness } from "./local_health_awareness.ts";
 import type { MemberStates } from "./member_states.ts";
 import type { PacketBuilder } from "./packet_builder.ts";
@@ -6,12 +6,18 @@ import { isLive, type Member, type NodeId } from "./member.ts";
 import type { Message } from "./message.ts";
 import type { MembershipOptions } from "./membership_options.ts";
 import type { ProbeOrder } from "./probe_order.ts";
+import { FarProbes } from "./far_probes.ts";
+import type { MemberDistances } from "./member_distances.ts";
 import { IndirectProbes } from "./indirect_probes.ts";
 import { nackMs } from "./cluster_size_scaling.ts";
 import type { MembershipStats } from "./stats.ts";
 
-/** The maximum number of outstanding pings that are timed. Beyond it, the oldest is dropped. */
-const TIMED_MAX = 16;
+/** The maximum number of outstanding pings that are timed, enough for the slowest path. Beyond it, the oldest is dropped. */
+const TIMED_MAX = 512;
+/** The maximum number of lost pings that are remembered. */
+const LOST_MAX = 16;
+/** The maximum number of far members that are pinged in one probe interval. */
+const FAR_PINGS_MAX = 4;
 /**
  * From this size on, a probe over a stream usually needs a handshake. Between busy machines that never ends in time,
  * and makes them miss further pings. So a node that has seen delays does without streams for `BUSY_MS`.
@@ -44,6 +50,7 @@ export interface ProberContext {
   readonly options: MembershipOptions;
   readonly random: () => number;
   readonly states: MemberStates;
+  readonly distances: MemberDistances;
   readonly order: ProbeOrder;
   readonly packets: PacketBuilder;
   readonly awareness: Awareness;
@@ -59,8 +66,9 @@ export class Prober {
   /** A broadcast payload that is sent before the ack in every answer to a ping. */
   ackPayload: Uint8Array | undefined;
   readonly #indirectProbes = new IndirectProbes();
-  /** This node's own pings, by sequence. */
-  readonly #timed = new Map<number, { readonly id: NodeId; readonly sentAtMs: number }>();
+  readonly #farProbes: FarProbes;
+  /** This node's own pings, by sequence. `pausedMs` is the time for which this process was paused since. */
+  readonly #timed = new Map<number, { readonly id: NodeId; readonly sentAtMs: number; pausedMs: number }>();
   /** The members that have answered only over a stream. They are probed over one even when nodes are busy. */
   readonly #needStreams = new WeakSet<Member>();
   readonly #fastestRttMs = new WeakMap<Member, number>();
@@ -73,13 +81,14 @@ export class Prober {
 
   constructor(private readonly context: ProberContext, nowMs: number) {
     this.#sequence = Math.floor(context.random() * 2 ** 32);
+    this.#farProbes = new FarProbes(context.options);
     this.#startAtMs = nowMs;
     this.restart(nowMs);
   }
 
   get nextAtMs(): number {
     const ownAtMs = this.#probe === undefined ? this.#startAtMs : Math.min(this.#probe.askAtMs, this.#probe.endMs);
-    return Math.min(ownAtMs, this.#indirectProbes.nextAtMs);
+    return Math.min(ownAtMs, this.#indirectProbes.nextAtMs, this.#farProbes.nextAtMs);
   }
 
   /**
@@ -100,6 +109,7 @@ export class Prober {
     for (const { to, sequence, wantsNack } of this.#indirectProbes.takeEnded(nowMs)) {
       if (wantsNack) this.context.packets.send(to, { kind: "nack", sequence });
     }
+    this.#tickFar(nowMs);
     if (this.#probe !== undefined && this.#probe.endMs <= nowMs) this.#fail(this.#probe, nowMs);
     if (this.#probe !== undefined && this.#probe.askAtMs <= nowMs) this.#askOthers(this.#probe, nowMs);
     if (this.#probe === undefined && this.#startAtMs <= nowMs) this.#start(nowMs);
@@ -109,7 +119,8 @@ export class Prober {
    * Extends all probe deadlines by the time for which this process was paused, since the answers may still be unread.
    */
   extend(lostMs: number): void {
-    this.#timed.clear();
+    for (const timed of this.#timed.values()) timed.pausedMs += lostMs;
+    this.#farProbes.extend(lostMs);
     this.#indirectProbes.extend(lostMs);
     this.#startAtMs += lostMs;
     if (this.#probe === undefined) return;
@@ -128,9 +139,14 @@ export class Prober {
     this.#timed.delete(sequence);
     this.#lost.delete(sequence);
     if (timed !== undefined) {
-      const rttMs = nowMs - timed.sentAtMs;
-      this.context.packets.push({ kind: "round_trip", id: timed.id, rttMs });
-      if (this.#noteRoundTrip(timed.id, rttMs)) this.#busyUntilMs = nowMs + BUSY_MS;
+      const rttMs = nowMs - timed.sentAtMs - timed.pausedMs;
+      this.#farProbes.end(timed.id);
+      // After a pause, `rttMs` is only a lower bound. A busy node would otherwise never measure a far member.
+      if (timed.pausedMs === 0 || isFar(rttMs)) this.context.distances.note(timed.id, rttMs);
+      if (timed.pausedMs === 0) {
+        this.context.packets.push({ kind: "round_trip", id: timed.id, rttMs });
+        if (this.#noteRoundTrip(timed.id, rttMs)) this.#busyUntilMs = nowMs + BUSY_MS;
+      }
     }
     const indirect = this.#indirectProbes.take(sequence);
     if (indirect !== undefined) this.context.packets.send(indirect.to, { kind: "ack", sequence: indirect.sequence });
@@ -149,6 +165,11 @@ export class Prober {
   onRequest(from: string, request: Extract<Message, { kind: "probe_request" }>, nowMs: number): void {
     const { states, packets, options, stats } = this.context;
     const member = states.table.get(request.target);
+    // A far member's answer would come too late for a requester that has not measured it yet. This node's own probes
+    // watch that member, and a requester that knows the distance asks nobody.
+    if (member?.state === "alive" && !options.isPlainSwim && this.context.distances.isKnownFar(member.id)) {
+      return packets.send(from, { kind: "ack", sequence: request.sequence });
+    }
     const sequence = this.#nextSequence();
     const indirect = {
       to: from,
@@ -173,7 +194,43 @@ export class Prober {
   }
 
   onStream(id: NodeId, isReached: boolean): void {
+    if (isReached) this.#farProbes.end(id);
     if (this.#probe?.member.id === id && isReached) this.#probe.isReachedByStream = true;
+  }
+
+  #tickFar(nowMs: number): void {
+    const { distances, states, stats } = this.context;
+    const onOverdue = (member: Member, timeoutMs: number): void => {
+      distances.onOverdue(member.id);
+      this.#tryStream(member, timeoutMs);
+    };
+    this.#farProbes.tick(nowMs, onOverdue, (member) => {
+      stats.probesFailed++;
+      // A member that counts as near by now has the usual probes, which also ask other members.
+      if (isLive(member) && this.#isFar(member)) states.suspect(member, nowMs);
+    });
+  }
+
+  #isFar({ id }: Member): boolean {
+    return !this.context.options.isPlainSwim && isFar(this.context.distances.of(id));
+  }
+
+  /** Returns the next near member to probe, and pings the far members that come before it. */
+  #nextNear(nowMs: number): Member | undefined {
+    const { order, distances, packets, states, stats } = this.context;
+    for (let pings = 0; pings < Math.min(FAR_PINGS_MAX, states.table.live); pings++) {
+      const member = order.next();
+      if (member === undefined || !this.#isFar(member)) return member;
+      stats.probes++;
+      const ping: Message = { kind: "ping", sequence: this.#timedSequence(member, nowMs), target: member.id };
+      packets.send(member, ...this.#accusation(member), ping);
+      this.#farProbes.begin(member, distances.of(member.id), nowMs);
+    }
+    return undefined;
+  }
+
+  #tryStream({ id, address }: Member, timeoutMs: number): void {
+    this.context.packets.push({ kind: "probe_stream", id, address, timeoutMs });
   }
 
   /** Records a round trip, and returns whether it was late. A member that always takes that long is distant, not busy. */
@@ -190,7 +247,7 @@ export class Prober {
    * has never answered a ping may be behind a router, which says nothing about losses.
    */
   #noteLostPing({ member, sequences: [ping] }: Probe, atMs: number): void {
-    if (this.#fastestRttMs.has(member)) setBounded(this.#lost, ping!, { id: member.id, atMs }, TIMED_MAX);
+    if (this.#fastestRttMs.has(member)) setBounded(this.#lost, ping!, { id: member.id, atMs }, LOST_MAX);
   }
 
   /** Whether the network loses datagrams. Losses to a single member only show that its path is broken. */
@@ -200,10 +257,10 @@ export class Prober {
   }
 
   #start(nowMs: number): void {
-    const { order, options, awareness, stats, packets } = this.context;
+    const { options, awareness, stats, packets } = this.context;
     const intervalMs = awareness.scale(options.probeIntervalMs);
     this.#startAtMs = nowMs + intervalMs;
-    const member = order.next();
+    const member = this.#nextNear(nowMs);
     if (member === undefined) return;
     stats.probes++;
     const sequence = this.#timedSequence(member, nowMs);
@@ -233,7 +290,10 @@ export class Prober {
     const sequence = this.#nextSequence();
     probe.sequences.push(sequence);
     probe.askAtMs = Infinity;
-    const others = states.table.draw(options.indirectProbes, (other) => other !== member && other.state === "alive");
+    const others = states.table.draw(
+      options.indirectProbes,
+      (other) => other !== member && other.state === "alive" && !this.#isFar(other),
+    );
     const wantsNack = !options.isPlainSwim;
     probe.nacksExpected = wantsNack ? others.length : 0;
     for (const other of others) {
@@ -241,7 +301,7 @@ export class Prober {
     }
     const isOnlyBusy = this.seesDelays(nowMs) && !this.#seesLosses(nowMs);
     if (states.live >= MANY_MEMBERS && isOnlyBusy && !this.#needStreams.has(member)) return;
-    packets.push({ kind: "probe_stream", id: member.id, address: member.address, timeoutMs: probe.endMs - nowMs });
+    this.#tryStream(member, probe.endMs - nowMs);
   }
 
   #succeed(probe: Probe, sequence: number, nowMs: number): void {
@@ -270,7 +330,7 @@ export class Prober {
 
   #timedSequence({ id }: Member, sentAtMs: number): number {
     const sequence = this.#nextSequence();
-    setBounded(this.#timed, sequence, { id, sentAtMs }, TIMED_MAX);
+    setBounded(this.#timed, sequence, { id, sentAtMs, pausedMs: 0 }, TIMED_MAX);
     return sequence;
   }
 

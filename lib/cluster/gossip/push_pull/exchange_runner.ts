@@ -1,4 +1,4 @@
-import { SECOND, TokenBucket } from "../../../base/mod.ts";
+import { pathTimeoutMs, PathTimer, SECOND, TokenBucket } from "../../../base/mod.ts";
 import type { Exchanger } from "./exchanger.ts";
 import type { GossipStreams } from "../gossip_options.ts";
 import type { StreamTarget } from "./stream_target.ts";
@@ -33,7 +33,7 @@ export class ExchangeRunner {
 
   constructor(
     private readonly exchanger: Exchanger,
-    private readonly streams: Pick<GossipStreams, "exchange">,
+    private readonly streams: Pick<GossipStreams, "exchange" | "rttOf">,
     private readonly steadyMs: () => number,
   ) {
     this.#rate = new TokenBucket(EXCHANGES_PER_SECOND_MAX, EXCHANGES_BURST_MAX, steadyMs());
@@ -52,12 +52,16 @@ export class ExchangeRunner {
     if (this.#underWay.has(name) || this.#underWay.size >= EXCHANGES_MAX || this.#stopped.signal.aborted) return false;
     if (!this.#rate.take(this.steadyMs())) return false;
     this.#underWay.add(name);
-    const endMs = this.steadyMs() + EXCHANGE_MS_MAX;
+    const startedAtMs = this.steadyMs();
+    const rttMs = (): number | undefined => this.streams.rttOf?.(target);
     try {
       let request: Uint8Array | undefined = this.exchanger.begin();
       for (let round = 0; request !== undefined && round < EXCHANGE_ROUNDS_MAX; round++) {
-        if (this.steadyMs() >= endMs) break;
-        const signal = AbortSignal.any([this.#stopped.signal, AbortSignal.timeout(EXCHANGE_TIMEOUT_MS)]);
+        if (this.steadyMs() >= startedAtMs + pathTimeoutMs(EXCHANGE_MS_MAX, "conversation", rttMs())) break;
+        const late = new AbortController();
+        const giveUp = (): void => late.abort(new DOMException("The operation timed out.", "TimeoutError"));
+        using _timer = new PathTimer(EXCHANGE_TIMEOUT_MS, "conversation", rttMs, giveUp);
+        const signal = AbortSignal.any([this.#stopped.signal, late.signal]);
         const answer = await this.streams.exchange(target, request, signal);
         if (this.#stopped.signal.aborted) return false;
         request = this.exchanger.finish(answer);

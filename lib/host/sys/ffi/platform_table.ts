@@ -63,6 +63,8 @@ export interface TcpPlatform {
   info: { level: number; option: number; connecting: number };
   /** `TCP_RTO_MIN_US`, since Linux 6.15. */
   resendMicrosMin: { level: number; option: number };
+  /** `TCP_KEEPINTVL`. */
+  keepAliveSeconds: { level: number; option: number };
 }
 
 /** The differences between the platforms that a binary is built for. */
@@ -142,6 +144,7 @@ const PLATFORMS: { [platform: string]: Platform } = {
       peerName: { level: 1, option: 28 },
       info: { level: 6, option: 11, connecting: 2 /* TCP_SYN_SENT */ },
       resendMicrosMin: { level: 6, option: 45 },
+      keepAliveSeconds: { level: 6, option: 5 },
     },
     unusedLimit: 10, // RLIMIT_LOCKS
     bootClock: 7, // CLOCK_BOOTTIME

@@ -16,8 +16,23 @@ export function resendSooner(fd: number, waitMs: number): void {
   if (asked !== undefined) libc().setsockopt(fd, asked.level, asked.option, cInt(waitMs * 1000), 4);
 }
 
+/** Sets the pause between the keep-alive probes of a TCP socket, in whole seconds. Without effect on macOS. */
+export function spaceKeepAlives(fd: number, pauseMs: number): void {
+  const asked = currentPlatform().tcp?.keepAliveSeconds;
+  if (asked !== undefined) libc().setsockopt(fd, asked.level, asked.option, cInt(Math.ceil(pauseMs / 1000)), 4);
+}
+
 /** Where `struct tcp_info` has these fields, and its size since Linux 5.4. */
-const INFO = { segmentBytes: 16, acked: 120, notSent: 144, sent: 200, resent: 208, peerWindow: 228, size: 232 };
+const INFO = {
+  segmentBytes: 16,
+  rttMicros: 68,
+  acked: 120,
+  notSent: 144,
+  sent: 200,
+  resent: 208,
+  peerWindow: 228,
+  size: 232,
+};
 /** `TCP_CLOSE_WAIT`, in the first byte of `struct tcp_info`. */
 const CLOSE_WAIT = 8;
 
@@ -39,6 +54,13 @@ export function tcpBacklog(fd: number): TcpBacklog | undefined {
   const notSent = info.readUInt32LE(INFO.notSent);
   const isPeerFull = notSent > 0 && info.readUInt32LE(INFO.peerWindow) < info.readUInt32LE(INFO.segmentBytes);
   return { bytes: onTheWay + notSent, isPeerFull };
+}
+
+/** The smoothed round trip of a TCP socket. Undefined for other descriptors, and where the kernel does not tell. */
+export function tcpRttMs(fd: number): number | undefined {
+  const { tcp } = currentPlatform();
+  const info = tcp && readOption(fd, tcp.info, INFO.rttMicros + 4);
+  return info && info.readUInt32LE(INFO.rttMicros) / 1000;
 }
 
 /** Whether the peer of a TCP socket has closed its direction, even behind unread bytes. False where the kernel does not tell. */
