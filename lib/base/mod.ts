@@ -53,6 +53,7 @@ export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
 export { amended, hasReason, outageOf, reasonOf, unserved, withReason } from "./error_reason.ts";
+export { PYTHON_ENVIRONMENT_MARK } from "./python_environment_mark.ts";
 export { type Reason, REASON_KINDS } from "./reason_kinds.ts";
 export { assert, CellError, certainlyNotStarted, type Code, CODES, notStartedError, toCellError } from "./errors.ts";
 export {

@@ -1,4 +1,4 @@
-import { dirname, isAbsolute, join } from "node:path";
+import { isAbsolute, join } from "node:path";
 import {
   BEFORE_RELEASE_CONDITION,
   CellError,
@@ -22,6 +22,7 @@ import { programSettings } from "../config/program_settings.ts";
 import { type PackageManifest, PROGRAM_FORMAT, runsOn } from "../format/mod.ts";
 import { imagesOfPackage, sharedPlatforms } from "./package_images.ts";
 import { versionNeeds } from "./version_needs.ts";
+import { runsPythonCommand } from "./python_command.ts";
 
 /** The variables of a service. */
 type Variables = { readonly [name: string]: string } | undefined;
@@ -102,13 +103,6 @@ function machineProgramOf(manifest: PackageManifest): string | undefined {
   const { folder = "", links = {}, executables = [] } = manifest.tree ?? {};
   const isPacked = (name: string): boolean => executables.includes(name) || Object.hasOwn(links, name);
   const isOwn = [join(folder, word), join(folder, "node_modules/.bin", word)].some(isPacked);
-  return isOwn || isPythonCommand(word, executables, manifest.files) ? undefined : word;
-}
-
-/** Whether an installed Python package has this command. The machine still has to bring the interpreter. */
-function isPythonCommand(word: string, executables: readonly string[], files: PackageManifest["files"]): boolean {
-  return !/^python[\d.]*$/.test(word) && executables.filter((name) => name.endsWith(`/bin/${word}`)).some((command) => {
-    const target = `${dirname(dirname(command))}/`;
-    return Object.keys(files).some((name) => name.endsWith(".dist-info/METADATA") && name.startsWith(target));
-  });
+  if (isOwn) return undefined;
+  return runsPythonCommand(manifest) ? "python3" : word;
 }

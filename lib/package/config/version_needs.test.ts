@@ -69,3 +69,17 @@ test.each([
   expect(versionNeeds(manifest).map(({ refusal }) => refusal)).toEqual([expect.stringContaining(name)]);
   expect(formatOf(manifest)).toBeGreaterThan(8);
 });
+
+test("a command of a Python package needs a new node with python3, unless Cell 0.3.0 has packed it", () => {
+  const withFiles = (...names: string[]): PackageManifest =>
+    manifestOf('[cell]\ncommand = ["gunicorn"]', {
+      format: 3,
+      files: Object.fromEntries(["app/vendor/a.dist-info/METADATA", ...names].map((name) => [name, ""])),
+      tree: { folder: "app", executables: ["app/vendor/bin/gunicorn"], links: {}, native: {}, shown: {}, options: {} },
+    });
+  const completed = withFiles("app/vendor/bin/cell-environment");
+  expect(versionNeeds(completed)[0]?.refusal).toContain("too old for the commands of Python packages");
+  expect(conditionsOfPackage(completed).join()).toContain("python3");
+  expect(versionNeeds(withFiles())).toEqual([]);
+  expect(conditionsOfPackage(withFiles()).join()).toContain("gunicorn");
+});

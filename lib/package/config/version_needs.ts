@@ -10,6 +10,7 @@ import { type CellKey, rowsOf, valuesOrDefaults, versionFor, type WrittenSetting
 import { LARGE_PACKAGE, type PackageManifest } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { PEERS_KEY } from "./network_keys.ts";
+import { runsPythonCommand } from "./python_command.ts";
 
 /** A version that a package needs. */
 export interface VersionNeed {
@@ -28,6 +29,7 @@ export function versionNeeds(manifest: PackageManifest, env?: { readonly [name: 
       ...version === "0.3.0" ? fieldsOf(manifest) : [],
       ...version === "0.4.0" ? openFeaturesOf(manifest) : [],
       ...version === "0.4.0" && manifest.largeBytes !== undefined ? [LARGE_PACKAGE] : [],
+      ...version === "0.4.0" && runsPythonCommand(manifest) ? ["the commands of Python packages"] : [],
       // An older role would ignore the option, and talk to any address.
       ...version === "0.4.0" && manifest.service === "dht" && env?.["DHT_LAN"] === "true" ? ["--lan"] : [],
     ];

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
-import { mkdirSync, readFileSync, renameSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { lacksTools, PYTHON_VENV, rejection } from "../../base/testing/mod.ts";
-import { localLaunch } from "../../service/program/mod.ts";
+import { findProgram, localLaunch } from "../../service/program/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { buildHere, readBuild } from "./mod.ts";
 import { completeEnvironment } from "./python_environment.ts";
@@ -92,4 +92,29 @@ test("commands get the service's Python, and other files stay as they are", asyn
     ...texts.slice(1),
   ]);
   expect(readFileSync(join(target, "bin/python3"), "utf8")).toContain("exec python3.12");
+});
+
+test("only the commands of a completed environment are on the PATH, since others name the laptop's Python", async () => {
+  await using place = new TestHome();
+  const target = dirname(dirname(place.write("vendor/a-1.dist-info/METADATA", "")));
+  chmodSync(place.write("vendor/bin/sh", "#!/home/ann/.venv/bin/python3\n"), 0o755);
+  using restore = new DisposableStack();
+  restore.adopt(process.env["PYTHONPATH"] ?? "", (saved) => process.env["PYTHONPATH"] = saved);
+  process.env["PYTHONPATH"] = "vendor";
+  expect(findProgram("sh", place.folder)).not.toContain("vendor");
+  completeEnvironment(target, "python3");
+  expect(findProgram("sh", place.folder)).toBe(join(target, "bin/sh"));
+});
+
+test("nothing is written through a link", async () => {
+  await using place = new TestHome();
+  const outside = place.write("outside/file", "mine");
+  for (const name of ["a", "b"]) place.write(`${name}/a-1.dist-info/METADATA`, "");
+  place.write("a/a.pth", "");
+  place.write("a/bin/tool", "");
+  symlinkSync(outside, join(place.folder, "a/bin/python"));
+  symlinkSync(`${outside}-new`, join(place.folder, "a/sitecustomize.py"));
+  symlinkSync(dirname(outside), join(place.folder, "b/bin"));
+  for (const name of ["a", "b"]) completeEnvironment(join(place.folder, name), "python3");
+  expect([readdirSync(dirname(outside)), readFileSync(outside, "utf8")]).toEqual([["file"], "mine"]);
 });

@@ -1,9 +1,9 @@
 import { existsSync, openSync, readSync } from "node:fs";
 import { basename, delimiter, isAbsolute, join, resolve } from "node:path";
-import { CellError, orElse } from "../../base/mod.ts";
+import { CellError, orElse, PYTHON_ENVIRONMENT_MARK } from "../../base/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
 import { assertMountExecutes } from "./noexec_mount.ts";
-import { namesIfReadable, ownedFile } from "../../host/sys/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 
 /** Linux reads this much of the first line of a script. */
 const SHEBANG_BYTES_MAX = 256;
@@ -40,10 +40,10 @@ function searchPath(folder: string): string {
   );
 }
 
-/** The relative folders of `PYTHONPATH` into which pip or uv has installed packages. */
+/** The relative folders of `PYTHONPATH` that a build has made Python environments. */
 function pythonFolders(folder: string): string[] {
   return (process.env["PYTHONPATH"]?.split(delimiter) ?? []).filter((name) =>
-    !isAbsolute(name) && resolve(folder, name) !== folder && hasPythonPackages(join(folder, name))
+    !isAbsolute(name) && resolve(folder, name) !== folder && existsSync(join(folder, name, PYTHON_ENVIRONMENT_MARK))
   );
 }
 
@@ -51,10 +51,6 @@ function pythonFolders(folder: string): string[] {
 function pythonPath(filesFolder: string, workingFolder: string): Launch["env"] {
   const absolute = pythonFolders(filesFolder).map((name) => join(workingFolder, name));
   return absolute.length === 0 ? {} : { PYTHONPATH: [process.env["PYTHONPATH"], ...absolute].join(delimiter) };
-}
-
-function hasPythonPackages(folder: string): boolean {
-  return namesIfReadable(folder).some((name) => name.endsWith(".dist-info"));
 }
 
 /**
