@@ -199,7 +199,7 @@ export class FleetWiring {
       packagesOf: (service) => this.packagesOf(service),
       releases: () => this.fleet.releaseArtifacts() ?? [],
       takeOver: (service, hasVariables) => this.takeover.fetch(service, hasVariables),
-      makeRoom: (base) => this.options.local.makeRoom(base),
+      makeRoom: (base, isShort) => this.options.local.makeRoom(base, isShort),
       onPackageStored: () => void local.assets.updateAll(),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
       keeps: (sha256) => this.fleet.releaseArtifacts()?.some((release) => release.package === sha256) === true,

@@ -32,7 +32,7 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
   /** `disk.makeRoom` prepares for a new package, and spares the package `base`. */
   constructor(
     private readonly clusterOfNode: Cluster,
-    private readonly disk: { makeRoom(base?: string): Promise<void> },
+    private readonly disk: { makeRoom(base?: string, isShort?: boolean): Promise<void> },
   ) {}
 
   cluster(): Promise<ClusterStatus> {
@@ -129,7 +129,7 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
 
   async storePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
     await this.disk.makeRoom();
-    await receivePackage(sha256, archive);
+    await receivePackage(sha256, archive, undefined, () => this.disk.makeRoom(undefined, true));
   }
 
   async packageFiles(sha256: string): Promise<Record<string, string>> {
@@ -150,7 +150,7 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
 
   async storePackageChanges(sha256: string, base: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
     await this.disk.makeRoom(base);
-    await receivePackage(sha256, archive, base);
+    await receivePackage(sha256, archive, base, () => this.disk.makeRoom(base, true));
   }
 
   async latestPackage(service: string): Promise<string | null> {

@@ -12,7 +12,12 @@ let receiving = 0;
  * if the upload stalls. A failed upload leaves no files behind. With `base`, the archive omits
  * the files that this stored package has.
  */
-export async function receivePackage(sha256: string, archive: AsyncIterable<Uint8Array>, base?: string): Promise<void> {
+export async function receivePackage(
+  sha256: string,
+  archive: AsyncIterable<Uint8Array>,
+  base?: string,
+  makeRoom?: () => Promise<void>,
+): Promise<void> {
   if (receiving >= RECEIVING_MAX) {
     throw notStartedError(
       "RESOURCE_EXHAUSTED",
@@ -22,7 +27,7 @@ export async function receivePackage(sha256: string, archive: AsyncIterable<Uint
   }
   receiving++;
   try {
-    await storeArchive(sha256, archive, base);
+    await storeArchive(sha256, archive, base, { makeRoom });
   } finally {
     receiving--;
   }

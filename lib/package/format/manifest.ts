@@ -179,24 +179,25 @@ function checked(value: unknown, path: string): PackageManifest {
   const isTree = format === TREE_FORMAT || (format === PROGRAM_FORMAT && fields["tree"] !== undefined);
   const service = text(fields, "service");
   assertServiceName(service);
-  const files: PackageManifest["files"] = {};
-  const names = Object.entries(record(fields["files"], "files"));
+  // The loop below checks the hashes in place, because a copy of a large list takes many megabytes.
+  const files = record(fields["files"], "files") as PackageManifest["files"];
+  const names = Object.keys(files);
   const largeBytes = fields["largeBytes"] === undefined ? undefined : size(fields["largeBytes"]);
   const filesMax = (largeBytes === undefined ? SMALL_PACKAGE.filesMax : PACKAGE_FILES_MAX) *
     (fields["parts"] === undefined ? 1 : PARTS_MAX);
   if (names.length > filesMax) throw wrong("files", `at most ${filesMax}`, names.length);
-  for (const [name, hash] of names) {
+  for (const name of names) {
+    const hash: unknown = files[name];
     const isInside = isFileName(name) || (isTree && isTreeName(name));
     if (!isInside || name === MANIFEST_FILE) throw wrong("files", "names of files in the package", name);
     if (typeof hash !== "string" || !/^[0-9a-f]{64}$/.test(hash)) throw wrong(`files.${name}`, "a SHA-256", hash);
-    files[name] = hash;
   }
   for (const name of isTree ? [SCHEMA_FILE] : [CODE_FILE, SCHEMA_FILE]) {
-    if (!Object.hasOwn(files, name)) throw wrong("files", `${name} among them`, Object.keys(files));
+    if (!Object.hasOwn(files, name)) throw wrong("files", `${name} among them`, names);
   }
   if (typeof fields["defaultClass"] !== "boolean") throw wrong("defaultClass", "true or false", fields["defaultClass"]);
-  const tree = isTree ? parseTree(fields["tree"], Object.keys(files)) : undefined;
-  const parts = fields["parts"] === undefined ? undefined : parseParts(fields["parts"], Object.keys(files));
+  const tree = isTree ? parseTree(fields["tree"], names) : undefined;
+  const parts = fields["parts"] === undefined ? undefined : parseParts(fields["parts"], names);
   return {
     format,
     service,

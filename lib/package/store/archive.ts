@@ -16,10 +16,13 @@ import {
 import { type DiskSteps, inTurns } from "./disk_steps.ts";
 import { BasePackage, EarlierPackages } from "./earlier_packages.ts";
 import { assertSmall } from "./package_file_contents.ts";
-import { packageManifest, packagePath, verification } from "./open_package.ts";
+import { noteParsed, packageManifest, packagePath, verification } from "./open_package.ts";
 import { isStoredWhole, PackageDraft, type StoredPackage } from "./package_draft.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
+import { isShortOfRoom } from "./prune_packages.ts";
 
+/** Each file leaves its hasher, buffers and promises behind, however small it is. */
+const GARBAGE_BYTES_PER_FILE = 4 * KIB;
 /** The size of the chunks in which a package is read and sent. */
 const CHUNK_BYTES = 64 * KIB;
 
@@ -49,6 +52,13 @@ export async function* readArchive(sha256: string, baseFiles: FileHashes = {}): 
   }
 }
 
+/** The options of `storeArchive`, which explains them. */
+interface StoreOptions {
+  readonly trustsBase?: boolean;
+  readonly isOfRegistry?: boolean;
+  readonly makeRoom?: (() => Promise<void>) | undefined;
+}
+
 /**
  * Stores a package from the output of `readArchive` on another machine. It is written to disk as it arrives, and
  * becomes visible only when all of it matches `sha256`. Throws INVALID_ARGUMENT on a mismatch, and RESOURCE_EXHAUSTED
@@ -60,13 +70,13 @@ export async function* readArchive(sha256: string, baseFiles: FileHashes = {}): 
  *
  * With `trustsBase`, the files of a large `base` are hashed only if their times show a write. The caller must verify the
  * package and fetch it again if a worker fails, because a failing disk changes no times. With `isOfRegistry`, only a
- * small package is accepted.
+ * small package is accepted. `makeRoom` is called if the manifest shows a large package that may not fit.
  */
 export async function storeArchive(
   sha256: string,
   archive: AsyncIterable<Uint8Array>,
   base?: string,
-  { trustsBase = false, isOfRegistry = false } = {},
+  { trustsBase = false, isOfRegistry = false, makeRoom }: StoreOptions = {},
 ): Promise<StoredPackage> {
   if (await isStoredWhole(sha256)) return { sha256, path: packagePath(sha256), isNew: false };
   await using reader = new ArchiveReader(archive);
@@ -80,6 +90,9 @@ export async function storeArchive(
   const earlier = new EarlierPackages(manifest);
   const duplicates = duplicatesIn(manifest.files);
   const names = Object.keys(manifest.files).filter((name) => !duplicates.has(name));
+  if (manifest.largeBytes !== undefined && isShortOfRoom({ bytes: manifest.largeBytes, files: names.length })) {
+    await makeRoom?.();
+  }
   const step = periodicYield();
   const partBytesMax = manifest.largeBytes === undefined ? SMALL_PACKAGE.bytesMax : PACKAGE_BYTES_MAX;
   let roomBytes = partBytesMax * (manifest.parts?.length ?? 1);
@@ -88,6 +101,7 @@ export async function storeArchive(
     await step();
     const byteCount = await reader.length(name, roomBytes);
     roomBytes -= byteCount;
+    transferGarbage.count(GARBAGE_BYTES_PER_FILE);
     const hasher = new Bun.CryptoHasher("sha256");
     const isShared = await inTurns(earlier.give(name, byteCount, draft));
     using file = isShared ? undefined : draft.create(name);
@@ -105,6 +119,7 @@ export async function storeArchive(
     await step();
   }
   draft.add(MANIFEST_FILE, manifestBytes);
+  noteParsed(packagePath(sha256), sha256, manifest);
   return await inTurns(draft.place(sha256));
 }
 

@@ -1,6 +1,6 @@
 import { chmodSync, lstatSync, mkdirSync, readFileSync, readlinkSync, type Stats, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { CellError, MINUTE, orElse, tolerating } from "../../base/mod.ts";
+import { CellError, MINUTE, orElse, setBounded, tolerating } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import {
@@ -42,7 +42,12 @@ const EXECUTABLE_MODE = 0o500;
 const ADVICE = "Deploy the service again: cell deploy FILE";
 
 /** The parsed manifests. A deploy needs one dozens of times, and parsing a large one takes 100 ms. */
-const parsed = new RecentChecks<{ readonly atMs: number; readonly manifest: WeakRef<PackageManifest> }>();
+const parsed = new Map<string, { readonly sha256: string; readonly manifest: WeakRef<PackageManifest> }>();
+const PARSED_MAX = 32;
+/** The packages whose manifest was hashed. */
+const hashedManifests = new RecentChecks();
+/** The number of files of each manifest, since counting them builds the list of their names. */
+const fileCounts = new WeakMap<PackageManifest["files"], number>();
 /** The packages of which all files were hashed. */
 const verified = new RecentChecks();
 /** The `packages/` folders in which this process has found damage. Any package there may share the damaged file. */
@@ -153,7 +158,15 @@ export function mayLeaveToWorkers(sha256: string): boolean {
 
 /** Whether work for each file of a package takes noticeable time and memory. */
 export function hasManyFiles({ files }: PackageManifest): boolean {
-  return Object.keys(files).length >= MANY_FILES;
+  if (!fileCounts.has(files)) fileCounts.set(files, Object.keys(files).length);
+  return fileCounts.get(files)! >= MANY_FILES;
+}
+
+/** Records the parsed form of the manifest with this hash. The file in `path` is still hashed before it counts. */
+export function noteParsed(path: string, sha256: string, manifest: PackageManifest): void {
+  // The timer keeps the manifest from being collected between the steps of a deploy.
+  if (hasManyFiles(manifest)) setTimeout(() => manifest, 1 * MINUTE).unref();
+  setBounded(parsed, path, { sha256, manifest: new WeakRef(manifest) }, PARSED_MAX);
 }
 
 /** Records that all files of the package in `path` had the right hashes at a time. */
@@ -167,24 +180,24 @@ function verifiedManifest(path: string, sha256: string): PackageManifest {
     throw new CellError("NOT_FOUND", `opening the package ${sha256}: there is no folder ${path}. ${ADVICE}`);
   }
   if (!folder.isDirectory()) throw damaged(path, "the folder itself", "it is something else");
-  const last = parsed.of(path);
+  const last = hashedManifests.of(path);
   const atMs = Date.now();
-  const known = last?.manifest.deref();
+  const entry = parsed.get(path);
+  const known = entry?.sha256 === sha256 ? entry.manifest.deref() : undefined;
   if (known && readPart(path, MANIFEST_FILE, MANIFEST_BYTES_MAX, (_, found) => isUntouchedSince(last, found))) {
     return known;
   }
-  const text = verifiedText(path, MANIFEST_FILE, sha256, MANIFEST_BYTES_MAX);
-  const manifest = known ?? parseManifest(text, join(path, MANIFEST_FILE));
-  // The timer keeps the manifest from being collected between the steps of a deploy.
-  if (known === undefined && hasManyFiles(manifest)) setTimeout(() => manifest, 1 * MINUTE).unref();
-  parsed.add(path, { atMs, manifest: new WeakRef(manifest) });
+  const bytes = verifiedBytes(path, MANIFEST_FILE, sha256, MANIFEST_BYTES_MAX);
+  const manifest = known ?? parseManifest(new TextDecoder().decode(bytes), join(path, MANIFEST_FILE));
+  if (known === undefined) noteParsed(path, sha256, manifest);
+  hashedManifests.add(path, { atMs });
   return manifest;
 }
 
-function verifiedText(folder: string, name: string, hash: string | undefined, bytesMax: number): string {
+function verifiedBytes(folder: string, name: string, hash: string | undefined, bytesMax: number): Uint8Array {
   const bytes = readPart(folder, name, bytesMax, (file) => readFileSync(file));
   if (sha256Of(bytes) !== hash) throw changed(folder, name);
-  return new TextDecoder().decode(bytes);
+  return bytes;
 }
 
 function* hashOfPart(folder: string, name: string, length: number): DiskSteps<string> {
@@ -212,7 +225,7 @@ function readPart<T>(folder: string, name: string, bytesMax: number, read: (file
 }
 
 function readSchema(folder: string, { files }: PackageManifest): Schema {
-  const text = verifiedText(folder, SCHEMA_FILE, files[SCHEMA_FILE], SMALL_PACKAGE.bytesMax);
+  const text = new TextDecoder().decode(verifiedBytes(folder, SCHEMA_FILE, files[SCHEMA_FILE], SMALL_PACKAGE.bytesMax));
   try {
     return parseSchema(JSON.parse(text));
   } catch (error) {

@@ -1,9 +1,9 @@
-import { openSync, readdirSync, renameSync, statfsSync, statSync, utimesSync } from "node:fs";
+import { openSync, readdirSync, renameSync, statfsSync, type StatsFs, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE, orElse, succeeds } from "../../base/mod.ts";
 import { packagesDirectory } from "../../host/home/mod.ts";
 import { ownedFile, tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
-import { MANIFEST_FILE, PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/mod.ts";
+import { MANIFEST_FILE, SMALL_PACKAGE } from "../format/mod.ts";
 import { removal } from "./disk_steps.ts";
 import { isTemporaryName, temporaryName } from "./temporary_name.ts";
 
@@ -12,17 +12,30 @@ import { isTemporaryName, temporaryName } from "./temporary_name.ts";
  * draining instance may still load parts of its package.
  */
 export const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
-/** A disk is short of room unless this many of the largest packages fit. A deploy builds two at once. */
+/** A disk is short of room unless this many small packages fit. A deploy builds two at once. */
 const FITTING_PACKAGES_MIN = 3;
 
 /** The timestamp that `prunePackages` last gave each kept package. A later one shows that a deploy is about to use it. */
 const keptAtMs = new Map<string, number>();
 
+/** The size of a large package that is about to be stored. */
+export interface IncomingSize {
+  readonly bytes: number;
+  readonly files: number;
+}
+
 /** Whether the next packages may not fit on the disk. */
-export function isShortOfRoom(): boolean {
-  const { bavail, bsize, files, ffree } = statfsSync(packagesDirectory());
-  return bavail * bsize < FITTING_PACKAGES_MIN * PACKAGE_BYTES_MAX ||
-    (files > 0 && ffree < FITTING_PACKAGES_MIN * PACKAGE_FILES_MAX);
+export function isShortOfRoom(incoming: IncomingSize = { bytes: 0, files: 0 }): boolean {
+  return lacksRoom(statfsSync(packagesDirectory()), incoming);
+}
+
+/** `isShortOfRoom` for the figures of a file system. One that does not count its files reports 0 `files`. */
+export function lacksRoom(
+  { bavail, bsize, files, ffree }: Pick<StatsFs, "bavail" | "bsize" | "files" | "ffree">,
+  incoming: IncomingSize,
+): boolean {
+  return bavail * bsize < FITTING_PACKAGES_MIN * SMALL_PACKAGE.bytesMax + incoming.bytes ||
+    (files > 0 && ffree < FITTING_PACKAGES_MIN * SMALL_PACKAGE.filesMax + incoming.files);
 }
 
 /** Keeps the package in `path` from being pruned until this process ends. */

@@ -81,7 +81,7 @@ function withHashes(
 ): PackageManifest {
   const hashes = files.entries().map(([name, content]) => [name, atOnce(hashing(content))]);
   const bytes = bytesOf(files);
-  // The limits apply to each part, so the parts have decided.
+  // The limits apply to each part. A package with parts already has the `largeBytes` of its largest one.
   const isLarge = manifest.parts === undefined &&
     (bytes > SMALL_PACKAGE.bytesMax || files.size > SMALL_PACKAGE.filesMax);
   return { ...manifest, ...isLarge && { largeBytes: bytes }, files: Object.fromEntries(hashes) };

@@ -1,8 +1,11 @@
 /** Finds the SQLite databases of a folder, and copies them. */
 import { Database } from "bun:sqlite";
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { CellError } from "../../base/mod.ts";
+import { CellError, MIB } from "../../base/mod.ts";
+import { type FileContent, sourceFile } from "../store/mod.ts";
 
+/** A larger database is read in chunks like any other file, so that memory does not grow with it. */
+const SNAPSHOT_BYTES_MAX = 16 * MIB;
 const DATABASE_NAME = /\.(?:db|sqlite3?)$/i;
 const JOURNAL_SUFFIX = /-(?:wal|shm|journal)$/;
 /**
@@ -49,11 +52,11 @@ export function databasesBeside(source: string): string[] {
  * Returns a consistent copy of a database with all its commits, even if a program has it open. Throws
  * FAILED_PRECONDITION if SQLite cannot read it.
  */
-export function consistentCopy(path: string): Buffer {
+export function consistentCopy(path: string): FileContent {
   const hasJournal = ["wal", "journal"].some((suffix) =>
     statSync(`${path}-${suffix}`, { throwIfNoEntry: false })?.size
   );
-  if (!hasJournal) return readFileSync(path);
+  if (!hasJournal) return statSync(path).size > SNAPSHOT_BYTES_MAX ? sourceFile(path) : readFileSync(path);
   try {
     using database = new Database(path, { readonly: true });
     return database.serialize();

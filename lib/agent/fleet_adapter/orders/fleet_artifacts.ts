@@ -59,7 +59,7 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
    */
   takeOver(service: string, hasVariables: boolean): Promise<TakenSettings>;
   /** See `LocalServices.makeRoom`. */
-  makeRoom(base?: string): Promise<void>;
+  makeRoom(base?: string, isShort?: boolean): Promise<void>;
   onPackageStored(): void;
 }
 
