@@ -30,7 +30,10 @@ export function command(): AnyCommand {
     .option("--json", "print { service, usedBy, dryRun, files, todos, warnings }")
     .action(async (name, services, { dryRun = false, json }) => {
       const database = DATABASES.find((one) => [one.name, one.title.toLowerCase()].includes(name.toLowerCase()));
-      if (database === undefined) throw new UsageError(`expected one of ${NAMES.join(", ")}, found ${name}`);
+      if (database === undefined) {
+        const advice = /^mysql$/i.test(name) ? ". Clients of MySQL work with MariaDB: cell add mariadb" : "";
+        throw new UsageError(`expected one of ${NAMES.join(", ")}, found ${name}${advice}`);
+      }
       const addition = planAddition(".", database, services);
       const { folder, service, clients, files, todos } = addition;
       const { warnings, unseen } = await askNodes(addition);

@@ -6,7 +6,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { saySection, todoLines } from "./todo_lines.ts";
 
-const SECRETS_COMMAND = /^(?:COMPOSE_.* )?cell secret import\b/;
+const SECRETS_COMMAND = /^(?:COMPOSE_.* )?cell secret (?:import\b|set \S+ --env-file |rm )/;
 const ADD_COMMAND = /\bcell add /;
 
 /** `cell import` */
@@ -40,7 +40,10 @@ export function command(): AnyCommand {
       sayReport(proposal);
       if (dryRun) return say("\nNothing was written.");
       const steps = todos.filter(({ isEssential }) => isEssential).flatMap(({ lines = [] }) => lines);
-      const remote = [...steps.filter((line) => SECRETS_COMMAND.test(line)), `cell deploy ${Bun.$.escape(folder)}`];
+      const remote = [
+        ...new Set(steps.filter((line) => SECRETS_COMMAND.test(line))),
+        `cell deploy ${Bun.$.escape(folder)}`,
+      ];
       saySection("Next:", [
         ...new Set(steps.filter((line) => ADD_COMMAND.test(line))),
         ...remote.map((line) => `${line} --remote USER@HOST`),

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { eachInFolder } from "../base/testing/mod.ts";
 import { readServiceConfig } from "../package/mod.ts";
@@ -69,7 +69,7 @@ const CASES: [string, Files, string[]][] = [
   ]],
   ["further variables of .env", { ...NODE, ...compose({ db: POSTGRES }), ".env": `${LOCAL_URL}\nKEY=1` }, [
     'secrets = ["KEY"]',
-    "--env-file .env --new; cell secret rm shop DATABASE_URL",
+    "cell secret import",
   ]],
   ["an address in several variables", {
     ...NODE,
@@ -251,4 +251,34 @@ test("a program gets the old password of its database for data that is brought a
 test("an import from before the Compose file can be repeated", () => {
   imported(NODE);
   expect(imported(compose({ db: POSTGRES }))).not.toContain("cells/");
+});
+
+test("one command takes a program's secrets from .env, also after the comments of cell.toml are deleted", () => {
+  const text = imported({
+    ...NODE,
+    "compose.yaml": { services: { db: POSTGRES } },
+    ".env": `${LOCAL_URL}\r\nSTRIPE_KEY=sk_1\r\n`,
+  });
+  expect(text).toContain("cell secret import");
+  expect(text).not.toContain("--env-file");
+  const file = join(root, "cell.toml");
+  for (const settings of [readFileSync(file, "utf8"), "[app]"]) {
+    writeFileSync(file, settings);
+    expect(readProjectSecrets(root).secretOf("shop", "STRIPE_KEY")).toMatchObject({ value: "sk_1", from: ".env" });
+  }
+});
+
+test.each(["pg8000", "asyncmy", "aiomysql"])("the driver %s asks for its database", (driver) => {
+  expect(imported({ "Procfile": "web: python3 app.py", "app.py": "", "requirements.txt": driver })).toContain(
+    "cell add",
+  );
+});
+
+test("the parts of the laptop's address do not become secrets, which would hide those of cell add", () => {
+  const text = imported({ ...NODE, ".env": "DB_HOST=localhost\nDB_PORT=3306\nDB_PASSWORD=x\nDB_NAME=a\nA_KEY=b" });
+  expect(text).toContain('secrets = ["A_KEY"]');
+});
+
+test("a missing file of --from is called missing", () => {
+  expect(() => imported(NODE, { from: "nope.yml" })).toThrow("there is no such file");
 });

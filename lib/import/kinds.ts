@@ -1,4 +1,5 @@
-import { basename, dirname, relative, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { CellError, tolerating } from "../base/mod.ts";
 import { CONFIG_FILE } from "../package/mod.ts";
 import { COMPOSE, DOCKERFILE, isComposeImport, isImportBeside, surveyCompose } from "./compose/mod.ts";
@@ -21,13 +22,30 @@ const FROM_COMMENT = "Imported with --from ";
  * malformed file.
  */
 export function proposeImport(project: ProjectFolder, from?: string): Import {
-  const earlier = tolerating(CellError, () => project.text(CONFIG_FILE));
-  const chosen = from ?? chosenIn(project, earlier);
-  const found = chosen === undefined ? guessed(project, earlier) : fromFile(project, chosen);
+  const found = proposeSettings(project, from);
   // A deploy watches `project` for the files that the settings depend on, and the search for omissions reads all sources.
   const unwatched = new ProjectFolder(project.path);
   const todos = [...found.todos, ...omissionTodos(unwatched, found, PROGRAM_KINDS), ...otherPlatformTodos(project)];
   return { ...found, todos: todos.toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential)) };
+}
+
+/** Like `proposeImport`, without the search for omissions, which reads all sources. */
+export function proposeSettings(project: ProjectFolder, from?: string): Import {
+  const earlier = tolerating(CellError, () => project.text(CONFIG_FILE));
+  const chosen = from ?? chosenIn(project, earlier);
+  return chosen === undefined ? guessed(project, earlier) : fromFile(project, chosen);
+}
+
+/**
+ * Repeats the import of a Compose file whose `cell.toml` has lost the comment that says how it was read. The program
+ * beside that file was imported with it if its settings exist.
+ */
+export function proposeWithCompose(project: ProjectFolder, file: string): Import {
+  const beside = guessed(project, undefined);
+  const hasProgram = beside.files.some(({ folder, settings }) =>
+    settings.some(({ key }) => key === "source") && project.hasFile(join(folder, CONFIG_FILE))
+  );
+  return hasProgram ? beside : fromFile(project, file);
 }
 
 /** The file that `--from` has chosen for the existing settings. `cell secret import` and a deploy read the same file. */
@@ -66,7 +84,9 @@ function ownProgram(project: ProjectFolder): Import | undefined {
 function fromFile(project: ProjectFolder, given: string): Import {
   const refused = (why: string): CellError => new CellError("INVALID_ARGUMENT", `importing ${given}: ${why}`);
   const from = relative(project.path, project.hasFile(given) ? resolve(project.path, given) : resolve(given));
-  if (from.startsWith("../") || !project.hasFile(from)) throw refused(`expected a file in ${project.path}`);
+  if (from.startsWith("../") || !project.hasFile(from)) {
+    throw refused(`${existsSync(given) ? "" : "there is no such file; "}expected a file in ${project.path}`);
+  }
   const named = (file: string): ProjectKind[] => KINDS.filter(({ markers }) => markers.includes(file));
   const kinds = named(from).length > 0 ? named(from) : KINDS.filter((kind) => kind.otherNames?.test(basename(from)));
   for (const kind of kinds) {

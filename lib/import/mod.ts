@@ -12,6 +12,7 @@
  *     proposal/   the project's folder, and the settings that are proposed for it
  *     compose/    Compose files and Dockerfiles
  *     languages/  the recipes for each language and site generator, workspaces, and Procfiles
+ *     evidence/   the database servers that a program's files name
  *     add/        `cell add`: a database for an application
  *     databases/  the servers that a program needs, and the variables that lead to them
  *
@@ -25,7 +26,7 @@
  *   and the user would have no place to correct a wrong guess.
  * - Parsing the sources: that takes a parser for each language. Patterns find the usual forms, and the user reads the result.
  */
-export { markersIn, processListsIn, proposeImport } from "./kinds.ts";
+export { markersIn, processListsIn, proposeImport, proposeSettings } from "./kinds.ts";
 export { type Import, ProjectFolder, type Todo } from "./proposal/mod.ts";
 export { planFiles, writeFiles } from "./write_files.ts";
 export { hasComposeFile, type ProjectSecrets, readProjectSecrets } from "./project_secrets.ts";

@@ -2,7 +2,7 @@ import { realpathSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { CellError, tolerating } from "../base/mod.ts";
 import { COMPOSE } from "./compose/mod.ts";
-import { markersIn, proposeImport } from "./kinds.ts";
+import { markersIn, proposeSettings, proposeWithCompose } from "./kinds.ts";
 import { type Import, ProjectFolder, type Proposal } from "./proposal/mod.ts";
 
 /** The values that a Compose project has for the secrets of its services. */
@@ -20,13 +20,17 @@ export function hasComposeFile(folder: string): boolean {
 /** Reads a Compose project as its import did, so that the secrets get the same names. Throws INVALID_ARGUMENT. */
 export function readProjectSecrets(folder: string): ProjectSecrets {
   const project = new WatchedFolder(folder);
-  const propose = (): Import => proposeImport(project);
+  const propose = (): Import => proposeSettings(project);
   // Without a Compose file of the usual names, `--from` may have chosen one.
-  const { composeFile, secretOf } = (hasComposeFile(folder) ? propose() : tolerating(CellError, propose)) ?? {};
+  const [file] = markersIn(project, [COMPOSE]);
+  const found = file === undefined ? tolerating(CellError, propose) : propose();
+  const isForgotten = file !== undefined && found?.composeFile === undefined;
+  const { composeFile, secretOf } = (isForgotten ? proposeWithCompose(project, file) : found) ?? {};
   if (composeFile === undefined) {
     throw new CellError(
       "INVALID_ARGUMENT",
       `importing the secrets of ${project.path}: found no Compose file. ` +
+        "For one with another name, cell.toml needs the line: # Imported with --from FILE\n" +
         "To set the variables of an env file: cell secret set SERVICE --env-file FILE",
     );
   }

@@ -1,7 +1,14 @@
 /** Compares a project's `cell.toml` files with the Compose file, Procfile or Dockerfile from which they were imported. */
 import { basename, join } from "node:path";
 import { CellError, nameList, SECOND, tolerating } from "../../base/mod.ts";
-import { type Import, planFiles, processListsIn, ProjectFolder, proposeImport, workspaceOf } from "../../import/mod.ts";
+import {
+  type Import,
+  planFiles,
+  processListsIn,
+  ProjectFolder,
+  proposeSettings,
+  workspaceOf,
+} from "../../import/mod.ts";
 import { CONFIG_FILE } from "../../package/mod.ts";
 import { shownPath } from "../app/mod.ts";
 import { laterFiles } from "./later_files.ts";
@@ -45,7 +52,7 @@ export async function compareWithImport(folder: string): Promise<ImportCompariso
     !project.list(".").some((name) => IMAGE_FILE.test(name));
   if (isOnlyPackage && workspaceOf(new ProjectFolder(folder)) === undefined) return none;
   // A file that cannot be imported may serve only the project's development.
-  const proposal = tolerating(CellError, () => proposeImport(project));
+  const proposal = tolerating(CellError, () => proposeSettings(project));
   if (proposal === undefined) return none;
   const { kind, from, composeFile } = proposal;
   const lists = [...KINDS.includes(kind) ? [from] : [], ...composeFile === undefined ? [] : [composeFile]];

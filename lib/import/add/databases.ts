@@ -8,7 +8,7 @@ export interface Database {
   /** Its tag pins a major version that the tests of `open_files` cover. */
   readonly image: string;
   readonly volume: string;
-  /** The generated secret. No `.env` is likely to have this name, whose value a deploy would take over. */
+  /** The name of the generated password. It is unusual, because a deploy reuses an existing secret of the same name. */
   readonly secret: string;
   /** The settings that give the server its password, and make it sync each write before the answer. */
   readonly settings: (secret: string) => readonly Setting[];

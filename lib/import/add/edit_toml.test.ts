@@ -14,6 +14,7 @@ test.each([
     '[ cell . "env" ]\nB = """\n[cell.http]\n# text"""\n',
     '[ cell . "env" ]\nB = """\n[cell.http]\n# text"""\nA = "1"\n',
   ],
+  ["[cell.env]\nB = 2\n\n# [cell.data]\n", '[cell.env]\nB = 2\nA = "1"\n\n# [cell.data]\n'],
   ["[cell]\nenv.B = 2\n", '[cell]\nenv.B = 2\nenv.A = "1"\n'],
   ['[cell]\nenv = { B = "{" } # mine\n', '[cell]\nenv = { A = "1", B = "{" } # mine\n'],
   ["[cell]\nenv = {}\n", '[cell]\nenv = { A = "1" }\n'],

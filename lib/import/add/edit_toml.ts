@@ -53,7 +53,7 @@ function* withNewKey(
     const table = keys.slice(0, depth).join(".");
     const last = statements.findLast((one) =>
       one.table.join(".") === table &&
-      !/^\s*(?:#|$)/.test(lines[one.start]!)
+      !/^\s*(?:#|$)/.test(lines[one.start] ?? "")
     );
     if (last !== undefined) yield inserted(last.end, [assignment(depth)]);
     if (depth === tableDepth) {

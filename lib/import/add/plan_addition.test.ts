@@ -129,3 +129,29 @@ test.each<[Files, RegExp[]]>([
   const { todos } = add(project({ "cell.toml": PROGRAM, ...files }));
   expect(todos.map(({ text }) => text)).toEqual(steps.map((step) => expect.stringMatching(step)));
 });
+
+test("a cell.toml that is a link is not written through", () => {
+  const folder = project({ "../other.toml": PROGRAM, "run": "" });
+  symlinkSync("../other.toml", join(folder, "cell.toml"));
+  expect(() => add(folder)).toThrow("is a link");
+  expect(readFileSync(join(folder, "../other.toml"), "utf8")).toBe(PROGRAM);
+});
+
+test("each variable of .env that led to such a server on the laptop leads to the new one", () => {
+  const variablesOf = (database: string, env: string): Record<string, string> =>
+    Object.fromEntries(
+      Object.entries(add(project({ "cell.toml": PROGRAM, ".env": env }), database).clients[0]!.config.env!)
+        .map(([name, value]) => [name, templateIn(value) ?? value]),
+    );
+  const redis = variablesOf("redis", "CELERY_BROKER_URL=redis://localhost:6379/1\r\nFAR=redis://a.example.com\r\n");
+  expect(Object.keys(redis)).toEqual(["REDIS_URL", "CELERY_BROKER_URL"]);
+  expect(redis["CELERY_BROKER_URL"]).toBe("redis://:${REDIS_APP_PASSWORD}@${SHOP_REDIS_HOST}:${SHOP_REDIS_PORT}/1");
+  expect(variablesOf("mariadb", "DB_HOST=127.0.0.1\nDB_PORT=3306\nDB_USER=root\nDB_PASSWORD=x\nDB_NAME=shop"))
+    .toMatchObject({
+      DB_HOST: "${SHOP_MARIADB_HOST}",
+      DB_PORT: "${SHOP_MARIADB_PORT}",
+      DB_USER: "app",
+      DB_PASSWORD: "${MARIADB_APP_PASSWORD}",
+      DB_NAME: "app",
+    });
+});

@@ -1,15 +1,17 @@
 import { lstatSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { CellError, nameList, orElse, templateIn } from "../../base/mod.ts";
 import { parseServiceConfig, programSettings, type ServiceConfig } from "../../package/mod.ts";
 import { dataSettings, portSettings, serverOf } from "../compose/mod.ts";
-import { SERVICES_FOLDER, setting, type Todo, tomlText } from "../proposal/mod.ts";
+import { ProjectFolder, SERVICES_FOLDER, setting, type Todo, tomlText } from "../proposal/mod.ts";
 import type { Database } from "./databases.ts";
 import { type FileChange, newFile, withItem, withSetting } from "./file_change.ts";
 import { ProgramSigns } from "./program_signs.ts";
 import { type Client, programSteps } from "./program_steps.ts";
 import { readTargetApp, refusal, type TargetApp, type TargetService } from "./target_app.ts";
 import { urlVariables } from "./url_variables.ts";
+import { laptopVariables } from "./laptop_variables.ts";
+import { readProgramFacts } from "../evidence/mod.ts";
 
 /** A service that gets the database, with its new settings. */
 export interface ConnectedService extends Pick<Client, "name" | "file" | "config"> {
@@ -38,7 +40,7 @@ export interface Addition {
  * for faulty settings or names, and ALREADY_EXISTS if a service has another URL, or the database's place is taken.
  */
 export function planAddition(path: string, database: Database, names: readonly string[]): Addition {
-  const app = readTargetApp(path, names);
+  const app = readTargetApp(path, names, database.name);
   const existing = app.services.find((one) => isServerOf(database, one));
   // All applications of a cluster share the names of services.
   const service = existing?.name ?? (app.hasPrefix ? database.name : `${app.name}-${database.name}`);
@@ -101,7 +103,9 @@ function connect(
   service: string,
 ): Client & { change: FileChange } {
   const program = new ProgramSigns(source);
-  const variables = urlVariables(database, service, program);
+  const usual = urlVariables(database, service, program);
+  const facts = readProgramFacts(new ProjectFolder(app.folder), [relative(app.folder, source) || "."]);
+  const variables = { ...usual, ...laptopVariables(database, service, facts, Object.values(usual)[0]!), ...usual };
   const isConnected = Object.values(before.env ?? {}).some((value) => templateIn(value)?.includes(database.secret));
   let change = withItem(file, ["cell", "uses"], service);
   if (!isConnected) {

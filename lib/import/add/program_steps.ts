@@ -2,7 +2,8 @@ import type { ServiceConfig } from "../../package/mod.ts";
 import type { Todo } from "../proposal/mod.ts";
 import type { Database } from "./databases.ts";
 import type { ProgramSigns } from "./program_signs.ts";
-import { PYTHON_DRIVERS, type Variables } from "./url_variables.ts";
+import { type Variables } from "./url_variables.ts";
+import { PYTHON_DRIVERS } from "../evidence/mod.ts";
 
 /** A service that gets a database. */
 export interface Client {

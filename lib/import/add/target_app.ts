@@ -37,9 +37,9 @@ export interface TargetApp {
 }
 
 /** Reads the application around `path`, or the single service in it. Throws INVALID_ARGUMENT if `names` do not fit. */
-export function readTargetApp(path: string, names: readonly string[]): TargetApp {
+export function readTargetApp(path: string, names: readonly string[], database: string): TargetApp {
   const folder = appFolderAround(path);
-  if (folder === undefined) return appOfService(resolve(path), names);
+  if (folder === undefined) return appOfService(resolve(path), names, database);
   const app = readApp(folder);
   const services = app.services.map((service) => ({
     name: service.name,
@@ -89,7 +89,7 @@ function obviousClients(services: readonly TargetService[]): TargetService[] {
 }
 
 /** Moves the service's settings into a folder of their own. Its code stays, and its name keeps its data and secrets. */
-function appOfService(folder: string, names: readonly string[]): TargetApp {
+function appOfService(folder: string, names: readonly string[], database: string): TargetApp {
   const old = unchanged(folder, folder);
   const { config, name: folderName } = serviceIdentity(folder, undefined);
   const read = (): ServiceSource => serviceSource(folder, undefined);
@@ -109,6 +109,7 @@ function appOfService(folder: string, names: readonly string[]): TargetApp {
     folderName,
     config.name ?? (source.kind === "typescript" ? serviceNameOf(source.file) : folderName),
     names,
+    database,
   );
   const moved = { ...old, path: join(SERVICES_FOLDER, name, "cell.toml") };
   const code = sourceFolder({ folder, config });
@@ -130,13 +131,13 @@ function appOfService(folder: string, names: readonly string[]): TargetApp {
 }
 
 /** A deploy of the folder and a deploy of its source file may give the service different names. */
-function deployedName(ofFolder: string, ofFile: string, given: readonly string[]): string {
+function deployedName(ofFolder: string, ofFile: string, given: readonly string[], database: string): string {
   if (ofFolder === ofFile) return ofFolder;
   const name = [ofFolder, ofFile].find((one) => given.includes(one));
   if (name !== undefined) return name;
   throw refusal(
     `the service is named ${ofFolder} if you deploy its folder, and ${ofFile} if you deploy its file. ` +
-      "Its data belongs to that name, so give it after the database",
+      `Its data belongs to the name that it runs under. Run cell add ${database} ${ofFolder}, or cell add ${database} ${ofFile}`,
   );
 }
 

@@ -1,6 +1,7 @@
 import { addressPrefix } from "../../base/mod.ts";
 import type { Database } from "./databases.ts";
 import type { ProgramSigns } from "./program_signs.ts";
+import { PYTHON_DRIVERS } from "../evidence/mod.ts";
 
 /** Variables by their names. A value with `${` is a template. The first one has the URL. */
 export type Variables = Readonly<Record<string, string>>;
@@ -16,19 +17,6 @@ interface Connection {
   /** The URL after its scheme. */
   readonly rest: string;
 }
-
-/** Python's drivers, each with its name in SQLAlchemy. Those for asyncio come first, since Alembic often adds another. */
-export const PYTHON_DRIVERS: Readonly<Record<Database["scheme"], readonly (readonly [RegExp, string])[]>> = {
-  postgresql: [[/asyncpg/i, "asyncpg"], [/psycopg(?!2)/i, "psycopg"], [/psycopg2/i, "psycopg2"], [/pg8000/i, "pg8000"]],
-  mysql: [
-    [/asyncmy/i, "asyncmy"],
-    [/aiomysql/i, "aiomysql"],
-    [/pymysql/i, "pymysql"],
-    [/mysqlclient/i, "mysqldb"],
-    [/mysql.connector/i, "mysqlconnector"],
-  ],
-  redis: [],
-};
 
 /** The programs that do not take the usual URL. The first row that returns variables decides. */
 const CLIENTS: readonly ((connection: Connection) => Variables | false)[] = [spring, python, goMysql, rails, laravel];

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
+import { lstatSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CellError, textEncodingOf, toCellError } from "../../base/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
@@ -20,14 +20,20 @@ export function writeChanges(root: string, changes: readonly FileChange[]): void
       const origin = from === null ? undefined : join(root, from);
       const bytes = origin === undefined ? text : encodedLike(readFileSync(origin), text);
       const mode = origin === undefined ? FILE_MODE : modeOf(origin);
-      if (existsSync(file)) {
-        const target = realpathSync(file);
-        const old = { bytes: readFileSync(target), mode: modeOf(target) };
-        replaceFile(target, bytes, mode);
-        undo.defer(() => replaceFile(target, old.bytes, old.mode));
+      assertNoLink(new ProjectFolder(root), dirname(path));
+      const found = lstatSync(file, { throwIfNoEntry: false });
+      if (found?.isSymbolicLink()) {
+        throw new CellError(
+          "FAILED_PRECONDITION",
+          `${path} is a link, which may lead out of the project. Make it a file`,
+        );
+      }
+      if (found !== undefined) {
+        const old = { bytes: readFileSync(file), mode: modeOf(file) };
+        replaceFile(file, bytes, mode);
+        undo.defer(() => replaceFile(file, old.bytes, old.mode));
         continue;
       }
-      assertNoLink(new ProjectFolder(root), dirname(path));
       const created = mkdirSync(dirname(file), { recursive: true, mode: FOLDER_MODE }) ?? file;
       undo.defer(() => rmSync(created, { recursive: true, force: true }));
       replaceFile(file, bytes, mode);

@@ -2,9 +2,15 @@ import { addressPrefix, nameList } from "../../base/mod.ts";
 import { ProgramSigns } from "../add/mod.ts";
 import type { Peer, SurveyedService } from "../compose/mod.ts";
 import type { Todo } from "../proposal/mod.ts";
-import { type Address, addressesIn, isLocal } from "./addresses.ts";
-import { type Engine, ENGINES } from "./engines.ts";
-import type { ProgramFacts } from "./program_facts.ts";
+import {
+  type Address,
+  addressesOf,
+  type Engine,
+  ENGINES,
+  isLocal,
+  partsOf,
+  type ProgramFacts,
+} from "../evidence/mod.ts";
 import { replacing, type Templates, usual } from "./templates.ts";
 
 /** How a program reaches its databases. */
@@ -77,12 +83,9 @@ export function connect(facts: ProgramFacts, situation: Situation): Connection {
     const text = `On a node, localhost is not your laptop. Correct ${nameList(laptops.map(({ name }) => name))}.`;
     todos.push({ text, at: laptops[0]!.at, isEssential: true });
   }
-  const replaced = stranded.filter(({ engine, url }) => engine?.added && url).map(({ name }) => name);
+  const replaced = stranded.filter(({ engine }) => engine?.added)
+    .flatMap((one) => one.url ? [one.name] : [...partsOf(one, facts).keys()]);
   return { templates, dropped: [...Object.keys(templates), ...replaced], todos: [...missing, ...todos] };
-}
-
-function addressesOf({ variables, drivers }: ProgramFacts): Address[] {
-  return addressesIn(variables, drivers.keys().find(({ isSql }) => isSql) ?? ENGINES[0]);
 }
 
 function peerAt(address: Address, peers: readonly Peer[]): Peer | undefined {

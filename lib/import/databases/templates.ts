@@ -2,9 +2,7 @@
 import { addressPrefix } from "../../base/mod.ts";
 import { DATABASES, ProgramSigns, urlVariables } from "../add/mod.ts";
 import type { Peer, Placed } from "../compose/mod.ts";
-import type { Address, UrlParts } from "./addresses.ts";
-import type { Engine } from "./engines.ts";
-import type { ProgramFacts } from "./program_facts.ts";
+import type { Address, Engine, ProgramFacts, UrlParts } from "../evidence/mod.ts";
 
 const SECRET_NAME = /pass|pwd|secret|token|key/i;
 

@@ -5,6 +5,7 @@ import { usedFolders } from "../languages/mod.ts";
 import {
   type ProjectFolder,
   type Proposal,
+  type SecretValue,
   SERVICES_FOLDER,
   type Setting,
   setting,
@@ -12,7 +13,8 @@ import {
   type Todo,
 } from "../proposal/mod.ts";
 import { connect, type Connection, whyUnused } from "./connect.ts";
-import { type ProgramFacts, readProgramFacts } from "./program_facts.ts";
+import { type ProgramFacts, readProgramFacts } from "../evidence/mod.ts";
+import { parseEnvironment } from "../../package/mod.ts";
 
 const DATABASE_FILE = /\.(?:db3?|sqlite3?)$/;
 
@@ -43,6 +45,7 @@ export function withDatabases(project: ProjectFolder, own: Proposal, compose?: C
   const members = base.files.filter(isProgram);
   const programs = found.map((program, index) => ({ ...program, file: members[index]! }));
   const folder = relative(".", project.path).replace(/^-/, "./-");
+  const importCommand = beside && `cell secret import${folder && ` ${Bun.$.escape(folder)}`}`;
   const files = new Map(base.files.map((file) => [file, file]));
   const choices = [...base.choices];
   let todos = [...base.todos];
@@ -57,7 +60,7 @@ export function withDatabases(project: ProjectFolder, own: Proposal, compose?: C
       addCommand: (engine) => `${folder && `cd ${Bun.$.escape(folder)} && `}cell add ${engine}${names}`,
     });
     files.set(file, withConnection(file, connection, peers.map((peer) => peer.name)));
-    todos = [...todos.flatMap((todo) => withoutSecrets(todo, program, connection)), ...connection.todos];
+    todos = [...todos.flatMap((todo) => withoutSecrets(todo, program, connection, importCommand)), ...connection.todos];
     const variables = Object.keys(connection.templates).join(", ");
     if (variables !== "") choices.push(`${name} uses ${nameList(peers.map((one) => one.name))}: ${variables}`);
   }
@@ -65,10 +68,11 @@ export function withDatabases(project: ProjectFolder, own: Proposal, compose?: C
     todos.push({ text: `${key} is not deployed: ${why}.`, at, isEssential: true });
   }
   return {
-    // A program has the passwords of its servers.
+    // A program has the passwords of its servers, and the variables of its env file.
     secretOf: (service, name) =>
       (taken.includes(service) ? peers.map((peer) => peer.name) : [service])
-        .map((holder) => beside?.secretOf?.(holder, name)).find((value) => value !== undefined),
+        .map((holder) => beside?.secretOf?.(holder, name)).find((value) => value !== undefined) ??
+        valueInEnvFile(project, found.find((program) => program.name === service)?.facts.envFile, name),
     files: [...beside?.files ?? [], ...files.values()],
     otherFiles: [...base.otherFiles ?? [], ...beside?.otherFiles ?? []],
     choices: [...choices, ...beside?.choices ?? []],
@@ -130,13 +134,27 @@ function withList(settings: readonly Setting[], key: string, list: readonly stri
   return settings.flatMap((one) => one === found ? setting("cell", key, list, one.comment) : one);
 }
 
-/** Keeps the laptop's addresses and passwords from the step that loads an env file. */
-function withoutSecrets(todo: Todo, { name, file }: Program, { dropped }: Connection): Todo[] {
+function valueInEnvFile(project: ProjectFolder, file: string | undefined, name: string): SecretValue | undefined {
+  if (file === undefined) return undefined;
+  const value = parseEnvironment([], project.text(file), file)[name];
+  return value ? { value, from: file, isPrivate: true } : undefined;
+}
+
+/**
+ * Keeps the laptop's addresses and passwords from the step that loads an env file. With a Compose file, `importCommand`
+ * replaces that step, and sets only the listed secrets.
+ */
+function withoutSecrets(todo: Todo, { name, file }: Program, { dropped }: Connection, importCommand?: string): Todo[] {
   if (!todo.lines?.[0]?.startsWith(`cell secret set ${name} --env-file`)) return [todo];
   const listed = listOf(file, "secrets");
   const removed = listed.filter((secret) => dropped.includes(secret));
   if (removed.length === listed.length) return [];
-  return [{ ...todo, lines: [...todo.lines, ...removed.map((secret) => `cell secret rm ${name} ${secret}`)] }];
+  if (importCommand !== undefined) return [{ ...todo, lines: [importCommand] }];
+  if (removed.length === 0) return [todo];
+  const text = `${todo.text.replace(/:$/, ".")} Then remove the laptop's ${
+    nameList(removed)
+  }, which would hide the new database:`;
+  return [{ ...todo, text, lines: [...todo.lines, ...removed.map((secret) => `cell secret rm ${name} ${secret}`)] }];
 }
 
 function listOf(file: SettingsFile, key: string): readonly string[] {

@@ -24,6 +24,21 @@ export interface Engine {
   readonly login: (server: Peer, user?: string) => Login;
 }
 
+/** Python's drivers, each with its name in SQLAlchemy. Those for asyncio come first, since Alembic often adds another. */
+export const PYTHON_DRIVERS: Readonly<
+  Record<"postgresql" | "mysql" | "redis", readonly (readonly [RegExp, string])[]>
+> = {
+  postgresql: [[/asyncpg/i, "asyncpg"], [/psycopg(?!2)/i, "psycopg"], [/psycopg2/i, "psycopg2"], [/pg8000/i, "pg8000"]],
+  mysql: [
+    [/asyncmy/i, "asyncmy"],
+    [/aiomysql/i, "aiomysql"],
+    [/pymysql/i, "pymysql"],
+    [/mysqlclient/i, "mysqldb"],
+    [/mysql.connector/i, "mysqlconnector"],
+  ],
+  redis: [],
+};
+
 /** The engines. A program with drivers for several SQL servers gets the first. */
 export const ENGINES: readonly Engine[] = [
   {
@@ -33,8 +48,10 @@ export const ENGINES: readonly Engine[] = [
     isSql: true,
     schemes: /^(?:jdbc:|r2dbc:)?(?:postgres|postgis|pgsql|psql)/,
     names: /(?:^|_)(?:PG|POSTGRES)/,
-    drivers:
-      /"(?:pg|pg-promise|postgres|postgresql)"|\b(?:psycopg|asyncpg|lib\/pq|jackc\/pgx|org\.postgresql)|-postgres\b|driver\/postgres/,
+    drivers: withPythonDrivers(
+      "postgresql",
+      /"(?:pg|pg-promise|postgres|postgresql)"|\b(?:lib\/pq|jackc\/pgx|org\.postgresql)|-postgres\b|driver\/postgres/,
+    ),
     login: ({ setting }) => {
       const user = setting("POSTGRES_USER", "POSTGRESQL_USERNAME") ?? "postgres";
       return {
@@ -51,7 +68,10 @@ export const ENGINES: readonly Engine[] = [
     isSql: true,
     schemes: /^(?:jdbc:|r2dbc:)?(?:mysql|mariadb)/,
     names: /MYSQL|MARIADB/,
-    drivers: /"(?:mysql2?|mariadb)"|\b(?:mysqlclient|pymysql|go-sql-driver\/mysql|mysql-connector|mariadb-java)/i,
+    drivers: withPythonDrivers(
+      "mysql",
+      /"(?:mysql2?|mariadb)"|\b(?:go-sql-driver\/mysql|mysql-connector|mariadb-java)/i,
+    ),
     login: ({ setting }, wanted) => {
       const either = (name: string): string | undefined => setting(`MARIADB_${name}`, `MYSQL_${name}`);
       const user = wanted === "root" ? wanted : either("USER") ?? "root";
@@ -85,3 +105,10 @@ export const ENGINES: readonly Engine[] = [
     }),
   },
 ];
+
+function withPythonDrivers(scheme: keyof typeof PYTHON_DRIVERS, others: RegExp): RegExp {
+  return new RegExp(
+    [others.source, ...PYTHON_DRIVERS[scheme].map(([{ source }]) => `\\b${source}`)].join("|"),
+    others.flags,
+  );
+}

@@ -1,12 +1,22 @@
 /** Finds the servers that the variables of an env file lead to. */
-import type { Placed } from "../compose/mod.ts";
 import { type Engine, ENGINES } from "./engines.ts";
+import { type ProgramFacts } from "./program_facts.ts";
 
 const LOCAL_HOST = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1\]?|host\.docker\.internal)$/i;
 const URL_PARTS =
   /^(?<scheme>[\w+:]+):\/\/(?:(?<user>[^:@/]*)(?::(?<password>[^/]*))?@)?(?<host>\[::1\]|[\w.-]+)(?::(?<port>\d+))?(?<path>\/[^?#]*)?(?:\?(?<query>[^#]*))?$/;
 /** Matches the start of a name that means a project's SQL server, of whichever engine. */
 const SQL_NAME = /(?:^|_)(?:DB|DATABASE|SQL)(?:_|$)/;
+
+/** The endings of the variables that have the parts of a connection, such as DB_USER beside DB_HOST. */
+const PART_ENDINGS = {
+  host: ["HOST"],
+  port: ["PORT"],
+  user: ["USER", "USERNAME"],
+  password: ["PASSWORD", "PASS", "PWD"],
+  database: ["NAME", "DATABASE", "DB"],
+} as const;
+type Part = keyof typeof PART_ENDINGS;
 
 /** The parts of a URL. */
 export type UrlParts =
@@ -26,8 +36,10 @@ export interface Address {
   readonly url: UrlParts | undefined;
 }
 
-/** Returns the addresses among some variables. `sql` is the engine that a name such as DB_HOST stands for. */
-export function addressesIn(variables: ReadonlyMap<string, Placed>, sql: Engine | undefined): Address[] {
+/** Returns the addresses among the variables of a program. */
+export function addressesOf({ variables, drivers }: ProgramFacts): Address[] {
+  // A name such as DB_HOST stands for this engine.
+  const sql = drivers.keys().find(({ isSql }) => isSql) ?? ENGINES[0];
   return [...variables].flatMap(([name, { text, at }]): Address[] => {
     const url = URL_PARTS.exec(text)?.groups as UrlParts | undefined;
     if (url !== undefined) {
@@ -45,4 +57,12 @@ export function addressesIn(variables: ReadonlyMap<string, Placed>, sql: Engine 
 /** Whether an address leads to the machine that uses it. */
 export function isLocal({ host }: Address): boolean {
   return LOCAL_HOST.test(host);
+}
+
+/** Returns the variables that belong to an address such as DB_HOST, each with the part that it has. */
+export function partsOf({ name }: Address, { variables }: ProgramFacts): Map<string, Part> {
+  const prefix = name.replace(/HOST$/, "");
+  const all = Object.entries(PART_ENDINGS)
+    .flatMap(([part, endings]) => endings.map((ending) => [prefix + ending, part as Part] as const));
+  return new Map(all.filter(([variable]) => variables.has(variable)));
 }

@@ -17,6 +17,8 @@ const IGNORED_LINE = /^\s*(?:#|\/\/)|\/\/ indirect|testcontainers/;
 export interface ProgramFacts {
   /** The variables of its env file, or else of an example of that file. */
   readonly variables: ReadonlyMap<string, Placed>;
+  /** The path of its env file. */
+  readonly envFile: string | undefined;
   readonly isExample: boolean;
   /** The engines for which it has a driver, with the file that says so. */
   readonly drivers: ReadonlyMap<Engine, string>;
@@ -50,6 +52,7 @@ export function readProgramFacts(project: ProjectFolder, folders: readonly strin
   const isSpring = java.some(({ text }) => text.includes("org.springframework.boot"));
   return {
     variables: variables || new Map(),
+    envFile,
     isExample: envFile === undefined,
     drivers: new Map(
       ENGINES.flatMap((engine) =>

@@ -1,0 +1,37 @@
+import { addressPrefix } from "../../base/mod.ts";
+import { addressesOf, isLocal, partsOf, type ProgramFacts } from "../evidence/mod.ts";
+import type { Database } from "./databases.ts";
+import type { Variables } from "./url_variables.ts";
+
+/**
+ * Returns templates for the variables that lead to such a database on the laptop, such as CELERY_BROKER_URL or DB_HOST
+ * and its neighbours. `url` is the template of the usual URL.
+ */
+export function laptopVariables(database: Database, service: string, facts: ProgramFacts, url: string): Variables {
+  const prefix = addressPrefix(service);
+  const parts = {
+    host: `\${${prefix}HOST}`,
+    port: `\${${prefix}PORT}`,
+    user: database.user || "default",
+    password: `\${${database.secret}}`,
+    database: database.path,
+  };
+  const addresses = addressesOf(facts).filter((one) =>
+    one.engine?.added === database.name && (isLocal(one) || !one.host.includes(".")) && !one.name.includes("TEST")
+  );
+  const entries = addresses.flatMap((address): [string, string][] => {
+    if (address.url !== undefined) {
+      // A program keeps its queue and its cache apart by the numbers of their Redis databases.
+      const number = database.scheme === "redis" ? /^\/\d+$/.exec(address.url.path ?? "")?.[0] : undefined;
+      return [[address.name, number === undefined ? url : url.replace(/\/0$/, number)]];
+    }
+    const found = partsOf(address, facts);
+    // The laptop's server may have needed neither a port nor a password.
+    for (const part of ["port", "password"] as const) {
+      if (![...found.values()].includes(part)) found.set(address.name.replace(/HOST$/, part.toUpperCase()), part);
+    }
+    return [...found].map(([name, part]) => [name, parts[part]]);
+  });
+  // A template cannot refer to its own variable. The service gets that from `uses`.
+  return Object.fromEntries(entries.filter(([name, text]) => text !== `\${${name}}`));
+}
