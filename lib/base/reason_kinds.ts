@@ -24,6 +24,10 @@ export const REASON_KINDS = [
   "role-option",
   /** The disk of a follower has no room for the owner's changes. */
   "disk-full",
+  /** A deploy needs secrets that are not set. */
+  "missing-secrets",
+  /** The new types of a service would break its callers. */
+  "breaking-changes",
 ] as const;
 
 /** Why an error occurred. */

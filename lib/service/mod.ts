@@ -100,6 +100,7 @@ export {
   durationMsOf,
   eventIncompatibilities,
   EventPublisher,
+  handlerIncompatibilities,
   incompatibilitiesOfReleases,
   type KnownEvent,
   knownEvent,

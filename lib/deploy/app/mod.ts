@@ -18,3 +18,4 @@ export { askedApp, removeStage } from "./remove_stage.ts";
 export { failuresOf, restoreSteps, reverseSteps } from "./restore_steps.ts";
 export { executeRollback, planRollback } from "./roll_back_app.ts";
 export { neighbourSchema } from "./neighbour_types.ts";
+export { assertOwnSettings } from "./own_settings.ts";

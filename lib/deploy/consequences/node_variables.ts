@@ -54,8 +54,8 @@ export async function nodeVariableWarnings(
       where.join(",")
     } of ${service}. To keep it, write it below [cell.cluster] in ${file}`,
     ...replaced.map((name) =>
-      `${service} runs with another ${name}, which the next deploy drops for that of the new, empty database. ` +
-      `To keep it until the rows are copied, make it a secret: cell secret set ${service} ${name}`
+      `${service} has its own ${name}. The next deploy replaces it with that of the new, empty database. ` +
+      `To keep the old one until the rows are copied, make it a secret: cell secret set ${service} ${name}`
     ),
     ...hidden.map((name) =>
       `the secret ${name} of ${service} hides the new one. ` +

@@ -2,6 +2,15 @@ import { CellError } from "../../base/mod.ts";
 import { type AgentClient, findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { type DeployedImports } from "../../package/mod.ts";
 
+/** The answer is optional, and the new deploy may be the one that repairs a damaged package. */
+const UNANSWERED: ReadonlySet<string> = new Set([
+  "NOT_FOUND",
+  "PERMISSION_DENIED",
+  "DATA_LOSS",
+  "FAILED_PRECONDITION",
+  "RESOURCE_EXHAUSTED",
+]);
+
 /** Returns the hash of the package of a service's newest release, in the cluster or else on the agent's node. */
 export async function deployedPackage(agent: AgentClient, service: string): Promise<string | undefined> {
   const release = (await findKept(agent, service))?.releases[0] ??
@@ -10,7 +19,7 @@ export async function deployedPackage(agent: AgentClient, service: string): Prom
 }
 
 /**
- * Asks about the package of a service's newest release. Undefined if there is none, if the agent's node does not store
+ * Asks about the package of a service's newest release. Undefined if there is none, if the agent's node cannot read
  * it, or if the agent or its ssh server is too old for the question.
  */
 export async function askOfDeployed<T>(
@@ -22,9 +31,7 @@ export async function askOfDeployed<T>(
   try {
     return sha256 === undefined ? undefined : await unlessTooOld(ask(sha256));
   } catch (error) {
-    if (error instanceof CellError && (error.code === "NOT_FOUND" || error.code === "PERMISSION_DENIED")) {
-      return undefined;
-    }
+    if (error instanceof CellError && UNANSWERED.has(error.code)) return undefined;
     throw error;
   }
 }

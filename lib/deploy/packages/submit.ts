@@ -1,5 +1,5 @@
 /** Hands a request to the agent of one node. */
-import { CellError } from "../../base/mod.ts";
+import { CellError, withReason } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 import type { DeployAnswer, DeployPreview, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
 import { unlessTooOld } from "../../service/agent_client/mod.ts";
@@ -74,12 +74,15 @@ export async function namingBreaks<Answer>(
     const { changes, release } = refusal;
     context.emit({ kind: "breaking-changes", changes });
     const breaking = changes.filter(({ compatible }) => !compatible).length;
-    throw new CellError(
-      "FAILED_PRECONDITION",
-      `${release === undefined ? "" : `release ${release} of `}${service} has callers that ${breaking} ${
-        breaking === 1 ? "change breaks" : "changes break"
-      }. ${advice}`,
-      { cause: error },
+    throw withReason(
+      new CellError(
+        "FAILED_PRECONDITION",
+        `${release === undefined ? "" : `release ${release} of `}${service} has callers that ${breaking} ${
+          breaking === 1 ? "change breaks" : "changes break"
+        }. ${advice}`,
+        { cause: error },
+      ),
+      { kind: "breaking-changes" },
     );
   }
 }

@@ -15,3 +15,11 @@ test.each([["", false], ["OTHER=1", true], ["no assignment", true]])(
     expect(planned.findings.some(({ code }) => code === "env-file-unread")).toBe(isWarned);
   },
 );
+
+test("the address of a used service counts as provided", async () => {
+  await using cluster = new FakeCluster();
+  const subject = cluster.app({ web: 'uses = ["db"]', db: "[cell.tcp]" });
+  writeFileSync(join(cluster.appFolder, ".env"), "DB_HOST=localhost\r\nDB_PORT=5432\r\n");
+  await using planned = await plan(cluster.context, subject, {});
+  expect(planned.findings.map(({ code }) => code)).not.toContain("env-file-unread");
+});

@@ -1,9 +1,15 @@
 import { readFileSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { orElse } from "../../base/mod.ts";
+import { addressPrefix, orElse } from "../../base/mod.ts";
 import { findAbove } from "../../host/file_trust/mod.ts";
 import { buildVariables } from "../../project/build/mod.ts";
-import { type BuiltPackage, parseEnvironment, type ServiceConfig, sourceFolder } from "../../package/mod.ts";
+import {
+  type BuiltPackage,
+  parseEnvironment,
+  programSettings,
+  type ServiceConfig,
+  sourceFolder,
+} from "../../package/mod.ts";
 
 /**
  * Returns a warning if there is a `.env` file beside the source or at its project's root. A deploy does not read that
@@ -49,6 +55,8 @@ function providesAll(configs: readonly ServiceConfig[], path: string): boolean {
     ...secrets,
     ...Object.keys({ ...env, ...build && buildVariables(variables) }),
   ];
-  const provided = ["HOST", "PORT", ...configs.flatMap(namesIn)];
+  const addresses = configs.flatMap((config) => programSettings(config).uses).map(addressPrefix)
+    .flatMap((prefix) => [`${prefix}HOST`, `${prefix}PORT`]);
+  const provided = ["HOST", "PORT", ...addresses, ...configs.flatMap(namesIn)];
   return Object.entries(variables).every(([name, value]) => value === "" || provided.includes(name));
 }

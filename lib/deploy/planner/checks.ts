@@ -9,7 +9,7 @@ import { isLocalAgent } from "../targets/mod.ts";
 import { checkData } from "./data_consequences.ts";
 import { checkDeployOrder } from "./deploy_order.ts";
 import type { Draft } from "./draft.ts";
-import { checkEvents } from "./event_compatibility.ts";
+import { checkEvents, checkOwnEvents } from "./event_compatibility.ts";
 import { checkHomeMajority } from "./home_majority.ts";
 import { checkPasswords, checkSecrets } from "./missing_secrets.ts";
 import { checkJoining } from "./joining_services.ts";
@@ -63,6 +63,7 @@ const CHECKS: readonly Check[] = [
   { run: checkUsedPorts, alone: ["built"], inApp: ["built"] },
   { run: checkHomeMajority, alone: ["built"], inApp: ["built"] },
   { run: checkMixedMachines, alone: ["built"], inApp: ["built"] },
+  { run: checkOwnEvents, alone: [], inApp: ["built"] },
   { run: checkTypes, alone: [], inApp: ["built"] },
   { run: checkSecrets, alone: ["built"], inApp: ["read", "locked"] },
   // Only the preview tells which services of an application change.

@@ -38,9 +38,30 @@ export async function checkEvents(context: Context, { packages, services, app, o
       throw withoutEvents(`deploying ${built.service}`, error) ?? error;
     });
     if (problems.length === 0) continue;
-    if (!options.force) throw new SchemaErrors(problems.map((one) => ({ ...one, hint: "--force deploys it anyway" })));
+    if (!options.force) throw refusalFor(problems);
     report(context, "event-problems-forced", built.service, problemLines(problems));
   }
+}
+
+/**
+ * Refuses an application whose own handlers and publishers disagree. It runs before the preview, which would call a
+ * changed handler a breaking change and advise `--breaking`. With `force`, `checkEvents` warns later.
+ */
+export async function checkOwnEvents({ agent }: Context, { packages, options }: Draft): Promise<void> {
+  const declared = packages.flatMap(({ service, sha256, events, eventPlaces }) =>
+    events && eventPlaces ? [{ service, sha256, events, eventPlaces }] : []
+  );
+  if (options.force || declared.length === 0) return;
+  const running = new Set((await agent.fleet()).services.map(({ releases }) => releases[0]?.package));
+  const parties = declared.map(({ service, events }) => ({ service, ...events }));
+  for (const changed of declared.filter(({ sha256 }) => !running.has(sha256))) {
+    const problems = eventIncompatibilities(changed, parties);
+    if (problems.length > 0) throw refusalFor(problems);
+  }
+}
+
+function refusalFor(problems: readonly Problem[]): SchemaErrors {
+  return new SchemaErrors(problems.map((one) => ({ ...one, hint: "--force deploys it anyway" })));
 }
 
 /** `together` lists the releases of the same deploy, which are checked instead of the releases that they replace. */

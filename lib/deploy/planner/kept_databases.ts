@@ -1,5 +1,4 @@
 import { packageManifest } from "../../package/mod.ts";
-import { shellText } from "../../schema/json/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { askOfDeployed, storedFiles } from "../packages/mod.ts";
 import type { Draft } from "./draft.ts";
@@ -8,7 +7,7 @@ import type { Draft } from "./draft.ts";
 export async function checkKeptDatabases(context: Context, { packages }: Draft): Promise<void> {
   for (const { service, sha256, folder } of packages) {
     if (folder === undefined) continue;
-    const { tree, files, largeBytes } = packageManifest(sha256);
+    const { tree, files } = packageManifest(sha256);
     if (tree?.writable === undefined) continue;
     const { isDatabase } = await import("../../package/unbundled/mod.ts");
     const seeds = Object.entries(tree.writable).filter(([name, seed]) => seed && isDatabase(name));
@@ -16,17 +15,13 @@ export async function checkKeptDatabases(context: Context, { packages }: Draft):
     const before = await askOfDeployed(
       context.agent,
       service,
-      (deployed) => storedFiles(context.agent, deployed, largeBytes !== undefined),
+      // The deployed package may be large although the new one is not. An older agent has no pages, and no large package.
+      (deployed) => storedFiles(context.agent, deployed, true).catch(() => storedFiles(context.agent, deployed, false)),
     );
     for (const [name, seed] of seeds) {
       if (before?.[seed!] === undefined || before[seed!] === files[seed!]) continue;
-      const how = tree.declared?.includes(name)
-        ? "give it a new name"
-        : `give it a new name, or delete the node's: cell exec ${service} -- rm ${
-          shellText(name)
-        } && cell restart ${service}`;
       const text = `${name} has changed here, but stays as it is on the node, where it is data of ${service}. ` +
-        `To use the new file, ${how}`;
+        "To use the new file, give it a new name";
       report(context, "database-kept", service, text);
     }
   }

@@ -1,4 +1,4 @@
-import { CellError, counted, plainName } from "../../base/mod.ts";
+import { CellError, counted, plainName, withReason } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
 import { appFolderAround } from "../../project/app/mod.ts";
 import { shownPath } from "../app/mod.ts";
@@ -27,7 +27,8 @@ export async function checkSecrets({ agent, remote }: Context, draft: Draft): Pr
     counted(commands.length, "secret is", "secrets are")
   } missing, so nothing was changed. Run${how}:`;
   const advice = await composeAdvice(draft, services[0]!.folder);
-  throw new CellError("FAILED_PRECONDITION", [[headline, ...commands].join("\n  "), ...advice].join("\n"));
+  const message = [[headline, ...commands].join("\n  "), ...advice].join("\n");
+  throw withReason(new CellError("FAILED_PRECONDITION", message), { kind: "missing-secrets" });
 }
 
 /** Names the command that sets all secrets at once, if the application around `source` has a Compose file. */

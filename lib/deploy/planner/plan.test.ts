@@ -1,5 +1,8 @@
 import { expect, test } from "bun:test";
-import { CellError, withReason } from "../../base/mod.ts";
+import { join } from "node:path";
+import { writeFileSync } from "node:fs";
+import { rejection } from "../../base/testing/mod.ts";
+import { CellError, reasonOf, withReason } from "../../base/mod.ts";
 import { packageManifest } from "../../package/mod.ts";
 import { execute } from "../mod.ts";
 import { FakeCluster, SHOP } from "../testing/fake_cluster.ts";
@@ -157,4 +160,20 @@ test("allow_from does not come, go or change beside another release", async () =
     cluster.context.agent.previewKeep = async ({ service }) => ({ service, isNew: false, changes });
     await expect(plan(cluster.context, site, { canary: 0.1 })).rejects.toThrow(/allow_from.*without --canary/);
   }
+});
+
+test("the code of an application's service is not deployed without that service's settings", async () => {
+  await using cluster = new FakeCluster();
+  cluster.app({ shop: "" });
+  writeFileSync(join(cluster.appFolder, "shop/cell.toml"), '[cell]\nname = "api"\nsource = ".."\n[cell.data]');
+  const source = join(cluster.appFolder, "api.ts");
+  writeFileSync(source, "export function ping(): void {}");
+  const subject = { release: { mode: "deploy", source }, target: { kind: "cluster" } } as const;
+  await expect(plan(cluster.context, subject, {})).rejects.toThrow("the settings of api are in");
+});
+
+test("missing secrets have a reason", async () => {
+  await using cluster = new FakeCluster();
+  const error = await rejection(plan(cluster.context, cluster.service("web", 'secrets = ["KEY"]'), {}));
+  expect(reasonOf(error)?.kind).toBe("missing-secrets");
 });

@@ -3,6 +3,7 @@ import { appFolderAround } from "../../project/app/mod.ts";
 import {
   type AppLock,
   type AppScope,
+  assertOwnSettings,
   enterApp,
   lockApp,
   readAppTypes,
@@ -113,6 +114,7 @@ async function partsOf(
   subject: Subject,
 ): Promise<{ scope?: AppScope; releases: Release[]; target: Target }> {
   if ("release" in subject) {
+    assertOwnSettings(subject.release);
     return { releases: [await withRecognizedApp(context, subject.release)], target: subject.target };
   }
   const { scope } = subject;

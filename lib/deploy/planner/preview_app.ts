@@ -1,4 +1,4 @@
-import { CellError, fullName, mapConcurrent, nameList } from "../../base/mod.ts";
+import { CellError, fullName, mapConcurrent, nameList, withReason } from "../../base/mod.ts";
 import { planDeploy, type ServiceLinks } from "../../project/app/mod.ts";
 import {
   type BuiltPackage,
@@ -118,13 +118,18 @@ async function previewService(
     const callers = callersOf(service, await outside(), changes);
     if (callers.length > 0) {
       const why = `the new types of ${service} break ${nameList(callers)}, which this deploy does not replace`;
-      throw new CellError("FAILED_PRECONDITION", `${why}. Nothing was changed. --force deploys it anyway`);
+      throw withReason(new CellError("FAILED_PRECONDITION", `${why}. Nothing was changed. --force deploys it anyway`), {
+        kind: "breaking-changes",
+      });
     }
     if (!options.breaking) {
-      throw new CellError(
-        "FAILED_PRECONDITION",
-        `the new types of ${service} would break callers that use connect(), a gateway or a generated client. ` +
-          "Nothing was changed. If it has none, add --breaking",
+      throw withReason(
+        new CellError(
+          "FAILED_PRECONDITION",
+          `the new types of ${service} would break callers that use connect(), a gateway or a generated client. ` +
+            "Nothing was changed. If it has none, add --breaking",
+        ),
+        { kind: "breaking-changes" },
       );
     }
     const text = `${service} has breaking changes: calls with its old types fail until their callers are replaced`;

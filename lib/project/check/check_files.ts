@@ -4,7 +4,15 @@ import { CellError, orElse, SECOND } from "../../base/mod.ts";
 import { cacheDirectory, serviceNameOf } from "../../host/home/mod.ts";
 import { declareModule, type Schema } from "../../schema/mod.ts";
 import { configFileOf, loadService, problemLines, SchemaErrors } from "../../schema/typescript/mod.ts";
-import { connectService, isOpenName, resolveSourceFile, scanImports, signedSchema } from "../../service/mod.ts";
+import {
+  connectService,
+  type DeclaredEvents,
+  handlerIncompatibilities,
+  isOpenName,
+  resolveSourceFile,
+  scanImports,
+  signedSchema,
+} from "../../service/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 import {
   expansionDeclarations,
@@ -67,16 +75,19 @@ export async function checkFiles(
 ): Promise<CheckReport> {
   const paths = [...new Set(files.map(resolveSourceFile))];
   const report: CheckReport = { files: paths, services: [], problems: [], warnings: [] };
+  const declared: DeclaredEvents[] = [];
   for (const [project, members] of Map.groupBy(paths, projectFolder)) {
     const known = new Map<string, Schema>();
     for (const file of members) {
       for (const [name, schema] of await options.dependenciesOf?.(file) ?? []) known.set(name, schema);
     }
-    const { services, problems, warnings } = await checkProject(project, members, known, options);
+    const { services, problems, warnings, events } = await checkProject(project, members, known, options);
+    declared.push(...events);
     report.services.push(...services);
     report.warnings.push(...warnings);
     report.problems.push(...problems);
   }
+  report.problems.push(...handlerIncompatibilities(declared).map(problemOf));
   report.problems = sortedProblems(report.problems).map(withExcerpt);
   return report;
 }
@@ -86,7 +97,7 @@ async function checkProject(
   files: readonly string[],
   known: ReadonlyMap<string, Schema>,
   { offline = false, undeployed, expand }: CheckOptions,
-): Promise<Omit<CheckReport, "files">> {
+): Promise<Omit<CheckReport, "files"> & { events: DeclaredEvents[] }> {
   const schemas = new Map<string, Schema>();
   const missing = new Map<string, CellError>();
   const declarations = [writeSdkDeclaration(project), writeTestDeclaration(project)];
@@ -107,7 +118,7 @@ async function checkProject(
     warnings.push(...await expand?.(files) ?? []);
   } catch (error) {
     if (!(error instanceof SchemaErrors)) throw error;
-    return { services: servicesOf(schemas), problems: error.problems.map(problemOf), warnings };
+    return { services: servicesOf(schemas), problems: error.problems.map(problemOf), warnings, events: [] };
   }
   declarations.push(...expansionDeclarations(project, files.flatMap((file) => [...scanImports(file).files])));
   for (const [name, type] of importedFiles(files)) declarations.push(writeFileDeclaration(project, name, type));
@@ -119,14 +130,16 @@ async function checkProject(
   // The type checker runs in a child process, in parallel with the schema reader in this process.
   const typeProblems = typeCheck(project, config, files, declarations);
   const problems: Problem[] = [];
+  const events: DeclaredEvents[] = [];
   if (advice !== undefined) warnings.push(advice);
   for (const file of files) {
     const read = await readExports(file, schemas, missing);
     problems.push(...read.problems);
     warnings.push(...read.warnings);
+    if (read.declared !== undefined) events.push(read.declared);
   }
   problems.push(...(await typeProblems).map((problem) => explainMissing(problem, missing, offline)));
-  return { services: servicesOf(schemas), problems, warnings };
+  return { services: servicesOf(schemas), problems, warnings, events };
 }
 
 function servicesOf(schemas: ReadonlyMap<string, Schema>): CheckReport["services"] {
@@ -149,22 +162,27 @@ function recordedSchema(project: string, name: string): Schema {
   throw new CellError("NOT_FOUND", `${project}/.cell/types has no schema of ${name}`);
 }
 
-/** Returns the problems that prevent the file's exports from being serialized, and any warnings. */
+/** Returns the problems that prevent the file's exports from being serialized, any warnings, and its events. */
 async function readExports(
   file: string,
   schemas: ReadonlyMap<string, Schema>,
   missing: ReadonlyMap<string, CellError>,
-): Promise<Pick<CheckReport, "problems" | "warnings">> {
+): Promise<Pick<CheckReport, "problems" | "warnings"> & { declared?: DeclaredEvents | undefined }> {
+  const service = orElse(() => serviceNameOf(file), NAMELESS);
   try {
-    const { warnings = [] } = await loadService(file, {
-      name: orElse(() => serviceNameOf(file), NAMELESS),
+    const { warnings = [], events, eventPlaces } = await loadService(file, {
+      name: service,
       cacheDirectory: cacheDirectory(),
       remoteDeclarations: (name) => {
         const schema = schemas.get(name);
         return schema === undefined ? undefined : declareModule({ ...schema, name });
       },
     });
-    return { problems: [], warnings: problemLines(warnings) };
+    return {
+      problems: [],
+      warnings: problemLines(warnings),
+      declared: events && eventPlaces && { service, events, eventPlaces },
+    };
   } catch (error) {
     if (!(error instanceof SchemaErrors)) throw error;
     const follows = (hint: string): boolean => [...missing.keys()].some((name) => hint.includes(`"cell:${name}"`));

@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { CellError } from "../../base/mod.ts";
 import type { Problem } from "./problem.ts";
 
@@ -17,9 +19,10 @@ export function explainMissing(
     ...problem,
     code: undefined,
     message: `the types of "cell:${name}" are unknown: ${error.message}`,
-    hint: offline
-      ? `start ${name} and check once without --offline: what it then says is written to .cell/types`
-      : `${remedy(name, error)}, or check with --offline against what .cell/types has`,
+    hint: folderAdvice(problem, name) +
+      (offline
+        ? `start ${name} and check once without --offline: what it then says is written to .cell/types`
+        : `${remedy(name, error)}, or check with --offline against what .cell/types has`),
   };
 }
 
@@ -27,4 +30,10 @@ function remedy(name: string, { code }: CellError): string {
   if (name.includes("/")) return "check again when its signed release can be fetched";
   if (code === "PERMISSION_DENIED") return "admit commands in its [cell.access], or check where it runs";
   return name.includes("@") ? "check again when its cluster answers this one" : `start ${name} and check again`;
+}
+
+/** Files that lie side by side are no application, so the check does not read one's types from the other. */
+function folderAdvice({ file }: Problem, name: string): string {
+  if (file === undefined || !existsSync(join(dirname(file), `${name}.ts`))) return "";
+  return `give each service a folder of its own, such as ${name}/${name}.ts, and run cell check above them. Or `;
 }

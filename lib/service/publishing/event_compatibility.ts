@@ -36,6 +36,12 @@ export function eventIncompatibilities(
   return [...asPublisher, ...asHandler].map((problem) => ({ ...problem, hint: "" }));
 }
 
+/** Returns the mismatches among sources that run together. Each is named once, at its handler. */
+export function handlerIncompatibilities(sources: readonly DeclaredEvents[]): Problem[] {
+  const publishers = sources.map(({ service, events }) => ({ service, publishes: events.publishes, handles: {} }));
+  return sources.flatMap((source) => eventIncompatibilities(source, publishers));
+}
+
 /**
  * Like `eventIncompatibilities`, for releases that arrive together without source files. Returns one line per
  * mismatched handler and publisher. The releases that they replace are ignored.

@@ -154,8 +154,10 @@ export class EventPublisher {
     } catch (thrown) {
       const error = toCellError(thrown);
       if (error.code !== "NOT_FOUND") throw error;
+      // Test runners set this variable.
+      const inTest = process.env["NODE_ENV"] === "test" ? `. In a test, call mockEvent("${name}") of "cell/test"` : "";
       const message =
-        `publishing ${name}: the node agent, which stores events, does not run here: start it with cell up`;
+        `publishing ${name}: the node agent, which stores events, does not run here: start it with cell up${inTest}`;
       throw withoutEvents(`publishing ${name}`, error) ??
         unserved(new CellError("UNAVAILABLE", message, { cause: error }), NUCLEUS);
     }

@@ -8,7 +8,12 @@
  *
  * **The publisher makes the id**, so a call that is repeated after a lost answer stores the event once.
  */
-export { type DeclaredEvents, eventIncompatibilities, incompatibilitiesOfReleases } from "./event_compatibility.ts";
+export {
+  type DeclaredEvents,
+  eventIncompatibilities,
+  handlerIncompatibilities,
+  incompatibilitiesOfReleases,
+} from "./event_compatibility.ts";
 export { publishError } from "./event_outbox.ts";
 export { assertEventName, EventPublisher, newEventId, PUBLISHING, withoutEvents } from "./event_publisher.ts";
 export { type KnownEvent, knownEvent, type Party, readParties } from "./known_event_types.ts";
