@@ -1,4 +1,4 @@
-import { enterDevHome } from "./dev_home.ts";
+import { enterDevHome } from "../options/dev_home.ts";
 
 /**
  * Lets a command reach the `cell dev` of its folder, or else prints a note if the user may have meant another home than

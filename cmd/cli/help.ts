@@ -46,8 +46,8 @@ export function commandsText(commands: readonly CommandEntry[], style: Style): s
     ...groups,
     "`cell COMMAND --help` shows options and examples, `cell help exit-codes` what\n" +
     "exit codes mean, `cell help environment` the variables that are read. Data goes\n" +
-    "to stdout, all else to stderr; listings take --json. With --remote HOST, a\n" +
-    "command goes to another machine over ssh. `cell help guide` has the manual.",
+    "to stdout, all else to stderr; with --json, a failure is stderr's last line.\n" +
+    "--remote HOST reaches a machine over ssh. `cell help guide` has the manual.",
   ].join("\n");
 }
 

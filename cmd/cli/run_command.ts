@@ -7,6 +7,7 @@ import { chooseHome } from "./choose_home.ts";
 import { say } from "../terminal/stderr.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { withStageOption } from "../options/stage_option.ts";
+import { enterDevHome } from "../options/dev_home.ts";
 
 /** Runs a command from the command table, or shows help. Returns true if the process must keep running afterwards. */
 export async function runCommand(program: Program, name: string | undefined, args: string[]): Promise<boolean> {
@@ -21,6 +22,7 @@ export async function runCommand(program: Program, name: string | undefined, arg
   if (name === "help") return await help(program, commands, args);
   const entry = await find(commands, name, args);
   if (entry.group !== "Development" && name !== "setup" && !args.includes("--help")) await chooseHome(name, args);
+  else await enterDevHome(name, args);
   const { command } = await entry.load();
   const { parse } = await import("./parse_command.ts");
   await parse(withOwnerNote(name, withStageOption(name, command(program))), args);

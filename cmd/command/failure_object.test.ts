@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { CellError, OutcomeError, UsageError, withReason } from "../../lib/base/mod.ts";
 import { EXIT, markAnswered } from "./exit_code.ts";
 import { failureObject } from "./failure_object.ts";
-import { asksForJson } from "./json_option.ts";
+import { asksForJson, assertOwnJson } from "./json_option.ts";
 
 test("every kind of failure gets a code, a reason, a message and retryable", () => {
   const failures = [
@@ -32,4 +32,15 @@ test("only a method's own data is shown", () => {
 test("--json counts unless it belongs to the user's program", () => {
   const lines = ["rm x --json", "exec x --json -- ls", "exec x -- ls --json", "run a.ts --json", "ps"];
   expect(lines.map((line) => asksForJson(line.split(" ")))).toEqual([true, true, false, false, false]);
+});
+
+test("the types that come with a refused signature are not shown", () => {
+  const data = { reason: "gene", name: "find", method: {}, types: {} };
+  expect(failureObject(markAnswered(new CellError("FAILED_PRECONDITION", "no", { data })))).not.toHaveProperty("data");
+});
+
+test("a --json among the words of a program is refused", () => {
+  const check = (line: string) => () => assertOwnJson(["npm", "ls"], line.split(" "));
+  expect(check("exec web npm ls --json")).toThrow("after --");
+  for (const line of ["exec web --json -- npm ls", "exec --json web npm ls", "exec web npm ls"]) check(line)();
 });

@@ -56,5 +56,7 @@ export function failureObject(error: unknown): FailureObject {
 export function methodData(error: CellError): { data?: unknown } {
   // A method may rethrow the error of its own call to an unreachable service, whose data is Cell's.
   if (!isAnswered(error) || isServiceAway(error) || error.data === undefined || error.data === null) return {};
+  // A refused signature comes with the method's types, for the client.
+  if ((error.data as { reason?: unknown }).reason === "gene") return {};
   return { data: toJson(error.data, { kind: "unknown" }, {}) };
 }

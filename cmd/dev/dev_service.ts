@@ -25,6 +25,8 @@ import { MigrationId } from "./migration_id.ts";
 import { ServiceInputs } from "./service_inputs.ts";
 import { generateSecret } from "./dev_secrets.ts";
 import { deployedImports } from "../../lib/deploy/packages/mod.ts";
+import { handlerIncompatibilities } from "../../lib/service/mod.ts";
+import { type Problem, SchemaErrors } from "../../lib/schema/typescript/mod.ts";
 
 /** The maximum wait for another service's build or start. It is shorter after a save, when the developer is waiting. */
 const WAIT_MS_MAX = { first: 30 * SECOND, later: 2 * SECOND };
@@ -61,6 +63,8 @@ export class DevService {
    */
   #used: { variables?: DevVariables | undefined; callees?: Map<string, Schema>; network?: DevApp["network"] } = {};
   #variableWarnings: readonly string[] = [];
+  /** The mismatches among the events of all services that the session has printed. */
+  #eventProblems: readonly Problem[] = [];
   /** The service of `after` that was not up at the last attempt. */
   #lateJob: string | undefined;
   #attempts = 0;
@@ -216,7 +220,22 @@ export class DevService {
     this.inputs.compiled = reading?.files ?? [];
     this.#addImports(Object.keys(reading?.remoteImports ?? {}));
     this.#migration.onBuilt(source, built.sha256);
-    return this.#built = built;
+    this.#built = built;
+    this.#reportEventProblems();
+    return built;
+  }
+
+  /** The release starts all the same, because a field is renamed in one service after the other. */
+  #reportEventProblems(): void {
+    const declared = [...this.context.services.values()].flatMap((one) => {
+      const { service, events, eventPlaces } = one.#built ?? {};
+      return service && events && eventPlaces ? [{ service, events, eventPlaces }] : [];
+    });
+    const isNew = (problem: Problem): boolean => !this.#eventProblems.some((old) => Bun.deepEquals(old, problem));
+    const problems = handlerIncompatibilities(declared);
+    const added = problems.filter(isNew);
+    for (const one of this.context.services.values()) one.#eventProblems = problems;
+    if (added.length > 0) this.context.log.error(this.identity.name, new SchemaErrors(added));
   }
 
   async #obtainImage(reference: string): Promise<FoundImage> {

@@ -19,6 +19,7 @@ import { startGateway, startStore } from "./dev_roles.ts";
 import type { DevService } from "./dev_service.ts";
 import { DevWatcher } from "./dev_watcher.ts";
 import type { DevSettings } from "./dev_worker.ts";
+import { logDeadLetters } from "./dead_letter_log.ts";
 
 /** The default port. It avoids 8080, which a real gateway on this machine needs. */
 const PORT_DEFAULT = 4000;
@@ -54,6 +55,7 @@ export async function runDev(
   new TreeWatcher().addTree();
   await node.ready();
   const agent = stack.use(await connectToAgent());
+  stack.use(logDeadLetters(agent, log));
   const port = Promise.all([startGateway(agent, roles, wanted), startStore(agent, roles)]).then(([port]) => port);
   const watcher = stack.use(new DevWatcher({ root, kind, agent, log, inspected, deployed, port }));
   const running = port.then(async (port) => {
@@ -62,7 +64,7 @@ export async function runDev(
     say(
       `in a second terminal: env -u CELL_REMOTE -u CELL_STAGE CELL_HOME=${shellText(home())} cell call SERVICE METHOD`,
     );
-    say("in this folder, cell call, ps and logs need none of that while no other agent runs");
+    say("in this folder, a plain cell call works too, unless CELL_HOME is set or something runs in ~/.cell");
     sayOutcome(await watcher.settled);
     await printing;
   });
@@ -97,7 +99,10 @@ function assertService(root: string): void {
     serviceSource(root, undefined);
   } catch (error) {
     if (!(error instanceof CellError)) throw error;
-    throw new CellError(error.code, `${error.message}. For several services, give each a folder of its own`);
+    throw new CellError(
+      error.code,
+      `for several services, give each a folder of its own. For one service: ${error.message}`,
+    );
   }
 }
 

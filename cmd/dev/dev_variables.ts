@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, templateIn } from "../../lib/base/mod.ts";
 import { inspectPath, usersThatCount } from "../../lib/host/file_trust/mod.ts";
 import { parseEnvironment, type ServiceIdentity, sourceFolder } from "../../lib/package/mod.ts";
 import { readEnvironmentFile } from "../options/env_file.ts";
@@ -35,6 +35,10 @@ export function devVariables(
     secrets.includes(name) || !allSecrets.includes(name)
   );
   const values = { ...env, ...Object.fromEntries(shared), ...read(folder) };
+  for (const [name, value] of Object.entries(env ?? {})) {
+    if (templateIn(value) === undefined || values[name] === value) continue;
+    warnings.add(`${name} of .env hides the template in cell.toml. To use the template, remove ${name} from .env`);
+  }
   const own = secrets.filter((name) => generated.includes(name));
   for (const name of own) values[name] ||= storedSecrets()[name] ?? "";
   const missing = secrets.filter((name) => !Object.hasOwn(values, name));

@@ -30,7 +30,8 @@ export function command(): AnyCommand {
       ["cell publish yield-found - < found.jsonl", "an event for each value, in order"],
     ],
     notes: "The event is checked against the types of its publishers and handlers. An event\n" +
-      "without handlers is no error, and is not kept. See `cell help guide events`.",
+      "without handlers is no error, and is not kept. See `cell help guide events`.\n" +
+      'In code: const found = event<Found>("yield-found"); await found({ ... })',
   })
     .argument("<event>", "the event's name", (name) => stagedEvent(name, currentStage()))
     .argument("[fields...]", "key=text, key:=json, JSON, or - for stdin")

@@ -9,6 +9,7 @@ import { programOutput } from "../terminal/stdout.ts";
 import { isTerminal, STDERR, STDOUT } from "../terminal/tty.ts";
 import { warn } from "../terminal/warn.ts";
 import { connectToServiceNode } from "./service_node.ts";
+import { assertOwnJson } from "../command/json_option.ts";
 
 const STDIN = 0;
 
@@ -33,6 +34,7 @@ export function command(): AnyCommand {
     .option("--inside", "run among the processes of a running instance, and end with it")
     .option("--json", "print Cell's own failure as an object")
     .action(async (service, words, { on, inside }) => {
+      assertOwnJson(words);
       await using agent = await connectToServiceNode(service, on);
       const terminal = [STDIN, STDOUT, STDERR].every(isTerminal) &&
         { name: process.env["TERM"] ?? "xterm", size: terminalSize() };

@@ -13,7 +13,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
-import { filesOf } from "./source_files.ts";
+import { filesOf, isUntypedService } from "./source_files.ts";
 
 /** `cell check` */
 export function command(): AnyCommand {
@@ -38,8 +38,10 @@ export function command(): AnyCommand {
       warnUntrustedFiles(paths);
       const app = paths.find(isAppFolder);
       if (app !== undefined && paths.length > 1) throw new UsageError(`${app} is an application: check it alone`);
-      const files = app === undefined ? paths.flatMap(filesOf) : paths;
-      if (app === undefined && !offline && files.every(mayHavePrefix)) {
+      const hasOnlySettings = app === undefined && given.length === 0 && isUntypedService(".");
+      const sources = hasOnlySettings ? [] : paths;
+      const files = app === undefined ? sources.flatMap(filesOf) : paths;
+      if (app === undefined && !offline && files.length > 0 && files.every(mayHavePrefix)) {
         await (await import("../options/source_prefix.ts")).enterPrefixOf(files[0]!);
       }
       const options = offline

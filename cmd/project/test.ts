@@ -1,5 +1,5 @@
 import { Option } from "@commander-js/extra-typings";
-import { mkdtempSync, rmSync, statSync } from "node:fs";
+import { mkdtempSync, rmSync, statSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { answerWithin, SECOND, TIMER_MS_MAX } from "../../lib/base/mod.ts";
@@ -63,6 +63,8 @@ export function command(): AnyCommand {
           ...(updateSnapshots ? ["--update-snapshots"] : []),
           ...(junit === undefined ? [] : ["--reporter=junit", `--reporter-outfile=${junit}`]),
         ]);
+        // The runner writes no report if it runs no test, and an earlier one must not count instead.
+        if (json && statSync(junit!, { throwIfNoEntry: false })?.isFile()) truncateSync(junit!);
         const signals = new SignalRelay();
         const runner = Bun.spawn(command, {
           env: {
@@ -96,8 +98,7 @@ export function command(): AnyCommand {
         await runner.exited;
         process.exitCode = runner.exitCode ??
           signalExitCode(runner.signalCode!);
-        // The runner writes no report if it finds no test.
-        if (json) await printJson(testReportOf(textIfReadable(junit!) ?? ""));
+        if (json) await printJson(testReportOf(textIfReadable(junit!) ?? "", runner.exitCode === EXIT.ok));
       },
     );
 }

@@ -9,6 +9,7 @@ import { withStore } from "./kv/open_store.ts";
 import { parseName } from "./kv/store_options.ts";
 import { runLocked } from "./run_locked.ts";
 import { say } from "../terminal/stderr.ts";
+import { assertOwnJson } from "../command/json_option.ts";
 
 const TTL_MS = 15 * SECOND;
 /**
@@ -38,6 +39,7 @@ export function command(program: Program): AnyCommand {
     .option("--no-wait", "do not wait at all")
     .option("--json", "print Cell's own failure as an object")
     .action(async (name, words, { ttl = TTL_MS, wait }) => {
+      assertOwnJson(words);
       const signals = new SignalRelay();
       await withStore(program, async (store) => {
         const { fence, lease } = await waitForLock(store, name, ttl, wait === false ? 0 : wait, signals);

@@ -1,5 +1,11 @@
-import { hasReason } from "../../lib/base/mod.ts";
-import { connectToAgent, type DataSurvey, noOwnerText, surveyData } from "../../lib/service/agent_client/mod.ts";
+import { CellError, hasReason } from "../../lib/base/mod.ts";
+import {
+  connectToAgent,
+  type DataSurvey,
+  findKept,
+  noOwnerText,
+  surveyData,
+} from "../../lib/service/agent_client/mod.ts";
 import { settledMembers } from "../../lib/store/mod.ts";
 import { hasMajorityWithout, STORE } from "../../lib/store/client/mod.ts";
 import type { Program } from "../command/command.ts";
@@ -17,12 +23,25 @@ export function syncedCondition(program: Program, service: string): Condition {
   return {
     text: `the copies of ${service} are in sync`,
     async obstacle() {
+      await assertHasCopies(service);
       const survey = await surveyData(service);
       const owner = survey.nodes.find(({ owned }) => owned !== null);
       if (owner === undefined) return noOwnerText(survey.kept, survey.silent);
       return copiesObstacle(service, owner.owned!, survey.silent) ?? await storeObstacle(program, owner.node);
     },
   };
+}
+
+/** Throws INVALID_ARGUMENT if a deployed service has no copies to wait for. An unknown one may still be deployed. */
+async function assertHasCopies(service: string): Promise<void> {
+  await using agent = await connectToAgent();
+  const kept = await findKept(agent, service);
+  const hasNone = kept === null
+    ? (await agent.status()).services.some(({ name }) => name === service)
+    : kept.copies === undefined && !kept.isRollingOut;
+  if (hasNone) {
+    throw new CellError("INVALID_ARGUMENT", `${service} has no [cell.data], so it has no copies to wait for`);
+  }
 }
 
 /** Returns which copies are missing. The owner calls a copy "in sync" until a write to it fails, so its node must answer. */

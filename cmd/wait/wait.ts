@@ -12,6 +12,7 @@ import type { Condition } from "./condition.ts";
 import { membersCondition } from "./members_condition.ts";
 import { syncedCondition } from "./synced_condition.ts";
 import { upCondition } from "./up_condition.ts";
+import { enterDevHome } from "../options/dev_home.ts";
 
 const TIMEOUT_MS = 2 * MINUTE;
 const POLL_MS = 250 * MS;
@@ -72,6 +73,8 @@ async function waitFor(
   const startMs = performance.now();
   using line = new ProgressLine();
   const check = async (): Promise<string | undefined> => {
+    // The `cell dev` of this folder may start after this command.
+    await enterDevHome("wait", process.argv.slice(2));
     const obstacle = await obstacleWithin(condition, startMs + timeout - performance.now());
     if (obstacle !== undefined) line.update(`waiting: ${obstacle.split("\n")[0]}`);
     return obstacle;

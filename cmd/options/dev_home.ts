@@ -1,15 +1,16 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-/** The commands that reach the `cell dev` of their folder. They only read or call, so none can change the wrong node. */
-const COMMANDS: readonly string[] = ["call", "ps", "logs", "wait"];
+/** The commands that reach the `cell dev` of their folder. None of them changes what a node runs. */
+const COMMANDS: readonly string[] = ["call", "ps", "logs", "wait", "describe", "events", "publish", "status"];
 
 /**
- * Makes the home of the `cell dev` that runs in this folder, or above it, the home of this command, if nothing runs in
- * the usual one. Returns whether it did.
+ * Makes the home of the `cell dev` that runs in this folder, or above it, the home of this command, if CELL_HOME is not
+ * set and nothing runs in the default home. Returns whether it did.
  */
 export async function enterDevHome(name: string, args: readonly string[]): Promise<boolean> {
-  const devHome = COMMANDS.includes(name) ? findDevHome() : undefined;
+  // A script that names a home must not call, or wait for, another node.
+  const devHome = COMMANDS.includes(name) && !process.env["CELL_HOME"] ? findDevHome() : undefined;
   if (devHome === undefined || process.env["CELL_STAGE"] || args.some((word) => word.startsWith("--stage"))) {
     return false;
   }
@@ -18,11 +19,9 @@ export async function enterDevHome(name: string, args: readonly string[]): Promi
   if (remoteNode() !== undefined || nameOwners().length > 0) return false;
   // `cell logs` also shows what a service printed before its node went down.
   if (name === "logs" && hasLogsOf(home(), args)) return false;
-  const usual = process.env["CELL_HOME"];
   process.env["CELL_HOME"] = devHome;
   if (nameOwners().length > 0) return true;
-  if (usual === undefined) delete process.env["CELL_HOME"];
-  else process.env["CELL_HOME"] = usual;
+  delete process.env["CELL_HOME"];
   return false;
 }
 
