@@ -85,10 +85,10 @@ export function dialAgent(
   const rttMs = dialer.rttMs?.();
   if (isFar(rttMs)) {
     // The runtime's QUIC gives up after fixed times, so it starts only when TLS has failed or had its time.
-    const headStartMs = pathTimeoutMs(0, "handshake", rttMs);
+    const headStartMs = pathTimeoutMs(0, "answer", rttMs);
     const streams = [...relayed, ...tls];
     const first = streams.map((one, index) => index === streams.length - 1 ? { ...one, headStartMs } : one);
-    return staggeredDial([...first, ...quic], dial, { target, signal, answeredMs: headStartMs });
+    return staggeredDial([...first, ...quic], dial, { target, signal, answeredMs: pathTimeoutMs(0, "handshake", rttMs) });
   }
   const direct = node !== undefined && dialer.isTlsFaster(node) ? tlsFirst([...quic, ...tls]) : [...quic, ...tls];
   return staggeredDial([...relayed, ...isBulk ? [...tls, ...quic] : direct], dial, { target, signal });

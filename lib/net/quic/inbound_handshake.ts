@@ -58,9 +58,12 @@ export class InboundHandshake implements QuicStreamOwner {
   private bytes: QuicByteStream | undefined;
   private grants: QuicStream | undefined;
   private isDecided = false;
+  private readonly startedAtMs = performance.now();
+  /** How long the TLS handshake took, which is at least one round trip. */
+  private rttMs: number | undefined;
 
   constructor(private readonly session: QuicSession, private readonly listener: ListenerContext) {
-    const pathMs = (): number => listener.farthestRttMs();
+    const pathMs = (): number => this.rttMs ?? listener.farthestRttMs();
     this.timer = new PathTimer(listener.options.handshakeMs, "handshake", pathMs, (waitedMs) => {
       // A node that dials several addresses may leave a handshake unfinished. An operator could do nothing about that.
       const isAbandoned = this.address === UNKNOWN_ADDRESS;
@@ -102,6 +105,7 @@ export class InboundHandshake implements QuicStreamOwner {
 
   private onOpened({ remote, validationErrorCode }: QuicHandshake): void {
     this.address = describeAddress(remote);
+    this.rttMs = performance.now() - this.startedAtMs;
     // Reject an invalid certificate here. The runtime itself refuses a client without any certificate, right after it
     // reports the session as opened.
     if (validationErrorCode !== undefined && this.session.peerCertificate !== undefined) {

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { CellError, formatAddress, notStartedError, toCellError } from "../../base/mod.ts";
+import { CellError, formatAddress, notStartedError, SECOND, toCellError } from "../../base/mod.ts";
 import {
   alertError,
   type Credentials,
@@ -26,6 +26,8 @@ import type { QuicSession } from "./runtime_bindings.ts";
 
 /** The first transport error code that represents a TLS alert (RFC 9001, section 4.8). */
 const CRYPTO_ERROR = 0x100;
+/** The runtime ends a TLS handshake after this time, with the alert that otherwise means "no cipher in common". */
+const RUNTIME_HANDSHAKE_MS = 10 * SECOND;
 
 /** The instance to connect to, and how. */
 export interface DialQuicOptions extends Pick<DialTlsOptions, "host" | "port" | "expect" | "rttMs" | "signal"> {
@@ -54,6 +56,7 @@ export class OutboundHandshake implements QuicStreamOwner {
   private readonly expect: Expected;
   private readonly outcome = Promise.withResolvers<QuicLink>();
   private readonly reader = new IntroductionReader([IntroductionKind.admitted, IntroductionKind.refused]);
+  private readonly startedAtMs = performance.now();
   private session: QuicSession | undefined;
   private bytes: QuicByteStream | undefined;
   /** The certificate that the server presented, its identity, and whether it is unexpired. */
@@ -187,6 +190,8 @@ export class OutboundHandshake implements QuicStreamOwner {
 
   private onFailed(error: unknown): void {
     if (error instanceof CellError) return this.fail(error);
+    const isLate = this.bytes === undefined && performance.now() - this.startedAtMs >= RUNTIME_HANDSHAKE_MS;
+    if (isLate) return this.giveUp(RUNTIME_HANDSHAKE_MS);
     const code = errorCodeOf(error);
     if (code === undefined) return this.fail(this.unavailable((error as Error).message));
     const { message, reason } = error as Error & { reason?: string };
