@@ -1,4 +1,4 @@
-import { compareText, formatAddress } from "../../base/mod.ts";
+import { compareText, formatAddress, SECOND } from "../../base/mod.ts";
 import { type CatalogEntry, LOAD_MAX } from "../gossip/catalog/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
@@ -13,7 +13,10 @@ const RELAY_HOSTS_MAX = 2;
  */
 export function catalogInstance(
   entry: CatalogEntry,
-  { record, state, isHeardDirectly }: Pick<ClusterMember, "record" | "state" | "isHeardDirectly">,
+  { record, state, isHeardDirectly, slowRttMs }: Pick<
+    ClusterMember,
+    "record" | "state" | "isHeardDirectly" | "slowRttMs"
+  >,
   relays: readonly NodeRecord[],
 ): CatalogInstance {
   const { service, instance, species, release, node, health, load, quicPort, tlsPort } = entry;
@@ -34,6 +37,7 @@ export function catalogInstance(
     zone: record.zone,
     health,
     ...(state === "suspect" ? { isSilent: true } : {}),
+    ...slowRttMs !== undefined && { slowRttMs: Math.ceil(slowRttMs / SECOND) * SECOND },
     load: load / LOAD_MAX,
     endpoints: isHeardDirectly ? [...direct, ...relayed] : [...relayed, ...direct],
   };

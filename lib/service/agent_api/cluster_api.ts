@@ -109,6 +109,8 @@ export interface CatalogInstance {
    * changes. Absent means 0.
    */
   remappings?: number;
+  /** See `Member.slowRttMs`; rounded up to whole seconds. The timeouts of handshakes follow it. */
+  slowRttMs?: number;
 }
 
 /** A live node's network coordinate. Distances between coordinates predict round-trip times. */

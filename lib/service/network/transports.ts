@@ -4,7 +4,7 @@ import { NUCLEUS, ownFolder, ownNetwork, relaySocket } from "../../host/home/mod
 import { shortId } from "../../net/identity/mod.ts";
 import { type Link, type RemotePeer, staggeredDial } from "../../net/mod.ts";
 import { closeQuicLinks, dialQuic, listenQuic } from "../../net/quic/mod.ts";
-import { dialTls, LinkRegistry, listenTls, type ListenTlsOptions } from "../../net/tls/mod.ts";
+import { dialTls, type DialTlsOptions, LinkRegistry, listenTls, type ListenTlsOptions } from "../../net/tls/mod.ts";
 import type { CurrentCertificate, ProcessCredentials } from "./process_credentials.ts";
 import { relayedPipe } from "./relayed_pipe.ts";
 import { RememberedRoutes, type Route } from "./dial_routes.ts";
@@ -20,6 +20,9 @@ const remembered = new RememberedRoutes();
 /** The identity that the peer of a connection must have. */
 type Expected = Pick<RemotePeer, "node" | "service"> & { readonly instance?: string };
 
+/** A route with the round trip that the timeouts of its handshakes follow. */
+type TimedRoute = Route & Pick<DialTlsOptions, "rttMs">;
+
 /** Connects to an instance by one of its routes; see `Dial` for `onAnswer`. Throws like `dialQuic` and `dialTls`. */
 export async function dialRoute(
   route: Route,
@@ -30,20 +33,21 @@ export async function dialRoute(
 ): Promise<Link> {
   const { nodeId: node, service, instance } = known;
   const expect = { node, service, instance };
+  const path = { ...route, rttMs: () => known.slowRttMs };
   return route.transport === "relay"
-    ? await dialRelayed(route, expect, credentials, signal)
-    : await dialDirectly(route, expect, await credentials.ready(), credentials, signal, onAnswer);
+    ? await dialRelayed(path, expect, credentials, signal)
+    : await dialDirectly(path, expect, await credentials.ready(), credentials, signal, onAnswer);
 }
 
 function dialDirectly(
-  { transport, host, port }: Route,
+  { transport, host, port, rttMs }: TimedRoute,
   expect: Expected,
   { trust, certification }: CurrentCertificate,
   own: ProcessCredentials,
   signal: AbortSignal,
   onAnswer?: () => void,
 ): Promise<Link> {
-  const options = { host, port, credentials: () => own.certificate!.credentials, trust, expect, signal };
+  const options = { host, port, credentials: () => own.certificate!.credentials, trust, expect, rttMs, signal };
   return transport === "quic"
     ? dialQuic({ ...options, ownHost: certification.host })
     : dialTls({ ...options, registry: dialed, onConnected: onAnswer });
@@ -51,12 +55,12 @@ function dialDirectly(
 
 /** TLS from end to end, inside a call to the agent of the target's node, or of the node that the route leads through. */
 async function dialRelayed(
-  route: Route,
+  route: TimedRoute,
   expect: Expected & { readonly instance: string },
   own: ProcessCredentials,
   signal: AbortSignal,
 ): Promise<Link> {
-  const { host, port, through } = route;
+  const { host, port, through, rttMs } = route;
   const { trust } = await own.ready();
   const relayLink = await dialAgentAt(route, expect.node, own, signal);
   const onward = through === undefined ? undefined : expect.node;
@@ -67,13 +71,13 @@ async function dialRelayed(
     onward,
   );
   const credentials = () => own.certificate!.credentials;
-  const link = await dialTls({ host, port, pipe, credentials, trust, expect, signal, registry: dialed });
-  return Object.assign(link, { ref, unref, stopping, transport: "relay" as const });
+  const link = await dialTls({ host, port, pipe, credentials, trust, expect, rttMs, signal, registry: dialed });
+  return Object.assign(link, { pathRttMs: rttMs?.(), ref, unref, stopping, transport: "relay" as const });
 }
 
 /** Connects to the agent that a relay route to `node` names. */
 export async function dialAgentAt(
-  { host, port, through }: Route,
+  { host, port, through, rttMs }: TimedRoute,
   node: string,
   own: ProcessCredentials,
   signal: AbortSignal,
@@ -88,7 +92,7 @@ export async function dialAgentAt(
   return await staggeredDial(
     remembered.inOrder(toAgent.node, ways),
     async (way, given) => {
-      const link = await dialDirectly(way, toAgent, certificate, own, given);
+      const link = await dialDirectly({ ...way, rttMs }, toAgent, certificate, own, given);
       remembered.note(toAgent.node, way);
       return link;
     },
