@@ -29,9 +29,8 @@ export function command(): AnyCommand {
       [`cell publish reminder '{"user":"ada"}' --after 10m`, "JSON, delivered in ten minutes"],
       ["cell publish yield-found - < found.jsonl", "an event for each value, in order"],
     ],
-    notes: "The event is checked against the types of its publishers and handlers. An event\n" +
-      "without handlers is no error, and is not kept. See `cell help guide events`.\n" +
-      'In code: const found = event<Found>("yield-found"); await found({ ... })',
+    notes: "Its type is checked. Without handlers it is no error, and it is not kept.\n" +
+      'In code: await event<T>("NAME")({ ... }). See `cell help guide events`.',
   })
     .argument("<event>", "the event's name", (name) => stagedEvent(name, currentStage()))
     .argument("[fields...]", "key=text, key:=json, JSON, or - for stdin")

@@ -177,3 +177,12 @@ test("missing secrets have a reason", async () => {
   const error = await rejection(plan(cluster.context, cluster.service("web", 'secrets = ["KEY"]'), {}));
   expect(reasonOf(error)?.kind).toBe("missing-secrets");
 });
+
+test("a breaking change has a reason, alone and in an application", async () => {
+  await using cluster = new FakeCluster();
+  const data = { changes: [{ path: "find", compatible: false, message: "removed" }] };
+  cluster.context.agent.previewKeep = () => Promise.reject(new CellError("FAILED_PRECONDITION", "no", { data }));
+  for (const subject of [cluster.app({ web: "" }), cluster.service("web")]) {
+    expect(reasonOf(await rejection(plan(cluster.context, subject, {})))?.kind).toBe("breaking-changes");
+  }
+});

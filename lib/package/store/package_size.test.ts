@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { expect, setSystemTime, test } from "bun:test";
 import { readdirSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { GIB, KIB, MIB, SECOND } from "../../base/mod.ts";
@@ -64,4 +64,13 @@ test("the excerpt of a native file has its marks, wherever the chunks end", asyn
     expect([platformsOf(excerpt), excerpt.includes("\0GLIBC_2.34")]).toEqual([["linux-arm64-glibc"], true]);
     expect(excerpt.length).toBeLessThan(5 * KIB);
   }
+});
+
+test("a manifest is not parsed again while it is in use", async () => {
+  await using place = new TestHome();
+  const { sha256 } = write(place, 1);
+  const manifest = packageManifest(sha256);
+  using _ = { [Symbol.dispose]: () => void setSystemTime() };
+  setSystemTime(Date.now() + 600 * SECOND);
+  expect(packageManifest(sha256)).toBe(manifest);
 });
