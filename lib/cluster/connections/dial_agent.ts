@@ -88,7 +88,11 @@ export function dialAgent(
     const headStartMs = pathTimeoutMs(0, "answer", rttMs);
     const streams = [...relayed, ...tls];
     const first = streams.map((one, index) => index === streams.length - 1 ? { ...one, headStartMs } : one);
-    return staggeredDial([...first, ...quic], dial, { target, signal, answeredMs: pathTimeoutMs(0, "handshake", rttMs) });
+    return staggeredDial([...first, ...quic], dial, {
+      target,
+      signal,
+      answeredMs: pathTimeoutMs(0, "handshake", rttMs),
+    });
   }
   const direct = node !== undefined && dialer.isTlsFaster(node) ? tlsFirst([...quic, ...tls]) : [...quic, ...tls];
   return staggeredDial([...relayed, ...isBulk ? [...tls, ...quic] : direct], dial, { target, signal });
