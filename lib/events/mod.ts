@@ -32,5 +32,6 @@ export {
   StoredEventsService,
   takePage,
 } from "./service/mod.ts";
+export type { OutgoingHead } from "./storage/mod.ts";
 export type { LocalParty } from "./instances/mod.ts";
 export { ACKNOWLEDGEMENTS, type EventCluster, NUMBERED_EVENTS, SYNC_MESSAGE } from "./peers/mod.ts";

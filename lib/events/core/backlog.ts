@@ -17,8 +17,8 @@ export interface Job {
   readonly key: string | null;
   readonly keyRule: string;
   /**
-   * "new": not queued yet. "behind": waits for an earlier job with the same key or another key rule. "resting": waits
-   * for a retry.
+   * "new": not queued yet. "behind": waits for an earlier job with the same key or another key rule, on this node
+   * or on a far one. "resting": waits for a retry.
    */
   state: "new" | "behind" | "ready" | "sent" | "resting" | "over";
   attempts: number;
@@ -62,8 +62,18 @@ export class Backlog {
   readonly #held = new Set<Job>();
   /** The ready jobs by target: the `Consumer.id` of the shard's owner for a job with a key, or else the `Side`. */
   #ready = new Map<string, MinHeap<Job>>();
+  /** The jobs that are first of their key on this node, and wait for earlier events on a far node. */
+  readonly #behindFar = new Set<Job>();
 
-  constructor(readonly handler: string) {}
+  constructor(readonly handler: string, private readonly isBehindFarNode: (job: Job) => boolean) {}
+
+  /** Holds or frees the first job of each key, after the answers of `isBehindFarNode` have changed. */
+  reviewFarKeys(): void {
+    for (const [first] of this.#lanes.values()) {
+      const isAffected = this.#behindFar.delete(first!) ? first!.state === "behind" : this.#mustWait(first!);
+      if (isAffected) this.#makeReady(first!);
+    }
+  }
 
   /**
    * Queues a job behind the jobs that have the same key, or whose keys were derived by another rule. For a job that
@@ -88,6 +98,7 @@ export class Backlog {
 
   /** Removes a job from the queue, and unblocks the jobs that waited for it. */
   leave(job: Job): void {
+    this.#behindFar.delete(job);
     if (this.#admitted.delete(job)) this.#leaveLane(job);
     else this.#held.delete(job);
     for (const next of this.#held) {
@@ -139,7 +150,8 @@ export class Backlog {
   /** Queues a job adopted from another node: after other adopted jobs, and before this node's own unstarted jobs. */
   #insertAdopted(lane: Job[], job: Job): void {
     const first = lane[0]!;
-    if (first.state === "ready" && first.attempts === 0 && first.event.sequence > 0) {
+    const isUnstarted = first.state === "ready" && first.attempts === 0 && first.event.sequence > 0;
+    if (isUnstarted || (first.state === "behind" && this.#behindFar.delete(first))) {
       first.state = "behind";
       lane.unshift(job);
       return this.#makeReady(job);
@@ -162,8 +174,16 @@ export class Backlog {
     else if (lane[0]!.state === "behind") this.#makeReady(lane[0]!);
   }
 
+  #mustWait(job: Job): boolean {
+    return job.state === "ready" && this.isBehindFarNode(job);
+  }
+
   #makeReady(job: Job): void {
     job.state = "ready";
+    if (this.#mustWait(job)) {
+      job.state = "behind";
+      return void this.#behindFar.add(job);
+    }
     const target = job.key === null ? this.map.sideOf(shardOf(job.event.id)) : this.map.ownerOfKey(job.key)?.id ?? "";
     let heap = this.#ready.get(target);
     if (heap === undefined) {

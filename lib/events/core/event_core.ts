@@ -13,8 +13,6 @@ import { OutboundPeerChannels } from "./outbound_peer_channels.ts";
 import { ShardLocks } from "./shard_locks.ts";
 import { REVIEW_MS, SlowConsumerRebalancer } from "./slow_consumer_rebalancer.ts";
 
-type PauseReason = "hand-over" | "bundles";
-
 /** The unfinished events of one handler on one node. */
 export interface BacklogCounts {
   readonly handler: string;
@@ -48,7 +46,6 @@ export class EventCore {
   readonly #deliveryQueue: InboundDeliveryQueue;
   readonly #tracker: JobTracker;
   readonly #dispatcher: Dispatcher;
-  readonly #pauses = new Map<PauseReason, ReadonlySet<string>>();
   /** The messages of the channel from this node to itself. */
   #loopback: (() => void)[] = [];
   #tickDueMs = 0;
@@ -121,13 +118,17 @@ export class EventCore {
     this.#tracker.moveToBundles(job, peer);
   }
 
+  /** See `JobTracker.holdBehindFarNodes`. */
+  holdBehindFarNodes(isBehind: (job: Job) => boolean): void {
+    this.#tracker.holdBehindFarNodes(isBehind);
+  }
+
   /**
-   * Pauses the delivery of this node's events to `handlers`, and ends the other pauses that had this `reason`. The
-   * outcomes of deliveries that are already running are still processed.
+   * Pauses the delivery of this node's events to `handlers`, and resumes it for all other handlers. The outcomes of
+   * deliveries that are already running are still processed.
    */
-  setPaused(handlers: ReadonlySet<string>, reason: PauseReason = "hand-over"): void {
-    this.#pauses.set(reason, handlers);
-    this.#dispatcher.paused = new Set(this.#pauses.values().flatMap((paused) => paused));
+  setPaused(handlers: ReadonlySet<string>): void {
+    this.#dispatcher.paused = handlers;
   }
 
   /** The jobs that wait or run. */

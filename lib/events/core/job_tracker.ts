@@ -31,9 +31,12 @@ export interface NewEvent {
    * have moved here.
    */
   readonly isAdopted?: boolean;
-  /** The row of the bundled event that this one replaces. One transaction adds the one and deletes the other. */
+  /**
+   * The row of the bundled event that this one replaces. One transaction adds the one and deletes the other. Such an
+   * event is no repetition even if its id is known, since an event has a row for each handler.
+   */
   readonly bundledRow?: number;
-  /** The publishing service; undefined if a user published the event directly. */
+  /** The publishing service, or the far node that sent the event; undefined if a user published the event directly. */
   readonly publisher?: string | undefined;
 }
 
@@ -66,6 +69,7 @@ export class JobTracker {
    */
   #isDiskSound = false;
   #heldEvents = 0;
+  #isBehindFarNode: (job: Job) => boolean = () => false;
 
   constructor(private readonly host: EventHost, stored: Iterable<WaitingEvent>) {
     this.restore(stored);
@@ -90,7 +94,7 @@ export class JobTracker {
 
   /** Stores an event, and calls `then` when the write has succeeded or failed. Throws RESOURCE_EXHAUSTED. */
   add({ id, publishedAtMs, payload, jobs, isRevived, isAdopted, bundledRow, publisher }: NewEvent, then: Then): void {
-    const known = isRevived ? undefined : this.#published.get(id);
+    const known = isRevived || bundledRow !== undefined ? undefined : this.#published.get(id);
     if (known !== undefined) return known.waiting === null ? then() : void known.waiting.push(then);
     this.#assertHeadroom(payload.length);
     if (publisher) this.#shares.assertHeadroom(publisher, payload.length, { events: this.#events, bytes: this.#bytes });
@@ -104,7 +108,7 @@ export class JobTracker {
     const event = this.#open(stored);
     if (publisher) this.#shares.add(publisher, event);
     const entry = { event, waiting: [then] as Then[] | null };
-    if (!isRevived) this.#published.set(id, entry);
+    if (!isRevived && !this.#published.has(id)) this.#published.set(id, entry);
     const isHeld = !this.#isDiskSound || this.#heldEvents > 0;
     if (isHeld) this.#heldEvents++;
     else for (const job of event.jobs) job.backlog.enqueue(job);
@@ -195,6 +199,12 @@ export class JobTracker {
     this.#end(job, { kind: "bundled", sequence: job.event.sequence, handler: job.backlog.handler, peer });
   }
 
+  /** Holds the jobs that have to wait for earlier events on a far node. Call it again when the answers change. */
+  holdBehindFarNodes(isBehind: (job: Job) => boolean): void {
+    this.#isBehindFarNode = isBehind;
+    for (const backlog of this.backlogs.values()) backlog.reviewFarKeys();
+  }
+
   /** Makes a dead letter of a job. */
   giveUp(job: Job, code: string, message: string): void {
     const { backlog: { handler }, event: { sequence }, attempts } = job;
@@ -221,7 +231,10 @@ export class JobTracker {
     const event: OpenEvent = { sequence, id, publishedAtMs, bytes, jobs: [], open: jobs.length };
     for (const { handler, key, keyRule, attempts, failures } of jobs) {
       let backlog = this.backlogs.get(handler);
-      if (backlog === undefined) this.backlogs.set(handler, backlog = new Backlog(handler));
+      if (backlog === undefined) {
+        backlog = new Backlog(handler, (job) => this.#isBehindFarNode(job));
+        this.backlogs.set(handler, backlog);
+      }
       const job: Job = { event, backlog, key, keyRule, state: "new", attempts, failures, crashes: 0, dueMs: 0 };
       event.jobs.push(job);
       backlog.jobs.add(job);

@@ -32,3 +32,4 @@ export * from "./event_limits.ts";
 export * from "./handler_registry.ts";
 export type { NewEvent } from "./job_tracker.ts";
 export * from "./peer_channel_messages.ts";
+export { shardOf } from "./shard_map.ts";

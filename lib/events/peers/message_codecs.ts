@@ -1,5 +1,5 @@
 /** The messages between two agents about events, as MessagePack. A receiver checks them against these types. */
-import { GrowableBuffer, MIB } from "../../base/mod.ts";
+import { GrowableBuffer, KIB, MIB } from "../../base/mod.ts";
 import { compileCodec, type Type } from "../../schema/mod.ts";
 import {
   type BacklogCounts,
@@ -98,8 +98,8 @@ export interface Questions {
   adopt: [{ id: string | null; events: MovedEvent[]; remaining: number }, null];
   adoptDelayed: [DelayedRow[], null];
   adoptDead: [DeadRow[], null];
-  /** Continues over a link what bundles began. The reply names the handlers that have such events left to run. */
-  numbered: [NumberedEvent[], { acknowledgements: Acknowledgement[]; unfinished: string[] }];
+  /** Sends the unacknowledged events of bundles over a link. */
+  numbered: [NumberedEvent[], Acknowledgement[]];
 }
 
 const name: Type = { kind: "string", maxLength: 1024 };
@@ -168,12 +168,17 @@ const movedEvent = object({ id: name, publishedAtMs: number, payload, jobs: list
 const NOTHING = codecOf<null>({ kind: "null" });
 
 const eventNumber: Type = { kind: "number", minimum: 0, maximum: 2 ** 52 };
-const acknowledgements = listOf(object({ handler: name, last: eventNumber, firstHeld: orNull(eventNumber) }));
+const acknowledgements = listOf(object({
+  ...{ handler: name, last: eventNumber, firstHeld: orNull(eventNumber) },
+  unfinished: { kind: "array", items: shard, maxItems: SHARDS },
+}));
+/** The longest `shardBy` with the longest `ranges` is shorter. */
+const keyRule: Type = { kind: "string", maxLength: 32 * KIB };
 
 /** The codecs for the events in a bundle, and for their acknowledgements. */
 export const NUMBERED_EVENTS: MessageCodec<NumberedEvent[]> = codecOf(listOf(object({
   ...{ handler: name, number: eventNumber, previous: eventNumber },
-  ...{ id: name, key, keyRule: { kind: "string" }, publishedAtMs: number, payload },
+  ...{ id: name, key, keyRule, publishedAtMs: number, payload },
 })));
 export const ACKNOWLEDGEMENTS: MessageCodec<Acknowledgement[]> = codecOf(acknowledgements);
 
@@ -239,7 +244,7 @@ export const QUESTIONS: {
     NOTHING,
   ],
   adoptDead: [codecOf(listOf(deadRow)), NOTHING],
-  numbered: [NUMBERED_EVENTS, codecOf(object({ acknowledgements, unfinished: listOf(name) }))],
+  numbered: [NUMBERED_EVENTS, ACKNOWLEDGEMENTS],
 };
 
 function codecOf<T>(type: Type): MessageCodec<T> {

@@ -1,4 +1,5 @@
 import { CellError, MINUTE, SECOND, sum, toCellError } from "../../base/mod.ts";
+import { NODE_LIFETIME_MS } from "../../net/identity/mod.ts";
 import { LEVELS } from "../../schema/mod.ts";
 import { type Job, LOCAL, type SyncMessage, WAITING_BYTES_MAX, WAITING_EVENTS_MAX } from "../core/mod.ts";
 import { type EventCluster, type Questions, requireAnswer } from "../peers/mod.ts";
@@ -10,23 +11,35 @@ import {
   PAGE_ROWS_MAX,
   type StreamCounts,
 } from "../storage/mod.ts";
+import { FarKeys } from "./far_keys.ts";
 import type { HubParts } from "./hub_parts.ts";
 
 /** The bytes of an encoded event beside its payload and its texts. */
 const EVENT_OVERHEAD_BYTES = 110;
 /** The pause before work that has failed, or that waits for a peer's handlers, is tried again. */
-const AGAIN_MS = { link: 1 * SECOND, disk: 1 * MINUTE };
+const AGAIN_MS = { link: 1 * SECOND, queue: 5 * SECOND, disk: 1 * MINUTE };
 
 /**
  * Carries events to nodes that no link reaches. An export moves the waiting jobs of such a node's handlers into one
  * numbered stream for each handler, where they stay until the node has acknowledged them from its disk. The receiver
  * ignores repetitions, holds events at a gap, and delivers the others as if they had been handed over to it.
  *
- * If a link returns, the streams go on over it, and the handlers' newer events wait until the peer has run the numbered
- * ones. Otherwise a bundle that is still under way would bring earlier events after later ones.
+ * Later events of a key go to no other node, and over no link, until the peer reports that it has run the numbered ones.
+ * Otherwise a bundle that is still under way would bring earlier events after later ones. Other keys are not held. If a
+ * link returns, the unacknowledged events are sent over it.
  */
 export class BundledEvents {
   #streams: readonly StreamCounts[] = [];
+  #isLoaded = false;
+  /** The ids of the events that wait for an acknowledgement. */
+  #ids = new Set<string>();
+  #farKeys = new FarKeys([]);
+  /** The sizes of the outgoing streams when `#ids` and `#farKeys` were read. */
+  #pendingStamp = "[]";
+  /** The jobs that have been numbered, and whose move may not be on disk yet. */
+  #moving: { readonly job: Job; readonly peer: string }[] = [];
+  /** The peers to which events are being sent over a link. */
+  readonly #sending = new Set<string>();
   #working: Promise<void> = Promise.resolve();
   #isScheduled = false;
   #timer: Timer | undefined;
@@ -46,19 +59,29 @@ export class BundledEvents {
 
   /** Reads the streams. Call it before the first delivery, which may have to wait for them. */
   async load(): Promise<void> {
-    await this.#count().catch((error: unknown) => this.#onFailure(error, AGAIN_MS.disk));
+    this.#isLoaded = false;
+    await this.#inTurn(() => this.#count()).catch((error: unknown) => this.#onFailure(error, AGAIN_MS.disk));
+  }
+
+  /** Whether an event may wait for an acknowledgement. Until the streams are read, every event may. */
+  has(id: string): boolean {
+    return !this.#isLoaded || this.#ids.has(id);
+  }
+
+  /** See `FarKeys.peersAheadOf`. */
+  peersAheadOf(job: Job): string[] {
+    return this.#farKeys.peersAheadOf(job);
   }
 
   /** Continues the streams after a change of the members. */
   refresh(): void {
-    if (this.#streams.length === 0 || this.#isClosed) return;
-    this.#pauseLinked();
-    if (this.#isScheduled) return;
+    if ((this.#isLoaded && this.#streams.length === 0) || this.#isClosed || this.#isScheduled) return;
     this.#isScheduled = true;
     void this.#inTurn(async () => {
       this.#isScheduled = false;
+      if (!this.#isLoaded || this.#moving.length > 0) await this.#count();
+      for (const peer of this.#linkedPeers()) void this.#sendOverLink(peer);
       await this.#queueDue();
-      await this.#continueOverLinks().catch((error: unknown) => this.#onFailure(error, AGAIN_MS.link));
     }).catch((error: unknown) => this.#onFailure(error, AGAIN_MS.disk));
   }
 
@@ -84,7 +107,34 @@ export class BundledEvents {
 
   /** See `BundledTable.acknowledge`. */
   acknowledge(peer: string, acknowledgements: readonly Acknowledgement[], seen: number): Promise<number> {
-    return this.#inTurn(() => this.#acknowledge(peer, acknowledgements, seen));
+    return this.#inTurn(async () => {
+      if (!this.#streams.some((stream) => stream.peer === peer)) return 0;
+      const count = await this.hub.store.bundled("acknowledge", peer, acknowledgements, seen);
+      await this.#count();
+      return count;
+    });
+  }
+
+  /** See `BundledTable.drop`. */
+  drop(id: string): Promise<string[]> {
+    return this.#inTurn(async () => {
+      if (this.#streams.length === 0) return [];
+      const handlers = await this.hub.store.bundled("drop", id);
+      await this.#count();
+      return handlers;
+    });
+  }
+
+  /** Deletes the events of the handlers that are meant, and returns their count. */
+  purge(isMeant: (handler: string) => boolean): Promise<number> {
+    return this.#inTurn(async () => {
+      let count = 0;
+      for (const handler of new Set(this.#streams.map(({ handler }) => handler).filter(isMeant))) {
+        count += await this.hub.store.bundled("purge", handler);
+      }
+      await this.#count();
+      return count;
+    });
   }
 
   /**
@@ -94,9 +144,14 @@ export class BundledEvents {
   outgoing(peer: string, reaches: readonly string[]): Promise<OutgoingHead[]> {
     return this.#inTurn(async () => {
       const { hub } = this;
-      if (this.#jobsFor([peer, ...reaches]).length > 0) {
+      if (!this.#isLoaded) await this.#count();
+      if (this.#jobsFor(peer, reaches).length > 0) {
         await hub.store.bundled("create");
-        hub.tell((core) => this.#jobsFor([peer, ...reaches]).forEach((job) => core.moveToBundles(job, peer)));
+        for (const job of this.#jobsFor(peer, reaches)) {
+          this.#moving.push({ job, peer });
+          this.#remember(job, peer);
+          hub.tell((core) => core.moveToBundles(job, peer));
+        }
         await hub.store.flushed();
         await this.#count();
       }
@@ -117,10 +172,9 @@ export class BundledEvents {
 
   /** Stores a peer's events, and starts those that no gap holds back. Returns how many were new. */
   async receive(peer: string, events: readonly NumberedEvent[]): Promise<number> {
-    // This does not wait for its turn: two nodes that send to each other over a link would wait forever.
     await this.hub.store.bundled("create");
     const count = await this.hub.store.bundled("receive", peer, events);
-    await this.#count();
+    await this.#inTurn(() => this.#count());
     this.refresh();
     return count;
   }
@@ -128,10 +182,7 @@ export class BundledEvents {
   /** Takes numbered events over a link. */
   async answer(peer: string, events: readonly NumberedEvent[]): Promise<Questions["numbered"][1]> {
     await this.receive(peer, events);
-    const acknowledgements = await this.acknowledgementsFor(peer);
-    const unqueued = (await this.hub.store.bundled("counts")).filter((one) => one.direction === "in" && one.events > 0);
-    const adopted = this.hub.core.jobs().filter(({ event }) => event.sequence < 0).map(({ backlog }) => backlog);
-    return { acknowledgements, unfinished: [...new Set([...unqueued, ...adopted].map(({ handler }) => handler))] };
+    return await this.acknowledgementsFor(peer);
   }
 
   /** The number of events that a gap holds back, of all peers. */
@@ -147,7 +198,8 @@ export class BundledEvents {
   }
 
   /** Returns the jobs to number, oldest first, within the limits of waiting events. */
-  #jobsFor(targets: readonly string[]): Job[] {
+  #jobsFor(peer: string, reaches: readonly string[]): Job[] {
+    const targets = [peer, ...reaches];
     const reachable = new Set([LOCAL, ...this.#link.liveMembers().map(({ id }) => id)]);
     const outgoing = this.#streams.filter(({ direction }) => direction === "out");
     let count = sum(outgoing.map(({ events }) => events));
@@ -155,7 +207,9 @@ export class BundledEvents {
     // Once a job of a handler has to stay, its later ones stay too, or they would overtake it.
     const blocked = new Set<string>();
     return this.hub.core.jobs().sort((a, b) => a.event.sequence - b.event.sequence).filter(
-      ({ backlog, event, state }) => {
+      (job) => {
+        const { backlog, event, state } = job;
+        if (this.peersAheadOf(job).some((other) => other !== peer)) return false;
         const nodes = this.hub.syncer.registry.handler(backlog.handler)?.nodes ?? [];
         if (nodes.some((node) => reachable.has(node)) || !nodes.some((node) => targets.includes(node))) return false;
         const isFull = ++count > WAITING_EVENTS_MAX || (bytes += event.bytes) > WAITING_BYTES_MAX;
@@ -165,72 +219,91 @@ export class BundledEvents {
     );
   }
 
-  async #acknowledge(peer: string, acknowledgements: readonly Acknowledgement[], seen: number): Promise<number> {
-    if (!this.#streams.some((stream) => stream.peer === peer)) return 0;
-    const count = await this.hub.store.bundled("acknowledge", peer, acknowledgements, seen);
-    await this.#count();
-    return count;
-  }
-
-  /** Moves the events that have arrived into the queues of their handlers, and takes back those for removed nodes. */
+  /**
+   * Moves the events that have arrived into the queues of their handlers, takes back those for removed nodes, and forgets
+   * unused streams.
+   */
   async #queueDue(): Promise<void> {
-    const { hub } = this;
     const link = this.cluster.link();
     const members = typeof link === "string" ? undefined : link.memberIds();
     const gone = link === "away" ? [] : this.#streams.map(({ peer }) => peer).filter((peer) => !members?.has(peer));
-    if (
-      !this.#streams.some(({ direction, peer, events }) => events > 0 && (direction === "in" || gone.includes(peer)))
-    ) {
-      return;
+    // A stream detects repeated bundles, and those are refused once the certificate in them has expired.
+    const unusedBeforeMs = Date.now() - NODE_LIFETIME_MS;
+    const affected = this.#streams.filter(({ direction, peer, events, keys, usedAtMs }) =>
+      events + keys === 0 ? usedAtMs < unusedBeforeMs : direction === "in" || gone.includes(peer)
+    );
+    if (affected.length === 0) return;
+    for (const peer of new Set(affected.map(({ peer }) => peer))) {
+      await this.#queueDueOf(peer, gone.includes(peer)).catch((error: unknown) =>
+        this.#onFailure(error, AGAIN_MS.queue)
+      );
     }
-    try {
-      for (let due; (due = await hub.store.bundled("due", gone, PAGE_ROWS_MAX, PAGE_BYTES_MAX)).length > 0;) {
-        const ids = new Set<string>();
-        await hub.addAll(due.map(({ row, handler, id, key, keyRule, publishedAtMs, payload }) => {
-          // An event has one row for each handler. The core would take the second for a repetition.
-          const isRevived = ids.has(id) || hub.core.has(id);
-          ids.add(id);
-          const jobs = [{ handler, key, keyRule }];
-          return { id, publishedAtMs, payload, jobs, isRevived, isAdopted: true, bundledRow: row };
-        }));
-      }
-    } finally {
-      await hub.store.flushed();
-      await this.#count();
+    await this.hub.store.flushed();
+    await this.hub.store.bundled("prune", gone, unusedBeforeMs);
+    await this.#count();
+  }
+
+  async #queueDueOf(peer: string, isGone: boolean): Promise<void> {
+    const { hub } = this;
+    const publisher = `the node ${hub.syncer.link?.nameOf(peer) ?? peer}`;
+    for (let due; (due = await hub.store.bundled("due", peer, isGone, PAGE_ROWS_MAX, PAGE_BYTES_MAX)).length > 0;) {
+      await hub.addAll(due.map(({ row, handler, id, key, keyRule, publishedAtMs, payload }) => {
+        const jobs = [{ handler, key, keyRule }];
+        return { id, publishedAtMs, payload, jobs, publisher, isRevived: false, isAdopted: true, bundledRow: row };
+      }));
     }
   }
 
-  /** The outgoing streams whose peer is reachable, and may not have run all of their events. */
-  #linked(): StreamCounts[] {
+  /** The reachable peers that have not acknowledged, or not run, all numbered events. */
+  #linkedPeers(): Set<string> {
     const live = new Set(this.hub.syncer.link?.liveMembers().map(({ id }) => id));
-    return this.#streams.filter(({ direction, peer, isOpen }) => direction === "out" && isOpen && live.has(peer));
+    const open = this.#streams.filter(({ direction, events, keys }) => direction === "out" && events + keys > 0);
+    return live.intersection(new Set(open.map(({ peer }) => peer)));
   }
 
-  #pauseLinked(): void {
-    const handlers = new Set(this.#linked().map(({ handler }) => handler));
-    this.hub.tell((core) => core.setPaused(handlers, "bundles"));
-  }
-
-  async #continueOverLinks(): Promise<void> {
-    const { store } = this.hub;
-    for (const [peer, streams] of Map.groupBy(this.#linked(), ({ peer }) => peer)) {
-      const heads = await store.bundled("outgoing", peer);
-      let unfinished: readonly string[];
+  /** Sends a peer its events. This takes no turn while it waits, so that a silent peer delays nothing else. */
+  async #sendOverLink(peer: string): Promise<void> {
+    if (this.#sending.has(peer)) return;
+    this.#sending.add(peer);
+    try {
+      const heads = await this.hub.store.bundled("outgoing", peer);
+      let acknowledgements: Acknowledgement[];
       do {
         const events = await this.send(peer, takePage(heads, PAGE_BYTES_MAX), 0);
-        const answer = await requireAnswer(this.hub.syncer.link, peer, "numbered", events);
-        await this.#acknowledge(peer, answer.acknowledgements, 0);
-        unfinished = answer.unfinished;
+        acknowledgements = await requireAnswer(this.hub.syncer.link, peer, "numbered", events);
       } while (heads.length > 0);
-      for (const { handler } of streams) if (!unfinished.includes(handler)) await store.bundled("close", peer, handler);
-      await this.#count();
+      await this.acknowledge(peer, acknowledgements, 0);
+      if (this.#linkedPeers().has(peer)) this.#refreshAfter(AGAIN_MS.link);
+    } catch (error) {
+      this.#onFailure(error, AGAIN_MS.link);
+    } finally {
+      this.#sending.delete(peer);
     }
-    if (this.#linked().length > 0) this.#refreshAfter(AGAIN_MS.link);
   }
 
+  /** Reads the streams, and their ids and keys if those have changed. Call it in turn. */
   async #count(): Promise<void> {
-    this.#streams = await this.hub.store.bundledCounts();
-    if (this.#streams.length > 0) this.#pauseLinked();
+    const { hub } = this;
+    const wasMoving = this.#moving.length > 0;
+    this.#moving = this.#moving.filter(({ job }) => job.backlog.jobs.has(job));
+    if (this.#moving.length > 0) this.#refreshAfter(AGAIN_MS.queue);
+    this.#streams = await hub.store.bundledCounts();
+    const outgoing = this.#streams.filter(({ direction }) => direction === "out");
+    const stamp = JSON.stringify(outgoing.map(({ last, events, keys }) => [last, events, keys]));
+    if (wasMoving || stamp !== this.#pendingStamp) {
+      const { ids, keys } = await hub.store.bundled("pending");
+      this.#pendingStamp = stamp;
+      this.#ids = new Set(ids);
+      this.#farKeys = new FarKeys(keys);
+      for (const { job, peer } of this.#moving) this.#remember(job, peer);
+      hub.tell((core) => core.holdBehindFarNodes((job) => this.peersAheadOf(job).length > 0));
+    }
+    this.#isLoaded = true;
+  }
+
+  #remember({ event, backlog: { handler }, key, keyRule }: Job, peer: string): void {
+    this.#ids.add(event.id);
+    if (key !== null) this.#farKeys.add({ peer, handler, keyRule, key });
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {

@@ -1,10 +1,11 @@
-import { CellError, MS, NOT_REACHABLE, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, MS, nameList, NOT_REACHABLE, SECOND, toCellError } from "../../base/mod.ts";
 import { DEFAULT_TIMEOUT_MS } from "../../rpc/mod.ts";
 import type { EventTotals, HandOverResult } from "../../service/agent_api/mod.ts";
 import { type Job, LOCAL } from "../core/mod.ts";
 import { type MovedEvent, type Questions, requireAnswer } from "../peers/mod.ts";
 import { PAGE_BYTES_MAX, PAGE_ROWS_MAX } from "../storage/mod.ts";
 import type { BacklogReporter } from "./backlog_reporter.ts";
+import type { BundledEvents } from "./bundled_events.ts";
 import type { DelayedEvents } from "./delayed_events.ts";
 import type { HubParts } from "./hub_parts.ts";
 
@@ -30,7 +31,11 @@ export interface HandOverPorts {
   isKept(service: string): boolean;
 }
 
-type HandOverHub = HubParts & { readonly reporter: BacklogReporter; readonly delayed: DelayedEvents };
+type HandOverHub = HubParts & {
+  readonly reporter: BacklogReporter;
+  readonly delayed: DelayedEvents;
+  readonly bundled: BundledEvents;
+};
 
 /**
  * Moves this node's waiting events, delayed events and dead letters to the `EventAdopter` of one other node.
@@ -94,6 +99,7 @@ export class EventHandOver {
         if (!await this.#moveAll(node, moved)) problem = "a process there still publishes events";
       }
       this.#split.clear();
+      problem ??= this.#bundleProblem();
     } catch (error) {
       problem = toCellError(error).message;
     } finally {
@@ -103,6 +109,22 @@ export class EventHandOver {
     const left = await hub.store.totals();
     await hub.reporter.flush();
     return { to, moved, left, problem };
+  }
+
+  /**
+   * Names the far nodes that events wait for. Such events cannot move: another node would send them again under new
+   * numbers, so that they could run twice and out of order.
+   */
+  #bundleProblem(): string | null {
+    const { bundled, core } = this.hub;
+    const peers = new Set([
+      ...bundled.streams.filter(({ events }) => events > 0).map(({ peer }) => peer),
+      ...core.jobs().flatMap((job) => bundled.peersAheadOf(job)),
+    ]);
+    const names = [...peers].map((peer) => this.#nameOf(peer));
+    if (names.length === 0) return null;
+    return `they wait for a bundle of ${nameList(names)}. Run cell bundle export --for ${names[0]} FILE on the node ` +
+      "that keeps them, and import a bundle back";
   }
 
   /** Moves all events to `node`, and adds their counts to `moved`. Returns false if new events keep arriving. */
@@ -150,7 +172,8 @@ export class EventHandOver {
 
   #jobs(): Job[] {
     return [...Map.groupBy(this.hub.core.jobs(), ({ backlog }) => backlog.handler)]
-      .flatMap(([handler, jobs]) => this.#isMovable(handler) ? jobs : []);
+      .flatMap(([handler, jobs]) => this.#isMovable(handler) ? jobs : [])
+      .filter((job) => this.hub.bundled.peersAheadOf(job).length === 0);
   }
 
   async #deadHandlers(): Promise<string[]> {

@@ -72,7 +72,8 @@ export class EventHub implements HubParts {
       store: this.store,
       log,
       // Search the jobs too, because `EventCore.has` does not find retried dead letters.
-      has: (id) => this.#core.has(id) || [...this.#core.jobs()].some(({ event }) => event.id === id),
+      has: (id) =>
+        this.#core.has(id) || this.bundled.has(id) || [...this.#core.jobs()].some(({ event }) => event.id === id),
       pidOf: (instance) => this.#handlers.pidOf(instance),
       add: (event) => this.add(event),
     });

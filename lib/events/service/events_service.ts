@@ -122,10 +122,10 @@ export class EventsService implements EventsApi {
   }
 
   async waitingEvents(ids: string[]): Promise<string[]> {
-    // Ask `EventCore` again after the database query, because a delayed event may have become due and moved into the
-    // core meanwhile.
-    const delayed = new Set(await this.hub.store.delayed("among", ids.filter((id) => !this.hub.core.has(id))));
-    return ids.filter((id) => delayed.has(id) || this.hub.core.has(id));
+    const isWaiting = (id: string): boolean => this.hub.core.has(id) || this.hub.bundled.has(id);
+    // Ask again after the database query, because a delayed event may have become due and moved into the core meanwhile.
+    const delayed = new Set(await this.hub.store.delayed("among", ids.filter((id) => !isWaiting(id))));
+    return ids.filter((id) => delayed.has(id) || isWaiting(id));
   }
 
   async eventParties(event?: string): Promise<EventParty[]> {

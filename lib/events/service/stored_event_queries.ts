@@ -36,10 +36,12 @@ export class StoredEventQueries implements Answers {
     await this.hub.store.flushed();
     const open = this.hub.core.counts().map((counts) => ({ ...counts, dead: 0 }));
     const dead = await this.hub.store.deadCounts();
-    const bundled = this.hub.bundled.streams.map(({ handler, events, oldestAtMs }) => {
-      const oldestMs = oldestAtMs === null ? null : Math.max(0, Date.now() - Math.floor(oldestAtMs));
-      return { handler, waiting: events, running: 0, oldestMs, dead: 0 };
-    });
+    const bundled = this.hub.bundled.streams.filter(({ events }) => events > 0).map(
+      ({ handler, events, oldestAtMs }) => {
+        const oldestMs = oldestAtMs === null ? null : Math.max(0, Date.now() - Math.floor(oldestAtMs));
+        return { handler, waiting: events, running: 0, oldestMs, dead: 0 };
+      },
+    );
     return [...open, ...bundled, ...dead.map((counts) => ({ ...counts, waiting: 0, running: 0, oldestMs: null }))];
   }
 
@@ -116,7 +118,10 @@ export class StoredEventQueries implements Answers {
   async drop(id: string): Promise<string[]> {
     let handlers = await this.hub.store.drop(id);
     if (handlers.length === 0) handlers = await this.hub.delayed.drop(id);
-    if (handlers.length === 0) this.hub.tell((core) => handlers = core.drop(id));
+    if (handlers.length === 0) {
+      this.hub.tell((core) => handlers = core.drop(id));
+      handlers = [...handlers, ...await this.hub.bundled.drop(id)];
+    }
     if (handlers.length > 0) this.hub.schedules.onDropped(id);
     this.hub.reporter.schedule();
     await this.hub.store.flushed();
@@ -133,6 +138,7 @@ export class StoredEventQueries implements Answers {
     let count = await hub.delayed.dropNamed(delayed);
     const jobs = hub.core.jobs().filter(({ backlog }) => isMeant(backlog.handler));
     hub.tell((core) => jobs.forEach((job) => core.release(job)));
+    count += await hub.bundled.purge(isMeant);
     await hub.store.flushed();
     for (const { handler } of await hub.store.deadCounts()) {
       if (isMeant(handler)) count += await hub.store.dropDeadOf(handler);

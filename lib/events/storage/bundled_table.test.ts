@@ -42,7 +42,7 @@ class Side implements Disposable {
 
   receive(events: readonly NumberedEvent[]): void {
     this.ask("receive", "peer", events);
-    for (const { row, handler, id } of this.ask("due", [], 1000, Infinity)) {
+    for (const { row, handler, id } of this.ask("due", "peer", false, 1000, Infinity)) {
       this.delivered.push(`${handler} ${id}`);
       this.ask("remove", row);
     }
@@ -140,4 +140,33 @@ describe("after a restore from a backup", () => {
     receiver.receive(sender.send(2));
     expect(receiver.delivered.at(-1)).toEndWith(" b");
   });
+});
+
+function eventFor(handler: string): NumberedEvent {
+  return {
+    handler,
+    number: 1,
+    previous: 0,
+    id: "a",
+    key: null,
+    keyRule: "",
+    publishedAtMs: 1,
+    payload: Uint8Array.of(1),
+  };
+}
+
+test("a peer cannot open streams without end", () => {
+  using receiver = new Side();
+  receiver.ask("receive", "peer", Array.from({ length: 1100 }, (_, index) => eventFor(`go rover.m${index}`)));
+  expect(receiver.ask("counts")).toHaveLength(1000);
+});
+
+test("a stream is forgotten when it is empty and has long been unused", () => {
+  using side = new Side();
+  side.publish("a");
+  side.receive([eventFor(HANDLERS[0]!)]);
+  side.ask("prune", [], Date.now() - 60_000);
+  expect(side.ask("counts")).toHaveLength(2);
+  side.ask("prune", [], Date.now() + 1);
+  expect(side.ask("counts")).toMatchObject([{ direction: "out", events: 1 }]);
 });

@@ -1,26 +1,33 @@
 import type { Database } from "bun:sqlite";
-import { WAITING_BYTES_MAX, WAITING_EVENTS_MAX } from "../core/mod.ts";
+import { shardOf, WAITING_BYTES_MAX, WAITING_EVENTS_MAX } from "../core/mod.ts";
 
 /**
  * `bundled` has the events that wait for a peer's acknowledgement ("out"), and those that have arrived and are not queued
  * yet ("in"). A row of `bundled_streams` has the last number that was given out, or that has arrived without a gap.
+ * `bundled_keys` has the keys whose events a peer may not have run yet, each with the number of its last event.
  */
 const TABLES = `
   CREATE TABLE IF NOT EXISTS bundled (
     direction TEXT NOT NULL, peer TEXT NOT NULL, handler TEXT NOT NULL, number INTEGER NOT NULL, previous INTEGER NOT NULL,
     sentIn INTEGER NOT NULL DEFAULT 0, id TEXT NOT NULL, key TEXT, keyRule TEXT NOT NULL, publishedAtMs REAL NOT NULL,
-    payload BLOB NOT NULL
+    isForwarded INTEGER NOT NULL DEFAULT 0, payload BLOB NOT NULL
   );
   CREATE INDEX IF NOT EXISTS bundled_by_stream ON bundled (direction, peer, handler, number);
   CREATE TABLE IF NOT EXISTS bundled_streams (
-    direction TEXT NOT NULL, peer TEXT NOT NULL, handler TEXT NOT NULL, last INTEGER NOT NULL, isOpen INTEGER NOT NULL,
+    direction TEXT NOT NULL, peer TEXT NOT NULL, handler TEXT NOT NULL, last INTEGER NOT NULL, usedAtMs REAL NOT NULL,
     PRIMARY KEY (direction, peer, handler)
+  ) WITHOUT ROWID;
+  CREATE TABLE IF NOT EXISTS bundled_keys (
+    peer TEXT NOT NULL, handler TEXT NOT NULL, keyRule TEXT NOT NULL, key TEXT NOT NULL, shard INTEGER NOT NULL,
+    number INTEGER NOT NULL, PRIMARY KEY (peer, handler, keyRule, key)
   ) WITHOUT ROWID;
 `;
 const STREAM = "direction = ? AND peer = ? AND handler = ?";
 const EVENT_COLUMNS = "handler, number, previous, id, key, keyRule, publishedAtMs, payload";
 /** Numbers follow the clock, so that a node which was restored from a backup gives out none twice. */
 const NUMBERS_PER_MS = 1000;
+/** The maximum number of handlers for which one peer may send events. */
+const INCOMING_STREAMS_MAX = 1000;
 
 /** An event for one handler, in the stream of that handler from one node to another. */
 export interface NumberedEvent {
@@ -43,6 +50,16 @@ export interface Acknowledgement {
   readonly last: number;
   /** The first event that it holds behind a gap; null if there is no gap. */
   readonly firstHeld: number | null;
+  /** The shards of the keys whose events it has not run yet. Shards keep the list short, however many keys wait. */
+  readonly unfinished: readonly number[];
+}
+
+/** A key whose events `peer` may not have run yet. */
+export interface FarKey {
+  readonly peer: string;
+  readonly handler: string;
+  readonly keyRule: string;
+  readonly key: string;
 }
 
 /** An event that waits for an acknowledgement, without its content. */
@@ -61,8 +78,10 @@ export interface StreamCounts {
   readonly direction: "in" | "out";
   readonly peer: string;
   readonly handler: string;
-  /** Whether the receiver may still have events of this stream to run. */
-  readonly isOpen: number;
+  readonly last: number;
+  readonly usedAtMs: number;
+  /** The number of its `FarKey`s. */
+  readonly keys: number;
   readonly events: number;
   readonly bytes: number;
   readonly oldestAtMs: number | null;
@@ -85,23 +104,36 @@ export class BundledTable {
   counts(): StreamCounts[] {
     if (!this.#exists) return [];
     return this.database.query(
-      `SELECT direction, peer, handler, isOpen, count(number) AS events, total(length(payload)) AS bytes,
-        min(publishedAtMs) AS oldestAtMs
-      FROM bundled_streams LEFT JOIN bundled USING (direction, peer, handler) GROUP BY direction, peer, handler`,
+      `SELECT direction, peer, handler, last, usedAtMs, count(number) AS events,
+        total(length(payload) + length(keyRule)) AS bytes, min(publishedAtMs) AS oldestAtMs,
+        (SELECT count(*) FROM bundled_keys
+          WHERE stream.direction = 'out' AND peer = stream.peer AND handler = stream.handler) AS keys
+      FROM bundled_streams AS stream LEFT JOIN bundled USING (direction, peer, handler) GROUP BY direction, peer, handler`,
     ).all() as StreamCounts[];
+  }
+
+  /** The ids of the events that wait for an acknowledgement, and the keys that peers may not have finished. */
+  pending(): { ids: string[]; keys: FarKey[] } {
+    return {
+      ids: this.database.query("SELECT id FROM bundled WHERE direction = 'out'").values().flat() as string[],
+      keys: this.database.query("SELECT peer, handler, keyRule, key FROM bundled_keys").all() as FarKey[],
+    };
   }
 
   /** Copies a waiting job to the end of its stream to `peer`. The caller deletes the job in the same transaction. */
   append(peer: string, sequence: number, handler: string, nowMs: number): void {
     const number = Math.max(this.#last("out", peer, handler) + 1, Math.floor(nowMs) * NUMBERS_PER_MS);
-    this.database.query(
-      `INSERT INTO bundled (direction, peer, ${EVENT_COLUMNS})
-      SELECT 'out', ?1, handler, ?2,
+    const [job] = this.database.query(
+      `INSERT INTO bundled (direction, peer, isForwarded, ${EVENT_COLUMNS})
+      SELECT 'out', ?1, sequence < 0, handler, ?2,
         coalesce((SELECT max(number) FROM bundled WHERE direction = 'out' AND peer = ?1 AND handler = ?4), 0),
         id, key, keyRule, publishedAtMs, payload
-      FROM jobs JOIN events USING (sequence) WHERE sequence = ?3 AND handler = ?4`,
-    ).run(peer, number, sequence, handler);
+      FROM jobs JOIN events USING (sequence) WHERE sequence = ?3 AND handler = ?4 RETURNING key, keyRule`,
+    ).all(peer, number, sequence, handler) as Pick<NumberedEvent, "key" | "keyRule">[];
     this.#setLast("out", peer, handler, number);
+    if (job === undefined || job.key === null) return;
+    this.database.query("INSERT OR REPLACE INTO bundled_keys VALUES (?, ?, ?, ?, ?, ?)")
+      .run(peer, handler, job.keyRule, job.key, shardOf(job.key), number);
   }
 
   outgoing(peer: string): OutgoingHead[] {
@@ -128,7 +160,9 @@ export class BundledTable {
     return this.database.transaction(() => {
       let count = 0;
       for (const { handler } of this.counts().filter((one) => one.direction === "out" && one.peer === peer)) {
-        const { last = 0, firstHeld = null } = acknowledgements.find((one) => one.handler === handler) ?? {};
+        const { last = 0, firstHeld = null, unfinished = [] } = acknowledgements.find((one) =>
+          one.handler === handler
+        ) ?? {};
         if (last > this.#last("out", peer, handler)) this.#renumberAbove(peer, handler, last);
         const run = (sql: string, ...values: (number | null)[]): number =>
           this.database.query(sql).run("out", peer, handler, ...values).changes;
@@ -139,16 +173,56 @@ export class BundledTable {
           seen,
           firstHeld,
         );
+        this.database.query(
+          `DELETE FROM bundled_keys WHERE peer = ? AND handler = ? AND number <= ?
+          AND shard NOT IN (SELECT value FROM json_each(?))`,
+        ).run(peer, handler, last, JSON.stringify(unfinished));
       }
       return count;
     }).immediate();
   }
 
-  /** Records that the receiver has run all events of an outgoing stream, unless it has got new ones. */
-  close(peer: string, handler: string): void {
-    this.database.query(
-      `UPDATE bundled_streams SET isOpen = EXISTS (SELECT 1 FROM bundled WHERE ${STREAM}) WHERE ${STREAM}`,
-    ).run("out", peer, handler, "out", peer, handler);
+  /** Deletes an event, and returns its handlers. An event behind a gap stays, since its sender would repeat it. */
+  drop(id: string): string[] {
+    const { database } = this;
+    return database.transaction(() => {
+      const dropped = database.query(
+        `DELETE FROM bundled WHERE rowid IN (
+          SELECT bundled.rowid FROM bundled JOIN bundled_streams USING (direction, peer, handler)
+          WHERE id = ? AND number <= last
+        ) RETURNING direction, peer, handler, number, previous, keyRule, key`,
+      ).all(id) as (Pick<StreamCounts, "direction" | "peer"> & NumberedEvent)[];
+      const outgoing = dropped.filter(({ direction }) => direction === "out").sort((a, b) => b.number - a.number);
+      for (const { peer, handler, number, previous, keyRule, key } of outgoing) {
+        // The receiver would hold the next event forever, behind the gap.
+        database.query(`UPDATE bundled SET previous = ?, sentIn = 0 WHERE ${STREAM} AND previous = ?`)
+          .run(previous, "out", peer, handler, number);
+        if (key !== null) this.#recountKey({ peer, handler, keyRule, key });
+      }
+      return dropped.map(({ handler }) => handler);
+    }).immediate();
+  }
+
+  /** Deletes all events of a handler, and returns their count. */
+  purge(handler: string): number {
+    return this.database.transaction(() => {
+      this.database.query("DELETE FROM bundled_keys WHERE handler = ?").run(handler);
+      return this.database.query("DELETE FROM bundled WHERE handler = ?").run(handler).changes;
+    }).immediate();
+  }
+
+  /** Deletes the keys of the empty streams to the nodes `gone`, and the empty streams that are unused since `beforeMs`. */
+  prune(gone: readonly string[], beforeMs: number): void {
+    this.database.transaction(() => {
+      for (const { direction, peer, handler, events, keys, usedAtMs } of this.counts()) {
+        if (events > 0) continue;
+        if (keys > 0 && gone.includes(peer)) {
+          this.database.query("DELETE FROM bundled_keys WHERE peer = ? AND handler = ?").run(peer, handler);
+        } else if (keys === 0 && usedAtMs < beforeMs) {
+          this.database.query(`DELETE FROM bundled_streams WHERE ${STREAM}`).run(direction, peer, handler);
+        }
+      }
+    }).immediate();
   }
 
   /** Stores the events that are new, as far as the peer's quota allows. Returns their count. */
@@ -159,42 +233,56 @@ export class BundledTable {
       let count = held.reduce((sum, one) => sum + one.events, 0);
       let bytes = held.reduce((sum, one) => sum + one.bytes, 0);
       let added = 0;
+      const streams = new Set(held.map(({ handler }) => handler));
       for (const { handler, number, previous, id, key, keyRule, publishedAtMs, payload } of events) {
+        if (!streams.has(handler) && streams.size >= INCOMING_STREAMS_MAX) continue;
         if (number <= this.#last("in", peer, handler)) continue;
         const repeated = database.query(
           `UPDATE bundled SET previous = min(previous, ?) WHERE ${STREAM} AND number = ?`,
         );
         if (repeated.run(previous, "in", peer, handler, number).changes > 0) continue;
-        if (++count > WAITING_EVENTS_MAX || (bytes += payload.length) > WAITING_BYTES_MAX) break;
+        if (++count > WAITING_EVENTS_MAX || (bytes += payload.length + keyRule.length) > WAITING_BYTES_MAX) break;
         database.query(
           `INSERT INTO bundled (direction, peer, ${EVENT_COLUMNS}) VALUES ('in', ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
         )
           .run(peer, handler, number, previous, id, key, keyRule, publishedAtMs, payload);
+        streams.add(handler);
         added++;
       }
-      for (const handler of new Set(events.map(({ handler }) => handler))) this.#advance(peer, handler);
+      for (const handler of streams.intersection(new Set(events.map(({ handler }) => handler)))) {
+        this.#advance(peer, handler);
+      }
       return added;
     }).immediate();
   }
 
   acknowledgements(peer: string): Acknowledgement[] {
-    return this.database.query(
+    const streams = this.database.query(
       `SELECT handler, last, (
         SELECT min(number) FROM bundled
         WHERE direction = 'in' AND peer = stream.peer AND handler = stream.handler AND number > stream.last
       ) AS firstHeld FROM bundled_streams AS stream WHERE direction = 'in' AND peer = ?`,
-    ).all(peer) as Acknowledgement[];
+    ).all(peer) as Omit<Acknowledgement, "unfinished">[];
+    // An event that has arrived is an adopted job, is not queued yet, or is on its way to the handler's next node.
+    const keys = this.database.query(
+      `SELECT handler, key FROM jobs WHERE sequence < 0 AND key IS NOT NULL UNION
+      SELECT handler, key FROM bundled WHERE (isForwarded OR (direction = 'in' AND peer = ?)) AND key IS NOT NULL`,
+    ).all(peer) as Pick<FarKey, "handler" | "key">[];
+    const byHandler = Map.groupBy(keys, ({ handler }) => handler);
+    return streams.map((stream) => (
+      { ...stream, unfinished: [...new Set(byHandler.get(stream.handler)?.map(({ key }) => shardOf(key)))] }
+    ));
   }
 
   /**
-   * Returns the next events that this node has to deliver itself: those that have arrived without a gap, and all that
-   * concern the nodes `gone`.
+   * Returns the next events between this node and `peer` that this node has to deliver itself: those that have arrived
+   * without a gap, or all if the peer `isGone`.
    */
-  due(gone: readonly string[], rowsMax: number, bytesMax: number): (NumberedEvent & { row: number })[] {
+  due(peer: string, isGone: boolean, rowsMax: number, bytesMax: number): (NumberedEvent & { row: number })[] {
     const rows = this.database.query(
       `SELECT bundled.rowid FROM bundled JOIN bundled_streams USING (direction, peer, handler)
-      WHERE (direction = 'in' AND number <= last) OR peer IN (SELECT value FROM json_each(?)) ORDER BY number LIMIT ?`,
-    ).values(JSON.stringify(gone), rowsMax);
+      WHERE peer = ? AND (? OR (direction = 'in' AND number <= last)) ORDER BY number LIMIT ?`,
+    ).values(peer, Number(isGone), rowsMax);
     const read = this.database.query(`SELECT rowid AS row, ${EVENT_COLUMNS} FROM bundled WHERE rowid = ?`);
     const events: (NumberedEvent & { row: number })[] = [];
     let bytes = 0;
@@ -214,6 +302,16 @@ export class BundledTable {
     return this.database.query("SELECT 1 FROM sqlite_schema WHERE name = 'bundled_streams'").get() !== null;
   }
 
+  /** Lets a key wait only for the events that are left of it. */
+  #recountKey({ peer, handler, keyRule, key }: FarKey): void {
+    const ofKey = "peer = ?1 AND handler = ?2 AND keyRule = ?3 AND key = ?4";
+    this.database.query(`DELETE FROM bundled_keys WHERE ${ofKey}`).run(peer, handler, keyRule, key);
+    this.database.query(
+      `INSERT INTO bundled_keys SELECT peer, handler, keyRule, key, ?5, number FROM bundled
+      WHERE direction = 'out' AND ${ofKey} ORDER BY number DESC LIMIT 1`,
+    ).run(peer, handler, keyRule, key, shardOf(key));
+  }
+
   /** Moves the end of an incoming stream over the events that follow it without a gap. */
   #advance(peer: string, handler: string): void {
     let last = this.#last("in", peer, handler);
@@ -221,8 +319,8 @@ export class BundledTable {
       `SELECT number, previous FROM bundled WHERE ${STREAM} AND number > ? ORDER BY number`,
     );
     for (const { number, previous } of held.all("in", peer, handler, last) as NumberedEvent[]) {
-      if (previous > last) break;
-      last = number;
+      // A later event can close the gap before an earlier one, if the sender has dropped the missing events.
+      if (previous <= last) last = number;
     }
     this.#setLast("in", peer, handler, last);
   }
@@ -238,6 +336,8 @@ export class BundledTable {
     this.database.query(
       `UPDATE bundled SET number = number + ?, previous = iif(previous = 0, 0, previous + ?), sentIn = 0 WHERE ${STREAM}`,
     ).run(shift, shift, "out", peer, handler);
+    this.database.query("UPDATE bundled_keys SET number = number + ? WHERE peer = ? AND handler = ?")
+      .run(shift, peer, handler);
     this.#setLast("out", peer, handler, last + shift);
   }
 
@@ -251,11 +351,12 @@ export class BundledTable {
   }
 
   #setLast(direction: StreamCounts["direction"], peer: string, handler: string, last: number): void {
-    this.database.query("INSERT OR REPLACE INTO bundled_streams VALUES (?, ?, ?, ?, 1)").run(
+    this.database.query("INSERT OR REPLACE INTO bundled_streams VALUES (?, ?, ?, ?, ?)").run(
       direction,
       peer,
       handler,
       last,
+      Date.now(),
     );
   }
 }

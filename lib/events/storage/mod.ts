@@ -16,4 +16,4 @@ export {
 } from "./delayed_table.ts";
 export { type DeadPage, type DeadRow, PAGE_BYTES_MAX, PAGE_ROWS_MAX, type StoredTotals } from "./event_database.ts";
 export { EventStore } from "./event_store.ts";
-export type { Acknowledgement, NumberedEvent, OutgoingHead, StreamCounts } from "./bundled_table.ts";
+export type { Acknowledgement, FarKey, NumberedEvent, OutgoingHead, StreamCounts } from "./bundled_table.ts";
