@@ -23,9 +23,17 @@ export class EventTransport {
     return this.known.missing(present, Infinity).length > this.remoteNodes.missing(present).length;
   }
 
-  /** Returns the ids of all members that were not removed, including failed and departed nodes, which may come back. */
+  /**
+   * Returns the ids of all members that were not removed, including failed and departed nodes, which may come back. Such
+   * a node no longer counts once a live node has its name.
+   */
   memberIds(): Set<string> {
-    const ids = [...this.gossip.members(), ...this.known.everybody()].map(({ id }) => id);
+    const members = this.gossip.members();
+    const liveNames = new Set(members.filter(({ state }) => state === "alive").map(({ record }) => record.name));
+    const current = members.filter(({ state, record }) =>
+      state === "alive" || state === "suspect" || !liveNames.has(record.name)
+    );
+    const ids = [...current, ...this.known.everybody()].map(({ id }) => id);
     return new Set(ids.filter((id) => !this.removed.has(id)));
   }
 

@@ -117,3 +117,13 @@ test("a removed node stays forgotten after a crash", () => {
   known.forget("bob");
   expect(open().isEmpty).toBe(true);
 });
+
+test.each(["failed", "left"] as const)("a node that joins again replaces its %s self, also for bundles", (state) => {
+  const known = open();
+  known.see(member("mars", state, "old"), RECORD);
+  known.noteBundle("old", "mars");
+  known.see(member("mars", "alive", "new"), RECORD);
+  expect(known.everybody().map(({ id }) => id)).toEqual(["new"]);
+  known.noteBundle("old", "mars");
+  expect(known.bundlePeers()).toEqual([]);
+});

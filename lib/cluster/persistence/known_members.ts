@@ -88,6 +88,9 @@ export class KnownMembers {
 
   /** Records at once that a bundle has gone to a node, or has come from it. */
   noteBundle(id: string, name: string): void {
+    // A late bundle must not bring back a node that has joined again under a new id.
+    const hasSuccessor = this.#members.values().some((other) => other.name === name && other.missingSince === null);
+    if (hasSuccessor && !this.everybody().some((other) => other.id === id)) return;
     setBounded(this.#bundlePeers, id, { id, name, bundleAt: Date.now() }, MEMBERS_MAX);
     this.#writeSoon();
     this.flush();
@@ -107,7 +110,7 @@ export class KnownMembers {
   ): void {
     const listensAt = isBehindRouter ? null : { addresses, gossipPort, nodePort };
     this.#admitted = this.#admitted.filter((other) => other.id !== id && other.name !== name);
-    if (state === "alive" && this.#bundlePeers.delete(id)) this.#writeSoon();
+    if (state === "alive") this.#forgetAbsent(name);
     if (state === "left") return this.#depart({ id, name, address, listensAt, leftAt: Date.now() });
     this.#departed.delete(id);
     const before = this.#members.get(id);
@@ -218,6 +221,13 @@ export class KnownMembers {
       writeJson(this.path, { format: FORMAT, cluster: this.cluster, ...nodes }, { isIndented: true });
     } catch (error) {
       this.log(`warn: remembering the members of the cluster: ${toCellError(error).message}`);
+    }
+  }
+
+  /** Forgets the absent nodes of a name, because a node of that name is alive: the same one, or one that replaces it. */
+  #forgetAbsent(name: string): void {
+    for (const nodes of [this.#bundlePeers, this.#departed]) {
+      for (const other of nodes.values()) if (other.name === name && nodes.delete(other.id)) this.#writeSoon();
     }
   }
 
