@@ -96,7 +96,7 @@ export async function* readBundle(
   const frameKey = key.unwrap(wrapped);
   if (frameKey === undefined) {
     const message =
-      "the bundle is encrypted for an earlier key of this node. Export one for its sender, to tell the new key";
+      "the bundle is encrypted for an earlier key of this node. Export a bundle for its sender, so that the sender learns the new key";
     throw new CellError("FAILED_PRECONDITION", message);
   }
   const frames = new FrameCipher(frameKey, signed);

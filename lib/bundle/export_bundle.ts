@@ -1,9 +1,10 @@
-import { CellError, DAY, formatSize, sum } from "../base/mod.ts";
-import { ACKNOWLEDGEMENTS, NUMBERED_EVENTS, SYNC_MESSAGE, takePage } from "../events/mod.ts";
+import { CellError, formatSize, sum } from "../base/mod.ts";
+import { ACKNOWLEDGEMENTS, NUMBERED_EVENTS, type OutgoingHead, SYNC_MESSAGE, takePage } from "../events/mod.ts";
 import type { MemberNode } from "../fleet/mod.ts";
 import { readCertificate } from "../net/identity/mod.ts";
 import type { BundlePiece, BundleReport } from "../service/agent_api/mod.ts";
 import { BundleWriter, compress, END_BYTES } from "./bundle_file.ts";
+import { nearEndOf, ownCertificateWarnings } from "./certificate_warnings.ts";
 import { type MissingRelease, missingReleases, ownArtifacts } from "./missing_releases.ts";
 import { encodePart, type Part, type Summary } from "./parts.ts";
 import { type PeerSummary, readSummary, updateSummary } from "./peer_summaries.ts";
@@ -11,14 +12,13 @@ import type { BundlePorts } from "./ports.ts";
 
 /** The bytes that a frame and a part add to a page of events. */
 const PAGE_OVERHEAD_BYTES = 80;
-/** An export warns if the receiver's certificate ends within this time, and this node cannot renew it. */
-const EXPIRY_WARNING_MS = 20 * DAY;
 
 type Pieces = AsyncGenerator<BundlePiece, void, void>;
 
 /**
  * Writes one bundle, the most urgent first: the summary with acknowledgements and certificates, then records and
- * secrets, then events by priority, and then releases with new packages. A part that does not fit is left out.
+ * secrets, then unsent events by priority, then releases with new packages, and last the events that an earlier bundle
+ * had. A part that does not fit is left out.
  */
 export class BundleExport {
   readonly #known: PeerSummary;
@@ -62,21 +62,17 @@ export class BundleExport {
     yield { kind: "bytes", bytes: this.#writer.start };
     yield this.#frame(summary);
 
+    const report = this.#report;
+    report.warnings.push(...ownCertificateWarnings(ports.cluster));
     const { missing, failures } = await missingReleases(ports, peer.id, this.#known);
-    for (const [service, why] of failures) this.#report.warnings.push(`the release of ${service} is left out: ${why}`);
-    const apart = new Set([...missing.map(({ service }) => service), ...failures.keys()]);
-    for (const { bytes, count } of ports.view.offers.offers(this.#knownRecords, (service) => !apart.has(service))) {
-      const offer = compress(encodePart({ kind: "records", bytes }));
-      if (this.#fits([offer])) {
-        this.#report.records += count;
-        yield this.#frame(offer);
-      } else {this.#report.warnings.push(
-          `${count} of the cluster's records did not fit: they need ${offer.length} bytes`,
-        );}
-    }
-    for (const release of missing.filter((one) => one.package === undefined)) yield* this.#release(release);
-    yield* this.#events();
-    for (const release of missing.filter((one) => one.package !== undefined)) yield* this.#release(release);
+    for (const [service, why] of failures) report.warnings.push(`the release of ${service} is left out: ${why}`);
+    yield* this.#records(new Set([...missing.map(({ service }) => service), ...failures.keys()]));
+    for (const release of missing.filter(({ packages }) => packages.length === 0)) yield* this.#release(release);
+    const heads = await ports.events.outgoing(peer.id, this.#known.reaches);
+    yield* this.#events(heads.filter(({ sentIn }) => sentIn === 0));
+    for (const release of missing.filter(({ packages }) => packages.length > 0)) yield* this.#release(release);
+    yield* this.#events(heads.filter(({ sentIn }) => sentIn > 0));
+    report.eventsLeft = heads.length - report.events;
     yield { kind: "bytes", bytes: this.#writer.end() };
     ports.cluster.noteExchange(peer.id, peer.name);
     yield { kind: "report", report: this.#report };
@@ -103,59 +99,75 @@ export class BundleExport {
 
   async #renewal(): Promise<string | null> {
     const { ports: { cluster }, peer: { name } } = this;
-    if (this.#known.certificate === "") return null;
+    if (this.#known.certificate === "") {
+      const warning =
+        `no bundle of ${name} has arrived yet. Without one, its certificate cannot be renewed, and ends ` +
+        `within 90 days. On ${name}: cell bundle export --for ${cluster.identity.name} FILE`;
+      if (cluster.isAuthority) this.#report.warnings.push(warning);
+      return null;
+    }
     const certificate = Uint8Array.fromBase64(this.#known.certificate);
     const renewal = await cluster.renewIfDue(certificate, Uint8Array.fromBase64(this.#known.renewalRequest));
-    const { notAfterMs } = readCertificate(certificate);
-    // A node that reaches an authority has renewed its certificate before this time.
-    if (renewal === undefined && notAfterMs - Date.now() < EXPIRY_WARNING_MS) {
+    const day = nearEndOf(readCertificate(certificate));
+    if (renewal === undefined && day !== undefined) {
       const how = cluster.isAuthority
         ? `Import a newer bundle of ${name}`
         : "Only the bundles of an authority renew it";
-      const day = new Date(notAfterMs).toISOString().slice(0, 10);
       this.#report.warnings.push(`the last known certificate of ${name} ends on ${day}. ${how}`);
     }
     return renewal ?? null;
   }
 
-  /** Writes a release whole or not at all: its package, its settings, and then its records. */
-  async *#release({ service, sealed, package: archive, hasImage }: MissingRelease): Pieces {
+  /** Writes the records that the peer lacks, except those of the services whose records travel with their release. */
+  *#records(withRelease: ReadonlySet<string>): Generator<BundlePiece, void, void> {
+    const offers = this.ports.view.offers.offers(this.#knownRecords, (service) => !withRelease.has(service));
+    for (const { bytes, count } of offers) {
+      const offer = compress(encodePart({ kind: "records", bytes }));
+      if (!this.#fits([offer])) {
+        this.#report.warnings.push(`${count} of the cluster's records did not fit: they need ${offer.length} bytes`);
+        continue;
+      }
+      this.#report.records += count;
+      yield this.#frame(offer);
+    }
+  }
+
+  /** Writes a release whole or not at all: its packages, its settings, and then its records. */
+  async *#release({ service, sealed, packages, warnings }: MissingRelease): Pieces {
     const report = this.#report;
     const offers = this.ports.view.offers.offers(this.#knownRecords, (one) => one === service);
     const rest = [...sealed, ...offers.map(({ bytes }): Part => ({ kind: "records", bytes }))].map(encodePart).map(
       compress,
     );
     let bytes = sizeOf(rest);
-    if (archive !== undefined && this.bytesMax < Infinity) {
-      for await (const content of this.#archive(archive)) bytes += sizeOf([content]);
+    if (this.bytesMax < Infinity) {
+      for await (const content of this.#archives(packages)) bytes += sizeOf([content]);
     }
     if (report.bytes + bytes > this.bytesMax) {
       report.warnings.push(`the release of ${service} did not fit: it needs ${formatSize(bytes)} in one bundle`);
       return;
     }
-    if (archive !== undefined) {
-      for await (const content of this.#archive(archive)) yield this.#frame(content);
-      report.packages.push(service);
-    }
+    for await (const content of this.#archives(packages)) yield this.#frame(content);
+    if (packages.length > 0) report.packages.push(service);
     for (const content of rest) yield this.#frame(content);
     report.sealedFiles += sealed.length;
     report.records += sum(offers.map(({ count }) => count));
-    if (hasImage) report.warnings.push(`the image of ${service} is not in the bundle: ${report.node} has to pull it`);
+    report.warnings.push(...warnings);
   }
 
-  async *#archive(part: Extract<Part, { kind: "package" }>): AsyncGenerator<Uint8Array, void, void> {
-    yield compress(encodePart(part));
-    for await (const bytes of this.ports.artifacts.packages.read(part.sha256, part.base ?? undefined)) {
-      if (bytes.length > 0) yield compress(encodePart({ kind: "piece", bytes }));
+  async *#archives(packages: MissingRelease["packages"]): AsyncGenerator<Uint8Array, void, void> {
+    for (const part of packages) {
+      yield compress(encodePart(part));
+      for await (const bytes of this.ports.artifacts.packages.read(part.sha256, part.base ?? undefined)) {
+        if (bytes.length > 0) yield compress(encodePart({ kind: "piece", bytes }));
+      }
+      yield compress(encodePart({ kind: "piece", bytes: new Uint8Array() }));
     }
-    yield compress(encodePart({ kind: "piece", bytes: new Uint8Array() }));
   }
 
-  async *#events(): Pieces {
+  async *#events(heads: OutgoingHead[]): Pieces {
     const { ports: { events }, peer } = this;
     const report = this.#report;
-    let heads = await events.outgoing(peer.id, this.#known.reaches);
-    const total = heads.length;
     while (heads.length > 0) {
       const page = takePage(heads, this.bytesMax - report.bytes - PAGE_OVERHEAD_BYTES);
       if (page.length === 0) {
@@ -171,7 +183,6 @@ export class BundleExport {
       report.events += numbered.length;
       yield this.#frame(compress(encodePart({ kind: "events", bytes: NUMBERED_EVENTS.encode(numbered) })));
     }
-    report.eventsLeft = total - report.events;
   }
 
   #fits(contents: readonly Uint8Array[]): boolean {

@@ -1,16 +1,21 @@
-import { createReadStream, mkdirSync, rmSync } from "node:fs";
+import { createReadStream, mkdirSync, rmSync, statfsSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
-import { CellError, toCellError } from "../base/mod.ts";
+import { CellError, formatSize, KIB, MIB, toCellError } from "../base/mod.ts";
 import { ACKNOWLEDGEMENTS, NUMBERED_EVENTS, SYNC_MESSAGE } from "../events/mod.ts";
 import { obeys } from "../fleet/mod.ts";
 import { type Certificate, nodeIdOf, shortId, verifyNodeSignature } from "../net/identity/mod.ts";
 import type { BundleReport } from "../service/agent_api/mod.ts";
 import { type Header, readBundle } from "./bundle_file.ts";
+import { ownCertificateWarnings } from "./certificate_warnings.ts";
 import { emptyReport } from "./export_bundle.ts";
 import { decodePart, type Part, type Summary } from "./parts.ts";
 import { readSummary, updateSummary } from "./peer_summaries.ts";
 import type { BundlePorts } from "./ports.ts";
+
+/** The maximum size of a bundle's records, which wait in memory. Each offer counts as at least `OFFER_BYTES_MIN`. */
+const RECORDS_BYTES_MAX = 64 * MIB;
+const OFFER_BYTES_MIN = 16 * KIB;
 
 type Parts = AsyncGenerator<Part, void, void>;
 
@@ -29,11 +34,16 @@ export class BundleImport {
     const copy = join(folder, "importing");
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     try {
+      let recordsBytes = 0;
       for await (const part of this.#parts(this.#copying(bytes, copy))) {
-        if (part.kind === "records") this.#offers.push(part.bytes);
+        if (part.kind !== "records") continue;
+        recordsBytes += Math.max(part.bytes.length, OFFER_BYTES_MIN);
+        if (recordsBytes > RECORDS_BYTES_MAX) throw tooLarge(`${formatSize(RECORDS_BYTES_MAX)} of records`);
+        this.#offers.push(part.bytes);
       }
       this.#report.node = this.#sender.name;
       await this.#apply(this.#parts(createReadStream(copy)));
+      this.#report.warnings.push(...ownCertificateWarnings(this.ports.cluster));
       return this.#report;
     } finally {
       rmSync(copy, { force: true });
@@ -46,9 +56,13 @@ export class BundleImport {
 
   async *#copying(bytes: AsyncIterable<Uint8Array>, path: string): AsyncGenerator<Uint8Array, void, void> {
     await using file = await open(path, "w", 0o600);
+    // The content needs the other half when it is stored.
+    const { bavail, bsize } = statfsSync(path);
+    const bytesMax = bavail * bsize / 2;
     for await (const piece of bytes) {
-      await file.appendFile(piece);
       this.#report.bytes += piece.length;
+      if (this.#report.bytes > bytesMax) throw tooLarge(`${formatSize(bytesMax)}, half of the free disk space`);
+      await file.appendFile(piece);
       yield piece;
     }
   }
@@ -158,6 +172,11 @@ export class BundleImport {
       }
     }
     await packages.store(sha256, pieces(), base ?? undefined);
-    this.#report.packages.push(service);
+    if (!this.#report.packages.includes(service)) this.#report.packages.push(service);
   }
+}
+
+function tooLarge(limit: string): CellError {
+  const message = `the bundle has more than ${limit}. Nothing of it was applied. Export smaller ones with --max-size`;
+  return new CellError("FAILED_PRECONDITION", message);
 }

@@ -5,13 +5,15 @@ import type { Part } from "./parts.ts";
 import type { PeerSummary } from "./peer_summaries.ts";
 import type { BundlePorts } from "./ports.ts";
 
-/** The part of a kept service's current release that another node lacks. */
+type PackagePart = Extract<Part, { kind: "package" }>;
+
+/** The parts that another node lacks of a kept service's current release, and of the one that a failed trial restores. */
 export interface MissingRelease {
   readonly service: string;
   readonly sealed: readonly Part[];
-  /** Undefined if the node has the package. */
-  readonly package: Extract<Part, { kind: "package" }> | undefined;
-  readonly hasImage: boolean;
+  /** A package comes after its base. */
+  readonly packages: readonly PackagePart[];
+  readonly warnings: readonly string[];
 }
 
 /** The releases that a bundle has to carry, and the reason for each service whose release this node cannot get. */
@@ -27,28 +29,40 @@ export async function missingReleases(ports: BundlePorts, peer: string, known: P
   const missing: MissingRelease[] = [];
   const failures = new Map<string, string>();
   for (const [service, releases] of Map.groupBy(fleet.releaseArtifacts() ?? [], ({ service }) => service)) {
-    const current = releases[0]!;
-    const mayRun = nodes.some(({ labels }) => unmetCondition(current.where, labels) === undefined);
-    const lacks = (hash: string | undefined): hash is string => hash !== undefined && !known.artifacts.includes(hash);
-    if (!mayRun || !fleet.isObeyedBy(service, peer) || ![current.package, current.settings].some(lacks)) continue;
-    try {
-      await artifacts.hold(current);
-    } catch (error) {
-      failures.set(service, toCellError(error).message);
-      continue;
+    const wanted = releases.filter((release, index) =>
+      (index === 0 || release.isFallback) && [release.package, release.settings].some((hash) => lacks(known, hash)) &&
+      nodes.some(({ labels }) => unmetCondition(release.where, labels) === undefined)
+    );
+    if (wanted.length === 0 || !fleet.isObeyedBy(service, peer)) continue;
+    const held: ReleaseArtifacts[] = [];
+    const warnings: string[] = [];
+    for (const release of wanted.toReversed()) {
+      try {
+        await artifacts.hold(release);
+        held.push(release);
+      } catch (error) {
+        const { message } = toCellError(error);
+        if (release.isFallback) warnings.push(`the previous release of ${service} is left out: ${message}`);
+        else failures.set(service, message);
+      }
     }
-    const sealed = lacks(current.settings) ? artifacts.serveSettings(current.settings, peer) : [];
-    const isNeeded = lacks(current.package);
-    missing.push({
-      service,
-      sealed: sealed.map((file): Part => ({ kind: "sealed", ...file })),
-      package: isNeeded
-        ? { kind: "package", service, sha256: current.package, base: baseOf(ports, releases, known) }
-        : undefined,
-      hasImage: isNeeded && packageManifest(current.package).image !== undefined,
-    });
+    if (failures.has(service)) continue;
+    const files = held.flatMap(({ settings }) => lacks(known, settings) ? artifacts.serveSettings(settings, peer) : []);
+    const sealed = new Map(files.map((file): [string, Part] => [file.id, { kind: "sealed", ...file }]));
+    const hashes = [...new Set(held.map((release) => release.package))].filter((sha256) => lacks(known, sha256));
+    const packages = hashes.map((sha256, index): PackagePart => (
+      { kind: "package", service, sha256, base: hashes[index - 1] ?? baseOf(ports, releases, known) }
+    ));
+    if (hashes.some((sha256) => packageManifest(sha256).image !== undefined)) {
+      warnings.push(`the image of ${service} is not in the bundle: the receiver has to pull it`);
+    }
+    missing.push({ service, sealed: [...sealed.values()], packages, warnings });
   }
   return { missing, failures };
+}
+
+function lacks(known: PeerSummary, hash: string | undefined): hash is string {
+  return hash !== undefined && !known.artifacts.includes(hash);
 }
 
 /** The hashes of the packages that this node stores and of the settings that it can read, of all kept releases. */

@@ -5,7 +5,7 @@
  * **No second protocol.** A bundle has the messages of a link: offers of the fleet's records, declarations of handlers,
  * archives of packages, sealed settings, revocations and certificates. Each is checked as on a link. A link asks what the
  * other node lacks; a bundle instead carries a summary of what its sender has, and the next bundle back leaves that out
- * (`peer_summaries.ts`). So a lost bundle costs only time, and nothing is ever marked as delivered on hope.
+ * (`peer_summaries.ts`). So a lost bundle costs only time, and only the receiver's summary marks a part as delivered.
  *
  * **Events** are the exception, because their order counts and the sender must delete them. `lib/events` numbers them, and
  * keeps them until a bundle back acknowledges them.
