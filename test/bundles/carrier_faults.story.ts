@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { DAY, MINUTE } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { until, whyNoLan } from "../harness/mod.ts";
@@ -59,16 +60,18 @@ describe.skipIf(whyNoLan() !== undefined || lacksTools("faketime"))("bundles", (
     const whole = readFileSync(bundle.path);
     expect(whole.includes("a-key-in-clear-text")).toBeFalse();
     const flipped = (at: number): Buffer => whole.with(at, whole.at(at)! ^ 1) as Buffer;
-    const broken = [
-      whole.subarray(0, -20),
-      flipped(-30),
-      flipped(200),
-      Buffer.concat([whole, whole]),
-      Buffer.from("hi"),
+    const broken: [Buffer, RegExp][] = [
+      [whole.subarray(0, -20), /it ends within the length of a frame/],
+      [flipped(-30), /the bundle is damaged: frame \d+ has changed/],
+      [flipped(200), /the bundle's sender/],
+      [Buffer.concat([whole, whole]), /extra data follows/],
+      [Buffer.from("hi"), /it ends within its start/],
     ];
-    for (const bytes of broken) {
+    for (const [bytes, message] of broken) {
       writeFileSync(`${bundle.path}.bad`, bytes);
-      expect((await mars.cell(["bundle", "import", `${bundle.path}.bad`])).exit).toBeGreaterThan(0);
+      const { exit, stderr } = await mars.cell(["bundle", "import", `${bundle.path}.bad`]);
+      expect(stderr).toMatch(message);
+      expect(exit).toBeGreaterThan(0);
     }
     expect((await earth.cell(["bundle", "import", bundle.path])).stderr).toContain("the bundle is for the node mars");
     expect((await earth.cell(["bundle", "export", "--for", "mars", "clock"])).stderr).toContain("is no bundle");
@@ -83,6 +86,26 @@ describe.skipIf(whyNoLan() !== undefined || lacksTools("faketime"))("bundles", (
     // The events that mars has not acknowledged are not lost with it.
     const { handlers } = JSON.parse((await earth.ok(["events", "--json"])).stdout);
     expect(handlers[0].waiting + handlers[0].dead).toBe(2);
+  }, 3 * MINUTE);
+
+  test.concurrent("the events for a node that has joined again under a new id reach it", async () => {
+    await using pair = new FarPair();
+    const { earth, mars } = pair;
+    await pair.join();
+    await mars.deploy("rover", recorderSource("command"));
+    await pair.separate();
+    await publish(earth, "command", "arm", [0, 1]);
+    await pair.export(earth);
+    await publish(earth, "command", "arm", [2]);
+    await mars.ok(["down"]);
+    for (const name of readdirSync(mars.home).filter((name) => name !== "node.toml")) {
+      rmSync(join(mars.home, name), { recursive: true });
+    }
+    await mars.up();
+    await mars.deploy("rover", recorderSource("command"));
+    pair.reconnect();
+    await mars.ok(["join", await earth.token()]);
+    expect(await numbersSeenBy(mars, "rover", 3)).toEqual([0, 1, 2]);
   }, 3 * MINUTE);
 
   test.concurrent("a release travels whole or not at all, and only a manager's is stored", async () => {
