@@ -52,7 +52,7 @@ export function command(): AnyCommand {
       saySection("Left to do before a deploy:", todos.flatMap(todoLines));
       if (unseen.length > 0) {
         saySection(
-          `If ${nameList(unseen)} is deployed already, see which of its variables and secrets are in the way:`,
+          `If you have deployed ${nameList(unseen)} already, see which variables and secrets are in the way:`,
           [
             `cell add ${[database.name, ...unseen].join(" ")} --dry-run --remote USER@HOST`,
           ],

@@ -114,6 +114,8 @@ test.each<[string, Files, string, RegExp]>([
   ["mariadb", { "go.mod": "github.com/go-sql-driver/mysql" }, "DATABASE_URL", /^app:.*@tcp\(.*\)\/app\?/],
   ["mariadb", { "Gemfile": 'gem "mysql2"' }, "DATABASE_URL", /^mysql2:/],
   ["redis", { "build.gradle": "org.springframework.boot" }, "SPRING_DATA_REDIS_URL", /^redis:/],
+  ["redis", { "requirements.txt": "redis\nrq==1.15.1" }, "RQ_REDIS_URL", /^redis:/],
+  ["redis", { "pyproject.toml": 'dependencies = ["rq>=2"]' }, "RQ_REDIS_URL", /^redis:/],
 ])("%s for %j is in %s", (database, files, variable, url) => {
   const { clients: [client] } = add(project({ "cell.toml": PROGRAM, ...files }), database);
   expect(templateIn(client!.config.env![variable])).toMatch(url);

@@ -19,7 +19,14 @@ interface Connection {
 }
 
 /** The programs that do not take the usual URL. The first row that returns variables decides. */
-const CLIENTS: readonly ((connection: Connection) => Variables | false)[] = [spring, python, goMysql, rails, laravel];
+const CLIENTS: readonly ((connection: Connection) => Variables | false)[] = [
+  spring,
+  rq,
+  python,
+  goMysql,
+  rails,
+  laravel,
+];
 
 /** Returns the variables that lead a program to the database that runs as `service`. */
 export function urlVariables(database: Database, service: string, program: ProgramSigns): Variables {
@@ -45,6 +52,12 @@ function spring({ database, program, password, address, rest }: Connection): Var
     SPRING_DATASOURCE_USERNAME: user,
     SPRING_DATASOURCE_PASSWORD: password,
   };
+}
+
+/** `rq worker` reads only its own variable, and would otherwise look for Redis at localhost:6379. */
+function rq({ database: { scheme }, program, variable, rest }: Connection): Variables | false {
+  return scheme === "redis" && program.dependsOn("python", /(?<![\w.-])rq(?![\w.-])/i) &&
+    { [variable]: scheme + rest, RQ_REDIS_URL: scheme + rest };
 }
 
 /** SQLAlchemy needs the driver in the scheme, and passes a query to drivers that do not know `sslmode`. */
