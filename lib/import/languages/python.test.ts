@@ -28,6 +28,9 @@ test.each([
   [{ "charts.py": STREAMLIT, "streamlit_app.py": STREAMLIT }, "streamlit_app.py"],
   [{ "charts.py": STREAMLIT, "My Site.py": STREAMLIT, "pages/app.py": STREAMLIT }, "My Site.py"],
   [{ "charts.py": STREAMLIT, "ui/start.py": `${STREAMLIT}\nst.navigation([])` }, "ui/start.py"],
+  [{ "charts.py": STREAMLIT, "🏠_Home.py": `${STREAMLIT}\nst.title("Shop")` }, "🏠_Home.py"],
+  [{ "app.py": `${STREAMLIT}\nmain()`, "charts.py": `${STREAMLIT}\nst.title("Shop")` }, "app.py"],
+  [{ "charts.py": STREAMLIT, "site.py": `${STREAMLIT}\nif __name__ == "__main__": show()` }, "site.py"],
 ])("Streamlit runs the main script of %j", (files, script) => {
   const { command, build } = recipeOf(files);
   expect(command!.slice(2, 7)).toEqual(["streamlit", "run", script, "--server.address={host}", "--server.port={port}"]);
@@ -42,6 +45,15 @@ test("a line that runs Streamlit keeps its own options, and the arguments of its
 test("Streamlit beside another application is named as left out", () => {
   const { todos } = recipeOf({ "api.py": "app = FastAPI()", "ui.py": STREAMLIT });
   expect(todos).toContainEqual(expect.objectContaining({ at: "ui.py:1", isEssential: true }));
+});
+
+test.each([
+  ["SECRET_KEY = os.environ.get('SECRET_KEY') or 'guess'", ["cell secret set shop SECRET_KEY --new"]],
+  ['app.config["SECRET_KEY"] = os.getenv("APP_KEY", "dev")', ["cell secret set shop APP_KEY --new"]],
+  ['app.secret_key = os.environ["KEY"]', ["cell secret set shop KEY --new"]],
+  ['STRIPE_SECRET_KEY = os.environ["STRIPE"]', []],
+])("Flask with %s", (line, steps) => {
+  expect(linesOf(recipeOf({ "app.py": `app = Flask(__name__)\n${line}` }))).toEqual(steps);
 });
 
 test("Django with its settings in variables, compressed files and background processes", () => {

@@ -43,6 +43,9 @@ const DJANGO_SERVERS = {
 };
 const ENTRY_NAME = /(?:^|\/)(?:main|app|[aw]sgi|server|run)\.py$/;
 const USES_STREAMLIT = /^(?:import|from) streamlit\b/m;
+/** Tells a script from a module of helpers, which only defines names. */
+const RUNS_AS_SCRIPT = /^(?:st\.[\w.]+\(|with st\.|if __name__\b)/m;
+const FLASK_KEY_VARIABLE = /\bsecret_key\b["'\]]* *= *(?:os\.)?(?:environ(?:\.get)?|getenv)[([]\s*["'](\w+)["']/i;
 /** The usual names of the main script, the preferred one first. */
 const STREAMLIT_NAMES = ["streamlit_app.py", "app.py", "main.py", "home.py"];
 
@@ -52,7 +55,7 @@ export function findServer(
   sources: readonly Source[],
   service: string,
 ): PythonServer | undefined {
-  const server = django(project, sources, service) ?? fastApi(project, sources) ?? flask(project, sources);
+  const server = django(project, sources, service) ?? fastApi(project, sources) ?? flask(project, sources, service);
   if (server === undefined) return streamlit(sources);
   const omitted = todoAt(service === project.name ? sources : [], USES_STREAMLIT, {
     text: `Only the application of ${server.title} runs. For this one of Streamlit too, list both in a Procfile.`,
@@ -66,6 +69,7 @@ function streamlit(sources: readonly Source[]): PythonServer | undefined {
   const [entry] = [
     ...STREAMLIT_NAMES.flatMap((name) => scripts.filter(({ path }) => basename(path).toLowerCase() === name)),
     ...scripts.filter(({ text }) => /\.(?:navigation|set_page_config)\(/.test(text)),
+    ...scripts.filter(({ text }) => RUNS_AS_SCRIPT.test(text)),
     ...scripts,
   ];
   return entry && {
@@ -126,14 +130,21 @@ function fastApi(project: ProjectFolder, sources: readonly Source[]): PythonServ
   };
 }
 
-function flask(project: ProjectFolder, sources: readonly Source[]): PythonServer | undefined {
+function flask(project: ProjectFolder, sources: readonly Source[], service: string): PythonServer | undefined {
   const app = findApp(project, sources, "Flask");
+  const [keyVariable] = sources.flatMap(({ text }) => FLASK_KEY_VARIABLE.exec(text)?.[1] ?? []);
   return app && {
     title: "Flask",
     root: app.root,
     line: `gunicorn '${app.name}${app.isFactory ? "()" : ""}' ${GUNICORN_OPTIONS}`,
     packages: ["gunicorn"],
     ...project.hasFile("migrations/alembic.ini") && { migrate: `flask --app ${app.name} db upgrade` },
+    // Without the variable, most programs sign their sessions with a key that stands in the code.
+    todos: todoAt(sources, FLASK_KEY_VARIABLE, {
+      text: "Set the key before you publish the site:",
+      lines: [`cell secret set ${service} ${keyVariable} --new`],
+      isEssential: false,
+    }),
   };
 }
 
