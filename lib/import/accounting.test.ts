@@ -195,6 +195,11 @@ const CASES: [string, Files, string[]][] = [
       "Write your host name as baseURL",
     ],
   ],
+  ["Hugo with settings in JSON", { "hugo.json": '{"baseURL": "https://example.org/"}', "content/a.md": "" }, [
+    "hugo --destination",
+    "The pages link to https://example.org/.",
+  ]],
+  ["a program with a config.json", { ...NODE, "config.json": '{"baseURL": "/api"}', "content/a.md": "" }, ["!hugo"]],
   ["the manual of a program", { ...NODE, "mkdocs.yml": "", "config.toml": "" }, ["!mkdocs", "!hugo"]],
   ["MkDocs with its requirements", { "mkdocs.yml": "", "requirements.txt": "mkdocs-material" }, ["-m mkdocs build"]],
 ];

@@ -7,8 +7,10 @@ import { sourcesAtTop } from "./sources.ts";
 const SITE = `${BUILD_FOLDER}/site`;
 const ENVIRONMENT = `${BUILD_FOLDER}/mkdocs`;
 const HUGO_FILES = ["hugo", "config/_default/hugo", "config/_default/config", "config"].flatMap((name) =>
-  ["toml", "yaml", "yml"].map((ending) => `${name}.${ending}`)
-);
+  ["toml", "yaml", "yml", "json"].map((ending) => `${name}.${ending}`)
+)
+  // A project of Nuxt may have this file with a `baseURL`, and the folders of Hugo too.
+  .filter((file) => file !== "config.json");
 const REQUIREMENTS = ["docs/requirements.txt", "requirements-docs.txt", "requirements/docs.txt", "requirements.txt"];
 
 /** Sites of Hugo. */
@@ -21,11 +23,12 @@ function hugo(project: ProjectFolder): Recipe | undefined {
   const file = HUGO_FILES.find((name) => project.hasFile(name))!;
   // Any program may have a config.toml.
   const hasPages = ["content", "layouts", "archetypes"].some((name) => project.hasFolder(name));
-  if (!file.includes("hugo") && !(hasPages && /^(?:baseURL|theme)\b/im.test(project.text(file)!))) return undefined;
+  const text = project.text(file)!;
+  if (!file.includes("hugo") && !(hasPages && /^(?:baseURL|theme)\b|"baseURL"\s*:/im.test(text))) return undefined;
   const emptyThemes = project.list("themes").filter((name) =>
     project.hasFolder(`themes/${name}`) && project.list(`themes/${name}`).length === 0
   );
-  const base = /^baseURL\s*[=:]\s*["']?([^\s"']*)/im.exec(project.text(file)!)?.[1] ?? "/";
+  const base = /(?:^baseURL|"baseURL")\s*[=:]\s*["']?([^\s"']*)/im.exec(text)?.[1] ?? "/";
   return {
     ...site(project, "Hugo", [
       ...project.hasFile("package.json") ? new NpmProject(project).preparation() : [],
