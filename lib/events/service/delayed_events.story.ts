@@ -41,6 +41,7 @@ class Node {
         [...nodes].filter(([id, { isLive }]) => id !== name && isLive).map(([id]) => ({ id, startedAtMs: 1 })),
       memberIds: () => new Set(nodes.keys()),
       nameOf: (id) => id,
+      rttOf: () => undefined,
       async ask(id, question, bytes) {
         if (question !== "compareDelayed") return undefined;
         node.comparisons++;
