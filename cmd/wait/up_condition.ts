@@ -1,6 +1,7 @@
 import { CellError, SECOND } from "../../lib/base/mod.ts";
+import { askLooks } from "../../lib/deploy/look/mod.ts";
 import type { KeptService, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent, findKept, isAbsent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, findKept, isAbsent } from "../../lib/service/agent_client/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
 import type { Condition } from "./condition.ts";
 
@@ -34,13 +35,26 @@ async function readinessOf(service: string): Promise<Readiness | undefined> {
   try {
     await using agent = await connectToAgent();
     const kept = await findKept(agent, service);
-    if (kept !== null) return keptReadiness(kept);
+    if (kept !== null) return await withCrashes(keptReadiness(kept), agent, service, "cluster");
     const deployed = (await agent.status()).services.find(({ name }) => name === service);
-    return deployed && deployedReadiness(deployed);
+    return deployed && await withCrashes(deployedReadiness(deployed), agent, service, "node");
   } catch (error) {
     if (isAbsent(error)) return undefined;
     throw error;
   }
+}
+
+/** A process that ends soon after each start looks ready between its crashes. */
+async function withCrashes(
+  readiness: Readiness,
+  agent: AgentClient,
+  service: string,
+  where: "node" | "cluster",
+): Promise<Readiness> {
+  if (readiness.obstacle !== undefined || readiness.isAsleep) return readiness;
+  const { looks } = await askLooks(agent, [{ service, where }], performance.now());
+  const crash = looks.flatMap(({ crashes }) => crashes).find((one) => one.isRepeating && one.sidecar === undefined);
+  return { ...readiness, obstacle: crash && `it keeps crashing: ${crash.reason}. See cell logs ${service}` };
 }
 
 /** The readiness of a service that the cluster keeps. */

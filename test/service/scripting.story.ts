@@ -72,6 +72,14 @@ test("cell wait outlasts an agent and a service that are not there yet, and says
   }
 }, MINUTE);
 
+test("cell wait does not take the time between two crashes for up", async () => {
+  await using node = new ClusterNode("ann");
+  await node.up();
+  node.write("flaky/cell.toml", '[cell]\ncommand = ["sh", "-c", "sleep 2; exit 1"]\n');
+  expect((await node.ok(["deploy", "flaky"])).stderr).toContain("keeps crashing");
+  expect((await node.cell(["wait", "up", "flaky", "--timeout", "3s"])).exit).toBe(4);
+}, MINUTE);
+
 test("cell wait finds a service under cell run, and a publisher there is told that it needs the agent", async () => {
   await using machine = new Machine();
   machine.write(
