@@ -63,13 +63,13 @@ test("cell wait outlasts an agent and a service that are not there yet, and says
     "up loans": "it is stopped. cell restart loans",
     "members 2": "only ann is alive",
     "certificate shop.example.com": "no public gateway runs",
-    "synced loans": "deployed by hand",
   };
   for (const [condition, text] of Object.entries(missing)) {
     const late = await node.cell(["wait", ...condition.split(" "), "--timeout", "0s", "--json"]);
     const failure = { code: "DEADLINE_EXCEEDED", message: expect.stringContaining(text), retryable: true };
     expect([late.exit, failureOf(late)]).toMatchObject([4, failure]);
   }
+  expect((await node.cell(["wait", "synced", "loans"])).stderr).toContain("no copies to wait for");
 }, MINUTE);
 
 test("cell wait does not take the time between two crashes for up", async () => {
