@@ -37,7 +37,7 @@ export async function dialTls(options: DialTlsOptions): Promise<StreamLink<Remot
   const outgoing = new OutboundHandshake(options, address);
   const giveUp = (waitedMs: number): void => outgoing.fail(tooLate(address, waitedMs, outgoing.stage));
   using _whole = new PathTimer(timeoutMs, "handshake", () => outgoing.rttMs ?? options.rttMs?.(), giveUp);
-  // An address that is silent for one round trip is not worth the time of a whole handshake.
+  // The connect gets only one round trip, so that a dead address fails sooner than a slow handshake.
   using _connect = new PathTimer(timeoutMs, "connect", () => options.rttMs?.(), (waitedMs) => {
     if (pipe === undefined && outgoing.rttMs === undefined) giveUp(waitedMs);
   });

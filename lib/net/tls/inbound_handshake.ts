@@ -1,4 +1,4 @@
-import { CellError, KIB, pathTimeoutMs, PathTimer, toCellError } from "../../base/mod.ts";
+import { CellError, isSlowPath, KIB, pathTimeoutMs, PathTimer, toCellError } from "../../base/mod.ts";
 import { alertError, alertOfErrorCode, type Trust, type VerifiedIdentity } from "../identity/mod.ts";
 import { abandonedHandshake, type AnonymousPeer, CLOSE_LINGER_MS, type RemotePeer, StreamLink } from "../link/mod.ts";
 import { ADMITTED, refusalFrame } from "./admission_frame.ts";
@@ -56,6 +56,9 @@ export class InboundHandshake {
   private handshakeTimer: PathTimer | undefined;
   /** The round trip of the client's TCP connect; undefined where the kernel does not tell it. */
   private rttMs: number | undefined;
+  /** Whether `rttMs` covers the client's whole path. A relayed client connects from this machine. */
+  private isMeasured = false;
+  private readonly startedAtMs = performance.now();
   /** The link, once the client is admitted. */
   link: StreamLink<RemotePeer> | StreamLink<AnonymousPeer> | undefined;
   /** The client's remaining allowances: plaintext bytes, and TLS record bytes during the handshake. */
@@ -71,9 +74,8 @@ export class InboundHandshake {
   begin(socket: InboundSocket, rttMs: number | undefined): void {
     this.socket = socket;
     this.rttMs = rttMs;
-    // A relayed client connects from this machine, so its connect does not measure its path.
-    const isMeasured = rttMs !== undefined && socket.remoteAddress !== socket.localAddress;
-    const pathMs = (): number => isMeasured ? rttMs : this.owner.farthestRttMs();
+    this.isMeasured = rttMs !== undefined && socket.remoteAddress !== socket.localAddress;
+    const pathMs = (): number | undefined => this.isMeasured ? rttMs : this.owner.farthestRttMs();
     this.handshakeTimer = new PathTimer(this.owner.limits.handshakeMs, "handshake", pathMs, (waitedMs) => {
       const why = `it did not finish its handshake within ${waitedMs} ms`;
       if (!this.isDecided) this.decide(abandonedHandshake(this.address, why));
@@ -169,7 +171,7 @@ export class InboundHandshake {
     const link = this.link = peer.kind === "instance"
       ? new StreamLink(socket, peer, "tls", { gathers: true, readTcpState: isDirect ? readTcpState : undefined })
       : new StreamLink(socket, peer, "tls", { gathers: true, queueHighBytes: ANONYMOUS_QUEUE_BYTES });
-    link.pathRttMs = this.rttMs;
+    link.pathRttMs = peer.kind === "instance" ? this.pathRttMs() : this.rttMs;
     if (peer.kind === "anonymous") {
       const anonymousMs = pathTimeoutMs(owner.limits.anonymousMs, "call", this.rttMs);
       this.bytesLeft = ANONYMOUS_BYTES_MAX;
@@ -182,6 +184,13 @@ export class InboundHandshake {
     link.writer.append(ADMITTED);
     link.commit();
     owner.onAdmitted(this, link);
+  }
+
+  /** The round trip to an admitted client. The handshake of an unmeasured one has crossed its path at least once. */
+  private pathRttMs(): number | undefined {
+    if (this.isMeasured) return this.rttMs;
+    const boundMs = Math.min(performance.now() - this.startedAtMs, this.owner.farthestRttMs());
+    return isSlowPath(boundMs) ? boundMs : this.rttMs;
   }
 
   /**

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, jest, spyOn, test } from "bun:test";
+import { connect as connectTcp } from "node:net";
 import { networkInterfaces } from "node:os";
 import { connect } from "node:tls";
 import { CellError, MINUTE } from "../../base/mod.ts";
@@ -296,3 +297,17 @@ test("closing a listener ends handshakes and nothing else", async () => {
   expect(await asker.ask("still here")).toBe("still here");
   expect(listener.unauthenticated).toBe(0);
 });
+
+test.each([[0, false], [30_000, true]])(
+  "with the farthest peer at %d ms, a relayed client's slow handshake counts as its round trip: %p",
+  async (farthestMs, isSlow) => {
+    let nowMs = performance.now();
+    using _now = spyOn(performance, "now").mockImplementation(() => nowMs);
+    const listener = await world.listen({ farthestRttMs: () => farthestMs });
+    const socket = connectTcp(listener.port, "127.0.0.1");
+    await until(() => listener.unauthenticated === 1);
+    nowMs += 6000;
+    await world.dial(listener, { pipe: socket });
+    expect(Math.round(world.accepted[0]!.pathRttMs ?? 0) === 6000).toBe(isSlow);
+  },
+);

@@ -20,7 +20,7 @@ export class ManualTimers implements Disposable {
     const hold = (run: () => void, delayMs?: number, ...args: []) => {
       if (delayMs === undefined || !delaysMs.includes(delayMs)) return setTimeout(run, delayMs, ...args);
       const timer = setTimeout(() => {}, 2 ** 31 - 1);
-      this.#held.set(timer, { delayMs, run });
+      this.#held.set(timer, { delayMs, run: () => run(...args) });
       return timer;
     };
     const forget = (timer: never) => {

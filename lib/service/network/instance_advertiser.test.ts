@@ -135,3 +135,14 @@ test("a presence that is closed before it has begun leaves nothing behind", asyn
   await until(() => agent.streams.size === 0, "the streams to be given back");
   expect([presence.ports, agent.catalog.of("hello")]).toEqual([undefined, []]);
 });
+
+test("an instance gives a relayed handshake the time of the slowest path", async () => {
+  const { presence } = presenceOn(await agentOfOne());
+  await until(() => presence.ports !== undefined, "it to listen");
+  using timers = new ManualTimers(5000, 120_000);
+  using _relay = await Bun.connect({ hostname: "127.0.0.1", port: presence.ports!.tlsPort, socket: { data() {} } });
+  await until(() => timers.count(5000) > 0, "the handshake to begin");
+  timers.fire(5000);
+  expect(timers.count(120_000)).toBe(1);
+  await presence.close();
+});

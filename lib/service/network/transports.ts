@@ -1,5 +1,5 @@
 import type { CatalogInstance } from "../agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { CellError, RTT_MS_MAX } from "../../base/mod.ts";
 import { NUCLEUS, ownFolder, ownNetwork, relaySocket } from "../../host/home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import { type Link, type RemotePeer, staggeredDial } from "../../net/mod.ts";
@@ -127,8 +127,10 @@ export async function listenToNetwork(
   const { host, portFirst, portLast } = certification;
   const port = portFirst === 0 ? 0 : { from: portFirst, to: portLast };
   const shared = { host, port, credentials: () => own.certificate!.credentials, trust, ...options };
-  if (ownNetwork() !== "all") return await listenToRelay({ ...shared, path: relaySocket(ownFolder()!) });
-  const [quic, tls] = await Promise.allSettled([listenQuic(shared), listenTls(shared)]);
+  // An instance does not know how far the caller behind a relay is. Over QUIC, strangers would get that time too.
+  const overTls = { ...shared, farthestRttMs: () => RTT_MS_MAX };
+  if (ownNetwork() !== "all") return await listenToRelay({ ...overTls, path: relaySocket(ownFolder()!) });
+  const [quic, tls] = await Promise.allSettled([listenQuic(shared), listenTls(overTls)]);
   if (quic.status === "rejected" && tls.status === "rejected") throw tls.reason;
   const quicListener = quic.status === "fulfilled" ? quic.value : undefined;
   const tlsListener = tls.status === "fulfilled" ? tls.value : undefined;
