@@ -18,6 +18,8 @@ import { collectBytes } from "../../lib/host/sys/mod.ts";
 const JOIN_MS_MAX = pathTimeoutMs(90 * SECOND, "conversation", RTT_MS_MAX);
 /** The maximum wait for the first peer, so that the output can name it. */
 const FIRST_PEER_MS_MAX = 3 * SECOND;
+/** After this long, the progress line says why a join may take longer. */
+const SILENCE_MS = 10 * SECOND;
 const POLL_MS = 50 * MS;
 /** The limit for stdin, which is larger than the longest token. */
 const STDIN_BYTES_MAX = 16 * KIB;
@@ -81,7 +83,11 @@ async function join(joinArguments: JoinArguments | undefined): Promise<Joined> {
   using line = new ProgressLine();
   line.update(planOf(joinArguments));
   const before = await agent.cluster();
-  const status = await agent.join(joinArguments?.token, joinArguments?.address);
+  const timer = setTimeout(
+    () => line.update("no answer yet; waiting longer in case the cluster is far away"),
+    SILENCE_MS,
+  );
+  const status = await agent.join(joinArguments?.token, joinArguments?.address).finally(() => clearTimeout(timer));
   return { before, status, members: await membersSoon(agent) };
 }
 

@@ -179,3 +179,15 @@ test("when every address has timed out, they get the time of the slowest path", 
   const joined = await askToJoin({ token: tokenOf(authority), address: undefined, name: "two", signal }, far);
   expect(joined.contacts).toEqual(["192.0.2.1:9044"]);
 });
+
+test("a far node's refusal is reported as a refusal", async () => {
+  const authority = await createAuthority(Date.now());
+  const refusal = new CellError("UNAUTHENTICATED", "it is of another cluster");
+  const far: JoinDialer = {
+    seek: () => Promise.resolve([]),
+    dial: (_address, _fingerprint, _signal, _node, rttMs) =>
+      Promise.reject(rttMs === RTT_MS_MAX ? refusal : dialTimeoutError("silent")),
+  };
+  const joining = askToJoin({ token: tokenOf(authority), address: ADDRESSES[0], name: "two", signal }, far);
+  await expect(joining).rejects.toMatchObject({ code: refusal.code, message: "joining: it is of another cluster." });
+});

@@ -65,7 +65,7 @@ export async function askToJoin(attempt: JoinAttempt, dialer: JoinDialer): Promi
   const sought = address === undefined ? dialer.seek(token) : Promise.resolve([]);
   const failures: CellError[] = [];
   const tried = new Set<string>();
-  const silent: string[] = [];
+  const silent = new Map<string, number>();
   for (const candidates of [Promise.resolve(address === undefined ? token.addresses : [address]), sought]) {
     for (const candidate of await candidates) {
       if (tried.has(candidate)) continue;
@@ -74,27 +74,34 @@ export async function askToJoin(attempt: JoinAttempt, dialer: JoinDialer): Promi
       const link = await dialOrTell(() => dialer.dial(candidate, token.fingerprint, signal, token.node), failures);
       // Wait for the answer even if `signal` is aborted, because the request consumes one use of the token.
       if (link !== undefined) return await ask(link, attempt);
-      if (isDialTimeout(failures.at(-1))) silent.push(candidate);
+      if (isDialTimeout(failures.at(-1))) silent.set(candidate, failures.length - 1);
     }
   }
-  // A node that has refused this machine is an answer, and another address of it would give the same.
+  // After a refusal, skip the silent addresses. They probably lead to the same node, which would refuse again.
   const isRefused = failures.some(({ code }) => code === "UNAUTHENTICATED");
-  const link = isRefused ? undefined : await dialFar(silent, attempt, dialer);
+  const link = isRefused ? undefined : await dialFar(silent, attempt, dialer, failures);
   if (link !== undefined) return await ask(link, attempt);
   signal.throwIfAborted();
   throw nobody(failures, address === undefined);
 }
 
-/** Dials all `addresses` at once, with time for the slowest path. Returns the first link; undefined if none answers. */
+/**
+ * Dials all `silent` addresses at once, with time for the slowest path. Returns the first link; undefined if there is
+ * none. `silent` has each address's index in `failures`, where a new error replaces its timeout.
+ */
 async function dialFar(
-  addresses: readonly string[],
+  silent: ReadonlyMap<string, number>,
   { token, signal }: JoinAttempt,
   dialer: JoinDialer,
+  failures: CellError[],
 ): Promise<Link | undefined> {
   const decided = new AbortController();
   const ended = AbortSignal.any([signal, decided.signal]);
-  const dials = addresses.map((address) => dialer.dial(address, token.fingerprint, ended, token.node, RTT_MS_MAX));
-  // The first attempt at each address has recorded its error.
+  const dials = [...silent].map(([address, index]) =>
+    dialer.dial(address, token.fingerprint, ended, token.node, RTT_MS_MAX).catch((error: unknown) => {
+      throw failures[index] = toCellError(error);
+    })
+  );
   const link = await Promise.any(dials).catch(() => undefined);
   decided.abort();
   for (const dial of dials) dial.then((other) => other === link || other.destroy(), () => {});
