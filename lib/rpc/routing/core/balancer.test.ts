@@ -174,3 +174,11 @@ test("an instance that asks for a rest gets no calls until it is over", () => {
   expect(caller.call(250)).toEqual([0, 250]);
   expect(caller.call(100)).toEqual([50, 50]);
 });
+
+test("an instance on a slow path has its round trips to answer a ping", () => {
+  const [far] = new SimulatedCaller("round-robin", 2).instances;
+  far!.pathRttMs = 6000;
+  far!.pingedAtMs = 0;
+  const healthAt = (nowMs: number) => (far!.tick(nowMs), far!.health);
+  expect([6000, 13_000, 17_000].map(healthAt)).toEqual(["up", "degraded", "down"]);
+});

@@ -1,4 +1,4 @@
-import { MS, SECOND } from "../../../base/mod.ts";
+import { MS, pathTimeoutMs, SECOND } from "../../../base/mod.ts";
 import { CircuitBreaker } from "./circuit_breaker.ts";
 import { LatencyEstimate } from "./latency_estimate.ts";
 import { FailurePenalty, type Outcome } from "./failure_penalty.ts";
@@ -75,6 +75,8 @@ export class TrackedInstance {
   tripMs: number | undefined = undefined;
   /** Whether `tripMs` is an estimate that no ping has checked yet. */
   isTripUnchecked = false;
+  /** The round trip that the connection has measured. On a slow path, a ping gets more time. */
+  pathRttMs: number | undefined = undefined;
   readonly latency = new LatencyEstimate();
   readonly breaker = new CircuitBreaker();
 
@@ -253,7 +255,7 @@ export class TrackedInstance {
     this.breaker.tick(nowMs);
     this.#penalty.tick(nowMs);
     this.#weighMisses();
-    const pingMs = nowMs - this.pingedAtMs;
+    const pingMs = nowMs - this.pingedAtMs - pathTimeoutMs(0, "answer", this.pathRttMs);
     if (pingMs >= DOWN_AFTER_MS || this.#listedHealth === "down") this.health = "down";
     else this.health = pingMs >= DEGRADED_AFTER_MS ? "degraded" : this.#listedHealth;
     const warmth = Math.min(1, Math.max(WARMTH_MIN, (nowMs - this.#startedAtMs) / SLOW_START_MS));

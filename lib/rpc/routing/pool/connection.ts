@@ -90,6 +90,7 @@ export class PooledConnection extends TrackedInstance implements Versioned, Call
     this.globalId = endpoint.globalId ?? endpoint.id;
     this.list(endpoint.health, endpoint.load);
     this.estimateTrip(endpoint.rttMs);
+    this.pathRttMs = client.pathRttMs ?? endpoint.rttMs;
     this.advice = this.#hear(hello);
     client.observe(this);
   }
