@@ -109,7 +109,9 @@ static void streams(void) {
         EXPECT(kinds_silence_next(&client, &number), BAD_CALL);
         EXPECT(kinds_items_next(&client, &item), OK);
         CHECK(strcmp(item.error, "first") == 0);
-        EXPECT(kinds_items_next(&client, &item), TOO_LONG);
+        cell_mcu_code code;
+        while ((code = kinds_items_next(&client, &item)) == CELL_MCU_NO_ITEM) continue;
+        EXPECT(code, TOO_LONG);
         EXPECT(kinds_items_next(&client, &item), OK);
         expect(__LINE__, kinds_items_next(&client, &item), fails ? CELL_MCU_ABORTED : CELL_MCU_END);
         CHECK(strcmp(client.message, fails ? "stopped" : "") == 0 && cell_mcu_is_ready(&client));

@@ -80,7 +80,7 @@ export function fail(code: Code, length: u32): void {
 /** Its items look like the failure of a stream in JSON lines. */
 export async function* items(fails: boolean): AsyncGenerator<{ error: string }> {
   yield { error: "first" };
-  yield { error: "x".repeat(5000) };
+  yield { error: "x".repeat(fails ? 5000 : 200_000) };
   yield { error: "third" };
   if (fails) throw new CellError("ABORTED", "stopped");
 }

@@ -169,5 +169,8 @@ static inline cell_mcu_code cell_mcu__next(cell_mcu_client *client, const cell_m
         const bool has_failed = answer->event == CELL_MCU__ERROR_EVENT;
         answer->outcome = has_failed ? cell_mcu__read_error(client, data) : cell_mcu__fail(client, CELL_MCU_END, "");
     }
-    return code == CELL_MCU_TIMED_OUT ? CELL_MCU_NO_ITEM : cell_mcu__finish(client, method, code, item);
+    if (code == CELL_MCU_TIMED_OUT) return CELL_MCU_NO_ITEM;
+    // An item beyond the budget takes several calls to skip.
+    if (code == CELL_MCU_TOO_LONG && answer->phase > CELL_MCU__HEADERS && client->status < 300) return CELL_MCU_NO_ITEM;
+    return cell_mcu__finish(client, method, code, item);
 }
