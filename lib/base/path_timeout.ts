@@ -38,6 +38,12 @@ export function isFar(rttMs: number | undefined): boolean {
   return rttMs !== undefined && rttMs >= FAR_RTT_MS;
 }
 
+/** Whether a path has become slow, far or near, or its slow round trip has changed by more than a quarter. */
+export function hasPathChanged(beforeMs: number | undefined, afterMs: number | undefined): boolean {
+  if (!isSlowPath(beforeMs) || !isSlowPath(afterMs)) return isSlowPath(beforeMs) !== isSlowPath(afterMs);
+  return isFar(beforeMs) !== isFar(afterMs) || Math.abs(afterMs - beforeMs) > beforeMs / 4;
+}
+
 /** Returns the timeout of an operation on a path with the round trip `rttMs`. That is `nearMs` unless the path is slow. */
 export function pathTimeoutMs(nearMs: number, operation: PathOperation, rttMs: number | undefined): number {
   return isSlowPath(rttMs) ? nearMs + TRIPS[operation] * Math.ceil(Math.min(rttMs, RTT_MS_MAX)) : nearMs;

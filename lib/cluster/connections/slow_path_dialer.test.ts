@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { until } from "../../../test/harness/until.ts";
 import { RTT_MS_MAX } from "../../base/mod.ts";
 import { dialTimeoutError, type Link } from "../../net/mod.ts";
@@ -12,7 +12,7 @@ function targetAt(host: string): StreamTarget {
 }
 
 /** A dialer whose dials time out unless they allow for a slow path. Those wait for `connect`. */
-function world() {
+function world(isRelayed = false) {
   const events: string[] = [];
   const waiting: ((rttMs: number) => void)[] = [];
   const dialer = new SlowPathDialer({
@@ -21,13 +21,14 @@ function world() {
         path.onSilence!();
         throw dialTimeoutError("nothing answered there");
       }
-      const pathRttMs = await new Promise<number>((resolve) => waiting.push(resolve));
-      path.onConnected!(hosts[0]!, pathRttMs);
+      const rttMs = await new Promise<number>((resolve) => waiting.push(resolve));
+      if (!isRelayed) path.onConnected!(hosts[0]!, rttMs);
+      const pathRttMs = isRelayed ? undefined : rttMs;
       const link = { transport: "tls", pathRttMs, peer: { node: "bob" }, destroy: () => events.push("closed") };
       return link as unknown as Link;
     },
     rttOfNode: () => undefined,
-    onSlowPath: (node, rttMs) => events.push(`${node} at ${rttMs}`),
+    onMeasured: (node, rttMs) => events.push(`${node} at ${rttMs}`),
     onLateLink: () => events.push("offered"),
   });
   const fail = (host: string) => expect(dialer.dial(targetAt(host), signal)).rejects.toThrow("nothing answered");
@@ -52,4 +53,34 @@ test("patient dials are bounded", async () => {
   const { waiting, fail } = world();
   for (let host = 0; host <= PATIENT_DIALS_MAX; host++) await fail(`192.0.2.${host}`);
   expect(waiting).toHaveLength(PATIENT_DIALS_MAX);
+});
+
+test("a patient dial through a relay is measured by its duration", async () => {
+  using now = spyOn(performance, "now").mockReturnValue(0);
+  const { events, waiting, fail } = world(true);
+  await fail("192.0.2.1");
+  now.mockReturnValue(12_000);
+  waiting[0]!(6000);
+  await until(() => events.length > 0, "the patient dial to end");
+  expect(events).toEqual(["bob at 6000", "offered"]);
+});
+
+test.each([
+  ["its connect", 0.3, 900, [0.3]],
+  ["its duration, if that is short", undefined, 30, [30]],
+  ["nothing, if it took long for an unknown reason", undefined, 900, []],
+])("a dial is measured by %s", async (_, pathRttMs, tookMs, expected) => {
+  using now = spyOn(performance, "now").mockReturnValue(0);
+  const samplesMs: number[] = [];
+  const dialer = new SlowPathDialer({
+    dial() {
+      now.mockReturnValue(tookMs);
+      return Promise.resolve({ transport: "tls", pathRttMs, peer: { node: "bob" } } as unknown as Link);
+    },
+    rttOfNode: () => undefined,
+    onMeasured: (_, rttMs) => samplesMs.push(rttMs),
+    onLateLink: () => {},
+  });
+  await dialer.dial(targetAt("192.0.2.1"), signal);
+  expect(samplesMs).toEqual(expected);
 });

@@ -16,8 +16,8 @@ export interface SlowPathDialerOptions {
   dial(target: StreamTarget, path: DialPath, signal: AbortSignal, isBulk: boolean): ReturnType<typeof dialAgent>;
   /** The round trip to a member, as gossip knows it. */
   rttOfNode(node: string): number | undefined;
-  /** Receives the round trip that a handshake has measured on a slow path. */
-  onSlowPath(node: string, rttMs: number): void;
+  /** Receives the round trip that a handshake has measured. */
+  onMeasured(node: string, rttMs: number): void;
   /** Receives a patient dial's connection over a slow path. */
   onLateLink(target: StreamTarget, link: Link): void;
 }
@@ -49,9 +49,12 @@ export class SlowPathDialer implements Disposable {
   async dial(target: StreamTarget, signal: AbortSignal, isBulk: boolean = false): Promise<Link> {
     let isSilent = false;
     const path = { rttMs: () => this.rttOf(target), onConnected: this.#onConnected, onSilence: () => isSilent = true };
+    const startedAtMs = performance.now();
     try {
       const link = await this.options.dial(target, path, signal, isBulk);
-      if (link.transport === "tls") this.#report(link, link.pathRttMs);
+      // A short dial proves a near node. A long one may have waited for a relay, or for another address.
+      const tookMs = performance.now() - startedAtMs;
+      this.#report(link, link.pathRttMs ?? (isSlowPath(tookMs) ? undefined : tookMs));
       return link;
     } catch (error) {
       if (isSilent) void this.#dialPatiently(target);
@@ -79,13 +82,13 @@ export class SlowPathDialer implements Disposable {
     this.#patient.delete(address);
     if (link === undefined) return;
     const relayedMs = (performance.now() - startedAtMs) / RELAYED_HANDSHAKE_TRIPS;
-    link.pathRttMs = link.transport === "tls" ? link.pathRttMs : link.rttMs ?? relayedMs;
+    link.pathRttMs ??= link.rttMs ?? relayedMs;
     if (!isSlowPath(link.pathRttMs)) return link.destroy();
     this.#report(link, link.pathRttMs);
     this.options.onLateLink(target, link);
   }
 
   #report({ peer }: Link, rttMs: number | undefined): void {
-    if (isSlowPath(rttMs)) this.options.onSlowPath((peer as RemotePeer).node, rttMs);
+    if (rttMs !== undefined) this.options.onMeasured((peer as RemotePeer).node, rttMs);
   }
 }

@@ -1,4 +1,4 @@
-import { CellError, DeadlineTimer, formatAddress, SECOND } from "../../base/mod.ts";
+import { CellError, DeadlineTimer, formatAddress, isSlowPath, SECOND } from "../../base/mod.ts";
 import type { NodeId, NodeIdentity } from "../../net/identity/mod.ts";
 import { samplePayload } from "./broadcast_payload.ts";
 import type { Catalog, OwnEntry } from "./catalog/mod.ts";
@@ -237,7 +237,7 @@ export class GossipNode {
     return this.#state.membership.distances.farthestMs;
   }
 
-  /** Replaces the round trip to a node by the measurement of a handshake. The node need not be a member yet. */
+  /** Takes the round trip that a handshake has measured. It replaces the earlier ones unless the node is alive. */
   measured(node: NodeId, rttMs: number): void {
     this.#state.measured(node, rttMs);
   }
@@ -398,7 +398,12 @@ export class GossipNode {
   }
 
   #probe(id: NodeId, target: StreamTarget, timeoutMs: number): void {
+    const { clocks } = this.options;
+    const startedAtMs = clocks.steadyMs();
     this.#calls.probe(target, timeoutMs, (isReached) => {
+      // A fast answer proves that the member is near, also if no ping reaches it.
+      const tookMs = clocks.steadyMs() - startedAtMs;
+      if (isReached && !isSlowPath(tookMs)) this.#state.measured(id, tookMs);
       this.#state.onProbed(id, isReached);
       this.#schedule();
     });

@@ -22,6 +22,8 @@ export interface ClusterMember {
   readonly forMs: number;
   /** The round trip to it, if the path is slow (see `isSlowPath`). */
   readonly slowRttMs?: number | undefined;
+  /** See `MemberDistances.isAwaited`. */
+  readonly isUnmeasured?: boolean | undefined;
 }
 
 /** The stream operations that the user of `GossipNode` must provide. Both ends are authenticated as cluster nodes. */

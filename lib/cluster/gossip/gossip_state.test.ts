@@ -285,3 +285,31 @@ inLongRun(
     expect(packetsFor(12)).toBe(8);
   },
 );
+
+test("one slow handshake does not make a live near member far", () => {
+  const [ada, bob] = harnesses();
+  converse(ada, bob, 3000);
+  ada.state.measured(bob.state.self, 3000);
+  expect(ada.state.member(bob.state.self)!.slowRttMs).toBeUndefined();
+});
+
+test("a new member is unmeasured until it answers the ping that it gets at once", () => {
+  let changes = 0;
+  const [ada, bob] = harnesses({ events: { log: () => {}, onDistances: () => changes++ } });
+  ada.state.measured(identities[2]!.nodeId, 20_000);
+  expect(ada.state.member(bob.state.self)).toMatchObject({ isUnmeasured: true });
+  expect(ada.state.member(bob.state.self)!.slowRttMs).toBeUndefined();
+  changes = 0;
+  for (const { packet } of ada.sent.splice(0)) bob.state.receive(ada.state.self, ada.address, packet);
+  for (const { packet } of bob.sent.splice(0)) ada.state.receive(bob.state.self, bob.address, packet);
+  expect(ada.state.member(bob.state.self)!.isUnmeasured).toBeUndefined();
+  expect(changes).toBeGreaterThan(0);
+});
+
+test("a member that nothing measures counts as near after a minute", () => {
+  const [ada, bob] = harnesses();
+  ada.advance(59_000);
+  expect(ada.state.member(bob.state.self)!.isUnmeasured).toBeTrue();
+  ada.advance(1000);
+  expect(ada.state.member(bob.state.self)!.isUnmeasured).toBeUndefined();
+});

@@ -133,6 +133,7 @@ export class GossipState implements ExchangeState {
   /** Does what is due. */
   tick(): void {
     const [wallMs, steadyMs] = this.#now();
+    this.membership.distances.tick(steadyMs);
     this.#apply(this.membership.tick(steadyMs));
     this.#tell(this.catalog.tick(wallMs));
     for (const { message } of this.catalog.takeReports()) this.options.events.log(message);
@@ -188,7 +189,7 @@ export class GossipState implements ExchangeState {
 
   /** See `GossipNode.measured`. */
   measured(node: NodeId, rttMs: number): void {
-    this.membership.distances.outdate(node);
+    if (this.membership.member(node)?.state !== "alive") this.membership.distances.outdate(node);
     this.membership.distances.note(node, rttMs);
     this.#reportDistances();
   }
@@ -333,8 +334,11 @@ export class GossipState implements ExchangeState {
     const isHeardDirectly = isSelf || this.routes.isHeardDirectly(id);
     const mappedAddress = this.routes.mappedAddress(id);
     const forMs = this.options.clocks.steadyMs() - sinceMs;
-    const rttMs = isSelf ? undefined : this.membership.distances.of(id);
-    const path = isSlowPath(rttMs) && { slowRttMs: Math.round(rttMs) };
+    const { distances } = this.membership;
+    const rttMs = distances.measuredMs(id);
+    const path = isSlowPath(rttMs)
+      ? { slowRttMs: Math.round(rttMs) }
+      : distances.isAwaited(id) && { isUnmeasured: true };
     return { id, state, isSelf, isHeardDirectly, mappedAddress, record, forMs, ...path };
   }
 
@@ -400,6 +404,8 @@ export class GossipState implements ExchangeState {
 
   #changed(change: Change, view: MemberView): void {
     const { id } = view;
+    const isNew = change === "joined" && id !== this.self && isLive(view);
+    if (isNew) this.membership.distances.awaitFirst(id, this.options.clocks.steadyMs());
     const member = this.#memberOf(view);
     const record = this.verifier.of(id);
     if (record !== undefined) this.routes.set(id, record.addresses, record.gossipPort);
@@ -407,6 +413,7 @@ export class GossipState implements ExchangeState {
     else this.membership.behindRouters.delete(id);
     this.#follow(change, id, isLive(view));
     if (member !== undefined) this.options.events.onMember?.(change, member);
+    if (isNew && this.membership.distances.isAwaited(id)) this.ping(id);
     this.driver.onChanged();
   }
 

@@ -16,6 +16,8 @@ export interface LinkedMember {
   readonly startedAtMs: number;
   /** See `ClusterMember.slowRttMs`. */
   readonly slowRttMs?: number | undefined;
+  /** See `ClusterMember.isUnmeasured`. */
+  readonly isUnmeasured?: boolean | undefined;
 }
 
 /** Gives the service scheduler (the fleet) access to the cluster's members, broadcasts and record exchanges. */
@@ -28,9 +30,19 @@ export class FleetTransport {
 
   /** Returns all members, including this node and remembered nodes that have been missing since it started. */
   members(): LinkedMember[] {
-    const known = this.gossip.members().map(({ id, state, forMs, slowRttMs, record: { name, startedAtMs } }) => {
+    const known = this.gossip.members().map(({ id, state, forMs, slowRttMs, isUnmeasured, record }) => {
+      const { name, startedAtMs } = record;
       const isSuspect = state === "suspect";
-      return { id, name, isLive: state === "alive" || isSuspect, isSuspect, forMs, startedAtMs, slowRttMs };
+      return {
+        id,
+        name,
+        isLive: state === "alive" || isSuspect,
+        isSuspect,
+        forMs,
+        startedAtMs,
+        slowRttMs,
+        isUnmeasured,
+      };
     });
     const missed = this.remoteNodes.missing(new Set(known.map(({ id }) => id)));
     return [

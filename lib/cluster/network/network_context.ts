@@ -95,7 +95,7 @@ export class NetworkContext {
   readonly paths: SlowPathDialer = new SlowPathDialer({
     dial: (target, path, signal, isBulk) => dialAgent(target, { ...this.dialer, ...path }, signal, isBulk),
     rttOfNode: (node) => this.rttOf(node),
-    onSlowPath: (node, rttMs) => this.gossip?.measured(node, rttMs),
+    onMeasured: (node, rttMs) => this.gossip?.measured(node, rttMs),
     onLateLink: (target, link) => this.peers.offer(target, link),
   });
   readonly peers: PeerPool;
@@ -196,11 +196,14 @@ export class NetworkContext {
     return this.gossip?.rttOf(node);
   }
 
-  /** Takes the round trip that an accepted link has measured on a slow path, or else tells the link the known one. */
+  /** Takes the round trip that an accepted link has measured, and tells a link that seems near the known one. */
   followPath(link: Link): void {
     const { node } = link.peer as RemotePeer;
-    if (isSlowPath(link.pathRttMs)) this.gossip?.measured(node, link.pathRttMs);
-    else link.pathRttMs = this.rttOf(node);
+    const { pathRttMs } = link;
+    // Only a direct TCP connection has a TCP state. The connect of a relayed one has measured the loopback.
+    const isMeasured = link.readTcpState !== undefined || isSlowPath(pathRttMs);
+    if (isMeasured && pathRttMs !== undefined) this.gossip?.measured(node, pathRttMs);
+    if (!isSlowPath(pathRttMs)) link.pathRttMs = this.rttOf(node);
   }
 
   /** Returns the peer identity of a node's agent, for a link that is tunneled through a call. */

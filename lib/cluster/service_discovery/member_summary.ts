@@ -5,7 +5,10 @@ import type { Member } from "../../service/agent_api/mod.ts";
 /**
  * Converts a gossip member to the `Member` that the agent's API returns. `instances` is its number of catalog entries.
  */
-export function memberSummary({ id, state, record, forMs, slowRttMs }: ClusterMember, instances: number): Member {
+export function memberSummary(
+  { id, state, record, forMs, slowRttMs, isUnmeasured }: ClusterMember,
+  instances: number,
+): Member {
   const [host = ""] = record.addresses;
   return {
     name: record.name,
@@ -20,5 +23,6 @@ export function memberSummary({ id, state, record, forMs, slowRttMs }: ClusterMe
     isAuthority: record.isAuthority,
     isSelf: false,
     ...slowRttMs !== undefined && { slowRttMs },
+    ...isUnmeasured && { isUnmeasured },
   };
 }

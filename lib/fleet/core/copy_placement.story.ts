@@ -270,20 +270,26 @@ test.each([[3, 20], [5, 45], [12, 90]])("of %d nodes, only the one with gaps of 
   expect(blamed).toEqual(["", ...others.map(() => laptop!.name)]);
 });
 
-test("a far node becomes no new follower, and stays one once it has a copy", () => {
-  const { world, owner, second, third } = copied();
-  const copyNodes = (...current: SimulatedAgent[]): string[] => {
-    const { context, self } = owner.core;
-    const membership = new Map(context.membership).set(third.id, {
-      ...context.membership.get(third.id)!,
-      slowRttMs: 2600,
-    });
-    return copyNodesOf(owner.core.plan("hello")!, self, 3, current.map(({ id }) => id), { ...context, membership });
-  };
-  expect(copyNodes(owner)).toEqual([owner.id, second.id]);
-  // The owner chose the node before it had measured the path.
-  expect(copyNodes(owner, third)).toEqual([owner.id, second.id]);
-  hint(third, "ready");
-  world.run(SECOND);
-  expect(copyNodes(owner, third)).toContain(third.id);
+test.each([{ slowRttMs: 2600 }, { isUnmeasured: true }])(
+  "a node with %j becomes no follower, but stays one",
+  (path) => {
+    const { owner, second, third } = copied();
+    const copyNodes = (...current: SimulatedAgent[]): string[] => {
+      const { context, self } = owner.core;
+      const membership = new Map(context.membership).set(third.id, { ...context.membership.get(third.id)!, ...path });
+      return copyNodesOf(owner.core.plan("hello")!, self, 3, current.map(({ id }) => id), { ...context, membership });
+    };
+    expect(copyNodes(owner)).toEqual([owner.id, second.id]);
+    expect(copyNodes(owner, third)).toContain(third.id);
+  },
+);
+
+test("the fleet follows each notable change of a member's path", () => {
+  const { owner: { core }, third } = copied();
+  const members = [...core.membership.values()];
+  for (const path of [{ isUnmeasured: true }, {}, { slowRttMs: 600 }, { slowRttMs: 2000 }, { slowRttMs: 20_000 }]) {
+    core.setMembers(members.map((member) => member.id === third.id ? { ...member, ...path } : member));
+    const { isUnmeasured, slowRttMs } = core.membership.get(third.id)!;
+    expect({ isUnmeasured, slowRttMs } as object).toEqual(path);
+  }
 });

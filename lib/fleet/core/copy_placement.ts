@@ -107,10 +107,9 @@ export function copyNodesOf(
     current.includes(id) && (isLive || nowMs < goneSinceMs + size.replaceAfterMs) &&
     unmetCondition(where, labels) === undefined;
   const mayRun = (node: MemberNode): boolean => node.isLive && fits(node);
-  // Every write would wait for a far follower. It stays once it has a copy, and a user may move the data there.
+  // Every write would wait for a far follower. It stays once it is chosen, and a user may move the data there.
   const isTooFar = (node: MemberNode): boolean =>
-    isFar(node.slowRttMs) && node !== copies?.target &&
-    !(current.includes(node.id) && reports.get(node.id)?.status.copy !== undefined);
+    (isFar(node.slowRttMs) || node.isUnmeasured === true) && node !== copies?.target && !current.includes(node.id);
   const able = [...membership.values()].filter((node) =>
     areMutualManagers(node, owner) && !isTooFar(node) && (mayRun(node) || mayStay(node))
   );

@@ -1,4 +1,4 @@
-import { isFar, type Labels, MINUTE, programsIn, SECOND } from "../../base/mod.ts";
+import { hasPathChanged, type Labels, MINUTE, programsIn, SECOND } from "../../base/mod.ts";
 import type { FleetState } from "./fleet_state.ts";
 import { RecordEndorser } from "./record_endorser.ts";
 import { DataReturn, type DataReturnOptions } from "./data_return.ts";
@@ -190,7 +190,9 @@ export class FleetCore implements FleetState {
       return known?.isLive !== isLive || known.name !== name || known.startedAtMs !== startedAtMs;
     };
     const changed = members.filter(isChanged);
-    const hasMoved = members.some(({ id, slowRttMs }) => isFar(slowRttMs) !== isFar(before.get(id)?.slowRttMs));
+    const hasMoved = members.some(({ id, slowRttMs, isUnmeasured }) =>
+      hasPathChanged(before.get(id)?.slowRttMs, slowRttMs) || isUnmeasured !== before.get(id)?.isUnmeasured
+    );
     if (changed.length === 0 && members.length === before.size && !hasMoved) return;
     this.#members = members;
     this.#absences.setMembers(members, this.options.steadyMs(), this.options.healthScore());

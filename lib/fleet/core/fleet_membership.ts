@@ -27,6 +27,8 @@ export interface FleetMember {
   readonly startedAtMs: number;
   /** The round trip from this node to the member, if the path is slow (see `isSlowPath`). */
   readonly slowRttMs?: number | undefined;
+  /** Whether the member is new here, and may still turn out to be far. @default false */
+  readonly isUnmeasured?: boolean | undefined;
 }
 
 /** A member together with its spec. */

@@ -67,6 +67,8 @@ export interface Member {
   isPromoted?: boolean;
   /** The round trip to it, if that is so long that timeouts follow it. */
   slowRttMs?: number;
+  /** Whether it is new here, and may still turn out to be far. Absent means false. */
+  isUnmeasured?: boolean;
   /** Whether it is this node. */
   isSelf: boolean;
 }

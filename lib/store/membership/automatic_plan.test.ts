@@ -96,14 +96,17 @@ test.each([
   expect(await hasUsersMember(statusesOf(members), nodes, { remove: "d.1" }, isAutomaticOn)).toBe(expected);
 });
 
-test("a far node gets no new member, and keeps the one that it has", () => {
-  const fleet = {
-    nodes: [..."abcd"].map((id) => ({ id, name: id, isLive: true, managers: ["*"] })),
-    services: [{ copies: 3, unfit: [], holders: [{ nodeId: "a", up: 1 }] }],
-  } as unknown as FleetStatus;
-  const known = [..."abcd"].map((id) => ({ id, state: "alive", ...id === "b" && { slowRttMs: 2600 } }) as Member);
-  const nodes = storeNodesOf(fleet, known, "a.1");
-  expect(nextChange(statusesOf("a"), nodes, () => 0)).toEqual({ add: ["c", "d"] });
-  expect(nextChange(statusesOf("a b c"), nodes, () => 0)).toBeUndefined();
-  expect(nextChange(statusesOf("a b! c"), nodes, (member) => member === "b.1" ? GONE_MS : 0)).toBeUndefined();
-});
+test.each([{ slowRttMs: 2600 }, { isUnmeasured: true }])(
+  "a node with %j gets no new member, and keeps its own",
+  (path) => {
+    const fleet = {
+      nodes: [..."abcd"].map((id) => ({ id, name: id, isLive: true, managers: ["*"] })),
+      services: [{ copies: 3, unfit: [], holders: [{ nodeId: "a", up: 1 }] }],
+    } as unknown as FleetStatus;
+    const known = [..."abcd"].map((id) => ({ id, state: "alive", ...id === "b" && path }) as Member);
+    const nodes = storeNodesOf(fleet, known, "a.1");
+    expect(nextChange(statusesOf("a"), nodes, () => 0)).toEqual({ add: ["c", "d"] });
+    expect(nextChange(statusesOf("a b c"), nodes, () => 0)).toBeUndefined();
+    expect(nextChange(statusesOf("a b! c"), nodes, (member) => member === "b.1" ? GONE_MS : 0)).toBeUndefined();
+  },
+);

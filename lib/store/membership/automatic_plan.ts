@@ -56,8 +56,9 @@ export function storeNodesOf({ nodes, services }: FleetStatus, known: readonly N
   const misfitsOf = ({ name }: FleetNode) =>
     copied.filter(({ unfit }) => unfit.some(({ node }) => node === name)).length;
   return nodes.toSorted((one, other) => misfitsOf(one) - misfitsOf(other)).map((node) => {
-    const { state, region, zone, slowRttMs } = known.find(({ id }) => id === node.id) ?? {};
-    const isAble = state === "alive" && !isFar(slowRttMs) && !node.isDrained && obeys(node, own) && obeys(own, node);
+    const { state, region, zone, slowRttMs, isUnmeasured } = known.find(({ id }) => id === node.id) ?? {};
+    const isNear = !isFar(slowRttMs) && !isUnmeasured;
+    const isAble = state === "alive" && isNear && !node.isDrained && obeys(node, own) && obeys(own, node);
     return { id: node.id, isLive: node.isLive, isAble, isOwner: owners.includes(node.id), place: `${region}/${zone}` };
   });
 }

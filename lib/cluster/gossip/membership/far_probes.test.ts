@@ -100,3 +100,33 @@ test("a near node that was paused for a while counts as near after its next answ
   cluster.run(2 * SECOND);
   expect(one!.core.distances.of(other!.id)).toBeLessThan(10);
 });
+
+test("a failed far member makes no unmeasured member count as far", () => {
+  const cluster = sitesOf(1, { near: 1, far: 1 });
+  const [near, far] = cluster.nodes;
+  shakeHands(near!, far!, 20 * SECOND);
+  far!.machine.crash();
+  cluster.runUntil(() => cluster.allMiss(far!.id), 10 * MINUTE, "the failure");
+  expect(near!.core.distances.of("new")).toBeUndefined();
+});
+
+/** Two near nodes that have measured each other, and whose line then takes 20 s. */
+function slowedDown(): SimulatedCluster {
+  const cluster = sitesOf(1, { near: 2, far: 0 });
+  const [one, other] = cluster.nodes;
+  cluster.run(10 * SECOND);
+  cluster.network.setLink(other!.address, one!.address, { latency: uniformLatency(20 * SECOND, 20 * SECOND), loss: 0 });
+  return cluster;
+}
+
+test("late answers to the pings before its failure do not make a near member far", () => {
+  const cluster = slowedDown();
+  cluster.run(22 * SECOND);
+  expect(cluster.nodes[0]!.core.distances.of(cluster.nodes[1]!.id)).toBeLessThan(10);
+});
+
+test("pings alone find that a near member has become far", () => {
+  const cluster = slowedDown();
+  cluster.run(5 * MINUTE);
+  expect(cluster.nodes[0]!.core.distances.isKnownFar(cluster.nodes[1]!.id)).toBeTrue();
+});

@@ -141,7 +141,7 @@ export class MemberStates {
     if (member.state === "left" || member.state === kind) return;
     const { id, incarnation } = member;
     this.#setState(member, kind, nowMs);
-    this.context.distances.outdate(id);
+    this.context.distances.onGone(id, nowMs);
     this.#tell({ kind, id, incarnation });
     this.#change(kind, member);
   }

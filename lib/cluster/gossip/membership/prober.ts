@@ -142,7 +142,7 @@ export class Prober {
       const rttMs = nowMs - timed.sentAtMs - timed.pausedMs;
       this.#farProbes.end(timed.id);
       // After a pause, `rttMs` is only a lower bound. A busy node would otherwise never measure a far member.
-      if (timed.pausedMs === 0 || isFar(rttMs)) this.context.distances.note(timed.id, rttMs);
+      if (timed.pausedMs === 0 || isFar(rttMs)) this.context.distances.note(timed.id, rttMs, timed.sentAtMs);
       if (timed.pausedMs === 0) {
         this.context.packets.push({ kind: "round_trip", id: timed.id, rttMs });
         if (this.#noteRoundTrip(timed.id, rttMs)) this.#busyUntilMs = nowMs + BUSY_MS;
@@ -165,8 +165,8 @@ export class Prober {
   onRequest(from: string, request: Extract<Message, { kind: "probe_request" }>, nowMs: number): void {
     const { states, packets, options, stats } = this.context;
     const member = states.table.get(request.target);
-    // A far member's answer would come too late for a requester that has not measured it yet. This node's own probes
-    // watch that member, and a requester that knows the distance asks nobody.
+    // This node answers for a far member, which its own probes watch. The requester has not measured that member yet,
+    // and would not wait long enough for its answer.
     if (member?.state === "alive" && !options.isPlainSwim && this.context.distances.isKnownFar(member.id)) {
       return packets.send(from, { kind: "ack", sequence: request.sequence });
     }
