@@ -1,6 +1,7 @@
-import { renameSync, rmSync, statSync } from "node:fs";
+import { existsSync, renameSync, rmSync, statSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { CellError } from "../../lib/base/mod.ts";
+import { dirname } from "node:path";
+import { CellError, UsageError } from "../../lib/base/mod.ts";
 import { BUNDLE_MAGIC, type BundlePiece, type BundleReport } from "../../lib/service/agent_api/mod.ts";
 
 /**
@@ -27,6 +28,12 @@ export async function saveBundle(path: string, pieces: AsyncIterable<BundlePiece
 }
 
 async function assertReplaceable(path: string): Promise<void> {
+  if (path === "-") {
+    throw new UsageError("a bundle is written whole, and so needs a file. For a file named -, write ./-");
+  }
+  if (!existsSync(dirname(path))) {
+    throw new CellError("NOT_FOUND", `there is no folder ${dirname(path)}. Is its disk mounted?`);
+  }
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) return;
   const start = found.isFile() ? await Bun.file(path).slice(0, BUNDLE_MAGIC.length).text() : undefined;
