@@ -83,6 +83,7 @@ async function runAgent(
     confineCommand: selfCommand("__confine"),
     aliveCommand: selfCommand("registry", "alive", "--if-due"),
     imageCommand: selfCommand("__image"),
+    backupCommand: selfCommand("__backup"),
     hostCommand: selfCommand("__host"),
     bridgeCommand: selfCommand("__bridge"),
     command,

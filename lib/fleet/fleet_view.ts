@@ -58,6 +58,16 @@ export class FleetView {
     return new RecordOffers(this.core);
   }
 
+  /** A hash of the records. Of the statuses, which change while nothing happens, it covers only who has files. */
+  recordsDigest(): string {
+    const lines = [...this.core.records.table.all()].flatMap(({ subject, writer, clock, body }) =>
+      body.kind === "note"
+        ? []
+        : [`${body.kind} ${subject} ${writer} ${body.kind === "holding" ? body.hasData : clock}`]
+    );
+    return Bun.SHA256.hash(lines.sort().join("\n"), "hex");
+  }
+
   /** Exchanges records with the node that runs a service and with a few others now, ahead of gossip. */
   syncService(service: string): Promise<void> {
     return readRepair(this.core, service, this.plan(service)?.live[0]);

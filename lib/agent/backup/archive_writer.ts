@@ -25,6 +25,7 @@ const NOTHING = new Uint8Array(0);
 export class ArchiveWriter implements Disposable {
   readonly #fd: number;
   readonly #hash = new Bun.CryptoHasher("sha256");
+  readonly #contentHash = new Bun.CryptoHasher("sha256");
   #isEmpty = true;
   #hasHoles = false;
   readonly #buffer = new Uint8Array(CONTENT_BYTES_MAX);
@@ -41,8 +42,13 @@ export class ArchiveWriter implements Disposable {
     return this.#isEmpty;
   }
 
+  /** A hash of the saved paths and contents. Unlike the checksum, it does not depend on any time. */
+  get contentDigest(): string {
+    return this.#contentHash.copy().digest("hex");
+  }
+
   /** Appends a file with its current content, or a folder without its entries. */
-  add({ path, source, mayGo = false, within, doubt }: BackupEntry): void {
+  add({ path, source, mayGo = false, within, doubt, meaning }: BackupEntry): void {
     using file = tolerating(mayGo ? GONE : [], () => openWithin(source, within));
     if (file === undefined) return;
     const { fd } = file;
@@ -51,10 +57,12 @@ export class ArchiveWriter implements Disposable {
     const kind = found.isDirectory() ? "folder" : "file";
     const mode = found.mode & OWNER_BITS;
     this.#writeHead({ ...written(path), kind, mode, modifiedAt: found.mtimeMs, ...doubt !== undefined && { doubt } });
+    this.#contentHash.update(`\0${path}\0${meaning ?? ""}`);
     if (kind === "folder") return;
     for (let at = 0;;) {
       const count = readSync(fd, this.#buffer, 0, CONTENT_BYTES_MAX, at);
       if (count === 0) return this.#writePart(NOTHING);
+      if (meaning === undefined) this.#contentHash.update(this.#buffer.subarray(0, count));
       this.#writeContent(this.#buffer.subarray(0, count));
       at += count;
     }

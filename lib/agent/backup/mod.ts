@@ -29,7 +29,19 @@
  * number may have different code in the backup. So a restore takes the agent's name lock, and refuses while instances
  * run. A backup can be made at any time.
  */
-export { restoreBackup } from "./restore_backup.ts";
+export { ArchiveWriter } from "./archive_writer.ts";
+export { failedAttempt } from "./backup_error.ts";
+export { packageEntries, packagesIn, stateEntries, stateIn } from "./contents/deployed_services.ts";
+export { EVENTS } from "./contents/events.ts";
+export { KEYS } from "./contents/keys.ts";
+export { blobEntry, blobsOf } from "./contents/local_images.ts";
+export { NODE } from "./contents/node_settings.ts";
+export { REGISTRY } from "./contents/registry_trust.ts";
+export { SEALED } from "./contents/sealed_settings.ts";
+export type { BackupEntry } from "./contents/store_interface.ts";
+export { checkBackup, unpackBackup } from "./read_backup.ts";
+export { restoreBackup, restoreStaged } from "./restore_backup.ts";
 export { recoverRestore } from "./replace_home.ts";
+export { TemporaryFolder } from "./temporary_folder.ts";
 export { assertRestoreFinished } from "./unfinished_restore.ts";
 export { type BackupOptions, receiveBackup, writeBackup, type WrittenBackup } from "./write_backup.ts";

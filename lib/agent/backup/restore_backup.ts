@@ -52,42 +52,60 @@ export async function restoreBackup(path: string): Promise<RestoredBackup> {
       throw new CellError("INVALID_ARGUMENT", "there is no file of this name");
     }
     await checkBackup(file);
-    const claim = await claimIdleHome();
-    let isFirst = false;
-    try {
-      recoverRestore();
-      isFirst = noteRestoreBegun();
-      const restored = await restore(file);
-      forgetRestoreBegun();
-      return restored;
-    } catch (error) {
-      // Remove the marker of an unfinished restore if the backup itself was rejected.
-      if (isFirst && error instanceof CellError && error.code !== "RESOURCE_EXHAUSTED") forgetRestoreBegun();
-      throw error;
-    } finally {
-      claim.release();
-    }
+    return await whileIdle(() => restore(file));
   } catch (error) {
     throw failedAttempt(`restoring ${file} in ${home()}`, error);
   }
 }
 
-async function restore(file: string): Promise<RestoredBackup> {
+/** Like `restoreBackup`, for the files that `fill` puts into an empty folder. Returns its result, and throws its error. */
+export function restoreStaged<T>(fill: (stage: string) => Promise<T>): Promise<T> {
+  return whileIdle(async () => (await replaceWith(fill)).filled);
+}
+
+async function whileIdle<T>(restore: () => Promise<T>): Promise<T> {
+  const claim = await claimIdleHome();
+  let isFirst = false;
+  try {
+    recoverRestore();
+    isFirst = noteRestoreBegun();
+    const restored = await restore();
+    forgetRestoreBegun();
+    return restored;
+  } catch (error) {
+    // Remove the marker of an unfinished restore if the backup itself was rejected.
+    if (isFirst && error instanceof CellError && error.code !== "RESOURCE_EXHAUSTED") forgetRestoreBegun();
+    throw error;
+  } finally {
+    claim.release();
+  }
+}
+
+async function replaceWith<T>(
+  fill: (stage: string) => Promise<T>,
+): Promise<{ filled: T; hasData: boolean; replaced: string | undefined }> {
   for (const name of readdirSync(home()).filter((one) => one.startsWith(STAGE_PREFIX))) {
     rmSync(join(home(), name), { recursive: true, force: true });
   }
   // Disposal deletes this temporary folder only if the restore fails before `replaceHome`, which renames the folder.
   await using folder = new TemporaryFolder(join(home(), STAGE_PREFIX));
   const stage = stageIn(folder.path);
-  const { node, createdAt, marksDoubts, doubts } = await unpackBackup(file, stage);
-  for (const store of storesIn(readdirSync(stage))) store.check(stage);
-  const services = servicesIn(stage);
-  const kept = keptServicesIn(stage);
-  const hasData = storesIn(readdirSync(stage)).includes(DATA);
+  const filled = await fill(stage);
+  const stores = storesIn(readdirSync(stage));
+  for (const store of stores) store.check(stage);
   // The Raft store may have been founded after the backup was made. Note that it may have existed, so that a newly
   // founded store issues higher fencing tokens.
   noteRevision(STORE, 0);
-  const { replaced } = runToEnd(replaceHome(folder.path));
+  return { filled, hasData: stores.includes(DATA), replaced: runToEnd(replaceHome(folder.path)).replaced };
+}
+
+async function restore(file: string): Promise<RestoredBackup> {
+  const { filled, hasData, replaced } = await replaceWith(async (stage) => ({
+    ...await unpackBackup(file, stage),
+    services: servicesIn(stage),
+    kept: keptServicesIn(stage),
+  }));
+  const { node, createdAt, marksDoubts, doubts, services, kept } = filled;
   const eventsSetAside = replaced === undefined ? 0 : eventsOnlyIn(replaced);
   const warnings = [...marksDoubts || !hasData ? doubts : doubtsOfOlderBackup()].map(([name, why]) =>
     doubtText(name, why)

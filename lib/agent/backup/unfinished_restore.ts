@@ -25,7 +25,7 @@ export function assertRestoreFinished(): void {
   if (existsSync(stateFile())) return forgetRestoreBegun();
   throw new CellError(
     "FAILED_PRECONDITION",
-    `a restore of this home was not finished. Run it again: cell restore FILE. To begin without it, remove ${markPath()}`,
+    `a restore of this home was not finished. Run it again: cell restore FILE or PLACE. To begin without it, remove ${markPath()}`,
   );
 }
 

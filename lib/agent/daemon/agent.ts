@@ -126,6 +126,7 @@ export class Agent implements AgentProcess {
     return [
       ...domains.certificateFindings(),
       ...kept.leases.node?.findings() ?? [],
+      ...this.parts.backup.findings(),
       ...kept.images.findings(),
       ...await events.eventFindings(),
       ...cluster.findings(),

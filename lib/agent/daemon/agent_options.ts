@@ -16,6 +16,8 @@ export interface AgentOptions extends RolesOptions {
   readonly hostCommand?: readonly string[];
   /** The command that downloads and unpacks images. Without it, the agent does that itself. */
   readonly imageCommand?: readonly string[];
+  /** The command that uploads a state of the cluster's backup. */
+  readonly backupCommand?: readonly string[];
   /** The command that signs a registry author's weekly `alive` record. */
   readonly aliveCommand?: readonly string[];
   /** The command line of this process. An upgrade executes it again. */

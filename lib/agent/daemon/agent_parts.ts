@@ -25,6 +25,7 @@ import { findInheritance, NodeWorkers } from "./node_workers.ts";
 import { NotifyAdapter } from "./notify_adapter.ts";
 import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
 import { RoleRenewal } from "./role_renewal.ts";
+import { ClusterBackupAdapter } from "../cluster_backup/mod.ts";
 
 /** The inputs from which the agent's parts are built. */
 export interface AgentPartsOptions extends AgentOptions {
@@ -45,6 +46,7 @@ export class AgentParts {
   readonly services: LocalServices;
   readonly cluster: Cluster;
   readonly kept: FleetWiring;
+  readonly backup: ClusterBackupAdapter;
   readonly events: EventHubAdapter;
   readonly domains: DomainsAdapter;
   readonly gatewayFeed: GatewayFeedAdapter;
@@ -66,8 +68,25 @@ export class AgentParts {
     const local = this.services = this.#createServices(heldBack);
     const node = new AgentService(local, agent);
     const cluster = this.cluster = this.#createCluster();
-    const { fleet, leases } = this.kept = new FleetWiring({ local, node, images, cluster, settings, heldBack, log });
-    this.events = new EventHubAdapter(local, cluster, fleet, settings.id, log);
+    const { fleet, leases } = this.kept = new FleetWiring({
+      local,
+      node,
+      images,
+      cluster,
+      settings,
+      heldBack,
+      log,
+      clusterPlaceOf: (service) => this.backup.placeOf(service),
+      restoreWait: (service, sha256) => this.backup.restored.startWait(service, sha256),
+    });
+    this.backup = new ClusterBackupAdapter({
+      local,
+      cluster,
+      kept: this.kept,
+      command: options.backupCommand ?? [],
+      log,
+    });
+    this.events = new EventHubAdapter(local, cluster, fleet, settings.id, log, !this.backup.restored.isDrill);
     this.domains = new DomainsAdapter({ local, cluster, fleet, settings, log });
     this.gatewayFeed = new GatewayFeedAdapter({ local, cluster, kept: this.kept, domains: this.domains });
     this.notify = new NotifyAdapter(cluster, fleet, log);
@@ -172,6 +191,7 @@ export class AgentParts {
       this.domains,
       new LookService(this.services, this.kept.sites, this.domains),
       this.gatewayFeed,
+      lazyPart("ClusterBackupApi", () => Promise.resolve(this.backup)),
       this.notify.methods,
       lazyPart("LendApi", () => this.lend.lender()),
       lazyPart("BundleApi", () => bundles ??= this.#loadBundles()),

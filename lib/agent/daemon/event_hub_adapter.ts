@@ -52,6 +52,7 @@ export class EventHubAdapter {
     private readonly fleet: Fleet,
     private readonly nodeId: string,
     private readonly log: (line: string) => void,
+    private readonly runsSchedules: boolean,
   ) {
     const open = () => this.#open();
     cluster.answer({
@@ -131,6 +132,7 @@ export class EventHubAdapter {
       const hub = await EventHub.open({
         folder: eventsFolder(),
         nodeId: this.nodeId,
+        runsSchedules: this.runsSchedules,
         cluster,
         deployed: () => this.#parties(),
         drainingPids: () =>

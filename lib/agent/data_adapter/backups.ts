@@ -53,6 +53,15 @@ export interface SecretsSource {
   readonly unreadable: readonly string[];
 }
 
+/** The destination of a service's backup: its own place, or its folder in the cluster's. */
+export interface BackupPlace {
+  readonly place: string;
+  /** A text that changes with the place's key, credentials or writer. */
+  readonly id: string;
+  /** Throws without a key or credentials, and while the writer of the cluster's backup is away. */
+  open(): Promise<Repository>;
+}
+
 /** Backs up a service's data while this node owns it. It uses the settings and secrets of the newest release. */
 export class OwnedBackup {
   /** Resolves when the uploads that `end` has left running are over. */
@@ -69,13 +78,14 @@ export class OwnedBackup {
     private readonly variables: () => Variables,
     private readonly secrets: SecretsSource,
     private readonly log: (line: string) => void,
+    private readonly clusterPlace: () => BackupPlace | undefined = () => undefined,
   ) {
     repeatAligned(SECOND, this.#ending.signal, () => void this.#tick());
   }
 
-  /** The state of the backup; null without `[cell.data] backup`. */
+  /** The state of the backup; null if neither the service nor the cluster has one. */
   get status(): BackupStatus | null {
-    const place = this.owned.settings().backup;
+    const place = this.owned.settings().backup ?? this.clusterPlace()?.place;
     if (place === undefined) return null;
     const { completeAtMs, storedAtMs, lacking, verifiedAtMs, problem = this.#error } = this.#backup ?? {};
     const keyId = this.#backup?.repository.newestKeyId;
@@ -84,8 +94,8 @@ export class OwnedBackup {
       ? "is behind: a snapshot is being written"
       : `is ${Math.round(behindMs / SECOND)} s behind`;
     const failure = problem ?? (behindMs > BEHIND_MS_MAX ? lag : this.#secretsProblem());
-    // `#error` means that the key or the credentials are missing.
-    const isDown = behindMs >= DOWN_MS || (this.#backup?.hasLostPlace ?? this.#error !== undefined);
+    // For a service's own backup, `#error` means that the key or the credentials are missing.
+    const isDown = behindMs >= DOWN_MS || (this.#backup?.hasLostPlace ?? (this.#isOwn && this.#error !== undefined));
     return {
       place,
       completeAt: completeAtMs === undefined ? null : new Date(completeAtMs),
@@ -143,9 +153,13 @@ export class OwnedBackup {
     await answerWithin(this.lastUpload, END_MS_MAX);
   }
 
+  get #isOwn(): boolean {
+    return this.owned.settings().backup !== undefined;
+  }
+
   #secretsProblem(): string | null {
     const { unreadable } = this.secrets;
-    if (unreadable.length === 0 || this.#backup?.storedAtMs === undefined) return null;
+    if (!this.#isOwn || unreadable.length === 0 || this.#backup?.storedAtMs === undefined) return null;
     return `gets no value of ${nameList(unreadable)}, which this node cannot read. ` +
       `List each in [cell] secrets of ${this.owned.service}, and deploy through a node that cell secret ls names`;
   }
@@ -163,6 +177,8 @@ export class OwnedBackup {
       this.#error = undefined;
     } catch (error) {
       this.#error = `fails: ${toCellError(error).message}`;
+      // The writer of the cluster's backup may return, so the next tick opens the place again.
+      if (!this.#isOwn && this.#opened !== undefined) this.#opened = { ...this.#opened, settings: "" };
     }
     this.#noteLag();
     const problem = this.#backup?.problem ?? this.#error;
@@ -174,23 +190,31 @@ export class OwnedBackup {
 
   #current(): Promise<Backup> | undefined {
     const { owned } = this;
-    const place = owned.settings().backup;
-    if (place === undefined) return void this.#close();
-    const variables = this.variables();
-    const settings = JSON.stringify([place, variables[BACKUP_KEY_SECRET], s3Settings(variables)]);
+    const target = this.#ownPlace() ?? this.clusterPlace();
+    if (target === undefined) return void this.#close();
+    const { place, id: settings } = target;
     if (settings === this.#opened?.settings) return this.#opened.backup;
     this.#close();
-    const backup: Promise<Backup> = Repository.open(place, variables).then((repository) => {
+    const backup: Promise<Backup> = target.open().then((repository) => {
       if (this.#opened?.backup !== backup) throw new CellError("ABORTED", "its settings have just changed");
       return this.#backup = new Backup(repository, {
         ...owned,
-        secrets: () => this.secrets.current(),
+        // The cluster's backup has the secrets in its own part, which the key of a service's data does not open.
+        ...this.#isOwn && { secrets: () => this.secrets.current() },
         keepMs: () => owned.settings().backupKeepMs,
         warn: (line) => this.log(`warn: ${owned.service}: ${line}`),
       });
     });
     this.#opened = { settings, lag: new BackupLagFile(this.metaFolder, place, owned.epoch), backup };
     return backup;
+  }
+
+  #ownPlace(): BackupPlace | undefined {
+    const place = this.owned.settings().backup;
+    if (place === undefined) return undefined;
+    const variables = this.variables();
+    const id = JSON.stringify([place, variables[BACKUP_KEY_SECRET], s3Settings(variables)]);
+    return { place, id, open: () => Repository.open(place, variables) };
   }
 
   #close(): void {

@@ -99,7 +99,7 @@ export class DataLeases extends Ownership {
 
   /** See `TaskLeases.startWait`. */
   startWait(service: string, sha256: string): Promise<void> | undefined {
-    return this.node?.startWait(service, sha256);
+    return this.node?.startWait(service, sha256) ?? this.options.restoreWait(service, sha256);
   }
 
   /** See `TaskLeases.restorePoint`. */

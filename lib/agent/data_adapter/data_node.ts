@@ -86,9 +86,10 @@ export class DataNode implements DataApi {
       settings,
       nodeName: ports.nodeName,
       ownName: () => this.options.cluster.name,
+      backupPlace: () => settings() && (settings()!.backup ?? this.options.clusterPlaceOf(service)?.place),
       backup: () => {
         if (replica.owner !== undefined) return this.transfers.backupStatus(service);
-        const place = this.options.local.supervisor.deployed.get(service) && settings()?.backup;
+        const place = this.options.local.supervisor.deployed.get(service) && copy.backupPlace();
         return place && disk.state?.role === "released"
           ? stoppedBackupStatus(service, metaFolder, place, disk.state.epoch)
           : null;

@@ -1,7 +1,7 @@
 import type { Cluster } from "../../cluster/mod.ts";
 import type { Fleet } from "../../fleet/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
-import type { SecretsSource } from "./backups.ts";
+import type { BackupPlace, SecretsSource } from "./backups.ts";
 
 /** The parts of the agent that data replication uses. */
 export interface DataOptions {
@@ -14,5 +14,9 @@ export interface DataOptions {
   generatedSecrets(service: string): SecretsSource;
   /** See `KeptImages.delaysMove`. */
   awaitsImage(service: string): boolean;
+  /** The cluster's backup, for a service without one of its own; undefined if the cluster has none. */
+  clusterPlaceOf(service: string): BackupPlace | undefined;
+  /** See `RestoredNode.startWait`. */
+  restoreWait(service: string, sha256: string): Promise<void> | undefined;
   log(line: string): void;
 }

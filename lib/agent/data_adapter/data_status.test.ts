@@ -26,6 +26,7 @@ test("health warns only of files that may have acknowledged writes, and cell dat
     }),
     replica: {} as Replica,
     settings: () => undefined,
+    backupPlace: () => undefined,
     backup: () => null,
     nodeName: (id) => id,
     ownName: () => "ann",
@@ -62,6 +63,7 @@ test.each([
     disk: { setAside: [] },
     replica: { owner },
     settings: () => ({ copies: 2 }),
+    backupPlace: () => undefined,
     backup: () => null,
     nodeName: (id: string) => id,
   };

@@ -33,6 +33,8 @@ export interface LocalCopy {
   readonly disk: FolderCopy;
   readonly replica: Replica;
   settings(): DataSettings | undefined;
+  /** The place of its own backup or of the cluster's; undefined if there is none. */
+  backupPlace(): string | undefined;
   backup(): BackupStatus | null;
   nodeName(id: string): string;
   ownName(): string;
@@ -86,7 +88,7 @@ export async function nodeDataStatus(
       ...coverageWarnings(caches, replica.owner?.capture.skewedDatabases ?? []),
     ],
     owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files, omitted),
-    ...copy.settings()?.backup !== undefined && { hasBackup: true },
+    ...copy.backupPlace() !== undefined && { hasBackup: true },
   };
 }
 

@@ -78,7 +78,9 @@ export class Transfers implements DataTransferApi {
     const { service } = owned;
     const secrets = this.options.generatedSecrets(service);
     const metaFolder = join(copiesFolder(), service);
-    const backup = new OwnedBackup(owned, metaFolder, this.#variablesOf(service), secrets, this.options.log);
+    const { log, clusterPlaceOf } = this.options;
+    const variables = this.#variablesOf(service);
+    const backup = new OwnedBackup(owned, metaFolder, variables, secrets, log, () => clusterPlaceOf(service));
     // Remove staged files that a crash may have left.
     if (!this.#replacing.has(service)) removeTreeSync(join(metaFolder, STAGED));
     if (this.#conversions === 0) removeTreeSync(join(metaFolder, CONVERTED));
@@ -138,12 +140,17 @@ export class Transfers implements DataTransferApi {
     }
   }
 
+  /** Lets restored data go on in the service's own backup, which the machine that wrote it can then no longer write. */
+  async adoptBackup(service: string, place: string, copy: Author): Promise<void> {
+    await (await Repository.open(place, this.#variablesOf(service)())).adopt(copy);
+  }
+
   /** See `TaskLeases.restorePoint`. */
   async restorePoint(service: string): Promise<Date | undefined> {
     const entry = this.#entries.get(service);
     const releases = this.options.local.supervisor.deployed.get(service)?.releases ?? [];
     const place = entry?.settings().backup;
-    if (entry === undefined || place === undefined || releases.length === 0) return undefined;
+    if (entry === undefined || entry.backup.status === null || releases.length === 0) return undefined;
     // After a failure, a restore reads the place of the release that goes on running.
     const active = releases.find(({ role }) => role === "active");
     if (active && orElse(() => dataSettings(packageManifest(active.package))?.backup, place) !== place) {

@@ -3,7 +3,7 @@ import type { Variables } from "../../fleet/artifacts/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { DesiredStateEditor, type Fleet, FleetDriver, FleetService, SecretMerger } from "../../fleet/mod.ts";
 import { type NodeSettings, recordsFile } from "../../host/home/mod.ts";
-import { DataLeases } from "../data_adapter/mod.ts";
+import { DataLeases, type DataOptions } from "../data_adapter/mod.ts";
 import { neededReleases, type ReleaseCode, type StoredService } from "../state/mod.ts";
 import { FleetArtifacts } from "./orders/fleet_artifacts.ts";
 import { AppsService } from "./applications/apps_service.ts";
@@ -34,7 +34,7 @@ import { BackedUpSecrets } from "./secrets/backed_up_secrets.ts";
 import { provenVariables } from "./proven_release.ts";
 
 /** The parts of the agent that the fleet is put together from. */
-export interface FleetWiringOptions {
+export interface FleetWiringOptions extends Pick<DataOptions, "clusterPlaceOf" | "restoreWait"> {
   readonly local: LocalServices;
   readonly node: AgentService;
   readonly images: NodeImages;
@@ -87,6 +87,8 @@ export class FleetWiring {
       local,
       cluster,
       fleet: (): Fleet => this.fleet,
+      clusterPlaceOf: options.clusterPlaceOf,
+      restoreWait: options.restoreWait,
       awaitsImage: (service) => this.images.delaysMove(service),
       generatedSecrets: (service) => new BackedUpSecrets(service, local, this, log),
       openSettings: (service, sealed) => artifacts.manager.settings.open(service, sealed),

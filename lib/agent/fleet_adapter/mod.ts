@@ -15,3 +15,4 @@
  */
 export { FleetWiring, heldBackOf } from "./fleet_wiring.ts";
 export { peerSources } from "./images/peer_sources.ts";
+export { hasData } from "./orders/service_files.ts";

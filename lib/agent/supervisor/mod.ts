@@ -17,3 +17,4 @@ export { endsForPort } from "./port_conflict.ts";
 export type { ServiceProgress } from "./progress_followers.ts";
 export { Supervisor } from "./supervisor.ts";
 export { findWorkers, workerOf } from "./worker_adoption.ts";
+export { usedServicesOf } from "./used_service_waits.ts";

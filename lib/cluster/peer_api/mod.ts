@@ -26,9 +26,9 @@ export {
   CERTIFICATE_BATCH_MAX,
   CERTIFICATE_RECORDS_MAX,
   OUTDATED_MAX,
-  type PeerMethod,
   SEALED_FILE_BYTES_MAX,
   SPECIES_CALLERS_MAX,
   TUNNEL_WINDOW_BYTES,
 } from "./peer_methods.ts";
 export { PEER_SCHEMA, type PeerApi, type PeerValue } from "./peer_schema.ts";
+export type { PeerMethod } from "./peer_method.ts";

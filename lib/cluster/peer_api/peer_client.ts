@@ -8,7 +8,7 @@ import {
   toCellError,
   tooOldFor,
 } from "../../base/mod.ts";
-import type { PeerMethod } from "./peer_methods.ts";
+import type { PeerMethod } from "./peer_method.ts";
 import { PEER_ROWS, type PeerApi } from "./peer_schema.ts";
 
 /**

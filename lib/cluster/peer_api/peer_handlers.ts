@@ -2,7 +2,7 @@ import { assert, CellError, notStartedError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import { currentCall, type Handler } from "../../rpc/mod.ts";
-import type { PeerMethod } from "./peer_methods.ts";
+import type { PeerMethod } from "./peer_method.ts";
 import { PEER_ROWS, type PeerArguments, type PeerMethodName, type PeerResult, type PeerValue } from "./peer_schema.ts";
 
 /** A caller that has passed the check of the method's `from` field. */

@@ -1,5 +1,6 @@
 import { finishSchema, type Method, type Schema } from "../../schema/mod.ts";
-import { PEER_METHODS, type PeerMethod } from "./peer_methods.ts";
+import type { PeerMethod } from "./peer_method.ts";
+import { PEER_METHODS } from "./peer_methods.ts";
 
 type Table = typeof PEER_METHODS;
 type Scalars = { bytes: Uint8Array; string: string; boolean: boolean; number: number; undefined: void };

@@ -40,6 +40,11 @@ export class BackupKey {
     return this.#hmac("hash", content).toString("hex", 0, 16);
   }
 
+  /** Derives 32 bytes for another purpose, which reveal nothing about this key. */
+  secretFor(purpose: string): Uint8Array {
+    return this.#hmac("secret", purpose);
+  }
+
   async seal(name: string, content: Uint8Array): Promise<Uint8Array> {
     const header = randomBytes(HEADER_BYTES).fill(FORMAT, 0, 1);
     const cipher = createCipheriv("aes-256-gcm", this.#hmac(`object ${name}`, header), NONCE);

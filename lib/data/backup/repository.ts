@@ -152,9 +152,11 @@ export class Repository {
   async newestFor(author: Author): Promise<Generation | undefined> {
     const generations = await this.generations();
     const newest = generations.at(-1);
-    if (
-      newest === undefined || this.continues(newest, author) || await this.storage.get(this.#adoption(newest, author))
-    ) return newest;
+    if (newest === undefined || this.continues(newest, author)) return newest;
+    // In the cluster's place, a service's folder belongs to its latest owner, also after a new deploy or a takeover. The
+    // first epoch of new data is the time of day.
+    if (this.source === "place" && author.epoch > newest.epoch) return newest;
+    if (await this.storage.get(this.#adoption(newest, author))) return newest;
     const isOwn = ({ dataHash }: Generation): boolean => dataHash === this.key.hash(author.dataId);
     const whose = isOwn(newest) ? "a later owner of this data" : "other data";
     // Do not suggest a restore if another service has adopted this backup, since it would bring that service's data.

@@ -13,7 +13,12 @@ export const REMEDIES = {
     otherPlace: "name another place",
     strayToken: "the AWS_SESSION_TOKEN or S3_SESSION_TOKEN of other credentials would be sent. Unset it",
   },
+  place: {
+    set: "in the file of --env-file",
+    otherPlace: "name another place with cell backup --to",
+    strayToken: "the AWS_SESSION_TOKEN or S3_SESSION_TOKEN of other credentials would be sent. Unset it",
+  },
 } as const;
 
-/** Where a backup's settings come from. */
+/** Where a backup's settings come from: a service's secrets, a command's environment, or the cluster's place. */
 export type SettingsSource = keyof typeof REMEDIES;

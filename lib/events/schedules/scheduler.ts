@@ -28,6 +28,8 @@ export interface SchedulerPorts {
   readonly self: string;
   /** The path of the `ScheduleFile`. */
   readonly path: string;
+  /** Whether no schedule may run. */
+  readonly isOff?: boolean;
   readonly cluster: EventCluster;
   readonly syncer: HandlerSyncer;
   readonly store: EventStore;
@@ -63,7 +65,7 @@ export class Scheduler {
    */
   refresh(): void {
     const { registry, link } = this.ports.syncer;
-    const handlers = registry.handlersOf(CRON_EVENT);
+    const handlers = this.ports.isOff ? [] : registry.handlersOf(CRON_EVENT);
     if (handlers.length + this.#drivers.size === 0) return;
     const stamp = `${registry.revision} ${link?.memberIds().size} ${link?.liveMembers().map(({ id }) => id)}`;
     if (stamp === this.#stamp) return;

@@ -24,6 +24,8 @@ export interface EventHubOptions extends InstanceSupervisor, HandOverPorts {
   /** The folder for the events and the handler registry. It is created on first use. */
   readonly folder: string;
   readonly nodeId: string;
+  /** False in the rehearsal of a restore. @default true */
+  readonly runsSchedules?: boolean;
   readonly cluster: EventCluster;
   /** The releases of this node that have events. */
   deployed(): LocalParty[];
@@ -67,6 +69,7 @@ export class EventHub implements HubParts {
     this.schedules = new Scheduler({
       self: options.nodeId,
       path: join(folder, "schedules"),
+      isOff: options.runsSchedules === false,
       cluster,
       syncer: this.syncer,
       store: this.store,

@@ -10,7 +10,7 @@ import {
 } from "./secret_envelope_list.ts";
 import type { Fetcher } from "./fetcher.ts";
 import type { SealKey } from "./node_seal_key.ts";
-import type { EnvelopeStore } from "./secret_envelope_store.ts";
+import { EnvelopeStore } from "./secret_envelope_store.ts";
 import type { ArtifactSet, ClusterPort } from "./cluster_interface.ts";
 import { WITHHELD_KEY_MARK, withMark, withoutMark } from "./withheld_key.ts";
 
@@ -227,17 +227,7 @@ export class SealedSettings {
 
   /** Like `open`, but returns variables and secrets separately. */
   openApart(service: string, settings: string): { env: Variables; secrets: Variables } {
-    const list = this.store.list(settings);
-    const opened = (id: string): string => {
-      const envelope = this.store.envelope(id);
-      const text = envelope?.service === service ? envelope.open(this.key) : undefined;
-      if (text === undefined) throw notSealedHere(service);
-      return text;
-    };
-    if (list?.service !== service) throw notSealedHere(service);
-    const env = list.env === undefined ? [] : parseEnvText(opened(list.env));
-    const secrets = list.secrets.map(({ name, envelope }) => [name, opened(envelope)]);
-    return { env: Object.fromEntries(env), secrets: Object.fromEntries(secrets) };
+    return openApart(this.store, this.key, service, settings);
   }
 
   /**
@@ -360,4 +350,29 @@ function parseEnvText(text: string): [string, string][] {
 
 function invalid(message: string): CellError {
   return new CellError("INVALID_ARGUMENT", message);
+}
+
+/** Like `SealedSettings.open`, for a folder that is laid out like `sealed/`, and without an agent. */
+export function openSettingsIn(folder: string, key: SealKey, service: string, settings: string): Variables {
+  const { env, secrets } = openApart(new EnvelopeStore(folder), key, service, settings);
+  return { ...env, ...secrets };
+}
+
+function openApart(
+  store: EnvelopeStore,
+  key: SealKey,
+  service: string,
+  settings: string,
+): { env: Variables; secrets: Variables } {
+  const list = store.list(settings);
+  const opened = (id: string): string => {
+    const envelope = store.envelope(id);
+    const text = envelope?.service === service ? envelope.open(key) : undefined;
+    if (text === undefined) throw notSealedHere(service);
+    return text;
+  };
+  if (list?.service !== service) throw notSealedHere(service);
+  const env = list.env === undefined ? [] : parseEnvText(opened(list.env));
+  const secrets = list.secrets.map(({ name, envelope }) => [name, opened(envelope)]);
+  return { env: Object.fromEntries(env), secrets: Object.fromEntries(secrets) };
 }

@@ -17,6 +17,7 @@ import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
 import type { ReadingsApi } from "./process_counters_api.ts";
 import type { BundleApi } from "./bundle_api.ts";
+import type { ClusterBackupApi } from "./cluster_backup_api.ts";
 import type { LendApi } from "./lend_api.ts";
 import type { LookApi } from "./look_api.ts";
 import type { NotifyApi } from "./notify_api.ts";
@@ -55,6 +56,7 @@ export type AgentMethods =
   & OpenCallApi
   & LendApi
   & BundleApi
+  & ClusterBackupApi
   & AuthorityApi
   & ReadingsApi
   & SitesApi

@@ -25,6 +25,7 @@ export { agentCalls, type AgentConnection } from "./client_stubs.ts";
 export * from "./supervision_api.ts";
 export * from "./bundle_api.ts";
 export * from "./cluster_api.ts";
+export type * from "./cluster_backup_api.ts";
 export type * from "./data_transfer_api.ts";
 export type * from "./domains_api.ts";
 export type * from "./data_gate_api.ts";

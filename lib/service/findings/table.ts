@@ -369,16 +369,16 @@ export const FINDING_RULES = {
   "backup-failing": {
     group: "node",
     severity: "warning",
-    meaning: "The continuous backup of a service's data does not work.",
-    advice: "`cell data SERVICE` gives the error. Check the backup's place and its credentials.",
+    meaning: "The continuous backup of the cluster or of a service's data does not work.",
+    advice: "`cell status` or `cell data SERVICE` gives the error. Check the backup's place and its credentials.",
   },
   "backup-down": {
     group: "node",
     severity: "warning",
     fails: "cluster",
     meaning:
-      "New writes of a service are not backed up: the place has vanished, another cluster has taken it over, or the backup is five minutes behind.",
-    advice: "`cell data SERVICE` gives the cause. Bring the place back, or deploy the service with a new one.",
+      "New writes are not backed up: the place has vanished, another cluster has taken it over, or the backup is five minutes behind.",
+    advice: "`cell status` or `cell data SERVICE` gives the cause. Bring the place back, or name a new one.",
   },
   "backup-incomplete": {
     group: "node",

@@ -17,22 +17,9 @@ export const SERVICES: BackupStore = {
 
   *entries(scratch): Generator<BackupEntry, void, void> {
     if (!existsSync(stateFile())) return;
-    const copy = join(scratch, STATE);
-    StateStore.copy(stateFile(), copy);
-    const needed = packagesIn(scratch);
-    yield { path: STATE, source: copy };
-    // Include the JSON files beside `state.db` if they exist. They exist only while an older version of the agent runs.
-    for (const name of SIDE_FILES) yield { path: name, source: join(home(), name), mayGo: true };
-    if (existsSync(recordsFile())) yield { path: RECORDS, source: recordsFile() };
+    yield* stateEntries(scratch);
     if (existsSync(join(home(), PACKAGES))) yield { path: PACKAGES, source: join(home(), PACKAGES) };
-    for (const sha256 of needed.union(heldPackages(scratch))) {
-      const folder = join(home(), PACKAGES, sha256);
-      const { files } = verifiedPackage(folder, sha256);
-      yield { path: `${PACKAGES}/${sha256}`, source: folder };
-      for (const name of [MANIFEST_FILE, ...Object.keys(files)]) {
-        yield { path: `${PACKAGES}/${sha256}/${name}`, source: join(folder, name) };
-      }
-    }
+    for (const sha256 of packagesIn(scratch).union(heldPackages(scratch))) yield* packageEntries(sha256);
   },
 
   check(folder): void {
@@ -44,6 +31,26 @@ export const SERVICES: BackupStore = {
     }
   },
 };
+
+/** Copies `state.db` into `scratch`, and yields it with the cluster's records. */
+export function* stateEntries(scratch: string): Generator<BackupEntry, void, void> {
+  const copy = join(scratch, STATE);
+  StateStore.copy(stateFile(), copy);
+  yield { path: STATE, source: copy };
+  // Include the JSON files beside `state.db` if they exist. They exist only while an older version of the agent runs.
+  for (const name of SIDE_FILES) yield { path: name, source: join(home(), name), mayGo: true };
+  if (existsSync(recordsFile())) yield { path: RECORDS, source: recordsFile() };
+}
+
+/** Yields the files of a package. Throws DATA_LOSS if it is damaged. */
+export function* packageEntries(sha256: string): Generator<BackupEntry, void, void> {
+  const folder = join(home(), PACKAGES, sha256);
+  const { files } = verifiedPackage(folder, sha256);
+  yield { path: `${PACKAGES}/${sha256}`, source: folder };
+  for (const name of [MANIFEST_FILE, ...Object.keys(files)]) {
+    yield { path: `${PACKAGES}/${sha256}/${name}`, source: join(folder, name) };
+  }
+}
 
 /** Returns the names of the services in the `state.db` of `folder`; empty if it has none. */
 export function servicesIn(folder: string): string[] {
@@ -76,7 +83,8 @@ function heldPackages(scratch: string): Set<string> {
   return new Set(names.filter((name) => succeeds(() => verifiedPackage(join(folder, name), name))));
 }
 
-function packagesIn(folder: string): Set<string> {
+/** Returns the packages of the releases in the `state.db` of `folder`. */
+export function packagesIn(folder: string): Set<string> {
   return new Set(stateIn(folder).flatMap(({ releases }) => releases.map((release) => release.package)));
 }
 

@@ -7,8 +7,11 @@ import { loadIdentity } from "../../../net/identity/mod.ts";
 import type { BackupStore } from "./store_interface.ts";
 
 const FOLDER = "keys";
-/** The secret that authenticates local processes to each other. Each machine creates its own, so backups omit it. */
-const LOCAL_SECRET = "local.key";
+/**
+ * The files that stay on their machine. Each creates its own secret for local processes, and two machines must not write
+ * the cluster's backup.
+ */
+const OF_MACHINE: readonly string[] = ["local.key", "backup.json", "restore.json"];
 
 /**
  * The part of a backup with the node's identity, the cluster's authority key if the node has it, and a public node's
@@ -20,7 +23,7 @@ export const KEYS: BackupStore = {
   entries() {
     const folder = join(home(), FOLDER);
     if (!existsSync(folder)) return [];
-    const names = readdirSync(folder).filter((name) => name !== LOCAL_SECRET && !name.startsWith("."));
+    const names = readdirSync(folder).filter((name) => !OF_MACHINE.includes(name) && !name.startsWith("."));
     const files = names.filter((name) => lstatSync(join(folder, name), { throwIfNoEntry: false })?.isFile());
     return [
       { path: FOLDER, source: folder },

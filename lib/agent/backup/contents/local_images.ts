@@ -13,18 +13,22 @@ export const LOCAL_IMAGES: BackupStore = {
   *entries(): Generator<BackupEntry, void, void> {
     const packages = join(home(), "packages");
     if (!existsSync(join(home(), "images")) || !existsSync(packages)) return;
-    for (const digest of new Set(readdirSync(packages).flatMap(localBlobsOf))) {
-      yield { path: relative(home(), blobPath(digest)), source: blobPath(digest), mayGo: true };
-    }
+    yield* [...new Set(readdirSync(packages).flatMap((sha256) => blobsOf(sha256, "local")))].map(blobEntry);
   },
 
   // The agent checks each blob against its digest before it unpacks it.
   check(): void {},
 };
 
-function localBlobsOf(sha256: string): string[] {
+/** The entry of one blob. */
+export function blobEntry(digest: string): BackupEntry {
+  return { path: relative(home(), blobPath(digest)), source: blobPath(digest), mayGo: true };
+}
+
+/** Returns the digests of the stored blobs of a package's images, with or without those from registries. */
+export function blobsOf(sha256: string, images: "all" | "local"): string[] {
   return (imagesOf(sha256) ?? []).flatMap((image) => {
-    if (parseImageReference(image.reference).kind === "registry") return [];
+    if (images === "local" && parseImageReference(image.reference).kind === "registry") return [];
     const { documents = [], platforms = [] } = storedImage(image.digest) ?? {};
     return [...documents, ...platforms.flatMap(({ layers }) => layers)].map(({ digest }) => digest).filter(hasBlob);
   });

@@ -14,6 +14,8 @@ export interface BackupEntry {
    * @default anywhere
    */
   readonly within?: string;
+  /** A text that stands for the content in `ArchiveWriter.contentDigest`, if the bytes change without a meaning. */
+  readonly meaning?: string;
   /** See `EntryHead.doubt`. */
   readonly doubt?: string;
 }

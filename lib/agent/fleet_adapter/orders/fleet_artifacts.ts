@@ -88,21 +88,24 @@ export class FleetArtifacts implements ArtifactsPort {
     return existsSync(sealedFolder()) ? this.manager.settings.waitingApp(service) : undefined;
   }
 
+  /** See `ClusterPort.readersOf`. */
+  readersOf(service: string): readonly Reader[] {
+    const release = this.options.current(service);
+    return release === undefined ? [] : this.#readersOf(release);
+  }
+
   /** Stops the transfers in the background. */
   close(): void {
     this.#manager?.close();
   }
 
   #createManager(): ArtifactManager {
-    const { nodes, current } = this.options;
+    const { nodes } = this.options;
     const dependencies = {
       ...this.options,
       self: () => this.self,
       others: () => nodes().filter(({ id, isLive }) => isLive && id !== this.self.id),
-      readersOf: (service: string) => {
-        const release = current(service);
-        return release === undefined ? [] : this.#readersOf(release);
-      },
+      readersOf: (service: string) => this.readersOf(service),
     };
     return new ArtifactManager({
       cluster: dependencies,

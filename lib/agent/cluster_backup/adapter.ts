@@ -1,0 +1,100 @@
+import { existsSync } from "node:fs";
+import { CellError } from "../../base/mod.ts";
+import type { PeerCaller } from "../../cluster/peer_api/mod.ts";
+import type { Storage } from "../../data/backup/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type { ClusterBackupApi, ClusterBackupRequest, ClusterBackupStatus } from "../../service/agent_api/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
+import type { BackupPlace } from "../data_adapter/mod.ts";
+import { announcementOf } from "./announcement.ts";
+import type { BackupNode, BackupNodeOptions } from "./backup_node.ts";
+import { RestoredNode } from "./restored_node.ts";
+import { settingsFile } from "./settings_file.ts";
+
+/** Connects the cluster's backup with this agent. Its code is loaded only on a node that takes part. */
+export class ClusterBackupAdapter implements ClusterBackupApi {
+  readonly restored: RestoredNode;
+  #loading: Promise<BackupNode> | undefined;
+  #node: BackupNode | undefined;
+
+  constructor(private readonly options: BackupNodeOptions) {
+    this.restored = new RestoredNode(options);
+    const storage = async (caller: PeerCaller, service: string, generation: string): Promise<Storage> =>
+      (await this.#loadFor(caller, service)).dataStorage(service, generation);
+    options.cluster.answer({
+      backupSecret: async (caller, service, generation) =>
+        (await this.#loadFor(caller, service)).dataSecret(service, generation),
+      putBackupObject: async (caller, service, generation, name, bytes) =>
+        await (await storage(caller, service, generation)).put(name, bytes),
+      hasBackupObject: async (caller, service, generation, name) =>
+        await (await storage(caller, service, generation)).has(name),
+      removeBackupObject: async (caller, service, generation, name) =>
+        await (await storage(caller, service, generation)).remove(name),
+      async getBackupObject(caller, service, generation, name) {
+        const bytes = await (await storage(caller, service, generation)).get(name);
+        return bytes === undefined ? [] : [bytes];
+      },
+      async *listBackupObjects(caller, service, generation, folder) {
+        for await (const { name, storedAtMs } of (await storage(caller, service, generation)).list(folder)) {
+          yield { name, storedAtMs: Math.floor(storedAtMs) };
+        }
+      },
+    });
+  }
+
+  /** Finishes a restore, and resumes the backup if this node writes it. */
+  begin(): void {
+    void this.restored.finish().then(() => existsSync(settingsFile()) ? this.#load() : undefined);
+  }
+
+  /** Ends the uploads of the home. The owners of data can still store their last writes. */
+  end(): void {
+    this.#node?.stopUploads();
+  }
+
+  findings(): KnownFinding[] {
+    return this.#node?.findings() ?? [];
+  }
+
+  /** See `DataOptions.clusterPlaceOf`. */
+  placeOf(service: string): BackupPlace | undefined {
+    const announced = announcementOf(this.options.kept.fleet);
+    if (announced === undefined || this.restored.isDrill) return undefined;
+    const { place, generation } = announced;
+    return { place, id: generation, open: async () => await (await this.#load()).openData(service, announced) };
+  }
+
+  async clusterBackup(): Promise<ClusterBackupStatus | null> {
+    const { fleet } = this.options.kept;
+    await fleet.loaded();
+    if (!existsSync(settingsFile()) && announcementOf(fleet) === undefined) return null;
+    return await (await this.#load()).clusterBackup();
+  }
+
+  async startClusterBackup(request: ClusterBackupRequest, isTrial: boolean): Promise<void> {
+    await (await this.#load()).startClusterBackup(request, isTrial);
+  }
+
+  async stopClusterBackup(): Promise<void> {
+    await (await this.#load()).stopClusterBackup();
+  }
+
+  /** Only a node that has a service, and may read its secrets, gets at its backup. */
+  #loadFor({ node }: PeerCaller, service: string): Promise<BackupNode> {
+    const { fleet, artifacts } = this.options.kept;
+    const hasService = fleet.plan(service)?.reports.has(node) === true;
+    if (hasService && artifacts.readersOf(service).some(({ id }) => id === node)) return this.#load();
+    throw new CellError(
+      "PERMISSION_DENIED",
+      `the node is not known to have ${service}, and gets no access to its backup`,
+    );
+  }
+
+  #load(): Promise<BackupNode> {
+    return this.#loading ??= outsideCalls(async () => {
+      const node = new (await import("./backup_node.ts")).BackupNode(this.options);
+      await node.resume();
+      return this.#node = node;
+    });
+  }
+}

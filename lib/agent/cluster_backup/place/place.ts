@@ -1,0 +1,142 @@
+import { CellError, compareText, SECOND } from "../../../base/mod.ts";
+import { BackupKey, Repository, type Storage, storageAt, type Variables } from "../../../data/backup/mod.ts";
+import type { WriterKeys } from "../../../service/agent_api/mod.ts";
+import { secretOfFolder } from "./keys.ts";
+import { PrefixedStorage } from "./prefixed_storage.ts";
+import { type ListedState, listedStates, type State, STATE_FORMAT } from "./state.ts";
+
+const CLUSTER = "cluster";
+const GENERATION_NAME = /^generations\/(\d{1,9})-([0-9a-f]{8})-[0-9a-f]{8}$/;
+/** How long a check of the generation counts for further writes. S3 bills each check. */
+const CHECKED_MS = 5 * SECOND;
+
+/** The address of a place, and the keys that write it. */
+export interface PlaceAccess {
+  readonly place: string;
+  /** The S3 settings. */
+  readonly variables: Variables;
+  readonly keys: WriterKeys;
+}
+
+/** The period in which one machine writes the place. Each restore begins one. */
+export interface Generation {
+  readonly name: string;
+  readonly number: number;
+  readonly keyId: string;
+}
+
+/** The folder of the place with the backup of a service's data. */
+export function dataFolder(service: string): string {
+  return `data/${service}`;
+}
+
+/** The bucket or folder of a cluster's backup. It refuses all changes unless its generation is the newest. */
+export class Place {
+  /** The states and their pieces. */
+  readonly cluster: Repository;
+  /** When `assertOwn` last missed its generation, on the monotonic clock. */
+  emptiedAtMs: number = -Infinity;
+  readonly #storage: Storage;
+  #checkedAtMs = -Infinity;
+
+  private constructor(readonly access: PlaceAccess, key: BackupKey, private generation: string | undefined) {
+    this.#storage = storageAt(access.place, access.variables, "place");
+    this.cluster = new Repository(access.place, this.storageOf(CLUSTER), key, "place");
+  }
+
+  /** Makes no request. Without the name of a `generation`, the place can only be read. Throws for missing credentials. */
+  static async open(access: PlaceAccess, generation?: string): Promise<Place> {
+    return new Place(access, await BackupKey.derive(secretOfFolder(access.keys, CLUSTER)), generation);
+  }
+
+  /** One folder of the place. */
+  storageOf(folder: string): Storage {
+    return new PrefixedStorage(this.#storage, folder, async () => {
+      if (performance.now() - this.#checkedAtMs >= CHECKED_MS) await this.assertOwn();
+    });
+  }
+
+  /** The newest generation, under any key; undefined if the place has no backup. */
+  async newestGeneration(): Promise<Generation | undefined> {
+    const all = (await this.#names("generations")).flatMap((name) => parseGeneration(name) ?? []);
+    return all.sort((one, other) => one.number - other.number || compareText(one.name, other.name)).at(-1);
+  }
+
+  /** Takes the place from any other machine, and returns the name of the new generation. */
+  async beginGeneration(): Promise<string> {
+    const number = ((await this.newestGeneration())?.number ?? 0) + 1;
+    this.generation = `generations/${number}-${this.cluster.key.id}-${crypto.randomUUID().slice(0, 8)}`;
+    await this.#mark(this.generation);
+    return this.generation;
+  }
+
+  /**
+   * Throws FAILED_PRECONDITION if another machine has taken the place. If the place was emptied or has gone back in time,
+   * it marks the generation again.
+   */
+  async assertOwn(): Promise<Generation> {
+    const own = parseGeneration(this.generation ?? "");
+    if (own === undefined) throw new CellError("FAILED_PRECONDITION", "the place is open only for reading");
+    this.#checkedAtMs = -Infinity;
+    const startedMs = performance.now();
+    const newest = await this.newestGeneration();
+    if (newest === undefined || (newest.number < own.number && newest.keyId === own.keyId)) {
+      await this.#mark(own.name);
+      this.emptiedAtMs = startedMs;
+    } else if (newest.name !== own.name) throw takenError(newest.keyId === own.keyId);
+    this.#checkedAtMs = startedMs;
+    return own;
+  }
+
+  /** Throws unless the storage accepts an object and returns it. It needs no generation. */
+  async probe(): Promise<void> {
+    const name = `${CLUSTER}/probe`;
+    await this.#storage.put(name, new Uint8Array());
+    if (await this.#storage.get(name) === undefined) throw new CellError("DATA_LOSS", "the place loses new objects");
+  }
+
+  /** Lists the states, oldest first. */
+  async states(): Promise<ListedState[]> {
+    return listedStates(await this.#names("states"));
+  }
+
+  /** Lists the names of all pieces. */
+  pieces(): Promise<string[]> {
+    return this.#names("pieces");
+  }
+
+  /** Throws DATA_LOSS, and FAILED_PRECONDITION for a later format. */
+  async readState({ name }: ListedState): Promise<State> {
+    // The object is authenticated, so only a writer has made it.
+    const state: State = JSON.parse(new TextDecoder().decode(await this.cluster.read(name)));
+    if (state.format === STATE_FORMAT) return state;
+    const message = `the backup has format ${state.format}, and this cell reads ${STATE_FORMAT}. Use a newer one`;
+    throw new CellError("FAILED_PRECONDITION", message);
+  }
+
+  /** Deletes the backup of a service's data. */
+  async removeData(service: string): Promise<void> {
+    const all = this.storageOf("data");
+    for (const { name } of await Array.fromAsync(all.list(service))) await all.remove(name);
+  }
+
+  #mark(generation: string): Promise<void> {
+    return this.#storage.put(`${CLUSTER}/${generation}`, new Uint8Array());
+  }
+
+  #names(folder: string): Promise<string[]> {
+    return Array.fromAsync(this.cluster.storage.list(folder), ({ name }) => name);
+  }
+}
+
+function parseGeneration(name: string): Generation | undefined {
+  const [, number, keyId] = GENERATION_NAME.exec(name) ?? [];
+  return keyId === undefined ? undefined : { name, number: Number(number), keyId };
+}
+
+function takenError(isRestored: boolean): CellError {
+  const why = isRestored
+    ? "this node was restored on another machine, which writes the backup now. Switch one of the two off"
+    : "the place now has the backup of another cluster. Name another place with cell backup --to";
+  return new CellError("FAILED_PRECONDITION", why);
+}

@@ -1,0 +1,37 @@
+import { join } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { home, readJson, writeJson } from "../../host/home/mod.ts";
+import type { PlaceAccess } from "./place/mod.ts";
+
+const FORMAT = 1;
+
+/** The settings of the node that writes the cluster's backup. */
+export interface WriterSettings extends PlaceAccess {
+  /** The name of the generation that this machine has begun. */
+  readonly generation: string;
+}
+
+/** The path of the settings in a folder that is laid out like a home. Sandboxes hide `keys/` from services. */
+export function settingsFile(root: string = home()): string {
+  return join(root, "keys/backup.json");
+}
+
+/** Undefined if this node writes no backup. Throws DATA_LOSS for a damaged file. */
+export function readSettings(): WriterSettings | undefined {
+  return readJson(settingsFile(), checked, {
+    onDamage() {
+      throw new CellError("DATA_LOSS", `${settingsFile()} cannot be read. Run cell backup --to again`);
+    },
+  });
+}
+
+/** Replaces the settings durably. */
+export function writeSettings(settings: WriterSettings, root?: string): void {
+  writeJson(settingsFile(root), { format: FORMAT, ...settings });
+}
+
+function checked({ format, ...settings }: WriterSettings & { format: unknown }): WriterSettings {
+  const texts = [settings.place, settings.generation, settings.keys.publicKey, settings.keys.secret];
+  if (format === FORMAT && texts.every((text) => typeof text === "string")) return settings;
+  throw new TypeError("unknown settings");
+}

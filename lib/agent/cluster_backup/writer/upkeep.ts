@@ -1,0 +1,46 @@
+import { ignoreDamage } from "../../../data/backup/mod.ts";
+import { expiredStates, type ListedState, type Place, type State } from "../place/mod.ts";
+
+/** The share of a state's pieces that a verification downloads, as for the backups of data. */
+const SAMPLE_SHARE = 0.01;
+/** So many pieces are downloaded in any case, which covers a small cluster. */
+const SAMPLE_MIN = 8;
+
+/** Returns the pieces of a state that the place does not list, and the damaged ones of a random sample. */
+export async function lostPieces(place: Place, { parts }: State): Promise<Set<string>> {
+  const needed = parts.flatMap(({ pieces }) => pieces);
+  const lost = new Set(needed).difference(new Set(await place.pieces()));
+  const share = Math.max(SAMPLE_SHARE, SAMPLE_MIN / needed.length);
+  for (const piece of needed.filter((one) => !lost.has(one) && Math.random() < share)) {
+    if (await place.cluster.read(piece).catch(ignoreDamage) === undefined) lost.add(piece);
+  }
+  return lost;
+}
+
+/**
+ * Deletes the expired states, the pieces that no other state needs, and the data of services that only expired states
+ * name. No upload may run meanwhile.
+ */
+export async function prune(place: Place): Promise<void> {
+  const all = await place.states();
+  const expired = expiredStates(all);
+  const kept = await readAll(place, all.filter((state) => !expired.includes(state)));
+  // States with the same releases name the same services, so only the first of them is downloaded.
+  const firsts = expired.filter((state) => state.releases !== all[all.indexOf(state) - 1]?.releases);
+  const gone = servicesOf(await readAll(place, firsts)).difference(servicesOf(kept));
+  for (const service of gone) await place.removeData(service);
+  for (const { name } of expired) await place.cluster.storage.remove(name);
+  const needed = new Set(kept.flatMap(({ parts }) => parts.flatMap(({ pieces }) => pieces)));
+  for (const piece of await place.pieces()) if (!needed.has(piece)) await place.cluster.storage.remove(piece);
+}
+
+/** Leaves out the damaged states. */
+async function readAll(place: Place, listed: readonly ListedState[]): Promise<State[]> {
+  const states: (State | undefined)[] = [];
+  for (const one of listed) states.push(await place.readState(one).catch(ignoreDamage));
+  return states.filter((state) => state !== undefined);
+}
+
+function servicesOf(states: readonly State[]): Set<string> {
+  return new Set(states.flatMap(({ services }) => services.map(({ name }) => name)));
+}

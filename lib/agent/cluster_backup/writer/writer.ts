@@ -1,0 +1,118 @@
+import { DAY, HOUR, KIB, MINUTE, repeatAligned, SECOND } from "../../../base/mod.ts";
+import { Job, MissingBucket } from "../../../data/backup/mod.ts";
+import type { KnownFinding } from "../../../service/findings/mod.ts";
+import type { Place } from "../place/mod.ts";
+import type { WriterSettings } from "../settings_file.ts";
+import { stampOf } from "./home_parts.ts";
+import type { Survey } from "./survey.ts";
+import { uploadInChild } from "./upload_process.ts";
+
+const LOOK_MS = 3 * SECOND;
+/** Events and the store are uploaded whole, so their interval grows with their size. */
+const BUSY = { intervalMsMin: 6 * SECOND, bytesPerMs: 64 * KIB / SECOND };
+const CHECK_MS = { s3: MINUTE, folder: 10 * SECOND };
+/** A backup that has failed for so long counts as down. */
+const DOWN_MS = 5 * MINUTE;
+
+/** The dependencies of a `BackupWriter`. */
+export interface WriterOptions {
+  readonly settings: WriterSettings;
+  readonly place: Place;
+  /** The command that runs `serveUpload`. */
+  readonly command: readonly string[];
+  survey(): Promise<Survey>;
+  log(line: string): void;
+}
+
+/** Watches the home, and has each change uploaded. */
+export class BackupWriter implements Disposable {
+  /** The place has all changes of the home from before this time. */
+  completeAtMs: number | undefined;
+  readonly #closed = new AbortController();
+  readonly #upload = new Job(LOOK_MS, 2 * MINUTE, () => this.#uploadChanges());
+  readonly #check: Job;
+  /** The stamps of the home at the last upload. */
+  #stored = { node: "", busy: "" };
+  /** The name of the newest state. */
+  #state: string | undefined;
+  /** The times of the next costly steps, on the monotonic clock. */
+  readonly #dueMs = { busy: 0, verification: 0, pruning: 0 };
+  #failingSinceMs: number | undefined;
+  #damagedAtMs = -Infinity;
+
+  constructor(private readonly options: WriterOptions) {
+    const checkMs = options.settings.place.startsWith("s3://") ? CHECK_MS.s3 : CHECK_MS.folder;
+    this.#check = new Job(checkMs, 30 * SECOND, () => this.#checkPlace());
+    repeatAligned(SECOND, this.#closed.signal, () => this.#tick());
+  }
+
+  /** A phrase that follows "the cluster's backup"; undefined if it works. */
+  get problem(): string | undefined {
+    const error = this.#check.error ?? this.#upload.error;
+    if (error !== undefined) return `fails: ${error.message}`;
+    if (performance.now() - Math.max(this.#damagedAtMs, this.options.place.emptiedAtMs) >= DAY) return undefined;
+    return "had lost objects, which were written again. Earlier times may be lost. If it is a folder, check that its disk is mounted";
+  }
+
+  findings(): KnownFinding[] {
+    const { problem } = this;
+    if (problem === undefined) return [];
+    const { error } = this.#check;
+    const isDown = error instanceof MissingBucket || error?.code === "FAILED_PRECONDITION" ||
+      performance.now() - (this.#failingSinceMs ?? Infinity) >= DOWN_MS;
+    const text = `the cluster's backup in ${this.options.settings.place} ${problem}`;
+    return [{ code: isDown ? "backup-down" : "backup-failing", text }];
+  }
+
+  [Symbol.dispose](): void {
+    this.#closed.abort();
+  }
+
+  #tick(): void {
+    const isFailing = (this.#check.error ?? this.#upload.error) !== undefined;
+    if (isFailing && this.#failingSinceMs === undefined) this.options.log(`warn: the cluster's backup ${this.problem}`);
+    this.#failingSinceMs = isFailing ? this.#failingSinceMs ?? performance.now() : undefined;
+    this.#check.startIfDue();
+    if (this.#check.error === undefined) this.#upload.startIfDue();
+  }
+
+  async #checkPlace(): Promise<void> {
+    const { place } = this.options;
+    const state = this.#state;
+    await place.assertOwn();
+    if (state === undefined || await place.cluster.storage.has(state) || state !== this.#state) return;
+    this.#state = this.completeAtMs = undefined;
+    this.#dueMs.verification = 0;
+    this.#damagedAtMs = performance.now();
+  }
+
+  async #uploadChanges(): Promise<void> {
+    const { settings, command, survey } = this.options;
+    await this.#check.running;
+    const lookedAtMs = Date.now();
+    const { facts, home, images } = await survey();
+    const stamps = { node: JSON.stringify([facts, home, images, stampOf("node")]), busy: stampOf("busy") };
+    const isDue = (dueMs: number): boolean => performance.now() >= dueMs;
+    const verifies = isDue(this.#dueMs.verification);
+    const readsBusyParts = stamps.busy !== this.#stored.busy && isDue(this.#dueMs.busy);
+    if (verifies || readsBusyParts || stamps.node !== this.#stored.node) {
+      const order = {
+        facts,
+        home,
+        readsBusyParts,
+        verifies,
+        prunes: isDue(this.#dueMs.pruning),
+        isRetry: this.#upload.error !== undefined,
+      };
+      const { state, busyBytes, wasDamaged } = await uploadInChild(command, { settings, order }, this.#closed.signal);
+      const nowMs = performance.now();
+      if (readsBusyParts) this.#dueMs.busy = nowMs + Math.max(BUSY.intervalMsMin, busyBytes / BUSY.bytesPerMs);
+      if (verifies) this.#dueMs.verification = nowMs + DAY;
+      if (order.prunes && state !== this.#state) this.#dueMs.pruning = nowMs + HOUR;
+      if (wasDamaged) this.#damagedAtMs = nowMs;
+      this.#state = state;
+      this.#stored = { node: stamps.node, busy: readsBusyParts ? stamps.busy : this.#stored.busy };
+    }
+    if (stamps.busy === this.#stored.busy) this.completeAtMs = lookedAtMs;
+  }
+}

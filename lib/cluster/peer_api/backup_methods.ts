@@ -1,0 +1,34 @@
+import { KIB, MIB, MINUTE } from "../../base/mod.ts";
+import type { PeerMethod } from "./peer_method.ts";
+
+const service = { name: "service", type: { kind: "string", maxLength: 128 } } as const;
+const path = { kind: "string", maxLength: 1 * KIB } as const;
+/** The writer refuses another generation than its own, because the caller would use an outdated key. */
+const folder = [service, { name: "generation", type: path }] as const;
+const object = [...folder, { name: "name", type: path }] as const;
+const content = { kind: "bytes", maxLength: 12 * MIB } as const;
+const time = { kind: "number", minimum: 0, maximum: Number.MAX_SAFE_INTEGER } as const;
+/** An object passes the caller's uplink, and then the storage's own attempts. */
+const common = { since: "0.4.0", from: "agent", idempotent: true, timeoutMs: 10 * MINUTE } as const;
+
+/**
+ * The methods with which the owner of a service's data reaches its folder of the cluster's backup. The writer answers only
+ * the nodes that have the service, and may read its secrets.
+ */
+export const BACKUP_METHODS = {
+  /** Returns the key of the service's folder. */
+  backupSecret: { since: "0.4.0", from: "agent", idempotent: true, params: [...folder], result: path },
+  putBackupObject: { ...common, params: [...object, { name: "bytes", type: content }], result: { kind: "undefined" } },
+  /** Returns the object, or nothing if it is missing. */
+  getBackupObject: { ...common, params: [...object], result: { kind: "array", items: content, maxItems: 1 } },
+  hasBackupObject: { ...common, params: [...object], result: { kind: "boolean" } },
+  removeBackupObject: { ...common, params: [...object], result: { kind: "undefined" } },
+  /** Streams the objects below the folder `name`. */
+  listBackupObjects: {
+    since: "0.4.0",
+    from: "agent",
+    params: [...object],
+    result: { kind: "object", properties: { name: { type: path }, storedAtMs: { type: time } } },
+    resultStream: true,
+  },
+} as const satisfies Record<string, PeerMethod>;
