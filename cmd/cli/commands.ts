@@ -6,8 +6,8 @@ import {
   placeOfCall,
   placeOfData,
   placeOfMeasurement,
+  placeOfRestore,
   placeOfRole,
-  REPLACES_STATE,
 } from "../remote/placement.ts";
 
 /**
@@ -402,8 +402,8 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "backup",
     group: "Node",
-    usage: "backup FILE",
-    summary: "save this node and its services in one file",
+    usage: "backup --to PLACE|FILE",
+    summary: "back the cluster up, or this node in one file",
     operands: ["file"],
     remote: "client",
     load: () => import("../node/backup.ts"),
@@ -411,10 +411,10 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "restore",
     group: "Node",
-    usage: "restore FILE",
+    usage: "restore PLACE|FILE",
     summary: "restore this node from a backup",
     operands: ["file"],
-    remote: REPLACES_STATE,
+    remote: placeOfRestore,
     load: () => import("../node/restore.ts"),
   },
   {

@@ -5,6 +5,7 @@ import { chooseHome } from "./choose_home.ts";
 
 /** The internal commands with which the binary starts itself. No help lists them. */
 const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Program): Promise<void> }>> = {
+  __backup: () => import("../hidden/backup.ts"),
   __bridge: () => import("../hidden/bridge.ts"),
   __build: () => import("../hidden/build.ts"),
   __complete: () => import("./completions/complete.ts"),
@@ -15,6 +16,7 @@ const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Progr
   __image: () => import("../hidden/image.ts"),
   __intercept: () => import("../hidden/intercept.ts"),
   __macros: () => import("../hidden/macros.ts"),
+  __restore: () => import("../hidden/restore.ts"),
   __schema: () => import("../hidden/schema.ts"),
   __serve: () => import("../hidden/serve.ts"),
   __trial: () => import("../hidden/trial.ts"),

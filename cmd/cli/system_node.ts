@@ -47,7 +47,7 @@ async function routeForRoot(program: Program, words: string[], owner: number): P
   // Pass an unknown command on to the agent's binary, which may be another version with more commands.
   const placement = commandsOf(program).find((entry) => entry.name === name)?.remote ?? "server";
   const place = typeof placement === "function" ? placement(args) : placement;
-  if (place === "local") return words;
+  if (place === "local" || (typeof place === "object" && place.findsSystemNode)) return words;
   if (typeof place === "object") throw new CellError("FAILED_PRECONDITION", refusalForRoot(name, owner));
   if (name === "up") await new HostShell().run(`systemctl start ${UNIT}${AWAIT_AGENT}`);
   return await runInSession(THIS_MACHINE, place === "option" ? "client" : place, words);

@@ -1,31 +1,39 @@
-import { counted, formatSize } from "../../lib/base/mod.ts";
+import { Option } from "@commander-js/extra-typings";
+import { counted, formatSize, UsageError } from "../../lib/base/mod.ts";
 import { writeBackup } from "../../lib/agent/backup/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { remoteSession } from "../remote/current_session.ts";
 import { fetchBackup } from "../remote/backup_transfer.ts";
+import { ENV_FILE } from "../restore/place_options.ts";
 
 /** `cell backup` */
 export function command(): AnyCommand {
   return createCommand("backup", {
-    description: "Save this node in one file that only you can read: its settings, the deployed services " +
-      "with code, environment and what they wrote into data/, and the events that wait. Services go on meanwhile.",
+    description: "Back the cluster up continuously to a bucket or a folder, or save this node once in a file " +
+      "that only you can read. Services go on meanwhile.",
     examples: [
-      ["cell backup /mnt/usb/pi.backup", "replaces the previous file"],
-      ["cell backup --keys pi.backup", "with the node's identity"],
-      ["cell restore pi.backup", "bring it back, here or on another machine"],
+      ["cell backup --to s3://bucket/home --env-file .env.s3", "shows the key"],
+      ["cell backup --keys pi.backup", "this node, with its identity"],
     ],
     notes: "With --keys, a reader of the file can take the node's place in its cluster.\n" +
-      "A service with [cell.data] is saved as of one moment, and so is each SQLite\n" +
-      "database unless a service keeps it locked. The command names each service that\n" +
-      "may not start from the backup, and still exits with 0.",
+      "The command names each service that may not start from it, and exits with 0.",
   })
-    .argument("<file>", "a new file, or a backup that is to be replaced")
-    .option("--keys", "include the node's keys, and its authority key if it has one")
+    .argument("[file]", "a new file, or a backup that is to be replaced")
+    .addOption(
+      new Option("--to <place>", "s3://BUCKET/PREFIX, a folder on the node, or off").conflicts(["keys", "data"]),
+    )
+    .option("--env-file <file>", ENV_FILE)
+    .option("--keys", "include the node's keys, and its authority key")
     .option("--no-data", "without the folders of services, and without events")
     .option("--json", "print { file, bytes, services, warnings }")
-    .action(async (file, { json, ...options }) => {
+    .action(async (file, { json, to, envFile, ...options }, command) => {
+      if (to !== undefined && file === undefined) {
+        return await (await import("./backup_to_place.ts")).backUpToPlace(to, { envFile, json });
+      }
+      if (file === undefined) return command.error("error: missing required argument 'file'");
+      if (to !== undefined || envFile !== undefined) throw new UsageError("give either FILE, or --to with --env-file");
       const remote = remoteSession()?.client;
       const written = await (remote ? fetchBackup(remote, file, options) : writeBackup(file, options));
       for (const warning of written.warnings) say(`warn: ${warning}`);

@@ -44,7 +44,7 @@ export function command(): AnyCommand {
 }
 
 /** Stops the deployed instances and the agent. Returns the instances. */
-async function stopNode(): Promise<NameOwner[]> {
+export async function stopNode(): Promise<NameOwner[]> {
   const limitMs = stopBudget(longestDrainMs()).nodeMs;
   const agent = await connectOrAbsent(limitMs);
   const deployed = deployedOwners();

@@ -1,27 +1,44 @@
+import { resolve } from "node:path";
 import { restoreBackup } from "../../lib/agent/backup/mod.ts";
-import { counted, nameList } from "../../lib/base/mod.ts";
+import { counted, nameList, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
+import { ENV_FILE } from "../restore/place_options.ts";
+import { TIME_FORMS } from "../options/time.ts";
+import { isRestorePlace } from "../remote/placement.ts";
 
 /** `cell restore` */
 export function command(): AnyCommand {
   return createCommand("restore", {
-    description: "Replace the contents of this home with a file of `cell backup`. The agent and its " +
-      "services have to be down; `cell up` starts the restored services.",
+    description: "Make this machine the node of a backup, and start it. For a file, the agent has to be down, " +
+      "and `cell up` starts it.",
     examples: [
-      ["cell restore pi.backup && cell up", "on a new machine"],
-      ["cell down && cell restore pi.backup && cell up", "where services run"],
-      ["CELL_HOME=/tmp/look cell restore pi.backup", "only to look into it"],
+      ["cell restore s3://bucket/home --env-file .env.s3", "asks for the key"],
+      ["cell restore /mnt/usb/home --drill", "only rehearses it"],
+      ["cell restore pi.backup && cell up", "a file of cell backup"],
     ],
-    notes: "The files that it replaces are kept in a folder of the home, which is named.\n" +
-      "Keys are replaced only by a backup that has some. A damaged backup or an\n" +
-      "interruption leaves the home unchanged.",
+    notes: "The replaced files are kept in the home. A damaged backup or an interruption\n" +
+      "leaves the home unchanged. Scripts give the key as CELL_BACKUP_KEY.",
   })
-    .argument("<file>", "a backup")
+    .argument("<file>", "a file of cell backup, or a place of cell backup --to")
+    .option("--env-file <file>", ENV_FILE)
+    .option("--at <time>", TIME_FORMS)
+    .option("--drill", "start it in a temporary home, without a network")
+    .option("--yes", "do not ask")
     .option("--json", "print { home, node, createdAt, services, replaced, warnings }")
-    .action(async (file, { json }) => {
+    .action(async (file, options) => {
+      if (isRestorePlace(file)) {
+        const { restorePlace } = await import("./restore_place.ts");
+        return await restorePlace(/^s3:/i.test(file) ? file : resolve(file), options);
+      }
+      const { json, yes: _, ...ofPlace } = options;
+      if (Object.keys(ofPlace).length > 0) {
+        throw new UsageError(
+          `--env-file, --at and --drill need s3://BUCKET/PREFIX or an existing folder, found "${file}"`,
+        );
+      }
       const { kept, copied, eventsSetAside, ...restored } = await restoreBackup(file);
       warn(restored.warnings);
       if (eventsSetAside > 0) {

@@ -19,6 +19,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { isListed } from "../options/service_name.ts";
+import { askBackup, backupLines } from "./cluster_backup_lines.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "SERVICE", align: "left" },
@@ -55,9 +56,14 @@ export function command(): AnyCommand {
       if (all) return await showFleet(agent, json);
       const status = ofStage(await agent.status());
       const ports = await listedPorts(agent);
-      if (json) return await printJson({ ...status, ...ports.length > 0 && { ports } });
+      const backup = await askBackup(agent);
+      if (json) return await printJson({ ...status, ...ports.length > 0 && { ports }, ...backup && { backup } });
       const style = stdoutStyle();
-      await printLines([...statusLines(status, stdoutWidth(), style), ...portLines(ports)]);
+      await printLines([
+        ...statusLines(status, stdoutWidth(), style),
+        ...portLines(ports),
+        ...backup ? ["", ...backupLines(backup)] : [],
+      ]);
       if (status.services.length > 0) return;
       const kept = (await keptNames(agent)).filter(isListed);
       if (kept.length > 0) say(`nothing is deployed here; the cluster keeps ${nameList(kept)}: cell status --all`);
@@ -69,8 +75,13 @@ async function showFleet(agent: AgentClient, json: true | undefined): Promise<vo
   const listed = ofStage(await askFleet(agent));
   const fleet = { ...listed, services: await withSpecies(agent, listed.services) };
   const ports = await listedPorts(agent);
-  if (json) return await printJson({ ...fleet, ...ports.length > 0 && { ports } });
-  await printLines([...fleetLines(fleet, stdoutStyle()), ...portLines(ports)]);
+  const backup = await askBackup(agent);
+  if (json) return await printJson({ ...fleet, ...ports.length > 0 && { ports }, ...backup && { backup } });
+  await printLines([
+    ...fleetLines(fleet, stdoutStyle()),
+    ...portLines(ports),
+    ...backup ? ["", ...backupLines(backup)] : [],
+  ]);
   if (fleet.services.length === 0) say("no service is kept; `cell deploy FILE --keep 2` keeps one");
 }
 

@@ -1,4 +1,5 @@
 /** Where each command runs under `--remote`. The table of commands refers to these rules. */
+import { existsSync } from "node:fs";
 
 /**
  * Where a command runs under `--remote`.
@@ -10,9 +11,13 @@
  *   home.
  * - "local": on this machine only. It ignores CELL_REMOTE, and refuses `--remote`.
  * - "option": it gets the host as its own option `--remote`, and connects by itself.
- * - `{ refused }`: it cannot work remotely, for the given reason.
+ * - `{ refused }`: it cannot work remotely, for the given reason. With `findsSystemNode`, root may run it on a machine
+ *   of `cell setup`.
  */
-export type Place = "server" | "server-stdin" | "client" | "local" | "option" | { readonly refused: string };
+export type Place = "server" | "server-stdin" | "client" | "local" | "option" | {
+  readonly refused: string;
+  readonly findsSystemNode?: true;
+};
 
 /** Where a command runs under `--remote`, or a function that derives this from its arguments. */
 export type Placement = Place | ((args: readonly string[]) => Place);
@@ -55,6 +60,18 @@ export function placeOfData(args: readonly string[]): Place {
     !word.startsWith("-") && !["--at", "--stage"].includes(args[index - 1] ?? "")
   );
   return action === "pull" && isBackupPlace(source) ? "local" : "client";
+}
+
+/** Whether an operand of `cell restore` names a place of the cluster's backup instead of a file. */
+export function isRestorePlace(operand: string): boolean {
+  return /^s3:/i.test(operand) || (operand !== "" && existsSync(`${operand}/`));
+}
+
+/** Returns where `cell restore` runs. Only a drill ignores CELL_REMOTE: a restore would make this machine the node. */
+export function placeOfRestore(args: readonly string[]): Place {
+  if (!args.some(isRestorePlace)) return REPLACES_STATE;
+  const refused = "it replaces this machine's node. For another machine, run cell setup HOST --restore PLACE";
+  return args.includes("--drill") ? "local" : { refused, findsSystemNode: true };
 }
 
 /** Returns where `cell ROLE` and its subcommands run. */

@@ -49,6 +49,8 @@ const PROBES = {
   cluster: `${AS_AGENT} ${AGENT_BINARY} call nucleus cluster`,
   /** Whether the node knows other members, also while its agent is stopped. */
   peers: `${AS_AGENT} grep -l '"id"' ${AGENT_HOME}/keys/members.json`,
+  /** Whether the node writes the cluster's backup. */
+  backup: `${AS_AGENT} ls ${AGENT_HOME}/keys/backup.json`,
   /** The files that an interrupted setup has changed without a restart: "node" and "unit", one per line. */
   pending: `ls ${PENDING_FOLDER}`,
   ...PACKAGE_PROBES,

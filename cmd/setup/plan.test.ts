@@ -31,6 +31,7 @@ const FRESH: HostFacts = {
   runningHomes: "",
   cluster: "",
   peers: "",
+  backup: "",
   group: "",
   sudoPath: "",
   pending: "",

@@ -4,6 +4,8 @@
  * stopped. The system packages come before that script (`packages.ts`), because an agent looks for its sandbox only once.
  */
 import { Option } from "@commander-js/extra-typings";
+import { UsageError } from "../../lib/base/mod.ts";
+import type { RestoreRequest } from "../../lib/agent/cluster_backup/restore/mod.ts";
 import { nodeFileText, nodeIdOfHost } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
@@ -31,12 +33,18 @@ import {
 import { checkPublicPorts, type PublicPorts, publicPortsOf } from "./public_ports.ts";
 import { addressNotes, isAdvertised, reachedAddress } from "./reached_address.ts";
 import { runDoctor } from "./run_doctor.ts";
+import { THIS_MACHINE } from "../remote/ssh.ts";
+import { ENV_FILE, parsePlace, restoreRequestOf } from "../restore/place_options.ts";
+import { runRestore } from "../restore/run_restore.ts";
+import { systemRestoreHost } from "./restore_host.ts";
 
 interface SetupOptions {
   readonly public?: true;
   readonly join?: string;
   readonly from?: string;
   readonly packages: boolean;
+  readonly restore?: string;
+  readonly yes?: true;
   readonly dryRun?: true;
   readonly remove?: true;
   readonly json?: true;
@@ -49,6 +57,7 @@ interface Plan {
   readonly publicPorts?: PublicPorts | undefined;
   /** The node that `--join` names. */
   readonly member?: ClusterMember | undefined;
+  readonly restore?: RestoreRequest | undefined;
   /** Notes on what the user still has to do. */
   readonly notes: readonly string[];
 }
@@ -56,30 +65,45 @@ interface Plan {
 /** `cell setup` */
 export function command(): AnyCommand {
   return createCommand("setup", {
-    description: "Install Cell as a systemd service: the binary, a user, its home and the unit. " +
-      "It uses sudo where it has to, and a second run adds only what is missing.",
+    description: "Install Cell as a systemd service. A second run adds only what is missing.",
     examples: [
       ["cell setup root@vps --public", "the node that serves HTTPS"],
       ["cell setup pi@attic --join root@vps", "a further node"],
-      ["cell setup --dry-run", "the steps for this machine"],
+      ["cell setup root@new --restore s3://bucket/home", "from a backup"],
     ],
   })
     .argument("[host]", "an ssh host (default: this machine)", (host) => checkedHost(host, "host"))
     .option("--public", "serve ports 80 and 443; accepts Let's Encrypt's terms")
     .option("--join <host>", "join the cluster of this ssh host", (host) => checkedHost(host, "--join"))
-    .option("--from <path>", "a binary, or the folder of make release (default: this binary)")
+    .option("--from <path>", "a binary, or make release's folder (default: this one)")
+    .addOption(
+      new Option("--restore <place>", "become the node of this backup; --yes skips the question").argParser(parsePlace)
+        .conflicts([
+          "public",
+          "join",
+          "remove",
+        ]),
+    )
+    .option("--env-file <file>", ENV_FILE)
+    .option("--at <time>", "the time to restore (default: the newest state)")
+    .addOption(new Option("--yes").hideHelp())
     .option("--no-packages", "install no system packages and no AppArmor profile")
     .option("--dry-run", "print the steps, and change nothing")
     .addOption(new Option("--remove", "undo the setup, and keep the data").conflicts(["public", "join", "from"]))
     .option("--json", "print { host, platform, steps, notes, doctor }")
     .action(async (host, options) => {
+      if (options.restore === undefined && (options.envFile ?? options.at) !== undefined) {
+        throw new UsageError("--env-file and --at need --restore");
+      }
+      const isRestore = options.restore !== undefined && !options.dryRun;
+      const restore = isRestore ? await restoreRequestOf(options.restore!, options) : undefined;
       const shell = new HostShell(host);
       const facts = await readHostFacts(shell);
       assertManageable(facts);
       await carryOut(
         shell,
         facts,
-        options.remove ? removal(facts) : await installation(host, facts, options),
+        options.remove ? removal(facts) : { ...await installation(host, facts, options), restore },
         options,
       );
     });
@@ -95,7 +119,9 @@ async function installation(
   assertNothingInTheWay(facts, binary);
   const member = options.join === undefined ? undefined : await connectToMember(options.join, options.dryRun === true);
   const reached = host && await reachedAddress(host);
-  const address = reached && isAdvertised(reached, facts, isPublic) ? reached : undefined;
+  const address = reached && isAdvertised(reached, facts, isPublic || options.restore !== undefined)
+    ? reached
+    : undefined;
   const text = facts.nodeFile ? `${facts.nodeFile}\n` : nodeFileText({ id: nodeIdOfHost(facts.hostname) });
   const config = configureNode(text, { isPublic, address, preset: member?.preset, hasPeers: facts.peers !== "" });
   const isOtherBuild = facts.agentHash !== "" && facts.agentHash !== binary.sha256;
@@ -125,14 +151,15 @@ function removal(facts: HostFacts): Plan {
 
 async function carryOut(
   shell: HostShell,
-  { platform, cluster, firewall }: HostFacts,
-  { packages = [], steps, lateSteps = [], publicPorts, member, notes }: Plan,
+  { platform, cluster, firewall, peers, backup }: HostFacts,
+  { packages = [], steps, lateSteps = [], publicPorts, member, restore, notes }: Plan,
   options: SetupOptions,
 ): Promise<void> {
   const { dryRun, json, remove } = options;
   const titles = [
     ...[...packages, ...steps, ...lateSteps].map(({ title }) => title),
     ...member?.sharesClusterWith(cluster) === false ? [`join the cluster of ${options.join}, with its preset`] : [],
+    ...options.restore === undefined ? [] : [`restore the node from ${options.restore}`],
   ];
   const intent = titles.length === 0 ? "has nothing to change" : dryRun ? "would:" : "will:";
   say(escapeControls(`on ${shell.host} (${platform}), setup ${intent}`));
@@ -147,6 +174,7 @@ async function carryOut(
   const lateFailures = dryRun ? [] : await runOptionalSteps(shell, lateSteps);
   warn(lateFailures);
   if (!dryRun) await member?.admit(shell);
+  const restored = restore && await runRestore(systemRestoreHost(shell), restore, options.yes);
   const problems = dryRun ? [] : await member?.contact(shell) ?? [];
   warn([...problems, ...dryRun ? [] : await member?.dependences() ?? []]);
   const { hasPassed, lines } = dryRun || remove
@@ -160,8 +188,20 @@ async function carryOut(
   if (json) {
     const doctor: unknown = JSON.parse(lines.join("") || "[]");
     const warnings = [...notes, ...failures, ...lateFailures, ...problems, ...closed];
-    return await printJson({ host: shell.host, platform, steps: titles, notes: warnings, doctor });
+    return await printJson({
+      host: shell.host,
+      platform,
+      steps: titles,
+      notes: warnings,
+      doctor,
+      ...restored && { restored },
+    });
   }
   const membership = member ? `, in the cluster of ${options.join}` : "";
-  if (isDone && !dryRun && !remove) say(`done: Cell runs on ${shell.host}${membership}`);
+  if (!isDone || dryRun || remove) return;
+  if (!member && !restored && !peers && !backup) {
+    const remote = shell.host === THIS_MACHINE ? "" : ` --remote ${shell.host}`;
+    say(`There is no backup yet: cell backup --to s3://BUCKET/PREFIX --env-file .env.s3${remote}`);
+  }
+  say(`done: Cell runs on ${shell.host}${membership}`);
 }

@@ -12,6 +12,19 @@ export async function warnOfBackup(context: Context, service: string, place: str
   if (problem !== null) report(context, "backup-failing", service, `${service}: its backup in ${place} ${problem}`);
 }
 
+/** Says that a service's data has no backup, unless the cluster has one. */
+export async function noteMissingBackup(context: Context, service: string): Promise<void> {
+  const question = "whether the cluster has a backup";
+  if (await queryAdvice(context, service, question, isWithoutBackup(context)) !== true) return;
+  const command = "cell backup --to s3://BUCKET/PREFIX --env-file .env.s3";
+  report(context, "no-backup", service, `${service}: its data has no backup yet. For all services: ${command}`);
+}
+
+/** False for an agent that is too old for the cluster's backup, since it would refuse the advised command. */
+async function isWithoutBackup({ agent }: Context): Promise<boolean> {
+  return await agent.clusterBackup().catch(ignoreOlderServer) === null;
+}
+
 async function backupProblem({ agent }: Context, service: string): Promise<string | null> {
   const kept = await findKept(agent, service);
   const owner = kept && placedOwner(kept);

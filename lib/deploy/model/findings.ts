@@ -48,6 +48,7 @@ export const FINDING_LEVELS = {
   "database-kept": "warning",
   "files-elsewhere": "warning",
   "files-found": "warning",
+  "no-backup": "note",
   "files-left-behind": "warning",
   "files-of-other-app": "warning",
   "files-separate": "warning",

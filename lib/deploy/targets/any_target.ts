@@ -1,5 +1,5 @@
 import { dataSettings } from "../../package/mod.ts";
-import { warnOfBackup } from "../consequences/mod.ts";
+import { noteMissingBackup, warnOfBackup } from "../consequences/mod.ts";
 import {
   type DeployContext,
   type DeployOptions,
@@ -60,11 +60,19 @@ async function releaseWithBackup(
 ): Promise<void> {
   const { built } = release;
   await withBackupKey(context, built, options, () => releaseInCluster(context, release, options));
-  const place = dataSettings(built.config)?.backup;
-  if (place === undefined) return;
   const { service } = built;
+  const data = dataSettings(built.config);
+  const place = data?.backup;
+  if (data === undefined) return;
+  if (place === undefined) return isFirstWithData(release) ? await noteMissingBackup(context, service) : undefined;
   // The owner learns the place and the credentials only with the release, for which `--detach` does not wait.
   if (options.detach) {
     report(context, "detached", service, `${service}: its backup was not tried; see cell data ${service}`);
   } else await warnOfBackup(context, service, place);
+}
+
+function isFirstWithData({ previews }: PreviewedRelease): boolean {
+  return previews.some(({ preview }) =>
+    preview?.isNew || preview?.changes.some(({ key, before }) => key === "data" && before === null)
+  );
 }

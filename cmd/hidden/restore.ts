@@ -1,0 +1,24 @@
+/** `cell __restore STEP`: one step of a restore, as the agent's user or in a drill's sandbox. Its request is JSON on stdin. */
+import {
+  forgetDownloads,
+  planRestore,
+  printAnswer,
+  restoreCluster,
+  type RestoreRequest,
+} from "../../lib/agent/cluster_backup/restore/mod.ts";
+import { awaitRestoredServices } from "../node/restored_services.ts";
+import { startAgent } from "../node/start_agent.ts";
+
+const STEPS: Readonly<Record<string, (request: RestoreRequest) => Promise<unknown>>> = {
+  plan: (request) => planRestore(request),
+  decline: forgetDownloads,
+  replace: (request) => restoreCluster(request, false),
+  await: awaitRestoredServices,
+  // The sandbox ends all processes when this one exits.
+  drill: () => startAgent().then(awaitRestoredServices),
+};
+
+/** Runs the step. */
+export function main([step = ""]: string[]): Promise<void> {
+  return printAnswer(async () => await STEPS[step]!(await Bun.stdin.json()));
+}

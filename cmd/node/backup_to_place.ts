@@ -1,0 +1,87 @@
+import { randomBytes } from "node:crypto";
+import { ClusterKey } from "../../lib/agent/cluster_backup/place/mod.ts";
+import { CellError, MINUTE, MS, nameList, pollWithin, tooOldFor, UsageError } from "../../lib/base/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../lib/package/mod.ts";
+import type { ClusterBackupStatus } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { EXIT } from "../command/exit_code.ts";
+import { askBackup, backupLines, type BackupReport } from "../observe/cluster_backup_lines.ts";
+import { parsePlace, takePlaceSecrets } from "../restore/place_options.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+
+/** How long the command waits for the first upload. A large one goes on without it. */
+const FIRST_UPLOAD_MS_MAX = 1 * MINUTE;
+const POLL_MS = 250 * MS;
+const KEY_BYTES = 20;
+
+/** The options of `cell backup --to`. */
+export interface BackupToOptions {
+  readonly envFile?: string | undefined;
+  readonly json?: true | undefined;
+}
+
+/** `cell backup --to PLACE` */
+export async function backUpToPlace(word: string, { envFile, json }: BackupToOptions): Promise<void> {
+  if (word === "off") return await stopBackup(json);
+  const place = parsePlace(word);
+  const { variables, key: givenKey } = takePlaceSecrets(place, envFile);
+  await using agent = await connectToAgent({ timeoutMs: 2 * FIRST_UPLOAD_MS_MAX });
+  const before = await presentBackup(agent);
+  const newKey = givenKey === undefined && before?.place !== place ? generateKey() : undefined;
+  const key = givenKey ?? newKey;
+  const request = { place, variables, keys: key === undefined ? null : (await ClusterKey.derive(key)).writerKeys };
+  await agent.startClusterBackup(request, true);
+  if (givenKey !== undefined) say(`The backup's key is your ${BACKUP_KEY_SECRET}. No node stores it.`);
+  if (envFile === undefined && Object.keys(variables).length > 0) {
+    say(`The node stores ${nameList(Object.keys(variables))} from this shell's environment.`);
+  }
+  // The key is shown before the backup begins, so that no interruption leaves a backup that nobody can open.
+  if (newKey !== undefined) {
+    say("This is the backup's key. It is shown once and stored nowhere. Without it, nobody can restore the backup:");
+    if (json) say(newKey);
+    else await printLines([newKey]);
+  }
+  await agent.startClusterBackup(request, false);
+  if (before !== null && before.place !== place) {
+    say(`The backup in ${before.place} stays as it is, under its own key.`);
+  }
+  const report = await pollWithin(FIRST_UPLOAD_MS_MAX, () => progressOf(agent), isSettled, { intervalMs: POLL_MS });
+  for (const line of backupLines(report)) say(line);
+  if (report.written?.problem) process.exitCode = EXIT.failed;
+  else if (!isSettled(report)) say("The upload goes on. cell status shows when it is complete.");
+  if (json) await printJson({ ...report, key: newKey ?? null });
+}
+
+async function stopBackup(json: true | undefined): Promise<void> {
+  await using agent = await connectToAgent();
+  const before = await presentBackup(agent);
+  await agent.stopClusterBackup();
+  say(before === null ? "the cluster has no backup" : `the backup has ended, and ${before.place} stays as it is`);
+  if (json) await printJson({ place: before?.place ?? null });
+}
+
+async function presentBackup(agent: AgentClient): Promise<ClusterBackupStatus | null> {
+  const status = await unlessTooOld(agent.clusterBackup());
+  if (status !== undefined) return status;
+  throw new CellError("FAILED_PRECONDITION", `the node ${tooOldFor("cell backup --to")}. Run cell upgrade`);
+}
+
+/** Returns 160 random bits, in groups that a person can copy. */
+function generateKey(): string {
+  if (process.env["CI"] && !process.stdout.isTTY) {
+    throw new UsageError(`a CI's log must not show a key. Give your own as ${BACKUP_KEY_SECRET}: openssl rand -hex 24`);
+  }
+  return randomBytes(KEY_BYTES).toHex().match(/.{8}/g)!.join("-");
+}
+
+async function progressOf(agent: AgentClient): Promise<BackupReport> {
+  const report = await askBackup(agent);
+  if (!report) throw new CellError("ABORTED", "another command has ended the backup");
+  return report;
+}
+
+function isSettled({ written, data }: BackupReport): boolean {
+  return written?.problem !== null ||
+    (written.completeAt !== null && data.every(({ completeAt }) => completeAt !== null));
+}

@@ -1,0 +1,52 @@
+import { rmSync } from "node:fs";
+import { readRestoreRecord, type RestorePlan, restoreRecordFile } from "../../lib/agent/cluster_backup/restore/mod.ts";
+import { CellError, holdsWithin, MINUTE, MS, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { type AgentClient, connectToAgent, findKept } from "../../lib/service/agent_client/mod.ts";
+import type { ServiceOutcome } from "../restore/restore_text.ts";
+import { upCondition } from "../wait/up_condition.ts";
+
+/** A database may have an image to unpack, and a long log to replay. */
+const START_MS_MAX = 5 * MINUTE;
+/** Members that run find the restored node within this time. */
+const MEMBERS_MS_MAX = 45 * SECOND;
+/** A service that keeps failing gets this time, in which the services that it needs may come up. */
+const FAILING_MS_MAX = 20 * SECOND;
+const POLL_MS = 500 * MS;
+
+/** Waits for the services of the home's unfinished restore, and then deletes its record. The agent must run. */
+export async function awaitRestoredServices(): Promise<ServiceOutcome[]> {
+  const plan = readRestoreRecord()?.plan;
+  if (plan === undefined) throw new CellError("FAILED_PRECONDITION", "no restore is under way in this home");
+  await using agent = await connectToAgent();
+  const outcomes = await Promise.all(plan.services.map(({ name }) => awaitService(agent, plan, name)));
+  const isTakenOver = (): boolean => readRestoreRecord()?.takeovers.length === 0;
+  if (await holdsWithin(FAILING_MS_MAX, isTakenOver, { intervalMs: POLL_MS })) rmSync(restoreRecordFile());
+  return outcomes;
+}
+
+async function awaitService(agent: AgentClient, plan: RestorePlan, name: string): Promise<ServiceOutcome> {
+  const { dataAtMs, warning } = plan.services.find((service) => service.name === name)!;
+  const isAlone = plan.members.length === 0;
+  if (isAlone && dataAtMs === null && warning !== null) return { name, state: "down", reason: warning };
+  const startMs = performance.now();
+  let failingSinceMs: number | undefined;
+  const look = async (): Promise<ServiceOutcome> => {
+    const here = (await agent.status()).services.find((service) => service.name === name);
+    if ((await findKept(agent, name))?.isStopped ?? here?.state === "stopped") {
+      return { name, state: "stopped", reason: null };
+    }
+    const reason = await upCondition(name).obstacle().catch((error: unknown) => toCellError(error).message);
+    if (reason === undefined) return { name, state: "up", reason: null };
+    if (here?.state === "down") failingSinceMs ??= performance.now();
+    if (here?.state === "up") failingSinceMs = undefined;
+    // With other members, it is enough that this node's share runs.
+    if (!isAlone && here?.state === "up" && here.up > 0) return { name, state: "up", reason: null };
+    if (failingSinceMs !== undefined) return { name, state: "down", reason: here?.reason ?? reason };
+    return { name, state: isAlone ? "down" : "waits", reason };
+  };
+  const isFinal = ({ state }: ServiceOutcome): boolean => {
+    if (state === "waits") return performance.now() - startMs > MEMBERS_MS_MAX;
+    return state !== "down" || performance.now() - (failingSinceMs ?? Infinity) > FAILING_MS_MAX;
+  };
+  return await pollWithin(START_MS_MAX, look, isFinal, { intervalMs: POLL_MS });
+}
