@@ -1,0 +1,58 @@
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type { RestoreReport } from "../../cmd/restore/run_restore.ts";
+import type { ClusterBackupStatus, NodeDataStatus } from "../../lib/service/agent_api/mod.ts";
+import { type ClusterNode, until } from "../harness/mod.ts";
+
+/** The key of the tests that give their own. */
+export const KEY = { CELL_BACKUP_KEY: "a key of the tests, long enough" };
+
+/** Keeps numbers in SQLite, and tells its environment. */
+export const NOTES = `import { Database } from "bun:sqlite";
+const db = new Database("notes.db");
+db.run("PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS notes (number)");
+export function add(number: number): void { db.run("INSERT INTO notes VALUES (?)", [number]); }
+export function list(): number[] { return db.query("SELECT number FROM notes").values().flat() as number[]; }
+export function environment(): string { return JSON.stringify(process.env); }
+`;
+
+/** Deploys `NOTES` under a name, with further lines below `[cell.data]`. Returns the command's stderr. */
+export async function deployNotes(node: ClusterNode, name: string, data = "", ...args: string[]): Promise<string> {
+  node.write(`${name}/${name}.ts`, NOTES);
+  node.write(`${name}/cell.toml`, `[cell.data]\n${data}\n`);
+  return (await node.ok(["deploy", name, "--observe", "0", ...args])).stderr;
+}
+
+/** Waits until the backup has everything from before this call. `owner` owns the data of `services`. */
+export async function untilBackedUp(
+  writer: ClusterNode,
+  services: string[],
+  owner: ClusterNode = writer,
+): Promise<void> {
+  const now = new Date();
+  let last: unknown;
+  const isComplete = (status: { completeAt: Date | null } | null | undefined): boolean => {
+    last = status;
+    return (status?.completeAt ?? 0) > now;
+  };
+  const what = (): string => `the backup: ${JSON.stringify(last)}`;
+  for (const service of services) {
+    await until(async () => isComplete((await owner.ask<NodeDataStatus>("dataStatus", service)).owned?.backup), what);
+  }
+  await until(async () => isComplete((await writer.ask<ClusterBackupStatus>("clusterBackup")).written), what);
+}
+
+/** Restores a place, which has to succeed. */
+export async function restore(node: ClusterNode, place: string, ...options: string[]): Promise<RestoreReport> {
+  return JSON.parse((await node.ok(["restore", place, "--yes", "--json", ...options], { env: KEY })).stdout);
+}
+
+/** The size and time of each file below a folder, by its path. */
+export function filesIn(folder: string): Map<string, string> {
+  return new Map(
+    readdirSync(folder, { recursive: true, encoding: "utf8" }).flatMap((path): [string, string][] => {
+      const found = statSync(join(folder, path), { throwIfNoEntry: false });
+      return found?.isFile() ? [[path, `${found.size} ${found.mtimeMs}`]] : [];
+    }),
+  );
+}
