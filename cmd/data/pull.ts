@@ -22,6 +22,7 @@ import { warn } from "../terminal/warn.ts";
 import { askBackupState, ignoreUnreadable, stateWarnings } from "./backup_state.ts";
 import { stateText } from "./restore_report.ts";
 import { parsePastTime, TIME_FORMS } from "../options/time.ts";
+import { BACKUP_KEY_SECRET } from "../../lib/package/mod.ts";
 
 const ENDING_SIGNALS = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
 
@@ -96,13 +97,27 @@ function withFolderAdvice(error: CellError, name: string): CellError {
 
 /** Reads a backup without an agent, and writes nothing to it. */
 async function pullFromPlace(place: string, folder: string, at: Date | undefined): Promise<Pulled> {
-  const repository = await Repository.open(place, process.env, "command").catch((error: unknown) => {
+  const repository = await openPlace(place).catch((error: unknown) => {
     throw new CellError("FAILED_PRECONDITION", `reading the backup in ${place}: ${toCellError(error).message}`);
   });
   const described = await describeState(repository, at?.getTime()).catch(ignoreUnreadable);
   const state = await fill(folder, () => readBackup(repository, at?.getTime()));
   const unknown = described.lacking ? [] : ["this state has no record of whether it lacks files that were kept open"];
   return { state, warnings: [...stateWarnings(described), ...unknown] };
+}
+
+/** Opens a service's own backup, or its folder `data/SERVICE` in the cluster's backup with the cluster's key. */
+async function openPlace(place: string): Promise<Repository> {
+  const own = await Repository.open(place, process.env, "command");
+  const [folder] = /(?<=\/)data\/[^/]+$/.exec(place) ?? [];
+  if (folder === undefined || await own.generations().then(() => true, () => false)) return own;
+  const { ClusterKey, secretOfFolder } = await import("../../lib/agent/cluster_backup/place/mod.ts");
+  const { writerKeys } = await ClusterKey.derive(process.env[BACKUP_KEY_SECRET]!);
+  return await Repository.open(
+    place,
+    { ...process.env, [BACKUP_KEY_SECRET]: secretOfFolder(writerKeys, folder) },
+    "command",
+  );
 }
 
 /** Writes the data into an empty folder. The files are moved into place only when all are complete. */

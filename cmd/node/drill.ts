@@ -7,7 +7,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { TemporaryFolder } from "../../lib/agent/backup/mod.ts";
 import { restoreCluster, type RestoreRequest, resultIn } from "../../lib/agent/cluster_backup/restore/mod.ts";
-import { CellError, hostMountsIn } from "../../lib/base/mod.ts";
+import { CellError, hostMountsIn, nameList } from "../../lib/base/mod.ts";
 import { packagesDirectory } from "../../lib/host/home/mod.ts";
 import { packageManifest, programSettings } from "../../lib/package/mod.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
@@ -44,6 +44,8 @@ export async function runDrill(request: RestoreRequest): Promise<RestoreReport> 
   const report = reportOf(plan, outcomes, []);
   const up = outcomes.filter(({ state }) => state === "up").length;
   say(`drill: ${up} of ${outcomes.length} services came up healthy. The place was only read`);
+  const waiting = outcomes.filter(({ state }) => state === "waits").map(({ name }) => name);
+  if (waiting.length > 0) say(`not rehearsed, for want of the other members: ${nameList(waiting)}`);
   return report;
 }
 

@@ -27,7 +27,7 @@ export function command(): AnyCommand {
     .option("--at <time>", TIME_FORMS)
     .option("--drill", "start it in a temporary home, without a network")
     .option("--yes", "do not ask")
-    .option("--json", "print { home, node, createdAt, services, replaced, warnings }")
+    .option("--json", "print { node, services, ... }")
     .action(async (file, options) => {
       if (isRestorePlace(file)) {
         const { restorePlace } = await import("./restore_place.ts");
@@ -36,7 +36,7 @@ export function command(): AnyCommand {
       const { json, yes: _, ...ofPlace } = options;
       if (Object.keys(ofPlace).length > 0) {
         throw new UsageError(
-          `--env-file, --at and --drill need s3://BUCKET/PREFIX or an existing folder, found "${file}"`,
+          `there is no folder ${file}. Mount its disk, or name the backup's s3://BUCKET/PREFIX`,
         );
       }
       const { kept, copied, eventsSetAside, ...restored } = await restoreBackup(file);

@@ -18,7 +18,9 @@ export async function awaitRestoredServices(): Promise<ServiceOutcome[]> {
   const plan = readRestoreRecord()?.plan;
   if (plan === undefined) throw new CellError("FAILED_PRECONDITION", "no restore is under way in this home");
   await using agent = await connectToAgent();
-  const outcomes = await Promise.all(plan.services.map(({ name }) => awaitService(agent, plan, name)));
+  const outcomes = await Promise.all(
+    plan.services.filter(({ isRemoved }) => !isRemoved).map(({ name }) => awaitService(agent, plan, name)),
+  );
   const isTakenOver = (): boolean => readRestoreRecord()?.takeovers.length === 0;
   if (await holdsWithin(FAILING_MS_MAX, isTakenOver, { intervalMs: POLL_MS })) rmSync(restoreRecordFile());
   return outcomes;

@@ -53,8 +53,14 @@ export function stepsLeft(
     ...members.length === 0 ? [] : [
       `If ${node} has a new address, tell a member behind NAT: cell setup THIS_HOST --join MEMBER_HOST`,
     ],
+    ...waiting.filter(({ hasData }) => hasData).map(({ name }) =>
+      `If ${name} still waits while all members run, give it the most recent copy: cell data takeover ${name}`
+    ),
     ...waiting.length === 0 ? [] : [`Only if ${nameList(members)} will never return: ${ifLost.join("; ")}`],
     ...lacking.map(({ name }) => `${name} has no data. To start it empty: cell data takeover ${name}`),
+    ...services.filter(({ isRemoved }) => isRemoved).map(({ name }) =>
+      `${name} was removed, and its files are back. If you deploy it again, run: cell data takeover ${name}`
+    ),
     "Add your CI's ssh key to this machine again, if it deploys.",
   ];
 }

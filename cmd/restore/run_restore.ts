@@ -5,6 +5,8 @@ import { escapeControls } from "../terminal/escape_controls.ts";
 import { say } from "../terminal/stderr.ts";
 import { consequenceLines, outcomeLines, planLines, type ServiceOutcome, stepsLeft } from "./restore_text.ts";
 
+const EARLIER_ACCESS = "Revoke again the tokens, members and secrets that you have revoked since that time.";
+
 /** The machine that is restored: this process's home, or the node that `cell setup` has installed. */
 export interface RestoreHost {
   plan(request: RestoreRequest): Promise<PlannedRestore>;
@@ -48,7 +50,10 @@ export async function runRestore(
   const plan = planned.isInPlace ? planned.plan : await host.replaceHome(request);
   say("starting the services");
   const outcomes = await host.start();
-  const report = reportOf(plan, outcomes, stepsLeft(plan, outcomes));
+  const report = reportOf(plan, outcomes, [
+    ...request.atMs === null ? [] : [EARLIER_ACCESS],
+    ...stepsLeft(plan, outcomes),
+  ]);
   say(`${plan.node} is restored, and goes on with its backup. Left to do:`);
   for (const step of report.left) say(escapeControls(`  ${step}`));
   return report;

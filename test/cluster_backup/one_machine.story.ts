@@ -150,7 +150,15 @@ describe.skipIf(process.platform !== "linux")("the backup of one machine", () =>
   });
 
   test("one command brings everything back, databases first, and the backup goes on", async () => {
-    await old.kill();
+    await deployNotes(old, "removed");
+    await old.call("removed", "add", "5");
+    await untilBackedUp(old, ["removed"]);
+    await old.ok(["rm", "removed", "--yes"]);
+    // A node that is shut down in order loses nothing.
+    await old.call("notes", "add", "6");
+    await old.ok(["kv", "put", "colour", "red"]);
+    await old.ok(["down"]);
+    await old.ok(["data", "pull", `${place}/data/notes`, "pulled"], { env: KEY });
     const next = cluster.node("next");
     await next.up();
     const report = await restore(next, place);
@@ -158,8 +166,11 @@ describe.skipIf(process.platform !== "linux")("the backup of one machine", () =>
     for (const service of ["notes", "own"]) expect(await next.call<number[]>(service, "list")).toContain(2);
     expect(await next.call<string>("notes", "environment")).toContain(SECRET);
     expect(readFileSync(`/proc/${await next.agentPid()}/environ`, "utf8")).not.toContain(KEY.CELL_BACKUP_KEY);
-    expect((await next.ok(["kv", "get", "colour"])).stdout.trim()).toBe("green");
-    expect((await next.ok(["logs", "nucleus"])).stdout).not.toContain("which is not up");
+    expect((await next.ok(["kv", "get", "colour"])).stdout.trim()).toBe("red");
+    expect(await next.call<number[]>("notes", "list")).toContain(6);
+    expect(report.left.join()).toContain("cell data takeover removed");
+    expect(existsSync(join(next.home, "data/removed/notes.db"))).toBe(true);
+    expect((await next.ok(["logs", "nucleus"])).stdout).not.toMatch(/which is not up|notes: its backup fails/);
     for (const service of ["notes", "own"]) await next.call(service, "add", "3");
     await untilBackedUp(next, ["notes", "own", "db"]);
     await next.ok(["health", "--all"]);

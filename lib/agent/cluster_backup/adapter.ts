@@ -6,7 +6,7 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import type { ClusterBackupApi, ClusterBackupRequest, ClusterBackupStatus } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { BackupPlace } from "../data_adapter/mod.ts";
-import { announcementOf } from "./announcement.ts";
+import { type Announcement, announcementOf } from "./announcement.ts";
 import type { BackupNode, BackupNodeOptions } from "./backup_node.ts";
 import { RestoredNode } from "./restored_node.ts";
 import { settingsFile } from "./settings_file.ts";
@@ -15,6 +15,7 @@ import { settingsFile } from "./settings_file.ts";
 export class ClusterBackupAdapter implements ClusterBackupApi {
   readonly restored: RestoredNode;
   #loading: Promise<BackupNode> | undefined;
+  #announced: Announcement | undefined;
   #node: BackupNode | undefined;
 
   constructor(private readonly options: BackupNodeOptions) {
@@ -44,11 +45,18 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
 
   /** Finishes a restore, and resumes the backup if this node writes it. */
   begin(): void {
-    void this.restored.finish().then(() => existsSync(settingsFile()) ? this.#load() : undefined);
+    // A restored writer announces its new generation before any data has an owner.
+    void Promise.resolve(existsSync(settingsFile()) && this.#load()).then(() => this.restored.finish());
+  }
+
+  /** Uploads the last changes of the home, if that is quick, and then calls `stopUploads`. */
+  async end(): Promise<void> {
+    await this.#node?.flush();
+    this.stopUploads();
   }
 
   /** Ends the uploads of the home. The owners of data can still store their last writes. */
-  end(): void {
+  stopUploads(): void {
     this.#node?.stopUploads();
   }
 
@@ -58,7 +66,9 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
 
   /** See `DataOptions.clusterPlaceOf`. */
   placeOf(service: string): BackupPlace | undefined {
-    const announced = announcementOf(this.options.kept.fleet);
+    const { fleet } = this.options.kept;
+    // The fleet ends before the owners of data have stored their last writes.
+    const announced = this.#announced = fleet.view === undefined ? this.#announced : announcementOf(fleet);
     if (announced === undefined || this.restored.isDrill) return undefined;
     const { place, generation } = announced;
     return { place, id: generation, open: async () => await (await this.#load()).openData(service, announced) };

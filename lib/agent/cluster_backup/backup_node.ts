@@ -54,7 +54,10 @@ export class BackupNode implements ClusterBackupApi {
   async resume(): Promise<void> {
     try {
       const settings = readSettings();
-      if (settings !== undefined) this.#write(settings, await Place.open(settings, settings.generation));
+      if (settings === undefined) return;
+      this.#write(settings, await Place.open(settings, settings.generation));
+      await this.options.kept.fleet.informed();
+      announce(this.options.kept.fleet, settings);
     } catch (error) {
       this.#failure = `fails: ${toCellError(error).message}`;
     }
@@ -72,7 +75,7 @@ export class BackupNode implements ClusterBackupApi {
     const written = {
       completeAt: writer?.completeAtMs === undefined ? null : new Date(writer.completeAtMs),
       problem: this.#obstacle() ?? writer?.problem ?? null,
-      services: services.filter(({ backup }) => backup === "cluster").map(({ name }) => name),
+      services: services.filter(({ backup, isRemoved }) => backup === "cluster" && !isRemoved).map(({ name }) => name),
       uncovered: [...uncovered],
     };
     return { place: settings?.place ?? announced?.place ?? "an unknown place", node: cluster.name, written };
@@ -120,6 +123,11 @@ export class BackupNode implements ClusterBackupApi {
     const obstacle = this.#obstacle();
     if (obstacle !== undefined) return [{ code: "backup-down", text: `the cluster's backup ${obstacle}` }];
     return this.#writing?.writer.findings() ?? [];
+  }
+
+  /** See `BackupWriter.flush`. */
+  async flush(): Promise<void> {
+    await this.#writing?.writer.flush();
   }
 
   /** Ends the uploads of the home. */

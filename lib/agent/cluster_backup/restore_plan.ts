@@ -9,6 +9,8 @@ export interface PlannedService {
   readonly place: string | null;
   /** Whether it has `[cell.data]`. */
   readonly hasData: boolean;
+  /** Set if the service was removed, and only its files return. */
+  readonly isRemoved?: true;
   /** Why its data is missing or incomplete. */
   readonly warning: string | null;
 }

@@ -157,6 +157,7 @@ export class Repository {
     // first epoch of new data is the time of day.
     if (this.source === "place" && author.epoch > newest.epoch) return newest;
     if (await this.storage.get(this.#adoption(newest, author))) return newest;
+    if (this.source === "place") throw new CellError("FAILED_PRECONDITION", "a later owner of the data writes it now");
     const isOwn = ({ dataHash }: Generation): boolean => dataHash === this.key.hash(author.dataId);
     const whose = isOwn(newest) ? "a later owner of this data" : "other data";
     // Do not suggest a restore if another service has adopted this backup, since it would bring that service's data.

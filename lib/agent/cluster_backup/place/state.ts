@@ -19,6 +19,8 @@ export interface SavedService {
   readonly backup: "cluster" | "own" | "none";
   /** Whether the writer had a copy of its data. */
   readonly hasCopy: boolean;
+  /** Set if only its files are left. */
+  readonly isRemoved?: true;
 }
 
 /** The facts about the cluster that a restore shows before it changes anything. */

@@ -87,7 +87,9 @@ export class BackupReader {
       const planned = await this.#planService(service, stage);
       // Data that was only on other nodes may not fit on this one.
       const isWanted = service.hasCopy || members.length === 0 || isDrill;
-      services.push({ ...planned, isDownloaded: isWanted && planned.dataAtMs !== null });
+      const isDownloaded = isWanted && planned.dataAtMs !== null;
+      if (!service.isRemoved) services.push({ ...planned, isDownloaded });
+      else if (isDownloaded && !isDrill) services.push({ ...planned, isDownloaded, isRemoved: true });
     }
     return { place: this.place.access.place, state: name, timeMs, node, members, services, hosts, uncovered };
   }

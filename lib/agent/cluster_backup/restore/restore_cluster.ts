@@ -8,7 +8,7 @@ import { failedAttempt, restoreStaged, stateIn } from "../../backup/mod.ts";
 import { writeSettings } from "../settings_file.ts";
 import { BackupReader, type RestoreRequest } from "./backup_reader.ts";
 import { keepMachineAddresses } from "./node_addresses.ts";
-import type { RestorePlan } from "../restore_plan.ts";
+import type { PlannedService, RestorePlan } from "../restore_plan.ts";
 import { readRestoreRecord, writeRestoreRecord } from "../restore_record.ts";
 
 /** The folder of the home with the downloads. It outlasts an interruption. */
@@ -27,7 +27,7 @@ export interface PlannedRestore {
 }
 
 interface Download {
-  readonly service: string;
+  readonly service: PlannedService;
   readonly path: string;
   readonly epoch: number;
 }
@@ -66,11 +66,11 @@ export function restoreCluster(request: RestoreRequest, isDrill: boolean): Promi
       const plan = await reader.plan(stage, isDrill);
       const downloads: Download[] = [];
       for (const service of plan.services.filter(({ isDownloaded }) => isDownloaded)) {
-        downloads.push({ service: service.name, ...await reader.downloadData(service) });
+        downloads.push({ service, ...await reader.downloadData(service) });
       }
-      const takeovers = isDrill || plan.members.length === 0
-        ? downloads.map(({ service, epoch }) => ({ service, epoch }))
-        : [];
+      const isAlone = isDrill || plan.members.length === 0;
+      const takeovers = downloads.filter(({ service }) => isAlone && !service.isRemoved)
+        .map(({ service, epoch }) => ({ service: service.name, epoch }));
       writeRestoreRecord({ plan, atMs: request.atMs, restoredAtMs: Date.now(), isDrill, takeovers }, stage);
       keepMachineAddresses(stage);
       if (isDrill) rmSync(join(stage, relative(home(), notifyFile())), { force: true });
@@ -92,7 +92,7 @@ export function forgetDownloads(): Promise<void> {
 function moveData(downloads: readonly Download[], stage: string): void {
   const data = join(stage, "data");
   mkdirSync(data, { recursive: true, mode: 0o700 });
-  for (const { service, path } of downloads) renameSync(path, join(data, service));
+  for (const { service, path } of downloads) renameSync(path, join(data, service.name));
   syncPath(data);
 }
 

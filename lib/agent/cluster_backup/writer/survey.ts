@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { hostMountsIn, nameList, orElse, setBounded, succeeds, tooOldFor } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
-import { home } from "../../../host/home/mod.ts";
+import { home, isServiceName } from "../../../host/home/mod.ts";
 import { parseImageReference } from "../../../image/format/mod.ts";
 import { storedImage } from "../../../image/store/mod.ts";
 import {
@@ -21,6 +21,7 @@ import type { LocalServices } from "../../services/mod.ts";
 import { neededReleases } from "../../state/mod.ts";
 import type { ClusterFacts, SavedService } from "../place/mod.ts";
 import type { HomeFacts } from "./home_parts.ts";
+import { namesIfReadable } from "../../../host/sys/mod.ts";
 
 const STORE = "consensus";
 /** The built-in roles keep no files of the user's. The store has a part of its own. */
@@ -81,7 +82,10 @@ export async function surveyCluster(node: SurveyedNode): Promise<Survey> {
     cluster: (await cluster.identity()).node.clusterId,
     node: cluster.name,
     members: otherMembers(cluster, members),
-    services: current.filter(({ service }) => !ROLES.includes(service)).map((release) => savedService(node, release)),
+    services: [
+      ...current.filter(({ service }) => !ROLES.includes(service)).map((release) => savedService(node, release)),
+      ...removedServices(names),
+    ],
     hosts: [...new Set(current.flatMap((release) => factsOf(release.package)?.hosts ?? []))].sort(),
     uncovered: current.flatMap((release) => omissionsOf(node, members, release)),
     releases: Bun.SHA256.hash(JSON.stringify(releases), "hex").slice(0, 8),
@@ -119,6 +123,13 @@ function otherMembers(cluster: Cluster, members: readonly Member[]): string[] {
   return [...new Set([...remembered, ...listed].map(({ name }) => name))].sort();
 }
 
+/** `cell rm` leaves a service's files for its next deploy, so a restore does too. */
+function removedServices(deployed: readonly string[]): SavedService[] {
+  return namesIfReadable(join(home(), "data")).sort()
+    .filter((name) => isServiceName(name) && !deployed.includes(name) && !ROLES.includes(name) && hasData(name))
+    .map((name) => ({ name, backup: "cluster", hasCopy: true, isRemoved: true }));
+}
+
 function savedService({ kept }: SurveyedNode, { service, package: sha256 }: Release): SavedService {
   const hasCopy = kept.leases.node?.copies.get(service)?.disk.state !== undefined;
   return { name: service, backup: factsOf(sha256)?.backup ?? "none", hasCopy };
@@ -129,13 +140,13 @@ function omissionsOf(
   members: readonly Member[],
   { service, package: sha256, settings }: Release,
 ): string[] {
-  if (service === STORE && !existsSync(join(home(), "data", STORE))) {
+  const plan = kept.fleet.plan(service);
+  if (service === STORE && plan !== undefined && !plan.shares.get(kept.fleet.view!.self.id)) {
     return [`the keys of the store, which has no member on ${cluster.name}`];
   }
   if (ROLES.includes(service)) return [];
   const facts = factsOf(sha256);
   if (facts === undefined) return [`the code of ${service}, which has not reached ${cluster.name}`];
-  const plan = kept.fleet.plan(service);
   const hasFiles = plan ? plan.reports.values().some(({ status }) => status.hasData) : hasData(service);
   const isReadable = settings === undefined || succeeds(() => kept.artifacts.manager.settings.open(service, settings));
   const images = (imagesOf(sha256) ?? []).filter(({ reference, digest }) =>

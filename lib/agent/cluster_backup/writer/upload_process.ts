@@ -23,7 +23,7 @@ export async function uploadInChild(
   await child.stdin.flush();
   const text = await child.stdout.text();
   await child.exited;
-  return resultIn(text, "its upload");
+  return resultIn(text, `its upload (${child.signalCode ?? `exit code ${child.exitCode}`})`);
 }
 
 /** The child's side. It exits when its stdin closes, so that it never uploads beside the next agent's child. */

@@ -1,4 +1,4 @@
-import { DAY, HOUR, KIB, MINUTE, repeatAligned, SECOND } from "../../../base/mod.ts";
+import { answerWithin, DAY, HOUR, KIB, MINUTE, repeatAligned, SECOND } from "../../../base/mod.ts";
 import { Job, MissingBucket } from "../../../data/backup/mod.ts";
 import type { KnownFinding } from "../../../service/findings/mod.ts";
 import type { Place } from "../place/mod.ts";
@@ -11,6 +11,7 @@ const LOOK_MS = 3 * SECOND;
 /** Events and the store are uploaded whole, so their interval grows with their size. */
 const BUSY = { intervalMsMin: 6 * SECOND, bytesPerMs: 64 * KIB / SECOND };
 const CHECK_MS = { s3: MINUTE, folder: 10 * SECOND };
+const FLUSH_MS_MAX = 3 * SECOND;
 /** A backup that has failed for so long counts as down. */
 const DOWN_MS = 5 * MINUTE;
 
@@ -62,6 +63,20 @@ export class BackupWriter implements Disposable {
       performance.now() - (this.#failingSinceMs ?? Infinity) >= DOWN_MS;
     const text = `the cluster's backup in ${this.options.settings.place} ${problem}`;
     return [{ code: isDown ? "backup-down" : "backup-failing", text }];
+  }
+
+  /** Tries to upload all changes now. It waits only a few seconds, and logs if they were not enough. */
+  async flush(): Promise<void> {
+    const startMs = Date.now();
+    const upload = async (): Promise<void> => {
+      await this.#upload.running;
+      this.#dueMs.busy = 0;
+      await this.#upload.runNow();
+    };
+    await answerWithin(upload(), FLUSH_MS_MAX);
+    if ((this.completeAtMs ?? 0) < startMs) {
+      this.options.log("warn: the cluster's backup lacks this node's last changes");
+    }
   }
 
   [Symbol.dispose](): void {
