@@ -44,19 +44,19 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
   }
 
   /** Finishes a restore, and resumes the backup if this node writes it. */
-  begin(): void {
+  settle(): void {
     // A restored writer announces its new generation before any data has an owner.
     void Promise.resolve(existsSync(settingsFile()) && this.#load()).then(() => this.restored.finish());
   }
 
-  /** Uploads the last changes of the home, if that is quick, and then calls `stopUploads`. */
-  async end(): Promise<void> {
+  /** Uploads the last changes of the home, if that is quick, and ends the uploads. */
+  async stop(): Promise<void> {
     await this.#node?.flush();
-    this.stopUploads();
+    this.#node?.stopUploads();
   }
 
   /** Ends the uploads of the home. The owners of data can still store their last writes. */
-  stopUploads(): void {
+  giveWay(): void {
     this.#node?.stopUploads();
   }
 

@@ -28,6 +28,7 @@ class World {
       workers: fake("workers", "open", "start", "stop"),
       notify: fake("notify", "begin"),
       lend: fake("lend"),
+      backup: fake("backup"),
       history: fake("history", "begin", "end"),
       roleRenewal: fake("roles", "settle"),
       relayDrainLimitMs: () => 0,

@@ -81,7 +81,7 @@ export function phasesOf(parts: AgentParts): Phases {
       { stop: () => images.close(), giveWay: () => images.close(), close: () => images.close() },
       { start: () => notify.begin() },
       parts.lend,
-      { settle: () => parts.backup.begin(), stop: () => parts.backup.end(), giveWay: () => parts.backup.stopUploads() },
+      parts.backup,
       // The history ends before the drain, whose effects are no faults.
       { start: () => history.begin(), stop: () => history.end(true), giveWay: () => history.end(false) },
       // A gateway's port is closed while it is replaced, and an agent that is busy with its network would prolong that.
