@@ -6,6 +6,7 @@ import { stderrStyle } from "../terminal/color.ts";
 import { say, sayJson } from "../terminal/stderr.ts";
 import { failureObject, methodData } from "./failure_object.ts";
 import { asksForJson } from "./json_option.ts";
+import { hasPrintedJson } from "../terminal/stdout.ts";
 
 /** The maximum length of an error's data on the terminal. */
 const DATA_CHARACTERS_MAX = 2000;
@@ -21,7 +22,8 @@ export function reportError(error: unknown, command?: string): void {
   for (const line of lines) {
     say(line.startsWith("error: ") ? style.red("error:") + line.slice("error:".length) : style.dim(line));
   }
-  if (isJson) sayJson(failureObject(error));
+  // A result on stdout describes the failure itself.
+  if (isJson && !hasPrintedJson()) sayJson(failureObject(error));
 }
 
 /** Reports an error, and ends the process with the error's exit code. */

@@ -4,6 +4,8 @@ import { isTerminal, STDOUT } from "./tty.ts";
 import { escapeControls, withStyles } from "./escape_controls.ts";
 import { notePrinted } from "./printed_text.ts";
 
+let isJsonPrinted = false;
+
 /** Writes human-readable text to stdout. Control characters are escaped even in a pipe, which may lead to a pager. */
 export async function print(text: string): Promise<void> {
   notePrinted(text);
@@ -58,7 +60,13 @@ export async function printLines(lines: readonly string[]): Promise<void> {
 
 /** Writes a value as indented JSON. */
 export async function printJson(value: unknown): Promise<void> {
+  isJsonPrinted = true;
   await print(jsonText(value, 2) + "\n");
+}
+
+/** Whether `printJson` has printed the command's result. */
+export function hasPrintedJson(): boolean {
+  return isJsonPrinted;
 }
 
 /**
