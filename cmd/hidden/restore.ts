@@ -1,4 +1,4 @@
-/** `cell __restore STEP`: one step of a restore, as the agent's user or in a drill's sandbox. Its request is JSON on stdin. */
+/** `cell __restore STEP`: one step of a restore, as the agent's user or in a drill. Its request is JSON on stdin. */
 import {
   forgetDownloads,
   planRestore,

@@ -9,13 +9,13 @@ import { TemporaryFolder } from "../../lib/agent/backup/mod.ts";
 import { restoreCluster, type RestoreRequest, resultIn } from "../../lib/agent/cluster_backup/restore/mod.ts";
 import { CellError, hostMountsIn, nameList } from "../../lib/base/mod.ts";
 import { packagesDirectory } from "../../lib/host/home/mod.ts";
+import { effectiveUserId } from "../../lib/host/sys/mod.ts";
 import { packageManifest, programSettings } from "../../lib/package/mod.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
 import { planLines, type ServiceOutcome } from "../restore/restore_text.ts";
 import { reportOf, type RestoreReport } from "../restore/run_restore.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";
 import { say } from "../terminal/stderr.ts";
-import { effectiveUserId } from "../../lib/host/sys/mod.ts";
 
 /** The programs and libraries that services may need. They are mounted read-only. */
 const SYSTEM_FOLDERS = ["/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/etc", "/opt", "/nix", "/sys"];
@@ -98,17 +98,8 @@ function usableBubblewrap(): string {
       "a drill needs Linux with bubblewrap: apt install bubblewrap util-linux",
     );
   }
-  const { success, stderr } = Bun.spawnSync([
-    ...effectiveUserId() === 0 ? AS_NOBODY : [],
-    bwrap,
-    ...ISOLATION,
-    "--ro-bind",
-    "/",
-    "/",
-    "--proc",
-    "/proc",
-    "true",
-  ]);
+  const trial = [bwrap, ...ISOLATION, "--ro-bind", "/", "/", "--proc", "/proc", "true"];
+  const { success, stderr } = Bun.spawnSync(effectiveUserId() === 0 ? [...AS_NOBODY, ...trial] : trial);
   if (success) return bwrap;
   throw new CellError("FAILED_PRECONDITION", `a drill needs bubblewrap, which fails here: ${String(stderr).trim()}`);
 }

@@ -3,6 +3,7 @@ import { isAbsolute } from "node:path";
 import { amended, CellError, KeyedMutex, toCellError } from "../../base/mod.ts";
 import type { PeerApi } from "../../cluster/peer_api/mod.ts";
 import { BackupKey, KEY_LENGTH_MIN, Repository, type Storage } from "../../data/backup/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type {
   ClusterBackupApi,
@@ -23,7 +24,6 @@ import {
   surveyCluster,
   type SurveyedNode,
 } from "./writer/mod.ts";
-import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 
 const RESUME_ADVICE = `To go on, run cell backup --to with its place, and its key as ${BACKUP_KEY_SECRET}`;
 
@@ -90,7 +90,9 @@ export class BackupNode implements ClusterBackupApi {
       }
       const before = this.#writing?.settings.place === address ? this.#writing.settings : undefined;
       const keys = request.keys ?? before?.keys;
-      if (keys === undefined) throw new CellError("INVALID_ARGUMENT", "a new place needs a key");
+      if (keys === undefined) {
+        throw new CellError("INVALID_ARGUMENT", `this node does not have the keys of that place. ${RESUME_ADVICE}`);
+      }
       if (before !== undefined && keys.secret !== before.keys.secret) {
         throw new CellError(
           "FAILED_PRECONDITION",
@@ -194,9 +196,9 @@ export class BackupNode implements ClusterBackupApi {
       throw writtenElsewhere(this.#nameOf(other));
     }
     if (cluster.isAlone || cluster.network?.authorities.own !== undefined) return;
-    const why =
-      "a node restored from its backup could not admit other machines. Run the command on an authority: see cell members holders";
-    throw new CellError("FAILED_PRECONDITION", `${cluster.name} is no authority, so ${why}`);
+    const why = "a node restored from its backup could not admit other machines";
+    const advice = "Run the command on an authority: see cell members holders";
+    throw new CellError("FAILED_PRECONDITION", `${cluster.name} is no authority, so ${why}. ${advice}`);
   }
 
   /** A place with a backup is accepted only from the same cluster, and with the same key. */

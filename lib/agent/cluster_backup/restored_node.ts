@@ -11,7 +11,7 @@ const POLL_MS = 200 * MS;
 /** The agent's part of a restore: it takes the restored data over, and starts databases before their users. */
 export class RestoredNode {
   readonly #record = readRestoreRecord();
-  /** The restored services with data that have not come up yet. Each promise resolves when its service has started, or the wait ends. */
+  /** The restored services with data that have not come up yet, each with the wait for it. */
   readonly #starting = new Map<string, Promise<void>>();
 
   constructor(private readonly options: BackupNodeOptions) {

@@ -52,7 +52,8 @@ export class BackupWriter implements Disposable {
     const error = this.#check.error ?? this.#upload.error;
     if (error !== undefined) return `fails: ${error.message}`;
     if (performance.now() - Math.max(this.#damagedAtMs, this.options.place.emptiedAtMs) >= DAY) return undefined;
-    return "had lost objects, which were written again. Earlier times may be lost. If it is a folder, check that its disk is mounted";
+    return "had lost objects, which were written again. Earlier times may be lost. " +
+      "If it is a folder, check that its disk is mounted";
   }
 
   findings(): KnownFinding[] {
