@@ -25,7 +25,7 @@ test("a package that is too large names its folders, and exclude leaves them out
   writeProject(place, [...built, "build/.env", "build/index.map", "videos/2026/a.mp4"]);
   truncateSync(place.write("repo/node_modules/next/dist.bin", ""), 200 * MIB);
   truncateSync(place.write("repo/videos/b.mp4", ""), 100 * MIB);
-  for (let index = 0; index < 20; index++) truncateSync(place.write(`repo/node_modules/p${index}/bin`, ""), 90 * MIB);
+  for (let index = 0; index < 20; index++) truncateSync(place.write(`repo/part${index}.map`, ""), 90 * MIB);
   const settings = 'source = ".."\ncommand = ["node", "build"]\nfiles = ["build/**"]\n';
   await expect(pack(place, settings)).rejects.toThrow(/are node_modules\/next \(200.*videos \(100.*\[cell\] exclude/);
   expect(await pack(place, `${settings}exclude = ["node_modules/**", "/videos/", "*.map"]`))
