@@ -60,6 +60,12 @@ declare module "cell" {
      */
     idempotent?: boolean;
     /**
+     * The result depends on the arguments alone: no clock, random number, state or other service. A pure method is
+     * idempotent. In the open network, a caller can check it by running it, so any host may answer it.
+     * @default false
+     */
+    pure?: boolean;
+    /**
      * The longest a call may take when its caller sets no shorter deadline.
      * @default 30_000 for calls without streams, no limit for streams
      */
