@@ -141,6 +141,10 @@ describe.skipIf(process.platform !== "linux")("the backup of one machine", () =>
     };
     small.configure();
     expect(await failedRestore(small, copy)).toContain("the disk is full");
+    mkdirSync(join(small.home, "place"));
+    await $`dd if=/dev/zero of=${small.home}/fill`.nothrow().quiet();
+    expect((await old.cell(["backup", "--to", join(small.home, "place")])).exit).toBe(1);
+    expect((await old.ok(["status"])).stdout).toContain(`${place} is complete`);
     await $`mount -o remount,size=500m ${small.home}`;
     // The time is before the service with a place of its own, which this restore would take over.
     const { services } = await restore(small, copy, "--at", early.toISOString());

@@ -208,7 +208,7 @@ export class BackupNode implements ClusterBackupApi {
     const newest = generation.keyId === place.cluster.key.id ? (await place.states()).at(-1) : undefined;
     const { clusterId } = (await this.options.cluster.identity()).node;
     if (newest !== undefined && (await place.readState(newest)).cluster === clusterId) return;
-    const advice = `cell restore ${place.access.place} brings it back. If it is this cluster's, give its key as ` +
+    const advice = `cell restore brings it back. If it is this cluster's, give its key as ` +
       `${BACKUP_KEY_SECRET} to go on with it. Otherwise name another place`;
     throw new CellError("ALREADY_EXISTS", `the place has the backup of a cluster already. ${advice}`);
   }

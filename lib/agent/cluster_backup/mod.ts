@@ -10,7 +10,7 @@
  * | `cluster/generations/NUMBER-KEY-RANDOM`     | empty; the machine that wrote the last one may write and prune |
  * | `cluster/states/NUMBER-SEQUENCE-TIME-HASH`  | the services and members at one time, and the names of pieces  |
  * | `cluster/pieces/RANDOM`                     | up to 4 MiB of an archive, sealed for the user's key           |
- * | `cluster/probe`                             | empty; the command has tried the storage                       |
+ * | `cluster/probe`                             | random; the command has tried the storage                      |
  * | `data/SERVICE/…`                            | the backup of a service's data, under a key of its own         |
  *
  * **The user's key is on no node** (`place/keys.ts`). The writer has its public half, and a secret from which the keys of

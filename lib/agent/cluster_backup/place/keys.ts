@@ -18,7 +18,7 @@ export class ClusterKey {
       const message = `the key is too short: ${BACKUP_KEY_SECRET} needs at least ${KEY_LENGTH_MIN} characters`;
       throw new CellError("INVALID_ARGUMENT", message);
     }
-    const master = await BackupKey.derive(text);
+    const master = await BackupKey.derive(canonical(text));
     const sealKey = new SealKey(master.secretFor("cluster seal key"));
     const secret = master.secretFor("cluster writer").toHex();
     return new ClusterKey(sealKey, { publicKey: sealKey.publicKey.toHex(), secret });
@@ -31,6 +31,12 @@ export class ClusterKey {
     if (compressed === undefined) throw new CellError("DATA_LOSS", `the backup's object ${name} is damaged`);
     return zstdDecompressSync(compressed);
   }
+}
+
+/** A generated key may be typed in capitals, and with other gaps. */
+function canonical(text: string): string {
+  const digits = text.replace(/[\s-]/g, "").toLowerCase();
+  return /^[0-9a-f]{40}$/.test(digits) ? digits : text;
 }
 
 /** Compresses and encrypts bytes, so that only the user's key opens them. */

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { rejection, thrownBy } from "../../../base/testing/mod.ts";
@@ -55,4 +55,22 @@ test("the writer marks its generation again in a place that was emptied", async 
   rmSync(join(access.place, "cluster"), { recursive: true });
   await place.assertOwn();
   expect((await place.newestGeneration())?.name).toBe(name);
+});
+
+test("a listing leaves out the files of other programs", async () => {
+  using access = newPlace();
+  const place = await Place.open(access);
+  await place.beginGeneration();
+  await place.cluster.write("pieces/one", TEXT);
+  for (const name of [".DS_Store", "._one", "one (copy)"]) {
+    writeFileSync(join(access.place, "cluster/pieces", name), "");
+  }
+  expect(await place.pieces()).toEqual(["pieces/one"]);
+});
+
+test("a generated key may be typed in capitals and with spaces, and any other key only as it is", async () => {
+  const keysOf = async (text: string): Promise<unknown> => (await ClusterKey.derive(text)).writerKeys;
+  const key = "0123abcd-".repeat(5).slice(0, -1);
+  expect(await keysOf(key.toUpperCase().replaceAll("-", " "))).toEqual(await keysOf(key));
+  expect(await keysOf("THE KEY OF THE USER")).not.toEqual(KEY.writerKeys);
 });

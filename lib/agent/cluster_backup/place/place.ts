@@ -1,4 +1,5 @@
-import { CellError, compareText, SECOND } from "../../../base/mod.ts";
+import { randomBytes } from "node:crypto";
+import { CellError, compareText, KIB, SECOND } from "../../../base/mod.ts";
 import { BackupKey, Repository, type Storage, storageAt, type Variables } from "../../../data/backup/mod.ts";
 import type { WriterKeys } from "../../../service/agent_api/mod.ts";
 import { secretOfFolder } from "./keys.ts";
@@ -9,6 +10,8 @@ const CLUSTER = "cluster";
 const GENERATION_NAME = /^generations\/(\d{1,9})-([0-9a-f]{8})-[0-9a-f]{8}$/;
 /** How long a check of the generation counts for further writes. S3 bills each check. */
 const CHECKED_MS = 5 * SECOND;
+/** A full disk still takes an empty file. */
+const PROBE_BYTES = 256 * KIB;
 
 /** The address of a place, and the keys that write it. */
 export interface PlaceAccess {
@@ -91,7 +94,7 @@ export class Place {
   /** Throws unless the storage accepts an object and returns it. It needs no generation. */
   async probe(): Promise<void> {
     const name = `${CLUSTER}/probe`;
-    await this.#storage.put(name, new Uint8Array());
+    await this.#storage.put(name, randomBytes(PROBE_BYTES));
     if (await this.#storage.get(name) === undefined) throw new CellError("DATA_LOSS", "the place loses new objects");
   }
 

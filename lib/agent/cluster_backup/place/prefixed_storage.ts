@@ -27,7 +27,8 @@ export class PrefixedStorage implements Storage {
 
   async *list(folder: string): AsyncGenerator<StoredObject> {
     for await (const { name, storedAtMs } of this.storage.list(this.#outer(folder))) {
-      yield { name: name.slice(this.folder.length + 1), storedAtMs };
+      // Other programs leave names such as .DS_Store, or markers of folders.
+      if (OBJECT_NAME.test(name)) yield { name: name.slice(this.folder.length + 1), storedAtMs };
     }
   }
 

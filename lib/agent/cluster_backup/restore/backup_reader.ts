@@ -156,8 +156,8 @@ export class BackupReader {
   }
 }
 
-function withEarlierTime(error: unknown, { timeMs }: ListedState): unknown {
-  if (!(error instanceof CellError) || error.code !== "DATA_LOSS") return error;
+function withEarlierTime(error: unknown, { timeMs, sequence }: ListedState): unknown {
+  if (sequence === 1 || !(error instanceof CellError) || error.code !== "DATA_LOSS") return error;
   const at = new Date(timeMs - 1).toISOString();
   return amended(error, { message: `${error.message}. For the state before it: --at ${at}` });
 }

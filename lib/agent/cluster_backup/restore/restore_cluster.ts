@@ -1,10 +1,11 @@
 import { mkdirSync, renameSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
-import { CellError, HOUR, nameList, orElse } from "../../../base/mod.ts";
+import { CellError, HOUR, nameList, orElse, toCellError } from "../../../base/mod.ts";
 import { removeTree } from "../../../data/changes/mod.ts";
 import { home, nameOwners, notifyFile, runDirectory } from "../../../host/home/mod.ts";
 import { syncPath } from "../../../host/sys/mod.ts";
 import { failedAttempt, restoreStaged, stateIn } from "../../backup/mod.ts";
+import type { Place } from "../place/mod.ts";
 import { writeSettings } from "../settings_file.ts";
 import { BackupReader, type RestoreRequest } from "./backup_reader.ts";
 import { keepMachineAddresses } from "./node_addresses.ts";
@@ -74,7 +75,7 @@ export function restoreCluster(request: RestoreRequest, isDrill: boolean): Promi
       writeRestoreRecord({ plan, atMs: request.atMs, restoredAtMs: Date.now(), isDrill, takeovers }, stage);
       keepMachineAddresses(stage);
       if (isDrill) rmSync(join(stage, relative(home(), notifyFile())), { force: true });
-      else writeSettings({ ...reader.place.access, generation: await reader.place.beginGeneration() }, stage);
+      else writeSettings({ ...reader.place.access, generation: await takePlace(reader.place) }, stage);
       // A failure deletes the stage, so the data moves there last.
       moveData(downloads, stage);
       return plan;
@@ -87,6 +88,14 @@ export function restoreCluster(request: RestoreRequest, isDrill: boolean): Promi
 /** Deletes the downloads of a restore that the user has declined. */
 export function forgetDownloads(): Promise<void> {
   return removeTree(join(home(), DOWNLOADS));
+}
+
+function takePlace(place: Place): Promise<string> {
+  return place.beginGeneration().catch((error: unknown) => {
+    const advice =
+      "A restore has to write the place, to take it from the old machine. Allow that, or restore from a copy";
+    throw new CellError("FAILED_PRECONDITION", `${toCellError(error).message.replace(/\.$/, "")}. ${advice}`);
+  });
 }
 
 function moveData(downloads: readonly Download[], stage: string): void {
