@@ -34,7 +34,7 @@ test("a deploy names what the build has made and the package leaves out", async 
   for (const key of ["files", "exclude"]) expect(await deploy(`${key} = [".next"]\n`)).not.toContain("not packed");
 }, MINUTE);
 
-test("a deploy names a changed database that stays as it is, and its advice brings the new one", async () => {
+test("a deploy names a changed database that stays as it is", async () => {
   await using node = new ClusterNode("ann");
   await node.up();
   node.write("search/cell.toml", `[cell]\n${WORKER}`);
@@ -44,6 +44,6 @@ test("a deploy names a changed database that stays as it is, and its advice brin
     return (await node.ok(["deploy", "search", "--observe", "0"])).stderr;
   };
   expect(await deploy("first") + await deploy("first")).not.toContain("index.db has changed");
-  const advice = /index\.db has changed here.*: (cell exec .*)/.exec(await deploy("second"))![1]!;
-  expect(await node.bash(`${advice} && cell exec search -- grep -c second index.db`)).toMatchObject({ exit: 0 });
+  expect(await deploy("second")).toMatch(/index\.db has changed here.*give it a new name/);
+  expect((await node.cell(["exec", "search", "--", "grep", "-c", "second", "index.db"])).stdout).toBe("0\n");
 }, MINUTE);

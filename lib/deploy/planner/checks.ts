@@ -63,8 +63,8 @@ const CHECKS: readonly Check[] = [
   { run: checkUsedPorts, alone: ["built"], inApp: ["built"] },
   { run: checkHomeMajority, alone: ["built"], inApp: ["built"] },
   { run: checkMixedMachines, alone: ["built"], inApp: ["built"] },
-  { run: checkOwnEvents, alone: [], inApp: ["built"] },
   { run: checkTypes, alone: [], inApp: ["built"] },
+  { run: checkOwnEvents, alone: [], inApp: ["built"] },
   { run: checkSecrets, alone: ["built"], inApp: ["read", "locked"] },
   // Only the preview tells which services of an application change.
   { run: checkEvents, alone: ["built"], inApp: ["previewed"] },

@@ -13,7 +13,7 @@ export async function checkTypes(context: Context, { scope, packages, schemas, o
   const changed = services.filter((_, index) => !running.has(packages[index]!.sha256));
   using progress = new TaskProgress(context);
   if (changed.length > 0) progress.update(`${app}: checking the types of ${counted(changed.length, "service")}`);
-  const { problems } = await checkEntries(entriesOf(changed).values(), schemas);
+  const { problems } = await checkEntries(entriesOf(changed).values(), schemas, { skipsEvents: true });
   if (problems.length === 0) return;
   context.emit({ kind: "type-problems", problems });
   const found = `the types of ${app} have ${counted(problems.length, "problem")}`;

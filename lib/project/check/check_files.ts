@@ -42,6 +42,8 @@ const TEXTS: ReadonlySet<string> = new Set(["text", "file"]);
 export interface CheckOptions {
   /** Checks against the schemas in `.cell/types` instead of those of running services. @default false */
   offline?: boolean;
+  /** Leaves out the comparison of handlers and publishers, which a deploy makes by itself. @default false */
+  skipsEvents?: boolean;
   /** Returns the schemas of a file's dependencies, so that they need not be running. @default none */
   dependenciesOf?: (file: string) => Promise<ReadonlyMap<string, Schema>>;
   /** Returns the schema of a service that neither runs nor is deployed, from its source. @default none */
@@ -87,7 +89,7 @@ export async function checkFiles(
     report.warnings.push(...warnings);
     report.problems.push(...problems);
   }
-  report.problems.push(...handlerIncompatibilities(declared).map(problemOf));
+  if (!options.skipsEvents) report.problems.push(...handlerIncompatibilities(declared).map(problemOf));
   report.problems = sortedProblems(report.problems).map(withExcerpt);
   return report;
 }

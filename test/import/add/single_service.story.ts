@@ -38,7 +38,7 @@ test.skipIf(lacksImages())(
     expect(existsSync(join(cwd, "cell.toml"))).toBe(false);
     await machine.ok(["add", "postgres"], { cwd });
     const { warnings } = JSON.parse((await machine.ok(["add", "Redis", "--json"], { cwd })).stdout);
-    expect(warnings[1]).toContain("notes runs with another REDIS_URL");
+    expect(warnings[1]).toContain("notes has its own REDIS_URL");
     for (const name of ["postgres", "redis"]) await useStandIn(registry, join(cwd, "cells", name, "cell.toml"));
     await machine.ok(["deploy", "."], { cwd });
 
