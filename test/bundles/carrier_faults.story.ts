@@ -108,6 +108,21 @@ describe.skipIf(whyNoLan() !== undefined || lacksTools("faketime"))("bundles", (
     expect(await numbersSeenBy(mars, "rover", 3)).toEqual([0, 1, 2]);
   }, 3 * MINUTE);
 
+  test.concurrent("a node that starts alone never withdraws the handlers of its kept services", async () => {
+    await using pair = new FarPair();
+    const { earth, mars } = pair;
+    await pair.join();
+    await earth.deploy("rover", recorderSource("command"), ["--keep", "1", "--where", "node=mars"]);
+    await pair.separate();
+    // The file has the version of the declaration. A bundle of a moment without handlers would make earth drop events.
+    const declared = (): Buffer => readFileSync(join(mars.home, "events/handlers"));
+    const before = declared();
+    await mars.ok(["down"]);
+    await mars.up();
+    await mars.ok(["wait", "up", "rover"]);
+    expect(declared()).toEqual(before);
+  }, 3 * MINUTE);
+
   test.concurrent("a release travels whole or not at all, and only a manager's is stored", async () => {
     await using pair = new FarPair({ marsNetwork: ['managers = ["earth"]'] });
     const { earth, mars } = pair;

@@ -134,9 +134,10 @@ export function seenBy(node: ClusterNode, service: string): string[][] {
 
 /** Waits until a recorder has seen `count` events, and returns their numbers. */
 export async function numbersSeenBy(node: ClusterNode, service: string, count: number): Promise<number[]> {
-  await until(
-    () => seenBy(node, service).length >= count,
-    () => `${count} events: ${seenBy(node, service).join("; ")}`,
-  );
+  await until(() => seenBy(node, service).length >= count, `${count} events`).catch(async (error: Error) => {
+    const views = [["events"], ["events", "dead"], ["status"], ["logs", "nucleus"]];
+    const shown = await Promise.all(views.map(async (args) => (await node.cell(args)).stdout));
+    throw new Error([error.message, seenBy(node, service).join("; "), ...shown].join("\n"));
+  });
   return seenBy(node, service).map(([, number]) => Number(number));
 }

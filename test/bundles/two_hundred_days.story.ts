@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { DAY, MINUTE, seededRandom } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
-import { type ClusterNode, until, whyNoLan } from "../harness/mod.ts";
+import { type ClusterNode, whyNoLan } from "../harness/mod.ts";
 import { type Exported, FarPair, numbersSeenBy, publish, recorderSource, seenBy } from "./far_pair.ts";
 
 const DAYS = 200;
@@ -76,7 +76,7 @@ test.skipIf(whyNoLan() !== undefined || lacksTools("faketime"))("two nodes live 
   for (const node of [earth, mars, earth]) await pair.carry(node);
 
   for (const [node, service] of [[mars, "rover"], [earth, "ground"]] as const) {
-    await until(() => seenBy(node, service).length >= count, `all events to reach ${service}`);
+    await numbersSeenBy(node, service, count);
     const seen = seenBy(node, service);
     expect(seen).toHaveLength(count);
     for (const ofKey of Map.groupBy(seen, ([key]) => key).values()) {

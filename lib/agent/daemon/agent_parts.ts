@@ -86,7 +86,7 @@ export class AgentParts {
       command: options.backupCommand ?? [],
       log,
     });
-    this.events = new EventHubAdapter(local, cluster, fleet, settings.id, log, !this.backup.restored.isDrill);
+    this.events = new EventHubAdapter(local, heldBack, cluster, fleet, settings.id, log, !this.backup.restored.isDrill);
     this.domains = new DomainsAdapter({ local, cluster, fleet, settings, log });
     this.gatewayFeed = new GatewayFeedAdapter({ local, cluster, kept: this.kept, domains: this.domains });
     this.notify = new NotifyAdapter(cluster, fleet, log);

@@ -48,6 +48,8 @@ export class EventHubAdapter {
 
   constructor(
     private readonly local: LocalServices,
+    /** See `heldBackOf`. */
+    private readonly heldBack: ReadonlySet<string>,
     private readonly cluster: Cluster,
     private readonly fleet: Fleet,
     private readonly nodeId: string,
@@ -218,7 +220,10 @@ export class EventHubAdapter {
     if (this.#releases.revision === deployed.revision) return this.#releases.all;
     const known = this.#events;
     this.#events = new Map();
-    const all = deployed.all().flatMap(({ name, releases }) =>
+    // A held-back service keeps its handlers, or the other nodes would drop its events until the next sync or bundle.
+    const waiting = [...this.heldBack].flatMap((name) => this.local.store.service(name) ?? []);
+    const services = [...deployed.all(), ...waiting].sort((a, b) => (a.name < b.name ? -1 : 1));
+    const all = services.flatMap(({ name, releases }) =>
       releases.flatMap(({ number, package: sha256, role, marks, createdAt }) => {
         const events = known.has(sha256) ? known.get(sha256) : this.#read(name, sha256);
         this.#events.set(sha256, events);
