@@ -6,11 +6,16 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { TemporaryFolder } from "../../lib/agent/backup/mod.ts";
-import { restoreCluster, type RestoreRequest, resultIn } from "../../lib/agent/cluster_backup/restore/mod.ts";
-import { CellError, hostMountsIn, nameList } from "../../lib/base/mod.ts";
+import {
+  hostFoldersOf,
+  restoreCluster,
+  type RestoreRequest,
+  resultIn,
+} from "../../lib/agent/cluster_backup/restore/mod.ts";
+import { CellError, nameList } from "../../lib/base/mod.ts";
 import { packagesDirectory } from "../../lib/host/home/mod.ts";
 import { effectiveUserId } from "../../lib/host/sys/mod.ts";
-import { packageManifest, programSettings } from "../../lib/package/mod.ts";
+import { packageManifest } from "../../lib/package/mod.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
 import { planLines, type ServiceOutcome } from "../restore/restore_text.ts";
 import { reportOf, type RestoreReport } from "../restore/run_restore.ts";
@@ -82,12 +87,7 @@ function emptyFolder(path: string): string[] {
 /** The folders of the machine that the restored packages write. */
 function hostFolders(): string[] {
   const manifests = readdirSync(packagesDirectory()).filter((name) => !name.startsWith(".")).map(packageManifest);
-  return [
-    ...new Set(manifests.flatMap((manifest) => [
-      ...hostMountsIn(programSettings(manifest).image?.mounts ?? {}).map(({ path }) => path),
-      ...manifest.capsid?.write ?? [],
-    ])),
-  ];
+  return [...new Set(manifests.flatMap(hostFoldersOf))];
 }
 
 function usableBubblewrap(): string {

@@ -1,5 +1,6 @@
 import type { PlannedService, RestorePlan } from "../../lib/agent/cluster_backup/restore/mod.ts";
 import { nameList } from "../../lib/base/mod.ts";
+import { shellText } from "../../lib/schema/json/mod.ts";
 import { localTime } from "../options/time.ts";
 
 /** A restored service, after the command has waited for it. */
@@ -38,12 +39,16 @@ export function consequenceLines({ node, members }: RestorePlan, replaced: reado
 
 /** Lists the steps that are left to the user. */
 export function stepsLeft(
-  { node, members, hosts, services }: RestorePlan,
+  { node, members, hosts, services, storeSnapshot }: RestorePlan,
   outcomes: readonly ServiceOutcome[],
 ): string[] {
   const waiting = services.filter(({ name }) => outcomes.some((one) => one.name === name && one.state === "waits"));
   const lacking = services.filter(({ hasData, dataAtMs }) => hasData && dataAtMs === null && members.length === 0);
-  const ifLost = ["cell consensus recover", ...waiting.flatMap(takeoverCommands)];
+  const recover = storeSnapshot === null
+    ? "cell consensus recover"
+    : `cell consensus recover ${shellText(storeSnapshot)}`;
+  const hasLostSteps = waiting.length > 0 || (storeSnapshot !== null && members.length > 0);
+  const ifLost = [recover, ...waiting.flatMap(takeoverCommands)];
   return [
     ...hosts.length === 0 ? [] : [
       `If the machine's address has changed, point the DNS records of ${
@@ -56,7 +61,7 @@ export function stepsLeft(
     ...waiting.filter(({ hasData }) => hasData).map(({ name }) =>
       `If ${name} still waits while all members run, give it the most recent copy: cell data takeover ${name}`
     ),
-    ...waiting.length === 0 ? [] : [`Only if ${nameList(members)} will never return: ${ifLost.join("; ")}`],
+    ...hasLostSteps ? [`Only if ${nameList(members)} will never return: ${ifLost.join("; ")}`] : [],
     ...lacking.map(({ name }) => `${name} has no data. To start it empty: cell data takeover ${name}`),
     ...services.filter(({ isRemoved }) => isRemoved).map(({ name }) =>
       `${name} was removed, and its files are back. If you deploy it again, run: cell data takeover ${name}`

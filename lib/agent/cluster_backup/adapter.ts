@@ -23,6 +23,11 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
     const storage = async (caller: PeerCaller, service: string, generation: string): Promise<Storage> =>
       (await this.#loadFor(caller, service)).dataStorage(service, generation);
     options.cluster.answer({
+      sealedForBackup({ node }, id, publicKey) {
+        const { fleet, artifacts } = options.kept;
+        if (announcementOf(fleet)?.node === node) return artifacts.manager.backupGrants.serve(id, node, publicKey);
+        throw new CellError("PERMISSION_DENIED", "the node is not known to write the cluster's backup");
+      },
       backupSecret: async (caller, service, generation) =>
         (await this.#loadFor(caller, service)).dataSecret(service, generation),
       putBackupObject: async (caller, service, generation, name, bytes) =>

@@ -2,28 +2,17 @@ import { existsSync, rmSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { amended, CellError, KeyedMutex, toCellError } from "../../base/mod.ts";
 import type { PeerApi } from "../../cluster/peer_api/mod.ts";
-import { BackupKey, KEY_LENGTH_MIN, Repository, type Storage } from "../../data/backup/mod.ts";
+import { BackupKey, Repository, type Storage } from "../../data/backup/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
-import type {
-  ClusterBackupApi,
-  ClusterBackupRequest,
-  ClusterBackupStatus,
-  WriterKeys,
-} from "../../service/agent_api/mod.ts";
+import type { ClusterBackupApi, ClusterBackupRequest, ClusterBackupStatus } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { announce, type Announcement, announcementOf } from "./announcement.ts";
 import { PeerStorage } from "./peer_storage.ts";
-import { ClusterKey, dataFolder, Place, secretOfFolder } from "./place/mod.ts";
+import { dataFolder, Place, secretOfFolder } from "./place/mod.ts";
+import { assertMayWrite, assertOwnKey, assertUsable, writtenElsewhere } from "./start_checks.ts";
 import { readSettings, settingsFile, type WriterSettings, writeSettings } from "./settings_file.ts";
-import {
-  BackupWriter,
-  fetchMissingPackages,
-  ownBackupKeys,
-  type Survey,
-  surveyCluster,
-  type SurveyedNode,
-} from "./writer/mod.ts";
+import { BackupWriter, Collector, type Survey, surveyCluster, type SurveyedNode } from "./writer/mod.ts";
 
 const RESUME_ADVICE = `To go on, run cell backup --to with its place, and its key as ${BACKUP_KEY_SECRET}`;
 
@@ -38,6 +27,7 @@ interface Writing {
   readonly settings: WriterSettings;
   readonly place: Place;
   readonly writer: BackupWriter;
+  readonly collector: Collector;
 }
 
 /** This node's part in the cluster's backup: as its writer, or as an owner of data. */
@@ -45,7 +35,6 @@ export class BackupNode implements ClusterBackupApi {
   #writing: Writing | undefined;
   /** Why the stored settings are unusable. */
   #failure: string | undefined;
-  #fetching: Promise<void> | undefined;
   readonly #changes = new KeyedMutex();
 
   constructor(private readonly options: BackupNodeOptions) {}
@@ -70,8 +59,8 @@ export class BackupNode implements ClusterBackupApi {
     if (!existsSync(settingsFile()) && !this.#isSelf(announced?.node ?? "")) {
       return announced ? { place: announced.place, node: this.#nameOf(announced.node), written: null } : null;
     }
-    const { settings, writer } = this.#writing ?? {};
-    const { services, uncovered } = (await surveyCluster(this.options)).facts;
+    const { settings, writer, collector } = this.#writing ?? {};
+    const { services, uncovered } = (await surveyCluster(this.options, collector)).facts;
     const written = {
       completeAt: writer?.completeAtMs === undefined ? null : new Date(writer.completeAtMs),
       problem: this.#obstacle() ?? writer?.problem ?? null,
@@ -83,7 +72,7 @@ export class BackupNode implements ClusterBackupApi {
 
   startClusterBackup(request: ClusterBackupRequest, isTrial: boolean): Promise<void> {
     return this.#changes.run("", async () => {
-      await this.#assertMayWrite();
+      await assertMayWrite(this.options);
       const { place: address, variables } = request;
       if (!address.startsWith("s3://") && !isAbsolute(address)) {
         throw new CellError("INVALID_ARGUMENT", `expected s3://BUCKET/PREFIX or an absolute path, found ${address}`);
@@ -102,7 +91,7 @@ export class BackupNode implements ClusterBackupApi {
       const access = { place: address, variables, keys };
       const place = await Place.open(access, before?.generation);
       if (before !== undefined) await place.assertOwn();
-      else await Promise.all([this.#assertUsable(place), this.#assertOwnKey(keys)]);
+      else await Promise.all([assertUsable(this.options, place), assertOwnKey(this.options, keys)]);
       await place.probe();
       if (isTrial) return;
       const settings = { ...access, generation: before?.generation ?? await place.beginGeneration() };
@@ -135,6 +124,7 @@ export class BackupNode implements ClusterBackupApi {
   /** Ends the uploads of the home. */
   stopUploads(): void {
     this.#writing?.writer[Symbol.dispose]();
+    this.#writing?.collector[Symbol.dispose]();
   }
 
   #forget(): void {
@@ -176,53 +166,16 @@ export class BackupNode implements ClusterBackupApi {
 
   #write(settings: WriterSettings, place: Place): void {
     const { command, log, kept: { fleet } } = this.options;
+    const collector = new Collector(this.options, Uint8Array.fromHex(settings.keys.publicKey));
     const survey = async (): Promise<Survey> => {
       await fleet.informed();
       if (this.#writing?.settings === settings) announce(fleet, settings);
-      this.#fetching ??= fetchMissingPackages(this.options).finally(() => this.#fetching = undefined);
-      return await surveyCluster(this.options);
+      collector.collect();
+      return await surveyCluster(this.options, collector);
     };
     this.#forget();
     const writer = outsideCalls(() => new BackupWriter({ settings, place, command, survey, log }));
-    this.#writing = { settings, place, writer };
-  }
-
-  async #assertMayWrite(): Promise<void> {
-    const { cluster, kept: { fleet } } = this.options;
-    await cluster.identity();
-    await fleet.informed();
-    const other = announcementOf(fleet)?.node;
-    if (other !== undefined && !this.#isSelf(other) && fleet.view?.node(other)?.isLive) {
-      throw writtenElsewhere(this.#nameOf(other));
-    }
-    if (cluster.isAlone || cluster.network?.authorities.own !== undefined) return;
-    const why = "a node restored from its backup could not admit other machines";
-    const advice = "Run the command on an authority: see cell members holders";
-    throw new CellError("FAILED_PRECONDITION", `${cluster.name} is no authority, so ${why}. ${advice}`);
-  }
-
-  /** A place with a backup is accepted only from the same cluster, and with the same key. */
-  async #assertUsable(place: Place): Promise<void> {
-    const generation = await place.newestGeneration();
-    if (generation === undefined) return;
-    const newest = generation.keyId === place.cluster.key.id ? (await place.states()).at(-1) : undefined;
-    const { clusterId } = (await this.options.cluster.identity()).node;
-    if (newest !== undefined && (await place.readState(newest)).cluster === clusterId) return;
-    const advice = `cell restore brings it back. If it is this cluster's, give its key as ` +
-      `${BACKUP_KEY_SECRET} to go on with it. Otherwise name another place`;
-    throw new CellError("ALREADY_EXISTS", `the place has the backup of a cluster already. ${advice}`);
-  }
-
-  /** The key of a service's own backup lies on the nodes, and so must not open the authority. */
-  async #assertOwnKey({ secret }: WriterKeys): Promise<void> {
-    for (const [service, key] of ownBackupKeys(this.options)) {
-      if (key.trim().length < KEY_LENGTH_MIN || (await ClusterKey.derive(key)).writerKeys.secret !== secret) continue;
-      const advice = `Unset ${BACKUP_KEY_SECRET}, or give the cluster a key of its own`;
-      throw new CellError(
-        "INVALID_ARGUMENT",
-        `the key is that of the backup of ${service}, which the nodes store. ${advice}`,
-      );
-    }
+    this.#writing = { settings, place, writer, collector };
   }
 
   /** Why this node does not write the backup that it should. */
@@ -247,8 +200,4 @@ export class BackupNode implements ClusterBackupApi {
   #nameOf(node: string): string {
     return this.options.kept.fleet.view?.node(node)?.name ?? node;
   }
-}
-
-function writtenElsewhere(node: string): CellError {
-  return new CellError("FAILED_PRECONDITION", `${node} writes the cluster's backup. Run the command there`);
 }

@@ -4,6 +4,7 @@
  * **One authority writes it** (`writer/`). It alone has the place's credentials. It uploads its home as archives in the
  * format of `lib/agent/backup`, and the owners of data run `lib/data/backup` through it. So a folder on that node works
  * like a bucket, and a board reaches only the folders of the services that it has.
+ * What only other nodes have is first brought into that home (`writer/collector.ts`).
  *
  * | object in the place (`place/`)              | content                                                        |
  * | ------------------------------------------- | -------------------------------------------------------------- |
@@ -22,6 +23,6 @@
  * **Turned down.**
  * - Credentials on each owner of data: the backup would outlast the writer's outage, but each board could delete it.
  * - A prefix for each generation: a restore would have to upload all data again.
- * - A snapshot of the store instead of its member's files: a restored member already knows when to catch up or to wait.
+ * - A snapshot of the store also where the writer has a member: a restored member already knows when to catch up or to wait.
  */
 export { ClusterBackupAdapter } from "./adapter.ts";

@@ -28,4 +28,6 @@ export interface RestorePlan {
   readonly services: readonly PlannedService[];
   readonly hosts: readonly string[];
   readonly uncovered: readonly string[];
+  /** The restored file with the store's keys; null if the node had a member, or the cluster no store. */
+  readonly storeSnapshot: string | null;
 }

@@ -83,6 +83,7 @@ export class AgentParts {
       local,
       cluster,
       kept: this.kept,
+      images: this.images,
       command: options.backupCommand ?? [],
       log,
     });

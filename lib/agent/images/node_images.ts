@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { amended, backoffMs, CellError, MINUTE, nameList, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { platformOf, summaryOf } from "../../image/format/mod.ts";
+import { type Platform, summaryOf } from "../../image/format/mod.ts";
 import type { PullOptions } from "../../image/pull/mod.ts";
 import { type BlobSource, fetchBlob, pruneImages, unpackedImage } from "../../image/store/mod.ts";
 import { REGISTRY_LOGIN_SECRET } from "../../package/mod.ts";
@@ -84,8 +84,7 @@ export class NodeImages {
   }
 
   /** See `ImagesApi.downloadImage`. */
-  download(image: ReleaseImage, names: readonly string[]): Promise<void> {
-    const platforms = names.map((name) => platformOf(name.split("-")[1]));
+  download(image: ReleaseImage, platforms: readonly Platform[]): Promise<void> {
     return this.#transfer(
       image,
       platforms.join(),

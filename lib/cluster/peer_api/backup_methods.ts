@@ -12,10 +12,18 @@ const time = { kind: "number", minimum: 0, maximum: Number.MAX_SAFE_INTEGER } as
 const common = { since: "0.4.0", from: "agent", idempotent: true, timeoutMs: 10 * MINUTE } as const;
 
 /**
- * The methods with which the owner of a service's data reaches its folder of the cluster's backup. The writer answers only
- * the nodes that have the service, and may read its secrets.
+ * The methods of the cluster's backup. With all but the first, the owner of a service's data reaches its folder. The writer
+ * answers only the nodes that have the service, and may read its secrets.
  */
 export const BACKUP_METHODS = {
+  /** Returns an envelope, also sealed for the backup's key; empty if this node cannot open it. Only the writer may ask. */
+  sealedForBackup: {
+    since: "0.4.0",
+    from: "agent",
+    idempotent: true,
+    params: [{ name: "id", type: path }, { name: "publicKey", type: { kind: "bytes", maxLength: 32 } }],
+    result: content,
+  },
   /** Returns the key of the service's folder. */
   backupSecret: { since: "0.4.0", from: "agent", idempotent: true, params: [...folder], result: path },
   putBackupObject: { ...common, params: [...object, { name: "bytes", type: content }], result: { kind: "undefined" } },

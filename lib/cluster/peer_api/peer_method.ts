@@ -6,7 +6,7 @@ export interface PeerMethod extends Pick<Method, "params" | "result" | "resultSt
   /** The first version of Cell that answers the method. */
   readonly since: CellVersion;
   /**
-   * Who may call. "member": any process with a certificate of the cluster. "agent": only a node's agent, since an instance
+   * The permitted callers. "member": any process with a certificate of the cluster. "agent": only a node's agent, since an instance
    * runs code that its agent does not vouch for. "manager": only the agent of a node in this node's `managers`.
    */
   readonly from: "member" | "agent" | "manager";

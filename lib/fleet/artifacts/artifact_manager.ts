@@ -1,6 +1,7 @@
 import { CellError, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { Envelope, Reader } from "./secret_envelope.ts";
 import { envelopesOf } from "./secret_envelope_list.ts";
+import { BackupGrants } from "./backup_grants.ts";
 import { Fetcher } from "./fetcher.ts";
 import { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
 import { Prefetcher } from "./prefetcher.ts";
@@ -48,6 +49,7 @@ export interface Spread {
 export class ArtifactManager {
   readonly settings: SealedSettings;
   readonly retained: RetainedSecrets;
+  readonly backupGrants: BackupGrants;
   readonly #store: EnvelopeStore;
   readonly #fetcher: Fetcher;
   readonly #prefetcher: Prefetcher;
@@ -61,6 +63,7 @@ export class ArtifactManager {
     this.#fetcher = new Fetcher(cluster, packages, this.#store, key);
     this.retained = new RetainedSecrets(folder, key);
     this.settings = new SealedSettings(cluster, this.#store, key, this.#fetcher);
+    this.backupGrants = new BackupGrants(cluster, this.#store, key, this.#fetcher, this.#isNeeded.bind(this));
     this.#prefetcher = new Prefetcher(cluster, {
       kept: () => this.#kept,
       hold: (artifacts) => this.#prefetch(artifacts),

@@ -40,7 +40,7 @@ export interface ClusterPort {
    * cluster record lists them.
    */
   deployedSettings(): readonly string[];
-  peer(node: string): Pick<PeerApi, "holdLoad" | "keptPackage" | "keptChanges" | "sealedFile">;
+  peer(node: string): Pick<PeerApi, "holdLoad" | "keptPackage" | "keptChanges" | "sealedFile" | "sealedForBackup">;
   log(line: string): void;
 }
 

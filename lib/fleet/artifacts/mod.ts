@@ -24,7 +24,7 @@
  *
  * **Invariants.** Plaintext exists only in memory. A stored envelope's key is wrapped only for the X25519 key in the
  * signed record of a node that meets the current conditions, and only if this node accepts the writers of those
- * conditions as managers. A later reader gets no secret that was replaced or removed. A node stores a new reader before
+ * conditions as managers. The one exception is the key of the cluster's backup (`backup_grants.ts`). A later reader gets no secret that was replaced or removed. A node stores a new reader before
  * it sends the key.
  *
  * **Rejected alternatives** (docs/internals/decisions/0068): one key for the whole cluster; secrets in the Raft store;
@@ -33,6 +33,7 @@
  */
 export { Envelope, type Reader } from "./secret_envelope.ts";
 export { ArtifactManager, type Spread } from "./artifact_manager.ts";
+export { takeBackupGrants } from "./backup_grants.ts";
 export { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
 export { homePackageStore } from "./home_package_store.ts";
 export { decrypt, encrypt } from "./cipher.ts";

@@ -102,6 +102,11 @@ export class Envelope {
       );
   }
 
+  /** Whether a grant names this public key. Only its owner can tell whether the grant is sound. */
+  isSealedFor(publicKey: Uint8Array): boolean {
+    return this.#grants.values().some(({ sealKey }) => Buffer.compare(sealKey, publicKey) === 0);
+  }
+
   /** Wraps the envelope's key for `reader`, if `own` can unwrap it. Returns whether it did. */
   shareWith(reader: Reader, own: SealKey): boolean {
     const key = this.#keyFor(own);

@@ -54,6 +54,11 @@ export class EnvelopeStore {
     return asEnvelope(this.read(id), id);
   }
 
+  /** All intact envelopes. */
+  envelopes(): Envelope[] {
+    return (tolerating(["ENOENT"], () => readdirSync(this.folder)) ?? []).flatMap((id) => this.envelope(id) ?? []);
+  }
+
   /** Stores a list durably; returns its id. Throws as `replaceFile`. */
   putList(list: EnvelopeList): string {
     const bytes = encodeEnvelopeList(list);

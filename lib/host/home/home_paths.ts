@@ -139,6 +139,11 @@ export function recordsFile(): string {
   return join(home(), "fleet.records");
 }
 
+/** The snapshot of the store that the writer of the cluster's backup keeps while it has no member. */
+export function storeSnapshotFile(): string {
+  return join(home(), "store.snapshot");
+}
+
 /**
  * Returns the folder with the encrypted variables and secrets of the services that the cluster keeps running. It need
  * not exist.

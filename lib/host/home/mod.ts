@@ -81,6 +81,7 @@ export {
   sealedFolder,
   socketFile,
   stateFile,
+  storeSnapshotFile,
   usedServicesDirectory,
   visitMarkFile,
   volumeFolder,

@@ -10,7 +10,7 @@ const KEY_BYTES = 32;
 
 /** The user's key of a cluster's backup. Only commands have it. */
 export class ClusterKey {
-  private constructor(private readonly sealKey: SealKey, readonly writerKeys: WriterKeys) {}
+  private constructor(readonly sealKey: SealKey, readonly writerKeys: WriterKeys) {}
 
   /** Throws INVALID_ARGUMENT for a text that is too short. */
   static async derive(text: string): Promise<ClusterKey> {

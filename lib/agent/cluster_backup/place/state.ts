@@ -19,6 +19,8 @@ export interface SavedService {
   readonly backup: "cluster" | "own" | "none";
   /** Whether the writer had a copy of its data. */
   readonly hasCopy: boolean;
+  /** The hashes of its current release; absent if it was removed. */
+  readonly release?: { readonly package: string; readonly settings: string | null };
   /** Set if only its files are left. */
   readonly isRemoved?: true;
 }

@@ -1,5 +1,5 @@
 import { appendFileSync, existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { amended, CellError, toCellError } from "../../../base/mod.ts";
 import {
   BackupKey,
@@ -12,6 +12,8 @@ import {
   type Variables,
 } from "../../../data/backup/mod.ts";
 import { removeTree } from "../../../data/changes/mod.ts";
+import { SealKey, takeBackupGrants } from "../../../fleet/artifacts/mod.ts";
+import { storeSnapshotFile } from "../../../host/home/mod.ts";
 import { syncPath } from "../../../host/sys/mod.ts";
 import { checkBackup, unpackBackup } from "../../backup/mod.ts";
 import {
@@ -77,6 +79,7 @@ export class BackupReader {
   /** Downloads the node's archives, and unpacks them into the empty folder `stage`. Throws DATA_LOSS. */
   async unpackNode(stage: string): Promise<void> {
     for (const part of this.chosen.state.parts) await unpackBackup(await this.#download(part), stage);
+    takeBackupGrants(join(stage, "sealed"), this.key.sealKey, SealKey.load(join(stage, "keys")));
   }
 
   /** Finds the state of each service's data. `stage` has the node's files. A drill downloads all data. */
@@ -91,7 +94,9 @@ export class BackupReader {
       if (!service.isRemoved) services.push({ ...planned, isDownloaded });
       else if (isDownloaded && !isDrill) services.push({ ...planned, isDownloaded, isRemoved: true });
     }
-    return { place: this.place.access.place, state: name, timeMs, node, members, services, hosts, uncovered };
+    const storeSnapshot = existsSync(join(stage, basename(storeSnapshotFile()))) ? storeSnapshotFile() : null;
+    const { place } = this.place.access;
+    return { place, state: name, timeMs, node, members, services, hosts, uncovered, storeSnapshot };
   }
 
   /** Downloads the data that `plan` has found. Returns its folder, and the last epoch in its backup. */
@@ -112,11 +117,12 @@ export class BackupReader {
     }
   }
 
-  async #planService({ name, backup }: SavedService, stage: string): Promise<Omit<PlannedService, "isDownloaded">> {
+  async #planService(service: SavedService, stage: string): Promise<Omit<PlannedService, "isDownloaded">> {
+    const { name, backup } = service;
     const without = { name, dataAtMs: null, place: null, hasData: backup !== "none", warning: null };
     if (backup === "none") return without;
     try {
-      const repository = backup === "own" ? await ownBackupOf(name, stage) : await this.#dataOf(name);
+      const repository = backup === "own" ? await ownBackupOf(service, stage) : await this.#dataOf(name);
       const { time, lacking } = await describeState(repository, this.chosen.atMs);
       this.#repositories.set(name, repository);
       const warning = lacking?.count ? `its backup lacks ${lackingText(lacking, NAMED_FILES_MAX)}` : null;

@@ -9,3 +9,4 @@ export type { RestoreRequest } from "./backup_reader.ts";
 export type { PlannedService, RestorePlan } from "../restore_plan.ts";
 export { readRestoreRecord, restoreRecordFile } from "../restore_record.ts";
 export { forgetDownloads, type PlannedRestore, planRestore, restoreCluster } from "./restore_cluster.ts";
+export { hostFoldersOf } from "../host_folders.ts";

@@ -15,6 +15,7 @@ import {
   REGISTRY,
   SEALED,
   stateEntries,
+  STORE_SNAPSHOT,
 } from "../../backup/mod.ts";
 
 /** The parts that may change all the time. The writer limits how often it uploads them. */
@@ -26,7 +27,7 @@ const STORE_FOLDER = "data/consensus";
 const UNSAVED = /^keys\/(?:coordinate\.json|backup\.json|restore\.json)$/;
 const WATCHED = {
   node: ["node.toml", "state.db", "state.db-wal", "sealed", "registry", "keys"],
-  busy: ["events", STORE_FOLDER],
+  busy: ["events", STORE_FOLDER, ...STORE_SNAPSHOT.names],
 } as const;
 
 /** One archive of a state, before it is written. */
@@ -56,7 +57,7 @@ export interface HomeFacts {
 export function* homeParts(scratch: string, facts: HomeFacts): Generator<Part, void, void> {
   yield { name: "node", isImmutable: false, entries: () => nodeEntries(scratch, facts.records) };
   yield { name: "events", isImmutable: false, entries: () => EVENTS.entries(scratch, refuseOmission) };
-  yield { name: "store", isImmutable: false, entries: storeEntries };
+  yield { name: "store", isImmutable: false, entries: () => storeEntries(scratch) };
   // A deploy may have come between the facts and the copy of the state.
   const current = packagesIn(scratch).union(new Set(facts.current));
   const packages = current.union(new Set(facts.earlier));
@@ -95,10 +96,11 @@ function* nodeEntries(scratch: string, records: string): Generator<BackupEntry, 
 }
 
 /**
- * The files of this node's member of the store. Its log only grows, so they are as after a power cut, unless the member
- * has added or removed a file meanwhile.
+ * The store's snapshot, or the files of this node's member. Its log only grows, so they are as after a power cut, unless
+ * the member has added or removed a file meanwhile.
  */
-function* storeEntries(): Generator<BackupEntry, void, void> {
+function* storeEntries(scratch: string): Generator<BackupEntry, void, void> {
+  yield* STORE_SNAPSHOT.entries(scratch, refuseOmission);
   const paths = pathsBelow(STORE_FOLDER);
   for (const path of paths) yield { path, source: join(home(), path), mayGo: true };
   if (!Bun.deepEquals(paths, pathsBelow(STORE_FOLDER))) {

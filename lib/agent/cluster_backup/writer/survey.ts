@@ -1,47 +1,40 @@
 /** Collects the facts of a state from the agent, and names what the backup lacks. */
-import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { hostMountsIn, nameList, orElse, setBounded, succeeds, tooOldFor } from "../../../base/mod.ts";
+import { nameList, orElse, setBounded, tooOldFor } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
-import { home, isServiceName } from "../../../host/home/mod.ts";
-import { parseImageReference } from "../../../image/format/mod.ts";
-import { storedImage } from "../../../image/store/mod.ts";
+import { home, isServiceName, NUCLEUS } from "../../../host/home/mod.ts";
 import {
   BACKUP_KEY_SECRET,
   claimedHosts,
   dataSettings,
   packageManifest,
-  packagePath,
   programSettings,
 } from "../../../package/mod.ts";
 import type { Member } from "../../../service/agent_api/mod.ts";
-import { type FleetWiring, hasData } from "../../fleet_adapter/mod.ts";
-import { imagesOf } from "../../images/mod.ts";
-import type { LocalServices } from "../../services/mod.ts";
+import { STORE } from "../../../store/client/mod.ts";
+import { hasData } from "../../fleet_adapter/mod.ts";
+import { blobsOf } from "../../backup/mod.ts";
 import { neededReleases } from "../../state/mod.ts";
+import { hostFoldersOf } from "../host_folders.ts";
 import type { ClusterFacts, SavedService } from "../place/mod.ts";
+import { type Collector, hasPackage } from "./collector.ts";
+import type { SurveyedNode } from "./surveyed_node.ts";
 import type { HomeFacts } from "./home_parts.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
 
-const STORE = "consensus";
 /** The built-in roles keep no files of the user's. The store has a part of its own. */
 const ROLES: readonly string[] = [STORE, "gateway", "dht"];
 const FIRST_VERSION = ">=0.4.0-0";
 const REMEMBERED_PACKAGES_MAX = 2000;
 
-/** The parts of the agent that a survey reads. */
-export interface SurveyedNode {
-  readonly local: LocalServices;
-  readonly cluster: Cluster;
-  readonly kept: FleetWiring;
-}
-
 /** The cluster as the writer sees it. */
 export interface Survey {
   readonly facts: ClusterFacts;
   readonly home: HomeFacts;
-  /** The digests of the current images that this node has. */
-  readonly images: readonly string[];
+  /** The digests of the blobs that this node has of the current images. */
+  readonly blobs: readonly string[];
+  /** See `StoreSnapshot.completeAtMs`. */
+  readonly storeCompleteAtMs: number | undefined;
 }
 
 interface Release {
@@ -59,8 +52,8 @@ interface PackageFacts {
 /** A survey runs every few seconds, and a manifest may list thousands of files. */
 const factsByPackage = new Map<string, PackageFacts>();
 
-/** Reads only this node's memory and small files. */
-export async function surveyCluster(node: SurveyedNode): Promise<Survey> {
+/** Reads only this node's memory and small files. Without a `collector`, nothing counts as missing from this node. */
+export async function surveyCluster(node: SurveyedNode, collector: Collector | undefined): Promise<Survey> {
   const { local, cluster, kept } = node;
   const members = await cluster.overview.members();
   const records = kept.fleet.view?.recordsDigest() ?? "";
@@ -78,30 +71,31 @@ export async function surveyCluster(node: SurveyedNode): Promise<Survey> {
   const stored = (releases: readonly Pick<Release, "package">[]): string[] =>
     [...new Set(releases.map((release) => release.package))].filter(hasPackage).sort();
   const releases = current.map(({ service, package: sha256, settings }) => [service, sha256, settings]);
+  const ofUser = current.filter(({ service }) => !ROLES.includes(service));
   const facts = {
     cluster: (await cluster.identity()).node.clusterId,
     node: cluster.name,
     members: otherMembers(cluster, members),
     services: [
-      ...current.filter(({ service }) => !ROLES.includes(service)).map((release) => savedService(node, release)),
+      ...ofUser.map((release) => savedService(node, release)),
       ...removedServices(names),
     ],
     hosts: [...new Set(current.flatMap((release) => factsOf(release.package)?.hosts ?? []))].sort(),
-    uncovered: current.flatMap((release) => omissionsOf(node, members, release)),
+    uncovered: [
+      ...collector?.store.omissions() ?? [],
+      ...ofUser.flatMap((
+        release,
+      ) => [...collector?.omissionsOf(release) ?? [], ...omissionsOf(node, members, release)]),
+      ...deployedElsewhere(node),
+    ],
     releases: Bun.SHA256.hash(JSON.stringify(releases), "hex").slice(0, 8),
   };
-  const images = current.flatMap((release) => imagesOf(release.package) ?? []).map(({ digest }) => digest);
   return {
     facts,
     home: { records, current: stored(current), earlier: stored(earlier) },
-    images: images.filter(hasImage),
+    blobs: current.flatMap((release) => blobsOf(release.package, "all")),
+    storeCompleteAtMs: collector?.store.completeAtMs,
   };
-}
-
-/** Fetches the packages of the kept services that run only on other nodes. The survey names those that stay missing. */
-export async function fetchMissingPackages({ kept }: SurveyedNode): Promise<void> {
-  const missing = (kept.fleet.releaseArtifacts() ?? []).filter((release) => !hasPackage(release.package));
-  await Promise.allSettled(missing.map((release) => kept.artifacts.manager.hold(release)));
 }
 
 /** The keys of the services' own backups that this node can read. */
@@ -130,28 +124,31 @@ function removedServices(deployed: readonly string[]): SavedService[] {
     .map((name) => ({ name, backup: "cluster", hasCopy: true, isRemoved: true }));
 }
 
-function savedService({ kept }: SurveyedNode, { service, package: sha256 }: Release): SavedService {
+function savedService({ kept }: SurveyedNode, { service, package: sha256, settings }: Release): SavedService {
   const hasCopy = kept.leases.node?.copies.get(service)?.disk.state !== undefined;
-  return { name: service, backup: factsOf(sha256)?.backup ?? "none", hasCopy };
+  const release = { package: sha256, settings: settings ?? null };
+  return { name: service, backup: factsOf(sha256)?.backup ?? "none", hasCopy, release };
 }
 
+/** Names the services that only another node's own state has. A restore brings back no other node. */
+function deployedElsewhere({ cluster, kept: { fleet } }: SurveyedNode): string[] {
+  const instances = (cluster.network?.remoteNodes.instances() ?? []).filter(({ service, node }) =>
+    node !== cluster.name && service !== NUCLEUS && !ROLES.includes(service) && fleet.plan(service) === undefined
+  );
+  return [...new Set(instances.map(({ service, node }) => `${service} on ${node}, which the cluster does not keep`))]
+    .sort();
+}
+
+/** Names the files of a service that no backup of the cluster covers. */
 function omissionsOf(
-  { cluster, kept }: SurveyedNode,
+  { kept }: SurveyedNode,
   members: readonly Member[],
-  { service, package: sha256, settings }: Release,
+  { service, package: sha256 }: Release,
 ): string[] {
   const plan = kept.fleet.plan(service);
-  if (service === STORE && plan !== undefined && !plan.shares.get(kept.fleet.view!.self.id)) {
-    return [`the keys of the store, which has no member on ${cluster.name}`];
-  }
-  if (ROLES.includes(service)) return [];
   const facts = factsOf(sha256);
-  if (facts === undefined) return [`the code of ${service}, which has not reached ${cluster.name}`];
+  if (facts === undefined) return hasPackage(sha256) ? [`the data of ${service}, whose package is unreadable`] : [];
   const hasFiles = plan ? plan.reports.values().some(({ status }) => status.hasData) : hasData(service);
-  const isReadable = settings === undefined || succeeds(() => kept.artifacts.manager.settings.open(service, settings));
-  const images = (imagesOf(sha256) ?? []).filter(({ reference, digest }) =>
-    parseImageReference(reference).kind !== "registry" && !hasImage(digest)
-  );
   const older = members.filter(({ id, version }) =>
     plan?.live.includes(id) && !Bun.semver.satisfies(version, FIRST_VERSION)
   ).map(({ name }) => name);
@@ -161,8 +158,6 @@ function omissionsOf(
       ? [`the data of ${service}, because ${nameList(older)} ${tooOldFor("the cluster's backup")}`]
       : [],
     ...facts.hostFolders.map((path) => `the host folder ${path} of ${service}`),
-    ...isReadable ? [] : [`the secrets and variables of ${service}, which ${cluster.name} may not read`],
-    ...images.map(({ reference }) => `the image ${reference} of ${service}, which is not on ${cluster.name}`),
   ];
 }
 
@@ -176,18 +171,9 @@ function factsOf(sha256: string): PackageFacts | undefined {
 function readFacts(sha256: string): PackageFacts {
   const manifest = packageManifest(sha256);
   const data = dataSettings(manifest);
-  const { http, image } = programSettings(manifest);
   return {
     backup: data === undefined ? "none" : data.backup === undefined ? "cluster" : "own",
-    hosts: claimedHosts(http),
-    hostFolders: [...hostMountsIn(image?.mounts ?? {}).map(({ path }) => path), ...manifest.capsid?.write ?? []],
+    hosts: claimedHosts(programSettings(manifest).http),
+    hostFolders: hostFoldersOf(manifest),
   };
-}
-
-function hasPackage(sha256: string): boolean {
-  return existsSync(packagePath(sha256));
-}
-
-function hasImage(digest: string): boolean {
-  return storedImage(digest) !== undefined;
 }

@@ -27,8 +27,10 @@ export interface WriterOptions {
 
 /** Watches the home, and has each change uploaded. */
 export class BackupWriter implements Disposable {
-  /** The place has all changes of the home from before this time. */
+  /** The place has all changes of the home and of the store from before this time. */
   completeAtMs: number | undefined;
+  /** The same for the home alone. */
+  #uploadedAtMs = 0;
   readonly #closed = new AbortController();
   readonly #upload = new Job(LOOK_MS, 2 * MINUTE, () => this.#uploadChanges());
   readonly #check: Job;
@@ -75,7 +77,7 @@ export class BackupWriter implements Disposable {
       await this.#upload.runNow();
     };
     await answerWithin(upload(), FLUSH_MS_MAX);
-    if ((this.completeAtMs ?? 0) < startMs) {
+    if (this.#uploadedAtMs < startMs) {
       this.options.log("warn: the cluster's backup lacks this node's last changes");
     }
   }
@@ -106,8 +108,8 @@ export class BackupWriter implements Disposable {
     const { settings, command, survey } = this.options;
     await this.#check.running;
     const lookedAtMs = Date.now();
-    const { facts, home, images } = await survey();
-    const stamps = { node: JSON.stringify([facts, home, images, stampOf("node")]), busy: stampOf("busy") };
+    const { facts, home, blobs, storeCompleteAtMs } = await survey();
+    const stamps = { node: JSON.stringify([facts, home, blobs, stampOf("node")]), busy: stampOf("busy") };
     const isDue = (dueMs: number): boolean => performance.now() >= dueMs;
     const verifies = isDue(this.#dueMs.verification);
     const readsBusyParts = stamps.busy !== this.#stored.busy && isDue(this.#dueMs.busy);
@@ -129,6 +131,8 @@ export class BackupWriter implements Disposable {
       this.#state = state;
       this.#stored = { node: stamps.node, busy: readsBusyParts ? stamps.busy : this.#stored.busy };
     }
-    if (stamps.busy === this.#stored.busy) this.completeAtMs = lookedAtMs;
+    if (stamps.busy !== this.#stored.busy) return;
+    this.#uploadedAtMs = lookedAtMs;
+    this.completeAtMs = storeCompleteAtMs && Math.min(lookedAtMs, storeCompleteAtMs);
   }
 }

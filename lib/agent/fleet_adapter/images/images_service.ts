@@ -1,5 +1,6 @@
 import { answerWithin, CellError, isMachineTerm, MS } from "../../../base/mod.ts";
 import type { Fleet } from "../../../fleet/mod.ts";
+import { platformOf } from "../../../image/format/mod.ts";
 import { hasBlob, receivedBytes, renewBlob } from "../../../image/store/mod.ts";
 import type {
   ImageBlob,
@@ -25,7 +26,8 @@ export class ImagesService implements ImagesApi {
     yield await this.images.resolve(request);
   }
 
-  async *downloadImage(request: ImageRequest, digest: string, platforms: string[]): Stream<ImageProgress> {
+  async *downloadImage(request: ImageRequest, digest: string, names: string[]): Stream<ImageProgress> {
+    const platforms = names.map((name) => platformOf(name.split("-")[1]));
     yield* this.#follow(digest, this.images.download({ ...request, digest }, platforms));
   }
 

@@ -78,6 +78,7 @@ export class InMemoryNode implements PackageStore {
       keptPackage: (sha256) => manager().servePackage(sha256),
       keptChanges: (sha256, base) => manager().servePackage(sha256, base),
       sealedFile: async (id) => manager().serveFile(id, caller),
+      sealedForBackup: async (id, publicKey) => manager().backupGrants.serve(id, caller, publicKey),
     };
   }
 }

@@ -1,0 +1,86 @@
+import { existsSync, rmSync } from "node:fs";
+import { KIB, SECOND, toCellError } from "../../../base/mod.ts";
+import { storeSnapshotFile } from "../../../host/home/mod.ts";
+import { connectAsCommand, saveSnapshot, STORE, type StoreClient } from "../../../store/client/mod.ts";
+import type { SurveyedNode } from "./surveyed_node.ts";
+
+/** A snapshot has the whole store, so the interval grows with its size. */
+const BYTES_PER_MS = 128 * KIB / SECOND;
+
+/** Keeps a current snapshot of the store in the writer's home, for as long as the writer has no member of it. */
+export class StoreSnapshot implements AsyncDisposable {
+  #client: StoreClient | undefined;
+  #revision: number | undefined;
+  /** The snapshot has all writes from before this time. */
+  #completeAtMs: number | undefined;
+  #dueMs = 0;
+  #refusal: string | undefined;
+
+  constructor(private readonly node: SurveyedNode) {}
+
+  /** The home has all writes of the store from before this time; undefined until the store has answered. */
+  get completeAtMs(): number | undefined {
+    return this.#isElsewhere() ? this.#completeAtMs : Infinity;
+  }
+
+  /** See `ClusterBackupStatus.uncovered`. */
+  omissions(): string[] {
+    if (!this.#isElsewhere()) return [];
+    if (this.#refusal !== undefined) return [`the keys of the store, whose rules refuse a snapshot: ${this.#refusal}`];
+    return existsSync(storeSnapshotFile())
+      ? []
+      : [`the keys of the store, which have not reached ${this.node.cluster.name}`];
+  }
+
+  /** Saves the store if it has changed. Calls must not overlap. Throws like `saveSnapshot`. */
+  async refresh(): Promise<void> {
+    if (!this.#isElsewhere() && !existsSync(storeSnapshotFile())) return await this[Symbol.asyncDispose]();
+    if (performance.now() < this.#dueMs) return;
+    try {
+      await this.#save(this.#client ??= await connectAsCommand());
+      this.#refusal = undefined;
+    } catch (error) {
+      const { code, message } = toCellError(error);
+      if (code === "PERMISSION_DENIED") this.#refusal = message;
+      // The store was removed, and nothing can write to it.
+      if (code === "NOT_FOUND") this.#completeAtMs = Date.now();
+      await this[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const client = this.#client;
+    this.#client = undefined;
+    await client?.[Symbol.asyncDispose]();
+  }
+
+  async #save(client: StoreClient): Promise<void> {
+    // After a restore, the snapshot may be the only copy. A new member here has the keys only once it votes.
+    if (this.#isDeployedHere() && await this.#votesHere(client)) return rmSync(storeSnapshotFile(), { force: true });
+    const askedAtMs = Date.now();
+    const { revision } = await client.range({ prefix: "", limit: 0 });
+    if (revision !== this.#revision || !existsSync(storeSnapshotFile())) {
+      const bytes = await saveSnapshot(client, storeSnapshotFile());
+      this.#revision = revision;
+      this.#dueMs = performance.now() + bytes / BYTES_PER_MS;
+    }
+    this.#completeAtMs = askedAtMs;
+  }
+
+  async #votesHere(client: StoreClient): Promise<boolean> {
+    return (await client.ask("members")).some(({ node, role }) =>
+      node === this.node.cluster.name && role !== "learner"
+    );
+  }
+
+  /** Whether this node has no member of a store that the cluster has, or had when the snapshot was saved. */
+  #isElsewhere(): boolean {
+    if (this.#isDeployedHere()) return false;
+    return this.node.cluster.network?.remoteNodes.hasInstance(STORE) === true || existsSync(storeSnapshotFile());
+  }
+
+  #isDeployedHere(): boolean {
+    return this.node.local.store.service(STORE) !== undefined;
+  }
+}
