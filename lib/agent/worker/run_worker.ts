@@ -121,6 +121,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
       fence: Number(fence),
       exclude: data.exclude,
       hasOpenFiles: data.openFiles,
+      trustsFsync: data.trustFsync,
       launcher: options.interceptCommand,
       hasLease,
       log: note,

@@ -115,6 +115,36 @@ pwrite(f, b"row", 500000); assert libc.fdatasync(f) == 0`);
     expect([python.failures, python.sentBytes, await python.isCopied()]).toEqual([0, 4 * KIB, true]);
   });
 
+  test("has each synchronous write counted until its thread calls again or exits", async () => {
+    await using python = new InterceptedPython();
+    const { synchronousWrites: writes } = python;
+    await python.run(`${SET_UP}; d, s = open("f", O_WRONLY | O_DSYNC), open("f", O_WRONLY | O_SYNC)`);
+    writes.hasNew();
+    const synchronous = [
+      'pwrite(d, b"x", 0)',
+      'write(s, b"x")',
+      'writev(dup(d), [b"x"])',
+      'pwritev(f, [b"x"], 0, RWF_DSYNC)',
+      'pwritev(f, [b"x"], 0, RWF_SYNC)',
+      "sendfile(d, log, 0, 1)",
+      "copy_file_range(log, d, 1, 0)",
+    ];
+    for (const step of synchronous) {
+      await python.run('pwrite(f, b"x", 0); write(f, b"x"); fsync(f)');
+      expect(writes.hasNew()).toBeFalse();
+      // The interpreter's answer is the thread's next call.
+      await python.run(step);
+      expect(writes.hasNew(), step).toBeTrue();
+    }
+    await python.run(`
+written = threading.Event()
+def last(): pwrite(d, b"x", 0); written.set(); read(r, 1)
+threading.Thread(target=last).start(); written.wait()`);
+    expect([writes.hasNew(), writes.hasNew()]).toEqual([true, true]);
+    await python.run('write(w, b"x")');
+    expect(await holdsWithin(MINUTE, () => !writes.hasNew())).toBeTrue();
+  });
+
   test("gets no io_uring, and a mapped file is unprotected from before the mapping until its close", async () => {
     await using python = new InterceptedPython();
     await python.run(`${SET_UP}; assert libc.syscall(425, 1, 0) == -1 and ctypes.get_errno() == 38`);

@@ -7,7 +7,7 @@ import type { SyncRound } from "./sync_round.ts";
 
 /** The part of `OutputGate` that a `GatedLink` uses. */
 interface LinkGate {
-  readonly onOutput: (() => void) | undefined;
+  readonly onOutput?: (() => void) | undefined;
   check(): SyncRound | undefined;
   syncBlocking(): void;
 }

@@ -10,7 +10,7 @@ import { MappingWatch, WriteWatch } from "../watch/mod.ts";
 import { AgentConnection } from "./agent_connection.ts";
 import { DelayedJournal, type DelayedPorts } from "./delayed_journal.ts";
 import { EventJournal, type JournalPorts } from "./event_journal.ts";
-import { type InterceptOptions, interceptWorker } from "./intercept_program.ts";
+import { interceptWorker, type InterceptWorkerOptions } from "./intercept_program.ts";
 import { withLastParties } from "./late_outcomes.ts";
 import { OutputGate } from "./output_gate.ts";
 import { WorkerDiskSync } from "./worker_disk_sync.ts";
@@ -27,11 +27,9 @@ const LAST_SWEEP_MS_MAX = 200 * MS;
 const FLUSH_MS_MAX = DRAIN_GRACE_MS;
 
 /** The options of `installGate`. */
-export interface GateOptions extends InterceptOptions {
+export interface GateOptions extends InterceptWorkerOptions {
   /** The patterns of `[cell.data] exclude`. */
   readonly exclude: readonly string[];
-  readonly hasOpenFiles: boolean;
-  hasLease(): boolean;
 }
 
 /** The result of `installGate`. */
@@ -60,7 +58,7 @@ export async function installGate(options: GateOptions): Promise<InstalledGate> 
     if (!flushed) log("warn: the agent has not stored all events in time. The service's next start publishes the rest");
     await answerWithin(Promise.allSettled(journals.map((journal) => journal.sweep())), LAST_SWEEP_MS_MAX);
   };
-  return { drain, interceptor: await interceptWorker(options, hasOpenFiles, gate) };
+  return { drain, interceptor: await interceptWorker(options, gate) };
 }
 
 /**

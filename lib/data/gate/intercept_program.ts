@@ -1,10 +1,12 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { dataDirectory, PermitFile } from "../../host/home/mod.ts";
+import { setOutputHold } from "../../rpc/mod.ts";
 import type { Interceptor, InterceptorPorts } from "../intercept/mod.ts";
 import { WRITE_LOGS } from "../watch/mod.ts";
 import { AgentConnection } from "./agent_connection.ts";
 import type { OutputGate } from "./output_gate.ts";
+import { TrustingGate } from "./trusting_gate.ts";
 
 /** The process whose programs are to be intercepted. */
 export interface InterceptOptions extends Pick<InterceptorPorts, "launcher" | "log"> {
@@ -12,21 +14,31 @@ export interface InterceptOptions extends Pick<InterceptorPorts, "launcher" | "l
   readonly fence: number;
 }
 
+/** The worker whose program is to be intercepted. */
+export interface InterceptWorkerOptions extends InterceptOptions {
+  readonly hasOpenFiles: boolean;
+  /** See `TrustingGate`. */
+  readonly trustsFsync: boolean;
+  hasLease(): boolean;
+}
+
 /**
  * Returns the interceptor of a worker with `open_files`, whose program must not run yet. The folder `WRITE_LOGS` tells the
  * capture and the tasks how the running release writes, which may differ from the newest release.
  */
 export async function interceptWorker(
-  options: InterceptOptions,
-  hasOpenFiles: boolean,
+  options: InterceptWorkerOptions,
   gate: OutputGate,
 ): Promise<Interceptor | undefined> {
+  const { hasOpenFiles, trustsFsync, hasLease } = options;
   const folder = dataDirectory(options.service);
   if (!hasOpenFiles) return void rmSync(join(folder, WRITE_LOGS), { recursive: true, force: true });
-  const { removePidFiles } = await import("../intercept/mod.ts");
+  const { removePidFiles, SynchronousWrites } = await import("../intercept/mod.ts");
   for (const path of removePidFiles(folder)) options.log(`removed ${path}, which an earlier process has left`);
-  const interceptor = await intercept(options, (isForced) => gate.durable(isForced));
-  gate.onOutput = (): void => interceptor.onOutput();
+  const writes = trustsFsync ? new SynchronousWrites() : undefined;
+  const interceptor = await intercept(options, (isForced) => gate.durable(isForced), writes);
+  if (writes === undefined) gate.onOutput = (): void => interceptor.onOutput();
+  else setOutputHold(new TrustingGate(gate, { hasSynchronousWrite: () => writes.hasNew(), hasLease }));
   return interceptor;
 }
 
@@ -44,11 +56,13 @@ export async function interceptTask(
 async function intercept(
   { service, fence, launcher, log }: InterceptOptions,
   durable: InterceptorPorts["durable"],
+  synchronousWrites?: InterceptorPorts["synchronousWrites"],
 ): Promise<Interceptor> {
   const { Interceptor } = await import("../intercept/mod.ts");
   return new Interceptor({
     folder: dataDirectory(service),
     launcher,
+    synchronousWrites,
     // The program's own sync is all that a sole copy needs.
     durable: (isForced) => PermitFile.isSoleCopy(service, fence) ? Promise.resolve() : durable(isForced),
     log,

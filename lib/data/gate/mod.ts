@@ -18,7 +18,9 @@
  * the disk by itself. The agent removes the mark before it reads the batch with which another copy begins to count, so
  * that batch has every such write. Copies and backups receive differences, so they need no record of these writes.
  *
- * **With `open_files`, the program's syncs wait like outputs** (`intercept_program.ts`).
+ * **With `open_files`, the program's syncs wait like outputs** (`intercept_program.ts`). With `trust_fsync` they wait in
+ * place of the outputs (`TrustingGate`), and the invariant covers only the writes that the program has synced. Such a
+ * worker runs no code of the service, so every sync is intercepted. The lease and the events are treated as without it.
  *
  * **Events** go to the agent, whose links have no gate. `EventJournal` holds them back instead, and stores them for the
  * next owner, or for a late agent.

@@ -7,6 +7,7 @@ import { AnswerPause } from "./answer_pause.ts";
 import type { ListenerJob, ListenerReport } from "./listener_thread.ts";
 import { throughLauncher } from "./launcher.ts";
 import { isRecovering } from "./pid_files.ts";
+import type { SynchronousWrites } from "./synchronous_writes.ts";
 
 /** The runtime's own class. A worker later replaces it with one that prepares threads for the service's code. */
 const Thread = Worker;
@@ -20,6 +21,8 @@ export interface InterceptorPorts {
   readonly launcher: readonly string[];
   /** Resolves when the copies have all earlier writes. `isForced` says that there is news without a file event. */
   durable(isForced: boolean): Promise<void>;
+  /** Counts the programs' writes with `O_DSYNC` and the like. Finding them costs each write three system calls. */
+  readonly synchronousWrites?: SynchronousWrites | undefined;
   log(line: string): void;
   /** Ends this process and its programs. Without a listener each of their writes fails, while a port stays open. */
   exit(): void;
@@ -71,7 +74,9 @@ export class Interceptor {
     const listener = new CallListener(files.adopt(listenerFd, closeSync));
     const { url } = await import("./listener_thread.ts");
     const thread = new Thread(url, { smol: true } as WorkerOptions);
-    thread.postMessage({ listenerFd, folder: this.ports.folder, pause: this.#pause.memory } satisfies ListenerJob);
+    const { folder, synchronousWrites } = this.ports;
+    const job = { listenerFd, folder, pause: this.#pause.memory, synchronousWrites: synchronousWrites?.memory };
+    thread.postMessage(job satisfies ListenerJob);
     const onReport = async (data: ListenerReport): Promise<void> => {
       if ("warning" in data) return this.ports.log(`warn: ${data.warning}`);
       const beganAtMs = bootMs();

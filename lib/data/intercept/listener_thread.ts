@@ -4,12 +4,14 @@ import { errorCode, MS, SECOND, tolerating } from "../../base/mod.ts";
 import {
   CallListener,
   describeCall,
+  mayBeSynchronous,
   type Notification,
   SharedMappings,
   UNKNOWN_WRITE,
 } from "../../host/sys/file_calls/mod.ts";
 import { bootMs } from "../../host/sys/mod.ts";
 import { AnswerPause } from "./answer_pause.ts";
+import { SynchronousWrites } from "./synchronous_writes.ts";
 import { DISK_FULL, WriteLogWriter } from "./write_log.ts";
 
 /** The longest time in one system call, and the interval at which exited threads are looked for. */
@@ -31,6 +33,8 @@ export interface ListenerJob {
   readonly folder: string;
   /** The memory of an `AnswerPause`. */
   readonly pause: SharedArrayBuffer;
+  /** The memory of `InterceptorPorts.synchronousWrites`. */
+  readonly synchronousWrites: SharedArrayBuffer | undefined;
 }
 
 /** A call that the receiver has to answer after `InterceptorPorts.durable`, or a line for the service's log. */
@@ -51,6 +55,7 @@ class CallRecorder {
     private readonly listener: CallListener,
     private readonly log: WriteLogWriter,
     private readonly pause: AnswerPause,
+    private readonly synchronousWrites: SynchronousWrites | undefined,
   ) {}
 
   run(): void {
@@ -66,11 +71,13 @@ class CallRecorder {
       if (performance.now() < reviewAtMs) continue;
       reviewAtMs = performance.now() + REVIEW_MS;
       tolerating(DISK_FULL, () => this.log.review());
+      this.synchronousWrites?.review();
     }
   }
 
   #handle(notification: Notification): void {
     tolerating(DISK_FULL, () => this.log.end(notification.thread));
+    this.synchronousWrites?.end(notification.thread);
     try {
       if (notification.name.includes("sync")) this.#awaitCopies(notification, false);
       else if (/mmap|mprotect/.test(notification.name)) this.#recordMapping(notification);
@@ -98,7 +105,7 @@ class CallRecorder {
   }
 
   #recordWrite(notification: Notification): void {
-    const { listener, log, pause } = this;
+    const { listener, log, pause, synchronousWrites } = this;
     const { id, thread, name } = notification;
     const call = describeCall(notification);
     const nowMs = bootMs();
@@ -106,6 +113,7 @@ class CallRecorder {
     pause.onWrite(thread, nowMs);
     if (pause.isOn(nowMs) || log.isHeld) return void this.#held.push(notification);
     log.begin(thread, call);
+    if (synchronousWrites !== undefined && mayBeSynchronous(notification)) synchronousWrites.begin(thread);
     // The result of this call shows in the file's size. Only the size before it was unknown.
     if (name === "truncate") log.end(thread);
     else if (call === UNKNOWN_WRITE && ++this.#unknownWrites === HIDDEN_WRITES) {
@@ -127,6 +135,7 @@ if (!Bun.isMainThread) {
     if (!log.hasLog) {
       report({ warning: "the disk is nearly full, so writes are slow: each changed file is read whole" });
     }
-    new CallRecorder(new CallListener(data.listenerFd), log, new AnswerPause(data.pause)).run();
+    const synchronousWrites = data.synchronousWrites && new SynchronousWrites(data.synchronousWrites);
+    new CallRecorder(new CallListener(data.listenerFd), log, new AnswerPause(data.pause), synchronousWrites).run();
   };
 }

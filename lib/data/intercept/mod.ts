@@ -24,8 +24,11 @@
  *
  * **Turned down.**
  * - Sending only the synced file. A power cut could leave that state too, but MariaDB does not always recover from it.
- * - Letting answers pass a write whose sync is still waiting. A program may have answered between the two. `AnswerPause`
- *   delays the write instead.
+ * - Letting answers pass a write whose sync is still waiting, unless `trust_fsync` allows it. A program may have answered
+ *   between the two. `AnswerPause` delays the write instead.
+ * - Letting a sync return before its round has arrived. Every answer would then have to wait at the gate.
+ * - Making a write with `O_DSYNC` in the program's place, in order to hold its return. The listener would have to imitate
+ *   its position, limits and errors. Answers wait after it instead (`synchronous_writes.ts`).
  * - Several rounds in flight. A database syncs its log under one lock, so it would not ask for a second one.
  * - Hashing a whole file at each sync: a commit would cost more the larger the database is.
  * - FUSE, which needs a device and a mount that the sandbox refuses; and LD_PRELOAD, which misses Go and static programs.
@@ -34,4 +37,5 @@
 export { Interceptor, type InterceptorPorts } from "./interceptor.ts";
 export { runLauncher } from "./launcher.ts";
 export { removePidFiles } from "./pid_files.ts";
+export { SynchronousWrites } from "./synchronous_writes.ts";
 export { DISK_FULL, LOG_SUFFIX, type LogRecord, RECORDS, WriteLogReader, WriteLogWriter } from "./write_log.ts";

@@ -309,6 +309,12 @@ export const CELL_KEYS = {
       doc:
         "Whether Cell copies [files that the program changes in place](../services/open-files.md), as PostgreSQL does. `start_timeout` then defaults to 10 minutes.",
     }),
+    trustFsync: cellKey("cell.data.trust_fsync", { true: "0.4.0" }, BOOLEAN, {
+      default: false,
+      insteadOfUpgrade: "remove the line `trust_fsync = true` from cell.toml",
+      doc:
+        "With `open_files`: whether answers wait only for the writes that the program has synced. Set it only if the program syncs before it answers or shows a change, as PostgreSQL does.",
+    }),
     // Cell 0.2.0 always behaves as with `wal = true`.
     wal: cellKey("cell.data.wal", { false: "0.3.0" }, BOOLEAN, {
       default: false,

@@ -12,3 +12,8 @@ test("open_files needs a program, which gets time to recover unless start_timeou
   expect(releaseSettings(withOpenFiles('command = ["db"]')).startTimeoutMs).toBe(10 * MINUTE);
   expect(releaseSettings(withOpenFiles('command = ["db"]\nstart_timeout = "1m"')).startTimeoutMs).toBe(MINUTE);
 });
+
+test("trust_fsync needs open_files", () => {
+  const text = '[cell]\ncommand = ["db"]\n[cell.data]\ntrust_fsync = true';
+  expect(() => parseServiceConfig("cell.toml", text)).toThrow("it needs open_files = true");
+});

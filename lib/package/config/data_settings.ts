@@ -18,7 +18,7 @@ export function defaultDataSettings(): DataSettings {
 /** Returns the data settings as written in a `cell.toml`. Throws for keys that contradict each other. */
 export function writtenDataSettings(reader: KeyReader): WrittenSettings {
   if (reader.table("cell", "data") === undefined) return {};
-  const { copies, minCopies = 1, openFiles } = reader.read(CELL_KEYS.data);
+  const { copies, minCopies = 1, openFiles, trustFsync } = reader.read(CELL_KEYS.data);
   if (minCopies > copies) {
     throw reader.refused(
       ["cell", "data", "min_copies"],
@@ -29,5 +29,6 @@ export function writtenDataSettings(reader: KeyReader): WrittenSettings {
   if (openFiles && cell?.["command"] === undefined && cell?.["image"] === undefined) {
     throw reader.refused(["cell", "data", "open_files"], "it needs a program of its own: set [cell] command or image");
   }
+  if (trustFsync && !openFiles) throw reader.refused(["cell", "data", "trust_fsync"], "it needs open_files = true");
   return { [DATA_TABLE]: {}, ...reader.written(CELL_KEYS.data) };
 }

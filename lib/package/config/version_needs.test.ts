@@ -47,6 +47,12 @@ test("each version names the keys that need it", () => {
   ]);
 });
 
+test("an older node is refused trust_fsync by name", () => {
+  const toml = '[cell]\ncommand = ["db"]\n[cell.data]\nopen_files = true\ntrust_fsync = true';
+  expect(versionNeeds(manifestOf(toml)).at(-1)!.refusal).toContain("too old for trust_fsync");
+  expect(formatOf(manifestOf(toml))).toBe(9);
+});
+
 test("this version is the last of the list, and has a format", () => {
   expect<string>(CELL_VERSIONS.at(-1)!).toBe(packageJson.version);
   expect(isNodeFeature(packageJson.version)).toBe(true);

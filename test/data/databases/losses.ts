@@ -49,11 +49,13 @@ export async function loseOwners(database: Database, losses: number, seed: numbe
       throw new Error(`after ${loss} losses with seed ${seed}: ${toCellError(cause).message}\n${log}`, { cause });
     });
   }
-  return `${losses} losses, ${history.acknowledged.size} acknowledged writes, ${history.chores} finished chores`;
+  const { acknowledged, heldAnswers, chores } = history;
+  return `${losses} losses, ${acknowledged.size} acknowledged writes (${heldAnswers} held at the gate), ${chores} finished chores`;
 }
 
 class History {
   readonly acknowledged = new Set<number>();
+  heldAnswers = 0;
   chores = 0;
   #machines: [owner: string, follower: string, spare: string];
   #copier!: Copier;
@@ -121,11 +123,20 @@ class History {
       void repeat(async () => {
         const id = ++this.#lastId;
         await ledger.add(id);
-        if (this.database.isGated) await retryWithin(MINUTE, () => server.gate.durable(), () => !lost.aborted);
+        await retryWithin(MINUTE, () => this.#passGate(server), () => !lost.aborted);
         this.acknowledged.add(id);
       });
     }
     void repeat(() => this.random.pick(ledger.chores)().then(() => void this.chores++));
+  }
+
+  /** Waits like an answer in a worker. Throws if its sync fails. */
+  async #passGate({ gate, trustingGate }: Server): Promise<void> {
+    const round = (this.database.isGated ? gate : trustingGate).check();
+    if (round === undefined) return;
+    await round.ended;
+    if (round.outcome !== "synced") throw round.outcome;
+    this.heldAnswers++;
   }
 
   async #disturb(fault: Fault): Promise<void> {

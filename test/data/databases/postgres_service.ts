@@ -9,6 +9,7 @@ stop_signal = "SIGINT"
 [cell.tcp]
 [cell.data]
 open_files = true
+trust_fsync = true
 `,
     "start.sh": `PATH=${postgresFolder()}:$PATH
 [ -e "$1" ] || { rm -rf "$1.new"; initdb -D "$1.new" -U postgres --auth=trust --locale C; mv "$1.new" "$1"; }

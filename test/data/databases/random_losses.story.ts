@@ -1,6 +1,7 @@
 /**
  * Four databases lose their owner at random moments, and go on from the copy. The filter, the capture and the follower's
- * journal are the product's. The network and the store are left out, so that a loss waits for no lease.
+ * journal are the product's. The network and the store are left out, so that a loss waits for no lease. Answers wait
+ * only as with `trust_fsync`, so the databases also pass without that key.
  *
  * @soak 30 minutes
  */
@@ -17,7 +18,8 @@ const LOSSES = Number(process.env["CELL_LOSSES"] ?? soakSize(LOSSES_MIN, 200));
 const SEED = propertySeeds().at(-1)!;
 
 describe.skipIf(cannotLoseOwners() || lacksDatabases())("random losses", () => {
-  test.each(Object.entries({ postgres, redis, mariadb, bbolt, ...IS_SOAK && { postgresWithDsync } }))(
+  const gated = { ...postgresWithDsync, isGated: true };
+  test.each(Object.entries({ postgres, postgresWithDsync, redis, mariadb, bbolt, ...IS_SOAK && { gated } }))(
     "%s keeps every acknowledged write",
     async (name, database) => {
       console.log(`${name}: ${await loseOwners(database, LOSSES, SEED)}`);

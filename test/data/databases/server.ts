@@ -1,7 +1,8 @@
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { tolerating } from "../../../lib/base/mod.ts";
 import { OutputGate } from "../../../lib/data/gate/output_gate.ts";
-import { Interceptor, removePidFiles } from "../../../lib/data/intercept/mod.ts";
+import { TrustingGate } from "../../../lib/data/gate/trusting_gate.ts";
+import { Interceptor, removePidFiles, SynchronousWrites } from "../../../lib/data/intercept/mod.ts";
 import { LAUNCHER } from "../../../lib/data/intercept/testing/mod.ts";
 import { WriteWatch } from "../../../lib/data/watch/mod.ts";
 import { ENV } from "./programs/database.ts";
@@ -19,6 +20,8 @@ export const ISOLATED: readonly string[] = [
 /** A database under the filter, as a worker runs it. Its answers do not pass the gate by themselves. */
 export class Server implements AsyncDisposable {
   readonly gate: OutputGate;
+  /** The gate of `trust_fsync`. */
+  readonly trustingGate: TrustingGate;
   readonly #process: Bun.Subprocess;
   readonly #watch: WriteWatch;
 
@@ -31,10 +34,16 @@ export class Server implements AsyncDisposable {
       sync,
       syncBlocking() {},
     });
+    const synchronousWrites = new SynchronousWrites();
+    this.trustingGate = new TrustingGate(gate, {
+      hasSynchronousWrite: () => synchronousWrites.hasNew(),
+      hasLease: () => true,
+    });
     const launch = new Interceptor({
       folder,
       launcher: LAUNCHER,
       durable: (isForced) => gate.durable(isForced),
+      synchronousWrites,
       log: (line) => line.startsWith("error") && console.error(line),
       // After a power cut, the disk refuses the record of a last write. At other times the clients notice the end.
       exit: () => void this.kill(),

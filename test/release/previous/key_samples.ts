@@ -67,6 +67,7 @@ export const KEY_SAMPLES: Readonly<Record<string, readonly [value: string, compa
   "cell.data.failover": ['"manual"'],
   "cell.data.exclude": ['["tmp/"]'],
   "cell.data.open_files": ["true", COMMAND],
+  "cell.data.trust_fsync": ["true", `${COMMAND}\ncell.data.open_files = true`],
   "cell.data.wal": ["false"],
   "cell.data.backup": ['"/nowhere/backups"'],
   "cell.data.backup_keep": ['"2d"', 'cell.data.backup = "/nowhere/backups"'],

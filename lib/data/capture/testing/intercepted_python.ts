@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { KeyedMutex } from "../../../base/mod.ts";
 import { scanFolder } from "../../changes/mod.ts";
-import { Interceptor } from "../../intercept/mod.ts";
+import { Interceptor, SynchronousWrites } from "../../intercept/mod.ts";
 import { LAUNCHER } from "../../intercept/testing/mod.ts";
 import { CapturedFolder, type TestCopy } from "./captured_folder.ts";
 
@@ -24,6 +24,7 @@ for line in sys.stdin:
 /** An intercepted Python process in a captured folder. Its syncs bring one copy up to date. */
 export class InterceptedPython implements AsyncDisposable {
   readonly copy: TestCopy;
+  readonly synchronousWrites: SynchronousWrites = new SynchronousWrites();
   /** The number of syncs of the copy that are to fail. */
   failures = 0;
   /** Whether its syncs leave the copy alone. */
@@ -40,6 +41,7 @@ export class InterceptedPython implements AsyncDisposable {
       folder: folder.path,
       launcher: LAUNCHER,
       durable: () => this.isSoleCopy ? Promise.resolve() : this.pull(),
+      synchronousWrites: this.synchronousWrites,
       log() {},
       exit: () => this.#process.kill("SIGKILL"),
     })

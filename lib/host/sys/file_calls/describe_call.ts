@@ -5,9 +5,12 @@ import type { Notification } from "./call_listener.ts";
 
 const VECTOR_BYTES = 16;
 const VECTORS_MAX = 1024;
+const FDINFO_HEAD = /^pos:\s(\d+)\nflags:\s(\d+)\n/;
 const FDINFO_HEAD_BYTES = 64;
 /** The modes of fallocate(2) that leave the bytes outside its range alone: KEEP_SIZE, PUNCH_HOLE and ZERO_RANGE. */
 const LOCAL_MODES = 0x1 | 0x2 | 0x10;
+const RWF_DSYNC = 0x2;
+const RWF_SYNC = 0x4;
 const RWF_NOAPPEND = 0x20;
 const scratch = Buffer.allocUnsafeSlow(VECTOR_BYTES * VECTORS_MAX);
 
@@ -44,7 +47,7 @@ export function describeCall(notification: Notification): FileCall | undefined {
   const { thread, name, args } = notification;
   // An emptied file shows in the size before the next call, as after O_TRUNC.
   if (name === "truncate") return args[1] === 0n ? undefined : UNKNOWN_WRITE;
-  const fd = BigInt.asIntN(32, args[name === "mmap" ? 4 : name === "splice" || name === "copy_file_range" ? 2 : 0]!);
+  const fd = descriptorOf(notification);
   const link = `/proc/${thread}/fd/${fd}`;
   // A process that is not dumpable hides its descriptors, and with the mount option hidepid its whole folder.
   const file = orElse(() => statSync(link, { throwIfNoEntry: false }) ?? statSync(`/proc/${thread}/fd`), undefined);
@@ -53,6 +56,21 @@ export function describeCall(notification: Notification): FileCall | undefined {
   if (name === "mmap" && SHARED_MEMORY.test(orElse(() => readlinkSync(link), ""))) return undefined;
   const range = orElse(() => rangeOf(notification, `/proc/${thread}/fdinfo/${fd}`, file.size), EVERYTHING);
   return { inode: file.ino, incarnation: incarnationOf(file), size: file.size, ...range };
+}
+
+/** Whether a waiting write is durable when it returns. True if its descriptor is hidden. */
+export function mayBeSynchronous(notification: Notification): boolean {
+  const { thread, name, args } = notification;
+  if (name === "truncate") return false;
+  if (name === "pwritev2" && Number(BigInt.asUintN(32, args[5]!)) & (RWF_DSYNC | RWF_SYNC)) return true;
+  const fdinfo = `/proc/${thread}/fdinfo/${descriptorOf(notification)}`;
+  // O_SYNC includes the bit of O_DSYNC.
+  return orElse(() => (readFdinfo(fdinfo).flags & constants.O_DSYNC) !== 0, true);
+}
+
+/** Returns the descriptor of the file that a call changes. */
+function descriptorOf({ name, args }: Notification): bigint {
+  return BigInt.asIntN(32, args[name === "mmap" ? 4 : name === "splice" || name === "copy_file_range" ? 2 : 0]!);
 }
 
 function rangeOf({ thread, name, args }: Notification, fdinfo: string, size: number): Range {
@@ -90,12 +108,13 @@ function atOffset(start: number, length: number): Range {
 }
 
 function atPosition(fdinfo: string, length: number): Range {
-  const [, position, flags] = /^pos:\s(\d+)\nflags:\s(\d+)\n/.exec(
-    read(fdinfo, 0, FDINFO_HEAD_BYTES).toString("latin1"),
-  )!;
-  return parseInt(flags!, 8) & constants.O_APPEND
-    ? NOTHING
-    : { ...atOffset(Number(position), length), usesPosition: true };
+  const { position, flags } = readFdinfo(fdinfo);
+  return flags & constants.O_APPEND ? NOTHING : { ...atOffset(position, length), usesPosition: true };
+}
+
+function readFdinfo(path: string): { position: number; flags: number } {
+  const [, position, flags] = FDINFO_HEAD.exec(read(path, 0, FDINFO_HEAD_BYTES).toString("latin1"))!;
+  return { position: Number(position), flags: parseInt(flags!, 8) };
 }
 
 /** Adds up the lengths in a thread's array of `struct iovec`. Throws if its memory cannot be read. */

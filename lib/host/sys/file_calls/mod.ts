@@ -4,7 +4,7 @@
  */
 export { canInterceptWrites } from "./call_filter.ts";
 export { CallListener, type Notification } from "./call_listener.ts";
-export { describeCall, type FileCall, incarnationOf, UNKNOWN_WRITE } from "./describe_call.ts";
+export { describeCall, type FileCall, incarnationOf, mayBeSynchronous, UNKNOWN_WRITE } from "./describe_call.ts";
 export { executeFiltered } from "./execute_filtered.ts";
 export { canInterceptChildren, runListenerTrial } from "./machine_support.ts";
 export { SharedMappings } from "./shared_mappings.ts";

@@ -14,7 +14,7 @@ export interface Database {
   command(port: number): string[];
   /** A signal that the server handles, and survives. */
   readonly signal: NodeJS.Signals;
-  /** Whether its answers pass the gate, as all do in a worker. Otherwise only its syncs protect them. */
+  /** Whether its answers wait for all writes. Otherwise they are treated as with `trust_fsync`. */
   readonly isGated?: boolean;
   /** Throws until the server has recovered. */
   connect(port: number): Promise<Ledger>;

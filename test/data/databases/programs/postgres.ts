@@ -71,5 +71,4 @@ export const postgres: Database = postgresIn(postgresFolder);
 export const postgresWithDsync: Database = {
   ...postgres,
   command: (port) => [...postgres.command(port), "--wal_sync_method=open_datasync"],
-  isGated: true,
 };
