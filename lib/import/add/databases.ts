@@ -12,6 +12,8 @@ export interface Database {
   readonly secret: string;
   /** The settings that give the server its password, and make it sync each write before the answer. */
   readonly settings: (secret: string) => readonly Setting[];
+  /** Set if the server also syncs a change before it shows it to other clients. InnoDB does not. */
+  readonly trustFsync?: true;
   /** The protocol, which is also the usual scheme of its URLs. */
   readonly scheme: "postgresql" | "mysql" | "redis";
   readonly user: string;
@@ -42,6 +44,7 @@ export const DATABASES: readonly Database[] = [
       command("postgres", "-c", "fsync=on", "-c", "synchronous_commit=on", "-c", "full_page_writes=on"),
       password("POSTGRES_PASSWORD", secret),
     ],
+    trustFsync: true,
     scheme: "postgresql",
     user: "postgres",
     path: "postgres",

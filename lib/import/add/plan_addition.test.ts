@@ -45,6 +45,12 @@ test.each(DATABASES.map(({ name }) => name))(
   },
 );
 
+test.each(DATABASES.map(({ name }) => name))("only PostgreSQL gets trust_fsync: %s", (name) => {
+  const folder = project({ "cell.toml": PROGRAM });
+  add(folder, name);
+  expect(dataSettings(readApp(folder).services[1]!.config)!.trustFsync).toBe(name === "postgres");
+});
+
 test("a single service keeps its name, its source, and the encoding and mode of its file", () => {
   const text = '\ufeff# mine\r\n[cell]\r\nname = "www"\r\nsource = "code" # here\r\ncommand = ["./run"]\r\n';
   const folder = project({ "Cell.toml": Buffer.from(text, "utf16le"), "code/run": "" });

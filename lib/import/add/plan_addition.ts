@@ -90,6 +90,12 @@ function serverFile(app: TargetApp, database: Database, service: string): FileCh
     ...database.settings(secret),
     ...portSettings("cell.tcp", server.port),
     ...dataSettings(server),
+    ...setting(
+      "cell.data",
+      "trust_fsync",
+      database.trustFsync,
+      "Answers wait only for syncs. Remove it if fsync is off.",
+    ),
   ]);
   const path = join(folder, "cell.toml");
   parseServiceConfig(path, text);
