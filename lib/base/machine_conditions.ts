@@ -6,6 +6,7 @@
 import { orElse } from "./tolerate_errors.ts";
 import { type Labels, unmetCondition } from "./node_labels.ts";
 import { tooOldFor } from "./cell_versions.ts";
+import { LEASE_MS, LEASE_MS_MIN } from "./lease_timing.ts";
 import { conditionFor, FEATURE_LABELS, lackedFeatureText } from "./node_features.ts";
 
 const PLATFORM = "_platform";
@@ -57,6 +58,19 @@ export const MANUAL_FAILOVER_CONDITION: string = "_failover!=automatic";
 
 /** Marks a service with `stay_up = true` and without `failover`. Every node meets this condition. */
 export const STAY_UP_CONDITION: string = "_stay_up!=false";
+
+const FAILOVER_AFTER = "_failover_after!=";
+
+/** Returns the condition that carries a service's `failover_after`. Every node meets it. */
+export function failoverAfterCondition(leaseMs: number): string {
+  return FAILOVER_AFTER + Math.round(leaseMs);
+}
+
+/** Returns the length of the lease that a service with these conditions asks for. */
+export function leaseMsIn(conditions: readonly string[]): number {
+  const leaseMs = Number(conditions.find((one) => one.startsWith(FAILOVER_AFTER))?.slice(FAILOVER_AFTER.length));
+  return leaseMs >= LEASE_MS_MIN && leaseMs < LEASE_MS ? leaseMs : LEASE_MS;
+}
 
 /** The error text for an attempt to deploy a service with `[cell.data]` as anything but exactly-one. */
 export const COPIES_TEXT: string =

@@ -70,6 +70,7 @@ export class FleetSession {
         broadcast: (key, record) => link?.broadcast(key, record),
         exchange: (peer, request, done) => void this.#exchange(peer, request, done),
       },
+      suspect: (owner) => this.#isStopped || link?.suspect(owner),
       failSuspect: (suspect) => this.#isStopped || link?.failSuspect(suspect),
       healthScore: () => link?.healthScore ?? 0,
       hasBundles: (node) => link?.hasBundles(node) === true,

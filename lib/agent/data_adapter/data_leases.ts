@@ -31,6 +31,7 @@ export class DataLeases extends Ownership {
     const leases: LeaseManager = new LeaseManager({
       node: () => cluster.name,
       absenceOf: (service) => fleet().absenceOf(service),
+      askedLease: (service) => this.askedLease(service),
       onChange: (service) => this.onLeaseChange(service),
       log,
     });

@@ -1,5 +1,5 @@
-import { CellError } from "../../base/mod.ts";
-import type { CopyHint, FleetLeases } from "../../fleet/core/mod.ts";
+import { CellError, leaseMsIn } from "../../base/mod.ts";
+import type { AskedLease, CopyHint, FleetLeases } from "../../fleet/core/mod.ts";
 import { decide, type Decision, type Mode, modeOf } from "./decision.ts";
 import { LoneNode, type PendingJoin } from "./lone_node.ts";
 import type { Copy, OwnershipPorts } from "./ports.ts";
@@ -65,6 +65,18 @@ export class Ownership implements FleetLeases {
   /** Returns the fencing token for a worker that starts now; undefined if no worker may start on this node. */
   fenceOf(service: string): number | undefined {
     return this.#decide(service).mayRun ? this.ports.leases.fenceOf(service) : undefined;
+  }
+
+  /** A release on trial may yet be undone, and a command would end with its lease, so both keep the present one. */
+  askedLease(service: string): AskedLease {
+    const desired = this.ports.placement()?.desiredState(service);
+    const isInUse = this.isHeld(service) || this.ports.hasTask(service);
+    const isSettled = desired !== undefined && desired.code.phase !== "rolling";
+    return { leaseMs: leaseMsIn(desired?.size.where ?? []), mayReplace: isSettled && !isInUse };
+  }
+
+  ownerSilenceMs(service: string): number {
+    return this.#replica(service)?.follower.ownerSilenceMs ?? 0;
   }
 
   /** Whether this node owns a service's data, and is not giving it up. */

@@ -21,6 +21,7 @@ export interface Copy {
   /** See `Replica`. */
   readonly replica: {
     readonly owner: object | undefined;
+    readonly follower: { readonly ownerSilenceMs: number };
     readonly wantsLease: boolean;
     readonly mayRun: boolean;
     readonly mustStay: boolean;

@@ -1,6 +1,6 @@
 import { existsSync, realpathSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { CellError, holdsWithin, MS, succeeds } from "../../base/mod.ts";
+import { CellError, holdsWithin, leaseTiming, MS, succeeds } from "../../base/mod.ts";
 import {
   dataDirectory,
   ENDLESS_MS,
@@ -8,7 +8,6 @@ import {
   markSandboxed,
   ownFolder,
   PermitFile,
-  UNACKNOWLEDGED_MS,
 } from "../../host/home/mod.ts";
 import type { Interceptor } from "../../data/intercept/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
@@ -189,13 +188,14 @@ function followLease(service: string): () => boolean {
   const fence = process.env[FENCE_VARIABLE];
   if (fence === undefined) return () => true;
   const file = PermitFile.open(service);
+  const { unacknowledgedMs } = leaseTiming((file?.read() ?? file?.read())?.leaseMs);
   let untilMs = 0;
   return () => {
     // A read returns undefined if the agent writes the file at that moment, so this reads once more.
     const permit = file?.read() ?? file?.read();
     if (permit !== undefined) untilMs = permit.fence === Number(fence) ? permit.untilMs : 0;
     if (untilMs - bootMs() <= LEASE_MARGIN_MS) return false;
-    dieAt(untilMs === ENDLESS_MS ? bootMs() + UNACKNOWLEDGED_MS : untilMs);
+    dieAt(untilMs === ENDLESS_MS ? bootMs() + unacknowledgedMs : untilMs);
     return true;
   };
 }

@@ -1,25 +1,9 @@
-import { CellError, holdsWithin, MS, SECOND } from "../../base/mod.ts";
-import { ENDLESS_MS, PermitFile, UNACKNOWLEDGED_MS } from "../../host/home/mod.ts";
+import { CellError, holdsWithin, type LeaseTiming, leaseTiming, MS, SECOND } from "../../base/mod.ts";
+import { ENDLESS_MS, PermitFile } from "../../host/home/mod.ts";
 import { bootMs, dieAt } from "../../host/sys/mod.ts";
 
-/**
- * How often the worker reads its permit, the file with the lease's expiry. `WAIT_MS` applies while it waits for the
- * previous worker to exit.
- */
-const POLL_MS = 250 * MS;
+/** How often the worker tries the permit's lock while it waits for the previous worker to exit. */
 const WAIT_MS = 20 * MS;
-/** The worker drains this long before its lease permit expires. A running agent requests the drain a second earlier. */
-const DRAIN_BEFORE_MS = 3 * SECOND;
-/**
- * The service's program gets its `stop_signal` this long before the lease permit expires. An idle connection would
- * otherwise block the drain until the worker is killed.
- */
-const LAST_CHANCE_BEFORE_MS = 2500 * MS;
-/**
- * The worker kills its process group this long before its lease permit expires. The kernel timer that fires at the
- * expiry would kill only the worker, not its children.
- */
-const KILL_BEFORE_MS = 2 * POLL_MS;
 
 /** The options of `enforceLease`, for the worker of an `exactly-one` service. */
 export interface EnforceLeaseOptions {
@@ -46,45 +30,46 @@ export async function enforceLease(
 ): Promise<() => boolean> {
   const file = PermitFile.open(service);
   if (file === undefined) throw noLease(service);
+  await holdsWithin(Infinity, () => file.tryLock(), { intervalMs: WAIT_MS });
+  // Read and check twice, in case the first read overlapped a write.
+  const timing = leaseTiming((file.read() ?? file.read())?.leaseMs);
   let untilMs = 0;
   const leftMs = (): number => {
-    untilMs = deadlineIn(file, fence, untilMs);
+    untilMs = deadlineIn(file, fence, untilMs, timing);
     return untilMs - bootMs();
   };
-  await holdsWithin(Infinity, () => file.tryLock(), { intervalMs: WAIT_MS });
-  // Check twice, in case the first read overlapped a write.
-  if (leftMs() <= DRAIN_BEFORE_MS && leftMs() <= DRAIN_BEFORE_MS) throw noLease(service);
+  if (leftMs() <= timing.ownDrainBeforeMs && leftMs() <= timing.ownDrainBeforeMs) throw noLease(service);
   dieAt(untilMs);
   file.acknowledge(untilMs);
   let isLapsing = false;
   setInterval(() => {
     const left = leftMs();
-    if (left <= KILL_BEFORE_MS) {
+    if (left <= timing.killBeforeMs) {
       note("its lease is over: the process is killed");
       return killGroup();
     }
     dieAt(untilMs);
     file.acknowledge(untilMs);
-    if (left <= LAST_CHANCE_BEFORE_MS) onLastChance();
-    if (left > DRAIN_BEFORE_MS || isLapsing || isEnding()) return;
+    if (left <= timing.lastChanceBeforeMs) onLastChance();
+    if (left > timing.ownDrainBeforeMs || isLapsing || isEnding()) return;
     isLapsing = true;
     note(`its lease was not renewed, and is over in ${(left / SECOND).toFixed(1)} s: the process ends`);
     process.on("exit", killGroup);
     process.kill(process.pid, "SIGTERM");
-  }, POLL_MS).unref();
+  }, timing.pollMs).unref();
   return () => bootMs() < untilMs || leftMs() > 0;
 }
 
 /** Reads the time by which this worker must be dead. `knownMs` is the result of the previous read. */
-function deadlineIn(file: PermitFile, fence: number, knownMs: number): number {
+function deadlineIn(file: PermitFile, fence: number, knownMs: number, timing: LeaseTiming): number {
   const permit = file.read();
   if (permit === undefined) return knownMs;
   if (permit.fence !== fence) return 0;
   if (permit.untilMs !== ENDLESS_MS) return permit.untilMs;
   // No agent can withdraw the permit in a deleted file.
-  if (file.isRemoved) return Math.min(knownMs, Math.floor(bootMs() + DRAIN_BEFORE_MS));
+  if (file.isRemoved) return Math.min(knownMs, Math.floor(bootMs() + timing.ownDrainBeforeMs));
   if (knownMs === ENDLESS_MS) return ENDLESS_MS;
-  const untilMs = file.acknowledge(ENDLESS_MS) ? ENDLESS_MS : Math.floor(bootMs() + UNACKNOWLEDGED_MS);
+  const untilMs = file.acknowledge(ENDLESS_MS) ? ENDLESS_MS : Math.floor(bootMs() + timing.unacknowledgedMs);
   // The agent may have set a deadline before it could see the acknowledgement.
   return Bun.deepEquals(file.read(), permit) ? untilMs : knownMs;
 }

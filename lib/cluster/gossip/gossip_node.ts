@@ -220,6 +220,13 @@ export class GossipNode {
     return this.#state.membership.live;
   }
 
+  /** See `Membership.suspect`. */
+  suspect(node: NodeId): void {
+    if (this.#isStopped) return;
+    this.#state.suspect(node);
+    this.#schedule();
+  }
+
   /** See `Membership.failSuspect`. */
   failSuspect(node: NodeId): void {
     if (this.#isStopped) return;

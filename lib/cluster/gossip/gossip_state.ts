@@ -179,6 +179,10 @@ export class GossipState implements ExchangeState {
     this.#broadcast(`record ${key}`, recordPayload(record), true);
   }
 
+  suspect(node: NodeId): void {
+    this.#apply(this.membership.suspect(node, this.options.clocks.steadyMs()));
+  }
+
   failSuspect(node: NodeId): void {
     this.#apply(this.membership.failSuspect(node, this.options.clocks.steadyMs()));
   }

@@ -68,6 +68,11 @@ export class FleetTransport {
     return member && routerOf(member, reachable);
   }
 
+  /** See `Membership.suspect`. */
+  suspect(node: string): void {
+    this.gossip.suspect(node);
+  }
+
   /** See `Membership.failSuspect`. */
   failSuspect(node: string): void {
     this.gossip.failSuspect(node);

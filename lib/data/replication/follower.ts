@@ -50,6 +50,11 @@ export class Follower implements CopyPeer {
     return this.#isNew || (this.#isInSync && !this.isInSync) ? this.#heardAtMs : undefined;
   }
 
+  /** The time since the owner was last heard, if this copy was in sync then; otherwise 0. */
+  get ownerSilenceMs(): number {
+    return this.#isInSync ? this.ports.clock.steadyMs() - this.#heardAtMs : 0;
+  }
+
   open(header: SessionHeader): Promise<{ id: string; table: FileTable }> {
     return this.#exclusively(async () => {
       const { disk, clock, randomId } = this.ports;

@@ -22,6 +22,7 @@ import { fitsIntoRecord, hasAuthor, isRecordSubject, isSameBody, serviceOf } fro
 import { type ReconcilerOptions, ServiceReconciler, unheldStatus } from "./service_reconciler.ts";
 import { SettingsRepair } from "./settings_repair.ts";
 import type { LocalState } from "./supervisor_interface.ts";
+import { SilentOwnerWatch, type SilentOwnerWatchOptions } from "./silent_owner_watch.ts";
 import { SuspectOwnerWatch, type SuspectOwnerWatchOptions } from "./suspect_owner_watch.ts";
 import type { FleetKeys } from "./writer_certificates.ts";
 
@@ -37,7 +38,11 @@ const PROGRAMS_POLL_MS = 10 * SECOND;
 
 /** The dependencies of a `FleetCore`. It does no I/O except through them. */
 export interface FleetCoreOptions
-  extends Omit<ReconcilerOptions, "requestReconcile">, SuspectOwnerWatchOptions, DataReturnOptions {
+  extends
+    Omit<ReconcilerOptions, "requestReconcile">,
+    SilentOwnerWatchOptions,
+    SuspectOwnerWatchOptions,
+    DataReturnOptions {
   readonly keys: FleetKeys;
   readonly wire: FleetWire;
   /** The entries passed to `store` in earlier runs. */
@@ -84,6 +89,7 @@ export class FleetCore implements FleetState {
   readonly #returns = new Map<string, DataReturn>();
   readonly #endorser: RecordEndorser;
   readonly #repair: SettingsRepair;
+  readonly #silentOwners: SilentOwnerWatch;
   readonly #suspectOwners: SuspectOwnerWatch;
   readonly #downgrades = new DowngradeDetector();
   readonly #absences = new NodeAbsences();
@@ -110,6 +116,7 @@ export class FleetCore implements FleetState {
     this.records = new RecordStore({ keys, sha256, wallMs, store, onChange, onWritten }, options.stored);
     const isManager = (id: string) => obeys(this.self, { id, name: this.records.nameOf(id) });
     this.extensions = new Extensions(this.records, { self: keys.self, sha256, wallMs, isManager });
+    this.#silentOwners = new SilentOwnerWatch(this.records, options);
     this.#suspectOwners = new SuspectOwnerWatch(this.records, options);
     const hasOthers = options.hasJoined ||
       this.records.table.group("node", "").some(({ writer }) => writer !== keys.self);
@@ -129,7 +136,8 @@ export class FleetCore implements FleetState {
   get nextAtMs(): number {
     const isDue = this.#isAllDue || this.#due.size > 0;
     const plansAtMs = this.spreader.isListening ? Infinity : isDue ? -Infinity : this.#reconcilersAtMs;
-    const watchesAtMs = Math.min(this.#downgrades.nextAtMs, this.#suspectOwners.nextAtMs, this.#pauses.nextAtMs);
+    const ownersAtMs = Math.min(this.#silentOwners.nextAtMs, this.#suspectOwners.nextAtMs);
+    const watchesAtMs = Math.min(this.#downgrades.nextAtMs, ownersAtMs, this.#pauses.nextAtMs);
     return Math.min(this.spreader.nextAtMs, this.#sweepAtMs, this.#programsAtMs, watchesAtMs, plansAtMs);
   }
 
@@ -251,6 +259,7 @@ export class FleetCore implements FleetState {
   tick(): void {
     const nowMs = this.options.steadyMs();
     this.spreader.tick();
+    this.#silentOwners.tick(nowMs);
     this.#suspectOwners.tick(nowMs);
     // A change of the members ends all pauses, so that none delays a fail-over.
     for (const service of this.#pauses.take(this.#isAllDue ? Infinity : nowMs)) this.#due.add(service);
@@ -277,6 +286,7 @@ export class FleetCore implements FleetState {
     this.#endorser.reclaim(service, this.context);
     const plan = this.plan(service);
     const local = host.view(service);
+    this.#silentOwners.follow(service, plan?.releases.length ? plan.size.where : [], startMs);
     if (plan === undefined) {
       this.#reconcilers.delete(service);
       this.#returns.delete(service);

@@ -41,7 +41,7 @@ export type { ServiceStatusReport } from "./service_status_report.ts";
 export type { Extensions, ExtensionType } from "./extensions.ts";
 export { isPublicNode } from "./first_data_node.ts";
 export type { FutileFailover, ReservationCause } from "./futile_failover.ts";
-export type { Exemption, LeaseState } from "./lease_terms.ts";
+export type { AskedLease, Exemption, LeaseState } from "./lease_terms.ts";
 export { LAPTOP_LABEL } from "./node_absences.ts";
 export { nodesRepeatingHook, ROLLBACK_LABEL } from "./rollback_trial.ts";
 export { MANY_NODES } from "./service_node_count.ts";

@@ -137,6 +137,8 @@ export interface FleetLeases {
    * asynchronously, with false if the store does not answer.
    */
   askIsFree?(service: string, done: (isFree: boolean) => void): void;
+  /** How long this node's copy of the data has not heard from its owner; 0 unless it was in sync. */
+  ownerSilenceMs?(service: string): number;
 }
 
 /** A release that gets only a share of the cluster's calls. */

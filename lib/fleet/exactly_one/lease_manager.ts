@@ -3,7 +3,7 @@ import { PermitFile } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { AGENT_KEY_PREFIX, connectAsAgent, isSilence, STORE, type StoreClient } from "../../store/client/mod.ts";
 import { bootMs } from "../../host/sys/mod.ts";
-import type { Exemption, LeaseState } from "../core/mod.ts";
+import type { AskedLease, Exemption, LeaseState } from "../core/mod.ts";
 import { WorkerPermitFile } from "./worker_permit_file.ts";
 import { askStore } from "./lease_store_requests.ts";
 import { LeaseRenewer, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
@@ -18,6 +18,7 @@ export interface LeaseManagerOptions {
   node(): string;
   /** Returns a message that names the absent nodes for which a service waits; undefined if it is not waiting. */
   absenceOf(service: string): string | undefined;
+  askedLease(service: string): AskedLease;
   /** Called when `holds` or `problem` changes for a service. */
   onChange(service: string): void;
   log(line: string): void;
@@ -74,7 +75,9 @@ export class LeaseManager {
   /** See `LeaseRenewer.exempt`. Call it after `want`. */
   exempt(service: string, exemption: Exemption | undefined): void {
     const entry = this.#entries.get(service);
-    if (entry?.renewer.exempt(exemption, bootMs())) this.#schedule(service, entry, 0);
+    if (entry === undefined) return;
+    entry.renewer.asked = this.options.askedLease(service);
+    if (entry.renewer.exempt(exemption, bootMs())) this.#schedule(service, entry, 0);
   }
 
   leaseState(service: string): LeaseState {
@@ -103,6 +106,7 @@ export class LeaseManager {
     const renewer = this.#entries.get(service)?.renewer;
     if (renewer === undefined || !renewer.isWanted || this.holds(service)) return undefined;
     if (renewer.failure !== undefined) return renewer.failure;
+    if (renewer.isReplacing) return "it takes a new one, because failover_after has changed";
     if (renewer.hasPermit) return "it was not renewed in time. The store or this machine may be overloaded";
     return renewer.otherOwner === undefined ? undefined : `the lease of ${renewer.otherOwner} has not ended yet`;
   }
@@ -175,6 +179,7 @@ export class LeaseManager {
     const { renewer } = entry;
     const nowMs = bootMs();
     entry.slot.restore();
+    renewer.asked = this.options.askedLease(service);
     const request = renewer.next(nowMs);
     if (request !== undefined) void this.#send(service, entry, request);
     if (renewer.isOver) this.#drop(service, entry);

@@ -1,8 +1,9 @@
 /** The renewer's other behaviour is tested against the real store, in `partitions.test.ts`. */
 import { expect, test } from "bun:test";
-import { LeaseRenewer, PERMIT_MS } from "./lease_renewer.ts";
+import type { Permit } from "../../host/home/mod.ts";
+import { LEASE_MS, LeaseRenewer, PERMIT_MS } from "./lease_renewer.ts";
 
-const RENEWED = { key: { lease: 3, fence: 7, owner: "attic" }, lease: 3 };
+const RENEWED = { key: { lease: 3, fence: 7, owner: "attic" }, granted: { lease: 3, leaseMs: LEASE_MS } };
 
 test("an early renewal is not satisfied by a request that was already in flight", () => {
   const slot = { write() {}, setSoleCopy() {}, isBounded: () => true, vacate: () => false, clear() {} };
@@ -16,4 +17,20 @@ test("an early renewal is not satisfied by a request that was already in flight"
   expect([renewer.owesRenewal, renewer.next(400)]).toEqual([false, undefined]);
   renewer.renewEarly(500);
   expect([renewer.owesRenewal, renewer.next(500)]).toEqual([true, { kind: "renew", lease: 3 }]);
+});
+
+test("the permit follows the lease that the store has granted, whatever was asked for", () => {
+  const written: Permit[] = [];
+  const slot = {
+    write: written.push.bind(written),
+    setSoleCopy() {},
+    isBounded: () => true,
+    vacate: () => false,
+    clear() {},
+  };
+  const renewer = new LeaseRenewer(slot, { lease: 3, fence: 7, untilMs: 2000 });
+  renewer.isWanted = true;
+  renewer.next(1000);
+  renewer.onReply({ ...RENEWED, granted: { lease: 3, leaseMs: 5000 } }, 1300);
+  expect(written).toEqual([{ lease: 3, leaseMs: 5000, fence: 7, untilMs: 5000 }]);
 });

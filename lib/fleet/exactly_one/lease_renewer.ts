@@ -1,30 +1,17 @@
-import { alignedDelayMs, MS, SECOND, toCellError } from "../../base/mod.ts";
-import { ENDLESS_MS, type Permit } from "../../host/home/mod.ts";
+import { alignedDelayMs, LEASE_MS, leaseTiming, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { ENDLESS_MS, NO_LEASE, type Permit } from "../../host/home/mod.ts";
 import { OWNER_SHARE } from "../../store/kv/mod.ts";
-import type { Exemption, LeaseState } from "../core/mod.ts";
+import type { AskedLease, Exemption, LeaseState } from "../core/mod.ts";
 
-/** The lease's time to live after its last renewal. */
-export const LEASE_MS = 15 * SECOND;
-/** How long a worker's permit to run lasts, counted from when the renewal was requested. */
+export { LEASE_MS };
+/** The longest permit. A permit lasts `OWNER_SHARE` of its lease, counted from when the renewal was requested. */
 export const PERMIT_MS = OWNER_SHARE * LEASE_MS;
 /** The timeout for a request to the store. */
 export const REQUEST_MS_MAX = 2 * SECOND;
-/**
- * How long before its lease permit expires an `exactly-one` worker is drained. No worker starts within this time
- * either.
- */
-export const DRAIN_MS = 4 * SECOND;
-/**
- * The renewal interval. With `PERMIT_MS` and `DRAIN_MS`, a worker survives a store outage of 6 s, which covers several
- * elections.
- */
-const RENEW_MS = 2 * SECOND;
 /** The interval for polling a key that another node owns, and the delay after a failed request. */
 const RETRY_MS = 250 * MS;
 /** The interval between checks of whether the worker has exited. */
 const VACATE_MS = 50 * MS;
-/** The `Permit.lease` of an exempt worker whose node has no lease. No real lease has this id. */
-const NO_LEASE = 0;
 
 /** The key in the Raft store that records which node may run an `exactly-one` service. */
 export interface OwnerKey {
@@ -44,17 +31,23 @@ export interface OwnerKey {
  * - "renew" keeps the lease alive, then reads the key.
  * - "revoke" ends the lease if the key is attached to it.
  */
-export type StoreRequest = { readonly kind: "look" | "claim" } | {
-  readonly kind: "renew" | "revoke";
+export type StoreRequest =
+  | { readonly kind: "look" }
+  | { readonly kind: "claim"; readonly leaseMs: number }
+  | { readonly kind: "renew" | "revoke"; readonly lease: number };
+
+/** A lease that the store has created or renewed, and the time for which it did so. */
+export interface GrantedLease {
   readonly lease: number;
-};
+  readonly leaseMs: number;
+}
 
 /**
  * The store's reply to a `StoreRequest`: the owner key, and the lease that was created or renewed; or the reason for a
  * failure.
  */
 export type StoreReply =
-  | { readonly key: OwnerKey | undefined; readonly lease?: number | undefined }
+  | { readonly key: OwnerKey | undefined; readonly granted?: GrantedLease | undefined }
   | { readonly failure: string };
 
 /** Storage for the permit that tells a worker how long it may run. */
@@ -79,6 +72,8 @@ export interface PermitSlot {
 export class LeaseRenewer {
   /** Whether the cluster's placement has chosen this node to run the service. */
   isWanted = false;
+  /** The lease that the service's settings ask for. The driver sets it before each `next`. */
+  asked: AskedLease = { leaseMs: LEASE_MS, mayReplace: false };
   /** Why the last request has failed; undefined if it has not. */
   failure: string | undefined;
   /** The node that owned the key at the last read; undefined if the key was free or had this renewer's lease. */
@@ -91,8 +86,10 @@ export class LeaseRenewer {
   #leasedUntilMs = 0;
   /** The id of a lease that no worker uses any more and that must be revoked. */
   #spent: number | undefined;
+  /** Whether the permit's lease has another length than the settings ask for, and is given up for a new one. */
+  #isOutdated = false;
   #isFree = false;
-  #asked: { readonly request: StoreRequest; readonly atMs: number } | undefined;
+  #sent: { readonly request: StoreRequest; readonly atMs: number } | undefined;
   #dueAtMs = 0;
   #renewFromMs = -Infinity;
   #vacateAtMs = 0;
@@ -110,7 +107,7 @@ export class LeaseRenewer {
 
   /** Whether the renewer is finished: the lease is not wanted, owned or being released, and no request is in flight. */
   get isOver(): boolean {
-    return !this.isWanted && this.#permit === undefined && this.#spent === undefined && this.#asked === undefined;
+    return !this.isWanted && this.#permit === undefined && this.#spent === undefined && this.#sent === undefined;
   }
 
   /** Whether this node has had the lease, and has not learned of its end. Its permit may have expired. */
@@ -118,9 +115,27 @@ export class LeaseRenewer {
     return this.#permit !== undefined;
   }
 
+  /** Whether this node gives its lease up, and then takes one of another length. */
+  get isReplacing(): boolean {
+    return this.#isOutdated;
+  }
+
+  /** The length of the permit's lease. */
+  get #leaseMs(): number {
+    return this.#permit === undefined ? this.asked.leaseMs : this.#permit.leaseMs ?? LEASE_MS;
+  }
+
+  get #drainMs(): number {
+    return leaseTiming(this.#leaseMs).drainBeforeMs;
+  }
+
+  get #keepsPermit(): boolean {
+    return this.isWanted && !this.#isOutdated;
+  }
+
   /** Whether the renewal that `renewEarly` asked for is still outstanding. */
   get owesRenewal(): boolean {
-    return this.#permit !== undefined && this.#permit.untilMs < this.#renewFromMs + PERMIT_MS;
+    return this.#permit !== undefined && this.#permit.untilMs < this.#renewFromMs + OWNER_SHARE * this.#leaseMs;
   }
 
   /** Makes a renewal due at once, or after the reply to a request that is in flight. */
@@ -137,60 +152,64 @@ export class LeaseRenewer {
     this.#exemption = exemption;
     if (exemption !== undefined) this.#writeExempt();
     else if (before?.untilMs === ENDLESS_MS) {
-      this.#write({
-        lease: before.lease,
-        fence: before.fence,
-        untilMs: Math.max(this.#leasedUntilMs, nowMs + DRAIN_MS),
-      });
+      this.#write({ ...before, untilMs: Math.max(this.#leasedUntilMs, nowMs + this.#drainMs) });
       this.renewEarly(nowMs);
     }
     return this.#permit !== before;
   }
 
   stateAt(nowMs: number): LeaseState {
-    if ((this.#permit?.lease ?? NO_LEASE) === NO_LEASE || nowMs >= this.#leasedUntilMs - DRAIN_MS) return "none";
+    if ((this.#permit?.lease ?? NO_LEASE) === NO_LEASE || nowMs >= this.#leasedUntilMs - this.#drainMs) return "none";
     return !this.isExempt && !this.owesRenewal && this.slot.isBounded() ? "enforced" : "held";
   }
 
   /** When `next` has something to do, or `fenceAt` changes. */
   nextAtMs(nowMs: number): number {
-    const askAtMs = this.#asked !== undefined || this.isOver ? Infinity : this.#dueAtMs;
+    const askAtMs = this.#sent !== undefined || this.isOver ? Infinity : this.#dueAtMs;
     if (this.#permit === undefined) return askAtMs;
-    if (!this.isWanted) return Math.min(askAtMs, this.#vacateAtMs);
-    const drainAtMs = this.#permit.untilMs - DRAIN_MS;
+    if (!this.#keepsPermit) return Math.min(askAtMs, this.#vacateAtMs);
+    const drainAtMs = this.#permit.untilMs - this.#drainMs;
     return Math.min(askAtMs, drainAtMs > nowMs && !this.isExempt ? drainAtMs : Infinity);
   }
 
   /** Returns the fencing token for a worker at `nowMs`, or undefined if no worker may run. */
   fenceAt(nowMs: number): number | undefined {
     const permit = this.#permit;
-    return this.isWanted && permit !== undefined && nowMs < permit.untilMs - DRAIN_MS ? permit.fence : undefined;
+    return this.#keepsPermit && permit !== undefined && nowMs < permit.untilMs - this.#drainMs
+      ? permit.fence
+      : undefined;
   }
 
   /** The request that is due. A lease that is no longer wanted is renewed until the worker has finished its calls. */
   next(nowMs: number): StoreRequest | undefined {
     this.#writeExempt();
-    if (!this.isWanted && this.#permit !== undefined && nowMs >= this.#vacateAtMs) {
+    // Give an outdated lease up only while the store answers, or the service would wait for the next one.
+    this.#isOutdated = this.#permit !== undefined && this.#leaseMs !== this.asked.leaseMs &&
+      (this.#isOutdated || (this.asked.mayReplace && this.failure === undefined && this.stateAt(nowMs) !== "none"));
+    if (!this.#keepsPermit && this.#permit !== undefined && nowMs >= this.#vacateAtMs) {
       this.#vacateAtMs = nowMs + VACATE_MS;
       if (this.slot.vacate()) {
         this.#spent = this.#permit.lease;
         this.#permit = undefined;
+        this.#isOutdated = false;
         this.#dueAtMs = nowMs;
       }
     }
-    if (this.#asked !== undefined || this.isOver || nowMs < this.#dueAtMs) return undefined;
+    if (this.#sent !== undefined || this.isOver || nowMs < this.#dueAtMs) return undefined;
     const request: StoreRequest = this.#spent !== undefined
       ? { kind: "revoke", lease: this.#spent }
       : this.#permit !== undefined && this.#permit.lease !== NO_LEASE
       ? { kind: "renew", lease: this.#permit.lease }
-      : { kind: this.#isFree ? "claim" : "look" };
-    this.#asked = { request, atMs: nowMs };
+      : this.#isFree
+      ? { kind: "claim", leaseMs: this.#leaseMs }
+      : { kind: "look" };
+    this.#sent = { request, atMs: nowMs };
     return request;
   }
 
   onReply(reply: StoreReply, nowMs: number): void {
-    const { request, atMs } = this.#asked!;
-    this.#asked = undefined;
+    const { request, atMs } = this.#sent!;
+    this.#sent = undefined;
     this.#isFree = false;
     this.#dueAtMs = nowMs + RETRY_MS;
     this.failure = "failure" in reply ? reply.failure : undefined;
@@ -199,23 +218,27 @@ export class LeaseRenewer {
       if (request.kind === "revoke" && !this.isWanted) this.#spent = undefined;
       return;
     }
-    const { key, lease } = reply;
-    const isOwn = key !== undefined && key.lease === lease;
+    const { key, granted } = reply;
+    const isOwn = key !== undefined && key.lease === granted?.lease;
     this.otherOwner = isOwn ? undefined : key?.owner;
     if (request.kind === "revoke") {
       this.#spent = undefined;
       if (this.#permit === undefined) this.slot.clear();
     } else if (request.kind === "renew" && this.#permit?.lease !== request.lease) {
       // Ignore the reply, because the worker's permit was withdrawn while the renewal was in flight.
+    } else if (isOwn && request.kind === "claim" && this.#permit !== undefined && granted.leaseMs !== this.#leaseMs) {
+      // An exemption began during the claim, with other settings. Its worker has the times of another length.
+      this.#spent = key.lease;
     } else if (isOwn) {
+      const { leaseMs } = granted;
       // Align the renewal times of all this node's leases, so that the Raft store can confirm them with the same round
       // of heartbeats.
-      this.#dueAtMs = atMs < this.#renewFromMs ? nowMs : atMs + alignedDelayMs(RENEW_MS, atMs);
-      this.#leasedUntilMs = atMs + PERMIT_MS;
+      this.#dueAtMs = atMs < this.#renewFromMs ? nowMs : atMs + alignedDelayMs(leaseTiming(leaseMs).renewMs, atMs);
+      this.#leasedUntilMs = atMs + OWNER_SHARE * leaseMs;
       if (this.isExempt && this.#permit !== undefined) return this.#writeExempt(key.lease);
       // A worker that was exempt keeps its fence, which may be that of an earlier lease.
       const fence = this.#permit?.lease === key.lease ? this.#permit.fence : key.fence;
-      return this.#write({ lease: key.lease, fence, untilMs: this.#leasedUntilMs });
+      return this.#write({ ...termsOf(granted), fence, untilMs: this.#leasedUntilMs });
     } else if (this.isExempt) this.#writeExempt(NO_LEASE);
     else if (this.#permit !== undefined) {
       this.#write({ ...this.#permit, untilMs: 0 });
@@ -233,7 +256,9 @@ export class LeaseRenewer {
     if (lease === NO_LEASE) this.#leasedUntilMs = 0;
     const isWritten = permit?.untilMs === ENDLESS_MS && permit.lease === lease && permit.fence === exemption.fence &&
       this.#wasAlone === exemption.isAlone;
-    if (!isWritten) this.#write({ lease, fence: exemption.fence, untilMs: ENDLESS_MS }, exemption.isAlone);
+    if (isWritten) return;
+    const terms = termsOf({ lease, leaseMs: this.#leaseMs });
+    this.#write({ ...terms, fence: exemption.fence, untilMs: ENDLESS_MS }, exemption.isAlone);
   }
 
   /**
@@ -252,4 +277,8 @@ export class LeaseRenewer {
       this.failure = toCellError(error).message;
     }
   }
+}
+
+function termsOf({ lease, leaseMs }: GrantedLease): Pick<Permit, "lease" | "leaseMs"> {
+  return leaseMs === LEASE_MS ? { lease } : { lease, leaseMs };
 }

@@ -1,6 +1,12 @@
 import { SECOND, toCellError } from "../../base/mod.ts";
 import { AGENT_KEY_PREFIX, isSilence, type Item, type StoreClient } from "../../store/client/mod.ts";
-import { LEASE_MS, type OwnerKey, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
+import {
+  type GrantedLease,
+  type OwnerKey,
+  REQUEST_MS_MAX,
+  type StoreReply,
+  type StoreRequest,
+} from "./lease_renewer.ts";
 
 /**
  * Sends a `LeaseRenewer` request to the store. Every call is safe to repeat. A lease counts as this node's only if the
@@ -17,19 +23,19 @@ export async function askStore(
     case "look":
       return { key: await readKey() };
     case "claim": {
-      const { lease } = await client.ask("lease", { ttl_secs: LEASE_MS / SECOND }, REQUEST_MS_MAX);
+      const granted = grantOf(await client.ask("lease", { ttl_secs: request.leaseMs / SECOND }, REQUEST_MS_MAX));
       const range = { op: "range", key } as const;
       const { results } = await client.ask("txn", {
         if: [{ key, exists: false }],
-        then: [{ op: "write", key, value: node, lease }, range],
+        then: [{ op: "write", key, value: node, lease: granted.lease }, range],
         else: [range],
       }, REQUEST_MS_MAX);
-      return { key: ownerKeyOf(results.at(-1)?.items?.[0]), lease };
+      return { key: ownerKeyOf(results.at(-1)?.items?.[0]), granted };
     }
     case "renew": {
       const kept = await client.ask("keep_alive", { lease: request.lease }, REQUEST_MS_MAX).catch(unlessEnded);
       const found = await readKey();
-      return { key: found, lease: found?.owner === node ? kept?.lease : undefined };
+      return { key: found, granted: found?.owner === node ? kept && grantOf(kept) : undefined };
     }
     case "revoke": {
       const found = await readKey();
@@ -38,6 +44,10 @@ export async function askStore(
       return { key: undefined };
     }
   }
+}
+
+function grantOf({ lease, ttl_secs }: { readonly lease: number; readonly ttl_secs: number }): GrantedLease {
+  return { lease, leaseMs: Math.round(ttl_secs * SECOND) };
 }
 
 function ownerKeyOf(item: Item | null | undefined): OwnerKey | undefined {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { MINUTE, SECOND } from "../../base/mod.ts";
+import { LEASE_MS_MIN, MINUTE, SECOND } from "../../base/mod.ts";
 import { IS_SOAK, seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
 import { LEASE_MS } from "./lease_renewer.ts";
@@ -46,6 +46,32 @@ test.each<Mistake>([
 ])("the partitions find this mistake: the %s", (mistake) => {
   expect(() => {
     for (let seed = 1; seed <= 30; seed++) play(seed, mistake);
+  }).toThrow("two workers");
+}, SOAK_LIMIT_MS);
+
+/** Like `play`, while `failover_after` changes. */
+function playWithShortLeases(seed: number, mistake?: Mistake): LeaseSimulation {
+  const simulation = new LeaseSimulation(seed, mistake);
+  const { chance, group } = simulation;
+  for (let count = 0; count < PARTITIONS_PER_SEED; count++) {
+    simulation.leaseMs = chance.pick([LEASE_MS_MIN, LEASE_MS_MIN, 8 * SECOND, LEASE_MS]);
+    group.run(chance.next() * 2 * SECOND);
+    simulation.playPartition();
+  }
+  simulation.settle();
+  return simulation;
+}
+
+test(`no two workers in ${PARTITIONS} partitions while failover_after changes`, () => {
+  let takeovers = 0;
+  const seeds = { file: import.meta.path, test: "no two workers", count: PARTITIONS / PARTITIONS_PER_SEED };
+  forEachSeed(seeds, (seed) => void (takeovers += playWithShortLeases(seed).takeovers));
+  expect(takeovers).toBeGreaterThan(0);
+}, SOAK_LIMIT_MS);
+
+test("the partitions find a permit that follows the setting, and not the granted lease", () => {
+  expect(() => {
+    for (let seed = 1; seed <= 30; seed++) playWithShortLeases(seed, "permit follows the setting");
   }).toThrow("two workers");
 }, SOAK_LIMIT_MS);
 

@@ -146,3 +146,15 @@ test("the mark of a sole copy counts only with an endless permit of the same fen
   PermitFile.setSoleCopy("billing", undefined);
   expect(PermitFile.isSoleCopy("billing", 8)).toBe(false);
 });
+
+test("the permit of a short lease names no lease in the bytes that an earlier agent reads", () => {
+  const short = { ...permit(7), leaseMs: 5 * SECOND };
+  slot.write(short);
+  using file = PermitFile.open("billing")!;
+  expect(file.read()).toEqual(short);
+  expect(readFileSync(join(home, "run/billing.permit")).readBigUInt64LE(0)).toBe(0n);
+  for (const later of [permit(8), { ...permit(9), lease: 0 }]) {
+    slot.write(later);
+    expect(file.read()).toEqual(later);
+  }
+});

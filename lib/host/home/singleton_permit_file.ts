@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync, readdirSync, readSync, rmSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { ByteReader, ByteWriter, CellError, SECOND, tolerating } from "../../base/mod.ts";
+import { ByteReader, ByteWriter, CellError, LEASE_MS, tolerating } from "../../base/mod.ts";
 import { isReadOnly, LockRegister, tryLockExclusive } from "../sys/mod.ts";
 import { runDirectory } from "./home_paths.ts";
 import { ownFolder } from "./sandbox_environment.ts";
@@ -11,19 +11,23 @@ const CHECKSUM_BYTES = 4;
 const FILE_MODE = 0o600;
 /** The mark of a sole copy follows the permit, where earlier versions do not read. It has a version and a fence. */
 const MARK = { offset: FIELDS_BYTES + CHECKSUM_BYTES, bytes: 12, version: 1 } as const;
+/**
+ * The id and the length of a short lease follow the mark, with a version and a checksum. The permit itself then names no
+ * lease, because an agent of an earlier version would renew it and count on `LEASE_MS`. That agent takes a new lease.
+ */
+const SHORT_LEASE = { offset: MARK.offset + MARK.bytes, bytes: 24, version: 1 } as const;
 
+/** The `Permit.lease` of an exempt worker whose node has no lease. No real lease has this id. */
+export const NO_LEASE = 0;
 /** The `untilMs` of a permit that needs no renewal, because no other node may take over. */
 export const ENDLESS_MS: number = Number.MAX_SAFE_INTEGER;
-/**
- * How long an endless permit lasts after each read for a process that does not acknowledge it: a `cell exec`, or a worker
- * on macOS. The agent cannot wait for such a process to set its timer, so this is shorter than a lease.
- */
-export const UNACKNOWLEDGED_MS: number = 10 * SECOND;
 
 /** A node's right to run the one instance of an `exactly-one` service. */
 export interface Permit {
   /** The id of the lease in the store on which the permit is based. */
   readonly lease: number;
+  /** The length of that lease, if it is not `LEASE_MS`. It stays the same for as long as a worker has the permit. */
+  readonly leaseMs?: number;
   readonly fence: number;
   /** The worker must be dead by this time of `bootMs`; 0 once the permit is withdrawn. See also `ENDLESS_MS`. */
   readonly untilMs: number;
@@ -146,14 +150,15 @@ export class PermitFile {
   }
 
   #readStored(): Permit | undefined {
-    const bytes = new Uint8Array(FIELDS_BYTES + CHECKSUM_BYTES);
+    const bytes = new Uint8Array(SHORT_LEASE.offset + SHORT_LEASE.bytes);
     readSync(this.fd, bytes, 0, bytes.length, 0);
-    const fields = bytes.subarray(0, FIELDS_BYTES);
-    if (new ByteReader(bytes.subarray(FIELDS_BYTES)).uint32("the checksum") !== Bun.hash.crc32(fields)) {
-      return undefined;
-    }
-    const reader = new ByteReader(fields);
-    return { lease: reader.uint53("the lease"), fence: reader.uint53("the fence"), untilMs: reader.uint53("the time") };
+    const reader = checkedReader(bytes.subarray(0, MARK.offset));
+    if (reader === undefined) return undefined;
+    const lease = reader.uint53("the lease");
+    const permit = { lease, fence: reader.uint53("the fence"), untilMs: reader.uint53("the time") };
+    const short = lease === NO_LEASE ? checkedReader(bytes.subarray(SHORT_LEASE.offset)) : undefined;
+    if (short?.uint32("the version") !== SHORT_LEASE.version) return permit;
+    return { ...permit, lease: short.uint53("the short lease"), leaseMs: short.uint53("its length") };
   }
 
   /**
@@ -166,10 +171,16 @@ export class PermitFile {
   }
 
   /** Like `write`, for a later deadline of the same permit. The last renewal stays valid for concurrent readers. */
-  writeRenewal({ lease, fence, untilMs }: Permit): void {
+  writeRenewal({ lease, leaseMs = LEASE_MS, fence, untilMs }: Permit): void {
     if (this.isRemoved) throw new CellError("FAILED_PRECONDITION", `${this.path} was removed`);
-    const fields = new ByteWriter().uint53(lease).uint53(fence).uint53(Math.floor(untilMs)).finish();
-    const bytes = new ByteWriter().raw(fields).uint32(Bun.hash.crc32(fields)).finish();
+    const isShort = leaseMs !== LEASE_MS;
+    if (isShort || lease === NO_LEASE) {
+      const short = new ByteWriter().uint32(SHORT_LEASE.version).uint53(lease).uint53(leaseMs).finish();
+      const bytes = isShort ? withChecksum(short) : new Uint8Array(SHORT_LEASE.bytes);
+      writeSync(this.fd, bytes, 0, bytes.length, SHORT_LEASE.offset);
+    }
+    const fields = new ByteWriter().uint53(isShort ? NO_LEASE : lease).uint53(fence).uint53(Math.floor(untilMs));
+    const bytes = withChecksum(fields.finish());
     writeSync(this.fd, bytes, 0, bytes.length, 0);
   }
 
@@ -190,6 +201,17 @@ export class PermitFile {
   [Symbol.dispose](): void {
     this.close();
   }
+}
+
+function withChecksum(fields: Uint8Array): Uint8Array {
+  return new ByteWriter().raw(fields).uint32(Bun.hash.crc32(fields)).finish();
+}
+
+/** Returns a reader of the fields that `withChecksum` got; undefined if the checksum is wrong. */
+function checkedReader(bytes: Uint8Array): ByteReader | undefined {
+  const fields = bytes.subarray(0, -CHECKSUM_BYTES);
+  const checksum = new ByteReader(bytes.subarray(-CHECKSUM_BYTES)).uint32("the checksum");
+  return checksum === Bun.hash.crc32(fields) ? new ByteReader(fields) : undefined;
 }
 
 function markOf(fence: number): Uint8Array {

@@ -300,6 +300,12 @@ export const CELL_KEYS = {
       doc:
         "Whether another node takes over from a lost owner by itself. With [manual failover](../services/data.md#manual-failover), the owner runs without a majority.",
     }),
+    failoverAfterMs: cellKey("cell.data.failover_after", "0.5.0", duration("5s", "15s"), {
+      unset: '`"15s"`',
+      insteadOfUpgrade: "remove `failover_after` from cell.toml",
+      doc:
+        "How long a lost owner keeps its lease. A shorter one fails over sooner, and restarts the service after a shorter stall: 2.5 s instead of 6 s.",
+    }),
     exclude: cellKey("cell.data.exclude", "0.2.0", listOf(text('a list of patterns such as ["tmp/", "*.log"]'), 64), {
       default: [],
       doc: "Files that are neither copied nor backed up, written as in `.gitignore`.",

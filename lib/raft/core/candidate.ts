@@ -43,6 +43,10 @@ export class Candidate {
     if (isPreVote === (this.campaign === "pre_vote")) this.#votes.set(from, isGranted);
   }
 
+  hasVoteOf(voter: MemberId): boolean {
+    return this.#votes.get(voter) === true;
+  }
+
   /** Returns the election's result so far. The candidate's own vote counts only once it is durable. */
   result(): VoteResult {
     const { id, configurations, writes } = this.state;

@@ -38,7 +38,8 @@ export class Leader {
   #lastIndexAtTick = 0;
   #roundAtTick = 0;
 
-  constructor(private readonly state: MemberState, nowMs: number) {
+  /** For `unledSinceMs`, see `Raft.unledSinceMs`. */
+  constructor(private readonly state: MemberState, nowMs: number, readonly unledSinceMs: number) {
     this.nextAtMs = nowMs;
     this.peers = new RaftPeers(state);
     this.peers.follow(nowMs);

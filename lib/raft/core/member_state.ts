@@ -25,6 +25,8 @@ export class MemberState {
    * or term.
    */
   leaderHeardAtMs: number;
+  /** The leader that was heard then, and its term. */
+  lastLeader: { readonly id: MemberId; readonly term: number } | undefined;
   /** The snapshot that is being received from a leader. */
   partialSnapshot: PartialSnapshot | undefined;
   #ballot: Ballot;

@@ -45,6 +45,15 @@ export class Raft {
     return this.#hasFailed ? undefined : this.#roles.current.leaderId;
   }
 
+  /**
+   * A time after which no read began that an earlier leader has confirmed, and no command that it has committed. Undefined
+   * unless this member leads. It lies up to an election timeout before the election, as far as the voters' clocks are true.
+   */
+  get unledSinceMs(): number | undefined {
+    const role = this.#roles.current;
+    return role.kind === "leader" ? role.unledSinceMs : undefined;
+  }
+
   get term(): number {
     return this.#state.term;
   }

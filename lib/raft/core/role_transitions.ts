@@ -75,9 +75,21 @@ export class RoleTransitions {
     if (result === "lost") this.resign(nowMs);
     if (result !== "won") return;
     if (this.current.campaign === "pre_vote") return this.#campaign("vote", nowMs);
-    const leader = new Leader(this.state, nowMs);
+    const leader = new Leader(this.state, nowMs, nowMs - this.#provenSilenceMs(this.current, nowMs));
     this.#become(leader);
     leader.tick(nowMs);
+  }
+
+  /**
+   * Returns for how long the won election proves that no earlier leader has had a quorum. Each voter had heard no leader
+   * for an election timeout, and each quorum of the last leader has one of them. That proves nothing if the last leader
+   * has asked for the election, or is a voter, since it does not hear itself. Leaders before it ended before it began.
+   */
+  #provenSilenceMs(winner: Candidate, nowMs: number): number {
+    const { lastLeader, term, options } = this.state;
+    const isProven = winner.campaign === "vote" && !this.#isLed(nowMs) && lastLeader?.term === term - 1 &&
+      !winner.hasVoteOf(lastLeader.id);
+    return isProven ? options.electionTimeoutMs : 0;
   }
 
   /** Whether there is a leader as far as this member knows, or was one a moment ago. */
@@ -99,7 +111,10 @@ export class RoleTransitions {
       const found = `${message.from} and ${leaderId} both lead in term ${state.term}`;
       throw new CellError("DATA_LOSS", `following the leader: ${found}; one of their voters has forgotten its vote`);
     }
-    if (leaderId === undefined) this.#become(new Follower(state, message.from, nowMs));
+    if (leaderId === undefined) {
+      this.#become(new Follower(state, message.from, nowMs));
+      state.lastLeader = { id: message.from, term: state.term };
+    }
     state.leaderHeardAtMs = nowMs;
     if (this.current.kind === "follower") this.current.hear(message, nowMs);
   }

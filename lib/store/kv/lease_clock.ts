@@ -1,4 +1,5 @@
-import { SECOND } from "../../base/mod.ts";
+import { LEASE_MS, SECOND } from "../../base/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
 import { changesToEnd, type Lease, type LeasesNow, orderedName } from "./leases.ts";
 import { CHANGES_MAX } from "./store_limits.ts";
 import { OrderedMap } from "./btree/ordered_map.ts";
@@ -30,6 +31,9 @@ interface Deadline extends Keyed {
  * later is confirmed** (`Raft.read`), and only if the lease still exists then. That proves that no other leader had
  * been elected when the keep-alive arrived, so the next leader restarts the TTL at a later time. Without the rule, a
  * partitioned leader would grant time that the new leader does not know of.
+ *
+ * The short lease of a service with `failover_after` is timed from `Raft.unledSinceMs` instead. By the same rule no
+ * answered keep-alive arrived later, and the election does not add its whole length to the service's failover.
  */
 export class LeaseClock {
   /** The deadlines, sorted by time and then by lease. */
@@ -39,8 +43,12 @@ export class LeaseClock {
   #lastId = 0;
 
   /** `leases` is the store's live view of its leases. */
-  constructor(private readonly leases: LeasesNow, nowMs: number) {
+  constructor(private readonly leases: LeasesNow, nowMs: number, unledSinceMs: number = nowMs) {
     this.notice(nowMs);
+    for (const lease of leases.items()) {
+      const isShort = lease.owner === NUCLEUS && lease.ttlMs < LEASE_MS;
+      if (isShort) this.#set({ lease, atMs: unledSinceMs + lease.ttlMs, isEnding: false });
+    }
   }
 
   /** The earliest known expiry, when `takeExpired` should be called; Infinity if there are no leases. */

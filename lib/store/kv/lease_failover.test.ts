@@ -33,3 +33,26 @@ test("a lease has its full time after a change of leaders, and ends then with it
   client.stop();
   expirers.stop();
 });
+
+test("an election adds less to an agent's short lease than to any other", () => {
+  const group = new SimulatedGroup(STORE, { seed: 1, machines: ["a", "b", "c"], founders: 3 });
+  const client = new RetryingClient(group);
+  const expirers = new SimulatedLeaseExpirers(client);
+  const leases: Record<string, number> = {};
+  for (const caller of ["nucleus", "client"]) {
+    client.command({ caller, action: { kind: "grant_lease", ttlMs: 5 * SECOND } }, (answer) => {
+      if (answer.kind === "lease") leases[caller] = answer.lease;
+    });
+  }
+  group.runUntil("two leases", () => Object.keys(leases).length === 2, 5 * SECOND);
+  group.run(SECOND);
+  group.crash(group.leader!.id);
+  group.runUntil("a new leader", () => group.leader !== undefined, 5 * SECOND);
+  const left = () => Object.keys(leases).filter((caller) => group.leader!.machine.store.lease(leases[caller]!)).sort();
+  group.run(4.45 * SECOND);
+  expect(left()).toEqual(["client", "nucleus"]);
+  group.run(0.15 * SECOND);
+  expect(left()).toEqual(["client"]);
+  client.stop();
+  expirers.stop();
+});

@@ -11,15 +11,17 @@ export class LeaseExpirer {
 
   /**
    * Updates the clock and returns the expired leases. `term` is the term in which this member leads, or undefined if it
-   * does not.
+   * does not. For `unledSinceMs`, see `Raft.unledSinceMs`.
    */
-  follow(term: number | undefined, store: KeyValueStore, nowMs: number): number[] {
+  follow(term: number | undefined, store: KeyValueStore, nowMs: number, unledSinceMs?: number): number[] {
     if (term === undefined) {
       this.#clock = undefined;
       return [];
     }
     if (this.#clock?.term !== term || this.#clock.store !== store) {
-      this.#clock = { term, store, leases: new LeaseClock(store.leases, nowMs) };
+      // A second clock in one term does not know the keep-alives that the first one has answered.
+      const sinceMs = this.#clock?.term === term ? nowMs : unledSinceMs;
+      this.#clock = { term, store, leases: new LeaseClock(store.leases, nowMs, sinceMs) };
     }
     const { leases } = this.#clock;
     leases.notice(nowMs);

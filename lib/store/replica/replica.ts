@@ -258,7 +258,7 @@ export class Replica {
 
   /** If this member is the leader, proposes a command that ends the expired leases. */
   #endLeases(now: number): void {
-    const leases = this.#leases.follow(this.isLeader ? this.term : undefined, this.store, now);
+    const leases = this.#leases.follow(this.isLeader ? this.term : undefined, this.store, now, this.raft.unledSinceMs);
     if (leases.length === 0) return;
     this.propose(tagCommand(STORE_TAG, encodeCommand({ caller: "", action: { kind: "end_leases", leases } })));
   }

@@ -65,6 +65,7 @@ export const KEY_SAMPLES: Readonly<Record<string, readonly [value: string, compa
   "cell.data.stay_up": ["true"],
   "cell.data.min_copies": ["1"],
   "cell.data.failover": ['"manual"'],
+  "cell.data.failover_after": ['"5s"'],
   "cell.data.exclude": ['["tmp/"]'],
   "cell.data.open_files": ["true", COMMAND],
   "cell.data.trust_fsync": ["true", `${COMMAND}\ncell.data.open_files = true`],

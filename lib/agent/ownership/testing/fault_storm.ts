@@ -1,4 +1,4 @@
-import { MS, SECOND, tolerating } from "../../../base/mod.ts";
+import { LEASE_MS_MIN, MS, SECOND, tolerating } from "../../../base/mod.ts";
 import { Random } from "../../../base/sim/mod.ts";
 import { CURRENT } from "../../../fleet/core/testing/hello_service_fixture.ts";
 import { isReserved, minCopiesOf } from "../../../data/replication/mod.ts";
@@ -52,6 +52,16 @@ const STAY_UP_SETTINGS: readonly WorldOptions["settings"][] = [
   { copies: 3 },
 ];
 
+const SHORT_LEASE_SETTINGS: readonly WorldOptions["settings"][] = [
+  { copies: 3, failoverAfterMs: LEASE_MS_MIN },
+  { copies: 3, failoverAfterMs: LEASE_MS_MIN },
+  { copies: 2, minCopies: 1, failoverAfterMs: LEASE_MS_MIN },
+  { copies: 1, failoverAfterMs: LEASE_MS_MIN },
+  { copies: 3, failoverAfterMs: 9 * SECOND },
+  { copies: 3 },
+  { copies: 3, failover: "manual" },
+];
+
 const FAULTS: Record<string, Event> = {
   "power cut": (node) => node.cutPower(),
   "reboot": reboot,
@@ -98,6 +108,14 @@ const STAY_UP_COMMANDS: Record<string, Event> = {
     void (member.traits = { ...member.traits, isPublic: !member.traits.isPublic }),
 };
 
+/** The commands that change `failover_after`. */
+const SHORT_LEASE_COMMANDS: Record<string, Event> = {
+  "other settings": (node, world) => world.deploy(node, "good", world.random.pick(SHORT_LEASE_SETTINGS)),
+  "other settings that are undone": (node, world) =>
+    world.deploy(node, "broken", world.random.pick(SHORT_LEASE_SETTINGS)),
+  "default lease": (node, world) => world.deploy(node, "good", { copies: 3 }),
+};
+
 /** A storm has one of these groups. Both begin new histories, and the invariants could not tell those apart. */
 const NEW_HISTORIES: readonly Record<string, Event>[] = [{
   "uncopied release": (node, world) => world.deploy(node, "uncopied"),
@@ -123,6 +141,13 @@ export function stayUpStorm(seed: number): void {
   const later = random.integer(0, nodes.length - 1);
   const world = new World({ seed, nodes, later, settings: { copies: 3, stayUp: true } });
   runStorm(world, random, { ...COMMANDS, ...STAY_UP_COMMANDS, ...random.pick(NEW_HISTORIES) });
+}
+
+/** Like `storm`, with `failover_after`. */
+export function shortLeaseStorm(seed: number): void {
+  const random = new Random(seed);
+  const world = new World({ seed, nodes: random.pick(CLUSTERS), settings: SHORT_LEASE_SETTINGS[0]! });
+  runStorm(world, random, { ...COMMANDS, ...SHORT_LEASE_COMMANDS, ...random.pick(NEW_HISTORIES) });
 }
 
 function runStorm(world: World, random: Random, commands: Record<string, Event>): void {

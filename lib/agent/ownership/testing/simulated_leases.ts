@@ -23,6 +23,7 @@ export class SimulatedLeases implements ServiceLeases {
   }
 
   exempt(_service: string, exemption: Exemption | undefined): void {
+    this.#renewer.asked = this.agent.ownership.askedLease(SERVICE);
     if (this.#renewer.exempt(exemption, this.agent.node.clock.nowMs)) this.#schedule(0);
   }
 
@@ -50,6 +51,7 @@ export class SimulatedLeases implements ServiceLeases {
 
   #step(): void {
     const { node, node: { clock }, ownership } = this.agent;
+    this.#renewer.asked = ownership.askedLease(SERVICE);
     const request = this.#renewer.next(clock.nowMs);
     if (request !== undefined) void this.#send(request);
     this.#schedule(clock.untilMs(this.#renewer.nextAtMs(clock.nowMs)));

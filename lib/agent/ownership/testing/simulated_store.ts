@@ -1,10 +1,5 @@
 import type { Timeline } from "../../../base/sim/mod.ts";
-import {
-  LEASE_MS,
-  type OwnerKey,
-  type StoreReply,
-  type StoreRequest,
-} from "../../../fleet/exactly_one/lease_renewer.ts";
+import { type OwnerKey, type StoreReply, type StoreRequest } from "../../../fleet/exactly_one/lease_renewer.ts";
 import type { OwnerRecord, StoredRecord } from "../../../data/replication/mod.ts";
 
 /** The service's two keys in a linearizable store. The simulation of `exactly_one` runs the lease on the real Raft. */
@@ -14,11 +9,12 @@ export class SimulatedStore {
   isDown = false;
   #key: OwnerKey | undefined;
   #keyEndsAt = 0;
+  #leaseMs = 0;
   #revision = 0;
 
   constructor(private readonly timeline: Timeline) {}
 
-  /** The lease's key. It ends as early as the real one can: an election only prolongs it. */
+  /** The lease's key. It ends as early as the real one can: no election shortens it. */
   get key(): OwnerKey | undefined {
     return this.timeline.now < this.#keyEndsAt ? this.#key : undefined;
   }
@@ -27,11 +23,12 @@ export class SimulatedStore {
   answer(node: string, request: StoreRequest): StoreReply {
     if (request.kind === "look") return { key: this.key };
     const lease = "lease" in request ? request.lease : ++this.#revision;
-    const isNew = request.kind === "claim" && this.key === undefined;
-    if (isNew) this.#key = { lease, fence: lease, owner: node };
-    else if (this.key?.lease !== lease) return { key: this.key };
-    this.#keyEndsAt = request.kind === "revoke" ? 0 : this.timeline.now + LEASE_MS;
-    return { key: this.key, lease };
+    if (request.kind === "claim" && this.key === undefined) {
+      this.#key = { lease, fence: lease, owner: node };
+      this.#leaseMs = request.leaseMs;
+    } else if (this.key?.lease !== lease) return { key: this.key };
+    this.#keyEndsAt = request.kind === "revoke" ? 0 : this.timeline.now + this.#leaseMs;
+    return { key: this.key, granted: { lease, leaseMs: this.#leaseMs } };
   }
 
   /** See `RecordStore.swap`. */

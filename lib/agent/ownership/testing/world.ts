@@ -1,6 +1,7 @@
 import { drainMicrotasks } from "bun:jsc";
 import {
   COPIES_CONDITION,
+  failoverAfterCondition,
   MANUAL_FAILOVER_CONDITION,
   MINUTE,
   MS,
@@ -8,6 +9,7 @@ import {
   STAY_UP_CONDITION,
 } from "../../../base/mod.ts";
 import { Random, type Timeline } from "../../../base/sim/mod.ts";
+import { LAN, type MembershipOptions } from "../../../cluster/gossip/membership/mod.ts";
 import type { Release } from "../../../fleet/core/mod.ts";
 import { type NodeTraits, wordOf } from "../../../fleet/core/testing/simulated_agent.ts";
 import { SimulatedFleet } from "../../../fleet/core/testing/simulated_fleet.ts";
@@ -24,6 +26,9 @@ const DRIFT_MAX = 0.001;
 const STORE_MEMBERS = 3;
 const SHOWN_NOTES = 80;
 
+/** A release's `[cell.data]`. */
+type DataKeys = CopySettings & { readonly failoverAfterMs?: number };
+
 /** How a world is made. */
 export interface WorldOptions {
   readonly seed: number;
@@ -36,9 +41,11 @@ export interface WorldOptions {
   /** @default "good" */
   readonly firstRelease?: ReleaseKind;
   /** The first release's `[cell.data]`. */
-  readonly settings: CopySettings;
+  readonly settings: DataKeys;
   /** @default none */
   readonly mistake?: Mistake | undefined;
+  /** The timings of gossip. @default those of a LAN */
+  readonly membership?: MembershipOptions;
 }
 
 /**
@@ -62,15 +69,15 @@ export class World {
   readonly #later: SimulatedNode[];
   readonly #cuts: (readonly [SimulatedNode, SimulatedNode])[] = [];
   readonly #notes: string[] = [];
-  readonly #settings = new Map<string, CopySettings>();
+  readonly #settings = new Map<string, DataKeys>();
   #ids = 0;
 
   /** The service runs, and has answered a write. */
   constructor(readonly options: WorldOptions) {
-    const { seed, nodes, later = 0, firstRelease = "good" } = options;
+    const { seed, nodes, later = 0, firstRelease = "good", membership = LAN } = options;
     const random = this.random = new Random(seed ^ 0xda7a);
     const skews = nodes.map(() => ({ offsetMs: random.integer(0, SECOND), drift: random.integer(-1, 1) * DRIFT_MAX }));
-    this.#fleet = new SimulatedFleet({ seed, nodes, later, skew: (index) => skews[index]! });
+    this.#fleet = new SimulatedFleet({ seed, nodes, later, membership, skew: (index) => skews[index]! });
     this.timeline = this.#fleet.gossip.timeline;
     this.store = new SimulatedStore(this.timeline);
     this.nodes = this.#fleet.nodes.map((member) => new SimulatedNode(this, member));
@@ -101,7 +108,7 @@ export class World {
   deploy(
     { member, member: { changes } }: SimulatedNode,
     kind: ReleaseKind,
-    settings: CopySettings = this.options.settings,
+    settings: DataKeys = this.options.settings,
   ): void {
     const asked = { keep: "exactly-one", where: kind.includes("uncopied") ? [] : this.conditionsOf(settings) } as const;
     changes.assertOneSetOfFiles(SERVICE, changes.sizing(SERVICE, asked));
@@ -113,17 +120,18 @@ export class World {
   }
 
   /** Returns the placement conditions of a package with this `[cell.data]`. */
-  conditionsOf({ failover, stayUp }: CopySettings): string[] {
+  conditionsOf({ failover, failoverAfterMs, stayUp }: DataKeys): string[] {
     return [
       COPIES_CONDITION,
       ...failover === "manual" ? [MANUAL_FAILOVER_CONDITION] : [],
       ...stayUp && failover === undefined ? [STAY_UP_CONDITION] : [],
+      ...failoverAfterMs === undefined ? [] : [failoverAfterCondition(failoverAfterMs)],
       ...failover === "manual" || stayUp ? this.older.map(({ name }) => `node!=${name}`) : [],
     ];
   }
 
   /** Returns a release's `[cell.data]`. */
-  settingsOf(release: Release): CopySettings {
+  settingsOf(release: Release): DataKeys {
     return this.#settings.get(wordOf(release.package))!;
   }
 

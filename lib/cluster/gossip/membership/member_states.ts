@@ -174,7 +174,7 @@ export class MemberStates {
       if (entry.state !== "suspect" && entry.state !== "failed") continue;
       this.hearSuspect({ ...entry, from: this.context.self.id }, nowMs);
       const accused = this.table.get(entry.id);
-      if (accused?.state === "suspect" && accusations++ < ACCUSATIONS_PER_MERGE_MAX) this.#tellAccused(accused);
+      if (accused?.state === "suspect" && accusations++ < ACCUSATIONS_PER_MERGE_MAX) this.tellAccused(accused);
     }
   }
 
@@ -229,7 +229,7 @@ export class MemberStates {
   }
 
   /** Tells a member directly that it is suspect, ahead of the gossip. */
-  #tellAccused({ id, incarnation, address }: Member): void {
+  tellAccused({ id, incarnation, address }: Member): void {
     const { packets, self, options } = this.context;
     if (!options.isPlainSwim) packets.send({ id, address }, { kind: "suspect", id, incarnation, from: self.id });
   }

@@ -222,6 +222,16 @@ export class Membership {
     });
   }
 
+  /** Suspects an alive member without a probe, because the caller has other evidence, and tells the member so. */
+  suspect(id: NodeId, nowMs: number): Effect[] {
+    return this.#input(nowMs, () => {
+      const member = this.#states.table.get(id);
+      if (member?.state !== "alive") return;
+      this.#states.suspect(member, nowMs);
+      this.#states.tellAccused(member);
+    });
+  }
+
   /**
    * Declares a suspect failed before its suspicion times out, because the caller has other evidence. Does nothing to a
    * member in any other state. The member can refute the failure as usual.

@@ -153,6 +153,7 @@ export class SimulatedAgent {
             this.#wake();
           }),
       },
+      suspect: (node) => gossip.do((core, nowMs) => core.suspect(node, nowMs)),
       failSuspect: (node) => gossip.do((core, nowMs) => core.failSuspect(node, nowMs)),
       host: this.host,
       leases: world.leasesOf(this),

@@ -20,6 +20,7 @@ export class LeaseSimulation implements SimulationContext {
   readonly simulatedNodes: readonly SimulatedNode[];
   /** How often a worker has begun on another node than the one before it. */
   takeovers = 0;
+  leaseMs = LEASE_MS;
   readonly #store: SimulatedStore;
   readonly #cuts = new Set<string>();
   #last: { readonly simulated: SimulatedNode; readonly fence: number } | undefined;
@@ -97,7 +98,7 @@ export class LeaseSimulation implements SimulationContext {
     const first = (chance.withProbability(0.7) ? this.running : undefined) ?? chance.pick(simulatedNodes);
     const side = simulatedNodes.filter((simulated) => simulated === first || chance.withProbability(0.2));
     const rest = simulatedNodes.filter((simulated) => !side.includes(simulated));
-    const durationMs = chance.next() * 2 * LEASE_MS;
+    const durationMs = chance.next() * 2 * this.leaseMs;
     this.part(chance.withProbability(0.8) ? side : rest, chance.withProbability(0.25));
     const chosen = [chance.withProbability(0.7) ? first : chance.pick(side), chance.pick(rest)];
     for (const simulated of simulatedNodes) {

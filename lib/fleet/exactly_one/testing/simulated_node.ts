@@ -1,4 +1,5 @@
-import { SECOND } from "../../../base/mod.ts";
+import { LEASE_MS, SECOND } from "../../../base/mod.ts";
+import { OWNER_SHARE } from "../../../store/kv/mod.ts";
 import type { Permit } from "../../../host/home/mod.ts";
 import type { Random, SimulatedClock, Timeline } from "../../../base/sim/mod.ts";
 import { LeaseRenewer, type PermitSlot, type StoreReply, type StoreRequest } from "../lease_renewer.ts";
@@ -11,13 +12,16 @@ const START_MS_MAX = 1 * SECOND;
 export type Mistake =
   | "worker waits for its agent"
   | "permit lasts the whole lease"
-  | "lease is given back before the worker ends";
+  | "lease is given back before the worker ends"
+  | "permit follows the setting";
 
 /** The world around a `SimulatedNode`. */
 export interface SimulationContext {
   readonly timeline: Timeline;
   readonly chance: Random;
   readonly mistake: Mistake | undefined;
+  /** The service's `failover_after`. */
+  readonly leaseMs: number;
   ask(node: string, request: StoreRequest, done: (reply: StoreReply) => void): void;
   /** Throws if another worker lives, or the fence is too low. */
   onWorker(simulated: SimulatedNode, fence: number): void;
@@ -76,6 +80,10 @@ export class SimulatedNode implements PermitSlot {
   write(permit: Permit): void {
     const isTooLong = this.context.mistake === "permit lasts the whole lease" && permit.untilMs > 0;
     this.#file = isTooLong ? { ...permit, untilMs: permit.untilMs + 3 * SECOND } : permit;
+    if (this.context.mistake === "permit follows the setting" && permit.untilMs > 0) {
+      const surplusMs = OWNER_SHARE * (this.context.leaseMs - (permit.leaseMs ?? LEASE_MS));
+      this.#file = { ...permit, untilMs: permit.untilMs + surplusMs };
+    }
     // A worker that is blocked does not see a withdrawal: its timer stays as it was.
     if (this.hasWorker && this.#worker!.fence === permit.fence && permit.untilMs > 0) {
       this.#worker!.untilMs = this.#file.untilMs;
@@ -105,6 +113,7 @@ export class SimulatedNode implements PermitSlot {
     if (renewer === undefined) return;
     if (timeline.now < this.#stalledUntil) return this.#arm(this.#stalledUntil - timeline.now);
     renewer.isWanted = this.#isWanted;
+    renewer.asked = { leaseMs: this.context.leaseMs, mayReplace: true };
     const request = renewer.next(this.clock.nowMs);
     if (request !== undefined) this.context.ask(this.name, request, (reply) => this.#hear(renewer, reply));
     this.#supervise(renewer.fenceAt(this.clock.nowMs));

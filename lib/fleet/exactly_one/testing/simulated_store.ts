@@ -2,7 +2,7 @@ import { MS } from "../../../base/mod.ts";
 import { type Action, type Answer, encodeCommand, type KeyValueStore } from "../../../store/kv/mod.ts";
 import { RetryingClient, type StoreGroup } from "../../../store/kv/testing/retrying_client.ts";
 import { SimulatedLeaseExpirers } from "../../../store/kv/testing/simulated_lease_expirers.ts";
-import { LEASE_MS, type OwnerKey, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "../lease_renewer.ts";
+import { type OwnerKey, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "../lease_renewer.ts";
 
 const KEY = "holder";
 const EXPIRY_TICK_MS = 200 * MS;
@@ -32,9 +32,11 @@ export class SimulatedStore {
     if (leader === undefined) return;
     const reply = (store: KeyValueStore, lease?: number): void => {
       const key = keyIn(store);
+      const found = lease === undefined ? undefined : store.lease(lease);
+      const granted = found && { lease: found.id, leaseMs: found.ttlMs };
       // Some answers are held up on their way.
       const wayMs = chance.withProbability(0.02) ? chance.next() * REQUEST_MS_MAX : WAY_MS;
-      timeline.after(wayMs, () => this.passes(leader, node) && finish({ key, lease }));
+      timeline.after(wayMs, () => this.passes(leader, node) && finish({ key, granted }));
     };
     this.#serve(leader, node, request, reply);
   }
@@ -56,7 +58,7 @@ export class SimulatedStore {
       case "look":
         return read(reply);
       case "claim":
-        return command({ kind: "grant_lease", ttlMs: LEASE_MS }, (_, answer) => {
+        return command({ kind: "grant_lease", ttlMs: request.leaseMs }, (_, answer) => {
           if (answer.kind === "lease") command(claim(node, answer.lease), (store) => reply(store, answer.lease));
         });
       case "renew":

@@ -30,7 +30,7 @@ export class SimulatedLeaseExpirers {
     const { term } = member.raft;
     const known = this.#clocks.get(member);
     if (known?.term === term) return known.clock;
-    const clock = new LeaseClock(member.machine.store.leases, nowMs);
+    const clock = new LeaseClock(member.machine.store.leases, nowMs, member.raft.unledSinceMs);
     this.#clocks.set(member, { term, clock });
     return clock;
   }
