@@ -300,7 +300,7 @@ export const CELL_KEYS = {
       doc:
         "Whether another node takes over from a lost owner by itself. With [manual failover](../services/data.md#manual-failover), the owner runs without a majority.",
     }),
-    failoverAfterMs: cellKey("cell.data.failover_after", "0.5.0", duration("5s", "15s"), {
+    failoverAfterMs: cellKey("cell.data.failover_after", "0.4.0", duration("5s", "15s"), {
       unset: '`"15s"`',
       insteadOfUpgrade: "remove `failover_after` from cell.toml",
       doc:

@@ -89,3 +89,9 @@ test("a command of a Python package needs a new node with python3, unless Cell 0
   expect(versionNeeds(withFiles())).toEqual([]);
   expect(conditionsOfPackage(withFiles()).join()).toContain("gunicorn");
 });
+
+test("an older node is refused failover_after by name", () => {
+  const manifest = manifestOf('[cell.data]\nfailover_after = "5s"');
+  expect(versionNeeds(manifest).at(-1)!.refusal).toContain("too old for failover_after");
+  expect(formatOf(manifest)).toBe(9);
+});
