@@ -15,7 +15,7 @@ type Node = Pick<Member, "id" | "name">;
 export function command(program: Program): AnyCommand {
   return createCommand("move", {
     description: "Move the replicas of a kept service from one node to another, with its settings and secrets. " +
-      "The old instances end when the new ones answer: no call fails.",
+      "The old instances end when the new ones answer. An exactly-one service, or one with data, pauses.",
     examples: [
       ["cell move hello pi vps", "from pi to vps"],
       ["cell move notes pi vps --leave-data", "its files stay on pi"],

@@ -29,8 +29,8 @@ const FINDINGS_MS_MAX = 3 * SECOND;
 /** `cell restart` */
 export function command(): AnyCommand {
   return createCommand("restart", {
-    description: "Replace every instance of a deployed service by a fresh one, without downtime: each old one " +
-      "finishes its calls after a new one has taken its place. When a fresh one fails, the old ones stay.",
+    description: "Replace every instance of a deployed service by a fresh one. An old one ends after its calls, " +
+      "and stays if the fresh one fails. A service with [cell.data], volumes or a fixed port stops first, and pauses.",
     examples: [
       ["cell restart hello", "also starts a stopped or crash-looping service"],
       ["cell restart nucleus", "the agent executes its binary anew"],

@@ -18,7 +18,7 @@ import { printJson } from "../terminal/stdout.ts";
 /** `cell rm` */
 export function command(program: Program): AnyCommand {
   return createCommand("rm", {
-    description: "Remove a deployed service with its settings, releases and logs. " +
+    description: "Remove a deployed service with its settings, secrets, releases and logs. " +
       "Its instances finish their calls first. Its files in data/ stay.",
     examples: [
       ["cell rm hello", "all of it"],

@@ -31,7 +31,7 @@ const SERVICE = "a deployed, installed or kept service";
 export function command(): AnyCommand {
   return createCommand("secret", {
     description: "Give a service passwords and keys as environment variables. They are encrypted " +
-      "for the nodes that may run it, and no command shows a value.",
+      "for the nodes that may run it. Anyone who may deploy or use `cell exec` can read them.",
     examples: [
       ["cell secret set hello DB_PASSWORD", "asks for the value, and rolls it out"],
       ["cell secret import", "all that an imported Compose file needs"],
