@@ -7,6 +7,7 @@ const DOCS = join(import.meta.dir, "../../docs");
 /** The pages for users, as patterns below `docs`, in the order in which `cell help guide` lists them. */
 export const USER_PAGES: readonly string[] = [
   "start/*.md",
+  "recipes/*.md",
   "services/*.md",
   "operating/*.md",
   "cluster/*.md",

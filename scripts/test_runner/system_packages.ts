@@ -20,6 +20,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "golang-go": ["go", "gofmt"],
   "iproute2": ["ip", "ss"],
   "iptables": ["iptables"],
+  "lego": ["lego"],
   "libarchive-tools": ["bsdtar"],
   "libc6-arm64-cross": ["/usr/aarch64-linux-gnu"],
   "libnss3-tools": ["certutil"],

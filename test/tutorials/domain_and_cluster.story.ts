@@ -42,7 +42,7 @@ describe.skipIf(lacksPublicStage() || lacksSsh() || lacksTools("unshare"))("a re
   afterAll(() => cleanup.disposeAsync());
 
   test("web-application.md from cell new to HTTPS on a blank VPS", async () => {
-    await reader.follow("web-application", {
+    await reader.follow("start/web-application", {
       "Set up the server": async () => {
         await reader.type(`curl ${DEV_URL}/`, ["<h1>shop</h1>"]);
         await reader.type(`curl ${DEV_URL}/api/addNote -d '["On the laptop"]'`);
@@ -52,7 +52,7 @@ describe.skipIf(lacksPublicStage() || lacksSsh() || lacksTools("unshare"))("a re
   }, TUTORIAL_MS_MAX);
 
   test("first-cluster.md, and loses no note with the board", async () => {
-    await reader.follow("first-cluster", {
+    await reader.follow("start/first-cluster", {
       "Pull the plug": () => attic.cutPower(),
       "Plug it back in": () => attic.boot(),
     });

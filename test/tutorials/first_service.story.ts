@@ -4,7 +4,7 @@ import { Reader } from "./fixtures/reader.ts";
 
 test("first-service.md does what it shows, and leaves no agent running", async () => {
   await using reader = new Reader();
-  await reader.follow("first-service", { "Keep it running": () => reader.pressCtrlC() });
+  await reader.follow("start/first-service", { "Keep it running": () => reader.pressCtrlC() });
   expect((await reader.cell(["status"])).exit).toBe(EXIT.missing);
 });
 

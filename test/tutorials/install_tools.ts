@@ -1,6 +1,7 @@
 /**
- * The tutorial of the web application needs pebble.
+ * The tutorials need pebble, and the recipes an image of PostgreSQL.
  *
  * @takes 60 seconds
  */
 import "../https/install_tools.ts";
+import "../import/add/install_tools.ts";
