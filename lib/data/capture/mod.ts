@@ -10,7 +10,7 @@
  *   is either in the next batch, or that batch names its file as lacking.
  * - With `open_files`, write logs name the blocks of a plain file to hash again (`marked_image.ts`), and a batch ends only
  *   when the whole folder has stood still (`folder_reader.ts`). The blocks keep their size, so the key changes no checksum,
- *   and `block_patches.ts` sends only their changed pages.
+ *   and `block_patches.ts` sends only their changed pages, or bytes.
  * - A database's image follows the commits in its write-ahead log. They are read from the log's frames and not from
  *   `-shm`, so that an inotify event precedes every visible commit. During a transaction with a rollback journal, the
  *   journal has the old pages.
