@@ -10,14 +10,14 @@ import {
   statSync,
 } from "node:fs";
 import { CellError, errorCode } from "../../base/mod.ts";
-import { systemPath } from "../../host/sys/file_events/mod.ts";
+import { openFolderBeneath, systemPath } from "../../host/sys/file_events/mod.ts";
 import { isGone, type OpenFolder } from "../watch/mod.ts";
 
 const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;
 
 /**
- * Safe access to a folder in which a sandboxed program may replace anything at any moment. Paths are resolved one
- * component at a time, without following links.
+ * Safe access to a folder in which a sandboxed program may replace anything at any moment. Paths are resolved without
+ * following links.
  */
 export class ConfinedFolder implements Disposable {
   #fd: number;
@@ -97,17 +97,28 @@ export class ConfinedFolder implements Disposable {
     this.#assertOpen();
     const names = path.split("/");
     const last = names.pop();
-    let fd = this.#fd;
+    if (names.length === 0) return use(systemPath(`/proc/self/fd/${this.#fd}/${last}`));
+    // In an image, PostgreSQL's log is seven folders deep, and each commit resolves its path a dozen times.
+    const parent = openFolderBeneath(this.#fd, names.join("/")) ?? this.#openOneByOne(names);
     try {
-      for (const name of names) {
-        const parent = fd;
+      return use(systemPath(`/proc/self/fd/${parent}/${last}`));
+    } finally {
+      closeSync(parent);
+    }
+  }
+
+  /** Opens the folder with this path, which has at least one name. It works on any kernel, and throws the exact error. */
+  #openOneByOne(names: readonly string[]): number {
+    let fd = this.#fd;
+    for (const name of names) {
+      const parent = fd;
+      try {
         fd = openSync(systemPath(`/proc/self/fd/${parent}/${name}`), O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+      } finally {
         if (parent !== this.#fd) closeSync(parent);
       }
-      return use(systemPath(`/proc/self/fd/${fd}/${last}`));
-    } finally {
-      if (fd !== this.#fd) closeSync(fd);
     }
+    return fd;
   }
 }
 

@@ -8,5 +8,6 @@ export { decodeName, folderOf, joinPath, nameBytes, nameOf, systemPath } from ".
 export { setFileTime } from "./file_times.ts";
 export { awaitRunningRename, folderEntries } from "./folder_entries.ts";
 export { IN, Inotify } from "./inotify.ts";
+export { openFolderBeneath } from "./open_beneath.ts";
 export * from "./other_writers.ts";
 export { type Mapping, ProcessFiles, SHARED_MEMORY } from "./process_files.ts";
