@@ -33,5 +33,6 @@ export {
   takePage,
 } from "./service/mod.ts";
 export type { OutgoingHead } from "./storage/mod.ts";
+export type { Placement } from "./core/mod.ts";
 export type { LocalParty } from "./instances/mod.ts";
 export { ACKNOWLEDGEMENTS, type EventCluster, NUMBERED_EVENTS, SYNC_MESSAGE } from "./peers/mod.ts";

@@ -123,6 +123,25 @@ describe.skipIf(whyNoLan() !== undefined || lacksTools("faketime"))("bundles", (
     expect(declared()).toEqual(before);
   }, 3 * MINUTE);
 
+  test.concurrent("events wait for a kept service between the removal of its only node and the next", async () => {
+    await using pair = new FarPair();
+    const { earth, mars } = pair;
+    await pair.join();
+    await earth.deploy("rover", recorderSource("command"), ["--keep", "1", "--where", "node=mars"]);
+    await mars.kill();
+    await publish(earth, "command", "arm", [0]);
+    await earth.ok(["members", "remove", "mars"]);
+    await publish(earth, "command", "arm", [1]);
+    await earth.ok(["down"]);
+    await earth.up();
+    await publish(earth, "command", "arm", [2]);
+    for (const name of readdirSync(mars.home)) {
+      if (name !== "node.toml") rmSync(join(mars.home, name), { recursive: true });
+    }
+    await mars.ok(["join", await earth.token()]);
+    expect(await numbersSeenBy(mars, "rover", 3)).toEqual([0, 1, 2]);
+  }, 3 * MINUTE);
+
   test.concurrent("a release travels whole or not at all, and only a manager's is stored", async () => {
     await using pair = new FarPair({ marsNetwork: ['managers = ["earth"]'] });
     const { earth, mars } = pair;

@@ -9,6 +9,7 @@ import type {
   EventHub,
   EventsService,
   LocalParty,
+  Placement,
   StoredEventsService,
 } from "../../events/mod.ts";
 import { eventsFolder, formatInstanceId, parseInstanceId } from "../../host/home/mod.ts";
@@ -33,6 +34,10 @@ interface EventRelease extends Omit<LocalParty, "instances"> {
   readonly number: number;
 }
 
+interface PackageEvents {
+  readonly events: ServiceEvents | undefined;
+}
+
 /** Connects `lib/events` with this agent's supervisor and network, and loads it on first use. */
 export class EventHubAdapter {
   /** Answers `EventsApi`. */
@@ -43,7 +48,7 @@ export class EventHubAdapter {
   #opened: Opened | undefined;
   #releases: { readonly revision: number; readonly all: readonly EventRelease[] } = { revision: -1, all: [] };
   /** The events that each package declares, by package hash. */
-  #events = new Map<string, ServiceEvents | undefined>();
+  #events = new Map<string, PackageEvents>();
   #isRefreshing = false;
 
   constructor(
@@ -56,6 +61,7 @@ export class EventHubAdapter {
     private readonly log: (line: string) => void,
     private readonly runsSchedules: boolean,
   ) {
+    fleet.subscribe({ onDesiredState: () => this.#reviewPlacements(), onStatus: () => this.#reviewPlacements() });
     const open = () => this.#open();
     cluster.answer({
       askEvents: async (caller, question, argument) =>
@@ -179,8 +185,26 @@ export class EventHubAdapter {
     return {
       name: () => cluster.name,
       link: () => cluster.network?.events ?? (isAlone() ? "alone" : "away"),
+      placementOf: (service, members) => this.#placementOf(service, members),
       changed: cluster.changed,
     };
+  }
+
+  #reviewPlacements(): void {
+    const syncer = this.#opened?.hub.syncer;
+    if (syncer?.registry.hasUndeclared) queueMicrotask(() => syncer.refresh());
+  }
+
+  #placementOf(service: string, members: ReadonlySet<string>): Placement {
+    const { fleet } = this;
+    // Until the records are read, events wait rather than being dropped.
+    if (fleet.view === undefined) return fleet.releaseArtifacts() === undefined ? "unplaced" : "not kept";
+    const plan = fleet.plan(service);
+    if (plan === undefined || plan.releases.length === 0) return "not kept";
+    // The fleet learns of a removal a moment after the handlers are gone.
+    const holders = [...plan.reports].filter(([id]) => members.has(id) || id === fleet.view!.self.id);
+    if (holders.some(([, { status }]) => status.up > 0)) return "running";
+    return holders.some(([, { status }]) => status.isHeld) ? "placed" : "unplaced";
   }
 
   #wake(service: string): void {
@@ -225,8 +249,10 @@ export class EventHubAdapter {
     const services = [...deployed.all(), ...waiting].sort((a, b) => (a.name < b.name ? -1 : 1));
     const all = services.flatMap(({ name, releases }) =>
       releases.flatMap(({ number, package: sha256, role, marks, createdAt }) => {
-        const events = known.has(sha256) ? known.get(sha256) : this.#read(name, sha256);
-        this.#events.set(sha256, events);
+        const read = known.get(sha256) ?? this.#read(name, sha256);
+        // An unreadable package is read again at the next change, which may be its repair.
+        if (read !== undefined) this.#events.set(sha256, read);
+        const events = read?.events;
         if (events === undefined) return [];
         const isCandidate = role === "candidate";
         const party = { service: name, sinceMs: createdAt.getTime(), isCandidate, events: JSON.stringify(events) };
@@ -237,9 +263,9 @@ export class EventHubAdapter {
     return all;
   }
 
-  #read(service: string, sha256: string): ServiceEvents | undefined {
+  #read(service: string, sha256: string): PackageEvents | undefined {
     try {
-      return packageManifest(sha256).events;
+      return { events: packageManifest(sha256).events };
     } catch (error) {
       this.log(`warn: ${service} gets no events: ${toCellError(error).message}`);
       return undefined;

@@ -118,3 +118,48 @@ test("a newer release on another node sets a handler's retries, keys and needs, 
   const jobs = ["a", "b", "c"].map((key) => jobsFor(own, "found", () => ({ key, account: "x" })).length);
   expect(jobs).toEqual([1, 1, 0]);
 });
+
+test("a kept service keeps its handlers while no member has it, also across a restart", () => {
+  const a = registry();
+  const b = registry();
+  a.declare([party("s")], 1);
+  exchange(a, "a", b, "b");
+  b.keepOnly(new Set());
+  b.keepUnplaced(() => "placed");
+  expect(b.handlersOf("found")).toEqual([]);
+  b.keepUnplaced(() => "unplaced");
+  b.keepUnplaced(() => "placed");
+  const restarted = new HandlerRegistry(b.stored, ({ events }) => JSON.parse(events));
+  expect(restarted.handlersOf("found")).toMatchObject([{ id: "found s.take", nodes: [] }]);
+  expect(restarted.syncMessage("b").versions).toEqual([]);
+
+  restarted.declare([party("s", 10, 1)], 1);
+  expect(restarted.handlersOf("found")).toMatchObject([{ nodes: [LOCAL], variants: [{ options: { retries: 1 } }] }]);
+});
+
+test.each(["running", "not kept"] as const)(
+  "a service that is %s and declares nothing has no handlers",
+  (placement) => {
+    const a = registry();
+    a.declare([party("s")], 1);
+    a.declare([], 2);
+    a.keepUnplaced(() => "unplaced");
+    a.keepUnplaced(() => placement);
+    expect(a.handlersOf("found")).toEqual([]);
+  },
+);
+
+test("a node asks a requester back that knows a newer declaration of a third node", () => {
+  const old = registry();
+  const next = registry();
+  const publisher = registry();
+  const members = [{ id: "old", startedAtMs: 0 }];
+  publisher.beginExchanges(members, 0);
+  publisher.onExchanged("old", true, 0);
+  exchange(old, "old", publisher, "publisher");
+  expect(publisher.beginExchanges(members, 1)).toEqual([]);
+  next.declare([party("s")], 1);
+  exchange(next, "next", old, "old");
+  exchange(old, "old", publisher, "publisher");
+  expect(publisher.beginExchanges(members, 2)).toEqual(["old"]);
+});

@@ -46,7 +46,7 @@ export interface KnownHandler {
   readonly sinceMs: number;
   /** The handler's options in each release or process. An event is stored if it matches any of them. */
   readonly variants: readonly { readonly options: Handling; readonly isCandidate: boolean }[];
-  /** The nodes that declare the handler. `LOCAL` is first if it is among them. */
+  /** The nodes that declare the handler. `LOCAL` is first if it is among them. Empty for an unplaced service. */
   readonly nodes: readonly string[];
 }
 
@@ -56,6 +56,11 @@ export interface LiveMember {
   readonly startedAtMs: number;
 }
 
+/** Whether a member runs a kept service, only has it, or none has it. */
+export type Placement = "running" | "placed" | "unplaced" | "not kept";
+
+/** The node id under which `stored` lists the parties of unplaced services. */
+const UNPLACED = "unplaced";
 /** The delay before a failed sync is retried. It doubles up to `AGAIN_MS_MAX`. */
 const AGAIN_MS_FIRST = SECOND / 4;
 const AGAIN_MS_MAX = MINUTE / 6;
@@ -85,6 +90,11 @@ export class HandlerRegistry {
   revision = 0;
   readonly #declarations = new Map<string, Declaration>();
   readonly #exchanges = new Map<string, { stamp: string; failures: number; dueMs: number; isOpen: boolean }>();
+  /** The parties that each service had when a node last declared it. */
+  readonly #lastParties = new Map<string, readonly Party[]>();
+  /** The services of `#lastParties` that no node declares now, and those of them that wait for a node. */
+  #undeclared = new Set<string>();
+  #unplaced = new Set<string>();
   #byId = new Map<string, KnownHandler>();
   #byEvent = new Map<string, KnownHandler[]>();
 
@@ -97,11 +107,26 @@ export class HandlerRegistry {
     private readonly handlesOf: (party: Party) => { readonly [method: string]: Handling },
   ) {
     for (const declaration of stored) this.#declarations.set(declaration.node, declaration);
+    const unplaced = this.#declarations.get(UNPLACED)?.parties ?? [];
+    this.#declarations.delete(UNPLACED);
+    this.#remember(unplaced);
+    this.#unplaced = new Set(unplaced.map(({ service }) => service));
     this.#index();
   }
 
   get declarations(): Declaration[] {
     return [...this.#declarations.values()];
+  }
+
+  /** The argument for the constructor after a restart. */
+  get stored(): Declaration[] {
+    const parties = this.#unplacedParties();
+    return parties.length === 0 ? this.declarations : [...this.declarations, { node: UNPLACED, version: 0, parties }];
+  }
+
+  /** Whether `keepUnplaced` has any service to ask about. */
+  get hasUndeclared(): boolean {
+    return this.#undeclared.size > 0;
   }
 
   get own(): Declaration {
@@ -132,6 +157,25 @@ export class HandlerRegistry {
     const gone = [...this.#declarations.keys()].filter((node) => node !== LOCAL && !members.has(node));
     for (const node of gone) this.#declarations.delete(node);
     if (gone.length > 0) this.#index();
+  }
+
+  /**
+   * Keeps the handlers of each kept service that no member has, as after the removal of its only node. Publishers would
+   * otherwise drop its events until another node has started it.
+   */
+  keepUnplaced(placementOf: (service: string) => Placement): void {
+    const unplaced = new Set<string>();
+    for (const service of this.#undeclared) {
+      const placement = placementOf(service);
+      // The new node's status may arrive before its declaration.
+      if (placement === "unplaced" || (placement === "placed" && this.#unplaced.has(service))) unplaced.add(service);
+      if (placement !== "not kept") continue;
+      this.#lastParties.delete(service);
+      this.#undeclared.delete(service);
+    }
+    if (unplaced.symmetricDifference(this.#unplaced).size === 0) return;
+    this.#unplaced = unplaced;
+    this.#index();
   }
 
   /** Marks the due syncs as started, and returns the ids of their members. Call `onExchanged` when each ends. */
@@ -175,9 +219,15 @@ export class HandlerRegistry {
     };
   }
 
-  /** Merges a sync request. Only the requester's own declaration is accepted from it. */
+  /**
+   * Merges a sync request. Only the requester's own declaration is accepted from it. If the requester knows newer ones,
+   * this node asks it back: a service may have moved from there to a node that this one cannot reach.
+   */
   learnFromRequester(selfId: string, requester: string, { versions, declarations }: SyncMessage): void {
     this.learn(selfId, requester, { versions, declarations: declarations.filter(({ node }) => node === requester) });
+    const exchange = this.#exchanges.get(requester);
+    const isBehind = versions.some((one) => one.node !== selfId && this.#isNewer({ ...one, parties: [] }, requester));
+    if (exchange !== undefined && isBehind) exchange.stamp = "";
   }
 
   /**
@@ -209,17 +259,29 @@ export class HandlerRegistry {
     this.#index();
   }
 
+  #remember(parties: readonly Party[]): void {
+    for (const [service, own] of Map.groupBy(parties, ({ service }) => service)) this.#lastParties.set(service, own);
+  }
+
+  #unplacedParties(): Party[] {
+    return [...this.#unplaced].flatMap((service) => this.#lastParties.get(service) ?? []);
+  }
+
   #index(): void {
     this.revision++;
-    const parties = this.declarations.flatMap(({ node, parties }) => parties.map((party) => ({ node, party })));
+    const parties = this.declarations.flatMap(({ node, parties }) => parties.map((party) => ({ on: [node], party })));
+    this.#remember(parties.map(({ party }) => party));
+    this.#undeclared = new Set(this.#lastParties.keys()).difference(new Set(parties.map(({ party }) => party.service)));
+    this.#unplaced = this.#unplaced.intersection(this.#undeclared);
+    parties.push(...this.#unplacedParties().map((party) => ({ on: [], party })));
     this.#byId = new Map();
     const rank = ({ isCandidate }: Party): number => (isCandidate ? 0 : 1);
     parties.sort((a, b) => rank(a.party) - rank(b.party) || a.party.sinceMs - b.party.sinceMs);
-    for (const { node, party } of parties) {
+    for (const { on, party } of parties) {
       for (const [method, options] of Object.entries(this.handlesOf(party))) {
         const id = handlerId(options.on, party.service, method);
         const before = this.#byId.get(id);
-        const nodes = [...new Set([...before?.nodes ?? [], node])].sort();
+        const nodes = [...new Set([...before?.nodes ?? [], ...on])].sort();
         const variants = [...before?.variants ?? [], { options, isCandidate: party.isCandidate === true }];
         this.#byId.set(id, { id, service: party.service, method, options, sinceMs: party.sinceMs, variants, nodes });
       }

@@ -4,7 +4,7 @@ import { CellError, errorCode, Notifier, SECOND, toCellError } from "../../base/
 import type { EventTransport } from "../../cluster/mod.ts";
 import { readPeerEvents, type ServiceEvents } from "../../schema/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
-import { type Declaration, HandlerRegistry, type Party, type SyncMessage } from "../core/mod.ts";
+import { type Declaration, HandlerRegistry, type Party, type Placement, type SyncMessage } from "../core/mod.ts";
 import { SYNC_MESSAGE } from "./message_codecs.ts";
 
 /**
@@ -23,6 +23,8 @@ export interface EventCluster {
    * cluster.
    */
   link(): EventTransport | "away" | "alone";
+  /** Tells whether one of `members` or this node has a kept service. */
+  placementOf?(service: string, members: ReadonlySet<string>): Placement;
   /** Notified when members or the network change. */
   readonly changed: Notifier;
 }
@@ -63,7 +65,11 @@ export class HandlerSyncer {
   refresh(): void {
     if (this.#isClosed) return;
     const link = this.cluster.link();
-    if (link !== "away") this.registry.keepOnly(link === "alone" ? new Set() : link.memberIds());
+    if (link !== "away") {
+      const members = link === "alone" ? new Set<string>() : link.memberIds();
+      this.registry.keepOnly(members);
+      this.registry.keepUnplaced((service) => this.cluster.placementOf?.(service, members) ?? "not kept");
+    }
     clearTimeout(this.#timer);
     if (typeof link !== "string" && (this.#isAsking || this.registry.own.version > 0)) {
       const members = link.liveMembers();
@@ -147,7 +153,7 @@ export class HandlerSyncer {
   #save(): void {
     try {
       mkdirSync(dirname(this.path), { recursive: true, mode: 0o700 });
-      replaceFile(this.path, SYNC_MESSAGE.encode({ versions: [], declarations: this.registry.declarations }));
+      replaceFile(this.path, SYNC_MESSAGE.encode({ versions: [], declarations: this.registry.stored }));
     } catch (error) {
       this.log(`warn: remembering the handlers of events: ${toCellError(error).message}`);
     }
