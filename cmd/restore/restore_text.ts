@@ -62,6 +62,7 @@ export function stepsLeft(
       `If ${name} still waits while all members run, give it the most recent copy: cell data takeover ${name}`
     ),
     ...hasLostSteps ? [`Only if ${nameList(members)} will never return: ${ifLost.join("; ")}`] : [],
+    ...storeSnapshot !== null && members.length === 0 ? [`To bring the store's keys back: ${recover}`] : [],
     ...lacking.map(({ name }) => `${name} has no data. To start it empty: cell data takeover ${name}`),
     ...services.filter(({ isRemoved }) => isRemoved).map(({ name }) =>
       `${name} was removed, and its files are back. If you deploy it again, run: cell data takeover ${name}`

@@ -108,6 +108,14 @@ export class FleetView {
     return this.core.records.table.get("code", service)?.body;
   }
 
+  /** Returns each service that another member has as a single-node deployment, with that member. */
+  deployedElsewhere(): { service: string; node: MemberNode }[] {
+    return [...this.core.records.table.all()].flatMap(({ subject, writer, body }) => {
+      const node = body.kind === "holding" && body.isByHand && writer !== this.self.id ? this.node(writer) : undefined;
+      return node === undefined ? [] : [{ service: subject, node }];
+    });
+  }
+
   /** Returns what a node last published about a service. */
   statusOf(service: string, node: string): NodeStatus | undefined {
     return this.core.records.table.get("holding", service, node)?.body;

@@ -36,6 +36,7 @@ test.skipIf(lacksTools("bwrap", "busybox"))(
     board.write("box/cell.toml", `[cell]\nimage = "oci:${image}"\ncommand = ["sleep", "1000000"]\n`);
     await board.ok(["deploy", "box", "--observe", "0", ...ON_BOARD]);
     await board.ok(["kv", "put", "colour", "blue"]);
+    await board.ok(["secret", "set", "notes", "WORD"], { stdin: "marlin" });
     const uncovered = async (): Promise<string[]> =>
       (await vps.ask<ClusterBackupStatus>("clusterBackup")).written!.uncovered;
     await until(async () => (await uncovered()).length === 0, "all to arrive");
@@ -51,7 +52,7 @@ test.skipIf(lacksTools("bwrap", "busybox"))(
     }
 
     await board.deploy("lamp", "export function ping(): void {}");
-    await until(async () => (await uncovered()).includes("lamp on board, which the cluster does not keep"), "its name");
+    await until(async () => (await uncovered()).includes("lamp, which was deployed to board alone"), "its name");
 
     await Promise.all([vps.kill(), board.kill()]);
     await $`find ${vps.home} -mindepth 1 -not -name node.toml -delete`;
@@ -67,7 +68,7 @@ test.skipIf(lacksTools("bwrap", "busybox"))(
     expect((await vps.ok(["kv", "get", "colour"])).stdout).toContain("blue");
     for (const service of ["notes", "box"]) await vps.ok(["wait", "up", service]);
     expect(await vps.call<number[]>("notes", "list")).toEqual([1]);
-    expect(await vps.call<string>("notes", "environment")).toContain("swordfish");
+    expect(await vps.call<string>("notes", "environment")).toContain("marlin");
   },
   8 * MINUTE,
 );

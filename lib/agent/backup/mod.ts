@@ -39,7 +39,7 @@ export { NODE } from "./contents/node_settings.ts";
 export { REGISTRY } from "./contents/registry_trust.ts";
 export { SEALED } from "./contents/sealed_settings.ts";
 export type { BackupEntry } from "./contents/store_interface.ts";
-export { STORE_SNAPSHOT } from "./contents/store_snapshot.ts";
+export { RESTORED_SNAPSHOT, STORE_SNAPSHOT } from "./contents/store_snapshot.ts";
 export { checkBackup, unpackBackup } from "./read_backup.ts";
 export { restoreBackup, restoreStaged } from "./restore_backup.ts";
 export { recoverRestore } from "./replace_home.ts";

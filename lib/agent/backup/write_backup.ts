@@ -15,6 +15,7 @@ import { StagingFolder } from "./staging_folder.ts";
 import { assertNoPendingRestore } from "./replace_home.ts";
 import { checkBackup } from "./read_backup.ts";
 import { sealedServicesIn, servicesIn, stateIn } from "./contents/deployed_services.ts";
+import { STORE_SNAPSHOT } from "./contents/store_snapshot.ts";
 import { STORES } from "./contents/store_list.ts";
 
 /** Selects the parts of the home to back up. */
@@ -58,7 +59,7 @@ export async function writeBackup(
   try {
     assertNoPendingRestore();
     await assertReplaceable(file);
-    const left = [...(keys ? [] : [KEYS]), ...(data ? [] : [DATA, EVENTS])];
+    const left = [...(keys ? [] : [KEYS]), ...(data ? [] : [DATA, EVENTS, STORE_SNAPSHOT])];
     await using partial = await StagingFolder.beside(file);
     const folder = partial.path;
     const complete = join(folder, "backup");

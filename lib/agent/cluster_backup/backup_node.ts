@@ -3,6 +3,7 @@ import { isAbsolute } from "node:path";
 import { amended, CellError, KeyedMutex, toCellError } from "../../base/mod.ts";
 import type { PeerApi } from "../../cluster/peer_api/mod.ts";
 import { BackupKey, Repository, type Storage } from "../../data/backup/mod.ts";
+import { storeSnapshotFile } from "../../host/home/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ClusterBackupApi, ClusterBackupRequest, ClusterBackupStatus } from "../../service/agent_api/mod.ts";
@@ -63,7 +64,7 @@ export class BackupNode implements ClusterBackupApi {
     const { services, uncovered } = (await surveyCluster(this.options, collector)).facts;
     const written = {
       completeAt: writer?.completeAtMs === undefined ? null : new Date(writer.completeAtMs),
-      problem: this.#obstacle() ?? writer?.problem ?? null,
+      problem: this.#obstacle() ?? writer?.problem ?? collector?.problem ?? null,
       services: services.filter(({ backup, isRemoved }) => backup === "cluster" && !isRemoved).map(({ name }) => name),
       uncovered: [...uncovered],
     };
@@ -106,6 +107,7 @@ export class BackupNode implements ClusterBackupApi {
       if (status?.written === null) throw writtenElsewhere(status.node);
       rmSync(settingsFile(), { force: true });
       this.#forget();
+      rmSync(storeSnapshotFile(), { force: true });
       announce(this.options.kept.fleet, undefined);
     });
   }
@@ -113,7 +115,10 @@ export class BackupNode implements ClusterBackupApi {
   findings(): KnownFinding[] {
     const obstacle = this.#obstacle();
     if (obstacle !== undefined) return [{ code: "backup-down", text: `the cluster's backup ${obstacle}` }];
-    return this.#writing?.writer.findings() ?? [];
+    const { writer, collector } = this.#writing ?? {};
+    const problem = writer?.problem === undefined ? collector?.problem : undefined;
+    if (problem !== undefined) return [{ code: "backup-failing", text: `the cluster's backup ${problem}` }];
+    return writer?.findings() ?? [];
   }
 
   /** See `BackupWriter.flush`. */

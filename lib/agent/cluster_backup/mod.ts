@@ -4,7 +4,7 @@
  * **One authority writes it** (`writer/`). It alone has the place's credentials. It uploads its home as archives in the
  * format of `lib/agent/backup`, and the owners of data run `lib/data/backup` through it. So a folder on that node works
  * like a bucket, and a board reaches only the folders of the services that it has.
- * What only other nodes have is first brought into that home (`writer/collector.ts`).
+ * The writer first copies the other nodes' packages, images, secrets and store keys into its home (`writer/collector.ts`).
  *
  * | object in the place (`place/`)              | content                                                        |
  * | ------------------------------------------- | -------------------------------------------------------------- |

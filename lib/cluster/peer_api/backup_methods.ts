@@ -12,8 +12,8 @@ const time = { kind: "number", minimum: 0, maximum: Number.MAX_SAFE_INTEGER } as
 const common = { since: "0.4.0", from: "agent", idempotent: true, timeoutMs: 10 * MINUTE } as const;
 
 /**
- * The methods of the cluster's backup. With all but the first, the owner of a service's data reaches its folder. The writer
- * answers only the nodes that have the service, and may read its secrets.
+ * The methods of the cluster's backup. The writer calls `sealedForBackup`. With the others, the owner of a service's data
+ * reaches its folder, and the writer answers only the nodes that have the service, and may read its secrets.
  */
 export const BACKUP_METHODS = {
   /** Returns an envelope, also sealed for the backup's key; empty if this node cannot open it. Only the writer may ask. */

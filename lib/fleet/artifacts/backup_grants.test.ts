@@ -58,15 +58,16 @@ test("settings stay uncovered while their reader is silent", async () => {
   const { publicKey } = new SealKey();
   const release = await releaseWith("red");
   board.state = "silent";
-  await writer.manager.backupGrants.collect(release, publicKey);
+  await expect(writer.manager.backupGrants.collect(release, publicKey)).rejects.toThrow("no node that can read them");
   expect(writer.manager.backupGrants.covers(release, publicKey)).toBe(false);
 });
 
-test("a reader grants no secret that was replaced", async () => {
+test("a reader grants no secret that was replaced, and the writer wants none", async () => {
   const first = await releaseWith("red");
   const [replaced] = new EnvelopeStore(board.folder).envelopes();
   await releaseWith("blue", first);
   expect(board.manager.backupGrants.serve(replaced!.id, writer.reader.id, new SealKey().publicKey)).toBeEmpty();
+  expect(writer.manager.backupGrants.covers(first, new SealKey().publicKey)).toBe(true);
 });
 
 test("a writer that may run the service later gets the key for itself", async () => {

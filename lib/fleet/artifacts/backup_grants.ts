@@ -5,6 +5,7 @@
  * Such a grant has the writer's id and name. Nobody can check whose public key the writer has named, so `cell secret ls`
  * must list the writer as a reader.
  */
+import { CellError } from "../../base/mod.ts";
 import type { ArtifactSet, ClusterPort } from "./cluster_interface.ts";
 import type { Fetcher } from "./fetcher.ts";
 import type { SealKey } from "./node_seal_key.ts";
@@ -34,17 +35,17 @@ export class BackupGrants {
     return envelope.encode();
   }
 
-  /** Whether a restore of this node's files, with the backup's key, could open the settings of a release. */
+  /** Whether a restore of this node's files, with the backup's key, could open the settings that a release needs. */
   covers({ service, settings }: ArtifactSet, publicKey: Uint8Array): boolean {
     if (settings === undefined) return true;
     const list = this.store.list(settings);
     return list?.service === service && envelopesOf(list).every((id) => {
       const envelope = this.store.envelope(id);
-      return envelope !== undefined && this.#isCovered(envelope, publicKey);
+      return envelope !== undefined && (this.#isCovered(envelope, publicKey) || !this.isNeeded(service, id));
     });
   }
 
-  /** Fetches the settings of a release, and asks their readers for the missing grants. Throws like `Fetcher.list`. */
+  /** Fetches the settings of a release, and asks their readers for the missing grants. Throws UNAVAILABLE. */
   async collect(artifacts: ArtifactSet, publicKey: Uint8Array): Promise<void> {
     const { service, settings } = artifacts;
     if (settings === undefined || this.covers(artifacts, publicKey)) return;
@@ -59,7 +60,7 @@ export class BackupGrants {
 
   async #askAny(nodes: readonly string[], id: string, publicKey: Uint8Array): Promise<void> {
     for (const node of nodes) {
-      // The node may be too old, or not know the release yet. The writer names what stays missing.
+      // The node may be too old, or not know the release yet.
       const [answer] = await Promise.allSettled([this.cluster.peer(node).sealedForBackup(id, publicKey)]);
       const granted = answer.status === "fulfilled" ? asEnvelope(answer.value, id) : undefined;
       if (!granted?.isSealedFor(publicKey)) continue;
@@ -68,6 +69,9 @@ export class BackupGrants {
       if (own !== undefined) granted.merge(own, this.key);
       return this.store.putEnvelope(granted);
     }
+    throw new CellError("UNAVAILABLE", "no node that can read them has sealed them for the backup", {
+      retryable: true,
+    });
   }
 
   #isCovered(envelope: Envelope, publicKey: Uint8Array): boolean {

@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, linkSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { amended, CellError, toCellError } from "../../../base/mod.ts";
 import {
@@ -13,9 +13,9 @@ import {
 } from "../../../data/backup/mod.ts";
 import { removeTree } from "../../../data/changes/mod.ts";
 import { SealKey, takeBackupGrants } from "../../../fleet/artifacts/mod.ts";
-import { storeSnapshotFile } from "../../../host/home/mod.ts";
+import { home, storeSnapshotFile } from "../../../host/home/mod.ts";
 import { syncPath } from "../../../host/sys/mod.ts";
-import { checkBackup, unpackBackup } from "../../backup/mod.ts";
+import { checkBackup, RESTORED_SNAPSHOT, unpackBackup } from "../../backup/mod.ts";
 import {
   ClusterKey,
   dataFolder,
@@ -80,6 +80,8 @@ export class BackupReader {
   async unpackNode(stage: string): Promise<void> {
     for (const part of this.chosen.state.parts) await unpackBackup(await this.#download(part), stage);
     takeBackupGrants(join(stage, "sealed"), this.key.sealKey, SealKey.load(join(stage, "keys")));
+    const snapshot = join(stage, basename(storeSnapshotFile()));
+    if (existsSync(snapshot)) linkSync(snapshot, join(stage, RESTORED_SNAPSHOT));
   }
 
   /** Finds the state of each service's data. `stage` has the node's files. A drill downloads all data. */
@@ -94,7 +96,7 @@ export class BackupReader {
       if (!service.isRemoved) services.push({ ...planned, isDownloaded });
       else if (isDownloaded && !isDrill) services.push({ ...planned, isDownloaded, isRemoved: true });
     }
-    const storeSnapshot = existsSync(join(stage, basename(storeSnapshotFile()))) ? storeSnapshotFile() : null;
+    const storeSnapshot = existsSync(join(stage, RESTORED_SNAPSHOT)) ? join(home(), RESTORED_SNAPSHOT) : null;
     const { place } = this.place.access;
     return { place, state: name, timeMs, node, members, services, hosts, uncovered, storeSnapshot };
   }

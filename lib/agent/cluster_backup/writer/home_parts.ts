@@ -52,7 +52,7 @@ export interface HomeFacts {
 
 /**
  * Yields the parts of the home. Each must be read before the next is requested. `scratch` is an empty folder. Images of
- * registries are saved too if they are current, so that neither a restore nor a drill needs a registry.
+ * registries are saved too if they are current and on this node, so that it needs no registry after a restore.
  */
 export function* homeParts(scratch: string, facts: HomeFacts): Generator<Part, void, void> {
   yield { name: "node", isImmutable: false, entries: () => nodeEntries(scratch, facts.records) };
@@ -80,7 +80,8 @@ export function stampOf(parts: keyof typeof WATCHED): string {
   return WATCHED[parts].flatMap(pathsBelow).filter((path) => !UNSAVED.test(path) && !path.endsWith("-shm"))
     .map((path) => {
       const found = lstatSync(join(home(), path), { throwIfNoEntry: false });
-      return found?.isFile() ? `${path} ${found.ino} ${found.size} ${found.mtimeMs}` : "";
+      // A file of `sealed/` changes only by being replaced, and each use touches it.
+      return found?.isFile() ? `${path} ${found.ino} ${found.size} ${path.startsWith("sealed/") || found.mtimeMs}` : "";
     }).join("\n");
 }
 

@@ -10,11 +10,13 @@ const BYTES_PER_MS = 128 * KIB / SECOND;
 /** Keeps a current snapshot of the store in the writer's home, for as long as the writer has no member of it. */
 export class StoreSnapshot implements AsyncDisposable {
   #client: StoreClient | undefined;
-  #revision: number | undefined;
+  /** The store's revision, rules and size limit at the last snapshot. A change of the last two has no revision. */
+  #saved: string | undefined;
   /** The snapshot has all writes from before this time. */
   #completeAtMs: number | undefined;
   #dueMs = 0;
   #refusal: string | undefined;
+  #isClosed = false;
 
   constructor(private readonly node: SurveyedNode) {}
 
@@ -34,35 +36,43 @@ export class StoreSnapshot implements AsyncDisposable {
 
   /** Saves the store if it has changed. Calls must not overlap. Throws like `saveSnapshot`. */
   async refresh(): Promise<void> {
-    if (!this.#isElsewhere() && !existsSync(storeSnapshotFile())) return await this[Symbol.asyncDispose]();
+    if (!this.#isElsewhere() && !existsSync(storeSnapshotFile())) return await this.#disconnect();
     if (performance.now() < this.#dueMs) return;
     try {
-      await this.#save(this.#client ??= await connectAsCommand());
+      this.#client ??= await connectAsCommand();
+      await (this.#isClosed ? this.#disconnect() : this.#save(this.#client));
       this.#refusal = undefined;
     } catch (error) {
       const { code, message } = toCellError(error);
+      await this.#disconnect();
       if (code === "PERMISSION_DENIED") this.#refusal = message;
       // The store was removed, and nothing can write to it.
       if (code === "NOT_FOUND") this.#completeAtMs = Date.now();
-      await this[Symbol.asyncDispose]();
-      throw error;
+      else throw error;
     }
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  [Symbol.asyncDispose](): Promise<void> {
+    this.#isClosed = true;
+    return this.#disconnect();
+  }
+
+  async #disconnect(): Promise<void> {
     const client = this.#client;
     this.#client = undefined;
     await client?.[Symbol.asyncDispose]();
   }
 
   async #save(client: StoreClient): Promise<void> {
-    // After a restore, the snapshot may be the only copy. A new member here has the keys only once it votes.
+    // A new member here has the keys only once it votes.
     if (this.#isDeployedHere() && await this.#votesHere(client)) return rmSync(storeSnapshotFile(), { force: true });
     const askedAtMs = Date.now();
     const { revision } = await client.range({ prefix: "", limit: 0 });
-    if (revision !== this.#revision || !existsSync(storeSnapshotFile())) {
+    const [rules, { bytes_max }] = await Promise.all([client.ask("rules"), client.ask("status")]);
+    const stamp = JSON.stringify([revision, rules, bytes_max]);
+    if (stamp !== this.#saved || !existsSync(storeSnapshotFile())) {
       const bytes = await saveSnapshot(client, storeSnapshotFile());
-      this.#revision = revision;
+      this.#saved = stamp;
       this.#dueMs = performance.now() + bytes / BYTES_PER_MS;
     }
     this.#completeAtMs = askedAtMs;
@@ -77,7 +87,9 @@ export class StoreSnapshot implements AsyncDisposable {
   /** Whether this node has no member of a store that the cluster has, or had when the snapshot was saved. */
   #isElsewhere(): boolean {
     if (this.#isDeployedHere()) return false;
-    return this.node.cluster.network?.remoteNodes.hasInstance(STORE) === true || existsSync(storeSnapshotFile());
+    const { cluster, kept: { fleet } } = this.node;
+    return cluster.network?.remoteNodes.hasInstance(STORE) === true || fleet.absenceOf(STORE) !== undefined ||
+      existsSync(storeSnapshotFile());
   }
 
   #isDeployedHere(): boolean {

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { nameList, orElse, setBounded, tooOldFor } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
-import { home, isServiceName, NUCLEUS } from "../../../host/home/mod.ts";
+import { home, isServiceName } from "../../../host/home/mod.ts";
 import {
   BACKUP_KEY_SECRET,
   claimedHosts,
@@ -33,8 +33,8 @@ export interface Survey {
   readonly home: HomeFacts;
   /** The digests of the blobs that this node has of the current images. */
   readonly blobs: readonly string[];
-  /** See `StoreSnapshot.completeAtMs`. */
-  readonly storeCompleteAtMs: number | undefined;
+  /** The home has all that the other nodes had before this time; undefined while something is still to arrive. */
+  readonly collectedAtMs: number | undefined;
 }
 
 interface Release {
@@ -72,6 +72,7 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
     [...new Set(releases.map((release) => release.package))].filter(hasPackage).sort();
   const releases = current.map(({ service, package: sha256, settings }) => [service, sha256, settings]);
   const ofUser = current.filter(({ service }) => !ROLES.includes(service));
+  const awaited = ofUser.flatMap((release) => collector?.omissionsOf(release) ?? []);
   const facts = {
     cluster: (await cluster.identity()).node.clusterId,
     node: cluster.name,
@@ -83,9 +84,8 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
     hosts: [...new Set(current.flatMap((release) => factsOf(release.package)?.hosts ?? []))].sort(),
     uncovered: [
       ...collector?.store.omissions() ?? [],
-      ...ofUser.flatMap((
-        release,
-      ) => [...collector?.omissionsOf(release) ?? [], ...omissionsOf(node, members, release)]),
+      ...awaited,
+      ...ofUser.flatMap((release) => omissionsOf(node, members, release)),
       ...deployedElsewhere(node),
     ],
     releases: Bun.SHA256.hash(JSON.stringify(releases), "hex").slice(0, 8),
@@ -94,7 +94,7 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
     facts,
     home: { records, current: stored(current), earlier: stored(earlier) },
     blobs: current.flatMap((release) => blobsOf(release.package, "all")),
-    storeCompleteAtMs: collector?.store.completeAtMs,
+    collectedAtMs: awaited.length > 0 ? undefined : collector?.store.completeAtMs,
   };
 }
 
@@ -131,12 +131,9 @@ function savedService({ kept }: SurveyedNode, { service, package: sha256, settin
 }
 
 /** Names the services that only another node's own state has. A restore brings back no other node. */
-function deployedElsewhere({ cluster, kept: { fleet } }: SurveyedNode): string[] {
-  const instances = (cluster.network?.remoteNodes.instances() ?? []).filter(({ service, node }) =>
-    node !== cluster.name && service !== NUCLEUS && !ROLES.includes(service) && fleet.plan(service) === undefined
-  );
-  return [...new Set(instances.map(({ service, node }) => `${service} on ${node}, which the cluster does not keep`))]
-    .sort();
+function deployedElsewhere({ kept: { fleet } }: SurveyedNode): string[] {
+  return (fleet.view?.deployedElsewhere() ?? []).filter(({ service }) => !ROLES.includes(service))
+    .map(({ service, node }) => `${service}, which was deployed to ${node.name} alone`).sort();
 }
 
 /** Names the files of a service that no backup of the cluster covers. */

@@ -27,7 +27,7 @@ export interface WriterOptions {
 
 /** Watches the home, and has each change uploaded. */
 export class BackupWriter implements Disposable {
-  /** The place has all changes of the home and of the store from before this time. */
+  /** The place has all changes of the cluster from before this time. */
   completeAtMs: number | undefined;
   /** The same for the home alone. */
   #uploadedAtMs = 0;
@@ -108,7 +108,7 @@ export class BackupWriter implements Disposable {
     const { settings, command, survey } = this.options;
     await this.#check.running;
     const lookedAtMs = Date.now();
-    const { facts, home, blobs, storeCompleteAtMs } = await survey();
+    const { facts, home, blobs, collectedAtMs } = await survey();
     const stamps = { node: JSON.stringify([facts, home, blobs, stampOf("node")]), busy: stampOf("busy") };
     const isDue = (dueMs: number): boolean => performance.now() >= dueMs;
     const verifies = isDue(this.#dueMs.verification);
@@ -133,6 +133,6 @@ export class BackupWriter implements Disposable {
     }
     if (stamps.busy !== this.#stored.busy) return;
     this.#uploadedAtMs = lookedAtMs;
-    this.completeAtMs = storeCompleteAtMs && Math.min(lookedAtMs, storeCompleteAtMs);
+    if (collectedAtMs !== undefined) this.completeAtMs = Math.min(lookedAtMs, collectedAtMs);
   }
 }
