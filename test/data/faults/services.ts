@@ -109,10 +109,10 @@ export function writeForever(): void {
 `;
 }
 
-/** Deploys a service with three copies. It runs `migration` when it starts. */
-export async function deployService(node: ClusterNode, service: Service, migration = ""): Promise<void> {
+/** Deploys a service with three copies. It runs `migration` when it starts. `keys` are further lines of `[cell.data]`. */
+export async function deployService(node: ClusterNode, service: Service, migration = "", keys = ""): Promise<void> {
   const program = service === "python" ? '[cell]\ncommand = ["python3", "bank.py"]\n[cell.http]\n' : "";
-  node.write(`${service}/cell.toml`, `${program}[cell.data]\ncopies = 3\n`);
+  node.write(`${service}/cell.toml`, `${program}[cell.data]\ncopies = 3\n${keys}`);
   if (service === "python") {
     node.write("python/bank.py", readFileSync(join(import.meta.dir, "bank.py"), "utf8"));
     node.write("python/schema.sql", SCHEMA + migration);

@@ -2,7 +2,7 @@
  * Seeded storms of faults, with the owners spread over the machines. Only a soak plays them, and CELL_SEED repeats
  * the choices of one of its seeds.
  *
- * @soak 15 minutes
+ * @soak 25 minutes
  * @exclusive in a soak, because its clients keep the cores busy
  */
 import { describe } from "bun:test";
@@ -10,7 +10,7 @@ import { Random } from "../../../lib/base/sim/mod.ts";
 import { IS_SOAK, soakSize } from "../../../lib/base/testing/mod.ts";
 import { MACHINES } from "./data_stage.ts";
 import * as faults from "./faults.ts";
-import { SERVICES } from "./services.ts";
+import { deployService, SERVICES } from "./services.ts";
 import { testsOnOneStage } from "./shared_scene.ts";
 
 const { CELL_SEED } = process.env;
@@ -45,6 +45,28 @@ for (const seed of SEEDS) {
       const service = random.pick(SERVICES);
       test(`${fault.name} on ${machine}, which owns ${service}`, async (scene) => {
         await scene.stage.moveTo(machine, [service]);
+        await fault(scene, machine);
+      }, IS_WANTED);
+    }
+  });
+}
+
+for (const seed of SEEDS) {
+  describe(`no answered write is lost while failover_after changes (seed ${seed})`, () => {
+    const random = new Random(seed);
+    const test = testsOnOneStage();
+    const keysOf = (value: string): string => `failover_after = "${value}"`;
+    test("all services get the shortest lease", async ({ stage }) => {
+      for (const service of SERVICES) await deployService(stage.node("vps"), service, "", keysOf("5s"));
+    }, IS_WANTED);
+    for (const fault of FAULTS.filter((one) => !OF_BOARDS.includes(one))) {
+      const machine = random.pick(MACHINES);
+      const service = random.pick(SERVICES);
+      const value = random.pick(["5s", "5s", "8s", "15s"]);
+      test(`${fault.name} on ${machine}, as its ${service} gets ${value}`, async (scene) => {
+        await scene.stage.moveTo(machine, [service]);
+        // The owner replaces its lease after the deploy, and so during the fault.
+        await deployService(scene.stage.node("vps"), service, "", keysOf(value));
         await fault(scene, machine);
       }, IS_WANTED);
     }

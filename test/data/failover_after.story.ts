@@ -1,0 +1,58 @@
+/**
+ * The shortest lease on the home stage. A busy machine would stall for longer than it tolerates.
+ *
+ * @exclusive
+ */
+import { expect, test } from "bun:test";
+import { MINUTE, SECOND } from "../../lib/base/mod.ts";
+import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
+import { makeLeader } from "../release/previous/store_member_controls.ts";
+import { deployOrders, settledOwner, workerPid } from "./fixtures/short_lease_stage.ts";
+
+const STALL_MS = 2 * SECOND;
+/** Longer than a permit, so that a worker whose lease has lapsed is gone. */
+const PERMIT_OVER_MS = 4500;
+
+async function agentLeaseSecs(node: ClusterNode): Promise<number[]> {
+  const leases = await node.call<{ ttl_secs: number; keys: string[] }[]>("consensus", "leases");
+  return leases.filter(({ keys }) => keys.includes("cell/exactly-one/orders")).map(({ ttl_secs }) => ttl_secs);
+}
+
+test.skipIf(whyNoHomeStage() !== undefined)(
+  "a changed failover_after takes a new lease, which outlasts a stall, a restart of the agent and an election",
+  async () => {
+    await using stage = await HomeStage.start({ rttMs: 30 });
+    const vps = stage.node("vps");
+    const first = await deployOrders(stage, "15s");
+    if (first !== "vps") await vps.ok(["move", "orders", first, "vps"]);
+    let writes = 0;
+    const write = (node: ClusterNode) => node.call("orders", "sql", `REPLACE INTO rows (id) VALUES (${++writes})`);
+    expect(await agentLeaseSecs(vps)).toEqual([15]);
+
+    const changed = deployOrders(stage, "5s");
+    await until(async () => (await write(vps), (await agentLeaseSecs(vps))[0] === 5), "a lease of 5 s", MINUTE);
+    expect(await changed).toBe("vps");
+    await write(vps);
+    const pid = await until(() => workerPid(vps), "a worker");
+
+    const disturbances: Record<string, () => Promise<unknown>> = {
+      "a stall": async () => (vps.freeze(), await Bun.sleep(STALL_MS), vps.thaw()),
+      "a restart of the agent": () => vps.ok(["restart", "nucleus"]),
+      "the loss of the store's leader": async () => (await makeLeader(stage.node("ann"), 3), stage.cutPower("ann")),
+    };
+    for (const [name, disturb] of Object.entries(disturbances)) {
+      await disturb();
+      await Bun.sleep(PERMIT_OVER_MS);
+      expect(await workerPid(vps), `the worker after ${name}`).toBe(pid);
+    }
+
+    await stage.boot("ann");
+    await settledOwner(vps);
+    await write(vps);
+    await makeLeader(vps, 3);
+    await stage.cutPower("vps");
+    const count = () => stage.node("bob").call<string>("orders", "sql", "SELECT count(*) FROM rows").catch(() => {});
+    expect(await until(count, "an answer", MINUTE)).toBe(String(writes));
+  },
+  4 * MINUTE,
+);
