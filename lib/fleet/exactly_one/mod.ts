@@ -12,6 +12,11 @@
  * (`lib/agent/worker/enforce_lease.ts`), which works even with a dead agent, a blocked event loop or after SIGSTOP. A
  * new agent finds the file and continues renewing, so an upgrade interrupts nothing.
  *
+ * **A shorter lease.** `failover_after` shortens the lease, and all other times with it (`lib/base/lease_timing.ts`). The
+ * permit is four fifths of the time that the store has granted, never of the setting, and its lease keeps its length. For
+ * another length the agent drains the worker, releases the lease and claims a new one. Moving the key to a new lease
+ * would save that restart, but a request that arrived late could then shorten the lease under a running worker.
+ *
  * **Handing over.** A running worker holds a lock on the permit file. The agent releases a lease only after it has
  * acquired that lock and withdrawn the permit. So a move lasts one drain and one start, without waiting for the lease
  * to expire.

@@ -44,7 +44,8 @@
  * win (pre-vote, section 9.6), so a partitioned member causes no disruption when it returns. Members that hear from a
  * leader ignore candidates (section 4.2.3). A leader that loses its quorum resigns, so clients do not wait for a leader
  * that cannot commit. A message from an old term is answered with the current term. Without that, a member with a
- * higher term and a group that does not need its vote would ignore each other forever.
+ * higher term and a group that does not need its vote would ignore each other forever. Since voters ignore
+ * candidates while they hear a leader, an election also proves a time without one (`Raft.unledSinceMs`).
  *
  * **Replication** (replication.ts, peer_progress.ts). Appends are pipelined, within a window of messages and bytes. A
  * follower with a conflicting log reports the last position that may match, skipping whole terms, so a conflict costs

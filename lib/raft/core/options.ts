@@ -27,7 +27,8 @@ export interface RaftOptions {
   readonly restMs: number;
   /**
    * The minimum time that a member waits for a leader. Each wait is random, between this and twice this. Smaller
-   * replaces a crashed leader sooner; below the longest disk or process stall, it also replaces healthy leaders.
+   * replaces a crashed leader sooner; below the longest disk or process stall, it also replaces healthy leaders. A new
+   * leader counts on its voters' value (`Raft.unledSinceMs`), so no version may shorten it.
    * @default 500
    */
   readonly electionTimeoutMs: number;

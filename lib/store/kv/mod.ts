@@ -26,9 +26,10 @@
  * long as the changes are kept. Old changes are dropped automatically. A reader that needs them gets an error with the
  * revision at which to start again.
  *
- * **Leases** expire when the leader decides so (`LeaseClock`). A new leader restarts every lease's TTL. A keep-alive
- * needs no log entry: the leader proves that it still leads before it answers. A lock is a queue of keys with leases
- * (lock_queue.ts), and its fencing token is the revision at which the owner's key was created.
+ * **Leases** expire when the leader decides so (`LeaseClock`). A new leader restarts every lease's TTL, and dates
+ * that back for an agent's short lease, as far as its election proves silence. A keep-alive needs no log entry: the
+ * leader proves that it still leads before it answers. A lock is a queue of keys with leases (lock_queue.ts), and its
+ * fencing token is the revision at which the owner's key was created.
  *
  * **Sessions.** A client numbers its requests, and gets the stored answer when it repeats one. Refusals are stored too.
  * An ended session refuses all requests, since the store no longer knows which of them were applied.
