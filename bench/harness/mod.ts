@@ -13,7 +13,14 @@
  * too; processes are ended by their pid. An agent and its workers are nobody's children: they are found by their home.
  */
 export { AgentHome } from "./agent_home.ts";
-export { buildGoPeers, buildIceoryx2, cachedPeerFolder, runTool, skipsWithout } from "./build_native_competitors.ts";
+export {
+  buildGoPeers,
+  buildIceoryx2,
+  CACHE_DIRECTORY,
+  cachedPeerFolder,
+  runTool,
+  skipsWithout,
+} from "./build_native_competitors.ts";
 export { ClusterHome } from "./cluster_home.ts";
 export { type Case, type CaseContext, type Measurement, type Target } from "./case.ts";
 export { compare, type Comparison, interleave, takeTurns } from "./interleaved_comparison.ts";

@@ -2,6 +2,7 @@
 import type { Case } from "../../harness/mod.ts";
 import { calls } from "./calls.ts";
 import { defaultPragmas } from "./default_pragmas.ts";
+import { FAILOVER_CASES } from "./failover.ts";
 import { LINE_CASES } from "./line.ts";
 import { MANY_FILES_CASES } from "./many_files.ts";
 import { newCopy, outages } from "./moves.ts";
@@ -10,5 +11,16 @@ import { POSTGRES_CASES } from "./postgres.ts";
 import { upload } from "./upload.ts";
 
 export const DATA_CASES: readonly Case[] = process.platform === "linux"
-  ? [calls, defaultPragmas, outages, ...MANY_FILES_CASES, newCopy, ...LINE_CASES, upload, ...POSTGRES_CASES, nodeAtRest]
+  ? [
+    calls,
+    defaultPragmas,
+    outages,
+    ...FAILOVER_CASES,
+    ...MANY_FILES_CASES,
+    newCopy,
+    ...LINE_CASES,
+    upload,
+    ...POSTGRES_CASES,
+    nodeAtRest,
+  ]
   : [];
