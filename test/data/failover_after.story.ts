@@ -9,7 +9,8 @@ import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../harness/m
 import { makeLeader } from "../release/previous/store_member_controls.ts";
 import { deployOrders, settledOwner, workerPid } from "./fixtures/short_lease_stage.ts";
 
-const STALL_MS = 2 * SECOND;
+/** Of the 2.5 s, the renewal needs some after the stall, above all if the store has a new leader by then. */
+const STALL_MS = 1.5 * SECOND;
 /** Longer than a permit, so that a worker whose lease has lapsed is gone. */
 const PERMIT_OVER_MS = 4500;
 

@@ -1,6 +1,7 @@
 /** The time without service after the owner's death, with `failover_after = "5s"`. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { POSTGRES_OPTIONS } from "../../../lib/import/add/mod.ts";
 import type { MemberStatus } from "../../../lib/store/client/mod.ts";
 import { postgresService } from "../../../test/data/databases/postgres_service.ts";
 import { processesOf } from "../../../test/harness/mod.ts";
@@ -74,7 +75,8 @@ async function cellOutageSecs(context: CaseContext): Promise<number> {
   const cluster = await DataCluster.start(context, 3);
   const folder = resources.temporaryDirectory();
   const files = postgresService();
-  const script = files["start.sh"].replace(/(?:initdb|postgres) -D/g, `${AS_USER.join(" ")} $&`);
+  const script = files["start.sh"].replace(/(?:initdb|postgres) -D/g, `${AS_USER.join(" ")} $&`)
+    .replace("postgres -D", `postgres ${POSTGRES_OPTIONS.join(" ")} -D`);
   writeFileSync(join(folder, "start.sh"), script);
   writeFileSync(join(folder, "cell.toml"), `${files["cell.toml"]}${SHORT_LEASE}[cell.capsid]\nsandbox = "off"\n`);
   await cluster.homes[0]!.cell("deploy", folder, "--name", "pg");

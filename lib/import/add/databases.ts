@@ -32,6 +32,18 @@ const SQL_VARIABLES = [
   "DB_DSN",
 ] as const;
 
+/**
+ * The options of PostgreSQL. The last two shorten its recovery after a failover, which would otherwise replay up to 1 GB
+ * of log, and sync a thousand files one by one.
+ */
+export const POSTGRES_OPTIONS: readonly string[] = [
+  "fsync=on",
+  "synchronous_commit=on",
+  "full_page_writes=on",
+  "max_wal_size=256MB",
+  "recovery_init_sync_method=syncfs",
+].flatMap((option) => ["-c", option]);
+
 /** The table of databases. */
 export const DATABASES: readonly Database[] = [
   {
@@ -41,7 +53,7 @@ export const DATABASES: readonly Database[] = [
     volume: "/var/lib/postgresql",
     secret: "POSTGRES_APP_PASSWORD",
     settings: (secret) => [
-      command("postgres", "-c", "fsync=on", "-c", "synchronous_commit=on", "-c", "full_page_writes=on"),
+      command("postgres", ...POSTGRES_OPTIONS),
       password("POSTGRES_PASSWORD", secret),
     ],
     trustFsync: true,

@@ -26,7 +26,9 @@ test.skipIf(process.platform !== "linux" || whyNoReleasedBinary(NEWEST_RELEASE) 
     await untilNodeSpecsKnown(cluster.nodes);
     await older.ok(["deploy", "consensus", "--instances", "3"]);
     const keys = ["copies = 2", "min_copies = 1", 'failover_after = "5s"'];
-    await expect(deployStock(ann, keys, "--where", "node=older")).rejects.toThrow(/older .* too old for failover_after/);
+    await expect(deployStock(ann, keys, "--where", "node=older")).rejects.toThrow(
+      /older .* too old for failover_after/,
+    );
     await deployStock(ann, keys);
 
     await makeOwner(ann, 2);
