@@ -5,8 +5,12 @@
  */
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
-import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
-import { makeLeader } from "../release/previous/store_member_controls.ts";
+import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { BINARY, ClusterNode, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
+import { deployStock, untilInSync } from "../release/previous/stock_service_fixture.ts";
+import { makeLeader, untilVoting } from "../release/previous/store_member_controls.ts";
+import { install } from "../release/previous/upgrade_methods.ts";
+import { otherBuild, runs } from "../upgrade/binaries.ts";
 import { deployOrders, settledOwner, workerPid } from "./fixtures/short_lease_stage.ts";
 
 /** Of the 2.5 s, the renewal needs some after the stall, above all if the store has a new leader by then. */
@@ -14,9 +18,11 @@ const STALL_MS = 1.5 * SECOND;
 /** Longer than a permit, so that a worker whose lease has lapsed is gone. */
 const PERMIT_OVER_MS = 4500;
 
-async function agentLeaseSecs(node: ClusterNode): Promise<number[]> {
-  const leases = await node.call<{ ttl_secs: number; keys: string[] }[]>("consensus", "leases");
-  return leases.filter(({ keys }) => keys.includes("cell/exactly-one/orders")).map(({ ttl_secs }) => ttl_secs);
+/** The lease that the store has granted for a service. */
+async function leaseOf(node: ClusterNode, service: string): Promise<{ lease: number; secs: number } | undefined> {
+  const leases = await node.call<{ lease: number; ttl_secs: number; keys: string[] }[]>("consensus", "leases");
+  const found = leases.find(({ keys }) => keys.includes(`cell/exactly-one/${service}`));
+  return found && { lease: found.lease, secs: found.ttl_secs };
 }
 
 test.skipIf(whyNoHomeStage() !== undefined)(
@@ -28,10 +34,10 @@ test.skipIf(whyNoHomeStage() !== undefined)(
     if (first !== "vps") await vps.ok(["move", "orders", first, "vps"]);
     let writes = 0;
     const write = (node: ClusterNode) => node.call("orders", "sql", `REPLACE INTO rows (id) VALUES (${++writes})`);
-    expect(await agentLeaseSecs(vps)).toEqual([15]);
+    expect(await leaseOf(vps, "orders")).toMatchObject({ secs: 15 });
 
     const changed = deployOrders(stage, "5s");
-    await until(async () => (await write(vps), (await agentLeaseSecs(vps))[0] === 5), "a lease of 5 s", MINUTE);
+    await until(async () => (await write(vps), (await leaseOf(vps, "orders"))?.secs === 5), "a lease of 5 s", MINUTE);
     expect(await changed).toBe("vps");
     await write(vps);
     const pid = await until(() => workerPid(vps), "a worker");
@@ -57,3 +63,23 @@ test.skipIf(whyNoHomeStage() !== undefined)(
   },
   4 * MINUTE,
 );
+
+test.skipIf(process.platform !== "linux")("the shortest lease outlasts an upgrade of all nodes", async () => {
+  await using ann = new ClusterNode("ann");
+  await using bob = new ClusterNode("bob");
+  await using cid = new ClusterNode("cid");
+  for (const node of [ann, bob, cid]) {
+    install(node, BINARY);
+    await node.up();
+    if (node !== ann) await node.join(await ann.token());
+  }
+  await untilNodeSpecsKnown([ann, bob, cid]);
+  await deployStock(ann, ["copies = 3", 'failover_after = "5s"']);
+  await untilVoting(ann, 3);
+  await untilInSync(ann, 3);
+  const before = await leaseOf(ann, "stock");
+  const newer = otherBuild(ann.folder, 1);
+  await ann.ok(["upgrade", "--from", newer]);
+  for (const node of [ann, bob, cid]) expect(await runs(node, newer)).toBe(true);
+  expect(await leaseOf(ann, "stock")).toEqual({ lease: before!.lease, secs: 5 });
+}, 4 * MINUTE);
