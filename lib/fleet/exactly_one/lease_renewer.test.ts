@@ -1,5 +1,5 @@
 /** The renewer's other behaviour is tested against the real store, in `partitions.test.ts`. */
-import { expect, test } from "bun:test";
+import { expect, mock, test } from "bun:test";
 import type { Permit } from "../../host/home/mod.ts";
 import { LEASE_MS, LeaseRenewer, PERMIT_MS } from "./lease_renewer.ts";
 
@@ -33,4 +33,18 @@ test("the permit follows the lease that the store has granted, whatever was aske
   renewer.next(1000);
   renewer.onReply({ ...RENEWED, granted: { lease: 3, leaseMs: 5000 } }, 1300);
   expect(written).toEqual([{ lease: 3, leaseMs: 5000, fence: 7, untilMs: 5000 }]);
+});
+
+test("a lease of another length is released before the next is claimed, and its permit's file stays", () => {
+  const clear = mock();
+  const slot = { write() {}, setSoleCopy() {}, isBounded: () => true, vacate: () => true, clear };
+  const renewer = new LeaseRenewer(slot, { lease: 3, fence: 7, untilMs: PERMIT_MS });
+  renewer.isWanted = true;
+  renewer.next(100);
+  renewer.onReply(RENEWED, 200);
+  renewer.asked = { leaseMs: 5000, mayReplace: true };
+  expect([renewer.next(300), renewer.fenceAt(300)]).toEqual([{ kind: "revoke", lease: 3 }, undefined]);
+  renewer.onReply({ key: undefined }, 400);
+  expect(renewer.next(400)).toEqual({ kind: "claim", leaseMs: 5000 });
+  expect(clear).not.toHaveBeenCalled();
 });

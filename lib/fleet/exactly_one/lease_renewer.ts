@@ -223,7 +223,8 @@ export class LeaseRenewer {
     this.otherOwner = isOwn ? undefined : key?.owner;
     if (request.kind === "revoke") {
       this.#spent = undefined;
-      if (this.#permit === undefined) this.slot.clear();
+      // Keep the file for the next lease, because a full disk would have no room for a new one.
+      if (this.#permit === undefined && !this.isWanted) this.slot.clear();
     } else if (request.kind === "renew" && this.#permit?.lease !== request.lease) {
       // Ignore the reply, because the worker's permit was withdrawn while the renewal was in flight.
     } else if (isOwn && request.kind === "claim" && this.#permit !== undefined && granted.leaseMs !== this.#leaseMs) {
