@@ -51,8 +51,11 @@ export interface RpcClient extends AsyncDisposable {
   schema(): Promise<Schema>;
   /** The schema that the server has now, whether or not one is pinned. */
   servedSchema(): Promise<Schema>;
-  /** Fetches the server's counters. With "totals", they include the histogram buckets. */
-  stats(detail?: "totals"): Promise<ServerStats>;
+  /**
+   * Fetches the server's counters. With "totals", they include the histogram buckets. So they do with "counters", but
+   * the server may then leave `methods` empty, which is most of the work for a service with many methods.
+   */
+  stats(detail?: "totals" | "counters"): Promise<ServerStats>;
   /**
    * Fetches the dashboard spans that have ended in the server's process after the span `lastId`. The result is not
    * validated.
@@ -220,7 +223,7 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
     return this.setup.servedSchema();
   }
 
-  async stats(detail?: "totals"): Promise<ServerStats> {
+  async stats(detail?: "totals" | "counters"): Promise<ServerStats> {
     return await this.reflect("stats", Reflection.stats, detail === undefined ? [] : [detail]) as ServerStats;
   }
 

@@ -36,7 +36,7 @@ export interface ReflectedServer {
   readonly uptimeMs: number;
   methodNamed(name: string): ServedMethod | undefined;
   stats(): ServerStats;
-  statsWithTotals(): ServerStats;
+  statsWithTotals(listsMethods: boolean): ServerStats;
 }
 
 /** Implements the reserved methods of every server: its identity, its schema, signature negotiation and statistics. */
@@ -68,7 +68,8 @@ export class ServerReflection {
       case Reflection.negotiate:
         return this.negotiate(this.args(bytes, start, end)[0], negotiated);
       case Reflection.stats:
-        return end - start > 1 ? this.server.statsWithTotals() : this.server.stats();
+        if (end - start <= 1) return this.server.stats();
+        return this.server.statsWithTotals(this.args(bytes, start, end)[0] !== "counters");
       case Reflection.spans:
         return this.spans(peer, this.args(bytes, start, end)[0]);
       default:

@@ -193,7 +193,7 @@ export class Server implements RpcServer, ConnectionServer, ReflectedServer {
     }
   }
 
-  stats(): ServerStats {
+  stats(listed: readonly ServedMethod[] = this.methods): ServerStats {
     const { schema, connections, inFlight, draining, methods, uptimeMs, slicer } = this;
     const gates = methods.flatMap(({ gate }) => gate ?? []);
     return {
@@ -208,7 +208,7 @@ export class Server implements RpcServer, ConnectionServer, ReflectedServer {
       shed: gates.reduce((sum, gate) => sum + gate.shedCalls, slicer?.queue.shedCalls ?? 0),
       ...methods.some(({ proxyKind }) => proxyKind === "http") && { unanswered: this.unanswered },
       draining,
-      methods: Object.fromEntries(methods.map((served) => [served.name, served.stats()])),
+      methods: Object.fromEntries(listed.map((served) => [served.name, served.stats()])),
     };
   }
 
@@ -220,7 +220,7 @@ export class Server implements RpcServer, ConnectionServer, ReflectedServer {
    * Returns the server's stats, plus its call totals and the callers that have calls in flight. The reserved method
    * `stats` returns this when it is called with an argument.
    */
-  statsWithTotals(): ServerStats {
+  statsWithTotals(listsMethods = true): ServerStats {
     const callers = new Set(this.callsInFlight().map(({ namedCaller }) => namedCaller ?? ""));
     const waitingCallers = [...callers].slice(0, CALLERS_MAX);
     const now = performance.now();
@@ -228,7 +228,7 @@ export class Server implements RpcServer, ConnectionServer, ReflectedServer {
       this.callsInFlight().reduce((most, call) => Math.max(most, call.waitedMs(now)), 0),
     );
     return {
-      ...this.stats(),
+      ...this.stats(listsMethods ? this.methods : []),
       ...callers.size > 0 && { waitingCallers },
       ...longestCallMs > 0 && { longestCallMs },
       totals: this.totals(),

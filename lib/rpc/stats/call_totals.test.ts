@@ -54,6 +54,15 @@ test("totals count every call under its code at every moment, although most fast
   await client.close();
 });
 
+test("a reader of counters gets the totals without the figures of each method", async () => {
+  const client = serve()();
+  await client.call("check", [1]);
+  const all = await client.stats("totals");
+  expect(Object.keys(all.methods)).toContain("check");
+  expect(await client.stats("counters")).toEqual({ ...all, uptimeMs: expect.any(Number), methods: {} });
+  await client.close();
+});
+
 test("a call is in the bucket of its duration, and counts for the service that made it", async () => {
   const connect = serve();
   const shop = connect("shop");

@@ -14,8 +14,8 @@ export interface Instance extends NameOwner {
 
 /** The options of `listInstances`. */
 export interface ListOptions {
-  /** "totals" also fetches each instance's latency histograms. @default without them */
-  readonly detail?: "totals" | undefined;
+  /** See `RpcClient.stats`. @default without latency histograms */
+  readonly detail?: "totals" | "counters" | undefined;
   /** The timeout for each instance's answer. @default 2_000 */
   readonly withinMs?: number;
 }

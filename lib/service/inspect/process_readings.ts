@@ -13,7 +13,7 @@ const ANSWER_MS_MAX = 700 * MS;
  * agent's process counts once, for the agent.
  */
 export async function readProcesses(): Promise<ProcessReading[]> {
-  const found = await listInstances({ detail: "totals", withinMs: ANSWER_MS_MAX });
+  const found = await listInstances({ detail: "counters", withinMs: ANSWER_MS_MAX });
   const agentPid = found.find(({ service }) => service === NUCLEUS)?.pid;
   return found.flatMap(({ service, instance, pid, answer }) => {
     if (pid === undefined) return [];
