@@ -9,6 +9,7 @@ import {
   type LocalFacts,
   LocalInstanceCache,
   localInstances,
+  WATCH_POLL_MS,
 } from "../service_discovery/mod.ts";
 import type { LocalNode } from "../peer_api/mod.ts";
 import type { Network } from "../network/mod.ts";
@@ -63,8 +64,17 @@ export class ClusterOverview {
     };
   }
 
-  async members(): Promise<Member[]> {
-    const own = await this.#self(this.#localCache.now());
+  members(): Promise<Member[]> {
+    return this.#members(this.#localCache.now());
+  }
+
+  /** Like `members`, for a caller that polls. This node's count of instances may be as old as the list of `watch`. */
+  recentMembers(): Promise<Member[]> {
+    return this.#members(this.#localCache.recent(WATCH_POLL_MS));
+  }
+
+  async #members(facts: LocalFacts): Promise<Member[]> {
+    const own = await this.#self(facts);
     const network = this.options.network();
     const all = network === undefined
       ? [own]

@@ -24,6 +24,15 @@ test("many who ask at once share one scan, and nobody sees what was before the l
   expect(seen(cache.now())).toEqual(["hello@3"]);
 });
 
+test("a caller chooses how old a scan may be", () => {
+  let scans = 0;
+  const node = { conditions: () => new Map([[`hello@${++scans}`, DEFAULT_CONDITION]]) };
+  const cache = new LocalInstanceCache(node, new Notifier());
+  const first = cache.now();
+  expect(cache.recent(Infinity)).toBe(first);
+  expect(cache.recent(0)).not.toBe(first);
+});
+
 test("an instance is said to listen where it does: at the address of the settings, not always at 127.0.0.1", () => {
   const advertisements = new AdvertisementTable(() => {});
   advertisements.add({

@@ -39,10 +39,10 @@ export class LocalInstanceCache {
     return facts;
   }
 
-  /** Returns the cached scan if it is recent and nothing has changed since; otherwise scans again. */
-  recent(): LocalFacts {
+  /** Returns the cached scan if it is younger than `ageMsMax` and no change was notified since; otherwise scans again. */
+  recent(ageMsMax: number = CACHE_MS): LocalFacts {
     const last = this.#last;
-    const isRecent = last?.seen === this.changed.count && performance.now() - last.atMs < CACHE_MS;
+    const isRecent = last?.seen === this.changed.count && performance.now() - last.atMs < ageMsMax;
     return isRecent ? last!.facts : this.now();
   }
 }
