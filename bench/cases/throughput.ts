@@ -28,7 +28,7 @@ export const throughput: Case = {
         metric: `calls answered with ${IN_FLIGHT} in flight, over ${client.transport}`,
         unit: "calls/s",
         reference: "Moleculer over TCP, two Node processes",
-        target: { ratioMin: 3 },
+        target: { ratioMin: 25 },
       }),
     ];
   },

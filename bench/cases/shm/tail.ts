@@ -21,7 +21,7 @@ export const tail: Case = {
       compare({ ours, reference: medians }, { ...about, metric, target: { ratioMax } });
     return [
       row("mean of a call", rounds.map(({ meanMicros }) => meanMicros!), 1.3),
-      row("p99 of a call", rounds.map(({ p99Micros }) => p99Micros), 5),
+      row("p99 of a call", rounds.map(({ p99Micros }) => p99Micros), 4),
       {
         metric: `p50 of the slowest of ${ROUNDS} rounds`,
         unit: "us",
