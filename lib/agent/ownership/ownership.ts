@@ -70,9 +70,9 @@ export class Ownership implements FleetLeases {
   /** A release on trial may yet be undone, and a command would end with its lease, so both keep the present one. */
   askedLease(service: string): AskedLease {
     const desired = this.ports.placement()?.desiredState(service);
-    const isInUse = this.isHeld(service) || this.ports.hasTask(service);
+    const hasCommand = this.isHeld(service) || this.ports.hasTask(service);
     const isSettled = desired !== undefined && desired.code.phase !== "rolling";
-    return { leaseMs: leaseMsIn(desired?.size.where ?? []), mayReplace: isSettled && !isInUse };
+    return { leaseMs: leaseMsIn(desired?.size.where ?? []), mayReplace: isSettled && !hasCommand };
   }
 
   ownerSilenceMs(service: string): number {

@@ -1,3 +1,5 @@
+import { LEASE_MS, orElse } from "../../base/mod.ts";
+import { dataSettings, packageManifest } from "../../package/mod.ts";
 import type { ExitStatus, InstanceId, ResourceConflict } from "../core/mod.ts";
 import { portConflictOf } from "./port_conflict.ts";
 import type { Supervision } from "./supervision.ts";
@@ -15,9 +17,11 @@ export function reportExit(
   const conflict = portConflictOf(id, status, upMs, core.instances()) ?? listingConflictOf(supervisor, id);
   const isOutOfMemory = supervisor.memory.hasEnded(status);
   const ended = core.instance(id);
-  const lacksLease = supervisor.lacksLease(id.service, ended && deployed.release(id.service, ended.release));
+  const ran = ended && deployed.release(id.service, ended.release);
+  const lacksLease = supervisor.lacksLease(id.service, ran);
+  const hasShortLease = ran !== undefined && leaseMsOf(ran.package) < LEASE_MS;
   if (ended?.state !== "draining") supervisor.stalls.onFailure(id.service);
-  const explained = { ...status, conflict, isOutOfMemory, lacksLease };
+  const explained = { ...status, conflict, isOutOfMemory, lacksLease, hasShortLease };
   supervisor.apply(core.onExit(id, pid, explained, supervisor.now()));
   // The core keeps the slot, with the reason, only if the instance is to start again.
   const view = core.instance(id);
@@ -29,6 +33,10 @@ export function reportExit(
   }
   supervisor.options.onCrash?.(id, release, view.reason);
   supervisor.usedServices.onCrash(id.service, usedServicesOf(release.package));
+}
+
+function leaseMsOf(sha256: string): number {
+  return orElse(() => dataSettings(packageManifest(sha256))?.failoverAfterMs, undefined) ?? LEASE_MS;
 }
 
 function listingConflictOf(supervisor: Supervision, id: InstanceId): ResourceConflict | undefined {

@@ -213,7 +213,9 @@ export class CopyLink {
 
   /** Whether the follower has yet to learn that it has joined or left the in-sync set, or has not answered for long. */
   #needsHeartbeat(): boolean {
-    return this.#toldInSync !== this.owner.isInSync(this.id!) || this.#nowMs() - this.answeredAtMs >= HEARTBEAT_MS;
+    // The follower suspects an owner that is silent for a whole lease, so a short lease needs earlier heartbeats.
+    const intervalMs = Math.min(HEARTBEAT_MS, (this.owner.ports.settings()?.failoverAfterMs ?? Infinity) / 3);
+    return this.#toldInSync !== this.owner.isInSync(this.id!) || this.#nowMs() - this.answeredAtMs >= intervalMs;
   }
 
   /** Keeps this owner from overwriting writes that its disk has lost. Throws if they come from a later owner. */

@@ -52,7 +52,8 @@ export class Follower implements CopyPeer {
 
   /** The time since the owner was last heard, if this copy was in sync then; otherwise 0. */
   get ownerSilenceMs(): number {
-    return this.#isInSync ? this.ports.clock.steadyMs() - this.#heardAtMs : 0;
+    const mayTakeOver = this.#isInSync && this.ports.settings()?.failover !== "manual";
+    return mayTakeOver ? this.ports.clock.steadyMs() - this.#heardAtMs : 0;
   }
 
   open(header: SessionHeader): Promise<{ id: string; table: FileTable }> {

@@ -9,7 +9,7 @@ export const RESET_PROBLEM = "its disk has gone back to an earlier state, and ot
 /** The keys of `[cell.data]` that decide about ownership. */
 export type CopySettings =
   & Pick<DataSettings, "copies" | "minCopies">
-  & Partial<Pick<DataSettings, "failover" | "stayUp">>;
+  & Partial<Pick<DataSettings, "failover" | "failoverAfterMs" | "stayUp">>;
 
 /**
  * Identifies a copy by a random id and its node. A restored or damaged copy gets a new id, and so leaves the in-sync

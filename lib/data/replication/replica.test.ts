@@ -369,3 +369,15 @@ test("an owner still knows the last batch of a follower that has refused many si
   await world.run(MINUTE);
   expect(ann.replica!.owner!.recentBatches.isUnsent("bob, after a rejoin", bob.platter.position!)).toBe(false);
 });
+
+test("with a short lease, an idle owner is never silent for half of it", async () => {
+  const { world, bob } = await started(3);
+  world.settings.failoverAfterMs = 5 * SECOND;
+  world.callRate = 0;
+  let longestMs = 0;
+  for (let turn = 0; turn < 100; turn++) {
+    await world.run(0.1 * SECOND);
+    longestMs = Math.max(longestMs, bob.replica!.follower.ownerSilenceMs);
+  }
+  expect(longestMs).toBeWithin(1 * SECOND, 2.5 * SECOND);
+});

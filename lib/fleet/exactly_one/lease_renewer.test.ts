@@ -48,3 +48,12 @@ test("a lease of another length is released before the next is claimed, and its 
   expect(renewer.next(400)).toEqual({ kind: "claim", leaseMs: 5000 });
   expect(clear).not.toHaveBeenCalled();
 });
+
+test("a renewal of a short lease that has timed out is repeated at once", () => {
+  const slot = { write() {}, setSoleCopy() {}, isBounded: () => true, vacate: () => false, clear() {} };
+  const renewer = new LeaseRenewer(slot, { lease: 3, leaseMs: 5000, fence: 7, untilMs: 4000 });
+  renewer.isWanted = true;
+  renewer.next(500);
+  renewer.onReply({ failure: "silence" }, 2500);
+  expect(renewer.next(2500)).toEqual({ kind: "renew", lease: 3 });
+});

@@ -120,7 +120,7 @@ export class LeaseRenewer {
     return this.#isOutdated;
   }
 
-  /** The length of the permit's lease. */
+  /** The length of the permit's lease; without a permit, the length to ask for. */
   get #leaseMs(): number {
     return this.#permit === undefined ? this.asked.leaseMs : this.#permit.leaseMs ?? LEASE_MS;
   }
@@ -183,9 +183,10 @@ export class LeaseRenewer {
   /** The request that is due. A lease that is no longer wanted is renewed until the worker has finished its calls. */
   next(nowMs: number): StoreRequest | undefined {
     this.#writeExempt();
+    const hasOtherLength = this.#permit !== undefined && this.#leaseMs !== this.asked.leaseMs;
     // Give an outdated lease up only while the store answers, or the service would wait for the next one.
-    this.#isOutdated = this.#permit !== undefined && this.#leaseMs !== this.asked.leaseMs &&
-      (this.#isOutdated || (this.asked.mayReplace && this.failure === undefined && this.stateAt(nowMs) !== "none"));
+    const storeAnswers = this.failure === undefined && this.stateAt(nowMs) !== "none";
+    this.#isOutdated = hasOtherLength && (this.#isOutdated || (this.asked.mayReplace && storeAnswers));
     if (!this.#keepsPermit && this.#permit !== undefined && nowMs >= this.#vacateAtMs) {
       this.#vacateAtMs = nowMs + VACATE_MS;
       if (this.slot.vacate()) {
@@ -214,6 +215,8 @@ export class LeaseRenewer {
     this.#dueAtMs = nowMs + RETRY_MS;
     this.failure = "failure" in reply ? reply.failure : undefined;
     if ("failure" in reply) {
+      // A request that has timed out has used up most of a short permit, which leaves no time for a pause.
+      if (this.#leaseMs < LEASE_MS) this.#dueAtMs = Math.max(nowMs, atMs + RETRY_MS);
       // Do not retry a failed revoke of an unwanted lease: the lease expires by itself.
       if (request.kind === "revoke" && !this.isWanted) this.#spent = undefined;
       return;

@@ -13,7 +13,7 @@ const FILE_MODE = 0o600;
 const MARK = { offset: FIELDS_BYTES + CHECKSUM_BYTES, bytes: 12, version: 1 } as const;
 /**
  * The id and the length of a short lease follow the mark, with a version and a checksum. The permit itself then names no
- * lease, because an agent of an earlier version would renew it and count on `LEASE_MS`. That agent takes a new lease.
+ * lease, because an agent of an earlier version would renew it and count on `LEASE_MS`. That agent ends the worker at once, and takes a new lease.
  */
 const SHORT_LEASE = { offset: MARK.offset + MARK.bytes, bytes: 24, version: 1 } as const;
 

@@ -304,7 +304,7 @@ export const CELL_KEYS = {
       unset: '`"15s"`',
       insteadOfUpgrade: "remove `failover_after` from cell.toml",
       doc:
-        "How long a lost owner keeps its lease. A shorter one fails over sooner, and restarts the service after a shorter stall: 2.5 s instead of 6 s.",
+        'How long a lost owner keeps its lease. A shorter one fails over sooner, and tolerates shorter stalls: with `"5s"`, 2 s instead of 6 s.',
     }),
     exclude: cellKey("cell.data.exclude", "0.2.0", listOf(text('a list of patterns such as ["tmp/", "*.log"]'), 64), {
       default: [],

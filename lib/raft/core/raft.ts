@@ -46,7 +46,7 @@ export class Raft {
   }
 
   /**
-   * A time after which no read began that an earlier leader has confirmed, and no command that it has committed. Undefined
+   * Every read that an earlier leader confirmed, and every command that it committed, began before this time. Undefined
    * unless this member leads. It lies up to an election timeout before the election, as far as the voters' clocks are true.
    */
   get unledSinceMs(): number | undefined {

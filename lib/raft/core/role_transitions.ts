@@ -83,7 +83,7 @@ export class RoleTransitions {
   /**
    * Returns for how long the won election proves that no earlier leader has had a quorum. Each voter had heard no leader
    * for an election timeout, and each quorum of the last leader has one of them. That proves nothing if the last leader
-   * has asked for the election, or is a voter, since it does not hear itself. Leaders before it ended before it began.
+   * has asked for the election, or is a voter, since it does not hear itself. Earlier leaders had lost their quorum before the last one was elected.
    */
   #provenSilenceMs(winner: Candidate, nowMs: number): number {
     const { lastLeader, term, options } = this.state;

@@ -26,7 +26,7 @@ interface Deadline extends Keyed {
 /**
  * Decides when leases expire. A leader creates one for each term. All times are from a monotonic clock.
  *
- * Every lease gets its full TTL at the start of a term, so none expires early because of a new leader. Keep-alives
+ * Except as said below, every lease gets its full TTL at the start of a term, so none expires early because of a new leader. Keep-alives
  * therefore need no log entry, if the driver follows one rule: **it answers a keep-alive only after a read that began
  * later is confirmed** (`Raft.read`), and only if the lease still exists then. That proves that no other leader had
  * been elected when the keep-alive arrived, so the next leader restarts the TTL at a later time. Without the rule, a

@@ -55,7 +55,7 @@ export class SimulatedNode {
     const isDrained = replica?.mayRun === false && world.random.withProbability(0.5);
     if (this.worker?.fence !== this.#fence || isDrained) this.worker = undefined;
     if (replica?.mayRun && this.#fence !== undefined && !this.platter.isFull) this.worker ??= { fence: this.#fence };
-    if (this.worker !== undefined && replica !== undefined && world.random.withProbability(0.4)) {
+    if (this.worker !== undefined && replica !== undefined && world.random.withProbability(world.callRate)) {
       void this.#call(replica, this.worker);
     }
   }

@@ -23,11 +23,13 @@ export class World {
   readonly timeline = new Timeline();
   readonly random: Random;
   readonly nodes: SimulatedNode[];
-  settings: { copies: number; minCopies?: number } = { copies: 3 };
+  settings: { copies: number; minCopies?: number; failoverAfterMs?: number } = { copies: 3 };
   stored: StoredRecord = { store: "first", record: undefined, revision: 0 };
   lease = { fence: 0, untilMs: 0 };
   /** Every row that a caller has seen in an answer. */
   answered = new Set<string>();
+  /** The share of ticks in which a worker gets a call. */
+  callRate = 0.4;
   /** The share of messages that are lost, and that of those that are very late. */
   lossRate = 0;
   /** Each request takes so much longer. */
