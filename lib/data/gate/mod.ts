@@ -19,8 +19,7 @@
  * that batch has every such write. Copies and backups receive differences, so they need no record of these writes.
  *
  * **With `open_files`, the program's syncs wait like outputs** (`intercept_program.ts`). With `trust_fsync` they wait in
- * place of the outputs (`TrustingGate`), and the invariant covers only the writes that the program has synced. Such a
- * worker runs no code of the service, so every sync is intercepted. The lease and the events are treated as without it.
+ * place of the outputs (`TrustingGate`), and the invariant covers only the writes that the program has synced. Such a worker runs no code of the service, so every `fsync` is intercepted. Published events still wait for all writes.
  *
  * **Events** go to the agent, whose links have no gate. `EventJournal` holds them back instead, and stores them for the
  * next owner, or for a late agent.

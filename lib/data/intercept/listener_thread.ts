@@ -65,7 +65,7 @@ class CallRecorder {
       const isPaused = this.pause.isOn(bootMs());
       if (held.length > 0 && !isPaused && !this.log.isHeld) { for (const call of held.splice(0)) this.#handle(call); }
       const next = this.listener.next(held.length === 0 ? REVIEW_MS : isPaused ? PAUSE_POLL_MS : 0);
-      if (next === "ended") return;
+      if (next === "ended") return this.synchronousWrites?.endAll();
       if (next !== undefined) this.#handle(next);
       else if (held.length > 0 && !isPaused) Atomics.wait(sleeper, 0, 0, HOLD_POLL_MS);
       if (performance.now() < reviewAtMs) continue;

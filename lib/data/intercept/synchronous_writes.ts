@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { hasExited } from "./thread_exit.ts";
 
 /** The indexes of the shared counts. */
 const BEGUN = 0;
@@ -9,7 +9,7 @@ const FIELDS = 2;
  * Counts the writes that are durable without a sync, as with `O_DSYNC`. The listener cannot hold such a write until the
  * copies have it, because the kernel reports it only before it runs. So the answers after it have to wait instead.
  *
- * The listener's thread calls `begin`, `end` and `review`. The thread that sends the answers calls `hasNew`.
+ * The listener's thread calls all methods but `hasNew`, which the thread that sends the answers calls.
  */
 export class SynchronousWrites {
   readonly #counts: BigInt64Array;
@@ -35,7 +35,12 @@ export class SynchronousWrites {
 
   /** Ends the writes of the threads that have exited. */
   review(): void {
-    for (const thread of this.#running) if (!existsSync(`/proc/${thread}`)) this.end(thread);
+    for (const thread of this.#running) if (hasExited(thread)) this.end(thread);
+  }
+
+  /** Ends all writes. The program has exited, and the next one gets a new listener. */
+  endAll(): void {
+    for (const thread of this.#running) this.end(thread);
   }
 
   /** Whether a write may have returned since the last call: it was running then, or has begun since. */

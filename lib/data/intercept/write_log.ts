@@ -1,7 +1,6 @@
 import {
   closeSync,
   constants,
-  existsSync,
   fstatSync,
   mkdirSync,
   openSync,
@@ -17,6 +16,7 @@ import { assert, tolerating } from "../../base/mod.ts";
 import type { FileCall } from "../../host/sys/file_calls/mod.ts";
 import { bootMs, tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
 import { WRITE_LOGS } from "../watch/mod.ts";
+import { hasExited } from "./thread_exit.ts";
 
 /** The end of a log's name, with the version of its format. An agent must read the logs of older workers. */
 export const LOG_SUFFIX = ".v1";
@@ -124,7 +124,7 @@ export class WriteLogWriter implements Disposable {
 
   /** Ends the calls of the threads that have exited, and creates the log if there is room for it now. */
   review(): void {
-    for (const thread of this.#running.keys()) if (!existsSync(`/proc/${thread}`)) this.end(thread);
+    for (const thread of this.#running.keys()) if (hasExited(thread)) this.end(thread);
     if (this.hasLog) return;
     tolerating(DISK_FULL, () => {
       mkdirSync(`${this.folder}/${WRITE_LOGS}`, { recursive: true, mode: 0o700 });

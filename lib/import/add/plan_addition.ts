@@ -94,7 +94,7 @@ function serverFile(app: TargetApp, database: Database, service: string): FileCh
       "cell.data",
       "trust_fsync",
       database.trustFsync,
-      "Answers wait only for syncs. Remove it if fsync is off.",
+      "Answers wait only for syncs. Remove this line if fsync is off.",
     ),
   ]);
   const path = join(folder, "cell.toml");

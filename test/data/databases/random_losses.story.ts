@@ -18,8 +18,17 @@ const LOSSES = Number(process.env["CELL_LOSSES"] ?? soakSize(LOSSES_MIN, 200));
 const SEED = propertySeeds().at(-1)!;
 
 describe.skipIf(cannotLoseOwners() || lacksDatabases())("random losses", () => {
-  const gated = { ...postgresWithDsync, isGated: true };
-  test.each(Object.entries({ postgres, postgresWithDsync, redis, mariadb, bbolt, ...IS_SOAK && { gated } }))(
+  const postgresWithDsyncAtFullGate = { ...postgresWithDsync, isGated: true };
+  test.each(
+    Object.entries({
+      postgres,
+      postgresWithDsync,
+      redis,
+      mariadb,
+      bbolt,
+      ...IS_SOAK && { postgresWithDsyncAtFullGate },
+    }),
+  )(
     "%s keeps every acknowledged write",
     async (name, database) => {
       console.log(`${name}: ${await loseOwners(database, LOSSES, SEED)}`);
