@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
 import { KIB } from "../../../lib/base/mod.ts";
+import { POSTGRES_OPTIONS } from "../../../lib/import/add/mod.ts";
 import { postgresService } from "../../../test/data/databases/postgres_service.ts";
 import { postgresFolder } from "../../../test/data/databases/tools.ts";
 import { Wan, whyNoWan } from "../../../test/harness/mod.ts";
@@ -97,7 +98,8 @@ async function startOurs(
   const files = postgresService();
   writeFileSync(
     join(folder, "start.sh"),
-    files["start.sh"].replace(/(?:initdb|postgres) -D/g, `${AS_USER.join(" ")} $&`),
+    files["start.sh"].replace(/(?:initdb|postgres) -D/g, `${AS_USER.join(" ")} $&`)
+      .replace("postgres -D", `postgres ${POSTGRES_OPTIONS.join(" ")} -D`),
   );
   writeFileSync(join(folder, "cell.toml"), `${files["cell.toml"]}[cell.capsid]\nsandbox = "off"\n`);
   await cluster.homes[0]!.cell("deploy", folder, "--name", "pg");
@@ -114,7 +116,8 @@ async function startStandbys({ resources }: CaseContext, wan: Wan): Promise<Endp
   const primary = { launcher: wan.on(0, []), port: 5432 };
   const on = (site: number, program: string, ...args: string[]): string[] =>
     wan.on(site, [...AS_USER, join(postgresFolder(), program), "-D", join(top, String(site)), ...args]);
-  const start = (site: number): unknown => resources.start(on(site, "postgres", "-h", "0.0.0.0", "-k", ""));
+  const start = (site: number): unknown =>
+    resources.start(on(site, "postgres", ...POSTGRES_OPTIONS, "-h", "0.0.0.0", "-k", ""));
   await runTool(on(0, "initdb", "-U", "postgres", "--auth=trust", "--locale=C"), top);
   writeFileSync(join(top, "0/pg_hba.conf"), "host replication all all trust\n", { flag: "a" });
   start(0);
