@@ -3,8 +3,10 @@
  * refuses all others. Each of those others is then packed by this version, and the released agent must not run it.
  */
 import { expect, test } from "bun:test";
+import { join } from "node:path";
 import { CELL_VERSIONS, type CellVersion, mapConcurrent } from "../../../lib/base/mod.ts";
 import { type CellKey, parseValue, rowsOf, versionFor } from "../../../lib/host/toml/mod.ts";
+import { writeLayout } from "../../../lib/image/testing/mod.ts";
 import { CELL_KEYS } from "../../../lib/package/mod.ts";
 import { BINARY, type ClusterNode, TestCluster } from "../../harness/mod.ts";
 import { KEY_SAMPLES } from "./key_samples.ts";
@@ -45,6 +47,7 @@ async function outcomeOf(node: ClusterNode, path: string): Promise<string> {
   node.write(`${name}/index.ts`, SOURCE);
   node.write(`${name}/site/index.html`, "<p>down");
   node.write(`${name}/node_modules/library/package.json`, '{ "name": "library" }');
+  writeLayout(join(node.folder, name, "image"), { layers: [[{ path: "program" }]], config: { Cmd: ["/program"] } });
   const { exit, stderr } = await node.cell(["deploy", name, "--observe", "0"], { command: [BINARY] });
   if (exit === 0) return "ignored";
   return TOO_OLD.test(stderr) ? "refused" : stderr;

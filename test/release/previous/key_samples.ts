@@ -1,6 +1,6 @@
 /** A `cell.toml` for each key that reaches a node. The value is one that an older node must not ignore. */
 
-const IMAGE = 'cell.image = "localhost:1/none"';
+const IMAGE = 'cell.image = "oci:./image"';
 const COMMAND = 'cell.command = ["sleep", "600"]';
 const CRON = `${COMMAND}\ncell.cron = "@daily"`;
 const HEALTH = `${COMMAND}\ncell.health.command = ["true"]`;
@@ -43,7 +43,7 @@ export const KEY_SAMPLES: Readonly<Record<string, readonly [value: string, compa
   "cell.http.spa": ["true", 'cell.http.static = "site"'],
   "cell.http.sticky": ["true"],
   "cell.http.methods": ['"/rpc"'],
-  "cell.image": ['"localhost:1/none"'],
+  "cell.image": ['"oci:./image"'],
   "cell.entrypoint": ['["sh"]', IMAGE],
   "cell.user": ['"1000"', IMAGE],
   "cell.workdir": ['"/srv"', IMAGE],
