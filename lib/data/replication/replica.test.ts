@@ -375,8 +375,8 @@ test("with a short lease, an idle owner is never silent for half of it", async (
   world.settings.failoverAfterMs = 5 * SECOND;
   world.callRate = 0;
   let longestMs = 0;
-  for (let turn = 0; turn < 100; turn++) {
-    await world.run(0.1 * SECOND);
+  for (let turn = 0; turn < 40; turn++) {
+    await world.run(0.5 * SECOND);
     longestMs = Math.max(longestMs, bob.replica!.follower.ownerSilenceMs);
   }
   expect(longestMs).toBeWithin(1 * SECOND, 2.5 * SECOND);
