@@ -28,11 +28,16 @@ export async function showGuide(words: readonly string[]): Promise<void> {
   throw new OutcomeError(`there is no guide "${name}".${advice} \`cell help guide\` lists all topics.`, EXIT.usage);
 }
 
-/** A sentence that names the guides which use a word most often; empty if none does. */
+/** A sentence that names the guides which use a word most often, before the long reference pages; empty if none does. */
 function mentionsOf(word: string, pages: readonly GuidePage[]): string {
   const topics = pages
-    .map(({ topic, markdown }) => ({ topic, count: markdown.toLowerCase().split(word.toLowerCase()).length - 1 }))
-    .filter(({ count }) => count > 0).sort((one, other) => other.count - one.count)
+    .map(({ topic, path, markdown }) => ({
+      topic,
+      isReference: dirname(path) === "reference",
+      count: markdown.toLowerCase().split(word.toLowerCase()).length - 1,
+    }))
+    .filter(({ count }) => count > 0)
+    .sort((one, other) => Number(one.isReference) - Number(other.isReference) || other.count - one.count)
     .slice(0, MENTIONS_MAX).map(({ topic }) => topic);
   return topics.length === 0 ? "" : ` These guides mention it: ${topics.join(", ")}.`;
 }
