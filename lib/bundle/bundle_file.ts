@@ -101,7 +101,7 @@ export async function* readBundle(
   }
   const frames = new FrameCipher(frameKey, signed);
   for (let content; (content = frames.decrypt(await whole("a frame", 2 * CONTENT_BYTES_MAX))).length > 0;) {
-    yield zstdDecompressSync(content, { maxOutputLength: CONTENT_BYTES_MAX });
+    yield decompress(content);
   }
   await reader.end();
 }
@@ -110,6 +110,14 @@ const DAMAGE_ADVICE = "Nothing of it was applied. Copy it again, or import the n
 
 function damaged(why: string): CellError {
   return new CellError("INVALID_ARGUMENT", `the bundle is damaged: ${why}. ${DAMAGE_ADVICE}`);
+}
+
+function decompress(frame: Uint8Array): Uint8Array {
+  try {
+    return zstdDecompressSync(frame, { maxOutputLength: CONTENT_BYTES_MAX });
+  } catch (error) {
+    throw damaged(`a frame cannot be unpacked (${(error as Error).message})`);
+  }
 }
 
 function decodeHeader(fields: Uint8Array): Header & { readonly wrapped: Uint8Array } {
