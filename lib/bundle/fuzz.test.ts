@@ -17,7 +17,7 @@ const PARTS: readonly Part[] = [
 
 /** A hash stands in for the signature, which has tests of its own. */
 function sign(bytes: Uint8Array): Uint8Array {
-  return new Bun.SHA512().update(bytes).digest();
+  return Uint8Array.fromHex(Bun.SHA512.hash(bytes, "hex"));
 }
 
 function bundleOf(contents: readonly Uint8Array[]): Uint8Array {
