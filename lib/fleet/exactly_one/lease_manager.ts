@@ -106,7 +106,7 @@ export class LeaseManager {
     const renewer = this.#entries.get(service)?.renewer;
     if (renewer === undefined || !renewer.isWanted || this.holds(service)) return undefined;
     if (renewer.failure !== undefined) return renewer.failure;
-    if (renewer.isReplacing) return "it takes a new one, because failover_after has changed";
+    if (renewer.isReplacing) return "it takes a new lease, because failover_after has changed";
     if (renewer.hasPermit) return "it was not renewed in time. The store or this machine may be overloaded";
     return renewer.otherOwner === undefined ? undefined : `the lease of ${renewer.otherOwner} has not ended yet`;
   }
