@@ -19,5 +19,5 @@ export { replacedSecretWarnings, replacedVariableWarnings } from "./replaced_var
 export { boundsText, withScalingWarnings } from "./scaling_warnings.ts";
 export { reportIfUnvisited } from "./unvisited_trial.ts";
 export { reportLastingMigration } from "./lasting_migration.ts";
-export { dependenceWarnings, reportOnStayUp } from "./stay_up_notes.ts";
+export { dependenceWarnings, ownerWarning, reportOnSiteOfStayUp, reportOnStayUp } from "./stay_up_notes.ts";
 export { nodeVariableWarnings } from "./node_variables.ts";

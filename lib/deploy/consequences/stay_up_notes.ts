@@ -1,8 +1,8 @@
-import { nameList, SECOND } from "../../base/mod.ts";
-import type { DataSettings } from "../../package/mod.ts";
-import type { Member, NodeExposure } from "../../service/agent_api/mod.ts";
-import { answeringMembers, answerOrWarning, askNodes } from "../../service/agent_client/mod.ts";
-import { type Context, report } from "../model/mod.ts";
+import { fullName, nameList, SECOND } from "../../base/mod.ts";
+import { type DataSettings, type PackageManifest, programSettings } from "../../package/mod.ts";
+import type { KeptService, Member, NodeExposure } from "../../service/agent_api/mod.ts";
+import { type AgentClient, answeringMembers, answerOrWarning, askNodes } from "../../service/agent_client/mod.ts";
+import { type Context, queryAdvice, report, type Reporter } from "../model/mod.ts";
 import { STAY_UP_ADVICE } from "./copy_warnings.ts";
 
 /** The maximum wait for a node's list of the data that it owns. The join has succeeded by then. */
@@ -30,6 +30,33 @@ export async function reportOnStayUp(
   );
 }
 
+/**
+ * Reports a site that runs only on other nodes than the public one, whose data with `stay_up` it uses. `holders` are the
+ * nodes that run the site. Only the node of this deploy is asked for its data, since that usually is the public one.
+ */
+export async function reportOnSiteOfStayUp(
+  context: Reporter & { readonly agent: Pick<AgentClient, "nodeExposures" | "dataStatus"> },
+  manifest: Pick<PackageManifest, "settings" | "app" | "stage">,
+  { name, where, unfit }: Pick<KeptService, "name" | "where" | "unfit">,
+  holders: readonly string[],
+): Promise<void> {
+  const { http, uses } = programSettings(manifest);
+  // With `where`, the user has chosen the nodes.
+  if (!http?.hosts.length || uses.length === 0 || where.length > 0 || holders.length === 0) return;
+  const nodes = await queryAdvice(context, name, "which nodes are public", context.agent.nodeExposures());
+  const entrance = onlyPublicNode(nodes ?? []);
+  if (entrance === undefined || holders.includes(entrance) || unfit.some(({ node }) => node === entrance)) return;
+  for (const used of uses.map((one) => fullName(one, manifest))) {
+    const status = await queryAdvice(context, name, `who owns the data of ${used}`, context.agent.dataStatus(used));
+    // Only data with `stay_up` has a `failover`.
+    if (status?.node !== entrance || status.owned?.failover === undefined) continue;
+    const warning =
+      `${name} runs on ${nameList(holders)}, and its visitors and the data of ${used} are on ${entrance}, ` +
+      `so it depends on both despite stay_up. To change that: cell move ${name} ${holders[0]} ${entrance}`;
+    return report(context, "owner-not-public", name, warning);
+  }
+}
+
 /** Returns a note for each key that wins over `stay_up`. */
 export function overridingNotes(service: string, { failover, minCopies }: DataSettings): string[] {
   const keys = [
@@ -41,8 +68,8 @@ export function overridingNotes(service: string, { failover, minCopies }: DataSe
 
 /** Returns a warning if visitors arrive at one node, and the data is on another. */
 export function ownerWarning(service: string, owner: string, nodes: readonly NodeExposure[]): string | undefined {
-  const [entrance, ...others] = nodes.filter(({ isPublic }) => isPublic).map(({ node }) => node);
-  if (entrance === undefined || others.length > 0 || entrance === owner) return undefined;
+  const entrance = onlyPublicNode(nodes);
+  if (entrance === undefined || entrance === owner) return undefined;
   return `${service} has its data on ${owner}, and visitors arrive at ${entrance}, so it depends on both despite ` +
     `stay_up. To change that: cell move ${service} ${owner} ${entrance}`;
 }
@@ -57,4 +84,9 @@ export async function dependenceWarnings(members: readonly Member[]): Promise<st
       `${service} on ${owner.name} gets copies of its data, and then stops while ${absence} off. ${STAY_UP_ADVICE}`
     );
   });
+}
+
+function onlyPublicNode(nodes: readonly NodeExposure[]): string | undefined {
+  const publicNodes = nodes.filter(({ isPublic }) => isPublic);
+  return publicNodes.length === 1 ? publicNodes[0]!.node : undefined;
 }

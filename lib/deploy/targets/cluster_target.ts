@@ -8,6 +8,7 @@ import {
   mergedChanges,
   reportIfUnvisited,
   reportLastingMigration,
+  reportOnSiteOfStayUp,
   reportOnStayUp,
   warnOfFiles,
   warnOfNodes,
@@ -155,7 +156,9 @@ export async function releaseInCluster(
   });
   if (kept === undefined) return;
   if (data) await settleStoreMembers(context, context.openStore);
-  if (data) await reportOnStayUp(context, service, data, nodesIn(kept, "up").map(({ node }) => node));
+  const holders = nodesIn(kept, "up").map(({ node }) => node);
+  if (data) await reportOnStayUp(context, service, data, holders);
+  else await reportOnSiteOfStayUp(context, packageManifest(request.package), kept, holders);
   if (packageManifest(request.package).image) await (await import("../images/mod.ts")).shipToCopies(context, release);
   await warnOfNodes(context, service, nodesIn(kept, "up"));
   if (!kept.isStopped) await reportOnRunning(context, release, answer, before, kept);
