@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { restoredOrder } from "./restored_files.ts";
 import { consequencesOf } from "./takeover.ts";
 
 test.each([[[], "bob"], [["vps"], "vps and bob"]])(
@@ -15,3 +16,27 @@ test.each([[[], "bob"], [["vps"], "vps and bob"]])(
     expect(/does not run on (.*?):/.exec(text)?.[1]).toBe(failed[0]);
   },
 );
+
+test.each(
+  [
+    [60, "vps", "later", false],
+    [60, "ann", "later", true],
+    [3, "ann", "unknown", true],
+    [-3, "ann", "earlier", false],
+    [-3, "vps", "earlier", true],
+  ] as const,
+)("restored files that are %d s ahead, with a takeover by %s, count as %s", (seconds, node, order, namesBackup) => {
+  const receivedAt = new Date("2026-01-01T12:00:00Z");
+  const at = new Date(receivedAt.getTime() + 1000 * seconds);
+  expect(restoredOrder(at, receivedAt)).toBe(order);
+  const survey = {
+    nodes: [{ node, role: node === "vps" ? "files" as const : "follower" as const, hasBackup: true }],
+    silent: [],
+    kept: {},
+    reach: { reached: 2, all: 2 },
+    restored: { node: "vps", at, follower: "ann", receivedAt, order },
+  };
+  const text = consequencesOf("shop", survey, undefined);
+  expect(text).toMatch(/^vps has the backup's files of .*, and ann last received changes at /);
+  expect(text.includes("Its backup may have later writes")).toBe(namesBackup);
+});

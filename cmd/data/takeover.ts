@@ -1,11 +1,13 @@
 import { CellError, minorityWarning, MS, nameList, pollWithin, SECOND } from "../../lib/base/mod.ts";
+import { ownerWarning } from "../../lib/deploy/consequences/mod.ts";
 import { attribute } from "../../lib/deploy/rollout/mod.ts";
+import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import {
   type AgentClient,
+  answerOrWarning,
   connectToAgent,
   type DataSurvey,
   surveyData,
-  unlessTooOld,
 } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
@@ -16,6 +18,7 @@ import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { localTime } from "../options/time.ts";
 import { asksForJson } from "../command/json_option.ts";
+import { findRestoredFiles, lastReceived, type RestoredFiles, restoredText } from "./restored_files.ts";
 
 /**
  * How long `cell data takeover` waits for the service to start on the new node. It allows for the lease of the data's
@@ -37,7 +40,7 @@ export function takeoverCommand(): AnyCommand {
     .option("--json", "print { service, owner }")
     .action(async (service, { from, yes }) => {
       const survey = await chosenFirst(service, from);
-      await confirm(consequencesOf(service, survey, await lastReceived(service, survey)), yes);
+      await confirm(consequencesOf(service, survey, await lastReceived(service, survey.nodes[0]!)), yes);
       // Survey again: the copies may have changed while the user was deciding.
       const now = await chosenFirst(service, from);
       const { node, nodeId } = now.nodes[0]!;
@@ -52,15 +55,23 @@ export function takeoverCommand(): AnyCommand {
         Math.max(...now.nodes.map(({ fence }) => fence)),
       );
       await attribute(printingContext(agent), { service });
-      await untilOwned(agent, service);
+      const owned = await untilOwned(agent, service);
       if (asksForJson()) await printJson({ service, owner: node });
       say(`${service}: ${node} owns the data`);
-      if (mayBeBehindBackup(now.nodes[0]!)) say(backupAdvice(service, beganAt));
+      if (mayBeBehindBackup(now)) say(backupAdvice(service, beganAt));
+      // Only data with `stay_up` has a `failover`.
+      if (owned?.failover !== undefined) await warnOfPrivateOwner(agent, service, now);
     });
 }
 
+/** A survey whose first node is to take over. */
+interface Choice extends DataSurvey {
+  /** Set if a node has the files of `cell restore`, and the most recent copy is a follower's. */
+  readonly restored?: RestoredFiles | undefined;
+}
+
 /** Surveys the copies, and puts the node that is to take over first. */
-async function chosenFirst(service: string, from: string | undefined): Promise<DataSurvey> {
+async function chosenFirst(service: string, from: string | undefined): Promise<Choice> {
   const survey = await surveyData(service);
   assertNeeded(service, survey);
   const withCopies = survey.nodes.filter(({ position }) => position !== null);
@@ -70,14 +81,16 @@ async function chosenFirst(service: string, from: string | undefined): Promise<D
       `${nameList(withCopies.map(({ node }) => node))} have different data of ${service}. Choose one: --from NODE`,
     );
   }
-  const chosen = survey.nodes.find(({ node }) => node === (from ?? node));
+  const restored = await findRestoredFiles(service, survey);
+  const wanted = from ?? (restored?.order === "later" ? restored.node : undefined);
+  const chosen = survey.nodes.find(({ node }) => node === (wanted ?? node));
   if (chosen === undefined) {
     throw new CellError(
       "NOT_FOUND",
       `no node ${from} answers. These do: ${nameList(survey.nodes.map(({ node }) => node))}`,
     );
   }
-  return { ...survey, nodes: [...new Set([chosen, ...survey.nodes])] };
+  return { ...survey, restored, nodes: [...new Set([chosen, ...survey.nodes])] };
 }
 
 function assertNeeded(service: string, { nodes: [furthest], silent }: DataSurvey): void {
@@ -94,14 +107,8 @@ function assertNeeded(service: string, { nodes: [furthest], silent }: DataSurvey
   }
 }
 
-/** Returns when the chosen copy last received changes, if its node knows. */
-async function lastReceived(service: string, { nodes }: DataSurvey): Promise<Date | undefined> {
-  await using agent = await connectToAgent({ node: nodes[0]!.nodeId });
-  return await unlessTooOld(agent.copyReceivedAt(service)) ?? undefined;
-}
-
 /** The parts of a survey that say where the copies are. */
-interface SurveyedCopies extends Pick<DataSurvey, "silent" | "reach"> {
+interface SurveyedCopies extends Pick<Choice, "silent" | "reach" | "restored"> {
   readonly nodes: readonly Pick<DataSurvey["nodes"][number], "node" | "role" | "hasBackup">[];
   readonly kept: { readonly copies?: readonly { readonly node: string; readonly isLive: boolean }[] | undefined };
 }
@@ -109,9 +116,10 @@ interface SurveyedCopies extends Pick<DataSurvey, "silent" | "reach"> {
 /** Says what a takeover by the survey's first node may lose. */
 export function consequencesOf(
   service: string,
-  { kept, nodes, silent, reach }: SurveyedCopies,
+  survey: SurveyedCopies,
   receivedAt: Date | undefined,
 ): string {
+  const { kept, nodes, silent, reach, restored } = survey;
   const { node, role } = nodes[0]!;
   const mayRun = silent.map((one) => one.node);
   // A survey does not ask the nodes that were shut down.
@@ -121,12 +129,15 @@ export function consequencesOf(
   const away = nameList([...mayRun, ...shutDown]);
   const source = role === "none"
     ? `${node} has no copy, so ${service} will start there WITHOUT ITS DATA. cell data restore can then bring a backup back.`
+    : restored?.node === node
+    ? `${service} will go on with the restored files on ${node}.`
     : role === "files"
     ? `${node} has no complete copy. ${service} will start with the files there, which may be old or damaged.`
     : `${service} will go on with the copy on ${node}.`;
   const minority = minorityWarning(reach);
   return [
     ...minority === undefined ? [] : [`${minority}. If they are, a takeover loses writes that were answered.`],
+    ...restored === undefined ? [] : [restoredText(restored)],
     source,
     ...nodes.slice(1).filter((other) => other.role !== "none").map((other) =>
       `${other.node} (${other.role}) will set aside the files in which it differs.`
@@ -147,7 +158,7 @@ export function consequencesOf(
       "An owner that cannot be reached may go on until its first contact with these nodes. If it has further writes, " +
       "both histories are kept, and cell health --all fails until you have chosen one.",
     ],
-    ...mayBeBehindBackup(nodes[0]!)
+    ...mayBeBehindBackup(survey)
       ? ["Its backup may have later writes. This command ends with the way to restore them."]
       : [],
     `Until another copy is in sync, new writes will be only on ${node}.`,
@@ -155,7 +166,11 @@ export function consequencesOf(
 }
 
 /** Whether another owner may have backed up writes that a node lacks. */
-function mayBeBehindBackup({ role, hasBackup }: SurveyedCopies["nodes"][number]): boolean {
+function mayBeBehindBackup({ nodes, restored }: SurveyedCopies): boolean {
+  const { node, role, hasBackup } = nodes[0]!;
+  // Restoring the backup would then only discard writes.
+  if (restored?.order === "later" && restored.node === node) return false;
+  if (restored?.order === "earlier" && restored.follower === node) return false;
   return hasBackup === true && role !== "owner";
 }
 
@@ -167,12 +182,28 @@ function backupAdvice(service: string, takeoverAt: Date): string {
     `  To replace the present data by them: cell data restore ${service} ${at}`;
 }
 
-async function untilOwned(agent: AgentClient, service: string): Promise<void> {
-  if ((await agent.kept(service))?.isStopped) return warn([`${service} is stopped. cell restart ${service} starts it`]);
+/** A takeover chooses the owner for good, so the data never returns to the public node by itself. */
+async function warnOfPrivateOwner(agent: AgentClient, service: string, { nodes }: DataSurvey): Promise<void> {
+  const exposures = await answerOrWarning("which nodes are public", agent.nodeExposures(), (line) => warn([line]));
+  // A move needs a target that answers.
+  const answering = (exposures ?? []).filter(({ node }) => nodes.some((one) => one.node === node));
+  const warning = ownerWarning(service, nodes[0]!.node, answering);
+  if (warning !== undefined) warn([warning]);
+}
+
+/** Returns null for a stopped service, whose data has no owner. */
+async function untilOwned(agent: AgentClient, service: string): Promise<OwnedDataStatus | null> {
+  if ((await agent.kept(service))?.isStopped) {
+    warn([`${service} is stopped. cell restart ${service} starts it`]);
+    return null;
+  }
   const status = await pollWithin(START_MS_MAX, () => agent.dataStatus(service), ({ role }) => role === "owner", {
     intervalMs: POLL_MS,
   });
-  if (status.role === "owner") return warn(status.warnings);
+  if (status.role === "owner") {
+    warn(status.warnings);
+    return status.owned;
+  }
   throw new CellError(
     "DEADLINE_EXCEEDED",
     `the takeover is recorded, and ${service} has not started yet. cell status --all says why`,

@@ -26,3 +26,4 @@
  * - A snapshot of the store also where the writer has a member: a restored member already knows when to catch up or to wait.
  */
 export { ClusterBackupAdapter } from "./adapter.ts";
+export { restoredDataAt } from "./restored_data.ts";

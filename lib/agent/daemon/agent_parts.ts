@@ -25,7 +25,7 @@ import { findInheritance, NodeWorkers } from "./node_workers.ts";
 import { NotifyAdapter } from "./notify_adapter.ts";
 import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
 import { RoleRenewal } from "./role_renewal.ts";
-import { ClusterBackupAdapter } from "../cluster_backup/mod.ts";
+import { ClusterBackupAdapter, restoredDataAt } from "../cluster_backup/mod.ts";
 
 /** The inputs from which the agent's parts are built. */
 export interface AgentPartsOptions extends AgentOptions {
@@ -78,6 +78,7 @@ export class AgentParts {
       log,
       clusterPlaceOf: (service) => this.backup.placeOf(service),
       restoreWait: (service, sha256) => this.backup.restored.startWait(service, sha256),
+      restoredDataAt,
     });
     this.backup = new ClusterBackupAdapter({
       local,

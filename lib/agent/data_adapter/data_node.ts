@@ -86,10 +86,11 @@ export class DataNode implements DataApi {
       settings,
       nodeName: ports.nodeName,
       ownName: () => this.options.cluster.name,
-      backupPlace: () => settings() && (settings()!.backup ?? this.options.clusterPlaceOf(service)?.place),
+      // A follower that has never run the service has no settings, and the cluster's backup covers its data all the same.
+      backupPlace: () => settings()?.backup ?? this.options.clusterPlaceOf(service)?.place,
       backup: () => {
         if (replica.owner !== undefined) return this.transfers.backupStatus(service);
-        const place = this.options.local.supervisor.deployed.get(service) && copy.backupPlace();
+        const place = this.options.local.supervisor.deployed.get(service) && settings() && copy.backupPlace();
         return place && disk.state?.role === "released"
           ? stoppedBackupStatus(service, metaFolder, place, disk.state.epoch)
           : null;
@@ -156,7 +157,9 @@ export class DataNode implements DataApi {
   }
 
   async copyReceivedAt(service: string): Promise<Date | null> {
-    return await this.#required(service).disk.receivedAt() ?? null;
+    const { disk } = this.#required(service);
+    // Restored files are no copy until an owner or a takeover has given them a state.
+    return (disk.state === undefined ? this.options.restoredDataAt(service) : await disk.receivedAt()) ?? null;
   }
 
   async takeOverData(service: string, epoch: number, fence: number): Promise<void> {

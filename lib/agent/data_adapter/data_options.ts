@@ -18,5 +18,7 @@ export interface DataOptions {
   clusterPlaceOf(service: string): BackupPlace | undefined;
   /** See `RestoredNode.startWait`. */
   restoreWait(service: string, sha256: string): Promise<void> | undefined;
+  /** The time of the backup's state that the last restore has put into a service's folder. */
+  restoredDataAt(service: string): Date | undefined;
   log(line: string): void;
 }

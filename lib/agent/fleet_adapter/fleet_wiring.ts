@@ -34,7 +34,7 @@ import { BackedUpSecrets } from "./secrets/backed_up_secrets.ts";
 import { provenVariables } from "./proven_release.ts";
 
 /** The parts of the agent that the fleet is put together from. */
-export interface FleetWiringOptions extends Pick<DataOptions, "clusterPlaceOf" | "restoreWait"> {
+export interface FleetWiringOptions extends Pick<DataOptions, "clusterPlaceOf" | "restoreWait" | "restoredDataAt"> {
   readonly local: LocalServices;
   readonly node: AgentService;
   readonly images: NodeImages;
@@ -89,6 +89,7 @@ export class FleetWiring {
       fleet: (): Fleet => this.fleet,
       clusterPlaceOf: options.clusterPlaceOf,
       restoreWait: options.restoreWait,
+      restoredDataAt: options.restoredDataAt,
       awaitsImage: (service) => this.images.delaysMove(service),
       generatedSecrets: (service) => new BackedUpSecrets(service, local, this, log),
       openSettings: (service, sealed) => artifacts.manager.settings.open(service, sealed),

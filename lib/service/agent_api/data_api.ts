@@ -89,7 +89,10 @@ export interface DataApi {
    * the problem as a phrase that follows "its backup", or null.
    */
   tryBackup(service: string): Promise<string | null>; // @remote @idempotent
-  /** Returns when this node's copy last received changes from an owner; null if that is not known. */
+  /**
+   * Returns when this node's copy last received changes from an owner; null if that is not known. For files from the
+   * cluster's backup, it is the time of their state.
+   */
   copyReceivedAt(service: string): Promise<Date | null>; // @remote @idempotent
   /**
    * Makes this node the owner of a service's replicated data until the caller ends the stream, even if the service is

@@ -11,6 +11,7 @@ import { BackupReader, type RestoreRequest } from "./backup_reader.ts";
 import { keepMachineAddresses } from "./node_addresses.ts";
 import type { PlannedService, RestorePlan } from "../restore_plan.ts";
 import { readRestoreRecord, writeRestoreRecord } from "../restore_record.ts";
+import { writeRestoredTimes } from "../restored_data.ts";
 
 /** The folder of the home with the downloads. It outlasts an interruption. */
 const DOWNLOADS = "restore-downloads";
@@ -73,6 +74,8 @@ export function restoreCluster(request: RestoreRequest, isDrill: boolean): Promi
       const takeovers = downloads.filter(({ service }) => isAlone && !service.isRemoved)
         .map(({ service, epoch }) => ({ service: service.name, epoch }));
       writeRestoreRecord({ plan, atMs: request.atMs, restoredAtMs: Date.now(), isDrill, takeovers }, stage);
+      // With --at, the backup may have later states than the restored ones.
+      if (!isAlone && request.atMs === null) writeRestoredTimes(downloads.map(({ service }) => service), stage);
       keepMachineAddresses(stage);
       if (isDrill) rmSync(join(stage, relative(home(), notifyFile())), { force: true });
       else writeSettings({ ...reader.place.access, generation: await takePlace(reader.place) }, stage);
