@@ -1,8 +1,10 @@
 import { rmSync } from "node:fs";
 import { readRestoreRecord, type RestorePlan, restoreRecordFile } from "../../lib/agent/cluster_backup/restore/mod.ts";
+import { usedServicesOf } from "../../lib/agent/supervisor/mod.ts";
 import { CellError, holdsWithin, MINUTE, MS, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { type AgentClient, connectToAgent, findKept } from "../../lib/service/agent_client/mod.ts";
 import type { ServiceOutcome } from "../restore/restore_text.ts";
+import { withWaitingUsers } from "../restore/waiting_users.ts";
 import { upCondition } from "../wait/up_condition.ts";
 
 /** A database may have an image to unpack, and a long log to replay. */
@@ -23,7 +25,12 @@ export async function awaitRestoredServices(): Promise<ServiceOutcome[]> {
   );
   const isTakenOver = (): boolean => readRestoreRecord()?.takeovers.length === 0;
   if (await holdsWithin(FAILING_MS_MAX, isTakenOver, { intervalMs: POLL_MS })) rmSync(restoreRecordFile());
-  return outcomes;
+  const usedBy = new Map<string, string[]>();
+  for (const { name } of outcomes.filter(({ state }) => state === "down")) {
+    const release = (await findKept(agent, name))?.releases[0];
+    if (release !== undefined) usedBy.set(name, usedServicesOf(release.package));
+  }
+  return withWaitingUsers(outcomes, usedBy);
 }
 
 async function awaitService(agent: AgentClient, plan: RestorePlan, name: string): Promise<ServiceOutcome> {

@@ -107,9 +107,9 @@ async function restoreVps(stage: YearStage, key: string): Promise<RestoreReport>
   await stage.laptop.type("cell setup root@vps --public");
   await stage.laptop.type(PLACE_PHOTO);
   const restore = `CELL_BACKUP_KEY=${key} cell restore ${stage.backupFolder} --yes --json`;
-  // It exits with 1, because the shop cannot start before its database.
-  const { stdout, stderr } = await stage.laptop.run(`ssh root@vps ${restore}`);
+  const { exit, stdout, stderr } = await stage.laptop.run(`ssh root@vps ${restore}`);
   console.log(stderr);
+  expect(exit).toBe(0);
   const report: RestoreReport = JSON.parse(stdout);
   expect(report.uncovered).toContain(`the host folder ${PHOTOS} of web`);
   const takeovers = report.left.flatMap((step) => /^If \S+ still waits .*: (cell .*)/.exec(step)?.[1] ?? []);
