@@ -24,7 +24,7 @@ import { addSetting, importAlbum, importShop, KeySite, PHOTOS, writeNotes, write
 const BOARDS = ["attic", "cellar"];
 const WITH_COPIES = ["notes", "shop-postgres", "db"];
 /** The VPS answers writes for so long without its followers, so that only the backup has them. */
-const OFFLINE_MS = 20 * SECOND;
+const OFFLINE_MS = 25 * SECOND;
 const PLACE_PHOTO = `ssh root@vps 'mkdir ${PHOTOS}; echo a cat > ${PHOTOS}/cat.txt'`;
 
 /** Runs a command line that has to succeed, and then each `cell move` that it advises. Returns all that it has printed. */
