@@ -1,7 +1,7 @@
 /**
  * The tutorials need pebble, and the recipes an image of PostgreSQL.
  *
- * @takes 60 seconds
+ * @takes 120 seconds
  */
 import "../https/install_tools.ts";
 import "../import/add/install_tools.ts";

@@ -3,8 +3,6 @@
  * cluster's backup together. Every machine reboots. Then the VPS burns while the home is offline, and the user types the
  * commands that Cell prints. Visitors write to every site all the time.
  *
- * It needs the tools of `test/tutorials` and `test/release/newest`.
- *
  * @not in CI
  */
 import { expect, test } from "bun:test";
@@ -19,7 +17,7 @@ import { lacksImages } from "../import/add/images.ts";
 import { NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../release/previous/released_binary.ts";
 import { Client } from "../year/client.ts";
 import { PATIENCE_MS, YearStage } from "../year/year_stage.ts";
-import { addSetting, importAlbum, importShop, KeySite, PHOTOS, writeNotes, writeSensor } from "./whole_sites.ts";
+import { addSetting, importAlbum, importShop, KeySite, PHOTOS, writeNotes, writeSensor } from "./sites.ts";
 
 const BOARDS = ["attic", "cellar"];
 const WITH_COPIES = ["notes", "shop-postgres", "db"];
