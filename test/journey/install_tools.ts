@@ -1,7 +1,8 @@
 /**
- * The journey needs pebble, an image of PostgreSQL, and the binary of the newest release.
+ * The journey and the recipes need pebble and an image of PostgreSQL, and the journey the binary of the newest release.
  *
- * @takes 150 seconds
+ * @takes 180 seconds
  */
-import "../tutorials/install_tools.ts";
+import "../https/install_tools.ts";
+import "../import/add/install_tools.ts";
 import "../release/newest/install_tools.ts";

@@ -60,7 +60,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "docs": ["test/docs"],
   "docs/cluster": ["test/recipes", "test/tutorials/replacing_the_vps"],
   "docs/operating": ["test/recipes"],
-  "docs/recipes": ["test/tutorials/recipes"],
+  "docs/recipes": ["test/journey/recipes"],
   "docs/start": ["test/tutorials"],
   "examples": [
     "test/docs",

@@ -1,7 +1,6 @@
 /**
- * The tutorials need pebble, and the recipes an image of PostgreSQL.
+ * The tutorial of the web application needs pebble.
  *
- * @takes 120 seconds
+ * @takes 60 seconds
  */
 import "../https/install_tools.ts";
-import "../import/add/install_tools.ts";

@@ -10,9 +10,9 @@ import { Pebble } from "../https/fixtures/pebble.ts";
 import { lacksPublicStage } from "../https/fixtures/public_stage.ts";
 import { busyboxImage, startRegistry, type TestRegistry } from "../images/kit/mod.ts";
 import { lacksImages, useStandIn } from "../import/add/images.ts";
-import { BlankServer } from "./fixtures/blank_server.ts";
-import { connectSsh } from "./fixtures/connect_reader.ts";
-import { Reader } from "./fixtures/reader.ts";
+import { BlankServer } from "../tutorials/fixtures/blank_server.ts";
+import { connectSsh } from "../tutorials/fixtures/connect_reader.ts";
+import { Reader } from "../tutorials/fixtures/reader.ts";
 
 const HOSTS = ["vault", "shop", "blog", "pr-7.preview", "photos", "cdn", "any"].map((name) => `${name}.example.com`);
 const RECIPE_MS_MAX = 5 * MINUTE;
