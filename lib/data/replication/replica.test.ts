@@ -130,6 +130,15 @@ test("an owner that cannot start its worker on a full disk hands over to a singl
   expect([world.owner?.id, bob.worker !== undefined]).toEqual([bob.id, true]);
 });
 
+test("a last owner whose full disk has no room for a permit hands over", async () => {
+  const { world, ann, bob } = await started(3);
+  ann.canWritePermit = false;
+  await world.run(20 * SECOND);
+  ann.platter.isFull = true;
+  await world.run(20 * SECOND);
+  expect([await takesWrites(world), world.owner?.id]).toEqual([true, bob.id]);
+});
+
 test("a hand-over goes on although stopping the service has freed some room", async () => {
   const { world, ann, bob } = await started(3);
   ann.platter.isFull = true;

@@ -233,7 +233,10 @@ export class Replica {
     if (!this.#isVerified) await this.#check.runForTakeover();
     this.#isVerified = true;
     if (reservationOf(disk) !== undefined) return await this.#stepReserved();
-    this.wantsLease = this.#mayOwn(await this.ports.store.read());
+    const first = await this.ports.store.read();
+    // A full disk may have no room for the permit. The last owner would then keep the others waiting for ever.
+    if (first.record !== undefined && this.ports.fence() === undefined) this.#fullDisk.beginsHandOver(first.record);
+    this.wantsLease = this.#mayOwn(first);
     const fence = this.#fenceToOwn();
     if (fence === undefined) return;
     using _paused = await this.follower.pause();

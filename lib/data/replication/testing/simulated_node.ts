@@ -13,6 +13,8 @@ const TIMEOUT_MS = 2 * SECOND;
 export class SimulatedNode {
   platter = new Platter();
   isFit = true;
+  /** False if the node gets leases, and has no room for a permit's file. */
+  canWritePermit = true;
   /** False for a node of Cell 0.2.0. */
   keepsOrder = true;
   /** Undefined while the agent is dead. */
@@ -73,7 +75,7 @@ export class SimulatedNode {
     } else if (state?.isForced) this.#permit = { fence: state.fence, untilMs: now + PERMIT_MS };
     else if (!this.cutFrom.has("store") && (isOwn || now >= world.lease.untilMs)) {
       world.lease = { fence: world.lease.fence + (isOwn ? 0 : 100), untilMs: now + LEASE_MS };
-      this.#permit = { fence: world.lease.fence, untilMs: now + PERMIT_MS };
+      if (this.canWritePermit) this.#permit = { fence: world.lease.fence, untilMs: now + PERMIT_MS };
     }
   }
 
