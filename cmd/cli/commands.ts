@@ -169,7 +169,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     name: "restart",
     group: "Services",
     usage: "restart SERVICE",
-    summary: "replace all instances by fresh ones",
+    summary: "restart all instances without downtime, usually",
     operands: ["supervised"],
     remote: "server",
     load: () => import("../deploy/restart.ts"),
