@@ -1,6 +1,6 @@
 import { Argument } from "@commander-js/extra-typings";
 import { findMember, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { orElse, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
@@ -149,6 +149,7 @@ async function remove(program: Program, node: string, recovery: string | undefin
   const members = await agent.members();
   const listed = orElse(() => findMember(members, node), undefined);
   const events = listed && await stayingEvents(agent, listed.name, listed.id);
+  const backup = await unlessTooOld(agent.clusterBackup());
   const { name, id, isAuthority } =
     await (key === undefined ? agent.removeMember(node) : agent.removeWithKey(node, key));
   say(
@@ -160,6 +161,9 @@ async function remove(program: Program, node: string, recovery: string | undefin
     say("its key is no longer an authority. The authorities that it promoted stay: check cell members holders");
   }
   warn([...warningsFor({ id }), ...lostFilesWarnings(kept, id), ...events ?? await stayingEvents(agent, name, id)]);
+  if (backup?.node === name && backup.written === null) {
+    warn([`${name} wrote the cluster's backup, which has ended. cell status says how to go on with it`]);
+  }
 }
 
 /** Formats the output of `cell members`. */

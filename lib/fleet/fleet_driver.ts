@@ -63,6 +63,8 @@ export interface FleetSubscriber {
   onStatus?(service: string): void;
   /** Called when a site record is added or removed, or a new session begins. */
   onSites?(): void;
+  /** Called with the ids of all removed nodes when there is a further one, while its records still count. */
+  onRemovals?(nodes: readonly string[]): void;
 }
 
 /** A node's gossiped message about a service, such as the autoscaler's load report. */
@@ -307,8 +309,10 @@ export class FleetDriver {
       (state !== "off" || this.#isUsed);
     if (isWanted && this.#session !== undefined && this.#session.link === network?.fleet) {
       const revoked = network?.revoked() ?? [];
+      const hasNewRemoval = revoked.length !== this.#revoked;
+      if (hasNewRemoval) this.#tellRemovals(revoked);
       this.#session.refreshMembers();
-      if (revoked.length !== this.#revoked) this.#session.core.distrust(revoked);
+      if (hasNewRemoval) this.#session.core.distrust(revoked);
       this.#revoked = revoked.length;
       return;
     }
@@ -337,6 +341,10 @@ export class FleetDriver {
 
   #tellSites(): void {
     for (const subscriber of this.#subscribers) subscriber.onSites?.();
+  }
+
+  #tellRemovals(nodes: readonly string[]): void {
+    for (const subscriber of this.#subscribers) subscriber.onRemovals?.(nodes);
   }
 
   #resumeAll(): void {

@@ -8,6 +8,7 @@ import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { BackupPlace } from "../data_adapter/mod.ts";
 import { type Announcement, announcementOf } from "./announcement.ts";
 import type { BackupNode, BackupNodeOptions } from "./backup_node.ts";
+import { LOST_WRITER_PROBLEM, lostWriterOf, noteRemovals } from "./lost_writer.ts";
 import { RestoredNode } from "./restored_node.ts";
 import { settingsFile } from "./settings_file.ts";
 
@@ -20,6 +21,7 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
 
   constructor(private readonly options: BackupNodeOptions) {
     this.restored = new RestoredNode(options);
+    options.kept.fleet.subscribe({ onRemovals: (nodes) => noteRemovals(options.kept.fleet, nodes) });
     const storage = async (caller: PeerCaller, service: string, generation: string): Promise<Storage> =>
       (await this.#loadFor(caller, service)).dataStorage(service, generation);
     options.cluster.answer({
@@ -66,7 +68,10 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
   }
 
   findings(): KnownFinding[] {
-    return this.#node?.findings() ?? [];
+    const { fleet } = this.options.kept;
+    const lost = lostWriterOf(fleet);
+    if (lost === undefined || lost.witness !== fleet.view?.self.id) return this.#node?.findings() ?? [];
+    return [{ code: "backup-down", text: `the cluster's backup ${LOST_WRITER_PROBLEM}` }];
   }
 
   /** See `DataOptions.clusterPlaceOf`. */
@@ -82,8 +87,13 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
   async clusterBackup(): Promise<ClusterBackupStatus | null> {
     const { fleet } = this.options.kept;
     await fleet.loaded();
-    if (!existsSync(settingsFile()) && announcementOf(fleet) === undefined) return null;
-    return await (await this.#load()).clusterBackup();
+    if (existsSync(settingsFile()) || announcementOf(fleet) !== undefined) {
+      return await (await this.#load()).clusterBackup();
+    }
+    const place = lostWriterOf(fleet)?.place;
+    if (place === undefined) return null;
+    const written = { completeAt: null, problem: LOST_WRITER_PROBLEM, services: [], uncovered: [] };
+    return { place, node: this.options.cluster.name, written };
   }
 
   async startClusterBackup(request: ClusterBackupRequest, isTrial: boolean): Promise<void> {

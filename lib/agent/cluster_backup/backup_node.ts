@@ -9,6 +9,7 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import type { ClusterBackupApi, ClusterBackupRequest, ClusterBackupStatus } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { announce, type Announcement, announcementOf } from "./announcement.ts";
+import { settleLostWriter } from "./lost_writer.ts";
 import { PeerStorage } from "./peer_storage.ts";
 import { dataFolder, Place, secretOfFolder } from "./place/mod.ts";
 import { assertMayWrite, assertOwnKey, assertUsable, writtenElsewhere } from "./start_checks.ts";
@@ -109,6 +110,7 @@ export class BackupNode implements ClusterBackupApi {
       this.#forget();
       rmSync(storeSnapshotFile(), { force: true });
       announce(this.options.kept.fleet, undefined);
+      settleLostWriter(this.options.kept.fleet);
     });
   }
 

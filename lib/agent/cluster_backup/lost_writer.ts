@@ -1,0 +1,44 @@
+/**
+ * The record that the backup's writer has been removed from the cluster. Its announcement vanishes with it, so without
+ * this record the backup would end as silently as one that was turned off.
+ */
+import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
+import { announcementOf } from "./announcement.ts";
+
+const LOST_WRITER: ExtensionType = { name: "backup-writer-lost", since: "0.4.0", version: 1, signers: "managers" };
+/** The payload is the place, or this word, which ends the alarm. An empty one would only withdraw this node's own statement. */
+const SETTLED = "settled";
+
+/** A phrase that follows "the cluster's backup". */
+export const LOST_WRITER_PROBLEM: string =
+  "has ended, because the node that wrote it is no longer a member. On an authority, " +
+  `run cell backup --to with its place and its key as ${BACKUP_KEY_SECRET}, with a new place, or with off`;
+
+/** A backup whose writer is no longer a member. */
+export interface LostWriter {
+  readonly place: string;
+  /** The id of the node that has recorded the loss last. Only that node reports it, so that there is one alarm. */
+  readonly witness: string;
+}
+
+/** Records the loss if one of these nodes writes the backup. To be called while their records still count. */
+export function noteRemovals(fleet: Fleet, removed: readonly string[]): void {
+  const announced = announcementOf(fleet);
+  if (announced === undefined || !removed.includes(announced.node)) return;
+  fleet.view?.extensions.write(LOST_WRITER, "", Buffer.from(announced.place));
+}
+
+/** Undefined while a node writes the backup, and after the user has turned it off. */
+export function lostWriterOf(fleet: Fleet): LostWriter | undefined {
+  const record = fleet.view?.extensions.read(LOST_WRITER).at(-1);
+  if (record === undefined || announcementOf(fleet) !== undefined) return undefined;
+  const place = new TextDecoder().decode(record.body.payload);
+  return place === SETTLED ? undefined : { place, witness: record.writer };
+}
+
+/** Ends the alarm on all nodes. */
+export function settleLostWriter(fleet: Fleet): void {
+  const { extensions } = fleet.view ?? {};
+  if (extensions?.read(LOST_WRITER).length) extensions.write(LOST_WRITER, "", Buffer.from(SETTLED));
+}
