@@ -1,7 +1,7 @@
 import { type ClusterStatus, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { decodeText, KIB, MS, pathTimeoutMs, pollWithin, RTT_MS_MAX, SECOND, UsageError } from "../../lib/base/mod.ts";
-import { dependenceWarnings } from "../../lib/deploy/consequences/mod.ts";
+import { joinWarnings } from "../../lib/deploy/mod.ts";
 import { NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stderrStyle } from "../terminal/color.ts";
@@ -51,8 +51,9 @@ export function command(): AnyCommand {
     .action(async (words, { json, ...location }) => {
       const joinArguments = words.length === 0 ? undefined : await read(words);
       await ensureAgent(locationOf(location));
-      const { before, status, members } = await join(joinArguments);
-      if (joinArguments !== undefined) warn(await dependenceWarnings(members));
+      await using agent = await connectToAgent({ timeoutMs: JOIN_MS_MAX });
+      const { before, status, members } = await join(agent, joinArguments);
+      if (joinArguments !== undefined) warn(await joinWarnings(agent));
       if (json) return await printJson(status);
       const style = stderrStyle();
       if (joinArguments !== undefined && status.node !== before.node) {
@@ -78,8 +79,7 @@ async function read(words: readonly string[]): Promise<JoinArguments> {
 }
 
 /** Joins the cluster, and returns this node's status before and after the join. */
-async function join(joinArguments: JoinArguments | undefined): Promise<Joined> {
-  await using agent = await connectToAgent({ timeoutMs: JOIN_MS_MAX });
+async function join(agent: AgentClient, joinArguments: JoinArguments | undefined): Promise<Joined> {
   using line = new ProgressLine();
   line.update(planOf(joinArguments));
   const before = await agent.cluster();

@@ -1,4 +1,5 @@
-import { readdirSync, realpathSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { join } from "node:path";
 import { CellError, nameList, orElse } from "../../lib/base/mod.ts";
 import { outwardLinks, readSourceFolder, truncatedDatabases } from "../../lib/data/backup/mod.ts";
 import { FIRST_FORMAT } from "../../lib/data/changes/mod.ts";
@@ -31,6 +32,13 @@ export function pushCommand(): AnyCommand {
       if (truncated.length > 0) warn([`truncated, so SQLite will report damage: ${nameList(truncated)}. Copy again`]);
       if (links.length > 0) {
         warn([`links whose targets are neither copied nor backed up: ${nameList(links)}. To copy the targets: cp -rL`]);
+      }
+      const { filledVolumes = [] } = await agent.dataStatus(service);
+      const emptied = filledVolumes.filter((path) => !existsSync(join(folder, path)));
+      if (emptied.length > 0) {
+        warn([
+          `the push empties ${nameList(emptied)}, which ${folder} lacks. To keep the files, begin with: cell data pull`,
+        ]);
       }
       const content = names.length === 0 ? "which is EMPTY" : `which has ${nameList(names)}`;
       await confirm(

@@ -8,7 +8,7 @@ import {
   SECOND,
   toCellError,
 } from "../../lib/base/mod.ts";
-import { dependenceWarnings } from "../../lib/deploy/consequences/mod.ts";
+import { joinWarnings } from "../../lib/deploy/mod.ts";
 import type { ClusterStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, askFleet, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { reportAndExit } from "../command/report_error.ts";
@@ -45,8 +45,8 @@ export interface ClusterMember {
    * they stay apart.
    */
   contact(shell: HostShell): Promise<string[]>;
-  /** Returns the warnings of `cell join` about services that now depend on other nodes. They fail no setup. */
-  dependences(): Promise<string[]>;
+  /** Returns the warnings of `cell join` about the cluster's data. They fail no setup. */
+  joinWarnings(): Promise<string[]>;
 }
 
 /** Connects to the agent of `host` as `--remote` does, for the rest of this process. */
@@ -85,7 +85,7 @@ export async function connectToMember(host: string, isDryRun: boolean): Promise<
         });
       }
     },
-    dependences: async () => await dependenceWarnings(await agent.members()),
+    joinWarnings: () => joinWarnings(agent),
     async contact(shell) {
       const { nodeId, node, addresses, nodePort }: ClusterStatus = JSON.parse(await statusJsonOf(shell));
       const targets = nodePort === null ? [] : addresses.map((address) => formatAddress(address, nodePort));

@@ -176,7 +176,7 @@ async function carryOut(
   if (!dryRun) await member?.admit(shell);
   const restored = restore && await runRestore(systemRestoreHost(shell), restore, options.yes);
   const problems = dryRun ? [] : await member?.contact(shell) ?? [];
-  warn([...problems, ...dryRun ? [] : await member?.dependences() ?? []]);
+  warn([...problems, ...dryRun ? [] : await member?.joinWarnings() ?? []]);
   const { hasPassed, lines } = dryRun || remove
     ? { hasPassed: true, lines: [] }
     : await runDoctor(shell, { isJson: json === true, hasJoined: member !== undefined && problems.length === 0 });

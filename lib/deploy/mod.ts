@@ -38,4 +38,5 @@
  *     planner/       the checks, and the steps
  */
 export { execute, UndoneDeploy } from "./execute.ts";
+export { joinWarnings } from "./join_warnings.ts";
 export { type AppOverview, type Plan, plan, releasesIn, withImportAdvice } from "./planner/mod.ts";

@@ -185,6 +185,13 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox") |
       expect((await ann.cell(["data", "push", "db", "import", "--yes"])).stderr).toContain("into volumes/data");
     });
 
+    test("a push first names the volumes that it would empty", async () => {
+      ann.write("import/volumes/data/orders.txt", "tea");
+      expect((await ann.ok(["data", "push", "db", "import", "--yes"])).stderr).not.toContain("empties");
+      ann.write("other/volumes/logs/today.txt", "");
+      expect((await ann.cell(["data", "push", "db", "other"])).stderr).toContain("the push empties volumes/data");
+    });
+
     test("a node's backup has its local images", async () => {
       await vps.ok(["backup", "vps.backup", "--keys"]);
       for (const node of [ann, vps]) await node.ok(["down"]);

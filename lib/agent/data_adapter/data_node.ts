@@ -18,6 +18,7 @@ import { CopyPeers } from "./copy_peers.ts";
 import { holdData } from "./data_holds.ts";
 import type { DataOptions } from "./data_options.ts";
 import { dataFindings, type LocalCopy, nodeDataStatus, ownedDataOf } from "./data_status.ts";
+import { imageVolumesOf } from "./image_volumes.ts";
 import { RaftRecords } from "./raft_records.ts";
 import { fetchTakeovers, publishTakeover } from "./takeovers.ts";
 import { Transfers } from "./transfers.ts";
@@ -86,6 +87,7 @@ export class DataNode implements DataApi {
       settings,
       nodeName: ports.nodeName,
       ownName: () => this.options.cluster.name,
+      imageVolumes: () => imageVolumesOf(this.options.local, service),
       // A follower that has never run the service has no settings, and the cluster's backup covers its data all the same.
       backupPlace: () => settings()?.backup ?? this.options.clusterPlaceOf(service)?.place,
       backup: () => {

@@ -30,6 +30,7 @@ test("health warns only of files that may have acknowledged writes, and cell dat
     backup: () => null,
     nodeName: (id) => id,
     ownName: () => "ann",
+    imageVolumes: () => undefined,
   };
   const diverged = expect.stringContaining("diverged-2");
   const tail = expect.stringContaining("tail-1");

@@ -19,6 +19,7 @@ import { ANY_NODE, type FindingCode, type KnownFinding } from "../../service/fin
 import { hasFullDisk } from "../health/mod.ts";
 import { backupFindings } from "./backup_findings.ts";
 import { failoverStatus, lacksStayUp } from "./failover_status.ts";
+import { filledVolumes } from "./image_volumes.ts";
 
 const LISTED_FILES_MAX = 1000;
 const NAMED_FILES_MAX = 3;
@@ -38,6 +39,8 @@ export interface LocalCopy {
   backup(): BackupStatus | null;
   nodeName(id: string): string;
   ownName(): string;
+  /** Undefined if the service is no image. */
+  imageVolumes(): readonly string[] | undefined;
 }
 
 /** See `DataApi.dataStatus`, and `Transfers.omittedFromPull` for `omitted`. */
@@ -51,6 +54,7 @@ export async function nodeDataStatus(
   const { files, caches } = followed === undefined ? await listFiles(copy) : { files: [], caches: [] };
   const { epoch = 0, fence = 0, role } = disk.state ?? {};
   const wasOwner = role !== "follower" && disk.isIntact();
+  const volumes = filledVolumes(copy.folder, copy.imageVolumes() ?? []);
 
   const own = {
     epoch,
@@ -89,6 +93,7 @@ export async function nodeDataStatus(
     ],
     owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files, omitted),
     ...copy.backupPlace() !== undefined && { hasBackup: true },
+    ...volumes.length > 0 && { filledVolumes: volumes },
   };
 }
 
@@ -99,7 +104,12 @@ export function ownedDataOf(copy: LocalCopy): DataSummary | undefined {
   const { wantedCopies, minCopies, copies, backup } = ownedStatus(copy, owner, []);
   const unprotectedCount = owner.capture.unprotected.length;
   const summary = { service, epoch: disk.state?.epoch ?? 0, wantedCopies, minCopies, copies, unprotectedCount, backup };
-  return lacksStayUp(owner, copy.settings()!) ? { ...summary, lacksStayUp: true } : summary;
+  const settings = copy.settings()!;
+  return {
+    ...summary,
+    ...lacksStayUp(owner, settings) && { lacksStayUp: true },
+    ...settings.openFiles && settings.copies > 1 && { server: { hasImage: copy.imageVolumes() !== undefined } },
+  };
 }
 
 /** Names the limits of the guarantee that apply to this data. They are no findings, because a sound service may meet them. */

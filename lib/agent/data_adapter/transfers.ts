@@ -27,7 +27,7 @@ import {
 import { NOT_UTF8, type UnprotectedFile } from "../../data/capture/mod.ts";
 import { CHANGE_FORMAT, FileTable, FIRST_FORMAT, removeTree, removeTreeSync } from "../../data/changes/mod.ts";
 import { copiesFolder } from "../../host/home/mod.ts";
-import { dataSettings, packageManifest, programSettings } from "../../package/mod.ts";
+import { dataSettings, packageManifest } from "../../package/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type {
   BackupState,
@@ -39,9 +39,9 @@ import type {
 } from "../../service/agent_api/mod.ts";
 import { OwnedBackup } from "./backups.ts";
 import type { DataOptions } from "./data_options.ts";
+import { assertFillsVolume, imageVolumesOf } from "./image_volumes.ts";
 import { migrationStart } from "./migration_start.ts";
 import type { OwnedData } from "./owned_data.ts";
-import { assertFillsVolume } from "./pushed_volumes.ts";
 
 const STAGED = "staged";
 /** The folder for the states of the backup that are being converted for an older command. */
@@ -189,9 +189,8 @@ export class Transfers implements DataTransferApi {
   }
 
   async *pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void> {
-    const release = this.options.local.supervisor.deployed.get(service)?.releases.at(-1);
-    const image = release && orElse(() => programSettings(packageManifest(release.package)).image, undefined);
-    const check = (staged: string): void => assertFillsVolume(staged, image?.volumes ?? []);
+    const volumes = imageVolumesOf(this.options.local, service) ?? [];
+    const check = (staged: string): void => assertFillsVolume(staged, volumes);
     const signal = currentCall()?.signal;
     yield await this.#replace(service, frames, signal, check);
     await this.#untilStarted(service, signal);

@@ -10,7 +10,7 @@ export {
   unknownGuardsWarning,
   VARIABLE_PREFIX,
 } from "./change_summary.ts";
-export { droppedTableWarning, fewNodesWarnings, neededCopyWarnings } from "./copy_warnings.ts";
+export { droppedTableWarning, fewNodesWarnings, neededCopyWarnings, STAY_UP_ADVICE } from "./copy_warnings.ts";
 export { backlogWarnings, knownParties, removalWarnings, rollbackWarnings } from "./event_warnings.ts";
 export * from "./file_warnings.ts";
 export { downtimeOf, warnOfNodes, warnOfNoOffer, warnOfPorts } from "./node_warnings.ts";
@@ -19,5 +19,5 @@ export { replacedSecretWarnings, replacedVariableWarnings } from "./replaced_var
 export { boundsText, withScalingWarnings } from "./scaling_warnings.ts";
 export { reportIfUnvisited } from "./unvisited_trial.ts";
 export { reportLastingMigration } from "./lasting_migration.ts";
-export { dependenceWarnings, ownerWarning, reportOnSiteOfStayUp, reportOnStayUp } from "./stay_up_notes.ts";
+export { ownerWarning, reportOnSiteOfStayUp, reportOnStayUp } from "./stay_up_notes.ts";
 export { nodeVariableWarnings } from "./node_variables.ts";

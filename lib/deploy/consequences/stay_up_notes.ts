@@ -1,12 +1,8 @@
-import { fullName, nameList, SECOND } from "../../base/mod.ts";
+import { fullName, nameList } from "../../base/mod.ts";
 import { type DataSettings, type PackageManifest, programSettings } from "../../package/mod.ts";
-import type { KeptService, Member, NodeExposure } from "../../service/agent_api/mod.ts";
-import { type AgentClient, answeringMembers, answerOrWarning, askNodes } from "../../service/agent_client/mod.ts";
+import type { KeptService, NodeExposure } from "../../service/agent_api/mod.ts";
+import { type AgentClient, answerOrWarning } from "../../service/agent_client/mod.ts";
 import { type Context, queryAdvice, report, type Reporter } from "../model/mod.ts";
-import { STAY_UP_ADVICE } from "./copy_warnings.ts";
-
-/** The maximum wait for a node's list of the data that it owns. The join has succeeded by then. */
-const OWNED_DATA_MS_MAX = 3 * SECOND;
 
 /** Reports where `stay_up` cannot keep a service up. `owners` has the node that runs it, unless it is stopped. */
 export async function reportOnStayUp(
@@ -72,18 +68,6 @@ export function ownerWarning(service: string, owner: string, nodes: readonly Nod
   if (entrance === undefined || entrance === owner) return undefined;
   return `${service} has its data on ${owner}, and visitors arrive at ${entrance}, so it depends on both despite ` +
     `stay_up. To change that: cell move ${service} ${owner} ${entrance}`;
-}
-
-/** Returns a warning for each service that depends, after a join, on nodes that could not replace its owner. */
-export async function dependenceWarnings(members: readonly Member[]): Promise<string[]> {
-  const answers = await askNodes(answeringMembers(members), (agent) => agent.ownedData(), OWNED_DATA_MS_MAX);
-  return answers.flatMap(({ member: owner, value = [] }) => {
-    const others = members.filter((member) => member !== owner).map(({ name }) => name);
-    const absence = others.length === 1 ? `${others[0]} is` : "most other nodes are";
-    return value.filter(({ lacksStayUp }) => lacksStayUp).map(({ service }) =>
-      `${service} on ${owner.name} gets copies of its data, and then stops while ${absence} off. ${STAY_UP_ADVICE}`
-    );
-  });
 }
 
 function onlyPublicNode(nodes: readonly NodeExposure[]): string | undefined {

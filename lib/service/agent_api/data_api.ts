@@ -53,6 +53,8 @@ export interface DataSummary {
   backup: BackupStatus | null;
   /** Set if the service stops without other nodes that could not replace this one, and no setting has chosen that. */
   lacksStayUp?: boolean;
+  /** Set for a database server with `open_files` whose files may fail over. */
+  server?: { hasImage: boolean };
 }
 
 /** One node's role and progress in replicating a service's data. */
@@ -77,6 +79,8 @@ export interface NodeDataStatus {
   owned: OwnedDataStatus | null;
   /** Set if the service has a continuous backup. */
   hasBackup?: boolean;
+  /** The folders of an image's volumes that have files, such as `volumes/data`. Left out if there are none. */
+  filledVolumes?: string[];
 }
 
 /** The agent's methods about data copies. All throw NOT_FOUND for a service without `[cell.data]`. */

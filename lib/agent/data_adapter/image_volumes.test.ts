@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
-import { assertFillsVolume } from "./pushed_volumes.ts";
+import { assertFillsVolume } from "./image_volumes.ts";
 
 let root: string;
 eachInFolder((folder) => root = folder);
