@@ -1,6 +1,8 @@
 /** The times that follow from the length of an `exactly-one` service's lease. The agent and the worker share them. */
 import { MS, SECOND } from "./unit_constants.ts";
 
+/** The prefix of all keys that agents write in the store: their leases, and their records of data and schedules. */
+export const AGENT_KEY_PREFIX = "cell/exactly-one/";
 /** The length of a lease, unless `failover_after` shortens it. */
 export const LEASE_MS: number = 15 * SECOND;
 /** The shortest `failover_after`. The worker of a shorter lease would not outlast an election in the store. */

@@ -101,7 +101,7 @@ export { ConnectionQuota } from "./connection_quota.ts";
 export { KeyedMutex } from "./keyed_mutex.ts";
 export { mapConcurrent } from "./map_concurrent.ts";
 export { backoffMs } from "./backoff.ts";
-export { LEASE_MS, LEASE_MS_MIN, type LeaseTiming, leaseTiming } from "./lease_timing.ts";
+export { AGENT_KEY_PREFIX, LEASE_MS, LEASE_MS_MIN, type LeaseTiming, leaseTiming } from "./lease_timing.ts";
 export { LineQuota } from "./line_quota.ts";
 export { isLocalName, wildcardOf } from "./host_names.ts";
 export { parseRetryAfterMs } from "./parse_retry_after.ts";

@@ -4,8 +4,6 @@ import { StoreClient } from "./store_client.ts";
 
 /** The service name of the cluster's store. */
 export const STORE = "consensus";
-/** The prefix of all keys that agents write, so that one access rule covers their leases and their records. */
-export const AGENT_KEY_PREFIX = "cell/exactly-one/";
 
 /** Connects the agent to the cluster's store. Throws NOT_FOUND if no node has one, and UNAVAILABLE if its nodes are away. */
 export async function connectAsAgent(): Promise<StoreClient> {

@@ -28,7 +28,8 @@
  * successful request. After three fifths without a renewal, the owner is signalled to stop, which leaves it one fifth
  * to do so.
  */
-export { AGENT_KEY_PREFIX, connectAsAgent, connectAsCommand, STORE } from "./agent_connection.ts";
+export { AGENT_KEY_PREFIX } from "../../base/mod.ts";
+export { connectAsAgent, connectAsCommand, STORE } from "./agent_connection.ts";
 export { type CountingOperation, runCounterTransaction } from "./counter_transaction.ts";
 export { deletePrefix } from "./delete_prefix.ts";
 export { JsonRecords } from "./json_records.ts";

@@ -48,6 +48,7 @@
  * defragmentation, which an operator has to know about. Keep-alives in the log: ten thousand idle clients would write
  * all day. Expiring leases by each member's own clock: the clocks differ.
  */
+export { isAgentsKey, usesOnlyAgentsKeys } from "./agent_keys.ts";
 export type { Answer, Page, Result } from "./answer.ts";
 export { decodeAnswer, encodeAnswer } from "./codec/answer_codec.ts";
 export { CheckpointLoader } from "./checkpoint/checkpoint_loader.ts";

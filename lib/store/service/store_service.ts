@@ -1,14 +1,17 @@
 import { CellError, COMMAND_SERVICE, SECOND, STAGE_KEYS } from "../../base/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
 import {
   type Action,
   type Answer,
   encodeCommand,
   enterQueue,
+  isAgentsKey,
   type KeyValueStore,
   lockKey,
   noLease,
   positionInQueue,
   type Transaction,
+  usesOnlyAgentsKeys,
 } from "../kv/mod.ts";
 import { answerByMs, callerName, type StoreMember } from "../member/mod.ts";
 import type * as Api from "../role_api.ts";
@@ -58,7 +61,8 @@ export class StoreService {
   async read({ key, revision, consistency }: Parameters<typeof Api.read>[0]): ReturnType<typeof Api.read> {
     const store = await this.member.storeFor(consistency);
     await this.#guard().assertKeys(store, { key });
-    const [item] = store.range(callerName(), { key }, revision === undefined ? {} : { revision }).items;
+    const caller = actingCaller(isAgentsKey({ key }));
+    const [item] = store.range(caller, { key }, revision === undefined ? {} : { revision }).items;
     return item === undefined ? null : itemOf(item);
   }
 
@@ -198,9 +202,10 @@ export class StoreService {
     const branches = isSplit
       ? { success: success.flatMap(splitOperation), failure: failure.flatMap(splitOperation) }
       : { success, failure };
-    const answer = await this.#execute({ kind: "transaction", conditions, ...branches }, request) as AnswerOf<
-      "transaction"
-    >;
+    const action: Transaction = { kind: "transaction", conditions, ...branches };
+    // Only the caller that has opened a session may use it. The agents use none.
+    const caller = actingCaller(request === undefined && usesOnlyAgentsKeys(action));
+    const answer = await this.#execute(action, request, caller) as AnswerOf<"transaction">;
     return { ...answer, results: joinResults(answer.succeeded ? success : failure, answer.results) };
   }
 
@@ -218,6 +223,16 @@ export class StoreService {
     }
     throw new CellError(answer.code, answer.message);
   }
+}
+
+/**
+ * Returns the name under which the rules judge the current call. On their own keys the agents act as the store itself,
+ * because any first rule would otherwise lock them out, and stop every service that needs a lease. Members of all
+ * versions of Cell apply such a command alike, which an exception in `Permissions` would not ensure.
+ */
+function actingCaller(isForAgentsKeys: boolean): string {
+  const caller = callerName();
+  return caller === NUCLEUS && isForAgentsKeys ? STORE_ITSELF : caller;
 }
 
 /**
