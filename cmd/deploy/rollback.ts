@@ -53,12 +53,13 @@ export function command({ roles }: Program): AnyCommand {
     .option("--to <release>", "its number", (text) => parseCount(text, 1, RELEASE_NUMBER_MAX))
     .option("-l, --list", "only list the releases")
     .option("-d, --detach", "do not wait until it is done")
+    .option("--force", "even if a site loses its password or allow_from")
     .option("--dry-run", "of an application: only say what would go back")
     .option("--json", "print { service, release, again, skipped, ... }, or the list")
     .option("--on <node>", ON_NODE)
     .action(async (service, { to, list, ...options }, command) => {
       if (isAppPath(service)) {
-        assertAppOptions(command, ["dry-run", "json"]);
+        assertAppOptions(command, ["dry-run", "force", "json"]);
         return await (await import("./app/roll_back_app.ts")).rollBackApp(service, options);
       }
       if (options.dryRun) {
@@ -68,7 +69,8 @@ export function command({ roles }: Program): AnyCommand {
       await using agent = await connectToAgent({ node: options.on });
       const before = await releaseHistory(agent, service, options.on);
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
-      const begun = await beginRollback(printingContext(agent), service, before, { to, on: options.on, roles });
+      const { on, force } = options;
+      const begun = await beginRollback(printingContext(agent), service, before, { to, on, roles, force });
       const { answer } = begun;
       if (begun.meetsNewerData) {
         const { sayIfSchemaChanged } = await import("../data/restore_advice.ts");

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { executeRollback, planRollback } from "./app/mod.ts";
+import { beginRollback } from "./rollout/mod.ts";
 import { execute } from "./execute.ts";
 import type { DeployOptions } from "./model/mod.ts";
 import { plan } from "./planner/mod.ts";
@@ -110,4 +111,22 @@ test("a rollback restores callers first, and is refused after a first deploy", a
   await using planned = await planRollback(cluster.context, "shop", false);
   expect(await executeRollback(cluster.context, planned)).toEqual(new Map());
   expect(cluster.changes.slice(-3)).toEqual(["restore web", "restore api", "restore db"]);
+});
+
+test.each(["password", "allow_from"])("only a forced rollback takes %s from a site", async (guard) => {
+  await using cluster = new FakeCluster();
+  await cluster.deploy(cluster.app(SHOP));
+  await cluster.deploy(cluster.app(SHOP, 2));
+  cluster.changes.length = 0;
+  cluster.rollbackChanges.set("web", [{ key: `http.${guard}`, before: "set", after: null }]);
+  const history = { releases: [], release: 2, isRollingOut: false, isKept: true };
+  const options = { to: undefined, on: undefined, roles: [] };
+  await expect(beginRollback(cluster.context, "web", history, options)).rejects.toThrow(`would lose ${guard}`);
+  await expect(planRollback(cluster.context, "shop", false)).rejects.toThrow(`would lose ${guard}`);
+  expect([cluster.changes, cluster.isLocked]).toEqual([[], false]);
+
+  await beginRollback(cluster.context, "web", history, { ...options, force: true });
+  await using planned = await planRollback(cluster.context, "shop", false, true);
+  await executeRollback(cluster.context, planned);
+  expect(cluster.changes).toEqual(expect.arrayContaining(["roll back web", "restore web"]));
 });

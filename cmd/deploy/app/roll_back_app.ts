@@ -8,11 +8,14 @@ import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
 
 /** `cell rollback` of an application's folder: undoes the last deploy that has changed something. A second run changes nothing. */
-export async function rollBackApp(path: string, { dryRun, json }: { dryRun?: true; json?: true }): Promise<void> {
+export async function rollBackApp(
+  path: string,
+  { dryRun, force, json }: { dryRun?: true; force?: true; json?: true },
+): Promise<void> {
   const app = scopedName(readAppName(path));
   await using agent = await connectFleet();
   const context = printingContext(agent);
-  await using planned = await planRollback(context, app, dryRun === true);
+  await using planned = await planRollback(context, app, dryRun === true, force === true);
   const { changed, removed } = planned;
   const steps = reverseSteps(changed);
   const targets = new Map(changed.map(({ service, releaseBefore }) => [service, releaseBefore]));

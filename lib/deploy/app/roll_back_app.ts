@@ -1,6 +1,6 @@
 import { CellError, nameList } from "../../base/mod.ts";
 import type { AppMember } from "../../service/agent_api/mod.ts";
-import { lossWarnings } from "../consequences/mod.ts";
+import { assertSiteStaysPrivate, lossWarnings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { type AppLock, lockApp } from "./app_lock.ts";
 import { membersOf } from "./app_scope.ts";
@@ -17,8 +17,16 @@ export interface RollbackPlan extends AsyncDisposable {
   readonly lock: AppLock | undefined;
 }
 
-/** Plans to undo the last deploy that has changed something. Throws NOT_FOUND if there is no way back. */
-export async function planRollback(context: Context, app: string, isDryRun: boolean): Promise<RollbackPlan> {
+/**
+ * Plans to undo the last deploy that has changed something. Throws NOT_FOUND if there is no way back, and like
+ * `assertSiteStaysPrivate` unless `isForced`.
+ */
+export async function planRollback(
+  context: Context,
+  app: string,
+  isDryRun: boolean,
+  isForced = false,
+): Promise<RollbackPlan> {
   const { agent } = context;
   if ((await membersOf(agent, app)).length === 0) throw refusal(app, "it is not deployed");
   await using held = new AsyncDisposableStack();
@@ -42,8 +50,9 @@ export async function planRollback(context: Context, app: string, isDryRun: bool
   for (const { service, releaseBefore } of changed) {
     if (releaseBefore === null) continue;
     // This throws for a release that the cluster no longer has, before any service is rolled back.
-    const texts = lossWarnings(await agent.previewRollback(service, releaseBefore), undefined);
-    report(context, "settings-lost", service, texts);
+    const preview = await agent.previewRollback(service, releaseBefore);
+    if (!isForced) assertSiteStaysPrivate(preview);
+    report(context, "settings-lost", service, lossWarnings(preview, undefined));
   }
   const owned = held.move();
   return { app, changed, removed, lock, [Symbol.asyncDispose]: () => owned.disposeAsync() };

@@ -1,7 +1,14 @@
 import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
 import { type AgentClient, requireKept } from "../../service/agent_client/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
-import { droppedTableWarning, knownParties, leftBackup, lossWarnings, rollbackWarnings } from "../consequences/mod.ts";
+import {
+  assertSiteStaysPrivate,
+  droppedTableWarning,
+  knownParties,
+  leftBackup,
+  lossWarnings,
+  rollbackWarnings,
+} from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { meansCluster } from "./means_cluster.ts";
 import { requireReleases } from "./node_release.ts";
@@ -35,12 +42,21 @@ export async function releaseHistory(
   return { releases, release: releases[0]!.number, isRollingOut: newest?.role === "candidate", isKept: false };
 }
 
-/** Starts to bring back the release `to`, or else the one before the current release. */
+/** The options of `beginRollback`. */
+interface RollbackOptions {
+  readonly to: number | undefined;
+  readonly on: string | undefined;
+  readonly roles: readonly RoleEntry[];
+  /** Whether the rollback may open a private site. @default false */
+  readonly force?: boolean | undefined;
+}
+
+/** Starts to bring back the release `to`, or else the one before the current release. Throws like `assertSiteStaysPrivate`. */
 export async function beginRollback(
   context: Context,
   service: string,
   before: ReleaseHistory,
-  { to, on, roles }: { to: number | undefined; on: string | undefined; roles: readonly RoleEntry[] },
+  { to, on, roles, force }: RollbackOptions,
 ): Promise<BegunRollback> {
   const { agent } = context;
   // With `--on`, skip the check of event types. They are read from the release's package, which another node does not
@@ -48,6 +64,7 @@ export async function beginRollback(
   const parties = on === undefined ? await knownParties(context) : [];
   // A rollback is an emergency, so it continues even if the preview fails.
   const preview = await agent.previewRollback(service, to).catch(() => undefined);
+  if (preview !== undefined && !force) assertSiteStaysPrivate(preview);
   const answer = await agent.rollback(service, to);
   await attribute(context, answer);
   if (preview === undefined) report(context, "no-preview", service, "the agent cannot say what this rollback removes");

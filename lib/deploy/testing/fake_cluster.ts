@@ -39,6 +39,8 @@ export class FakeCluster implements AsyncDisposable {
   /** The answers to `look`, in order. The last one is repeated. */
   readonly looks: ServiceLook[][] = [];
   readonly stopped = new Set<string>();
+  /** The settings that the rollback of each service would change. */
+  readonly rollbackChanges = new Map<string, DeployPreview["changes"]>();
   /** The application that has set the waiting secrets of each service. */
   readonly waitingApps = new Map<string, string>();
   /** The keys of `[app]` that `app` writes. */
@@ -143,7 +145,11 @@ export class FakeCluster implements AsyncDisposable {
       deployScaled: async (request: DeployRequest) => this.#run("deploy", request.service, request.package),
       previewKeep: preview,
       previewDeploy: preview,
-      previewRollback: (service: string) => preview({ service }),
+      previewRollback: async (service: string) => ({
+        ...await preview({ service }),
+        changes: this.rollbackChanges.get(service) ?? [],
+      }),
+      rollback: async (service: string) => this.#run("roll back", service, this.#before.get(service)),
       secrets: async (service: string) =>
         [...this.secrets].map((one) => one.split(" ")).flatMap(([owner, name]) => owner === service ? [{ name }] : []),
       waitingApp: async (service: string) => this.waitingApps.get(service) ?? null,
