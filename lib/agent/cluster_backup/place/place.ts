@@ -8,6 +8,10 @@ import { type ListedState, listedStates, type State, STATE_FORMAT } from "./stat
 
 const CLUSTER = "cluster";
 const GENERATION_NAME = /^generations\/(\d{1,9})-([0-9a-f]{8})-[0-9a-f]{8}$/;
+/** The folders of a backup of data, as `lib/data/backup` lists them. The generations tell its key, so they go last. */
+const DATA_PARTS = ["chunks", "segments", "tables", "verified", "probes", "secrets", "adoptions", "generations"];
+/** In each of those folders, a name begins with a number or a hash. */
+const DATA_OBJECT_NAME = /^[a-z]+\/[0-9a-f]+[-/]/;
 /** How long a check of the generation counts for further writes. S3 bills each check. */
 const CHECKED_MS = 5 * SECOND;
 /** A full disk still takes an empty file. */
@@ -117,10 +121,20 @@ export class Place {
     throw new CellError("FAILED_PRECONDITION", message);
   }
 
-  /** Deletes the backup of a service's data. */
+  /**
+   * Deletes this cluster's backup of a service's data. Another backup may have its place in that folder or below it,
+   * such as the service's own `backup`, and stays.
+   */
   async removeData(service: string): Promise<void> {
-    const all = this.storageOf("data");
-    for (const { name } of await Array.fromAsync(all.list(service))) await all.remove(name);
+    const folder = dataFolder(service);
+    const key = await BackupKey.derive(secretOfFolder(this.access.keys, folder));
+    const storage = this.storageOf(folder);
+    if (await hasOtherKey(new Repository(this.access.place, storage, key, "place"))) return;
+    for (const part of DATA_PARTS) {
+      for (const { name } of await Array.fromAsync(storage.list(part))) {
+        if (DATA_OBJECT_NAME.test(name)) await storage.remove(name);
+      }
+    }
   }
 
   #mark(generation: string): Promise<void> {
@@ -135,6 +149,16 @@ export class Place {
 function parseGeneration(name: string): Generation | undefined {
   const [, number, keyId] = GENERATION_NAME.exec(name) ?? [];
   return keyId === undefined ? undefined : { name, number: Number(number), keyId };
+}
+
+async function hasOtherKey(repository: Repository): Promise<boolean> {
+  try {
+    await repository.generations();
+    return false;
+  } catch (error) {
+    if (repository.newestKeyId === undefined) throw error;
+    return true;
+  }
 }
 
 function takenError(isRestored: boolean): CellError {

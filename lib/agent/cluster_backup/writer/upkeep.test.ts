@@ -3,9 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DAY } from "../../../base/mod.ts";
-import { ClusterKey, dataFolder, Place, type State, STATE_FORMAT, stateName } from "../place/mod.ts";
+import { BackupKey, Repository } from "../../../data/backup/mod.ts";
+import { ClusterKey, dataFolder, Place, secretOfFolder, type State, STATE_FORMAT, stateName } from "../place/mod.ts";
 import { lostPieces, prune } from "./upkeep.ts";
 
+const CHUNK = "chunks/1/0123456789abcdef0123456789abcdef";
 const { writerKeys: keys } = await ClusterKey.derive("the key of the user");
 
 async function newPlace(): Promise<Place & Disposable> {
@@ -25,7 +27,7 @@ async function addState(place: Place, day: number, services: string[]): Promise<
   };
   for (const name of services) {
     await place.cluster.write(`pieces/${name}`, new Uint8Array(1));
-    await place.storageOf(dataFolder(name)).put("object", new Uint8Array(1));
+    await place.storageOf(dataFolder(name)).put(CHUNK, new Uint8Array(1));
   }
   const name = stateName({ generation: 1, sequence: day, timeMs: day * DAY, releases });
   await place.cluster.write(name, Buffer.from(JSON.stringify(state)));
@@ -37,9 +39,13 @@ test("pruning deletes the pieces and the data that only expired states need", as
   await addState(place, 1, ["gone", "stays"]);
   await addState(place, 2, ["recent", "stays"]);
   await addState(place, 40, ["stays"]);
+  const key = await BackupKey.derive(secretOfFolder(keys, dataFolder("gone")));
+  const gone = new Repository("", place.storageOf(dataFolder("gone")), key);
+  await gone.addGeneration(1, { dataId: "id", epoch: 1 }, DAY, { chunks: [CHUNK], checksum: "" });
   await prune(place);
+  expect(await gone.generations()).toEqual([]);
   expect((await place.pieces()).sort()).toEqual(["pieces/recent", "pieces/stays"]);
-  const hasData = (name: string): Promise<boolean> => place.storageOf(dataFolder(name)).has("object");
+  const hasData = (name: string): Promise<boolean> => place.storageOf(dataFolder(name)).has(CHUNK);
   expect(await Promise.all(["gone", "recent", "stays"].map(hasData))).toEqual([false, true, true]);
 });
 
@@ -49,4 +55,19 @@ test("a verification finds missing and damaged pieces", async () => {
   await place.cluster.storage.remove("pieces/missing");
   writeFileSync(join(place.access.place, "cluster/pieces/damaged"), "other");
   expect([...await lostPieces(place, state)].sort()).toEqual(["pieces/damaged", "pieces/missing"]);
+});
+
+test.each([
+  ["data/gone", "generations/1-1-1-0123456789abcdef0123456789abcdef-00000000-00000000"],
+  ["data/gone/own", "generations/1-1-1-0123456789abcdef0123456789abcdef-00000000-00000000"],
+  ["data/gone/other-cluster", "cluster/generations/1-00000000-00000000"],
+])("pruning leaves another backup whose place is %s", async (folder, name) => {
+  using place = await newPlace();
+  await addState(place, 1, ["gone"]);
+  await addState(place, 2, []);
+  await addState(place, 40, []);
+  await place.storageOf(folder).put(name, new Uint8Array(1));
+  await prune(place);
+  expect(await place.pieces()).toEqual([]);
+  expect(await place.storageOf(folder).has(name)).toBe(true);
 });
