@@ -12,6 +12,8 @@ export interface Database {
   readonly secret: string;
   /** The settings that give the server its password, and make it sync each write before the answer. */
   readonly settings: (secret: string) => readonly Setting[];
+  /** A command that needs an answer of the server. It logs in properly, or the server would log each check. */
+  readonly check: readonly string[];
   /** Set if the server also syncs a change before it shows it to other clients. InnoDB does not. */
   readonly trustFsync?: true;
   /** The protocol, which is also the usual scheme of its URLs. */
@@ -56,6 +58,8 @@ export const DATABASES: readonly Database[] = [
       command("postgres", ...POSTGRES_OPTIONS),
       password("POSTGRES_PASSWORD", secret),
     ],
+    // Its own timeout of 3 s is too short under load. That of [cell.health] applies instead.
+    check: ["pg_isready", "-h", "127.0.0.1", "-U", "postgres", "-t", "0"],
     trustFsync: true,
     scheme: "postgresql",
     user: "postgres",
@@ -76,6 +80,7 @@ export const DATABASES: readonly Database[] = [
       ...setting("cell.env", "MARIADB_ROOT_HOST", "localhost", "Only cell exec can log in as root."),
       password("MARIADB_ROOT_PASSWORD", secret),
     ],
+    check: ["sh", "-c", 'MYSQL_PWD="$MARIADB_PASSWORD" exec mariadb -h 127.0.0.1 -u "$MARIADB_USER" -e "DO 1"'],
     scheme: "mysql",
     user: "app",
     path: "app",
@@ -92,6 +97,7 @@ export const DATABASES: readonly Database[] = [
       command("sh", "-c", `exec redis-server --appendonly yes --appendfsync always --requirepass "$${secret}"`),
       password("REDISCLI_AUTH", secret),
     ],
+    check: ["redis-cli", "ping"],
     scheme: "redis",
     user: "",
     path: "0",

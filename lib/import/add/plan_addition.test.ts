@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, wr
 import { dirname, join } from "node:path";
 import { templateIn } from "../../base/mod.ts";
 import { makeTemporaryFolder } from "../../host/sys/mod.ts";
-import { dataSettings, sourceFolder } from "../../package/mod.ts";
+import { dataSettings, programSettings, sourceFolder } from "../../package/mod.ts";
 import { readApp } from "../../project/app/mod.ts";
 import { type Addition, DATABASES, planAddition, writeChanges } from "./mod.ts";
 
@@ -49,6 +49,12 @@ test.each(DATABASES.map(({ name }) => name))("only PostgreSQL gets trust_fsync: 
   const folder = project({ "cell.toml": PROGRAM });
   add(folder, name);
   expect(dataSettings(readApp(folder).services[1]!.config)!.trustFsync).toBe(name === "postgres");
+});
+
+test.each(DATABASES.map(({ name }) => name))("%s gets a check that no start waits for", (name) => {
+  const folder = project({ "cell.toml": PROGRAM });
+  add(folder, name);
+  expect(programSettings(readApp(folder).services[1]!.config).health).toMatchObject({ isAwaited: false });
 });
 
 test("a single service keeps its name, its source, and the encoding and mode of its file", () => {

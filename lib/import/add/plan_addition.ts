@@ -89,6 +89,8 @@ function serverFile(app: TargetApp, database: Database, service: string): FileCh
     ...setting("cell", "volumes", [volume]),
     ...database.settings(secret),
     ...portSettings("cell.tcp", server.port),
+    ...setting("cell.health", "command", database.check, "A server that hangs still has an open port."),
+    ...setting("cell.health", "wait", false, "A long recovery after a crash does not fail the start."),
     ...dataSettings(server),
     ...setting(
       "cell.data",

@@ -107,9 +107,10 @@ export const FINDING_RULES = {
     fails: "cluster",
     namesService: true,
     isPerNode: true,
-    meaning: "A program without a `health` key answers with 503, as in a maintenance mode. Cell does not restart it.",
+    meaning:
+      "A program without a `health` key answers with 503, as in a maintenance mode, or the command of `[cell.health]` keeps failing. Cell does not restart it.",
     advice:
-      "Wait for the maintenance to end, or end it with `cell exec`. A new instance does not start while it answers 503.",
+      "Wait for the maintenance to end, or end it with `cell exec`. A new instance does not start while it answers 503. If the program hangs, run `cell restart`.",
   },
   "keeps-crashing": {
     group: "node",

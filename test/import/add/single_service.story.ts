@@ -1,9 +1,11 @@
 /** `cell add` gives databases to a service that is deployed already. */
 import { expect, test } from "bun:test";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../../lib/base/mod.ts";
+import { ProcessTree } from "../../../lib/host/sys/mod.ts";
 import { NodeMachine } from "../../agent/harness/mod.ts";
+import { until } from "../../harness/mod.ts";
 import { startRegistry } from "../../images/kit/mod.ts";
 import { lacksImages, useStandIn } from "./images.ts";
 
@@ -67,4 +69,46 @@ test.skipIf(lacksImages())(
     });
   },
   5 * MINUTE,
+);
+
+test.skipIf(lacksImages())(
+  "a database that hangs is reported, and the checks leave nothing in its log",
+  async () => {
+    await using registry = await startRegistry();
+    await using machine = await NodeMachine.up();
+    machine.write("notes/index.ts", NOTES);
+    const cwd = join(machine.folder, "notes");
+    for (const name of ["postgres", "redis"]) {
+      await machine.ok(["add", name], { cwd });
+      const path = join(cwd, "cells", name, "cell.toml");
+      await useStandIn(registry, path);
+      const pace = '[cell.health]\ninterval = "1s"\ntimeout = "10s"\nretries = 1';
+      writeFileSync(path, readFileSync(path, "utf8").replace("[cell.health]", pace));
+    }
+    await machine.ok(["deploy", "."], { cwd });
+    const health = async (): Promise<string> => (await machine.cell(["health", "--all", "--json"])).stdout;
+    const workers = [...await machine.pids("notes-postgres"), ...await machine.pids("notes-redis")];
+    const serverPids = (): number[] =>
+      workers.flatMap((worker) => {
+        const all = ProcessTree.below(worker).descendants().filter(({ name }) =>
+          /^(?:postgres|redis-server)$/.test(name)
+        );
+        return all.filter(({ parent }) => !all.some(({ pid }) => pid === parent)).map(({ pid }) => pid);
+      });
+    const servers = serverPids();
+    expect(servers).toHaveLength(2);
+
+    for (const pid of servers) process.kill(pid, "SIGSTOP");
+    try {
+      for (const checker of ["pg_isready", "redis-cli"]) {
+        await until(async () => (await health()).includes(`${checker} took more than`), checker, 2 * MINUTE);
+      }
+    } finally {
+      for (const pid of servers) process.kill(pid, "SIGCONT");
+    }
+    await until(async () => !(await health()).includes("[cell.health]"), "the checks to pass", 2 * MINUTE);
+    expect(serverPids()).toEqual(servers);
+    expect((await machine.ok(["logs", "notes-postgres"])).stdout).not.toMatch(/FATAL: +(?:role|password|database)/);
+  },
+  8 * MINUTE,
 );
