@@ -2,7 +2,8 @@ import { CellError, holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import type { PortTable } from "../proxy_protocol/mod.ts";
 import { portHandlers } from "../tcp/mod.ts";
-import type { ProgramPort } from "./program_port.ts";
+import { LoopbackTrust } from "./loopback_trust.ts";
+import { HOST, type ProgramPort } from "./program_port.ts";
 
 /** How long the owner of a port is remembered, since the kernel's socket table may be long. */
 const OWNER_KEPT_MS = 1 * SECOND;
@@ -32,11 +33,16 @@ export class PortTargets {
     if (main === undefined && Object.values(this.table).includes("{port}")) {
       throw new CellError("FAILED_PRECONDITION", '[cell.ports] has "{port}", but the entry opens no server at $PORT');
     }
+    const trusts = new Map<ProgramPort, LoopbackTrust>();
     return portHandlers((publicPort) => {
       const written = this.table[publicPort];
       const target = written === "{port}" ? main : this.fixed.find(({ port }) => port === written);
       if (target === undefined) return `this release has no port ${publicPort} in [cell.ports]`;
-      return this.#unlessTaken(target);
+      const reached = this.#unlessTaken(target);
+      // The visitors of an image arrive from the container's own address.
+      if (typeof reached === "string" || target.host !== HOST) return reached;
+      const trust = trusts.getOrInsertComputed(target, () => new LoopbackTrust(target));
+      return { host: target.host, port: target.port, localAddressOf: (signal) => trust.visitorAddress(signal) };
     });
   }
 

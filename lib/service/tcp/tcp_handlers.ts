@@ -10,6 +10,8 @@ import { received, reset, send } from "./socket_streams.ts";
 /** The address of a program. A connection to it first waits for `untilOpen`. */
 export interface Target extends ListenAddress {
   readonly untilOpen?: (signal: AbortSignal | undefined) => Promise<unknown>;
+  /** Chooses the address from which a connection comes, or throws to refuse it. Without one, the system chooses. */
+  readonly localAddressOf?: (signal: AbortSignal | undefined) => Promise<string | undefined>;
 }
 
 const LOOPBACK = "127.0.0.1";
@@ -56,8 +58,16 @@ export function numberedPortHandlers(targetOf: (port: number) => Target | string
 }
 
 /** Connects to a port of `host`. Throws UNAVAILABLE, as an error after which a call may be repeated. */
-export async function connectToPort(port: number, signal: AbortSignal | undefined, host = LOOPBACK): Promise<Socket> {
-  const socket = connect({ host, port, allowHalfOpen: true, noDelay: true }).on("error", () => {});
+export async function connectToPort(
+  port: number,
+  signal: AbortSignal | undefined,
+  host = LOOPBACK,
+  localAddress?: string,
+): Promise<Socket> {
+  const socket = connect({ host, port, ...localAddress && { localAddress }, allowHalfOpen: true, noDelay: true }).on(
+    "error",
+    () => {},
+  );
   try {
     await once(socket, "connect", signal && { signal });
     return socket;
@@ -69,14 +79,14 @@ export async function connectToPort(port: number, signal: AbortSignal | undefine
 }
 
 async function* relay(
-  { port, host, untilOpen }: Target,
+  { port, host, untilOpen, localAddressOf }: Target,
   bytes: AsyncIterable<Uint8Array>,
   call: ReturnType<typeof currentActiveCall>,
   firstItem?: Uint8Array,
 ): AsyncGenerator<Uint8Array> {
   const signal = call?.signal;
   if (untilOpen !== undefined) await untilOpen(signal);
-  const socket = await connectToPort(port, signal, host);
+  const socket = await connectToPort(port, signal, host, localAddressOf && await localAddressOf(signal));
   const closed = new Promise((resolve) => socket.once("close", resolve));
   const abort = (): void => reset(socket);
   signal?.addEventListener("abort", abort);
