@@ -1,9 +1,5 @@
 /** The time without service after the owner's death, with `failover_after = "5s"`. */
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { POSTGRES_OPTIONS } from "../../../lib/import/add/mod.ts";
 import type { MemberStatus } from "../../../lib/store/client/mod.ts";
-import { postgresService } from "../../../test/data/databases/postgres_service.ts";
 import { processesOf } from "../../../test/harness/mod.ts";
 import {
   type Case,
@@ -18,7 +14,8 @@ import {
 } from "../../harness/mod.ts";
 import { until } from "../consensus/mod.ts";
 import { DataCluster, NORMAL, rowsSource } from "./data_cluster.ts";
-import { AS_USER, outageSecs, postgresOutageSecs } from "./outage.ts";
+import { deployPostgres } from "./deploy_postgres.ts";
+import { outageSecs, postgresOutageSecs } from "./outage.ts";
 import { patroniOutageSecs } from "./patroni.ts";
 
 const SHORT_LEASE = 'failover_after = "5s"\n';
@@ -73,13 +70,7 @@ const sqlite: Case = {
 async function cellOutageSecs(context: CaseContext): Promise<number> {
   const { resources, binary } = context;
   const cluster = await DataCluster.start(context, 3);
-  const folder = resources.temporaryDirectory();
-  const files = postgresService();
-  const script = files["start.sh"].replace(/(?:initdb|postgres) -D/g, `${AS_USER.join(" ")} $&`)
-    .replace("postgres -D", `postgres ${POSTGRES_OPTIONS.join(" ")} -D`);
-  writeFileSync(join(folder, "start.sh"), script);
-  writeFileSync(join(folder, "cell.toml"), `${files["cell.toml"]}${SHORT_LEASE}[cell.capsid]\nsandbox = "off"\n`);
-  await cluster.homes[0]!.cell("deploy", folder, "--name", "pg");
+  await deployPostgres(context, cluster, SHORT_LEASE);
   const [owner, other] = await arrange(cluster, "pg", true);
   const port = freePort();
   resources.start([binary, "forward", "pg", String(port)], { env: { CELL_HOME: other.home } });

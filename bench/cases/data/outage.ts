@@ -5,8 +5,6 @@ import { postgresFolder } from "../../../test/data/databases/tools.ts";
 import { type CaseContext, runTool } from "../../harness/mod.ts";
 import { until } from "../consensus/mod.ts";
 
-/** PostgreSQL refuses to run as root. */
-export const AS_USER: readonly string[] = ["unshare", "--map-user=65534", "--map-group=65534"];
 const ATTEMPT_MS = 250 * MS;
 const OUTAGE_MS_MAX = 1 * MINUTE;
 const LOAD_MS = 20 * SECOND;

@@ -5,7 +5,8 @@ import { orElse } from "../../../lib/base/mod.ts";
 import { postgresFolder } from "../../../test/data/databases/tools.ts";
 import { CACHE_DIRECTORY, type CaseContext, condaProgram, freePort, runTool } from "../../harness/mod.ts";
 import { until } from "../consensus/mod.ts";
-import { AS_USER, postgresOutageSecs } from "./outage.ts";
+import { AS_USER } from "./deploy_postgres.ts";
+import { postgresOutageSecs } from "./outage.ts";
 
 const PACKAGE = "patroni[etcd3,psycopg2-binary]==4.1.6";
 /** Patroni raises lower times to these. */

@@ -4,7 +4,6 @@ import { cpus } from "node:os";
 import { join } from "node:path";
 import { KIB } from "../../../lib/base/mod.ts";
 import { POSTGRES_OPTIONS } from "../../../lib/import/add/mod.ts";
-import { postgresService } from "../../../test/data/databases/postgres_service.ts";
 import { postgresFolder } from "../../../test/data/databases/tools.ts";
 import { Wan, whyNoWan } from "../../../test/harness/mod.ts";
 import {
@@ -19,6 +18,7 @@ import {
 } from "../../harness/mod.ts";
 import { until } from "../consensus/mod.ts";
 import { DataCluster } from "./data_cluster.ts";
+import { AS_USER, deployPostgres } from "./deploy_postgres.ts";
 
 const ROUNDS = { warmUps: 0, rounds: 5 };
 const RUN_SECONDS = 2;
@@ -30,8 +30,6 @@ const LARGE_RATIO_MIN = 0.7;
 /** pgbench's scales for about 30 MB, 100 MB and 1 GB. */
 const SCALE = { small: 2, medium: 7, large: 67 };
 const STANDBYS = "two synchronous standbys";
-/** PostgreSQL refuses to run as root. */
-const AS_USER = ["unshare", "--map-user=65534", "--map-group=65534"];
 
 /** A port on the loopback interface of a host. `launcher` runs a command there. */
 interface Endpoint {
@@ -90,19 +88,12 @@ async function pgbench(
 
 /** Deploys PostgreSQL, and returns its ports on the owner: one of `cell forward`, and its own, which has no gate. */
 async function startOurs(
-  { resources, binary }: CaseContext,
+  context: CaseContext,
   cluster: DataCluster,
   wan?: Wan,
 ): Promise<{ gated: Endpoint; direct: Endpoint }> {
-  const folder = resources.temporaryDirectory();
-  const files = postgresService();
-  writeFileSync(
-    join(folder, "start.sh"),
-    files["start.sh"].replace(/(?:initdb|postgres) -D/g, `${AS_USER.join(" ")} $&`)
-      .replace("postgres -D", `postgres ${POSTGRES_OPTIONS.join(" ")} -D`),
-  );
-  writeFileSync(join(folder, "cell.toml"), `${files["cell.toml"]}[cell.capsid]\nsandbox = "off"\n`);
-  await cluster.homes[0]!.cell("deploy", folder, "--name", "pg");
+  const { resources, binary } = context;
+  await deployPostgres(context, cluster);
   const owner = await cluster.untilInSync("pg");
   const launcher = wan?.on(cluster.homes.indexOf(owner), []) ?? [];
   const port = freePort();
