@@ -19,6 +19,7 @@ import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
+import { openingQuestion } from "./confirm_opening.ts";
 
 const RELEASE_NUMBER_MAX = 2 ** 31;
 /** The number of digits of a package's hash to show. */
@@ -53,13 +54,13 @@ export function command({ roles }: Program): AnyCommand {
     .option("--to <release>", "its number", (text) => parseCount(text, 1, RELEASE_NUMBER_MAX))
     .option("-l, --list", "only list the releases")
     .option("-d, --detach", "do not wait until it is done")
-    .option("--force", "even if a site loses its password or allow_from")
+    .option("--yes", "do not ask if a site loses its password or allow_from")
     .option("--dry-run", "of an application: only say what would go back")
     .option("--json", "print { service, release, again, skipped, ... }, or the list")
     .option("--on <node>", ON_NODE)
     .action(async (service, { to, list, ...options }, command) => {
       if (isAppPath(service)) {
-        assertAppOptions(command, ["dry-run", "force", "json"]);
+        assertAppOptions(command, ["dry-run", "yes", "json"]);
         return await (await import("./app/roll_back_app.ts")).rollBackApp(service, options);
       }
       if (options.dryRun) {
@@ -69,8 +70,9 @@ export function command({ roles }: Program): AnyCommand {
       await using agent = await connectToAgent({ node: options.on });
       const before = await releaseHistory(agent, service, options.on);
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
-      const { on, force } = options;
-      const begun = await beginRollback(printingContext(agent), service, before, { to, on, roles, force });
+      const { on, yes = false } = options;
+      const confirmOpening = openingQuestion(yes);
+      const begun = await beginRollback(printingContext(agent), service, before, { to, on, roles, confirmOpening });
       const { answer } = begun;
       if (begun.meetsNewerData) {
         const { sayIfSchemaChanged } = await import("../data/restore_advice.ts");

@@ -1,10 +1,14 @@
 import { expect, test } from "bun:test";
 import { executeRollback, planRollback } from "./app/mod.ts";
+import type { ConfirmOpening } from "./consequences/mod.ts";
 import { beginRollback } from "./rollout/mod.ts";
 import { execute } from "./execute.ts";
 import type { DeployOptions } from "./model/mod.ts";
 import { plan } from "./planner/mod.ts";
 import { FakeCluster, SHOP } from "./testing/fake_cluster.ts";
+
+const agree: ConfirmOpening = () => Promise.resolve();
+const refuse: ConfirmOpening = (service, lost) => Promise.reject(new Error(`${service} keeps ${lost}`));
 
 test("one service is released without a record, and its failure is thrown as it is", async () => {
   await using cluster = new FakeCluster();
@@ -106,27 +110,27 @@ test("a backup key that the consumer has not handled is not stored", async () =>
 test("a rollback restores callers first, and is refused after a first deploy", async () => {
   await using cluster = new FakeCluster();
   await cluster.deploy(cluster.app(SHOP));
-  await expect(planRollback(cluster.context, "shop", false)).rejects.toThrow("no earlier deploy");
+  await expect(planRollback(cluster.context, "shop", false, refuse)).rejects.toThrow("no earlier deploy");
   await cluster.deploy(cluster.app(SHOP, 2));
-  await using planned = await planRollback(cluster.context, "shop", false);
+  await using planned = await planRollback(cluster.context, "shop", false, refuse);
   expect(await executeRollback(cluster.context, planned)).toEqual(new Map());
   expect(cluster.changes.slice(-3)).toEqual(["restore web", "restore api", "restore db"]);
 });
 
-test.each(["password", "allow_from"])("only a forced rollback takes %s from a site", async (guard) => {
+test.each(["password", "allow_from"])("only a confirmed rollback takes %s from a site", async (guard) => {
   await using cluster = new FakeCluster();
   await cluster.deploy(cluster.app(SHOP));
   await cluster.deploy(cluster.app(SHOP, 2));
   cluster.changes.length = 0;
   cluster.rollbackChanges.set("web", [{ key: `http.${guard}`, before: "set", after: null }]);
   const history = { releases: [], release: 2, isRollingOut: false, isKept: true };
-  const options = { to: undefined, on: undefined, roles: [] };
-  await expect(beginRollback(cluster.context, "web", history, options)).rejects.toThrow(`would lose ${guard}`);
-  await expect(planRollback(cluster.context, "shop", false)).rejects.toThrow(`would lose ${guard}`);
+  const options = { to: undefined, on: undefined, roles: [], confirmOpening: refuse };
+  await expect(beginRollback(cluster.context, "web", history, options)).rejects.toThrow(`web keeps ${guard}`);
+  await expect(planRollback(cluster.context, "shop", false, refuse)).rejects.toThrow(`web keeps ${guard}`);
   expect([cluster.changes, cluster.isLocked]).toEqual([[], false]);
 
-  await beginRollback(cluster.context, "web", history, { ...options, force: true });
-  await using planned = await planRollback(cluster.context, "shop", false, true);
+  await beginRollback(cluster.context, "web", history, { ...options, confirmOpening: agree });
+  await using planned = await planRollback(cluster.context, "shop", false, agree);
   await executeRollback(cluster.context, planned);
   expect(cluster.changes).toEqual(expect.arrayContaining(["roll back web", "restore web"]));
 });

@@ -6,16 +6,17 @@ import { EXIT } from "../../command/exit_code.ts";
 import { printingContext } from "../../deploy_output/print_event.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
+import { openingQuestion } from "../confirm_opening.ts";
 
 /** `cell rollback` of an application's folder: undoes the last deploy that has changed something. A second run changes nothing. */
 export async function rollBackApp(
   path: string,
-  { dryRun, force, json }: { dryRun?: true; force?: true; json?: true },
+  { dryRun, yes, json }: { dryRun?: true; yes?: true; json?: true },
 ): Promise<void> {
   const app = scopedName(readAppName(path));
   await using agent = await connectFleet();
   const context = printingContext(agent);
-  await using planned = await planRollback(context, app, dryRun === true, force === true);
+  await using planned = await planRollback(context, app, dryRun === true, openingQuestion(yes === true));
   const { changed, removed } = planned;
   const steps = reverseSteps(changed);
   const targets = new Map(changed.map(({ service, releaseBefore }) => [service, releaseBefore]));

@@ -1,6 +1,6 @@
 import { CellError, nameList } from "../../base/mod.ts";
 import type { AppMember } from "../../service/agent_api/mod.ts";
-import { assertSiteStaysPrivate, lossWarnings } from "../consequences/mod.ts";
+import { confirmIfSiteOpens, type ConfirmOpening, lossWarnings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { type AppLock, lockApp } from "./app_lock.ts";
 import { membersOf } from "./app_scope.ts";
@@ -17,15 +17,12 @@ export interface RollbackPlan extends AsyncDisposable {
   readonly lock: AppLock | undefined;
 }
 
-/**
- * Plans to undo the last deploy that has changed something. Throws NOT_FOUND if there is no way back, and like
- * `assertSiteStaysPrivate` unless `isForced`.
- */
+/** Plans to undo the last deploy that has changed something. Throws NOT_FOUND if there is no way back. */
 export async function planRollback(
   context: Context,
   app: string,
   isDryRun: boolean,
-  isForced = false,
+  confirmOpening: ConfirmOpening,
 ): Promise<RollbackPlan> {
   const { agent } = context;
   if ((await membersOf(agent, app)).length === 0) throw refusal(app, "it is not deployed");
@@ -51,7 +48,7 @@ export async function planRollback(
     if (releaseBefore === null) continue;
     // This throws for a release that the cluster no longer has, before any service is rolled back.
     const preview = await agent.previewRollback(service, releaseBefore);
-    if (!isForced) assertSiteStaysPrivate(preview);
+    if (!isDryRun) await confirmIfSiteOpens(preview, confirmOpening);
     report(context, "settings-lost", service, lossWarnings(preview, undefined));
   }
   const owned = held.move();

@@ -2,7 +2,8 @@ import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
 import { type AgentClient, requireKept } from "../../service/agent_client/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import {
-  assertSiteStaysPrivate,
+  confirmIfSiteOpens,
+  type ConfirmOpening,
   droppedTableWarning,
   knownParties,
   leftBackup,
@@ -47,16 +48,15 @@ interface RollbackOptions {
   readonly to: number | undefined;
   readonly on: string | undefined;
   readonly roles: readonly RoleEntry[];
-  /** Whether the rollback may open a private site. @default false */
-  readonly force?: boolean | undefined;
+  readonly confirmOpening: ConfirmOpening;
 }
 
-/** Starts to bring back the release `to`, or else the one before the current release. Throws like `assertSiteStaysPrivate`. */
+/** Starts to bring back the release `to`, or else the one before the current release. */
 export async function beginRollback(
   context: Context,
   service: string,
   before: ReleaseHistory,
-  { to, on, roles, force }: RollbackOptions,
+  { to, on, roles, confirmOpening }: RollbackOptions,
 ): Promise<BegunRollback> {
   const { agent } = context;
   // With `--on`, skip the check of event types. They are read from the release's package, which another node does not
@@ -64,7 +64,7 @@ export async function beginRollback(
   const parties = on === undefined ? await knownParties(context) : [];
   // A rollback is an emergency, so it continues even if the preview fails.
   const preview = await agent.previewRollback(service, to).catch(() => undefined);
-  if (preview !== undefined && !force) assertSiteStaysPrivate(preview);
+  if (preview !== undefined) await confirmIfSiteOpens(preview, confirmOpening);
   const answer = await agent.rollback(service, to);
   await attribute(context, answer);
   if (preview === undefined) report(context, "no-preview", service, "the agent cannot say what this rollback removes");
