@@ -47,7 +47,7 @@ export function command(program: Program): AnyCommand {
       await agent.leave();
       if (json) await printJson({ node, cluster, wasMember: true });
       say(`node ${node} has left cluster ${shortNodeId(cluster)}; \`cell join\` brings it back`);
-      if (eventProblem !== undefined) warn([eventProblem]);
+      if (eventProblem !== undefined) warn([`${eventProblem}. Waiting events are delivered after \`cell join\``]);
       warn(warnings);
     });
 }

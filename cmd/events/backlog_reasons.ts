@@ -36,7 +36,11 @@ export async function withReasons(
   const self = members.find(({ isSelf }) => isSelf);
   if (self !== undefined) services.set(self.name, (await agent.status()).services);
   const kept = names.size === 0 ? [] : await keptAtOnce(agent);
-  return handlers.map((row) => ({ ...row, reason: waitReason(row, parties, services, kept) }));
+  const rows = handlers.map((row) => ({ ...row, reason: waitReason(row, parties, services, kept) }));
+  // A node that has left lists none of the cluster's handlers, and keeps their events until it is back.
+  const isUnlisted = (row: ExplainedStatus): boolean => row.reason === "removed" && standsStill(row);
+  const hasLeft = rows.some(isUnlisted) && (await agent.cluster()).state === "left";
+  return rows.map((row) => hasLeft && isUnlisted(row) ? { ...row, reason: "node away" } : row);
 }
 
 /** Returns why a handler's events wait. "failing" takes precedence over "stopped", and "stopped" over "node away". */

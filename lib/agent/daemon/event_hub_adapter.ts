@@ -185,7 +185,8 @@ export class EventHubAdapter {
     return {
       name: () => cluster.name,
       link: () => cluster.network?.events ?? (isAlone() ? "alone" : "away"),
-      placementOf: (service, members) => this.#placementOf(service, members),
+      hasLeft: () => cluster.network === undefined && cluster.condition.state === "left",
+      placementOf: (service, packages, members) => this.#placementOf(service, packages, members),
       changed: cluster.changed,
     };
   }
@@ -195,12 +196,13 @@ export class EventHubAdapter {
     if (syncer?.registry.hasUndeclared) queueMicrotask(() => syncer.refresh());
   }
 
-  #placementOf(service: string, members: ReadonlySet<string>): Placement {
+  #placementOf(service: string, packages: readonly string[], members: ReadonlySet<string>): Placement {
     const { fleet } = this;
     // Until the records are read, events wait rather than being dropped.
     if (fleet.view === undefined) return fleet.releaseArtifacts() === undefined ? "unplaced" : "not kept";
     const plan = fleet.plan(service);
     if (plan === undefined || plan.releases.length === 0) return "not kept";
+    if (packages.includes(plan.releases[0]!.package)) return "unchanged";
     // The fleet learns of a removal a moment after the handlers are gone.
     const holders = [...plan.reports].filter(([id]) => members.has(id) || id === fleet.view!.self.id);
     if (holders.some(([, { status }]) => status.up > 0)) return "running";
@@ -255,7 +257,8 @@ export class EventHubAdapter {
         const events = read?.events;
         if (events === undefined) return [];
         const isCandidate = role === "candidate";
-        const party = { service: name, sinceMs: createdAt.getTime(), isCandidate, events: JSON.stringify(events) };
+        const sinceMs = createdAt.getTime();
+        const party = { service: name, sinceMs, isCandidate, package: sha256, events: JSON.stringify(events) };
         return [{ number, party, events, share: isCandidate ? marks.canary?.share ?? null : null }];
       })
     );

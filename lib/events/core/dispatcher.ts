@@ -64,8 +64,9 @@ export class Dispatcher {
     for (const { consumer } of this.#sent.values()) this.channels.keep(consumer.node);
     for (const [id, backlog] of this.tracker.backlogs) {
       if (backlog.jobs.size === 0) this.tracker.backlogs.delete(id);
-      if (this.registry.handler(id) !== undefined) backlog.orphanedMs = undefined;
-      else if (this.host.steadyMs() - (backlog.orphanedMs ??= this.host.steadyMs()) >= ORPHAN_MS) {
+      if ((this.registry.handler(id) ?? this.registry.former?.handler(id)) !== undefined) {
+        backlog.orphanedMs = undefined;
+      } else if (this.host.steadyMs() - (backlog.orphanedMs ??= this.host.steadyMs()) >= ORPHAN_MS) {
         this.#deadLetterAll(backlog);
       }
     }

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { HandlerRegistry, jobsFor, LOCAL, type Party } from "./mod.ts";
+import { HandlerRegistry, jobsFor, LOCAL, type Party, type Placement } from "./mod.ts";
 
 function registry(): HandlerRegistry {
   return new HandlerRegistry([], ({ events }) => JSON.parse(events));
@@ -162,4 +162,53 @@ test("a node asks a requester back that knows a newer declaration of a third nod
   exchange(next, "next", old, "old");
   exchange(old, "old", publisher, "publisher");
   expect(publisher.beginExchanges(members, 2)).toEqual(["old"]);
+});
+
+test("a withdrawal waits for the declaration of the node that took the service over", () => {
+  const old = registry();
+  const next = registry();
+  const publisher = registry();
+  old.declare([party("s")], 1);
+  exchange(old, "old", publisher, "publisher");
+  next.declare([party("s")], 1);
+  exchange(next, "next", old, "old");
+  old.declare([party("added")], 2);
+  exchange(old, "old", publisher, "publisher");
+  expect(publisher.handlersOf("found").map(({ service }) => service)).toEqual(["added", "s"]);
+  exchange(publisher, "publisher", old, "old");
+  expect(publisher.handler("found s.take")!.nodes).toEqual(["next"]);
+});
+
+test("a withdrawal holds at once if the requester knows nothing else that is new", () => {
+  const old = registry();
+  const publisher = registry();
+  for (const parties of [[party("s")], []]) {
+    old.declare(parties, 1);
+    exchange(old, "old", publisher, "publisher");
+  }
+  expect(publisher.handlers()).toEqual([]);
+});
+
+test("a kept service keeps its handlers for as long as it keeps its package, wherever it runs", () => {
+  const old = registry();
+  const publisher = registry();
+  const placementWith = (current: string) => (_service: string, packages: readonly string[]): Placement =>
+    packages.includes(current) ? "unchanged" : "running";
+  for (const parties of [[{ ...party("s"), package: "first" }], []]) {
+    old.declare(parties, 1);
+    exchange(old, "old", publisher, "publisher");
+  }
+  publisher.keepUnplaced(placementWith("first"));
+  expect(publisher.handlersOf("found")).toMatchObject([{ id: "found s.take", nodes: [] }]);
+  publisher.keepUnplaced(placementWith("without handlers"));
+  expect(publisher.handlers()).toEqual([]);
+});
+
+test("an exchange is due with a member that is back from a partition", () => {
+  const one = registry();
+  const members = [{ id: "b", startedAtMs: 1 }];
+  one.beginExchanges(members, 0);
+  one.onExchanged("b", true, 0);
+  one.beginExchanges([], 1);
+  expect(one.beginExchanges(members, 2)).toEqual(["b"]);
 });

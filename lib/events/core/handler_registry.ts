@@ -9,6 +9,8 @@ export interface Party {
   readonly sinceMs: number;
   /** Whether the release is a candidate, such as a canary, that has not been promoted and may still be rolled back. */
   readonly isCandidate?: boolean;
+  /** The SHA-256 of the release's package. Missing for a process, and from or through an earlier version of Cell. */
+  readonly package?: string;
   /** `ServiceEvents` as JSON. */
   readonly events: string;
 }
@@ -56,8 +58,11 @@ export interface LiveMember {
   readonly startedAtMs: number;
 }
 
-/** Whether a member runs a kept service, only has it, or none has it. */
-export type Placement = "running" | "placed" | "unplaced" | "not kept";
+/**
+ * The state of a kept service that no node declares: it still has the package that declared its handlers, or else a
+ * member runs it, only has it, or none has it.
+ */
+export type Placement = "unchanged" | "running" | "placed" | "unplaced" | "not kept";
 
 /** The node id under which `stored` lists the parties of unplaced services. */
 const UNPLACED = "unplaced";
@@ -82,8 +87,8 @@ export function handlerParts(id: string): { event: string; handler: string } {
 }
 
 /**
- * The event handlers of the whole cluster. A node syncs declarations with each live member whenever its own change or
- * either node restarts.
+ * The event handlers of the whole cluster. A node syncs declarations with each live member whenever its own change,
+ * either node restarts, or the member is back from an absence.
  */
 export class HandlerRegistry {
   /** A counter that increases whenever a declaration changes. */
@@ -95,6 +100,7 @@ export class HandlerRegistry {
   /** The services of `#lastParties` that no node declares now, and those of them that wait for a node. */
   #undeclared = new Set<string>();
   #unplaced = new Set<string>();
+  #former: HandlerRegistry | undefined;
   #byId = new Map<string, KnownHandler>();
   #byEvent = new Map<string, KnownHandler[]>();
 
@@ -106,12 +112,7 @@ export class HandlerRegistry {
     stored: readonly Declaration[],
     private readonly handlesOf: (party: Party) => { readonly [method: string]: Handling },
   ) {
-    for (const declaration of stored) this.#declarations.set(declaration.node, declaration);
-    const unplaced = this.#declarations.get(UNPLACED)?.parties ?? [];
-    this.#declarations.delete(UNPLACED);
-    this.#remember(unplaced);
-    this.#unplaced = new Set(unplaced.map(({ service }) => service));
-    this.#index();
+    this.#restore(stored);
   }
 
   get declarations(): Declaration[] {
@@ -121,7 +122,16 @@ export class HandlerRegistry {
   /** The argument for the constructor after a restart. */
   get stored(): Declaration[] {
     const parties = this.#unplacedParties();
-    return parties.length === 0 ? this.declarations : [...this.declarations, { node: UNPLACED, version: 0, parties }];
+    const unplaced = parties.length === 0 ? [] : [{ node: UNPLACED, version: 0, parties }];
+    return [...this.declarations, ...unplaced, ...this.#former?.stored ?? []];
+  }
+
+  /**
+   * The handlers of the cluster that this node has left; undefined unless it has. They get no new events, but their
+   * stored events wait for the node's return.
+   */
+  get former(): HandlerRegistry | undefined {
+    return this.#former;
   }
 
   /** Whether `keepUnplaced` has any service to ask about. */
@@ -159,16 +169,33 @@ export class HandlerRegistry {
     if (gone.length > 0) this.#index();
   }
 
+  /** Moves all that is known of other nodes to `former`. */
+  leaveCluster(): void {
+    if (this.#former !== undefined) return;
+    this.#former = new HandlerRegistry(this.stored.filter(({ node }) => node !== LOCAL), this.handlesOf);
+    this.keepOnly(new Set());
+    this.keepUnplaced(() => "not kept");
+  }
+
+  /** Undoes `leaveCluster`. Call `keepOnly` next, since the node may have joined another cluster. */
+  rejoinCluster(): void {
+    const stored = this.#former?.stored;
+    this.#former = undefined;
+    if (stored !== undefined) this.#restore(stored.filter(({ node }) => !this.#declarations.has(node)));
+  }
+
   /**
-   * Keeps the handlers of each kept service that no member has, as after the removal of its only node. Publishers would
-   * otherwise drop its events until another node has started it.
+   * Keeps the handlers of each kept service that no node is known to declare, as after the removal of its only node.
+   * Publishers would otherwise drop its events until they hear from its next node. `packages` are those that declared
+   * its handlers last.
    */
-  keepUnplaced(placementOf: (service: string) => Placement): void {
+  keepUnplaced(placementOf: (service: string, packages: readonly string[]) => Placement): void {
     const unplaced = new Set<string>();
     for (const service of this.#undeclared) {
-      const placement = placementOf(service);
+      const placement = placementOf(service, this.#lastParties.get(service)!.flatMap((party) => party.package ?? []));
+      if (placement === "unchanged" || placement === "unplaced") unplaced.add(service);
       // The new node's status may arrive before its declaration.
-      if (placement === "unplaced" || (placement === "placed" && this.#unplaced.has(service))) unplaced.add(service);
+      if (placement === "placed" && this.#unplaced.has(service)) unplaced.add(service);
       if (placement !== "not kept") continue;
       this.#lastParties.delete(service);
       this.#undeclared.delete(service);
@@ -180,6 +207,9 @@ export class HandlerRegistry {
 
   /** Marks the due syncs as started, and returns the ids of their members. Call `onExchanged` when each ends. */
   beginExchanges(members: readonly LiveMember[], nowMs: number): string[] {
+    // During a partition, a member may learn of a handler whose node is down by the time that the partition heals.
+    const live = new Set(members.map(({ id }) => id));
+    for (const [node, exchange] of this.#exchanges) if (!live.has(node)) exchange.stamp = "";
     return members.filter(({ id, startedAtMs }) => {
       const stamp = `${startedAtMs} ${this.own.version}`;
       const last = this.#exchanges.get(id);
@@ -187,6 +217,11 @@ export class HandlerRegistry {
       this.#exchanges.set(id, { stamp, failures: last?.failures ?? 0, dueMs: Infinity, isOpen: true });
       return true;
     }).map(({ id }) => id);
+  }
+
+  /** Makes a sync with every member due. */
+  repeatExchanges(): void {
+    for (const exchange of this.#exchanges.values()) exchange.stamp = "";
   }
 
   onExchanged(node: string, hasSucceeded: boolean, nowMs: number): void {
@@ -224,9 +259,11 @@ export class HandlerRegistry {
    * this node asks it back: a service may have moved from there to a node that this one cannot reach.
    */
   learnFromRequester(selfId: string, requester: string, { versions, declarations }: SyncMessage): void {
+    const before = this.#declarations.get(requester);
     this.learn(selfId, requester, { versions, declarations: declarations.filter(({ node }) => node === requester) });
     const exchange = this.#exchanges.get(requester);
     const isBehind = versions.some((one) => one.node !== selfId && this.#isNewer({ ...one, parties: [] }, requester));
+    if (before !== undefined && isBehind) this.#postponeWithdrawals(before);
     if (exchange !== undefined && isBehind) exchange.stamp = "";
   }
 
@@ -248,10 +285,29 @@ export class HandlerRegistry {
     }
   }
 
+  /**
+   * Puts back the services that a node has withdrawn since `before`, or their events would be dropped until their next
+   * node is known. With the earlier version, the next reply brings the withdrawal again, together with that node.
+   */
+  #postponeWithdrawals(before: Declaration): void {
+    const { version, parties } = this.#declarations.get(before.node)!;
+    const withdrawn = before.parties.filter(({ service }) => !parties.some((party) => party.service === service));
+    if (withdrawn.length > 0 && before.version < version) this.#put({ ...before, parties: [...parties, ...withdrawn] });
+  }
+
   #isNewer({ node, version }: Declaration, sender: string): boolean {
     const known = this.#declarations.get(node)?.version ?? 0;
     if (node !== sender) return version > known && version <= RELAYED_VERSION_MAX;
     return version > known || (known > RELAYED_VERSION_MAX && version !== known);
+  }
+
+  #restore(stored: readonly Declaration[]): void {
+    for (const declaration of stored) this.#declarations.set(declaration.node, declaration);
+    const unplaced = this.#declarations.get(UNPLACED)?.parties ?? [];
+    this.#declarations.delete(UNPLACED);
+    this.#remember(unplaced);
+    this.#unplaced = new Set(unplaced.map(({ service }) => service));
+    this.#index();
   }
 
   #put(declaration: Declaration): void {

@@ -23,8 +23,10 @@ export interface EventCluster {
    * cluster.
    */
   link(): EventTransport | "away" | "alone";
-  /** Tells whether one of `members` or this node has a kept service. */
-  placementOf?(service: string, members: ReadonlySet<string>): Placement;
+  /** Whether the node is "alone" because it has left a cluster to which it can return. */
+  hasLeft?(): boolean;
+  /** Tells whether a kept service still has one of `packages`, or else whether one of `members` or this node has it. */
+  placementOf?(service: string, packages: readonly string[], members: ReadonlySet<string>): Placement;
   /** Notified when members or the network change. */
   readonly changed: Notifier;
 }
@@ -65,11 +67,8 @@ export class HandlerSyncer {
   refresh(): void {
     if (this.#isClosed) return;
     const link = this.cluster.link();
-    if (link !== "away") {
-      const members = link === "alone" ? new Set<string>() : link.memberIds();
-      this.registry.keepOnly(members);
-      this.registry.keepUnplaced((service) => this.cluster.placementOf?.(service, members) ?? "not kept");
-    }
+    if (this.cluster.hasLeft?.()) this.registry.leaveCluster();
+    else if (link !== "away") this.#followMembers(link === "alone" ? new Set() : link.memberIds());
     clearTimeout(this.#timer);
     if (typeof link !== "string" && (this.#isAsking || this.registry.own.version > 0)) {
       const members = link.liveMembers();
@@ -108,6 +107,17 @@ export class HandlerSyncer {
     return this.registry.syncMessage(selfId, sync);
   }
 
+  /** Merges the declarations of a bundle, and tells the members of new ones: their node cannot reach the members. */
+  learnFromBundle(selfId: string, peer: string, sync: SyncMessage): void {
+    const { revision } = this.registry;
+    this.registry.learn(selfId, peer, sync);
+    if (this.registry.revision !== revision) {
+      this.#isAsking = true;
+      this.registry.repeatExchanges();
+    }
+    this.refresh();
+  }
+
   /** Parses a party's event declarations. Invalid parts are skipped, and logged once. */
   eventsOf(party: Party): ServiceEvents {
     let events = this.#parsed.get(party);
@@ -123,6 +133,13 @@ export class HandlerSyncer {
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+  }
+
+  #followMembers(members: ReadonlySet<string>): void {
+    const { registry, cluster } = this;
+    registry.rejoinCluster();
+    registry.keepOnly(members);
+    registry.keepUnplaced((service, packages) => cluster.placementOf?.(service, packages, members) ?? "not kept");
   }
 
   async #exchange(link: EventTransport, node: string): Promise<void> {

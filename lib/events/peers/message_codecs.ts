@@ -143,6 +143,7 @@ const party: Type = {
     service: { type: name },
     sinceMs: { type: number },
     isCandidate: { type: flag, optional: true },
+    package: { type: name, optional: true },
     events: { type: { kind: "string", maxLength: 4 * MIB } },
   },
 };

@@ -96,8 +96,7 @@ export class BundledEvents {
   }
 
   learnHandlers(peer: string, handlers: SyncMessage): void {
-    this.hub.syncer.registry.learn(this.#link.selfId, peer, handlers);
-    this.hub.syncer.refresh();
+    this.hub.syncer.learnFromBundle(this.#link.selfId, peer, handlers);
   }
 
   async acknowledgementsFor(peer: string): Promise<Acknowledgement[]> {
@@ -226,7 +225,8 @@ export class BundledEvents {
   async #queueDue(): Promise<void> {
     const link = this.cluster.link();
     const members = typeof link === "string" ? undefined : link.memberIds();
-    const gone = link === "away" ? [] : this.#streams.map(({ peer }) => peer).filter((peer) => !members?.has(peer));
+    const mayReturn = link === "away" || this.cluster.hasLeft?.();
+    const gone = mayReturn ? [] : this.#streams.map(({ peer }) => peer).filter((peer) => !members?.has(peer));
     // A stream detects repeated bundles, and those are refused once the certificate in them has expired.
     const unusedBeforeMs = Date.now() - NODE_LIFETIME_MS;
     const affected = this.#streams.filter(({ direction, peer, events, keys, usedAtMs }) =>

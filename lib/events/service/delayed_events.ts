@@ -221,7 +221,7 @@ export class DelayedEvents {
 
   #release(row: DelayedRow): Promise<void> {
     const { id, dueAtMs, payload, handlers, publisher } = row;
-    const current = this.#jobsOf(row);
+    const current = [...this.#jobsOf(row), ...this.#formerJobsOf(row)];
     // If all its handlers are gone, the event gets jobs for its original handlers, which end as dead letters.
     const jobs = current.length > 0 ? current : handlers.split(",")
       .filter((handler) => this.hub.syncer.registry.handler(handler) === undefined)
@@ -229,6 +229,14 @@ export class DelayedEvents {
     const publishedAtMs = Math.max(dueAtMs, row.publishedAtMs);
     if (jobs.length === 0) return Promise.resolve();
     return this.hub.add({ id, publishedAtMs, payload, jobs, isRevived: false, publisher });
+  }
+
+  /** The jobs for those of an event's original handlers that only the cluster has which this node has left. */
+  #formerJobsOf({ event, payload, handlers }: DelayedRow): NewEvent["jobs"] {
+    const { registry } = this.hub.syncer;
+    if (registry.former === undefined) return [];
+    return jobsFor(registry.former, event, () => ANY_VALUE.decode(payload, 0, payload.length))
+      .filter(({ handler }) => handlers.split(",").includes(handler) && registry.handler(handler) === undefined);
   }
 
   #jobsOf({ event, payload }: OutgoingDelayedEvent): NewEvent["jobs"] {
