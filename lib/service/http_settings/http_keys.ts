@@ -9,6 +9,7 @@ import {
   type WrittenSettings,
 } from "../../host/toml/mod.ts";
 import { HOSTS, INNER_PATH, PATH_PREFIX, REQUEST_TARGET, SECRET_NAME } from "./value_types.ts";
+import { AddressRanges } from "./address_ranges.ts";
 import { headerTable } from "./header_table.ts";
 
 /** The maximum length of `allow_from`. */
@@ -83,9 +84,13 @@ function isHttpKey(name: string): boolean {
   return Object.values(HTTP_KEYS).some(({ path }) => path === `cell.http.${name}`);
 }
 
-/** Throws RangeError for "::/0" alone. It looks like all of IPv6, but has every IPv4 address in its mapped form. */
+/** Throws RangeError for "::/0" alone, or "::ffff:10.0.0.0/8". Each has every IPv4 address in its mapped form. */
 function withoutHiddenIpv4(ranges: string[]): string[] {
-  const wide = ranges.find((range) => /^[0:]*:[0:]*\/(?:[0-7]?\d|80)$/.test(range));
+  const wide = ranges.find((range) => range.includes(":") && hasAllOfIpv4(new AddressRanges([range])));
   if (wide === undefined || ranges.includes("0.0.0.0/0")) return ranges;
   throw new RangeError(`${wide} admits all of IPv4 too. Write "2000::/3" for the IPv6 internet, or add "0.0.0.0/0"`);
+}
+
+function hasAllOfIpv4(range: AddressRanges): boolean {
+  return range.has("0.0.0.0") && range.has("255.255.255.255");
 }
