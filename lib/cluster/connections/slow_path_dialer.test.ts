@@ -1,7 +1,8 @@
 import { expect, spyOn, test } from "bun:test";
 import { until } from "../../../test/harness/until.ts";
 import { RTT_MS_MAX } from "../../base/mod.ts";
-import { dialTimeoutError, type Link } from "../../net/mod.ts";
+import { dialTimeoutError, type Link, type RemotePeer } from "../../net/mod.ts";
+import { memoryLinks } from "../../net/testing/memory_links.ts";
 import type { StreamTarget } from "../gossip/mod.ts";
 import { PATIENT_DIALS_MAX, SlowPathDialer } from "./slow_path_dialer.ts";
 
@@ -9,6 +10,12 @@ const { signal } = new AbortController();
 
 function targetAt(host: string): StreamTarget {
   return { node: undefined, hosts: [host], nodePort: 9043, tlsPort: 9043 };
+}
+
+function linkToBob(pathRttMs: number | undefined, destroy = (): void => {}): Link {
+  const names = { cluster: "c", node: "bob", nodeName: "bob", service: "nucleus", instance: "1" };
+  const peer: RemotePeer = { kind: "instance", address: "192.0.2.1", ...names };
+  return Object.assign(memoryLinks()[0], { peer, pathRttMs, destroy });
 }
 
 /** A dialer whose dials time out unless they allow for a slow path. Those wait for `connect`. */
@@ -24,8 +31,7 @@ function world(isRelayed = false) {
       const rttMs = await new Promise<number>((resolve) => waiting.push(resolve));
       if (!isRelayed) path.onConnected!(hosts[0]!, rttMs);
       const pathRttMs = isRelayed ? undefined : rttMs;
-      const link = { transport: "tls", pathRttMs, peer: { node: "bob" }, destroy: () => events.push("closed") };
-      return link as unknown as Link;
+      return linkToBob(pathRttMs, () => events.push("closed"));
     },
     rttOfNode: () => undefined,
     onMeasured: (node, rttMs) => events.push(`${node} at ${rttMs}`),
@@ -75,7 +81,7 @@ test.each([
   const dialer = new SlowPathDialer({
     dial() {
       now.mockReturnValue(tookMs);
-      return Promise.resolve({ transport: "tls", pathRttMs, peer: { node: "bob" } } as unknown as Link);
+      return Promise.resolve(linkToBob(pathRttMs));
     },
     rttOfNode: () => undefined,
     onMeasured: (_, rttMs) => samplesMs.push(rttMs),
