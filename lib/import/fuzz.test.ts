@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { CellError } from "../base/mod.ts";
 import type { Random } from "../base/sim/mod.ts";
 import {
@@ -12,6 +12,7 @@ import {
   seedCount,
   SOAK_LIMIT_MS,
 } from "../base/testing/mod.ts";
+import { parseServiceConfig } from "../package/mod.ts";
 import { readApp } from "../project/app/mod.ts";
 import { Variables } from "./compose/variables.ts";
 import { type Import, planFiles, ProjectFolder, proposeImport, writeFiles } from "./mod.ts";
@@ -47,6 +48,52 @@ const SERVICE_KEYS = Object.entries({
   stop_signal: "SIGINT",
   stop_grace_period: "5s",
 });
+/** The keys of a service that lead to sites, devices and folders of the machine. */
+const HOST_KEYS = Object.entries({
+  labels: {
+    "traefik.http.routers.a.rule": "Host(`a.example.com`) && !PathPrefix(`/b`)",
+    "traefik.http.routers.a.middlewares": "b,c@docker",
+    "traefik.http.middlewares.b.chain.middlewares": "b,c",
+    "traefik.http.middlewares.c.ipallowlist.sourcerange": "10.0.0.0/8",
+    "traefik.http.services.a.loadbalancer.server.port": "80",
+    "caddy": "b.example.com",
+    "caddy.1_handle_path": "/a/*",
+    "caddy.1_handle_path.reverse_proxy": "{{upstreams 80}}",
+  },
+  environment: { VIRTUAL_HOST: "c.example.com", VIRTUAL_PORT: "80" },
+  devices: ["/dev/dri:/dev/dri:rw", { source: "/dev/kvm", target: "/dev/a" }],
+  volumes: ["/mnt/photos:/photos:ro", "~/a:/a"],
+  healthcheck: { test: "pg_isready -U ${DB_PASSWORD}", interval: "5s", retries: 3 },
+  ports: ["127.0.0.1:81:80"],
+});
+/** Projects whose files one of the recipes reads. An object is a file of JSON. */
+const PROJECTS: readonly Record<string, string | object>[] = [
+  {
+    "Cargo.toml": '[workspace]\nmembers = ["a/*"]\n[package]\nname = "shop"\n[[bin]]\nname = "b"\npath = "b.rs"\n',
+    "a/b/Cargo.toml": '[package]\nname = "c"\n[dependencies]\naxum = "1"\nsqlx = { features = ["postgres"] }\n',
+    "a/b/src/main.rs": 'TcpListener::bind("0.0.0.0:3000"); Connection::open("data/a.db")',
+  },
+  {
+    "pom.xml": "<java.version>21</java.version> spring-boot-maven-plugin <artifactId>postgresql</artifactId>",
+    "src/main/java/A.java": "package a.b;\n@SpringBootApplication void main(",
+    "src/main/resources/application.properties": "spring.datasource.url=jdbc:h2:file:./data/a\n",
+  },
+  { "build.gradle": 'application { mainClass = "a.B" }', "src/main/java/B.java": "void main( HttpServer" },
+  { "hugo.toml": 'baseURL = "https://example.com/"\ntheme = "a"', "content/a.md": "a" },
+  {
+    "package.json": { name: "shop", workspaces: ["apps/*", "!apps/c"], packageManager: "npm@10.0.0" },
+    "pnpm-workspace.yaml": "packages:\n  - apps/*\n",
+    "apps/a/package.json": { name: "a", scripts: { start: "node a.js" }, dependencies: { b: "*", pg: "8" } },
+    "apps/b/package.json": { name: "b", scripts: { build: "tsc" }, devDependencies: { a: "*" } },
+  },
+  {
+    "requirements.txt": "django==5.0\ngunicorn\npsycopg\n",
+    "manage.py": "",
+    "shop/wsgi.py": 'setdefault("DJANGO_SETTINGS_MODULE", "shop.settings")\napplication = get_wsgi_application()',
+    "shop/settings.py": 'DEBUG = env("DEBUG", True)\nSECRET_KEY = env("KEY")\nURL = env("DATABASE_URL")\n',
+    "uwsgi.ini": "attach-daemon = ./manage.py work\n",
+  },
+];
 
 let folder: string;
 eachInFolder((path) => folder = path);
@@ -73,12 +120,13 @@ function oddCompose(random: Random): string {
   ])();
 }
 
-/** Expects a refusal that names its place, or settings that load. Neither may show the password of `.env`. */
-function expectSoundImport(files: Record<string, string>): void {
+/** Expects a refusal that names one of `places`, or settings that load. Neither may show the password of `.env`. */
+function expectSoundImport(files: Record<string, string>, places = /compose\.yaml|Procfile|\.env/): void {
   const project = new ProjectFolder(join(folder, "shop"));
   rmSync(project.path, { recursive: true, force: true });
   mkdirSync(project.path);
   for (const [name, text] of Object.entries({ "a.js": "", ".env": ENV_FILE, ...files })) {
+    mkdirSync(dirname(join(project.path, name)), { recursive: true });
     writeFileSync(join(project.path, name), text);
   }
   let proposal: Import;
@@ -86,7 +134,7 @@ function expectSoundImport(files: Record<string, string>): void {
     proposal = proposeImport(project);
   } catch (error) {
     if (!(error instanceof CellError) || error.code !== "INVALID_ARGUMENT") throw error;
-    expect(error.message).toMatch(/compose\.yaml|Procfile|\.env/);
+    expect(error.message).toMatch(places);
     return expect(error.message).not.toContain(PASSWORD);
   }
   const planned = planFiles(project, proposal);
@@ -95,11 +143,33 @@ function expectSoundImport(files: Record<string, string>): void {
   expect(JSON.stringify(proposal).match(`.{0,60}(?:${PASSWORD}|\\\\u0000)`)?.[0]).toBeUndefined();
   writeFiles(project, planned);
   expect(readdirSync(folder)).toEqual(["shop"]);
-  expect(readApp(project.path).services).toHaveLength(proposal.files.length - 1);
+  if (proposal.files.length > 1) expect(readApp(project.path).services).toHaveLength(proposal.files.length - 1);
+  else parseServiceConfig("cell.toml", readFileSync(join(project.path, "cell.toml"), "utf8"));
 }
 
 test("an odd Compose file is refused, or becomes an application that loads", async () => {
   await forEachFixedSeed(SEEDS, (random) => expectSoundImport({ "compose.yaml": oddCompose(random) }));
+}, SOAK_LIMIT_MS);
+
+test("odd labels, devices and folders are refused, or become an application that loads", async () => {
+  await forEachFixedSeed(SEEDS, (random) => {
+    const keys = Object.fromEntries(HOST_KEYS.filter(() => random.withProbability(0.4)));
+    const web = mutateJson({ image: "shop", ...keys }, random);
+    expectSoundImport({ "compose.yaml": `{ "services": { "web": ${web} } }` });
+  });
+}, SOAK_LIMIT_MS);
+
+test("a project with an odd build file is refused, or becomes settings that load", async () => {
+  await forEachFixedSeed(SEEDS, (random) => {
+    const files = Object.entries(random.pick(PROJECTS));
+    const [odd] = random.pick(files);
+    const textOf = (name: string, content: string | object): string => {
+      if (typeof content === "string") return name === odd ? mutateText(content, random, PIECES) : content;
+      return name === odd ? mutateJson(content, random) : JSON.stringify(content);
+    };
+    const texts = files.map(([name, content]) => [name, textOf(name, content)]);
+    expectSoundImport(Object.fromEntries(texts), new RegExp(`^importing |${RegExp.escape(odd)}`));
+  });
 }, SOAK_LIMIT_MS);
 
 test("an odd Procfile is refused, or becomes an application that loads", async () => {

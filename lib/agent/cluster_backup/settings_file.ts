@@ -31,7 +31,8 @@ export function writeSettings(settings: WriterSettings, root?: string): void {
 }
 
 function checked({ format, ...settings }: WriterSettings & { format: unknown }): WriterSettings {
-  const texts = [settings.place, settings.generation, settings.keys.publicKey, settings.keys.secret];
+  const texts: unknown[] = [settings.place, settings.generation, settings.keys.publicKey, settings.keys.secret];
+  texts.push(...Object.values(settings.variables));
   if (format === FORMAT && texts.every((text) => typeof text === "string")) return settings;
   throw new TypeError("unknown settings");
 }

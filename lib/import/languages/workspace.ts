@@ -89,7 +89,7 @@ function foldersBelow(project: ProjectFolder, root: string): string[] {
 function memberAt(project: ProjectFolder, path: string): Member {
   const json = packageAt(project, path);
   return {
-    name: String(json["name"] ?? path),
+    name: typeof json["name"] === "string" ? json["name"] : path,
     path,
     hasBuild: typeof valueAt(json, ["scripts", "build"]) === "string",
     needs: ["dependencies", "devDependencies", "optionalDependencies", "peerDependencies"]

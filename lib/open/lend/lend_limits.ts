@@ -13,7 +13,7 @@ export function assertLimits({ memoryBytes, cpuShare, diskBytes }: LendLimits): 
   const wrong = (why: string): CellError => new CellError("INVALID_ARGUMENT", `lending: ${why}`);
   if (!isSize(memoryBytes, LENT_INSTANCE_BYTES)) throw wrong(`--memory needs at least ${LENT_INSTANCE_BYTES / MIB}MiB`);
   if (!isSize(diskBytes, DISK_BYTES_MIN)) throw wrong(`--disk needs at least ${DISK_BYTES_MIN / MIB}MiB`);
-  if (!(cpuShare >= CPU_SHARE_MIN && cpuShare <= CPU_SHARE_MAX)) {
+  if (!Number.isFinite(cpuShare) || cpuShare < CPU_SHARE_MIN || cpuShare > CPU_SHARE_MAX) {
     throw wrong(`--cpu needs ${100 * CPU_SHARE_MIN}% to ${100 * CPU_SHARE_MAX}%`);
   }
 }

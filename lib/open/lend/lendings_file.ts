@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import { CellError, jsonText } from "../../base/mod.ts";
+import { CellError, jsonText, SERVICE_NAME } from "../../base/mod.ts";
 import { lendingsFile, registryDirectory } from "../../host/home/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { authorityOf, type PublicKey, readJsonFile } from "../../registry/mod.ts";
@@ -72,7 +72,8 @@ function servicesOf({ authority, offered }: StoredLending): Offer[] {
 
 function checked({ authority, limits, isForSamples, watched, seen, offered }: StoredLending): StoredLending {
   assertLimits(limits);
-  const isWhole = [...watched, ...offered].every((name) => typeof name === "string") &&
+  const isWhole = watched.every((limit) => typeof limit === "string") &&
+    offered.every((service) => typeof service === "string" && SERVICE_NAME.test(service)) &&
     Object.values(seen).every(({ atMs, wasChosen }) => Number.isFinite(atMs) && typeof wasChosen === "boolean");
   if (!isWhole) throw new CellError("FAILED_PRECONDITION", `the entry of ${authority} is damaged`);
   return { authority: authorityOf(authority), limits, isForSamples: isForSamples === true, watched, seen, offered };
