@@ -198,6 +198,7 @@ function mainClass(sources: readonly Source[]): string | undefined {
 function databaseFiles(project: ProjectFolder, { folder }: Module): string[] {
   return readSources(project, /\/application\.(?:properties|ya?ml)$/, join(folder, "src/main/resources"))
     .flatMap(({ text }) => [...text.matchAll(/jdbc:(sqlite:|h2:file:|h2:(?=\.\/))(?:\.\/)?(\w[\w./-]*)/g)])
+    .filter(([, , path]) => !path!.split("/").includes(".."))
     .map(([, engine, path]) =>
       engine === "sqlite:" ? path! : dirname(path!) === "." ? `${path}.mv.db` : `${dirname(path!)}/`
     );
