@@ -6,7 +6,7 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
-import { BINARY, ClusterNode, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
+import { BINARY, ClusterNode, HomeStage, until, untilAnswered, whyNoHomeStage } from "../harness/mod.ts";
 import { deployStock, untilInSync } from "../release/previous/stock_service_fixture.ts";
 import { makeLeader, untilVoting } from "../release/previous/store_member_controls.ts";
 import { install } from "../release/previous/upgrade_methods.ts";
@@ -58,8 +58,8 @@ test.skipIf(whyNoHomeStage() !== undefined)(
     await write(vps);
     await makeLeader(vps, 3);
     await stage.cutPower("vps");
-    const count = () => stage.node("bob").call<string>("orders", "sql", "SELECT count(*) FROM rows").catch(() => {});
-    expect(await until(count, "an answer", MINUTE)).toBe(String(writes));
+    const count = () => stage.node("bob").call<string>("orders", "sql", "SELECT count(*) FROM rows");
+    expect(await untilAnswered(count, "an answer", MINUTE)).toBe(String(writes));
   },
   4 * MINUTE,
 );

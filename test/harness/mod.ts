@@ -23,5 +23,5 @@ export { HomeStage, type HomeStageOptions, whyNoHomeStage } from "./home_stage.t
 export { whyNoLan, whyNoRouter } from "./network_namespaces.ts";
 export { Running } from "./running_process.ts";
 export { type Finished } from "./run_to_end.ts";
-export { until } from "./until.ts";
+export { until, untilAnswered } from "./until.ts";
 export { lacksSsh, SshServer } from "./ssh_server.ts";

@@ -35,3 +35,15 @@ export async function until<T>(
     ));
   }
 }
+
+/** Like `until`, for a condition that may throw at first. A timeout names the last error. */
+export function untilAnswered<T>(
+  condition: () => Promise<T>,
+  what: string,
+  waitMs = WAIT_MS_MAX,
+): Promise<NonNullable<T>> {
+  let failure = "";
+  const attempt = (): Promise<T | undefined> =>
+    condition().catch((error: unknown) => void (failure = `. The last error: ${error}`));
+  return until(attempt, () => what + failure, waitMs);
+}
