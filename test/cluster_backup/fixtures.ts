@@ -1,7 +1,9 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { RestoreReport } from "../../cmd/restore/run_restore.ts";
+import { MINUTE } from "../../lib/base/mod.ts";
 import type { ClusterBackupStatus, NodeDataStatus } from "../../lib/service/agent_api/mod.ts";
+import type { MemberStatus } from "../../lib/store/client/mod.ts";
 import { type ClusterNode, until } from "../harness/mod.ts";
 
 /** The key of the tests that give their own. */
@@ -40,6 +42,20 @@ export async function untilBackedUp(
     await until(async () => isComplete((await owner.ask<NodeDataStatus>("dataStatus", service)).owned?.backup), what);
   }
   await until(async () => isComplete((await writer.ask<ClusterBackupStatus>("clusterBackup")).written), what);
+}
+
+/** Waits until `notes` has three copies, and the store three voters. */
+export async function untilThreeCopies(owner: ClusterNode): Promise<void> {
+  await until(
+    async () => {
+      const { owned } = await owner.ask<NodeDataStatus>("dataStatus", "notes");
+      const members = await owner.json<MemberStatus[]>(["consensus", "members", "--json"]);
+      return owned?.copies.filter(({ state }) => state === "in sync").length === 2 &&
+        members.filter(({ role }) => role !== "learner").length === 3;
+    },
+    "three copies and three voters",
+    2 * MINUTE,
+  );
 }
 
 /** Restores a place, which has to succeed. */

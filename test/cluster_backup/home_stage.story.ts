@@ -3,24 +3,9 @@ import { $ } from "bun";
 import { chownSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
-import type { NodeDataStatus } from "../../lib/service/agent_api/mod.ts";
-import type { MemberStatus } from "../../lib/store/client/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
-import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
-import { deployNotes, KEY, restore, untilBackedUp } from "./fixtures.ts";
-
-async function untilThreeCopies(owner: ClusterNode): Promise<void> {
-  await until(
-    async () => {
-      const { owned } = await owner.ask<NodeDataStatus>("dataStatus", "notes");
-      const members = await owner.json<MemberStatus[]>(["consensus", "members", "--json"]);
-      return owned?.copies.filter(({ state }) => state === "in sync").length === 2 &&
-        members.filter(({ role }) => role !== "learner").length === 3;
-    },
-    "three copies and three voters",
-    2 * MINUTE,
-  );
-}
+import { HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
+import { deployNotes, KEY, restore, untilBackedUp, untilThreeCopies } from "./fixtures.ts";
 
 test.skipIf(whyNoHomeStage() !== undefined)(
   "the VPS burns and is restored: its boards find it again, and keep their newer data",

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, FORMAT_8_CONDITION, orElse } from "../../base/mod.ts";
 import { finishReplacement } from "../../data/backup/mod.ts";
@@ -98,6 +99,8 @@ export class DataNode implements DataApi {
           : null;
       },
       hasFiles: () => namesIfReadable(folder).some((name) => name !== ID_FILE),
+      // The time of a restore stays in the home, and a copy's first state creates `metaFolder`.
+      isRestored: () => !existsSync(metaFolder) && this.options.restoredDataAt(service) !== undefined,
       isReplacing: () => this.transfers.isReplacing(service),
     };
     this.#copies.set(service, copy);

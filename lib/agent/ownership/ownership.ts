@@ -104,8 +104,10 @@ export class Ownership implements FleetLeases {
     // The chosen node has lost its copy. Without a hint, placement would take it for the first owner, and wait for it.
     const isAwaited = this.#isPlacedHere(service) &&
       otherCopies(service, this.ports.placement()).some(({ state }) => state === "ready");
-    // Files that are no copy may be newer than all copies, so only the user may give them up.
-    return isAwaited && !copy?.hasFiles() ? { epoch: 0, state: "behind" } : undefined;
+    if (!isAwaited) return undefined;
+    // Files that are no copy may be newer than all copies, so only the user may give them up. A backup has no answered
+    // write that a copy lacks if the store lets that copy take over.
+    return copy?.hasFiles() && !copy.isRestored() ? undefined : { epoch: 0, state: "behind" };
   }
 
   isPreparing(service: string): boolean {

@@ -46,6 +46,8 @@ export interface Copy {
   };
   /** Whether the folder has files of the service. */
   hasFiles(): boolean;
+  /** Whether those files come from the cluster's backup, and have not been a copy since. */
+  isRestored(): boolean;
   /** Whether a command is replacing the files. */
   isReplacing(): boolean;
 }

@@ -115,7 +115,8 @@ export class AgentRun {
     const ports = withMistake({ ...this.#replicaPorts(), disk }, world.options.mistake);
     const replica = new Replica(this.node.isOlder ? asOlder(ports, platter) : ports, worker?.isUp === true);
     const hasFiles = (): boolean => platter.rows.size > 0;
-    this.#copies.set(SERVICE, { folder: SERVICE, replica, disk, hasFiles, isReplacing: () => false });
+    const isRestored = (): boolean => this.node.isRestored;
+    this.#copies.set(SERVICE, { folder: SERVICE, replica, disk, hasFiles, isRestored, isReplacing: () => false });
     this.ownership.review(SERVICE);
     void this.#loaded.promise.then(() => replica.run());
     return replica;

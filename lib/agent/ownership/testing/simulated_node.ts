@@ -21,6 +21,8 @@ export class SimulatedNode implements PermitSlot {
   soleFence: number | undefined;
   /** Whether its next agent and worker are those of Cell 0.2.0. */
   isOlder = false;
+  /** Whether `cell restore` has brought its files. */
+  isRestored = false;
   worker: SimulatedWorker | undefined;
   agent: AgentRun | undefined;
 
