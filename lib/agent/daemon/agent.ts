@@ -4,7 +4,7 @@ import type { NodeStatus } from "../../service/agent_api/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
 import type { AgentProcess } from "../api/mod.ts";
 import { assertRestoreFinished, recoverRestore } from "../backup/mod.ts";
-import { assertNetworkStarts } from "../health/mod.ts";
+import { assertNetworkStarts, findHungDisks } from "../health/mod.ts";
 import { evictStaleAgents } from "../process/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
@@ -36,6 +36,7 @@ export class Agent implements AgentProcess {
     if (settled !== undefined) log(`a restore of this home had been interrupted: it is ${settled.outcome}`);
     assertRestoreFinished();
     const settings = initHome();
+    await findHungDisks(log);
     using cleanup = new DisposableStack();
     const store = cleanup.adopt(StateStore.open(stateFile(), { log }), (opened) => opened.close());
     for (const path of restrictSecretFiles()) {

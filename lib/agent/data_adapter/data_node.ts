@@ -6,7 +6,16 @@ import type { Capture } from "../../data/capture/mod.ts";
 import { CHANGE_FORMAT, FIRST_FORMAT } from "../../data/changes/mod.ts";
 import { FolderCopy, ID_FILE } from "../../data/copy/mod.ts";
 import { type OwnerRecord, Replica, type ReplicaPorts } from "../../data/replication/mod.ts";
-import { checkDataDisk, copiesFolder, dataDirectory, home, isServiceName, PermitFile } from "../../host/home/mod.ts";
+import {
+  assertDiskAnswers,
+  checkDataDisk,
+  copiesFolder,
+  dataDirectory,
+  home,
+  hungDisks,
+  isServiceName,
+  PermitFile,
+} from "../../host/home/mod.ts";
 import { namesIfReadable } from "../../host/sys/mod.ts";
 import { type DataSettings, dataSettings, defaultDataSettings, packageManifest } from "../../package/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
@@ -72,13 +81,15 @@ export class DataNode implements DataApi {
       folder,
       metaFolder,
       prepareFolder: () => (checkDataDisk(service), dataDirectory(service), finishReplacement({ folder, metaFolder })),
+      assertAnswers: () => assertDiskAnswers(service),
       exclude: () => settings()?.exclude ?? storedExclude(),
       maySwitchToWal: () => settings()?.wal ?? false,
       pids: () => this.#pidsOf(service),
       takeovers: () => outsideCalls(() => fetchTakeovers(this.options.fleet(), service)),
       log,
     });
-    const ports = { ...this.#portsOf(service), disk, isDiskFull: () => hasFullDisk(folder), settings, log };
+    const isDiskFull = (): boolean => !hungDisks().has(service) && hasFullDisk(folder);
+    const ports = { ...this.#portsOf(service), disk, isDiskFull, settings, log };
     const replica = new Replica(ports, hasLeasedWorker(service));
     const copy: LocalCopy & Copy = {
       service,
@@ -98,7 +109,7 @@ export class DataNode implements DataApi {
           ? stoppedBackupStatus(service, metaFolder, place, disk.state.epoch)
           : null;
       },
-      hasFiles: () => namesIfReadable(folder).some((name) => name !== ID_FILE),
+      hasFiles: () => hungDisks().has(service) || namesIfReadable(folder).some((name) => name !== ID_FILE),
       // The time of a restore stays in the home, and a copy's first state creates `metaFolder`.
       isRestored: () => !existsSync(metaFolder) && this.options.restoredDataAt(service) !== undefined,
       isReplacing: () => this.transfers.isReplacing(service),

@@ -1,7 +1,7 @@
 import { statfsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { counted, formatSize, GIB, HOUR, MINUTE, orElse } from "../../base/mod.ts";
-import { copiesFolder, home } from "../../host/home/mod.ts";
+import { copiesFolder, home, hungDisks } from "../../host/home/mod.ts";
 import { namesIfReadable } from "../../host/sys/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { GROWING_FOLDERS, hasFullDisk } from "./disk_findings.ts";
@@ -39,7 +39,9 @@ export class FillingDisks {
 /** Each of these may have a disk of its own. */
 function growingPaths(): string[] {
   const data = join(home(), "data");
-  const ofServices = namesIfReadable(data).sort().map((service) => join(data, service));
+  const ofServices = namesIfReadable(data).filter((service) => !hungDisks().has(service)).sort().map((service) =>
+    join(data, service)
+  );
   return [...GROWING_FOLDERS.map((folder) => join(home(), folder)), copiesFolder(), ...ofServices];
 }
 

@@ -6,6 +6,7 @@ import { type LocalServices, withError } from "../services/mod.ts";
 import { crashFindings } from "./crash_reports.ts";
 import { diskFindings } from "./disk_findings.ts";
 import { FillingDisks } from "./filling_disks.ts";
+import { hungDiskFindings } from "./hung_disk_watch.ts";
 import { programFindings } from "./program_findings.ts";
 import { GATEWAY, GatewayFindings, storeFindings } from "./role_findings.ts";
 import { secretFindings } from "./secret_findings.ts";
@@ -75,6 +76,7 @@ export class NodeFindings {
       ...ofStore,
       ...ofSecrets,
       ...diskFindings(),
+      ...hungDiskFindings(),
       ...this.#disks.findings(performance.now()),
       ...gateways === undefined ? [] : await settingFindings(nodeFile(), { isNetworkOn, gateways, ofGateway }),
     ].filter(isOfOwner).map(withRule);

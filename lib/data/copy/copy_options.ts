@@ -7,6 +7,8 @@ export interface FolderCopyOptions extends Pick<CaptureOptions, "pids"> {
   readonly metaFolder: string;
   /** Creates the data folder. Throws if its disk is not available. */
   prepareFolder(): void;
+  /** Throws while any call on the data folder would hang. The copy is not intact meanwhile. */
+  readonly assertAnswers?: () => void;
   exclude(): readonly string[];
   /** See `CaptureOptions.maySwitchToWal`. */
   readonly maySwitchToWal?: () => boolean;

@@ -1,6 +1,6 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, KeyedMutex, MINUTE, orElse } from "../../base/mod.ts";
+import { CellError, KeyedMutex, MINUTE, orElse, succeeds } from "../../base/mod.ts";
 import { type Capture, foldLogs, openCapture, PreparedCapture, QUIET_FILE } from "../capture/mod.ts";
 import { decodeChanges, type FileTable, FolderWriter, namesIn, removeTree, scanFolder } from "../changes/mod.ts";
 import {
@@ -72,7 +72,8 @@ export class FolderCopy implements CopyDisk {
   }
 
   isIntact(): boolean {
-    return this.#stored !== undefined && idIn(this.options.folder) === this.#stored.id;
+    const { assertAnswers = () => {}, folder } = this.options;
+    return this.#stored !== undefined && succeeds(assertAnswers) && idIn(folder) === this.#stored.id;
   }
 
   replicatedChecksum(table: FileTable): string {
@@ -96,6 +97,7 @@ export class FolderCopy implements CopyDisk {
    * throws FAILED_PRECONDITION during an `operation`: that would go on writing beside the service. Await it first.
    */
   detach(): void {
+    this.options.assertAnswers?.();
     if ((this.isIntact() && this.#stored!.role === "released") || reservationOf(this) !== undefined) {
       this.#write({ ...this.#stored!, role: "detached", isForced: false });
     } else if (this.#operation !== undefined) {
@@ -289,6 +291,7 @@ export class FolderCopy implements CopyDisk {
    */
   #exclusively<T>(work: () => T | Promise<T>): Promise<T> {
     return this.#mutex.run("", async () => {
+      this.options.assertAnswers?.();
       const { promise, resolve } = Promise.withResolvers<void>();
       this.#operation = promise;
       try {

@@ -1,16 +1,14 @@
 import { mkdirSync, readSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { orElse } from "../../base/mod.ts";
-import { HERE_SUFFIX, readJson } from "../../host/home/mod.ts";
+import { COPY_ID_FILE, readJson } from "../../host/home/mod.ts";
 import { replaceFile, syncPath } from "../../host/sys/mod.ts";
 import { openToRead } from "../changes/mod.ts";
 import type { CopyState, Position } from "../replication/mod.ts";
 import { removeSpare, replaceWithSpare } from "./spare_file.ts";
 
-/**
- * The file in the data folder that holds the copy's id. Backups exclude it, and it disappears if the folder is deleted.
- */
-export const ID_FILE = `.copy${HERE_SUFFIX}`;
+/** The file in the data folder that holds the copy's id. Backups exclude it. */
+export const ID_FILE: string = COPY_ID_FILE;
 const FORMAT = 1;
 
 /** The content of `state.json`. */

@@ -13,16 +13,18 @@ import {
   rmSync,
   statSync,
 } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { CellError, orElse, succeeds } from "../../base/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
 import { home } from "./home_paths.ts";
+import { assertDiskAnswers } from "./hung_disks.ts";
 
 /**
  * Records on which disk a service's folder lies, before an instance starts. Throws UNAVAILABLE if the disk of the last start is not
- * mounted, unless a user has moved the files to the folder since.
+ * mounted, unless a user has moved the files to the folder since. Also throws like `assertDiskAnswers`.
  */
 export function checkDataDisk(service: string): void {
+  assertDiskAnswers(service);
   const realHome = realpathSync(home());
   const folder = join(realHome, "data", service);
   const record = join(realHome, "mounts", service);
@@ -46,6 +48,20 @@ export function isDataDiskMissing(service: string): boolean {
   const folder = join(home(), "data", service);
   if (!existsSync(folder) && succeeds(() => readlinkSync(folder))) return true;
   return isUnmounted(service, folder);
+}
+
+/**
+ * Returns the recorded mount points of the data folders that are links to another disk, or mount points themselves, by
+ * service. It touches none of those disks.
+ */
+export function ownDataDisks(): Map<string, string> {
+  const entries = orElse(() => readdirSync(join(home(), "data"), { withFileTypes: true }), []);
+  return new Map(entries.flatMap((entry): [string, string][] => {
+    const mountPoint = recordedMountPoint(entry.name);
+    // The agent cannot do without a disk through which it reaches its home.
+    if (mountPoint === undefined || realpathSync(home()).startsWith(join(mountPoint, "/"))) return [];
+    return entry.isSymbolicLink() || basename(mountPoint) === entry.name ? [[entry.name, mountPoint]] : [];
+  }));
 }
 
 function recordedMountPoint(service: string): string | undefined {

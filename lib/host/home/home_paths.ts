@@ -4,6 +4,7 @@ import { dirname, join, resolve } from "node:path";
 import { CellError, type Code, errorCode, orElse } from "../../base/mod.ts";
 import { effectiveUserId, restrictToOwner } from "../sys/mod.ts";
 import { describeUser } from "../file_trust/mod.ts";
+import { assertDiskAnswers } from "./hung_disks.ts";
 import { sudoCommand } from "./sudo_command.ts";
 import { findTomlFile } from "../toml/mod.ts";
 
@@ -90,6 +91,7 @@ export function registryDirectory(): string {
 export function dataDirectory(service?: string): string {
   const data = innerDirectory("data");
   if (service === undefined) return data;
+  assertDiskAnswers(service);
   const path = join(data, service);
   ensure(path, INNER_FORBIDDEN_BITS);
   return path;
@@ -100,6 +102,8 @@ export function dataDirectory(service?: string): string {
  * after a restore.
  */
 export const HERE_SUFFIX = ".here";
+/** The file in a data folder that holds the id of this node's copy. It disappears if the folder is deleted. */
+export const COPY_ID_FILE = `.copy${HERE_SUFFIX}`;
 
 /** Returns the path of the database in which the agent records the deployed services. */
 export function stateFile(homePath: string = home()): string {

@@ -38,7 +38,8 @@
  * causes an error that names the key.
  */
 export { claimInstance, claimName, inheritClaim, resumeClaim } from "./service_names/claim_name.ts";
-export { checkDataDisk, isDataDiskMissing } from "./data_disk.ts";
+export { checkDataDisk, isDataDiskMissing, ownDataDisks } from "./data_disk.ts";
+export { assertDiskAnswers, hungDisks, isHungMountPoint, setHungDisk } from "./hung_disks.ts";
 export { restrictSecretFiles } from "./restrict_secret_files.ts";
 export * from "./service_names/process_ancestry.ts";
 export type { Claim, ClaimState, InstanceOrigin } from "./service_names/held_claim.ts";
@@ -58,6 +59,7 @@ export {
   bundlesFolder,
   cacheDirectory,
   copiesFolder,
+  COPY_ID_FILE,
   dataDirectory,
   dhtKeyFile,
   droppedHostsFile,

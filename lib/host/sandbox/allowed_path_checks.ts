@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { orElse } from "../../base/mod.ts";
-import { home } from "../home/mod.ts";
+import { home, hungDisks } from "../home/mod.ts";
 import type { CapsidSettings } from "./capsid_settings.ts";
 
 /** The maximum number of symlinks that the kernel follows in one path. */
@@ -30,17 +30,21 @@ export function resolvedPath(path: string): string {
 
 /**
  * Returns the real locations of the home: the home itself, and the outside folders that its symlinks point to. Users
- * move `data/`, or one service's folder, to a larger disk that way. The data folder of `service` is omitted.
+ * move `data/`, or one service's folder, to a larger disk that way. The data folder of `service` is omitted. A link
+ * to a disk that hangs cannot be resolved, so that whole disk counts.
  */
 export function homePlaces(service?: string): string[] {
   const real = resolvedPath(home());
   const own = service === undefined ? undefined : resolvedPath(join(real, "data", service));
+  const hungFolders = [...hungDisks().keys()].map((name) => join(real, "data", name));
+  const hungPlaces = [...hungDisks().values()].filter((mountPoint) => !isWithin(mountPoint, real));
   const linked = [real, join(real, "data")].filter(existsSync)
     .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)))
+    .filter((path) => !hungFolders.includes(path))
     .filter((path) => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() && existsSync(path))
     .map((path) => realpathSync(path))
     .filter((path) => path !== own && statSync(path).isDirectory() && !isWithin(path, real) && !isWithin(real, path));
-  return [real, ...linked];
+  return [real, ...linked, ...new Set(hungPlaces)];
 }
 
 /** Returns the problem with the first path that is invalid on every machine, such as a relative path. */

@@ -1,5 +1,6 @@
 import { closeSync, existsSync } from "node:fs";
 import { MIB, SECOND } from "../../base/mod.ts";
+import { isHungMountPoint } from "../home/mod.ts";
 import { anonymousFile, effectiveUserId, seccompFilter } from "../sys/mod.ts";
 import { homePlaces, isWithin, resolvedPath } from "./allowed_path_checks.ts";
 import { bubblewrapOptions, type BubblewrapSetup } from "./bubblewrap_options.ts";
@@ -59,7 +60,7 @@ export function tryBubblewrap(
   if (process.platform !== "linux") return "bubblewrap runs on Linux only";
   if (systemProgram("bwrap") === null) return "bubblewrap (bwrap) is not installed";
   const read = view === "own" ? [...systemFiles(), ...settings.read ?? []] : [];
-  const hidden = homePlaces().filter(existsSync);
+  const hidden = homePlaces().filter((place) => !isHungMountPoint(place) && existsSync(place));
   const plan: BubblewrapSetup = { view, hidden, write: [], network: "all", limits: {}, ...settings, read };
   const { command, files } = enclose(plan, { command: ["/bin/sh", "-c", ...script], env: {}, files: [] });
   try {

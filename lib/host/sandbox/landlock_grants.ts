@@ -1,6 +1,7 @@
 import { readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { tolerating } from "../../base/mod.ts";
+import { isHungMountPoint } from "../home/mod.ts";
 import type { LandlockAccess, LandlockRules } from "../sys/mod.ts";
 
 /** The access levels in ascending order. */
@@ -42,6 +43,7 @@ export function landlockGrants(rules: readonly PathRule[]): Grant[] {
 
 /** Resolves the symlinks in a path, even if its last components do not exist yet. */
 export function withoutLinks(path: string): string {
+  if (isHungMountPoint(path)) return path;
   return tolerating(UNREACHABLE, () => realpathSync(path)) ?? join(withoutLinks(dirname(path)), basename(path));
 }
 

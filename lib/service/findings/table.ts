@@ -180,6 +180,13 @@ export const FINDING_RULES = {
     meaning: "The home's disk is read-only, so nothing can be deployed or started again.",
     advice: "Read `dmesg`. A worn-out card has to be replaced.",
   },
+  "disk-hung": {
+    group: "node",
+    severity: "problem",
+    isPerNode: true,
+    meaning: "The disk of a service's folder did not answer when the agent started, so the node does without it.",
+    advice: "Repair the disk or its file server, or unmount it. The node uses the folder again as soon as it answers.",
+  },
   "sandbox-missing": {
     group: "node",
     severity: "warning",

@@ -3,7 +3,7 @@ import { type Dirent, lstatSync, readdirSync, readFileSync, realpathSync, statSy
 import { join, relative, sep } from "node:path";
 import { CACHE_TAG, isCacheTag } from "../../../data/watch/mod.ts";
 import { errorCode, orElse } from "../../../base/mod.ts";
-import { copiesFolder, HERE_SUFFIX, home, isDataDiskMissing, readJson } from "../../../host/home/mod.ts";
+import { copiesFolder, HERE_SUFFIX, home, hungDisks, isDataDiskMissing, readJson } from "../../../host/home/mod.ts";
 import { isLinkIntoPackage, packageManifest, viewSharedAtMs } from "../../../package/mod.ts";
 
 const CACHE_FOLDER = ".cache";
@@ -17,13 +17,14 @@ export const FOLDERS_MAX = 2000;
 
 /**
  * Whether a service has files of its own. Empty folders, sockets and pipes do not count. Returns true in doubt: if a
- * folder is unreadable, too large to search, or on a missing disk. `onFolder` is called before each folder is read.
+ * folder is unreadable, too large to search, or on a missing or hung disk. `onFolder` is called before each folder is read.
  */
 export function hasData(service: string, onFolder: (path: string) => void = () => {}): boolean {
   // A follower's copy of another node's files does not tie the service to this node.
   if (readJson(join(copiesFolder(), service, "state.json"), ({ role }: { role: string }) => role) === "follower") {
     return false;
   }
+  if (hungDisks().has(service)) return true;
   const root = join(home(), "data", service);
   const folders = [root];
   const shownAtMs = viewSharedAtMs(service);
