@@ -2,7 +2,8 @@ import { expect, test } from "bun:test";
 import { MS, SECOND } from "../../base/mod.ts";
 import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { LEASE_MS } from "../../fleet/exactly_one/lease_renewer.ts";
-import { type CopySettings, counterOfOwner } from "../../data/replication/mod.ts";
+import { type CopySettings, counterOfOwner, SPANS_MAX } from "../../data/replication/mod.ts";
+import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World } from "./testing/world.ts";
 
@@ -178,12 +179,48 @@ test.each([[false, 0], [true, 0], [false, 2], [true, 2]])(
   },
 );
 
-test("a follower keeps a batch that its running owner has not read yet, as after an image with the memory", () => {
+test.each([
+  { event: "a move", reboots: 0 },
+  { event: "its replacement", reboots: 0 },
+  { event: "its replacement", reboots: SPANS_MAX + 1 },
+])("a follower keeps the lost writes if it returns after $event and $reboots reboots", ({ event, reboots }) => {
+  const { world, owner, follower } = withImage();
+  const third = world.nodes.find((node) => node !== owner && node !== follower)!;
+  const image = owner.platter.image();
+  world.untilWritten();
+  follower.cutPower();
+  const lost = new Set(follower.platter.rows);
+  owner.cutPower();
+  Object.assign(owner.platter, image);
+  world.invariants.onUnnoticedImage(owner.platter.state!.history);
+  world.invariants.restored.add(follower.name);
+  owner.startAgent();
+  world.untilWritten();
+  if (event === "a move") {
+    owner.member.move(SERVICE, owner.member, third.member);
+    world.until(() => world.serving === third, "the data does not move");
+    world.deploy(third, "good", { ...MANUAL, copies: 3 });
+  } else owner.member.resize(SERVICE, { replaceAfterMs: 1 * SECOND });
+  world.until(() => third.platter.state !== undefined, "the third node gets no copy");
+  world.run(10 * SECOND);
+  for (let count = 0; count < reboots; count++) (reboot(owner), world.untilWritten());
+  follower.startAgent();
+  world.until(() => !lost.isSubsetOf(follower.platter.rows), "the follower keeps its copy");
+  expect(lost.isSubsetOf(follower.platter.setAside)).toBe(true);
+});
+
+test.each([false, true])("a follower keeps a batch that an owner with its memory lacks (restart: %j)", (restarts) => {
   const { world, owner, follower, follower: { platter } } = withImage({ copies: 2 });
   follower.cutPower();
   platter.position = { ...platter.position!, counter: platter.position!.counter + 1000 };
   platter.rows.add("after the image");
   platter.sync();
+  if (restarts) {
+    const { epoch } = owner.platter.state!;
+    world.run(10 * SECOND);
+    owner.startAgent();
+    world.until(() => owner.platter.state!.epoch > epoch, "no epoch begins");
+  }
   follower.startAgent();
   world.until(() => !platter.rows.has("after the image"), "the follower does not follow");
   expect([world.serving?.name, platter.setAside.has("after the image")]).toEqual([owner.name, true]);
@@ -257,6 +294,28 @@ test("an image of the only follower waits for a takeover by the crashed owner", 
   expect(follower.agent!.replica().problem).toContain("its disk has gone back");
   owner.takeOver();
   world.until(() => rows.isSubsetOf(follower.platter.rows), "the follower does not follow");
+});
+
+test.each([false, true])("a former owner keeps its history only if its successor has gone back (%j)", (isImage) => {
+  const { world, owner, follower } = withImage({ copies: 2 });
+  // A replaced owner sets its files aside in any case.
+  world.nodes.find((node) => node !== owner && node !== follower)!.member.drain();
+  const image = follower.platter.image();
+  const { stored } = world.store;
+  world.untilWritten();
+  world.run(15 * SECOND);
+  owner.cutPower();
+  follower.cutPower();
+  if (isImage) {
+    Object.assign(follower.platter, image);
+    world.store.stored = stored;
+    world.invariants.onUnnoticedImage(owner.platter.state!.history);
+  }
+  follower.startAgent();
+  world.until(() => follower.platter.state!.role === "owner", "the follower does not take over");
+  owner.startAgent();
+  world.untilWritten();
+  expect(owner.platter.forks).toBe(Number(isImage));
 });
 
 test("even a recent image of a follower does not replace an owner that has shut down", () => {

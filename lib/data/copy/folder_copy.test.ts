@@ -319,6 +319,16 @@ test("a follower keeps its whole history on request", async () => {
   expect(copy.setAside.filter(isFork).map((path) => read(path, "a"))).toEqual(["answered"]);
 });
 
+test("a former owner keeps its whole history, and no tail, if its successor has lost answered writes", async () => {
+  const copy = await following();
+  await commit(copy, [...file("a", "answered"), ...file("b", "unchanged")]);
+  await copy.save({ ...FOLLOWER, role: "owner" });
+  table = await copy.follow({ ...FOLLOWER, id: "two", epoch: 2 }, "of an image", () => Promise.resolve(true));
+  await commit(copy, file("a", "older"));
+  expect(copy.setAside.map((path) => [isFork(path), read(path, "a"), read(path, "b")]))
+    .toEqual([[true, "answered", "unchanged"]]);
+});
+
 test("the longest log of sent positions survives a restart, and a damaged one is empty", async () => {
   const { sent } = await following();
   const spans = Array(SPANS_MAX).fill({ epoch: 2 ** 52, first: 2 ** 52, last: Number.MAX_SAFE_INTEGER });

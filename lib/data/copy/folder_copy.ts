@@ -113,7 +113,11 @@ export class FolderCopy implements CopyDisk {
     });
   }
 
-  follow(state: CopyState, setAsideUnless: string | undefined): Promise<FileTable> {
+  follow(
+    state: CopyState,
+    setAsideUnless: string | undefined,
+    hasLostWrites?: () => Promise<boolean>,
+  ): Promise<FileTable> {
     return this.#exclusively(async () => {
       const before = this.isIntact() ? this.#stored : undefined;
       const follower = await this.#load();
@@ -125,11 +129,13 @@ export class FolderCopy implements CopyDisk {
       const { table } = follower ?? scanned!;
       // A takeover on an older node leaves no record, so a former owner assumes that it has further writes.
       const isKept = before !== undefined && !isSameHistory && await this.#keepFork(table, follower === undefined);
-      const isDiverged = !isKept && !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
+      const differs = !isKept && !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
         setAsideUnless !== (isSameHistory ? this.replicatedChecksum(table) : table.checksum);
+      const isLost = differs && isSameHistory && await hasLostWrites?.() === true;
+      if (isLost) await this.#keepLostWrites(table);
       const kind = isSameHistory ? "tail" : "diverged";
       const setAsideIn = before?.setAsideIn ??
-        (isDiverged ? newSetAsideName(this.options.metaFolder, kind) : undefined);
+        (differs && !isLost ? newSetAsideName(this.options.metaFolder, kind) : undefined);
       if (scanned === undefined) this.#write({ ...this.#stored, ...state, id: this.#stored!.id, setAsideIn });
       else {
         await this.#formerOwner.makeDurable(scanned, before);
@@ -243,12 +249,15 @@ export class FolderCopy implements CopyDisk {
 
   keepHistory(): Promise<void> {
     return this.#exclusively(async () => {
-      const { folder, metaFolder, log } = this.options;
       const loaded = await this.#load();
-      if (loaded === undefined) return;
-      const target = await setAsideFork(folder, loaded.table, metaFolder);
-      log(`warn: its files on this node have writes that the owner's disk has lost, and were set aside in ${target}`);
+      if (loaded !== undefined) await this.#keepLostWrites(loaded.table);
     });
+  }
+
+  async #keepLostWrites(table: FileTable): Promise<void> {
+    const { folder, metaFolder, log } = this.options;
+    const target = await setAsideFork(folder, table, metaFolder);
+    log(`warn: its files on this node have writes that the owner's disk has lost, and were set aside in ${target}`);
   }
 
   /** Sets all files aside if a takeover lacks some of their writes. `isAssumed` decides if no takeover is known. */

@@ -43,7 +43,10 @@ export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<
     const isBehind = isReserved(stored.record) && stored.record.epoch < epoch;
     const record = isBehind ? { ...stored.record, epoch, reservedEpoch: epoch } : stored.record;
     const unusedEpoch = firstUnusedEpoch(record, disk.state);
-    return { ...await swap(ports, stored, onThisNode(ports, takenOver(record, id))), unusedEpoch };
+    const next = takenOver(record, id);
+    const from = record.phase === "owned" ? await disk.position() : undefined;
+    const failover = from && { copy: id, epoch: next.epoch, from: { epoch: from.epoch, counter: from.counter } };
+    return { ...await swap(ports, stored, onThisNode(ports, { ...next, ...failover && { failover } })), unusedEpoch };
   }
   const dataId = stored.record?.dataId ?? disk.state?.dataId ?? ports.randomId();
   // Reuse the id of this node's data copy, because an earlier write of the ownership record with that id may still

@@ -5,6 +5,7 @@ import type { OwnerRecord, Progress } from "./owner_record.ts";
 import { PIECE_BYTES, Pipeline } from "./pipeline.ts";
 import type { CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
 import type { RecentBatches } from "./recent_batches.ts";
+import { isUnrecorded } from "./recorded_spans.ts";
 import { type BatchCounters, isUnsent } from "./sent_log.ts";
 
 /** A follower that needs longer than this for a batch, or is silent this long, is removed from the in-sync set. */
@@ -223,7 +224,9 @@ export class CopyLink {
     const { header, recentBatches, ports: { disk } } = this.owner;
     const point = await peer.point();
     if (this.#isClosed || point?.history !== header.history) return;
-    if (!recentBatches.isUnsent(this.node, point) && !isUnsent(disk.sent, point)) {
+    const isLost = recentBatches.isUnsent(this.node, point) || isUnsent(disk.sent, point) ||
+      isUnrecorded(this.owner.record, point);
+    if (!isLost) {
       // Note the position again, so that the batches which a full follower refuses do not evict it.
       return recentBatches.add(this.node, point);
     }

@@ -4,6 +4,7 @@ import type { Follower } from "./follower.ts";
 import type { Owner } from "./owner.ts";
 import type { StoredRecord } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
+import { isUnrecorded } from "./recorded_spans.ts";
 
 /** Closes an owner whose program has ended, and syncs its files. Returns whether the copies have the last writes. */
 export async function release(owner: Owner, onEnd: () => Promise<void>): Promise<boolean> {
@@ -41,9 +42,12 @@ export async function discardIfSurplus(ports: ReplicaPorts, follower: Follower, 
     record.inSync.every((copy) => copy.id !== id && copy.node !== ports.nodeId() && ports.hasLiveCopy(copy.node));
   if (!isSurplus || follower.hasOwner || ports.isRunning()) return;
   using _paused = await follower.pause();
+  // A copy that cannot be read, as on a full disk, is given up all the same.
+  const position = await disk.position().catch(() => undefined);
+  const hasLostWrites = position !== undefined && isUnrecorded(record, position);
   // Discard the copy only if its record in the store is unchanged, because an owner may have begun to replicate to
   // this node since the store was read.
   if ((await store.read()).revision === stored.revision) {
-    await disk.discard(role !== "follower" || history !== record.history);
+    await disk.discard(role !== "follower" || history !== record.history || hasLostWrites);
   }
 }

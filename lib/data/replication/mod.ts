@@ -38,6 +38,8 @@
  * `firstUnusedEpoch` reveals an image of a stopped one. An image of a follower looks like a copy that has missed only
  * unconfirmed batches, so the record says how far each copy has come (`progress.ts`). A copy behind that does not own.
  * An owner that is restored with its memory skips these checks, so it also compares checksums (`recent_batches.ts`).
+ * The record has an extract of the logs for followers that return late (`recorded_spans.ts`), and a former owner keeps the
+ * followers' progress for the case that the store goes back with one of them.
  *
  * **Invariants.**
  * - Each copy in the record's set has every confirmed write on its disk. The exception is an owner with two other
@@ -57,6 +59,7 @@ export {
   minCopiesOf,
   type OwnerRecord,
   type Position,
+  type Span,
   type StoredRecord,
 } from "./owner_record.ts";
 export type { Owner } from "./owner.ts";

@@ -8,6 +8,7 @@ import { isIrreplaceable, isReserved, isSame, minCopiesOf, needsOwnSync, type Ow
 import type { RecordStore, ReplicaPorts } from "./ports.ts";
 import { followersProgress, PROGRESS_MS } from "./progress.ts";
 import type { RecentBatches } from "./recent_batches.ts";
+import { withLog } from "./recorded_spans.ts";
 import { ReservationWriter } from "./reservation_writer.ts";
 import { BatchCounters } from "./sent_log.ts";
 import { SilentCopies } from "./silent_copies.ts";
@@ -176,6 +177,7 @@ export class Owner implements LinkOwner {
       store: this.#reservation.storeId,
       phase: "released",
       progress: followersProgress(this.record, [...this.links.values()]),
+      sent: this.#nextSent(),
     };
     if (this.#store === undefined || await this.#store.swap(this.#revision, released) !== undefined) return;
     if (await this.#readRevision()) await this.#store.swap(this.#revision, released);
@@ -192,12 +194,16 @@ export class Owner implements LinkOwner {
     const { ticket, ports: { disk } } = this;
     if (this.#isClosed || !disk.isIntact()) return record.progress;
     try {
-      await disk.save({ ...disk.state!, ticket });
+      await disk.save({ ...disk.state!, ticket, progress });
     } catch {
       // Keep the owner's old entry, because a full disk must not block a change of the in-sync set.
       return progress;
     }
     return { ...progress, [record.owner]: { epoch: record.epoch, counter: ticket } };
+  }
+
+  #nextSent(): OwnerRecord["sent"] {
+    return withLog(this.record.sent ?? [], this.ports.disk.sent.spans, this.counters.outlook);
   }
 
   /** Whether a record with these copies has to forbid a failover, because its followers may lack unprotected files. */
@@ -219,6 +225,7 @@ export class Owner implements LinkOwner {
       this.#reviewing ??= this.#review().catch(() => {}).finally(() => this.#reviewing = undefined);
       this.#reservation.publishIfDue();
       void this.silentCopies.review();
+      if (this.links.size > 0 && this.links.values().every(({ isSilent }) => isSilent)) void this.counters.trimLog();
       // A handover checks and syncs all files. Begin with that while the program still answers.
       const isMoving = this.ports.successor() !== undefined;
       if (isMoving) this.capture.expectProgramEnd();
@@ -320,6 +327,8 @@ export class Owner implements LinkOwner {
       return;
     }
     this.#droppedAtMs = Infinity;
+    // Other changes leave the spans alone, so that restarts do not evict those that an absent follower needs.
+    const isTurn = !isSame(inSync, record.inSync) || reserves !== isReserved(record);
     const next: OwnerRecord = {
       ...record,
       store: this.#reservation.storeId,
@@ -333,6 +342,7 @@ export class Owner implements LinkOwner {
       hasUnprotected: this.#needsMark({ inSync }) || reserves,
       reservedEpoch: reserves ? record.epoch : undefined,
       progress: reserves ? undefined : await this.#nextProgress(),
+      sent: isTurn ? this.#nextSent() : record.sent,
     };
     if (!this.isSuperseded && (this.#possible.length > 1 || !isSame(next, record))) await this.#change(next);
     const isRecorded = this.#possible.length === 1 && isReserved(this.record);

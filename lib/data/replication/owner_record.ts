@@ -54,6 +54,10 @@ export interface OwnerRecord {
   readonly reservedEpoch?: number | undefined;
   /** How far the copies have come at least, by their ids (`progress.ts`). An owner's counter is its `CopyState.ticket`. */
   readonly progress?: Readonly<Record<string, Progress>> | undefined;
+  /** The last failover, which the former owner compares with its `CopyState.progress`. */
+  readonly failover?: Failover | undefined;
+  /** The positions that the owners may have sent in some epochs, oldest first (`recorded_spans.ts`). */
+  readonly sent?: readonly Span[] | undefined;
   /**
    * The state of the ownership. "released": the program has exited, and all copies are complete. "detached": the
    * service has since run without replication.
@@ -84,6 +88,23 @@ export interface Position {
 /** The part of a `Position` that orders it. */
 export type Progress = Pick<Position, "epoch" | "counter">;
 
+/** The counters from `first` to `last` of one epoch. */
+export interface Span {
+  readonly epoch: number;
+  readonly first: number;
+  readonly last: number;
+}
+
+/** A follower's takeover from an owner that had not released the data. */
+export interface Failover {
+  /** The id of the follower's copy. */
+  readonly copy: string;
+  /** The epoch that it has begun. */
+  readonly epoch: number;
+  /** The position from which it has gone on. */
+  readonly from: Progress;
+}
+
 /** How far a copy has come in a history of the data. */
 export interface HistoryPoint extends Position {
   readonly history: number;
@@ -108,6 +129,8 @@ export interface CopyState extends Pick<OwnerRecord, "dataId" | "history" | "epo
   readonly isIrreplaceable?: boolean;
   /** For an owner, its latest ticket when it last proposed new `progress` in this epoch. */
   readonly ticket?: number;
+  /** For an owner, the `progress` that it proposed then. It outlasts a store that goes back to an image. */
+  readonly progress?: OwnerRecord["progress"];
   /** Whether the copy was found to come from an older image of the disk. */
   readonly isReset?: boolean;
   /** Read it with `reservationOf`. Cell 0.2.0 drops it when it owns or follows. */

@@ -2,7 +2,15 @@ import type { Notifier } from "../../base/mod.ts";
 import type { LeaseState, ReservationCause } from "../../fleet/core/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
-import type { CopySettings, CopyState, HistoryPoint, OwnerRecord, Position, StoredRecord } from "./owner_record.ts";
+import type {
+  CopySettings,
+  CopyState,
+  HistoryPoint,
+  OwnerRecord,
+  Position,
+  Span,
+  StoredRecord,
+} from "./owner_record.ts";
 
 /** The clocks and the timer that a replica uses. */
 export interface Clock {
@@ -68,13 +76,6 @@ export interface CopyPeer {
   keepHistory(checksum: string): Promise<void>;
 }
 
-/** The counters from `first` to `last` of one epoch. */
-export interface Span {
-  readonly epoch: number;
-  readonly first: number;
-  readonly last: number;
-}
-
 /** The log of the positions that an owner has sent (`sent_log.ts`), on the disk. */
 export interface SentLog {
   /** The durable spans, oldest first. */
@@ -105,9 +106,14 @@ export interface CopyDisk {
   save(state: CopyState): Promise<void>;
   /**
    * Makes the copy a follower, and drops any unfinished batch. Unless the copy has the checksum `setAsideUnless`, the
-   * files that the next batch changes are set aside first. A damaged copy gets a new id.
+   * files that the next batch changes are set aside first, or all files if `hasLostWrites` says that the owner lacks
+   * answered ones. A damaged copy gets a new id.
    */
-  follow(state: CopyState, setAsideUnless: string | undefined): Promise<FileTable>;
+  follow(
+    state: CopyState,
+    setAsideUnless: string | undefined,
+    hasLostWrites?: () => Promise<boolean>,
+  ): Promise<FileTable>;
   /** Stores part of a batch of file changes from the owner. Only the batch's last part has a `position`. */
   receive(changes: Uint8Array, position: Position | undefined): Promise<void>;
   /**

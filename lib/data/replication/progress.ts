@@ -5,7 +5,7 @@
  */
 import { SECOND } from "../../base/mod.ts";
 import type { CopyLink } from "./copy_link.ts";
-import type { OwnerRecord } from "./owner_record.ts";
+import type { CopyState, OwnerRecord, Progress } from "./owner_record.ts";
 import type { CopyDisk } from "./ports.ts";
 
 /** A busy owner writes to the store this often. An image that is younger at the owner's crash may go unnoticed. */
@@ -31,5 +31,17 @@ export async function isBehindRecord(disk: CopyDisk, record: OwnerRecord | undef
   const entry = record.progress?.[state.id];
   if (entry === undefined) return false;
   const own = state.role === "follower" ? position : { epoch: state.epoch, counter: state.ticket ?? 0 };
-  return own === undefined || (own.epoch - entry.epoch || own.counter - entry.counter) < 0;
+  return own === undefined || isBefore(own, entry);
+}
+
+/** Whether a follower has taken over from a former owner, with less than that owner had seen on the follower's disk. */
+export function hasSuccessorGoneBack(former: CopyState, record: OwnerRecord | undefined): boolean {
+  const failover = record?.history === former.history ? record.failover : undefined;
+  if (failover === undefined || failover.epoch <= former.epoch) return false;
+  const entry = former.progress?.[failover.copy];
+  return entry !== undefined && isBefore(failover.from, entry);
+}
+
+function isBefore(one: Progress, other: Progress): boolean {
+  return (one.epoch - other.epoch || one.counter - other.counter) < 0;
 }

@@ -8,8 +8,8 @@
  */
 import type { Capture } from "../capture/mod.ts";
 import type { Claim } from "./claim.ts";
-import { isReserved, type OwnerRecord, type Position } from "./owner_record.ts";
-import type { ReplicaPorts, SentLog, Span } from "./ports.ts";
+import { isReserved, type OwnerRecord, type Position, type Span } from "./owner_record.ts";
+import type { ReplicaPorts, SentLog } from "./ports.ts";
 
 /** The log keeps this many spans, which fit into one disk sector. */
 export const SPANS_MAX = 20;
@@ -42,13 +42,27 @@ export async function beginLog(ports: ReplicaPorts, { record, unusedEpoch }: Cla
 
 /** Gives the batches of one epoch their counters. Data that is not reserved logs a whole span in advance. */
 export class BatchCounters {
+  readonly #epoch: number;
+  /** Where the epoch's first span begins. */
+  readonly #start: number;
   #first: number;
   #isReserved: boolean;
+  /** The highest counter of a batch that may have been sent. */
+  #highest = 0;
+  #isTrimming = false;
 
   /** Call `beginLog` first. */
   constructor(private readonly ports: ReplicaPorts, private readonly capture: Capture, claimed: OwnerRecord) {
+    this.#epoch = claimed.epoch;
     this.#isReserved = isReserved(claimed);
-    this.#first = this.#isReserved ? randomCounter(ports) : ports.disk.sent.spans.at(-1)!.first;
+    this.#start = this.#isReserved ? randomCounter(ports) : ports.disk.sent.spans.at(-1)!.first;
+    this.#first = this.#start;
+  }
+
+  /** Covers the epoch's counters, also the future ones unless a reservation begins or ends more than once. */
+  get outlook(): Span {
+    // The present span, that of a change which `next` has not seen yet, and that of one further change.
+    return { epoch: this.#epoch, first: this.#start, last: this.#first + 3 * SPAN_COUNTERS - 1 };
   }
 
   /** Returns a batch's counter. Await `log` after reading the batch, and before sending its last piece. */
@@ -58,12 +72,33 @@ export class BatchCounters {
     const first = this.#first;
     const counter = this.#first + ticket;
     const last = this.#isReserved ? counter : first + SPAN_COUNTERS - 1;
-    return { counter, log: () => this.#log({ epoch: record.epoch, first, last }) };
+    return { counter, log: () => this.#log({ epoch: record.epoch, first, last }, counter) };
   }
 
-  async #log(span: Span): Promise<void> {
+  /**
+   * Takes back the counters that were logged in advance; the next batch logs them again. Call it while no follower
+   * answers. An owner that was restored with its memory then recognizes its lost batches even after a restart. Never throws.
+   */
+  async trimLog(): Promise<void> {
     const { sent } = this.ports.disk;
-    if (covers(sent.spans, span.epoch, span.last)) return;
+    const lastOf = ({ first }: Span): number => Math.max(first, this.#highest);
+    const isAhead = (span: Span): boolean => span.epoch === this.#epoch && span.last > lastOf(span);
+    if (this.#isTrimming || !sent.spans.some(isAhead)) return;
+    this.#isTrimming = true;
+    try {
+      await sent.update((spans) => spans.map((span) => isAhead(span) ? { ...span, last: lastOf(span) } : span));
+    } catch {
+      // The longer span is still true, and the next call tries again.
+    } finally {
+      this.#isTrimming = false;
+    }
+  }
+
+  async #log(span: Span, counter: number): Promise<void> {
+    const { sent } = this.ports.disk;
+    this.#highest = Math.max(this.#highest, counter);
+    // While the log is trimmed, `sent.spans` still has the longer span.
+    if (!this.#isTrimming && covers(sent.spans, span.epoch, span.last)) return;
     await this.capture.syncToDisk();
     await sent.update((spans) => withSpan(spans, span));
   }

@@ -1,7 +1,7 @@
 import type { Capture, ChangeReader } from "../../capture/mod.ts";
 import { type Change, decodeChanges, FileTable } from "../../changes/mod.ts";
-import { type CopyState, counterOfOwner, type Position } from "../owner_record.ts";
-import type { CopyDisk, SentLog, Span } from "../ports.ts";
+import { type CopyState, counterOfOwner, type Position, type Span } from "../owner_record.ts";
+import type { CopyDisk, SentLog } from "../ports.ts";
 import { reservationOf } from "../reservation.ts";
 import type { World } from "./world.ts";
 
@@ -90,8 +90,13 @@ export class SimulatedDisk implements CopyDisk {
     return this.#write(() => void (this.platter.state = state));
   }
 
-  follow(state: CopyState, setAsideUnless: string | undefined): Promise<FileTable> {
-    return this.#write(() => {
+  async follow(
+    state: CopyState,
+    setAsideUnless: string | undefined,
+    hasLostWrites?: () => Promise<boolean>,
+  ): Promise<FileTable> {
+    if (setAsideUnless !== undefined && await hasLostWrites?.()) await this.keepHistory();
+    return await this.#write(() => {
       if (setAsideUnless !== undefined) this.platter.setAside = this.platter.setAside.union(this.platter.rows);
       const { state: before, rows } = this.platter;
       if (before !== undefined && before.role !== "follower") {
