@@ -1,7 +1,7 @@
 /** Equal disks fill at the same time, so all followers can be full while the owner still has room. */
 import { $ } from "bun";
 import { expect, test } from "bun:test";
-import { rmSync, statfsSync } from "node:fs";
+import { statfsSync } from "node:fs";
 import { join } from "node:path";
 import { MIB, MINUTE } from "../../lib/base/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
@@ -66,8 +66,6 @@ test.skipIf(whyNoHomeStage() !== undefined)(
     await ann.ok(["data", "takeover", "files", "--yes"]);
     await until(async () => (await ann.cell(["call", "files", "remove", "large"])).exit === 0, "a deletion");
     expect(await ann.call<string[]>("files", "list")).toEqual(["small"]);
-    // The deletion may have cut a batch short, so that it fits into a follower's journal but not beside it.
-    for (const { home } of followers) rmSync(join(home, "filler"));
     await untilInSync();
     await until(async () => (await ann.cell(["health", "--all"])).exit === 0, "a healthy cluster");
   },

@@ -11,11 +11,12 @@ import {
   type Position,
   reservationOf,
 } from "../replication/mod.ts";
+import { BatchRoom } from "./batch_room.ts";
 import type { FolderCopyOptions } from "./copy_options.ts";
 import { DamageCheck } from "./damage_check.ts";
 import { isForked } from "./forks.ts";
 import { FormerOwner } from "./former_owner.ts";
-import { Journal } from "./journal.ts";
+import { type Frame, Journal } from "./journal.ts";
 import { APPLIED_FILE, JournalApplier } from "./journal_applier.ts";
 import { type JournaledFiles, replayJournal } from "./replay_journal.ts";
 import { replicatedPart } from "./replicated_part.ts";
@@ -33,6 +34,8 @@ interface Loaded extends JournaledFiles {
   position: Position | undefined;
   /** Whether the follower accepts batches, which it does once `follow` has given the owner its id and table. */
   hasSession: boolean;
+  /** Set while a batch of several pieces arrives. */
+  room?: BatchRoom | undefined;
   prepared?: PreparedCapture | undefined;
 }
 
@@ -149,6 +152,7 @@ export class FolderCopy implements CopyDisk {
         this.#setLoaded(this.#openFiles(), table, position);
       }
       this.#loaded!.journal.dropUnfinished();
+      this.#loaded!.room = undefined;
       this.#loaded!.hasSession = true;
       return table.clone();
     });
@@ -163,7 +167,7 @@ export class FolderCopy implements CopyDisk {
       if (changes.length === 0 && position === undefined) return;
       const isFirst = loaded.position === undefined;
       if (this.#stored!.setAsideIn !== undefined) await this.#setAsideFor(changes, loaded.table);
-      if (!isFirst) await loaded.journal.append({ changes, position });
+      if (!isFirst) await this.#append(loaded, { changes, position });
       for (const frame of isFirst ? [{ changes, position }] : loaded.journal.take()) {
         const decoded = decodeChanges(frame.changes);
         for (const change of decoded) {
@@ -373,6 +377,18 @@ export class FolderCopy implements CopyDisk {
     this.#unload();
     this.#formerOwner.remember(undefined);
     return loaded?.table;
+  }
+
+  /** Adds a frame to the journal. Throws ENOSPC, and drops the batch, if the files have no room for it. */
+  async #append(loaded: Loaded, frame: Frame): Promise<void> {
+    const { folder } = this.options;
+    if (frame.position === undefined) loaded.room ??= new BatchRoom(folder, loaded.table);
+    const { journal, room } = loaded;
+    room?.add(frame.changes);
+    if (frame.position !== undefined) loaded.room = undefined;
+    if (frame.position === undefined || !room?.isLacking) return await journal.append(frame);
+    journal.truncateUnfinished();
+    throw Object.assign(new Error(`${folder} has no room for the batch`), { code: "ENOSPC" });
   }
 
   async #setAsideFor(changes: Uint8Array, table: FileTable): Promise<void> {

@@ -72,7 +72,7 @@ export class Journal implements Disposable {
       await this.#append(frame);
     } catch (error) {
       // The unfinished batch would keep the disk full, even after the owner has deleted the files in it.
-      if (isDiskFull(error)) ftruncateSync(this.#fd, this.#committed.offset);
+      if (isDiskFull(error)) this.truncateUnfinished();
       throw error;
     }
   }
@@ -89,6 +89,12 @@ export class Journal implements Disposable {
 
   dropUnfinished(): void {
     this.#end = this.#committed;
+  }
+
+  /** Like `dropUnfinished`, but also gives the batch's room back. */
+  truncateUnfinished(): void {
+    ftruncateSync(this.#fd, this.#committed.offset);
+    this.dropUnfinished();
   }
 
   /** Empties the journal. The caller must already have stored `salt`, the new seed of the frames' CRC chain. */
