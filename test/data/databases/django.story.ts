@@ -10,6 +10,7 @@ import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../../harness/mod.ts";
 import { startNamespaceRelay } from "../../harness/namespace_relay.ts";
 import { postgresService } from "./postgres_service.ts";
+import { removeSegmentsAfterAll } from "./shared_memory.ts";
 import { lacksDatabases, TOOLS } from "./tools.ts";
 
 const OUTAGE_MS_MAX = 30 * SECOND;
@@ -41,6 +42,8 @@ capsid = { read = ["${packages}"] }
   );
   for (const service of ["./shop", "gateway"]) await vps.ok(["deploy", service]);
 }
+
+removeSegmentsAfterAll();
 
 test.skipIf(whyNoHomeStage() !== undefined || lacksDatabases())(
   "Django keeps every acknowledged row when PostgreSQL's machine is killed and its home deleted",

@@ -5,6 +5,7 @@ import { MINUTE } from "../../../lib/base/mod.ts";
 import { lacksTools, SOAK_LIMIT_MS, soakSize } from "../../../lib/base/testing/mod.ts";
 import { ClusterNode, HomeStage, until, whyNoHomeStage } from "../../harness/mod.ts";
 import { postgresService } from "./postgres_service.ts";
+import { removeSegmentsAfterAll } from "./shared_memory.ts";
 import { postgresFolder } from "./tools.ts";
 
 const ROUNDS = soakSize(3, 20);
@@ -39,6 +40,8 @@ async function checkedCount(home: string): Promise<number> {
   expect(isBalanced).toBe("t");
   return Number(count);
 }
+
+removeSegmentsAfterAll();
 
 test.skipIf(whyNoHomeStage() !== undefined || lacksTools("pg_ctlcluster"))(
   "each cell backup of PostgreSQL under pgbench and forced checkpoints restores, and passes pg_amcheck",

@@ -7,6 +7,7 @@ import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import type { NodeDataStatus } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../../harness/mod.ts";
 import { postgresService } from "./postgres_service.ts";
+import { removeSegmentsAfterAll } from "./shared_memory.ts";
 import { postgresFolder } from "./tools.ts";
 
 async function deploy(node: ClusterNode, place: string): Promise<void> {
@@ -38,6 +39,8 @@ async function untilBackedUp(node: ClusterNode): Promise<void> {
     return new Date(owned?.backup?.completeAt ?? 0) > now;
   }, "a complete backup");
 }
+
+removeSegmentsAfterAll();
 
 test.skipIf(whyNoHomeStage() !== undefined || lacksTools("pg_ctlcluster"))(
   "a dropped table of PostgreSQL comes back by cell data restore --at on a new cluster, and pg_amcheck passes",
