@@ -99,9 +99,11 @@ export async function replaceBoard(production: Production, board: Server): Promi
 /** The VPS is gone for good. A new one at another address takes its place, from a backup or as a new node. */
 export async function replaceVps(production: Production, fromBackup: boolean): Promise<void> {
   const { stage } = production;
+  const reserved = await production.reservedForVps();
   const message = nextMessage(production);
   await stage.vps.loseUnsyncedWrites();
   await message();
+  await stage.type(reserved.map((service) => `cell data takeover ${service} --yes --remote root@attic`));
   const vps = await stage.install(fromBackup ? "vps" : "vps2", "vps2");
   if (fromBackup) {
     const [install, copy, ...onServer] = stage.recipe(REPLACING, "Restoring a node from its backup");
@@ -111,9 +113,9 @@ export async function replaceVps(production: Production, fromBackup: boolean): P
   await stage.pointDomainsAt(vps, production.hosts);
   await Promise.all(production.hosts.map((host) => stage.cell(`domains renew ${host}`)));
   await production.expectService(BACK_MS_MAX, "the change of DNS");
-  if (!fromBackup) return;
   await production.untilRedundant();
-  await stage.type(["ssh root@vps 'rm -r /var/lib/cell/copies/*/diverged-*'"]);
+  if (fromBackup) await stage.type(["ssh root@vps 'rm -r /var/lib/cell/copies/*/diverged-*'"]);
+  for (const service of reserved) await stage.moveData(service, vps.hostname);
 }
 
 /** Somebody drops the shop's products. The operator gets the table back, and keeps the orders of the meantime. */

@@ -59,7 +59,7 @@ function accidentsOf(production: Production, random: Random): YearEvent[][] {
   const ofMachine = (kind: string, name: string, play: (production: Production, server: Server) => Promise<void>) => {
     const server = (): Server => name === "vps" ? stage.vps : stage.server(name);
     return [
-      { kind: "move", play: () => changes.moveTo(production, random.pick(production.applications), server().hostname) },
+      { kind: "move", play: () => stage.moveData(random.pick(production.applications).service, server().hostname) },
       ...accident(kind, () => play(production, server())),
     ];
   };

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Random } from "../../lib/base/sim/mod.ts";
 import { until } from "../harness/mod.ts";
 import { debianImage } from "../images/kit/mod.ts";
-import type { Application, Site } from "./application.ts";
+import type { Site } from "./application.ts";
 import { TICKETS_PACKAGES } from "./examples.ts";
 import { FIRST_PASSWORD, type Production } from "./production.ts";
 import { SCANS_PASSWORD } from "./tickets.ts";
@@ -116,13 +116,6 @@ export async function upgrade({ stage }: Production, binary: string): Promise<vo
     `cell upgrade --remote root@${stage.vps.hostname}`,
     stage.running.map(({ hostname }) => `${hostname}...upgraded...`),
   );
-}
-
-/** Moves the owner of an application's data to a node, unless it is there. */
-export async function moveTo({ stage }: Production, { service }: Application, node: string): Promise<void> {
-  const { stdout } = await stage.laptop.run(`cell data ${service} --remote root@${stage.vps.hostname}`);
-  const [, owner] = /^(\S+) +owner/m.exec(stdout) ?? [];
-  if (owner !== node) await stage.cell(`move ${service} ${owner} ${node}`);
 }
 
 /** Returns the file's earlier text. */

@@ -97,6 +97,13 @@ export class Production implements AsyncDisposable {
     return this.stage.cell(`secret set ${args} < ${this.stage.laptop.write("secret", value)}`);
   }
 
+  /** The services whose data does not leave the VPS by itself: those that are there, and got `stay_up` from the import. */
+  async reservedForVps(): Promise<string[]> {
+    const imported = [this.tickets.service, this.scans.service];
+    const owners = await Promise.all(imported.map((service) => this.stage.ownerOf(service)));
+    return imported.filter((_, index) => owners[index] === this.stage.vps.hostname);
+  }
+
   /** Waits until any one machine may be lost again. */
   untilRedundant(): Promise<void> {
     return this.stage.untilRedundant(this.applications.map(({ service }) => service));

@@ -130,6 +130,18 @@ export class YearStage implements AsyncDisposable {
     return this.laptop.type(`cell ${args} --remote root@${this.vps.hostname}`, shown);
   }
 
+  /** The name of the node that owns a service's data. */
+  async ownerOf(service: string): Promise<string | undefined> {
+    const { stdout } = await this.laptop.run(`cell data ${service} --remote root@${this.vps.hostname}`);
+    return /^(\S+) +owner/m.exec(stdout)?.[1];
+  }
+
+  /** Moves the owner of a service's data to a node, unless it is there. */
+  async moveData(service: string, node: string): Promise<void> {
+    const owner = await this.ownerOf(service);
+    if (owner !== node) await this.cell(`move ${service} ${owner} ${node}`);
+  }
+
   /** Removes the webhook and adds it again, so that Cell forgets what it has reported there. */
   async replaceWebhook(): Promise<void> {
     const { stdout } = await this.laptop.run(`cell notify ls --json --remote root@${this.vps.hostname}`);
