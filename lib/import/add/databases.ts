@@ -97,7 +97,8 @@ export const DATABASES: readonly Database[] = [
       command("sh", "-c", `exec redis-server --appendonly yes --appendfsync always --requirepass "$${secret}"`),
       password("REDISCLI_AUTH", secret),
     ],
-    check: ["redis-cli", "ping"],
+    // Without -e, it exits with 0 also if Redis answers that it cannot write to its disk.
+    check: ["redis-cli", "-e", "ping"],
     scheme: "redis",
     user: "",
     path: "0",
