@@ -96,7 +96,7 @@ export class BackupNode implements ClusterBackupApi {
       else await Promise.all([assertUsable(this.options, place), assertOwnKey(this.options, keys)]);
       await place.probe();
       if (isTrial) return;
-      const settings = { ...access, generation: before?.generation ?? await place.beginGeneration() };
+      const settings = { ...place.knownAccess, generation: before?.generation ?? await place.beginGeneration() };
       writeSettings(settings);
       this.#write(settings, place);
     });

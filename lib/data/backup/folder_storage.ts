@@ -12,9 +12,8 @@ const ONE_CALL = new KeyedMutex();
 
 /** A backup in a folder. The folder is never created: it may be missing because its disk is not mounted. */
 export class FolderStorage implements Storage {
-  #wasMountPoint = false;
-
-  constructor(private readonly root: string) {}
+  /** `wasMountPoint` is what the last call has found. While it is set, the empty folder beneath the disk is refused. */
+  constructor(private readonly root: string, public wasMountPoint = false) {}
 
   put(name: string, bytes: Uint8Array): Promise<void> {
     return this.#inRoot(async () => {
@@ -72,8 +71,8 @@ export class FolderStorage implements Storage {
         throw unusable("the folder is in Cell's home, and would be lost with it. Name another one");
       }
       const isMountPoint = (await stat(real)).dev !== (await stat(dirname(real))).dev;
-      if (this.#wasMountPoint && !isMountPoint) throw unusable("its disk is no longer mounted");
-      this.#wasMountPoint = isMountPoint;
+      if (this.wasMountPoint && !isMountPoint) throw unusable("its disk is no longer mounted");
+      this.wasMountPoint = isMountPoint;
       return await work();
     });
   }

@@ -48,6 +48,7 @@ export { type LackingFiles, lackingFilesOf, lackingText } from "./lacking_files.
 export { readBackup } from "./read_backup.ts";
 export { convertFrames, readSourceFolder } from "./read_source_folder.ts";
 export { finishReplacement, replaceFolder } from "./replace_folder.ts";
+export { FolderStorage } from "./folder_storage.ts";
 export { type Author, ignoreDamage, Repository, storageAt } from "./repository.ts";
 export { s3Settings } from "./s3_storage.ts";
 export { noteReleaseStart, schemaChangesSince } from "./schema_notes.ts";

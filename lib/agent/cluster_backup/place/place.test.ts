@@ -74,3 +74,15 @@ test("a generated key may be typed in capitals and with spaces, and any other ke
   expect(await keysOf(key.toUpperCase().replaceAll("-", " "))).toEqual(await keysOf(key));
   expect(await keysOf("THE KEY OF THE USER")).not.toEqual(KEY.writerKeys);
 });
+
+test.skipIf(process.platform !== "linux")(
+  "a place that was a mount point is not begun anew in the folder beneath its disk",
+  async () => {
+    const mounted = await Place.open({ place: "/proc", variables: {}, keys: KEY.writerKeys });
+    await mounted.newestGeneration();
+    using beneath = newPlace();
+    const { isMountPoint = false } = mounted.knownAccess;
+    const rebooted = await Place.open({ ...beneath, isMountPoint }, "generations/1-00000000-00000000");
+    await expect(rebooted.assertOwn()).rejects.toThrow("no longer mounted");
+  },
+);

@@ -1,6 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { CellError, compareText, KIB, SECOND } from "../../../base/mod.ts";
-import { BackupKey, Repository, type Storage, storageAt, type Variables } from "../../../data/backup/mod.ts";
+import {
+  BackupKey,
+  FolderStorage,
+  Repository,
+  type Storage,
+  storageAt,
+  type Variables,
+} from "../../../data/backup/mod.ts";
 import type { WriterKeys } from "../../../service/agent_api/mod.ts";
 import { secretOfFolder } from "./keys.ts";
 import { PrefixedStorage } from "./prefixed_storage.ts";
@@ -23,6 +30,8 @@ export interface PlaceAccess {
   /** The S3 settings. */
   readonly variables: Variables;
   readonly keys: WriterKeys;
+  /** Set for a folder at which a disk is mounted. After a boot without that disk, the backup must not begin anew beneath it. */
+  readonly isMountPoint?: boolean;
 }
 
 /** The period in which one machine writes the place. Each restore begins one. */
@@ -47,13 +56,21 @@ export class Place {
   #checkedAtMs = -Infinity;
 
   private constructor(readonly access: PlaceAccess, key: BackupKey, private generation: string | undefined) {
-    this.#storage = storageAt(access.place, access.variables, "place");
+    this.#storage = access.isMountPoint
+      ? new FolderStorage(access.place, true)
+      : storageAt(access.place, access.variables, "place");
     this.cluster = new Repository(access.place, this.storageOf(CLUSTER), key, "place");
   }
 
   /** Makes no request. Without the name of a `generation`, the place can only be read. Throws for missing credentials. */
   static async open(access: PlaceAccess, generation?: string): Promise<Place> {
     return new Place(access, await BackupKey.derive(secretOfFolder(access.keys, CLUSTER)), generation);
+  }
+
+  /** `access`, with what the requests so far have found out about the place. */
+  get knownAccess(): PlaceAccess {
+    const isMountPoint = this.#storage instanceof FolderStorage && this.#storage.wasMountPoint;
+    return { ...this.access, ...isMountPoint && { isMountPoint } };
   }
 
   /** One folder of the place. */

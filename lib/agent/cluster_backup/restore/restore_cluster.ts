@@ -78,7 +78,7 @@ export function restoreCluster(request: RestoreRequest, isDrill: boolean): Promi
       if (!isAlone && request.atMs === null) writeRestoredTimes(downloads.map(({ service }) => service), stage);
       keepMachineAddresses(stage);
       if (isDrill) rmSync(join(stage, relative(home(), notifyFile())), { force: true });
-      else writeSettings({ ...reader.place.access, generation: await takePlace(reader.place) }, stage);
+      else writeSettings({ ...reader.place.knownAccess, generation: await takePlace(reader.place) }, stage);
       // A failure deletes the stage, so the data moves there last.
       moveData(downloads, stage);
       return plan;

@@ -12,6 +12,8 @@ const LOOK_MS = 3 * SECOND;
 const BUSY = { intervalMsMin: 6 * SECOND, bytesPerMs: 64 * KIB / SECOND };
 const CHECK_MS = { s3: MINUTE, folder: 10 * SECOND };
 const FLUSH_MS_MAX = 3 * SECOND;
+/** A check of the place that takes longer counts as failed, as on a NAS that is away. */
+const CHECK_MS_MAX = MINUTE;
 /** A backup that has failed for so long counts as down. */
 const DOWN_MS = 5 * MINUTE;
 
@@ -51,8 +53,7 @@ export class BackupWriter implements Disposable {
 
   /** A phrase that follows "the cluster's backup"; undefined if it works. */
   get problem(): string | undefined {
-    const error = this.#check.error ?? this.#upload.error;
-    if (error !== undefined) return `fails: ${error.message}`;
+    if (this.#failure !== undefined) return `fails: ${this.#failure}`;
     if (performance.now() - Math.max(this.#damagedAtMs, this.options.place.emptiedAtMs) >= DAY) return undefined;
     return "had lost objects, which were written again. Earlier times may be lost. " +
       "If it is a folder, check that its disk is mounted";
@@ -86,8 +87,14 @@ export class BackupWriter implements Disposable {
     this.#closed.abort();
   }
 
+  get #failure(): string | undefined {
+    const { running, startedMs, error } = this.#check;
+    if (running !== undefined && performance.now() - startedMs > CHECK_MS_MAX) return "the place does not answer";
+    return (error ?? this.#upload.error)?.message;
+  }
+
   #tick(): void {
-    const isFailing = (this.#check.error ?? this.#upload.error) !== undefined;
+    const isFailing = this.#failure !== undefined;
     if (isFailing && this.#failingSinceMs === undefined) this.options.log(`warn: the cluster's backup ${this.problem}`);
     this.#failingSinceMs = isFailing ? this.#failingSinceMs ?? performance.now() : undefined;
     this.#check.startIfDue();
