@@ -7,7 +7,7 @@ import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import { announcementOf } from "./announcement.ts";
 
 const LOST_WRITER: ExtensionType = { name: "backup-writer-lost", since: "0.4.0", version: 1, signers: "managers" };
-/** The payload is the place, or this word, which ends the alarm. An empty one would only withdraw this node's own statement. */
+/** The payload is the place, or begins with this word, which ends the alarm. An empty one would only withdraw this node's own statement. */
 const SETTLED = "settled";
 
 /** A phrase that follows "the cluster's backup". */
@@ -25,8 +25,13 @@ export interface LostWriter {
 /** Records the loss if one of these nodes writes the backup. To be called while their records still count. */
 export function noteRemovals(fleet: Fleet, removed: readonly string[]): void {
   const announced = announcementOf(fleet);
-  if (announced === undefined || !removed.includes(announced.node)) return;
-  fleet.view?.extensions.write(LOST_WRITER, "", Buffer.from(announced.place));
+  const latest = fleet.view?.extensions.read(LOST_WRITER).at(-1);
+  if (announced !== undefined && removed.includes(announced.node)) {
+    fleet.view?.extensions.write(LOST_WRITER, "", Buffer.from(announced.place));
+  } else if (latest !== undefined && removed.includes(latest.writer) && lostWriterOf(fleet) === undefined) {
+    // The statement that has ended the alarm is about to vanish, and an older one would raise it again.
+    settleLostWriter(fleet);
+  }
 }
 
 /** Undefined while a node writes the backup, and after the user has turned it off. */
@@ -34,11 +39,12 @@ export function lostWriterOf(fleet: Fleet): LostWriter | undefined {
   const record = fleet.view?.extensions.read(LOST_WRITER).at(-1);
   if (record === undefined || announcementOf(fleet) !== undefined) return undefined;
   const place = new TextDecoder().decode(record.body.payload);
-  return place === SETTLED ? undefined : { place, witness: record.writer };
+  return place.startsWith(SETTLED) ? undefined : { place, witness: record.writer };
 }
 
 /** Ends the alarm on all nodes. */
 export function settleLostWriter(fleet: Fleet): void {
   const { extensions } = fleet.view ?? {};
-  if (extensions?.read(LOST_WRITER).length) extensions.write(LOST_WRITER, "", Buffer.from(SETTLED));
+  // An unchanged payload would keep its time, and so lose against a node that has heard of the removal late.
+  if (extensions?.read(LOST_WRITER).length) extensions.write(LOST_WRITER, "", Buffer.from(`${SETTLED} ${Date.now()}`));
 }
