@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, nameList, orElse } from "../../lib/base/mod.ts";
 import { outwardLinks, readSourceFolder, truncatedDatabases } from "../../lib/data/backup/mod.ts";
 import { FIRST_FORMAT } from "../../lib/data/changes/mod.ts";
+import { namesIfReadable } from "../../lib/host/sys/mod.ts";
 import { connectToOwner, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
@@ -34,10 +35,12 @@ export function pushCommand(): AnyCommand {
         warn([`links whose targets are neither copied nor backed up: ${nameList(links)}. To copy the targets: cp -rL`]);
       }
       const { filledVolumes = [] } = await agent.dataStatus(service);
-      const emptied = filledVolumes.filter((path) => !existsSync(join(folder, path)));
+      const emptied = filledVolumes.filter((path) => namesIfReadable(join(folder, path)).length === 0);
       if (emptied.length > 0) {
         warn([
-          `the push empties ${nameList(emptied)}, which ${folder} lacks. To keep the files, begin with: cell data pull`,
+          `the push empties ${
+            nameList(emptied)
+          }, for which ${folder} has no files. To keep the files, begin with: cell data pull`,
         ]);
       }
       const content = names.length === 0 ? "which is EMPTY" : `which has ${nameList(names)}`;
