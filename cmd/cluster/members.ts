@@ -1,6 +1,6 @@
 import { Argument } from "@commander-js/extra-typings";
 import { findMember, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { answerOrWarning, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { orElse, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
@@ -149,7 +149,7 @@ async function remove(program: Program, node: string, recovery: string | undefin
   const members = await agent.members();
   const listed = orElse(() => findMember(members, node), undefined);
   const events = listed && await stayingEvents(agent, listed.name, listed.id);
-  const backup = await unlessTooOld(agent.clusterBackup());
+  const backup = await answerOrWarning("which node writes the backup", agent.clusterBackup(), (line) => warn([line]));
   const { name, id, isAuthority } =
     await (key === undefined ? agent.removeMember(node) : agent.removeWithKey(node, key));
   say(
