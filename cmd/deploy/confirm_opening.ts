@@ -7,7 +7,7 @@ export function openingQuestion(isConfirmed: boolean): ConfirmOpening {
     // Scripts that were written against Cell 0.3.0 roll back past a `password` without --yes.
     const isReleasedUse = !process.stdin.isTTY && !lost.includes("allow_from");
     await confirm(
-      `The site ${service} will lose ${
+      `The site ${service} may lose its present ${
         lost.join(" and ")
       }. To keep it private, deploy the earlier code with the present [cell.http].`,
       isConfirmed || isReleasedUse,
