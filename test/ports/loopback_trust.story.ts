@@ -4,6 +4,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MINUTE, toCellError } from "../../lib/base/mod.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { ProcessTree } from "../../lib/host/sys/mod.ts";
 import { PortTargets } from "../../lib/service/program/port_targets.ts";
 import { ProgramPort } from "../../lib/service/program/program_port.ts";
@@ -18,6 +19,9 @@ const PUBLIC = 5432;
 /** PostgreSQL refuses to run as root. */
 const AS_USER = process.getuid?.() === 0 ? ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"] : [];
 const LOGIN = "\0\0\0\x17\0\x03\0\0user\0postgres\0\0";
+const REDIS = [`${TOOLS.debian}/usr/bin/redis-server`, "--bind", "127.0.0.1", "--save", ""];
+const EMPTY_HELLO = "\x16\x03\x01\0\x04\x01\0\0\0";
+const TLS_ALERT = "\x15\x03";
 
 /** Starts a server, and returns its first answer to a visitor of its public port, or the error. */
 async function visit(commandAt: (port: string) => string[], request: string): Promise<string> {
@@ -81,8 +85,18 @@ describe.skipIf(lacksDatabases())("a visitor of a public port", () => {
     [[], "admits only clients of its own machine"],
     [["--requirepass", "sesame"], "-NOAUTH"],
     [["--protected-mode", "no"], "+PONG"],
+    [["--rename-command", "CONFIG", ""], "admits only clients of its own machine"],
+    [["--rename-command", "CONFIG", "", "--requirepass", "sesame"], "-NOAUTH"],
+    [["--user", "default", "on", "nopass", "+@all", "-@dangerous"], "admits only clients of its own machine"],
+    [["--user", "default", "off"], "-NOAUTH"],
   ])("gets from Redis with the options %j what a remote client gets", async (options, answer) => {
-    const command = [`${TOOLS.debian}/usr/bin/redis-server`, "--bind", "127.0.0.1", "--save", "", ...options];
-    expect(await visit((port) => [...command, "--port", port], "PING\r\n")).toContain(answer);
+    expect(await visit((port) => [...REDIS, ...options, "--port", port], "PING\r\n")).toContain(answer);
+  });
+
+  test.skipIf(lacksTools("openssl"))("reaches a Redis that expects TLS", async () => {
+    const pem = join(folder, "redis.pem");
+    await Bun.$`openssl req -x509 -newkey ed25519 -nodes -subj /CN=redis -keyout ${pem} -out ${pem}`.quiet();
+    const options = ["--port", "0", "--tls-cert-file", pem, "--tls-key-file", pem, "--tls-ca-cert-file", pem];
+    expect(await visit((port) => [...REDIS, ...options, "--tls-port", port], EMPTY_HELLO)).toStartWith(TLS_ALERT);
   });
 });

@@ -42,7 +42,7 @@ export class PortTargets {
       // The visitors of an image arrive from the container's own address.
       if (typeof reached === "string" || target.host !== HOST) return reached;
       const trust = trusts.getOrInsertComputed(target, () => new LoopbackTrust(target));
-      return { host: target.host, port: target.port, localAddressOf: (signal) => trust.visitorAddress(signal) };
+      return { host: target.host, port: target.port, localAddressOf: () => trust.visitorAddress() };
     });
   }
 

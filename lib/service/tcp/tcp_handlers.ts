@@ -11,7 +11,7 @@ import { received, reset, send } from "./socket_streams.ts";
 export interface Target extends ListenAddress {
   readonly untilOpen?: (signal: AbortSignal | undefined) => Promise<unknown>;
   /** Chooses the address from which a connection comes, or throws to refuse it. Without one, the system chooses. */
-  readonly localAddressOf?: (signal: AbortSignal | undefined) => Promise<string | undefined>;
+  readonly localAddressOf?: () => Promise<string | undefined>;
 }
 
 const LOOPBACK = "127.0.0.1";
@@ -86,7 +86,7 @@ async function* relay(
 ): AsyncGenerator<Uint8Array> {
   const signal = call?.signal;
   if (untilOpen !== undefined) await untilOpen(signal);
-  const socket = await connectToPort(port, signal, host, localAddressOf && await localAddressOf(signal));
+  const socket = await connectToPort(port, signal, host, localAddressOf && await localAddressOf());
   const closed = new Promise((resolve) => socket.once("close", resolve));
   const abort = (): void => reset(socket);
   signal?.addEventListener("abort", abort);
