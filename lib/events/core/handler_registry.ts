@@ -256,15 +256,16 @@ export class HandlerRegistry {
 
   /**
    * Merges a sync request. Only the requester's own declaration is accepted from it. If the requester knows newer ones,
-   * this node asks it back: a service may have moved from there to a node that this one cannot reach.
+   * this node asks it back: a service may have moved from there to a node that this one cannot reach. Returns whether
+   * a withdrawal waits for that reply.
    */
-  learnFromRequester(selfId: string, requester: string, { versions, declarations }: SyncMessage): void {
+  learnFromRequester(selfId: string, requester: string, { versions, declarations }: SyncMessage): boolean {
     const before = this.#declarations.get(requester);
     this.learn(selfId, requester, { versions, declarations: declarations.filter(({ node }) => node === requester) });
     const exchange = this.#exchanges.get(requester);
     const isBehind = versions.some((one) => one.node !== selfId && this.#isNewer({ ...one, parties: [] }, requester));
-    if (before !== undefined && isBehind) this.#postponeWithdrawals(before);
     if (exchange !== undefined && isBehind) exchange.stamp = "";
+    return before !== undefined && isBehind && this.#postponeWithdrawals(before);
   }
 
   /**
@@ -288,11 +289,14 @@ export class HandlerRegistry {
   /**
    * Puts back the services that a node has withdrawn since `before`, or their events would be dropped until their next
    * node is known. With the earlier version, the next reply brings the withdrawal again, together with that node.
+   * Returns whether there were any.
    */
-  #postponeWithdrawals(before: Declaration): void {
+  #postponeWithdrawals(before: Declaration): boolean {
     const { version, parties } = this.#declarations.get(before.node)!;
     const withdrawn = before.parties.filter(({ service }) => !parties.some((party) => party.service === service));
-    if (withdrawn.length > 0 && before.version < version) this.#put({ ...before, parties: [...parties, ...withdrawn] });
+    if (withdrawn.length === 0 || before.version >= version) return false;
+    this.#put({ ...before, parties: [...parties, ...withdrawn] });
+    return true;
   }
 
   #isNewer({ node, version }: Declaration, sender: string): boolean {

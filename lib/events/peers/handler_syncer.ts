@@ -102,7 +102,9 @@ export class HandlerSyncer {
   answer(requester: string, sync: SyncMessage): SyncMessage {
     const selfId = this.link?.selfId;
     if (selfId === undefined) throw new CellError("UNAVAILABLE", "the network of this node is not on yet");
-    this.registry.learnFromRequester(selfId, requester, sync);
+    const hasPostponed = this.registry.learnFromRequester(selfId, requester, sync);
+    // By this node's first event the requester may be off, and its removed handler would get events.
+    if (hasPostponed) this.#isAsking = true;
     this.refresh();
     return this.registry.syncMessage(selfId, sync);
   }
