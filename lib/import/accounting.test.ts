@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { MIB } from "../base/mod.ts";
 import { eachInFolder } from "../base/testing/mod.ts";
 import { readServiceConfig } from "../package/mod.ts";
 import { readApp } from "../project/app/mod.ts";
@@ -286,4 +287,8 @@ test("the parts of the laptop's address do not become secrets, which would hide 
 
 test("a missing file of --from is called missing", () => {
   expect(() => imported(NODE, { from: "nope.yml" })).toThrow("there is no such file");
+});
+
+test.each(["{", " ".repeat(5 * MIB)])("an unreadable package.json of a workspace is named by its path (%#)", (text) => {
+  expect(() => imported({ ...WORKSPACE, "apps/web/package.json": text })).toThrow("reading apps/web/package.json: ");
 });

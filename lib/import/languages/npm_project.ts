@@ -35,9 +35,9 @@ export class NpmProject {
   readonly #devDependencies: ReadonlyMap<string, string>;
   readonly #workspace: Workspace | undefined;
 
-  /** Throws INVALID_ARGUMENT if `package.json` is malformed. */
-  constructor(readonly project: ProjectFolder) {
-    const json = parsed(project.text("package.json")!);
+  /** Throws INVALID_ARGUMENT if `package.json` is malformed. The error has its path from the folder `imported`. */
+  constructor(readonly project: ProjectFolder, imported: ProjectFolder = project) {
+    const json = readJson(imported, relative(imported.path, join(project.path, "package.json")));
     this.scripts = stringsOf(json["scripts"]);
     this.dependencies = stringsOf(json["dependencies"]);
     this.#devDependencies = stringsOf(json["devDependencies"]);
@@ -132,11 +132,12 @@ export class NpmProject {
   }
 }
 
-function parsed(text: string): Record<string, unknown> {
+function readJson(project: ProjectFolder, path: string): Record<string, unknown> {
+  const text = project.text(path)!;
   try {
     return Object(JSON.parse(text));
   } catch (error) {
-    throw new CellError("INVALID_ARGUMENT", `reading package.json: ${toCellError(error).message}`, { cause: error });
+    throw new CellError("INVALID_ARGUMENT", `reading ${path}: ${toCellError(error).message}`, { cause: error });
   }
 }
 

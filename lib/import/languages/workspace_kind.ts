@@ -32,7 +32,7 @@ function propose(project: ProjectFolder): Proposal | undefined {
     const source = relative(project.path, path);
     if (AUXILIARY.test(source) || members.some(({ needs }) => needs.includes(packageName))) return [];
     const folder = new ProjectFolder(path);
-    const npm = new NpmProject(folder);
+    const npm = new NpmProject(folder, project);
     const recipe = NODE.recipe(folder);
     // A library has an entry file too, and an app for phones has a start script.
     if (recipe === undefined || npm.has("react-native") || !(recipe.http || npm.scripts.has("start"))) return [];
