@@ -1,6 +1,6 @@
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, conditionFor } from "../../lib/base/mod.ts";
 import { shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { handOverEvents } from "../events/departing_node.ts";
@@ -43,11 +43,23 @@ export function command(program: Program): AnyCommand {
       }
       for (const { name } of program.roles) await decommissionRole(program, agent, name, undefined);
       const eventProblem = await handOverEvents(agent, node, nodeId);
-      const warnings = [...onlyDataWarnings(kept, nodeId), ...await onlyAuthorityWarnings(agent, nodeId)];
+      const eventWarnings = eventProblem === undefined ? [] : [`${eventProblem}. ${await returnAdvice(agent)}`];
+      const warnings = [
+        ...eventWarnings,
+        ...onlyDataWarnings(kept, nodeId),
+        ...await onlyAuthorityWarnings(agent, nodeId),
+      ];
       await agent.leave();
       if (json) await printJson({ node, cluster, wasMember: true });
       say(`node ${node} has left cluster ${shortNodeId(cluster)}; \`cell join\` brings it back`);
-      if (eventProblem !== undefined) warn([`${eventProblem}. Waiting events are delivered after \`cell join\``]);
       warn(warnings);
     });
+}
+
+/** Says how the events that stay on the node reach the cluster's handlers after its return. */
+async function returnAdvice(agent: AgentClient): Promise<string> {
+  const keepsWaiting = await unlessTooOld(agent.unfitFor([conditionFor("0.4.0")])) === null;
+  if (keepsWaiting) return "Waiting events are delivered after `cell join`";
+  return "This older agent turns waiting events for other nodes into dead letters, which expire. " +
+    "After `cell join`, run `cell events retry --all`";
 }
