@@ -24,11 +24,13 @@ export class CopyPeers {
     const agent = (isBulk = false) => this.cluster.networkFor("copying data").remoteNodes.agentOf(node, isBulk);
     let keepsOrder = false;
     return {
-      async open(header, similar) {
+      async open({ failovers, ...header }, similar) {
         const isWorthIt = similar?.format === CHANGE_FORMAT &&
           similar.entries.size + similar.blocks >= DIFFERENCE_ITEMS_MIN;
         const digests = isWorthIt ? similar.digests : NO_DIGESTS;
-        const answer = await unlessTooOld(Array.fromAsync(agent().openCopyAs(service, header, CHANGE_FORMAT, digests)));
+        const args = [service, header, CHANGE_FORMAT, digests] as const;
+        let answer = failovers && await unlessTooOld(Array.fromAsync(agent().openCopyAfter(...args, [...failovers])));
+        answer ??= await unlessTooOld(Array.fromAsync(agent().openCopyAs(...args)));
         // Each agent with `openCopyAs` has `sendPiece` too.
         keepsOrder = answer !== undefined;
         const format = answer?.shift()?.[0] ?? FIRST_FORMAT;

@@ -56,6 +56,9 @@ export class DataLeases extends Ownership {
       async *openCopyAs(_caller, service, header, format, digests) {
         yield* (await load()).peers.openAs(service, header, format, digests);
       },
+      async *openCopyAfter(_caller, service, header, format, digests, failovers) {
+        yield* (await load()).peers.openAs(service, { ...header, failovers }, format, digests);
+      },
       async copyPoint(_caller, service) {
         const point = await (await load()).peers.followerOf(service).point();
         return point === undefined ? [] : [point];

@@ -318,6 +318,30 @@ test.each([false, true])("a former owner keeps its history only if its successor
   expect(owner.platter.forks).toBe(Number(isImage));
 });
 
+test.each(["a further failover", "a silent store"])("a former owner keeps its history despite %s", (event) => {
+  const { world, owner } = withImage({ copies: 3 });
+  const followers = world.nodes.filter((node) => node !== owner);
+  const images = followers.map(({ platter }) => platter.image());
+  const { stored } = world.store;
+  world.untilWritten();
+  world.run(15 * SECOND);
+  for (const node of world.nodes) node.cutPower();
+  world.store.stored = stored;
+  world.invariants.onUnnoticedImage(owner.platter.state!.history);
+  for (const [index, node] of followers.entries()) {
+    Object.assign(node.platter, images[index]);
+    node.startAgent();
+  }
+  world.untilWritten();
+  if (event === "a further failover") {
+    reboot(world.serving!);
+    world.untilWritten();
+  } else world.store.isDown = true;
+  owner.startAgent();
+  world.until(() => owner.platter.state!.role === "follower", "the former owner does not follow");
+  expect(owner.platter.forks).toBe(1);
+});
+
 test("even a recent image of a follower does not replace an owner that has shut down", () => {
   const { world, owner, follower } = withImage({ copies: 2 });
   restoreAfter(world, follower, 1 * SECOND, () => shutDown(world, owner));

@@ -55,6 +55,15 @@ const sessionHeader = {
   },
 } as const;
 const sessionParams = [{ name: "service", type: name }, { name: "header", type: sessionHeader }] as const;
+const tableParams = [{ name: "format", type: count }, { name: "digests", type: piece }] as const;
+const failover = {
+  kind: "object",
+  properties: {
+    copy: { type: name },
+    epoch: { type: count },
+    from: { type: { kind: "object", properties: { epoch: { type: count }, counter: { type: count } } } },
+  },
+} as const;
 const historyPoint = {
   kind: "object",
   properties: { history: { type: count }, epoch: { type: count }, counter: { type: count }, checksum: { type: name } },
@@ -357,7 +366,18 @@ export const PEER_METHODS = {
   openCopyAs: {
     since: "0.3.0",
     from: "manager",
-    params: [...sessionParams, { name: "format", type: count }, { name: "digests", type: piece }],
+    params: [...sessionParams, ...tableParams],
+    result: piece,
+    resultStream: true,
+  },
+  /** Like `openCopyAs`, with the data's last failovers. They show a former owner whether the caller lacks answered writes. */
+  openCopyAfter: {
+    since: "0.4.0",
+    from: "manager",
+    params: [...sessionParams, ...tableParams, {
+      name: "failovers",
+      type: { kind: "array", items: failover, maxItems: 16 },
+    }],
     result: piece,
     resultStream: true,
   },

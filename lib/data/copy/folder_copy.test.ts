@@ -26,6 +26,7 @@ import {
 import { type CopyState, SPANS_MAX } from "../replication/mod.ts";
 import { FolderCopy } from "./folder_copy.ts";
 import type { Takeover } from "./forks.ts";
+import { FormerOwner } from "./former_owner.ts";
 import { isFork, setAsideExcluded } from "./set_aside.ts";
 
 const FOLLOWER: CopyState = {
@@ -323,10 +324,23 @@ test("a former owner keeps its whole history, and no tail, if its successor has 
   const copy = await following();
   await commit(copy, [...file("a", "answered"), ...file("b", "unchanged")]);
   await copy.save({ ...FOLLOWER, role: "owner" });
-  table = await copy.follow({ ...FOLLOWER, id: "two", epoch: 2 }, "of an image", () => Promise.resolve(true));
+  table = await copy.follow({ ...FOLLOWER, id: "two", epoch: 2 }, "of an image", true);
   await commit(copy, file("a", "older"));
   expect(copy.setAside.map((path) => [isFork(path), read(path, "a"), read(path, "b")]))
     .toEqual([[true, "answered", "unchanged"]]);
+});
+
+test.each([1, 1001])("a former owner that fails to follow history %d keeps its own only once", async (history) => {
+  const copy = await following();
+  await commit(copy, file("a", "answered"));
+  await copy.save({ ...FOLLOWER, role: "owner" });
+  const follow = (): Promise<FileTable> => copy.follow({ ...FOLLOWER, id: "two", history, epoch: 1001 }, "", true);
+  {
+    using _sync = spyOn(FormerOwner.prototype, "makeDurable").mockRejectedValue(new Error("no sync"));
+    await expect(follow()).rejects.toThrow("no sync");
+  }
+  await follow();
+  expect(copy.setAside.map((path) => [isFork(path), read(path, "a")])).toEqual([[true, "answered"]]);
 });
 
 test("the longest log of sent positions survives a restart, and a damaged one is empty", async () => {

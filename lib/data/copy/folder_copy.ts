@@ -48,6 +48,8 @@ export class FolderCopy implements CopyDisk {
   readonly #formerOwner: FormerOwner;
   readonly #mutex = new KeyedMutex();
   #operation: Promise<void> | undefined;
+  /** The history that was set aside last. */
+  #kept: { readonly checksum: string; readonly folder: string } | undefined;
 
   constructor(private readonly options: FolderCopyOptions) {
     this.#stored = readCopyState(options.metaFolder);
@@ -116,11 +118,7 @@ export class FolderCopy implements CopyDisk {
     });
   }
 
-  follow(
-    state: CopyState,
-    setAsideUnless: string | undefined,
-    hasLostWrites?: () => Promise<boolean>,
-  ): Promise<FileTable> {
+  follow(state: CopyState, setAsideUnless: string | undefined, hasLostWrites = false): Promise<FileTable> {
     return this.#exclusively(async () => {
       const before = this.isIntact() ? this.#stored : undefined;
       const follower = await this.#load();
@@ -134,7 +132,7 @@ export class FolderCopy implements CopyDisk {
       const isKept = before !== undefined && !isSameHistory && await this.#keepFork(table, follower === undefined);
       const differs = !isKept && !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
         setAsideUnless !== (isSameHistory ? this.replicatedChecksum(table) : table.checksum);
-      const isLost = differs && isSameHistory && await hasLostWrites?.() === true;
+      const isLost = differs && isSameHistory && hasLostWrites;
       if (isLost) await this.#keepLostWrites(table);
       const kind = isSameHistory ? "tail" : "diverged";
       const setAsideIn = before?.setAsideIn ??
@@ -259,22 +257,28 @@ export class FolderCopy implements CopyDisk {
   }
 
   async #keepLostWrites(table: FileTable): Promise<void> {
+    await this.#keepWhole(table, "the owner's disk has lost");
+  }
+
+  /** Sets all files aside. An operation that fails afterwards is retried, and must not fill the disk with equal copies. */
+  async #keepWhole(table: FileTable, why: string): Promise<void> {
     const { folder, metaFolder, log } = this.options;
+    const { checksum } = table;
+    if (this.#kept?.checksum === checksum && existsSync(this.#kept.folder)) return;
     const target = await setAsideFork(folder, table, metaFolder);
-    log(`warn: its files on this node have writes that the owner's disk has lost, and were set aside in ${target}`);
+    this.#kept = { checksum, folder: target };
+    log(`warn: its files on this node have writes that ${why}, and were set aside in ${target}`);
   }
 
   /** Sets all files aside if a takeover lacks some of their writes. `isAssumed` decides if no takeover is known. */
   async #keepFork(table: FileTable, isAssumed: boolean): Promise<boolean> {
-    const { folder, metaFolder, takeovers, log } = this.options;
     const { role, history, epoch } = this.#stored!;
     const position = role === "follower"
       ? this.#loaded?.position
       : { epoch, counter: Number.MAX_SAFE_INTEGER, checksum: this.replicatedChecksum(table) };
     if (position === undefined || role === "detached" || table.entries.size === 0) return false;
-    if (!(isForked({ ...position, history }, await takeovers()) ?? isAssumed)) return false;
-    const target = await setAsideFork(folder, table, metaFolder);
-    log(`warn: its files on this node have writes that a takeover has left out, and were set aside in ${target}`);
+    if (!(isForked({ ...position, history }, await this.options.takeovers()) ?? isAssumed)) return false;
+    await this.#keepWhole(table, "a takeover has left out");
     return true;
   }
 

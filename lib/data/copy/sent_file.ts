@@ -15,6 +15,7 @@ const CHECKED_BYTES = SECTOR_BYTES - 4;
  */
 export class SentFile implements SentLog {
   spans: readonly Span[];
+  isInDoubt = false;
   readonly #mutex = new KeyedMutex();
 
   constructor(readonly path: string) {
@@ -24,13 +25,15 @@ export class SentFile implements SentLog {
   update(change: (spans: readonly Span[]) => readonly Span[]): Promise<void> {
     return this.#mutex.run("", async () => {
       const spans = change(this.spans);
-      if (spans === this.spans) return;
+      if (spans === this.spans && !this.isInDoubt) return;
       const isNew = !existsSync(this.path);
       await using file = await open(this.path, constants.O_WRONLY | constants.O_CREAT, 0o600);
+      this.isInDoubt = true;
       await file.write(encode(spans), 0, SECTOR_BYTES, 0);
       await file.datasync();
       if (isNew) syncPath(dirname(this.path));
       this.spans = spans;
+      this.isInDoubt = false;
     });
   }
 }

@@ -15,6 +15,7 @@ import {
   resumed,
   type StoredRecord,
   takenOver,
+  withFailover,
 } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
 import { reservationOf } from "./reservation.ts";
@@ -45,8 +46,8 @@ export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<
     const unusedEpoch = firstUnusedEpoch(record, disk.state);
     const next = takenOver(record, id);
     const from = record.phase === "owned" ? await disk.position() : undefined;
-    const failover = from && { copy: id, epoch: next.epoch, from: { epoch: from.epoch, counter: from.counter } };
-    return { ...await swap(ports, stored, onThisNode(ports, { ...next, ...failover && { failover } })), unusedEpoch };
+    const noted = from === undefined ? next : withFailover(next, from);
+    return { ...await swap(ports, stored, onThisNode(ports, noted)), unusedEpoch };
   }
   const dataId = stored.record?.dataId ?? disk.state?.dataId ?? ports.randomId();
   // Reuse the id of this node's data copy, because an earlier write of the ownership record with that id may still

@@ -1,7 +1,7 @@
 import { CellError, isDiskFull, KeyedMutex, Notifier, toCellError, withReason } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { HEARTBEAT_MS, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
-import type { CopyState, HistoryPoint } from "./owner_record.ts";
+import type { HistoryPoint } from "./owner_record.ts";
 import type { CopyMessage, CopyPeer, MessageOrder, ReplicaPorts, SessionHeader } from "./ports.ts";
 import { hasSuccessorGoneBack } from "./progress.ts";
 
@@ -83,7 +83,7 @@ export class Follower implements CopyPeer {
       const table = await disk.follow(
         { id, dataId, history, epoch, fence, role: "follower", isForced: false },
         mayDiverge ? startChecksum : undefined,
-        () => this.#hasLostWrites(before),
+        before !== undefined && hasSuccessorGoneBack(before, header),
       );
       this.#header = header;
       this.#heardAtMs = clock.steadyMs();
@@ -146,14 +146,6 @@ export class Follower implements CopyPeer {
       this.#isInSync = false;
       return Promise.resolve({ [Symbol.dispose]: () => void (this.#isPaused = false) });
     });
-  }
-
-  /** Whether this copy was the owner, and its successor has booted from an image that lacks answered writes. */
-  async #hasLostWrites(former: CopyState | undefined): Promise<boolean> {
-    if (former?.progress === undefined) return false;
-    // Writes may wait for this copy, so a silent store must not keep it from following.
-    const stored = await this.ports.store.read().catch(() => undefined);
-    return hasSuccessorGoneBack(former, stored?.record);
   }
 
   /** Runs `work` under the mutex. The error of a full disk gets a reason, so that the owner can name the cause. */

@@ -73,7 +73,7 @@ export class Owner implements LinkOwner {
     private readonly onSuperseded: () => void,
   ) {
     const { dataId, history, epoch, fence } = ports.disk.state!;
-    this.header = { dataId, history, epoch, fence, startChecksum };
+    this.header = { dataId, history, epoch, fence, startChecksum, failovers: record.failovers };
     this.record = record;
     this.#revision = revision ?? 0;
     this.#store = revision === undefined ? undefined : ports.store;

@@ -5,6 +5,8 @@ import type { DataSettings } from "../../package/mod.ts";
 export const NO_STORE = "";
 /** Why a copy from an older image of the disk may not own the data. */
 export const RESET_PROBLEM = "its disk has gone back to an earlier state, and other copies may have later writes";
+/** The record keeps this many failovers. They share one disk block with the spans of `recorded_spans.ts`. */
+const FAILOVERS_MAX = 3;
 
 /** The keys of `[cell.data]` that decide about ownership. */
 export type CopySettings =
@@ -54,8 +56,8 @@ export interface OwnerRecord {
   readonly reservedEpoch?: number | undefined;
   /** How far the copies have come at least, by their ids (`progress.ts`). An owner's counter is its `CopyState.ticket`. */
   readonly progress?: Readonly<Record<string, Progress>> | undefined;
-  /** The last failover, which the former owner compares with its `CopyState.progress`. */
-  readonly failover?: Failover | undefined;
+  /** The last failovers, oldest first. A former owner compares them with its `CopyState.progress`. */
+  readonly failovers?: readonly Failover[] | undefined;
   /** The positions that the owners may have sent in some epochs, oldest first (`recorded_spans.ts`). */
   readonly sent?: readonly Span[] | undefined;
   /**
@@ -249,6 +251,12 @@ export function takenOver(record: OwnerRecord, id: string): OwnerRecord {
     copy.id === id || copy.id !== record.owner || record.phase === "released"
   );
   return { ...record, epoch: record.epoch + 1, owner: id, inSync, isComplete: false, phase: "owned" };
+}
+
+/** Notes in a new owner's record that its copy was a follower at the position `from`. */
+export function withFailover(record: OwnerRecord, from: Progress): OwnerRecord {
+  const failover = { copy: record.owner, epoch: record.epoch, from: { epoch: from.epoch, counter: from.counter } };
+  return { ...record, failovers: [...record.failovers ?? [], failover].slice(-FAILOVERS_MAX) };
 }
 
 /** Returns the record with which the owner of reserved data begins its next epoch. */

@@ -36,6 +36,8 @@ export interface SessionHeader extends Pick<CopyState, "dataId" | "history" | "e
   readonly session: string;
   /** The checksum of the owner's copy when it took over, without excluded files; empty if it is not known. */
   readonly startChecksum: string;
+  /** See `OwnerRecord.failovers`. A node that has just booted may not reach the store yet. */
+  readonly failovers?: OwnerRecord["failovers"];
 }
 
 /**
@@ -80,7 +82,9 @@ export interface CopyPeer {
 export interface SentLog {
   /** The durable spans, oldest first. */
   readonly spans: readonly Span[];
-  /** Changes the spans durably. Calls run one after the other. */
+  /** Whether the disk may have other spans, because an update has begun and not succeeded. */
+  readonly isInDoubt?: boolean;
+  /** Changes the spans durably, or writes them again if `isInDoubt`. Calls run one after the other. */
   update(change: (spans: readonly Span[]) => readonly Span[]): Promise<void>;
 }
 
@@ -106,14 +110,10 @@ export interface CopyDisk {
   save(state: CopyState): Promise<void>;
   /**
    * Makes the copy a follower, and drops any unfinished batch. Unless the copy has the checksum `setAsideUnless`, the
-   * files that the next batch changes are set aside first, or all files if `hasLostWrites` says that the owner lacks
+   * files that the next batch changes are set aside first, or all files if `hasLostWrites`, which means that the owner lacks
    * answered ones. A damaged copy gets a new id.
    */
-  follow(
-    state: CopyState,
-    setAsideUnless: string | undefined,
-    hasLostWrites?: () => Promise<boolean>,
-  ): Promise<FileTable>;
+  follow(state: CopyState, setAsideUnless: string | undefined, hasLostWrites?: boolean): Promise<FileTable>;
   /** Stores part of a batch of file changes from the owner. Only the batch's last part has a `position`. */
   receive(changes: Uint8Array, position: Position | undefined): Promise<void>;
   /**

@@ -6,7 +6,7 @@
 import { SECOND } from "../../base/mod.ts";
 import type { CopyLink } from "./copy_link.ts";
 import type { CopyState, OwnerRecord, Progress } from "./owner_record.ts";
-import type { CopyDisk } from "./ports.ts";
+import type { CopyDisk, SessionHeader } from "./ports.ts";
 
 /** A busy owner writes to the store this often. An image that is younger at the owner's crash may go unnoticed. */
 export const PROGRESS_MS: number = 10 * SECOND;
@@ -34,12 +34,12 @@ export async function isBehindRecord(disk: CopyDisk, record: OwnerRecord | undef
   return own === undefined || isBefore(own, entry);
 }
 
-/** Whether a follower has taken over from a former owner, with less than that owner had seen on the follower's disk. */
-export function hasSuccessorGoneBack(former: CopyState, record: OwnerRecord | undefined): boolean {
-  const failover = record?.history === former.history ? record.failover : undefined;
-  if (failover === undefined || failover.epoch <= former.epoch) return false;
-  const entry = former.progress?.[failover.copy];
-  return entry !== undefined && isBefore(failover.from, entry);
+/** Whether a follower has taken over after a former owner, with less than that owner had seen on the follower's disk. */
+export function hasSuccessorGoneBack(former: CopyState, { history, failovers = [] }: SessionHeader): boolean {
+  return history === former.history && failovers.some(({ copy, epoch, from }) => {
+    const entry = former.progress?.[copy];
+    return epoch > former.epoch && entry !== undefined && isBefore(from, entry);
+  });
 }
 
 function isBefore(one: Progress, other: Progress): boolean {

@@ -7,7 +7,7 @@ import type { OwnerRecord, Position, Span } from "./owner_record.ts";
 import { SPANS_MAX } from "./sent_log.ts";
 
 /** So many epochs let a reservation fit into the one block that an owner keeps for a full disk. */
-const EPOCHS_MAX = 32;
+const EPOCHS_MAX = 29;
 
 /** Returns the record's spans with the finished epochs of an owner's log, and with the `current` one. */
 export function withLog(recorded: readonly Span[], log: readonly Span[], current: Span): Span[] {

@@ -97,8 +97,8 @@ export class BatchCounters {
   async #log(span: Span, counter: number): Promise<void> {
     const { sent } = this.ports.disk;
     this.#highest = Math.max(this.#highest, counter);
-    // While the log is trimmed, `sent.spans` still has the longer span.
-    if (!this.#isTrimming && covers(sent.spans, span.epoch, span.last)) return;
+    // During a trim, and after a failed one, `sent.spans` has the longer span while the disk may have the shorter one.
+    if (!this.#isTrimming && !sent.isInDoubt && covers(sent.spans, span.epoch, span.last)) return;
     await this.capture.syncToDisk();
     await sent.update((spans) => withSpan(spans, span));
   }

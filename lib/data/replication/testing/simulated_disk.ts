@@ -90,12 +90,8 @@ export class SimulatedDisk implements CopyDisk {
     return this.#write(() => void (this.platter.state = state));
   }
 
-  async follow(
-    state: CopyState,
-    setAsideUnless: string | undefined,
-    hasLostWrites?: () => Promise<boolean>,
-  ): Promise<FileTable> {
-    if (setAsideUnless !== undefined && await hasLostWrites?.()) await this.keepHistory();
+  async follow(state: CopyState, setAsideUnless: string | undefined, hasLostWrites = false): Promise<FileTable> {
+    if (setAsideUnless !== undefined && hasLostWrites) await this.keepHistory();
     return await this.#write(() => {
       if (setAsideUnless !== undefined) this.platter.setAside = this.platter.setAside.union(this.platter.rows);
       const { state: before, rows } = this.platter;
