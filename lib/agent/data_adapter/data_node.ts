@@ -91,6 +91,9 @@ export class DataNode implements DataApi {
     const isDiskFull = (): boolean => !hungDisks().has(service) && hasFullDisk(folder);
     const ports = { ...this.#portsOf(service), disk, isDiskFull, settings, log };
     const replica = new Replica(ports, hasLeasedWorker(service));
+    // A copy's first state creates both paths, and no backup has them. A user may have deleted one.
+    const mayHaveBeenCopy = (): boolean =>
+      existsSync(metaFolder) || hungDisks().has(service) || existsSync(join(folder, ID_FILE));
     const copy: LocalCopy & Copy = {
       service,
       folder,
@@ -110,8 +113,8 @@ export class DataNode implements DataApi {
           : null;
       },
       hasFiles: () => hungDisks().has(service) || namesIfReadable(folder).some((name) => name !== ID_FILE),
-      // The time of a restore stays in the home, and a copy's first state creates `metaFolder`.
-      isRestored: () => !existsSync(metaFolder) && this.options.restoredDataAt(service) !== undefined,
+      // The time of a restore stays in the home until the next restore.
+      isRestored: () => this.options.restoredDataAt(service) !== undefined && !mayHaveBeenCopy(),
       isReplacing: () => this.transfers.isReplacing(service),
     };
     this.#copies.set(service, copy);

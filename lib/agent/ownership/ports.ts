@@ -46,7 +46,7 @@ export interface Copy {
   };
   /** Whether the folder has files of the service. */
   hasFiles(): boolean;
-  /** Whether those files come from the cluster's backup, and have not been a copy since. */
+  /** Whether the last restore has filled the folder, and neither the folder nor the home has traces of a copy. */
   isRestored(): boolean;
   /** Whether a command is replacing the files. */
   isReplacing(): boolean;
