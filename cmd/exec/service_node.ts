@@ -47,7 +47,10 @@ async function isCopied(agent: AgentClient, service: string): Promise<boolean> {
     await agent.dataStatus(service);
     return true;
   } catch (error) {
-    if (toCellError(error).code === "NOT_FOUND") return false;
+    const { code } = toCellError(error);
+    if (code === "NOT_FOUND") return false;
+    // This node cannot read its own copy, as on a disk that hangs. Another node may own the data all the same.
+    if (code === "FAILED_PRECONDITION") return true;
     throw error;
   }
 }
