@@ -44,17 +44,19 @@ export class NodeFindings {
     const { services, network } = this.agent.status();
     const instances = this.local.instances();
     const ofStates = stateFindings(services, instances.map(withError), network);
-    const [ofGateway, ofStore, ofPrograms, ofAgent, ofSecrets = [], gateways, unsaved = [], ofHostPaths] = await Promise
-      .all([
-        this.#gateway.ask(instances),
-        storeFindings(instances),
-        programFindings(instances),
-        this.agent.findings(),
-        answerWithin(secretFindings(this.local), SEALED_MS_MAX),
-        answerWithin(deployedGateways(this.local), SEALED_MS_MAX),
-        answerWithin(this.#unsaved.of(supervisor.core.instances()), SEARCH_MS_MAX),
-        hostPathFindings(instances),
-      ]);
+    const [ofGateway, ofStore, ofPrograms, ofAgent, ofSecrets = [], gateways, unsaved = [], ofHostPaths, filling] =
+      await Promise
+        .all([
+          this.#gateway.ask(instances),
+          storeFindings(instances),
+          programFindings(instances),
+          this.agent.findings(),
+          answerWithin(secretFindings(this.local), SEALED_MS_MAX),
+          answerWithin(deployedGateways(this.local), SEALED_MS_MAX),
+          answerWithin(this.#unsaved.of(supervisor.core.instances()), SEARCH_MS_MAX),
+          hostPathFindings(instances),
+          this.#disks.findings(performance.now()),
+        ]);
     // A stranger's code must not fail this machine's health, or block its upgrade. `cell lend` shows its state.
     const isOfOwner = ({ service }: Finding): boolean => {
       const stored = service === undefined ? undefined : supervisor.deployed.get(service);
@@ -77,7 +79,7 @@ export class NodeFindings {
       ...ofSecrets,
       ...diskFindings(),
       ...hungDiskFindings(),
-      ...this.#disks.findings(performance.now()),
+      ...filling,
       ...gateways === undefined ? [] : await settingFindings(nodeFile(), { isNetworkOn, gateways, ofGateway }),
     ].filter(isOfOwner).map(withRule);
   }
