@@ -75,7 +75,10 @@ test.skipIf(whyNoHomeStage() !== undefined || lacksFuse)(
       await until(() => !ann.pids().includes(pid), "the frozen agent to end");
       await ann.up();
       expect(await hungFolders(ann)).toEqual([folder]);
+      await ann.ok(["restart", "nucleus"]);
+      expect(await hungFolders(ann)).toEqual([folder]);
       await untilInSync(ann, "notes");
+      await ann.ok(["exec", "photos", "--", "test", "-f", "before"]);
       await ann.call("photos", "put", "meanwhile");
     }
 

@@ -4,7 +4,7 @@ import type { NodeStatus } from "../../service/agent_api/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
 import type { AgentProcess } from "../api/mod.ts";
 import { assertRestoreFinished, recoverRestore } from "../backup/mod.ts";
-import { assertNetworkStarts, findHungDisks } from "../health/mod.ts";
+import { assertNetworkStarts, findHungDisks, suspectAllDisks, suspectOnlyHungDisks } from "../health/mod.ts";
 import { evictStaleAgents } from "../process/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
@@ -57,7 +57,11 @@ export class Agent implements AgentProcess {
   ) {
     const rolesRenewed = (): Promise<void> => this.#lifecycle.settled();
     this.parts = new AgentParts({ ...options, agent: this, claim: host.claim, settings, store, rolesRenewed });
-    this.#lifecycle = new Lifecycle(phasesOf(this.parts));
+    this.#lifecycle = new Lifecycle({
+      // The lowest phase ends last, so an agent that freezes on its way out leaves all disks suspect.
+      disks: [{ pause: suspectOnlyHungDisks, resume: suspectAllDisks, stop: suspectOnlyHungDisks }],
+      ...phasesOf(this.parts),
+    });
   }
 
   get heartbeatMs(): number {

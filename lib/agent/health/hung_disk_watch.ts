@@ -2,11 +2,15 @@
  * Keeps a starting agent away from the data folders whose disks hang, such as a lost NAS. Such a disk freezes a running
  * agent until systemd's watchdog replaces it, and would freeze each further agent in the same way.
  *
+ * A sleeping disk is just as silent for some seconds, and the service on a silent disk stops. So an agent that ends in
+ * order leaves its successor only the disks that it knows to hang.
+ *
  * Child processes ask the disks. A call of `node:fs/promises` would occupy one of the runtime's few threads for good.
  */
+import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { answerWithin, orElse, SECOND } from "../../base/mod.ts";
-import { COPY_ID_FILE, home, hungDisks, ownDataDisks, setHungDisk } from "../../host/home/mod.ts";
+import { answerWithin, orElse, SECOND, succeeds } from "../../base/mod.ts";
+import { COPY_ID_FILE, home, hungDisks, ownDataDisks, readJson, setHungDisk, writeJson } from "../../host/home/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 
 /** A disk that takes longer would cost the services their leases. It counts as hung only until it answers. */
@@ -14,9 +18,23 @@ const ANSWER_MS_MAX = 5 * SECOND;
 /** A probe begins anew after this time, because it stays with its old disk when a user unmounts that. */
 const PROBE_MS_MAX = 15 * SECOND;
 
-/** Asks each data folder that has a disk of its own. Resolves when each has answered, or is among `hungDisks`. */
+const FORMAT = 1;
+
+/** An agent's note of the services whose disks the next agent has to ask. */
+interface Suspects {
+  readonly format: unknown;
+  readonly services: "all" | readonly string[];
+}
+
+/**
+ * Asks the data folders that have a disk of their own, and may have frozen the previous agent. Resolves when each has
+ * answered, or is among `hungDisks`.
+ */
 export async function findHungDisks(log: (line: string) => void): Promise<void> {
-  await Promise.all([...ownDataDisks()].map(async ([service, mountPoint]) => {
+  const suspects = readJson(suspectsFile(), ({ format, services }: Suspects) => format === FORMAT ? services : "all");
+  suspectAllDisks();
+  const disks = [...ownDataDisks()].filter(([service]) => suspects === "all" || suspects?.includes(service));
+  await Promise.all(disks.map(async ([service, mountPoint]) => {
     const answered = untilAnswered(folderOf(service));
     if (await answerWithin(answered.then(() => true), ANSWER_MS_MAX)) return;
     setHungDisk(service, mountPoint);
@@ -28,6 +46,17 @@ export async function findHungDisks(log: (line: string) => void): Promise<void> 
   }));
 }
 
+/** Makes the next agent ask all disks, in case that this one freezes. Never throws. */
+export function suspectAllDisks(): void {
+  writeSuspects("all");
+}
+
+/** Makes the next agent ask only `hungDisks`. Call it last before an orderly end or an `exec`. Never throws. */
+export function suspectOnlyHungDisks(): void {
+  if (hungDisks().size > 0) writeSuspects([...hungDisks().keys()]);
+  else succeeds(() => rmSync(suspectsFile(), { force: true }));
+}
+
 /** Returns a finding for each of `hungDisks`. */
 export function hungDiskFindings(): KnownFinding[] {
   return [...hungDisks()].map(([service, mountPoint]) => ({
@@ -36,6 +65,16 @@ export function hungDiskFindings(): KnownFinding[] {
     subject: folderOf(service),
     text: hangText(service, mountPoint),
   }));
+}
+
+function writeSuspects(services: Suspects["services"]): void {
+  // An agent also runs on a full or read-only disk.
+  succeeds(() => writeJson(suspectsFile(), { format: FORMAT, services } satisfies Suspects, { isSynced: false }));
+}
+
+function suspectsFile(): string {
+  // `runDirectory` would recreate a home that was removed.
+  return join(home(), "run", ".suspect-disks");
 }
 
 function hangText(service: string, mountPoint: string): string {

@@ -10,7 +10,7 @@
  */
 export { hasFullDisk } from "./disk_findings.ts";
 export { askGatewayRequests } from "./gateway_requests.ts";
-export { findHungDisks } from "./hung_disk_watch.ts";
+export { findHungDisks, suspectAllDisks, suspectOnlyHungDisks } from "./hung_disk_watch.ts";
 export { LookService } from "./look_service.ts";
 export { machineUsage } from "./machine_usage.ts";
 export { NodeFindings } from "./node_findings.ts";
