@@ -15,6 +15,9 @@ import { toolsFolder } from "./tools_folder.ts";
 
 type Files = Record<string, string>;
 
+/** `process.execPath` does not do, because that file is called `bun.exe`. */
+const PINNED_BUN_FOLDER = join(import.meta.dir, "../../../node_modules/.bin");
+
 const JAVA = {
   "src/main/java/com/example/App.java": `package com.example;
 import com.sun.net.httpserver.HttpServer;
@@ -108,7 +111,7 @@ describe("an imported project serves its latest code", () => {
 
   async function deployTwice(name: string, files: Files): Promise<void> {
     const folders = [`${toolsFolder("conda")}/env/bin`, `${toolsFolder("npm")}/node_modules/.bin`];
-    const PATH = [process.env["PATH"], ...folders, dirname(process.execPath)].join(":");
+    const PATH = [process.env["PATH"], ...folders, PINNED_BUN_FOLDER].join(":");
     // The package managers need the user's mirrors and caches.
     const options = { cwd: join(node.folder, name), env: { ...process.env, CELL_HOME: node.home, PATH } };
     for (const word of ["first", "second"]) {
