@@ -4,6 +4,7 @@ import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { CellError, KIB, SECOND } from "../../base/mod.ts";
 import type { SiteAnswer } from "../../service/agent_api/mod.ts";
+import { DEPLOY_USER_AGENT } from "../../service/proxy_protocol/mod.ts";
 import { descriptorOf } from "../../host/sys/mod.ts";
 import { visitMarkFile } from "../../host/home/mod.ts";
 
@@ -33,7 +34,7 @@ export async function visitGateway(request: GatewayRequest, timeoutMs: number = 
     ? connectTls({ host: address, port, servername: host, rejectUnauthorized: false })
     : connect({ host: address, port });
   const authority = port === (isSecure ? 443 : 80) ? host : `${host}:${port}`;
-  const headers = [`Host: ${authority}`, "User-Agent: cell-deploy", "Accept: */*", "Connection: close"];
+  const headers = [`Host: ${authority}`, `User-Agent: ${DEPLOY_USER_AGENT}`, "Accept: */*", "Connection: close"];
   const { promise, resolve, reject } = Promise.withResolvers<string>();
   const late = new CellError("DEADLINE_EXCEEDED", `no answer within ${timeoutMs / SECOND} s`);
   const timer = setTimeout(() => reject(late), timeoutMs);

@@ -5,6 +5,7 @@ import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { tracerFromEnvironment } from "../../rpc/tracing/mod.ts";
 import { EMPTY_GRANT, type Gate } from "../access/mod.ts";
 import { DEV_VARIABLE } from "../../service/agent_api/mod.ts";
+import { isDeployVisit } from "../../service/proxy_protocol/mod.ts";
 import { causedBy, errorResponse, HttpError, quoted, refusal, RequestRecorder } from "../http_mapping/mod.ts";
 import type { Gateway, StartedPart } from "../context/mod.ts";
 import { serveOpenApi } from "../openapi/mod.ts";
@@ -163,7 +164,9 @@ class Dispatcher {
     } catch (error) {
       response = errorResponse(error);
     }
-    this.gateway.requests.onAnswer(site.service, response?.status ?? UPGRADED);
+    if (!isDeployVisit(request, () => server.requestIP(request)?.address)) {
+      this.gateway.requests.onAnswer(site.service, response?.status ?? UPGRADED);
+    }
     return response && this.proxy.finish(request, response, site);
   }
 

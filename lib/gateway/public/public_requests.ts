@@ -1,7 +1,7 @@
 import { LineQuota, MIB, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { AccessLogs } from "../../host/logs/mod.ts";
 import { networkOf } from "../../net/tls/mod.ts";
-import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
+import { isDeployVisit, type RequestHead } from "../../service/proxy_protocol/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import { type RequestTarget, requestTarget, type SiteServing } from "../http/mod.ts";
 import { causedBy, requestIdOf } from "../http_mapping/mod.ts";
@@ -170,7 +170,7 @@ export class PublicRequests {
   /** Counts and logs a request. One that belongs to no service goes to the gateway's own access log. */
   #record({ request, match, head, authority, target }: Visit, status: number, durationMs: number): void {
     const service = match?.site?.service;
-    this.gateway.requests.onAnswer(service ?? "", status);
+    if (!isDeployVisit(request, () => head.address)) this.gateway.requests.onAnswer(service ?? "", status);
     this.#logs.add(service ?? this.gateway.name, {
       address: head.address,
       method: head.method,

@@ -31,5 +31,6 @@ export { EXPOSED_PORTS_MAX, OUT_MS_MAX, type ProgramReport, programReportIn } fr
 export { type Crash, CRASHES_MAX, type SidecarReport } from "./sidecar_report.ts";
 export { programEvents, programSchema } from "./program_schema.ts";
 export { failureIn, withFailure } from "./failure_header.ts";
+export * from "./deploy_visit.ts";
 export * from "./guard_headers.ts";
 export * from "./upgrades.ts";
