@@ -312,6 +312,21 @@ test.each(
   expect(kept.map(({ checksum }) => checksum)).toEqual(isKept ? [table.checksum] : []);
 });
 
+test.each([
+  [1001, 0],
+  [2001, 1],
+])(
+  "a follower that was behind the takeover of history 1001 and follows %d sets %d folders aside",
+  async (history, count) => {
+    const copy = await following();
+    await commit(copy, file("a", "1"));
+    takeovers = [{ history: 1001, from: { ...(await copy.position())!, history: 1, counter: 9, checksum: "0" } }];
+    await copy.follow({ ...FOLLOWER, history, epoch: history }, "0");
+    await commit(copy, [{ kind: "remove", path: "a" }]);
+    expect(copy.setAside).toHaveLength(count);
+  },
+);
+
 test("a follower keeps its whole history on request", async () => {
   const copy = await following();
   await commit(copy, file("a", "answered"));

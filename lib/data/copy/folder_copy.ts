@@ -130,7 +130,9 @@ export class FolderCopy implements CopyDisk {
       const { table } = follower ?? scanned!;
       // A takeover on an older node leaves no record, so a former owner assumes that it has further writes.
       const isKept = before !== undefined && !isSameHistory && await this.#keepFork(table, follower === undefined);
-      const differs = !isKept && !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
+      const isBehind = !isKept && before?.role === "follower" && !isSameHistory &&
+        await this.#isBehindTakeover(state.history);
+      const differs = !isKept && !isBehind && !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
         setAsideUnless !== (isSameHistory ? this.replicatedChecksum(table) : table.checksum);
       const isLost = differs && isSameHistory && hasLostWrites;
       if (isLost) await this.#keepLostWrites(table);
@@ -280,6 +282,14 @@ export class FolderCopy implements CopyDisk {
     if (!(isForked({ ...position, history }, await this.options.takeovers()) ?? isAssumed)) return false;
     await this.#keepWhole(table, "a takeover has left out");
     return true;
+  }
+
+  /** Whether the takeover that began `history` has all writes of this follower, whose files then are merely older. */
+  async #isBehindTakeover(history: number): Promise<boolean> {
+    const position = this.#loaded?.position;
+    if (position === undefined) return false;
+    const takeovers = (await this.options.takeovers()).filter((one) => one.history === history);
+    return isForked({ ...position, history: this.#stored!.history }, takeovers) === false;
   }
 
   async #prepare(loaded: Loaded): Promise<void> {
