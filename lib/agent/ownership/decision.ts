@@ -20,7 +20,9 @@ export interface Facts {
   readonly isHeld: boolean;
   /** Whether a user has stopped the service. */
   readonly isStopped: boolean;
-  readonly replica: Pick<Copy["replica"], "wantsLease" | "mayRun" | "mustStay" | "exemption" | "owner"> | undefined;
+  readonly replica:
+    | Pick<Copy["replica"], "wantsLease" | "mayRun" | "mustStay" | "exemption" | "owner" | "mustAskStore">
+    | undefined;
 }
 
 /** What this node does about one service. An undefined field leaves things as they are. */
@@ -97,7 +99,7 @@ function withCopies({ isChosen, isHeld, isStopped, replica }: Facts): Decision {
 function withoutCopies({ isChosen, replica }: Facts): Decision {
   // The last owner needs the lease until the copies have its last writes.
   if (replica?.owner) return { placement: "unused", ...leaseOf(replica), mayRun: false };
-  return { placement: "unused", wantsLease: isChosen, exemption: "if alone", mayRun: true };
+  return { placement: "unused", wantsLease: isChosen, exemption: "if alone", mayRun: !replica?.mustAskStore };
 }
 
 function leaseOf({ wantsLease, exemption }: NonNullable<Facts["replica"]>): Pick<Decision, "wantsLease" | "exemption"> {

@@ -18,7 +18,10 @@ function withThreeCopies(options: Partial<WorldOptions> = {}): World {
 }
 
 test("with failover_after, a storm loses no answered write, two owners never answer, and the service returns", () => {
-  forEachSeed({ file: import.meta.path, test: "a storm loses", count: seedCount(1, 100, 1000) }, shortLeaseStorm);
+  forEachSeed(
+    { file: import.meta.path, test: "a storm loses", count: seedCount(1, 100, 1000), regressions: [20] },
+    shortLeaseStorm,
+  );
 }, SOAK_LIMIT_MS);
 
 test.each([["lan", LAN], ["wan", WAN]])(

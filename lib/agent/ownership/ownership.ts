@@ -169,7 +169,7 @@ export class Ownership implements FleetLeases {
       const why = "its data is still being copied, and this release has no [cell.data]";
       throw new CellError("FAILED_PRECONDITION", `${why}. If an older cell has deployed it: cell rollback ${service}`);
     }
-    const isBehind = role === "follower" ||
+    const isBehind = role === "follower" || copy.replica.isOvertaken ||
       otherCopies(service, this.ports.placement()).some(({ epoch }) => epoch > copy.replica.hint!.epoch);
     if (isInterrupted(copy) || (isBehind && copy.disk.isIntact() && copy.hasFiles())) {
       const advice = "Deploy it with [cell.data], or on the node that owned the data. " +

@@ -25,6 +25,8 @@ export interface Copy {
     readonly wantsLease: boolean;
     readonly mayRun: boolean;
     readonly mustStay: boolean;
+    readonly mustAskStore: boolean;
+    readonly isOvertaken: boolean;
     readonly exemption: Exemption | undefined;
     readonly isPreparing: boolean;
     readonly isLastOwner: boolean;

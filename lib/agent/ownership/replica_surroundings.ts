@@ -68,7 +68,7 @@ export function surroundingsOf(service: string, ports: OwnershipPorts, onChange:
       // A dropped replica may still call this while it finishes its last operation.
       if (replica === undefined) return;
       const { hint, mayRun, mustStay, wantsLease, exemption, problem, isPreparing, isLastOwner, owner } = replica;
-      const flags = [mayRun, mustStay, wantsLease, isPreparing, isLastOwner, !owner];
+      const flags = [mayRun, mustStay, wantsLease, isPreparing, isLastOwner, replica.mustAskStore, !owner];
       const state = JSON.stringify([hint, exemption, problem, flags]);
       if (state === published) return;
       published = state;

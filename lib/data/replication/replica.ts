@@ -54,6 +54,8 @@ export class Replica {
   #judgedId: string | undefined;
   /** The store's last answer; undefined after a failed step. */
   #stored: StoredRecord | undefined;
+  /** The fencing token that this node had when it last asked the store while another node was chosen. */
+  #askedWithFence: number | undefined;
   #placement: Placement;
   /** Whether this node was interrupted as the owner, so that its folder may have lost writes that were not synced. */
   #hasCrashed: boolean;
@@ -112,6 +114,24 @@ export class Replica {
     const { state } = this.ports.disk;
     if (record === undefined || state === undefined || record.store !== this.#stored?.store) return false;
     return record.owner === state.id && record.epoch >= state.epoch;
+  }
+
+  /** Whether the store's last answer names a later owner than this copy has known. */
+  get isOvertaken(): boolean {
+    const record = this.#stored?.record;
+    const { state } = this.ports.disk;
+    if (record === undefined || state === undefined || record.store !== this.#stored?.store) return false;
+    return record.owner !== state.id && record.epoch > state.epoch;
+  }
+
+  /**
+   * Whether this former owner has got the lease, and has not asked the store since. Another node may have owned the data
+   * in between, of which gossip can tell only seconds later.
+   */
+  get mustAskStore(): boolean {
+    const { disk, leaseState, fence } = this.ports;
+    if (disk.state?.role !== "released" || leaseState() === "none" || fence() === undefined) return false;
+    return this.#stored === undefined || this.#askedWithFence !== fence();
   }
 
   get hint(): Hint | undefined {
@@ -257,7 +277,9 @@ export class Replica {
       this.#judgedId = disk.state.id;
       return;
     }
+    const fence = this.ports.fence();
     const stored = await store.read();
+    this.#askedWithFence = fence;
     this.#mayOwn(stored);
     if (disk.state.role === "detached") {
       return this.#placement === "unused" ? await recordDetachment(this.ports, stored) : undefined;
