@@ -402,8 +402,8 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "backup",
     group: "Node",
-    usage: "backup --to PLACE|FILE",
-    summary: "back the cluster up, or this node in one file",
+    usage: "backup FILE | --to PLACE",
+    summary: "save this node and its services in one file",
     operands: ["file"],
     remote: "client",
     load: () => import("../node/backup.ts"),
@@ -411,7 +411,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "restore",
     group: "Node",
-    usage: "restore PLACE|FILE",
+    usage: "restore FILE | PLACE",
     summary: "restore this node from a backup",
     operands: ["file"],
     remote: placeOfRestore,
@@ -502,7 +502,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     name: "secret",
     group: "Cluster",
     isEssential: true,
-    usage: "secret set|import|ls|rm",
+    usage: "secret set|ls|rm SERVICE",
     summary: "give a service passwords and keys",
     operands: ["action"],
     remote: "client",
@@ -549,7 +549,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "check",
     group: "Development",
-    usage: "check [FILE...]",
+    usage: "check FILE...",
     summary: "check types, and calls of services as they run",
     operands: ["file"],
     operandsRepeat: true,
