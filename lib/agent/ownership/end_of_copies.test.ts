@@ -141,3 +141,14 @@ test("a former owner does not start without [cell.data] on files from before a m
   expect(home.platter.state?.role).toBe("released");
   expect(() => home.agent!.ownership.beforeUncopiedStart(SERVICE)).toThrow("may be outdated");
 });
+
+test("the store tells a former owner of the next one", () => {
+  const { world, home, follower } = untilCopied(newWorld());
+  const isOvertaken = ({ agent }: SimulatedNode): boolean => agent!.replica().isOvertaken;
+  expect(isOvertaken(home)).toBe(false);
+  home.member.move(SERVICE, home.member, follower.member);
+  world.until(() => follower.permit !== undefined, "the lease does not move", MINUTE, 1 * MS);
+  world.cut(follower, home);
+  world.run(10 * SECOND);
+  expect([isOvertaken(home), isOvertaken(follower)]).toEqual([true, false]);
+});
