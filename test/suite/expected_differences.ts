@@ -43,5 +43,9 @@ export const EXPECTED_DIFFERENCES: Readonly<Record<string, readonly Difference[]
     titles: ["the binary lists every page for users under a topic of its own"],
     reason: "The manual has new pages, and the test allows only those of its own commit.",
   }],
-  "86dc0e4e": [],
+  "86dc0e4e": [{
+    file: "cmd/guide/guide.test.ts",
+    titles: ["the binary lists every page for users under a topic of its own"],
+    reason: "It compares the topics with the release's own pages. Today's binary has all of them, and further ones.",
+  }],
 };
