@@ -43,8 +43,7 @@ export function command({ roles }: Program): AnyCommand {
       ["cell rollback hello --to 4", "one of those that --list shows"],
       ["cell rollback .", "the last deploy of an application"],
     ],
-    notes:
-      "Code and variables go back; on one node also scaling rules and the swap mode.\nThe number of instances and the secrets stay.",
+    notes: "Code and variables go back. The number of instances and the secrets stay.",
   })
     .argument(
       "<service>",
