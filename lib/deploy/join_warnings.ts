@@ -1,4 +1,4 @@
-/** What a new member means for the data that the cluster already has, since it will get copies. */
+/** The warnings that `cell join` and `cell setup --join` print, because the new node gets copies of the services' data. */
 import { SECOND } from "../base/mod.ts";
 import type { Member } from "../service/agent_api/mod.ts";
 import { type AgentClient, answeringMembers, answerOrWarning, askNodes } from "../service/agent_client/mod.ts";

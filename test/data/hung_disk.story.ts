@@ -4,6 +4,7 @@ import { expect, test } from "bun:test";
 import { closeSync, mkdirSync, openSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE, succeeds } from "../../lib/base/mod.ts";
+import { skipsWithout } from "../../lib/base/testing/mod.ts";
 import type { Finding, OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until, untilAnswered, whyNoHomeStage } from "../harness/mod.ts";
 import { untilVoting } from "../release/previous/store_member_controls.ts";
@@ -12,7 +13,9 @@ const FILES = `import { readdirSync, writeFileSync } from "node:fs";
 export function put(name: string): void { writeFileSync(name, name); }
 export const list = (): string[] => readdirSync(".").filter((name) => !name.startsWith(".")).sort();`;
 
-const lacksFuse = !succeeds(() => closeSync(openSync("/dev/fuse", "r+")));
+function lacksFuse(): boolean {
+  return !succeeds(() => closeSync(openSync("/dev/fuse", "r+"))) && skipsWithout("/dev/fuse");
+}
 
 /** Covers a folder with a file system whose server never answers, until the result is disposed of. */
 async function hang(folder: string): Promise<AsyncDisposable> {
@@ -39,7 +42,7 @@ async function hungFolders(node: ClusterNode): Promise<(string | undefined)[]> {
   return findings.filter(({ code }) => code === "disk-hung").map(({ subject }) => subject);
 }
 
-test.skipIf(whyNoHomeStage() !== undefined || lacksFuse)(
+test.skipIf(whyNoHomeStage() !== undefined || lacksFuse())(
   "the agent that replaces a frozen one names the folder, and does without it until it answers",
   async () => {
     await using cluster = TestCluster.ofHomes({ ann: {}, bob: {}, cid: {} });
