@@ -22,6 +22,7 @@ const FEATURES = {
   species: { label: "_species", name: "--parallel and --canary" },
   "0.3.0": { label: "_format8", name: "this release, which needs Cell 0.3.0", format: 8 },
   "0.4.0": { label: "_format9", name: "this release, which needs Cell 0.4.0", format: 9 },
+  "0.5.0": { label: "_format10", name: "this release, which needs Cell 0.5.0", format: 10 },
 } satisfies Record<string, Feature>;
 const ROWS = Object.values<Feature>(FEATURES).map((row) => ({ ...row, condition: `${row.label}=1` }));
 

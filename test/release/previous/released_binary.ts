@@ -24,13 +24,17 @@ const HASHES = {
   "fdf4ef19": "fdf4ef19a2e8debe11fce8292fd93bdbca853ee2",
   "cfcee229": "cfcee229243e15ac7b3354cde477212615bc48e7",
   "86dc0e4e": "86dc0e4e925370650fc24c04a42ba4ef28993a41",
+  "42dcd9bb9": "42dcd9bb945a4fd32b3bcb47ac40dbe763b728a6",
 } as const;
 
-/** A commit that was released. The first two both call themselves 0.1.0, cfcee229 is 0.2.0, and 86dc0e4e is 0.3.0. */
+/**
+ * A commit that was released. The first two both call themselves 0.1.0, cfcee229 is 0.2.0, 86dc0e4e is 0.3.0, and
+ * 42dcd9bb9 is 0.4.0.
+ */
 export type ReleasedCommit = keyof typeof HASHES;
 
 /** All released commits, the oldest first. */
-export const RELEASED_COMMITS: readonly ReleasedCommit[] = ["5e40779", "fdf4ef19", "cfcee229", "86dc0e4e"];
+export const RELEASED_COMMITS: readonly ReleasedCommit[] = ["5e40779", "fdf4ef19", "cfcee229", "86dc0e4e", "42dcd9bb9"];
 
 /** The release that the stories in `../newest` run with. */
 export const NEWEST_RELEASE: ReleasedCommit = RELEASED_COMMITS.at(-1)!;
