@@ -13,6 +13,7 @@ import { collect } from "../options/repeatable.ts";
 /** The options of `cell deploy` and `cell swap`. */
 export interface DeployFlags extends TargetOptions, EnvOptions {
   json?: true | undefined;
+  yes?: true | undefined;
 }
 
 /** The maximum value of `--observe`. */
@@ -25,6 +26,7 @@ export function addReleaseOptions<Command extends AnyCommand>(command: Command, 
     .option("--env-file <file>", "like --env: NAME=VALUE lines of a file; repeatable; --env wins", collect)
     .option("--parallel", "keep the old species running beside the new one")
     .option("--force", forceHelp)
+    .option("--yes", "do not ask before it opens or discards something")
     .option("--observe <duration>", "compare both releases for this long before the old one stops", parseObserve)
     .option(
       "--canary <share>",

@@ -15,6 +15,7 @@ import { environmentOf } from "../options/env_options.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
+import { confirmPlan } from "./confirm_plan.ts";
 import { deployContext } from "./deploy_context.ts";
 import { assertBounds, type DeployFlags } from "./deploy_options.ts";
 
@@ -40,6 +41,7 @@ async function planAndExecute(program: Program, named: Release, flags: DeployFla
     if (flags.json) await printJson({ service, species, package: sha256, dryRun: true, changes });
     return sayNextRuns(service, events);
   }
+  await confirmPlan(planned, flags.yes);
   let wantsExample = false;
   for await (const event of execute(context, planned)) {
     await context.emit(event);

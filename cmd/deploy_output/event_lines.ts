@@ -68,7 +68,8 @@ export function eventLines(event: DeployEvent, style: Style): string[] {
 
 function findingLine({ code, text }: DeployFinding, style: Style): string {
   const level = FINDING_LEVELS[code];
-  return level === "warning" ? `${style.yellow("warning:")} ${text}` : level === "detail" ? style.dim(text) : text;
+  if (level === "question" || level === "warning") return `${style.yellow("warning:")} ${text}`;
+  return level === "detail" ? style.dim(text) : text;
 }
 
 function keyLines({ service, secret, value }: DeployEvent<"backup-key">): string[] {

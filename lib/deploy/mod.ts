@@ -14,7 +14,7 @@
  *
  * | to add                               | edit                                              |
  * | ------------------------------------ | ------------------------------------------------- |
- * | a warning or a note                  | its source, and a row in `model/findings.ts`      |
+ * | a question, a warning or a note      | its source, and a row in `model/findings.ts`      |
  * | a refusal                            | a row in `planner/checks.ts`                      |
  * | a step                               | `planner/steps.ts`, and a case in `execute.ts`    |
  * | a setting of a request               | a row in `packages/carry_over.ts`                 |

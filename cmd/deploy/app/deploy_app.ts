@@ -14,6 +14,7 @@ import { saySiteAddresses } from "../../deploy_output/site_addresses.ts";
 import { sayNextRuns } from "../../events/schedules.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
+import { confirmPlan } from "../confirm_plan.ts";
 import { deployContext } from "../deploy_context.ts";
 import type { DeployFlags } from "../deploy_options.ts";
 import { rollbackCommand } from "./advised_commands.ts";
@@ -34,6 +35,7 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
       ...findings.length > 0 && { findings },
     });
   if (flags.dryRun) return await printResult();
+  await confirmPlan(planned, flags.yes);
 
   const rollback = rollbackCommand(path, scope.stage?.name);
   const onInterrupt =

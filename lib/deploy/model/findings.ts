@@ -1,5 +1,8 @@
-/** A `warning` is something that the user may not want, a `note` explains, and a `detail` may be overlooked. */
-export type FindingLevel = "warning" | "note" | "detail";
+/**
+ * A `question` is a warning of the plan that the user has to agree to, because the deploy opens or discards something.
+ * A `warning` is something that the user may not want, a `note` explains, and a `detail` may be overlooked.
+ */
+export type FindingLevel = "question" | "warning" | "note" | "detail";
 
 /** The code of each finding of a deploy, with its level. */
 export const FINDING_LEVELS = {
@@ -62,6 +65,7 @@ export const FINDING_LEVELS = {
   "not-offered": "warning",
   "port-lost": "warning",
   "preview-warning": "warning",
+  "protection-lost": "question",
   "sandbox-weak": "warning",
   "scaling-rule-idle": "warning",
   "settings-lost": "warning",
@@ -125,7 +129,7 @@ export const FINDING_LEVELS = {
 /** Identifies a kind of finding. Decisions read the code, never the text. */
 export type DeployFindingCode = keyof typeof FINDING_LEVELS;
 
-/** Something that a user should know about a deploy, and that does not stop it. */
+/** Something that a user should know about a deploy. */
 export interface DeployFinding {
   readonly code: DeployFindingCode;
   /** Undefined if it concerns no single service, or a source whose name is not known yet. */
