@@ -83,7 +83,8 @@ A client's own option wins: connect("hello", { transport: "uds" }).`;
 export const EXIT_CODES_TEXT = `Exit codes
 
   0  ok
-  1  the call or the check failed, or something is not as it should be
+  1  the call or the check failed, or something is not as it should be; also an
+     answer that lacks a node's part, which stderr names after "incomplete:"
   2  wrong usage: an unknown command or option, a missing or malformed argument
   3  no such service, method, instance, node or release, or no agent
   4  deadline exceeded

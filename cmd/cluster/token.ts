@@ -13,6 +13,7 @@ import { print, printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { isTerminal, STDOUT } from "../terminal/tty.ts";
 import { given } from "../options/given_options.ts";
+import { reportGaps } from "../command/incomplete_answer.ts";
 
 const ACTIONS = ["create", "ls", "revoke"] as const;
 const USES_MAX = 10_000;
@@ -117,7 +118,9 @@ function isLoopback(address: string): boolean {
 
 async function list(json: true | undefined): Promise<void> {
   await using agent = await connectToAgent();
-  const tokens = await agent.tokens();
+  const [tokens, members] = await Promise.all([agent.tokens(), agent.members()]);
+  const absent = members.filter(({ isAuthority, isSelf, state }) => isAuthority && !isSelf && state !== "alive");
+  reportGaps(absent.map(({ name }) => `the tokens of node ${name} may be missing: it does not answer`));
   if (json) return await printJson(tokens);
   if (tokens.length === 0) return say("no token can be used; `cell token create` makes one");
   const isAllHere = tokens.every(({ holder }) => holder === undefined);

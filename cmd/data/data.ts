@@ -13,6 +13,7 @@ import { pushCommand } from "./push.ts";
 import { restoreCommand } from "./restore.ts";
 import { backupLines } from "./restore_report.ts";
 import { takeoverCommand } from "./takeover.ts";
+import { reportGaps } from "../command/incomplete_answer.ts";
 
 const SHOWN_FILES_MAX = 10;
 const FILE_COLUMNS: readonly Column[] = [{ title: "FILE", align: "left" }, { title: "SIZE", align: "right" }, {
@@ -50,6 +51,7 @@ async function showData(service: string, isJson: boolean): Promise<void> {
       ...copy,
       position: survey.nodes.find(({ node, role }) => node === copy.node && role === "follower")?.position ?? null,
     }));
+  reportGaps(survey.silent.map(({ node, reason }) => `the report of node ${node} is missing: ${reason}`));
   if (isJson) {
     return await printJson({ service, owner: owner?.node ?? null, files: [], ...owner?.owned, copies, warnings });
   }

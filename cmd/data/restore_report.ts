@@ -6,6 +6,7 @@ import { printingContext } from "../deploy_output/print_event.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { localTime } from "../options/time.ts";
+import { EXIT } from "../command/exit_code.ts";
 
 /** Describes a state of the data: "2 files (12 KiB) as of 2026-03-01 10:42:07 +01:00". */
 export function stateText({ fileCount, bytes, time }: Pick<ReplacedData, "fileCount" | "bytes" | "time">): string {
@@ -35,6 +36,7 @@ export async function reportReplacement(
   if (kept?.isStopped) say(`${service} stays stopped. cell restart ${service} starts it`);
   else if (failed.length > 0) {
     say(`${service} has failed on ${nameList(failed.map(({ node }) => node))}. For a new try: cell restart ${service}`);
+    process.exitCode = EXIT.failed;
   }
 }
 

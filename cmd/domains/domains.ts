@@ -11,6 +11,7 @@ import { readCertificateFiles } from "./certificate_files.ts";
 import { dayText, GO_PUBLIC, PublicNodes } from "./public_nodes.ts";
 import { parseHost } from "./parse_host.ts";
 import { asksForJson } from "../command/json_option.ts";
+import { reportGaps } from "../command/incomplete_answer.ts";
 
 const COLUMNS: readonly Column[] = ["HOST", "SERVICE", "CERTIFICATE", "RENEWAL", "LAST ERROR"].map((title) => ({
   title,
@@ -49,10 +50,8 @@ async function showDomains(isJson: boolean): Promise<void> {
   else if (domains.length === 0) {
     say("No service publishes a host. Add [cell.http] hosts to a cell.toml, and deploy it");
   }
-  warn([
-    ...nodes.silent,
-    ...nodes.nodes.flatMap(({ status }) => status.warnings.map((line) => `${status.node}: ${line}`)),
-  ]);
+  warn(nodes.nodes.flatMap(({ status }) => status.warnings.map((line) => `${status.node}: ${line}`)));
+  reportGaps([...nodes.silent, ...nodes.absent]);
 }
 
 function rowOf({ host, services, certificate, expiresAt, renewsAt, error }: Domain): string[] {
@@ -118,7 +117,7 @@ async function setCertificate(
   if (!await nodes.untilOrdered([], LOAD_MS_MAX)) {
     warn(["a gateway has not loaded the change yet: see cell logs gateway"]);
   }
-  warn(nodes.silent);
+  reportGaps([...nodes.silent, ...nodes.absent]);
   const domain = find();
   if (domain?.certificate !== "own") say(`${host} no longer has a certificate of your own`);
   else if (pem === null) say(`${host} is served with your certificate for ${wildcardOf(host)}`);

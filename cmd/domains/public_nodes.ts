@@ -10,6 +10,7 @@ import {
 } from "../../lib/base/mod.ts";
 import type { Domain, PublicNodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { askForAdvice } from "../terminal/advice_query.ts";
 
 const ANSWER_MS_MAX = 15 * SECOND;
 const NODES_AT_ONCE = 16;
@@ -31,6 +32,8 @@ export class PublicNodes implements AsyncDisposable {
   nodes: PublicNode[] = [];
   /** A message for each gateway node that did not answer. */
   readonly silent: string[] = [];
+  /** A message for each public node that was not asked, because it has failed or was shut down. */
+  absent: string[] = [];
   /** A note to print before `GO_PUBLIC` if members are offline, since one of them may be public. Otherwise empty. */
   offNote = "";
   /** Whether any node runs a gateway, public or not. */
@@ -59,6 +62,8 @@ export class PublicNodes implements AsyncDisposable {
         found.silent.push(`${name} runs a gateway, and does not report its domains: ${toCellError(error).message}`);
       }
     });
+    const absent = (await absentPublicNodes(own)).filter((node) => !asked.some(({ name }) => name === node));
+    found.absent = absent.map((node) => `the public node ${node} is off, or ${NOT_REACHABLE}`);
     found.nodes.sort((one, other) => one.status.node.localeCompare(other.status.node));
     return found;
   }
@@ -121,6 +126,16 @@ export class PublicNodes implements AsyncDisposable {
   async #connect(node?: string): Promise<AgentClient> {
     return this.#connections.use(await connectToAgent({ node, timeoutMs: ANSWER_MS_MAX }));
   }
+}
+
+/** The names of the public nodes that have failed or were shut down, according to their last records. */
+export async function absentPublicNodes(agent: AgentClient): Promise<string[]> {
+  const absent = (await agent.members()).filter(({ state, isSelf }) => !isSelf && ["failed", "left"].includes(state));
+  if (absent.length === 0) return [];
+  const exposures = await askForAdvice("which nodes are public", agent.nodeExposures()) ?? [];
+  return absent.map(({ name }) => name).filter((name) =>
+    exposures.some(({ node, isPublic }) => node === name && isPublic)
+  );
 }
 
 /** Formats a date as "2027-03-26". */

@@ -6,14 +6,17 @@ import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { waitReason } from "./backlog_reasons.ts";
 import { isHandlerListed } from "../options/service_name.ts";
+import { reportGaps, shutDownNodes } from "../command/incomplete_answer.ts";
 
-/** Returns the dead letters of all nodes, oldest first. Warns if the list may be incomplete. */
+/** Returns the dead letters of all nodes, oldest first. Reports the nodes whose letters may be missing. */
 export async function listDeadLetters(agent: AgentClient): Promise<DeadLetter[]> {
   const all: DeadLetter[] = [];
+  const shutDown = shutDownNodes(await agent.members());
+  reportGaps(shutDown.map((node) => `the list may lack dead letters of ${node}: it was shut down, or has left`));
   try {
     for await (const { letters, problem } of agent.allDeadLetters()) {
       all.push(...letters);
-      if (problem !== null) warn([`the list may lack dead letters of ${problem}`]);
+      if (problem !== null) reportGaps([`the list may lack dead letters of ${problem}`]);
     }
     return all.sort((a, b) => a.diedAt.getTime() - b.diedAt.getTime());
   } catch (error) {

@@ -12,6 +12,7 @@ import { askEvents } from "./agent_query.ts";
 import { isListed } from "../options/service_name.ts";
 import { stagedEvent } from "../../lib/schema/mod.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
+import { reportGaps, shutDownNodes } from "../command/incomplete_answer.ts";
 
 /** `cell events delayed` */
 export function delayedCommand(): AnyCommand {
@@ -22,9 +23,9 @@ export function delayedCommand(): AnyCommand {
     .argument("[event]", "the name of an event", (name) => stagedEvent(name, currentStage()))
     .option("--json", "print [{ id, event, key, node, dueAt }]")
     .action(async (name, _, delayed) => {
-      const [{ events: all, silent }, counts] = await askEvents(
+      const [{ events: all, silent }, counts, members] = await askEvents(
         "listing delayed events",
-        (agent) => Promise.all([agent.delayedEvents(name), agent.delayedStatus()]),
+        (agent) => Promise.all([agent.delayedEvents(name), agent.delayedStatus(), agent.members()]),
       );
       const events = all.filter(({ event }) => isListed(event));
       const columns = leftColumns(["ID", "EVENT", "KEY", "NODE", "DUE"]);
@@ -36,7 +37,8 @@ export function delayedCommand(): AnyCommand {
         counts.filter(({ event }) => event === (name ?? event) && isListed(event)).map(({ count }) => count),
       );
       if (total > events.length) warn([`these are ${events.length} of ${total}: each node lists its next 1,000`]);
-      if (silent.length > 0) warn([`the events of ${silent.join(", ")} are not listed: no answer came`]);
+      const absent = [...silent, ...shutDownNodes(members)];
+      if (absent.length > 0) reportGaps([`the events of ${absent.join(", ")} are not listed: no answer came`]);
     });
 }
 

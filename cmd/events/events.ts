@@ -14,6 +14,7 @@ import { runCommand, scheduleLine } from "./schedules.ts";
 import { deadLines, letterJson, letterLines, statusLines } from "./status_format.ts";
 import { withReasons } from "./backlog_reasons.ts";
 import { isHandlerListed, isListed, stagedHandler } from "../options/service_name.ts";
+import { reportGaps, shutDownNodes } from "../command/incomplete_answer.ts";
 
 /** `cell events` */
 export function command(): AnyCommand {
@@ -50,7 +51,7 @@ async function showStatus(json: boolean): Promise<void> {
     ]);
     return {
       handlers: await withReasons(agent, handlers.filter(isHandlerListed), parties),
-      silent,
+      silent: [...silent, ...shutDownNodes(await agent.members())],
       parties: parties.filter(({ service }) => isListed(service)),
       delayed: delayed.filter(({ event }) => isListed(event)),
       schedules: schedules.filter(isHandlerListed),
@@ -58,6 +59,7 @@ async function showStatus(json: boolean): Promise<void> {
   });
   const published = new Set(readParties(parties).flatMap(({ publishes }) => Object.keys(publishes)));
   const unhandled = [...published].filter((name) => !handlers.some(({ event }) => event === name)).sort();
+  if (silent.length > 0) reportGaps([`the events of ${silent.join(", ")} are not counted: no answer came`]);
   if (json) return await printJson({ handlers, unhandled, schedules, delayed, silent });
   if (handlers.length + unhandled.length + delayed.length === 0) {
     say("no service handles or publishes events: see `cell help guide events`");
@@ -67,7 +69,6 @@ async function showStatus(json: boolean): Promise<void> {
       ...delayed.map(delayedLine),
     ]);}
   warn(schedules.flatMap(({ problems }) => problems));
-  if (silent.length > 0) warn([`the events of ${silent.join(", ")} are not counted: no answer came`]);
 }
 
 function deadCommand(): AnyCommand {

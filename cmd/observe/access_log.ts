@@ -1,5 +1,5 @@
 /** `cell logs --access`: the access logs of a service at all gateways, merged. */
-import { CellError, didYouMean, jsonText, toCellError } from "../../lib/base/mod.ts";
+import { CellError, didYouMean, jsonText, NOT_REACHABLE, toCellError } from "../../lib/base/mod.ts";
 import { accessLogName, LINES_MAX, parseAccess } from "../../lib/host/logs/mod.ts";
 import { connectToAgent, otherNodesWith, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
@@ -9,6 +9,8 @@ import { StreamOutput } from "../terminal/stdout.ts";
 import { agentLines } from "./merged_logs/agent_lines.ts";
 import type { NodeLine } from "./merged_logs/line_order.ts";
 import { isSelected, type LogSelection } from "./merged_logs/log_selection.ts";
+import { reportGaps } from "../command/incomplete_answer.ts";
+import { absentPublicNodes } from "../domains/public_nodes.ts";
 
 const GATEWAY = "gateway";
 
@@ -22,6 +24,8 @@ export async function printAccessLog(query: LogSelection, on: string | undefined
   const nodes = on === undefined ? [own, ...await otherNodesWith(GATEWAY)] : [on];
   const sites = [GATEWAY, ...(await unlessTooOld(agent.sites()) ?? []).map(({ service }) => service)];
   if (query.follow) assertSite(query.service, sites);
+  const absent = on === undefined ? (await absentPublicNodes(agent)).filter((node) => !nodes.includes(node)) : [];
+  reportGaps(absent.map((node) => `the requests at node ${node} are missing: it is off, or ${NOT_REACHABLE}`));
   const format = isJson ? jsonLine : textLine;
   const output = new StreamOutput();
   const lines: NodeLine[] = [];
@@ -41,7 +45,7 @@ export async function printAccessLog(query: LogSelection, on: string | undefined
       if (error.code === "INVALID_ARGUMENT" || aborted.aborted) return;
       if (nodes.length === 1) throw error;
       errors.push(error);
-      say(`the requests at node ${node} are missing: ${error.message}`);
+      reportGaps([`the requests at node ${node} are missing: ${error.message}`]);
     })
   ));
   lines.sort((one, other) => one.time.getTime() - other.time.getTime());

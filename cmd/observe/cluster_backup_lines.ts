@@ -19,15 +19,23 @@ export interface BackupReport extends ClusterBackupStatus {
   readonly data: readonly DataProgress[];
 }
 
-/** Null if the cluster has no backup, and undefined for an agent that is too old for one. */
-export async function askBackup(agent: AgentClient): Promise<BackupReport | null | undefined> {
+/**
+ * Null if the cluster has no backup, and undefined for an agent that is too old for one. `onGaps` hears of each service
+ * whose owner does not answer.
+ */
+export async function askBackup(
+  agent: AgentClient,
+  onGaps?: (gaps: string[]) => void,
+): Promise<BackupReport | null | undefined> {
   const status = await unlessTooOld(agent.clusterBackup());
   if (!status) return status;
   const data = await Promise.all((status.written?.services ?? []).map(async (service) => {
     if ((await findKept(agent, service))?.isStopped) return [];
-    const unknown = (problem: string): DataProgress => ({ service, completeAt: null, problem });
-    const asked = askOwner(service, status.place).catch((error: unknown) => unknown(toCellError(error).message));
-    return [await answerWithin(asked, ANSWER_MS_MAX) ?? unknown("its owner does not answer")];
+    const asked = askOwner(service, status.place).catch((error: unknown) => toCellError(error).message);
+    const answer = await answerWithin(asked, ANSWER_MS_MAX) ?? "its owner does not answer";
+    if (typeof answer !== "string") return [answer];
+    onGaps?.([`the state of the backup of ${service} is unknown`]);
+    return [{ service, completeAt: null, problem: answer }];
   }));
   return { ...status, data: data.flat() };
 }

@@ -20,6 +20,7 @@ import { onOneLine } from "../terminal/escape_controls.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { leftColumns, table } from "../terminal/table.ts";
+import { reportGaps } from "../command/incomplete_answer.ts";
 
 /** The number of lines without `--since`. */
 const LINES_DEFAULT = 200;
@@ -62,7 +63,7 @@ export function command(): AnyCommand {
       if (!entries.some(({ service }) => named === undefined || service !== undefined)) {
         say(`note: nothing is recorded${named ? ` about ${abbreviatedList(named)}` : ""} in this period`);
       }
-      for (const { node, reason } of unasked) say(onOneLine(`note: node ${node} could not be asked: ${reason}`));
+      reportGaps(unasked.map(({ node, reason }) => onOneLine(`node ${node} could not be asked: ${reason}`)));
     });
 }
 
@@ -93,7 +94,7 @@ async function readTimeline(query: HistoryQuery): Promise<Timeline> {
   } catch (error) {
     const entries = isAbsent(error) ? new Journal(say).read() : [];
     if (entries.length === 0) throw error;
-    say("note: the agent does not run, so these are the entries of this node only");
+    reportGaps(["the agent does not run, so these are the entries of this node only"]);
     const node = readNodeFile(nodeFile())?.id ?? nodeIdOfHost();
     const others = new Set(entries.flatMap((entry) => entry.isObserved && entry.node !== node ? entry.node ?? [] : []));
     const unasked = [...others].map((other) => ({ node: other, reason: `the agent of ${node} does not run` }));

@@ -28,6 +28,7 @@ import { type LogNodes, namedNode, nodesFor } from "./merged_logs/log_nodes.ts";
 import { isSelected, type LogSelection } from "./merged_logs/log_selection.ts";
 import { mergedLines } from "./merged_logs/merged_lines.ts";
 import { given } from "../options/given_options.ts";
+import { reportGaps } from "../command/incomplete_answer.ts";
 
 const LINES_DEFAULT = 100;
 /** The maximum number of other nodes for which `cell logs` suggests a command when the service is not on this node. */
@@ -99,7 +100,7 @@ export function command(): AnyCommand {
         json ? jsonLine({ ...line, node: found.nodes[0]!.name }) : textLine(line, style);
       if (node !== undefined) return await printRemote(node, query, format);
       if (!loggedServices().includes(service)) return await nothingLogged(service);
-      if (found.note !== undefined) say(`note: ${found.note}`);
+      sayWhatIsLeftOut(found, query);
       if (instance !== undefined && !follow) assertInstanceLogged(service, instance);
       const output = new StreamOutput();
       if (!follow) await output.writeData(readLogs(service, wanted).map(format).join(""));
@@ -121,6 +122,12 @@ export function textLine({ instance, time, stream, text, request }: LogLine, sty
   return `${prefix} ${stream === "system" ? style.yellow(`-- ${plain}`) : plain}${suffix}\n`;
 }
 
+/** A follower reads the nodes that return, so its gaps are only notes. */
+function sayWhatIsLeftOut({ note, gaps = [] }: LogNodes, { follow }: LogSelection): void {
+  for (const line of [...note === undefined ? [] : [note], ...follow ? gaps : []]) say(`note: ${line}`);
+  if (!follow) reportGaps(gaps);
+}
+
 function jsonLine(line: NodeLine): string {
   return `${jsonText(line)}\n`;
 }
@@ -131,11 +138,12 @@ function jsonLine(line: NodeLine): string {
  */
 async function printMerged(
   query: LogSelection,
-  { nodes, isCluster, note }: LogNodes,
+  found: LogNodes,
   { all, json }: Record<"all" | "json", true | undefined>,
   only?: readonly string[],
 ): Promise<void> {
-  if (note !== undefined) say(`note: ${note}`);
+  sayWhatIsLeftOut(found, query);
+  const { nodes, isCluster } = found;
   const style = stdoutStyle();
   const own = nodes.find(({ isSelf }) => isSelf && !all);
   const unnamed = (nodes.length === 1 ? nodes[0] : own)?.name;

@@ -9,7 +9,7 @@ import {
   withMeasuredRates,
 } from "../../lib/service/inspect/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
-import { EXIT } from "../command/exit_code.ts";
+import { reportGaps } from "../command/incomplete_answer.ts";
 import { orApp } from "../options/app_options.ts";
 import { isAppOperand } from "../remote/app_operand.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
@@ -19,7 +19,7 @@ import { isListed, parseObservedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
-import { sayUnanswered } from "./unanswered_nodes.ts";
+import { snapshotGaps, unansweredLines } from "./unanswered_nodes.ts";
 
 /** One service, the services of an application, or undefined for all. */
 type Selection = string | readonly string[] | undefined;
@@ -56,6 +56,7 @@ export function command(): AnyCommand {
       if (all || near !== undefined) return await listCluster(service, near, wide, json);
       if (on !== undefined) return await listNode(on, service, wide, json);
       const snapshot = await takeSnapshot();
+      reportGaps(snapshotGaps(snapshot));
       const measured = await withMeasuredRates(wanted(snapshot.processes, service));
       const shown = withSandboxes(measured, wide ? instanceSandboxes() : undefined);
       if (service !== undefined && shown.length === 0) await assertKnown(service, snapshot);
@@ -90,9 +91,9 @@ async function listCluster(
     isSelected(name, service) &&
     !shown.some((process) => process.node === node && process.service === name)
   );
-  const isComplete = sayUnanswered(answers);
-  if (!isComplete || failed.length > 0) process.exitCode = EXIT.failed;
-  if (typeof service === "string" && shown.length === 0 && idle.length === 0 && isComplete) {
+  const unanswered = unansweredLines(answers);
+  reportGaps(unanswered);
+  if (typeof service === "string" && shown.length === 0 && idle.length === 0 && unanswered.length === 0) {
     const names = [...services.map(({ name }) => name), ...processes.map((process) => process.service)];
     const { assertNotAway } = await import("../../lib/service/agent_client/mod.ts");
     await assertNotAway(service);
@@ -106,7 +107,7 @@ async function listCluster(
     const named = idle.map(({ node, name, state }) => `${node}/${name} (${state}${idleAdvice(state)})`);
     say(`without instances: ${named.join(", ")}`);
   } else if (shown.length === 0) say("nothing is running on any node that answers");
-  if (failed.length > 0) say(`failed nodes, whose instances are unknown: ${failed.join(", ")}`);
+  if (failed.length > 0) reportGaps([`failed nodes, whose instances are unknown: ${failed.join(", ")}`]);
 }
 
 async function listNode(
@@ -178,10 +179,9 @@ function notes(
     .filter(({ name }) => isSelected(name, service))
     .filter(({ name }) => !shown.some((process) => process.service === name))
     .map(({ name, state }) => `${name} (${state}${idleAdvice(state)})`);
-  const silence = refusal === undefined ? "the nucleus does not answer" : `the agent refuses (${refusal})`;
   return [
     ...(withoutInstances.length === 0 ? [] : [`without instances: ${withoutInstances.join(", ")}`]),
-    ...(agent === "silent" ? [`${silence}: the instances report their own states`] : []),
+    ...(refusal === undefined ? [] : [`the agent refuses (${refusal}): the instances report their own states`]),
     ...(agent === "absent" && shown.some(({ number }) => number !== null)
       ? ["the agent is not running, so these instances are not supervised: cell up"]
       : []),

@@ -3,12 +3,12 @@
  * remaining callers.
  */
 import type { KeptService, SpeciesUse } from "../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, answerOrWarning } from "../../lib/service/agent_client/mod.ts";
 import { SECOND } from "../../lib/base/mod.ts";
 import { formatDuration } from "../options/duration.ts";
-import { askForAdvice } from "../terminal/advice_query.ts";
 import type { Style } from "../terminal/color.ts";
 import { leftColumns, titledTable } from "../terminal/table.ts";
+import { reportGaps } from "../command/incomplete_answer.ts";
 
 const COLUMNS = leftColumns(["SERVICE", "SPECIES", "RELEASE", "UP", "CALLERS"]);
 
@@ -24,7 +24,11 @@ export type ServiceWithSpecies = KeptService & { species?: SpeciesUse[] };
  */
 export function withSpecies(agent: AgentClient, services: readonly KeptService[]): Promise<ServiceWithSpecies[]> {
   return Promise.all(services.map(async (kept) => {
-    const species = kept.oldSpecies && await askForAdvice(`who calls ${kept.name}`, agent.speciesUse(kept.name));
+    const species = kept.oldSpecies &&
+      await answerOrWarning(`who calls ${kept.name}`, agent.speciesUse(kept.name), (gap) => reportGaps([gap]));
+    if (species && species.some(({ watchedSince }) => watchedSince === null)) {
+      reportGaps([`a node does not say who calls ${kept.name}`]);
+    }
     return species ? { ...kept, species } : kept;
   }));
 }

@@ -20,6 +20,7 @@ import { type Column, titledTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { isListed } from "../options/service_name.ts";
 import { askBackup, backupLines } from "./cluster_backup_lines.ts";
+import { reportGaps } from "../command/incomplete_answer.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "SERVICE", align: "left" },
@@ -56,7 +57,7 @@ export function command(): AnyCommand {
       if (all) return await showFleet(agent, json);
       const status = ofStage(await agent.status());
       const ports = await listedPorts(agent);
-      const backup = await askBackup(agent);
+      const backup = await askBackup(agent, reportGaps);
       if (json) return await printJson({ ...status, ...ports.length > 0 && { ports }, ...backup && { backup } });
       const style = stdoutStyle();
       await printLines([
@@ -75,7 +76,7 @@ async function showFleet(agent: AgentClient, json: true | undefined): Promise<vo
   const listed = ofStage(await askFleet(agent));
   const fleet = { ...listed, services: await withSpecies(agent, listed.services) };
   const ports = await listedPorts(agent);
-  const backup = await askBackup(agent);
+  const backup = await askBackup(agent, reportGaps);
   if (json) return await printJson({ ...fleet, ...ports.length > 0 && { ports }, ...backup && { backup } });
   await printLines([
     ...fleetLines(fleet, stdoutStyle()),

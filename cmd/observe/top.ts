@@ -18,6 +18,8 @@ import { hasCursor, isTerminal, STDOUT, stdoutWidth } from "../terminal/tty.ts";
 import { openScreen, SIGNAL_EXIT_CODES, type TerminalEvent } from "../terminal/terminal_events.ts";
 import { topFrame } from "./top_frame.ts";
 import { startState, type TopState, withKey, withSnapshot } from "./top_state.ts";
+import { reportGaps } from "../command/incomplete_answer.ts";
+import { snapshotGaps } from "./unanswered_nodes.ts";
 
 const REFRESH_MS = 1 * SECOND;
 
@@ -42,6 +44,7 @@ export function command(): AnyCommand {
     .action(async (service, { once }) => {
       if (once) {
         const snapshot = await snapshotOf(service);
+        reportGaps(snapshotGaps(snapshot));
         const state = startState({ ...snapshot, processes: await withMeasuredRates(snapshot.processes) });
         return await printLines(topFrame(state, stdoutWidth(), undefined, stdoutStyle()));
       }

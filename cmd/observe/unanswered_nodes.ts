@@ -1,12 +1,17 @@
 import type { NodeAnswer } from "../../lib/service/agent_client/mod.ts";
-import { say } from "../terminal/stderr.ts";
+import type { Snapshot } from "../../lib/service/inspect/mod.ts";
 
-/** Prints on stderr which nodes did not answer and why. Returns true if all answered. */
-export function sayUnanswered(answers: readonly NodeAnswer<unknown>[]): boolean {
-  const failed = answers.filter(({ error }) => error !== undefined);
-  for (const { member, error } of failed) {
-    const what = error!.code === "PERMISSION_DENIED" ? "refuses to be managed from here" : "does not answer";
-    say(`node ${member.name} ${what}: ${error!.message}`);
-  }
-  return failed.length === 0;
+/** Returns a sentence for each node that did not answer, with the reason. */
+export function unansweredLines(answers: readonly NodeAnswer<unknown>[]): string[] {
+  return answers.flatMap(({ member, error }) => {
+    if (error === undefined) return [];
+    const what = error.code === "PERMISSION_DENIED" ? "refuses to be managed from here" : "does not answer";
+    return `node ${member.name} ${what}: ${error.message}`;
+  });
+}
+
+/** The gap of a snapshot whose agent hangs: only the agent knows the instances that are down. */
+export function snapshotGaps({ agent, refusal }: Snapshot): string[] {
+  if (agent !== "silent" || refusal !== undefined) return [];
+  return ["the nucleus does not answer: the instances report their own states"];
 }

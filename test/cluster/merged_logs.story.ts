@@ -35,9 +35,10 @@ test("cell logs merges the nodes, and follows services and nodes that come or re
   expect((await ann.ok(["logs", "--all"], { env: { CELL_STAGE: "other" } })).stdout).toBe("");
 
   await bob.killAgent();
-  const partial = await ann.ok(["logs", "kept"]);
+  const partial = await ann.cell(["logs", "kept"]);
+  expect(partial.exit).toBe(1);
   expect(partial.stdout).toMatch(/ kept@\d+ begins/);
-  expect(partial.stderr).toContain("note: the lines of node bob are missing");
+  expect(partial.stderr).toContain("incomplete: the lines of node bob are missing");
   await shows(/the lines of node bob are missing/);
   await bob.ok(["call", "there", "say", "word-4"]);
   await bob.up();

@@ -98,10 +98,12 @@ export class ClusterNode extends CommandMachine {
     this.write("home/node.toml", `${lines.join("\n")}\n`);
   }
 
-  /** Runs `cell ...args`, which has to succeed. */
+  /** Runs `cell ...args`, which has to succeed. Its answer may lack the parts of nodes, since many tests stop some. */
   async ok(args: string[], options: CommandOptions = {}): Promise<Finished> {
     const finished = await this.cell(args, options);
-    if (finished.exit === 0) return finished;
+    const isPartial = finished.exit === 1 && /^incomplete: /m.test(finished.stderr) &&
+      !/^(?:error: |\{)/m.test(finished.stderr);
+    if (finished.exit === 0 || isPartial) return finished;
     const command = `cell ${args.join(" ")}`;
     throw new Error(`${this.name}: ${command} exited with ${finished.exit}:\n${finished.stdout}${finished.stderr}`);
   }

@@ -4,6 +4,7 @@ import { ALL_SERVICES } from "../../../lib/host/logs/mod.ts";
 import { findMember } from "../../../lib/service/agent_api/mod.ts";
 import { ANSWER_MS_MAX, connectToAgent, findKept, isAbsent } from "../../../lib/service/agent_client/mod.ts";
 import type { LogNode } from "./node_logs.ts";
+import { shutDownNodes } from "../../command/incomplete_answer.ts";
 
 /** The nodes that `cell logs` reads from. */
 export interface LogNodes {
@@ -12,6 +13,8 @@ export interface LogNodes {
   readonly isCluster: boolean;
   /** A note for the user that other nodes may have more lines. */
   readonly note?: string;
+  /** A sentence for each part of the wanted lines that `nodes` cannot give. */
+  readonly gaps?: readonly string[];
 }
 
 /** Looks up the node that the user has named. Throws NOT_FOUND with similar names. */
@@ -32,14 +35,20 @@ export async function nodesFor(service: string): Promise<LogNodes> {
     return await new Deadline(ANSWER_MS_MAX).within(askAgent(service), "asking the agent for other nodes");
   } catch (error) {
     if (isAbsent(error) && !alone.isCluster) return alone;
-    return { ...alone, note: `these are the lines of this node only: ${toCellError(error).message}` };
+    return { ...alone, gaps: [`these are the lines of this node only: ${toCellError(error).message}`] };
   }
 }
 
 async function askAgent(service: string): Promise<LogNodes> {
   await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
-  const nodes = (await agent.members()).filter(({ state, isSelf }) => isSelf || state !== "left");
-  if (service === ALL_SERVICES || await findKept(agent, service) !== null) return { nodes, isCluster: true };
+  const members = await agent.members();
+  const nodes = members.filter(({ state, isSelf }) => isSelf || state !== "left");
+  if (service === ALL_SERVICES || await findKept(agent, service) !== null) {
+    const gaps = shutDownNodes(members).map((name) =>
+      `the lines of node ${name} are missing: it was shut down, or has left`
+    );
+    return { nodes, isCluster: true, gaps };
+  }
   const own = nodes.find(({ isSelf }) => isSelf)!;
   const other = (await agent.discover(service)).find(({ nodeId }) => nodeId !== own.id);
   const note = other && `${service} also runs on other nodes, such as ${other.node}: cell logs ${service} --all`;

@@ -16,6 +16,7 @@ import { agentLines } from "./agent_lines.ts";
 import type { NodeLine } from "./line_order.ts";
 import { LogCursor } from "./log_cursor.ts";
 import { isSelected, type LogSelection } from "./log_selection.ts";
+import { reportGaps } from "../../command/incomplete_answer.ts";
 
 /** A node whose logs are read. */
 export type LogNode = Pick<Member, "id" | "name" | "isSelf" | "slowRttMs">;
@@ -153,7 +154,10 @@ export class NodeLogs {
 
   #fail(thrown: unknown): void {
     const error = toCellError(thrown);
-    if (this.failure === undefined) say(`note: the lines of node ${this.node.name} are missing: ${error.message}`);
+    const gap = `the lines of node ${this.node.name} are missing: ${error.message}`;
+    // A follower fetches the missing lines when the node answers again.
+    if (!this.query.follow) reportGaps([gap]);
+    else if (this.failure === undefined) say(`note: ${gap}`);
     this.failure = error;
     this.#disconnect();
   }
