@@ -1,5 +1,11 @@
 import { CAPSID_DEFAULTS } from "../../lib/host/sandbox/mod.ts";
-import { CELL_KEYS, dataSettings, programSettings, type ServiceConfig } from "../../lib/package/mod.ts";
+import {
+  CELL_KEYS,
+  dataSettings,
+  programSettings,
+  type ServiceConfig,
+  withDefaultSandbox,
+} from "../../lib/package/mod.ts";
 
 const DROPPED_KEY = /^cell\.(?:data\b|http\.allow_from$)/;
 
@@ -10,7 +16,7 @@ const DROPPED_KEY = /^cell\.(?:data\b|http\.allow_from$)/;
  * if a debugger may attach to the service.
  */
 export function devConfig(given: ServiceConfig, inspectedEntry?: string): ServiceConfig {
-  const { isPublic: _, ...config } = given;
+  const { isPublic: _, ...config } = withDefaultSandbox(given);
   const hosts = programSettings(config).http?.hosts.map((host) => host.replace(/(?:\.localhost)?$/, ".localhost"));
   const settings = {
     // An HTTP response that never ends would hold up each save.

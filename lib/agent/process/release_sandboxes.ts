@@ -2,6 +2,7 @@ import { mkdirSync } from "node:fs";
 import { dirname, isAbsolute } from "node:path";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import {
+  assertSandboxed,
   bubblewrapConfiner,
   canEnterSandboxes,
   canLauncherMount,
@@ -14,6 +15,8 @@ import {
   enterSandbox,
   enterSandboxConfined,
   hasOwnBinary,
+  type InstalledPrograms,
+  installedPrograms,
   landlockConfiner,
   landlockGaps,
   type Launch,
@@ -53,6 +56,7 @@ import {
   prepareView,
   programSettings,
   roleOf,
+  serviceFiles,
   showsFiles,
 } from "../../package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
@@ -127,6 +131,13 @@ export class ReleaseSandboxes {
     return { ...chosen, warnings: [chosen.warnings, open, unkept, files, devices, ofImage, ofCron].flat() };
   }
 
+  /** Like `choose`, for a release that is being deployed. Also throws like `assertSandboxed`. */
+  admit(service: string, code: SandboxedCode): ChosenSandbox | undefined {
+    const chosen = this.choose(code);
+    if (chosen !== undefined) assertSandboxed(service, chosen);
+    return chosen;
+  }
+
   /** Returns why this node cannot run lent services; undefined if it can. */
   lentProblem(): string | undefined {
     return lentSandboxProblem(this.#bubblewrap.own);
@@ -170,9 +181,14 @@ export class ReleaseSandboxes {
 
   /**
    * Creates the files that a worker cannot create in its sandbox, and returns the sandbox's plan. The caller removes
-   * the plan's own folder.
+   * the plan's own folder. `task` is the command of a task, which has no log.
    */
-  prepare(id: InstanceId, code: SandboxedCode, chosen: ChosenSandbox, log: "log" | "no log" = "log"): SandboxPlan {
+  prepare(
+    id: InstanceId,
+    code: SandboxedCode & LaunchedCode,
+    chosen: ChosenSandbox,
+    task?: readonly string[],
+  ): SandboxPlan {
     const instance = formatInstanceId(id);
     const [executable, script] = this.launcher.filter((word) => isAbsolute(word));
     const isConfined = chosen.level !== "none";
@@ -199,8 +215,9 @@ export class ReleaseSandboxes {
       program: [...program, ...collectorAuthorityFiles()],
       package: packagePath(code.package),
       mounts: this.#mounts(id.service, code.package, chosen),
-      logs: isConfined && log === "log" ? makeLogFiles(instance) : [],
+      logs: isConfined && task === undefined ? makeLogFiles(instance) : [],
       copies: chosen.level === "bubblewrap" && chosen.view === "own" ? this.#resolverCopies() : undefined,
+      installed: isConfined && image === undefined ? programsOf(code, chosen, task) : undefined,
       ownFolder: makeOwnFolder(),
     });
     return image === undefined ? plan : withContainer(plan, code.package);
@@ -293,6 +310,19 @@ export class ReleaseSandboxes {
   }
 }
 
+/** The owner's installed programs that a release may start. A stranger's package gets only those of the system. */
+function programsOf(
+  code: LaunchedCode,
+  chosen: ChosenSandbox,
+  task: readonly string[] = [],
+): InstalledPrograms | undefined {
+  if (chosen.view !== "own" || chosen.isInstalled) return undefined;
+  const manifest = packageManifest(code.package);
+  const { command = [], health } = programSettings(manifest);
+  const { folder } = serviceFiles({ path: packagePath(code.package), manifest });
+  return installedPrograms({ commands: [command, health?.command ?? [], task], variables: code.env, folder });
+}
+
 function assertNotLent({ instance, lent }: SandboxPlan): void {
   if (lent === undefined) return;
   throw new CellError("FAILED_PRECONDITION", `running a command beside ${instance}: a lent service starts no process`);
@@ -310,7 +340,7 @@ function sandboxedLaunch(
     [OWN_FOLDER_VARIABLE]: plan.ownFolder,
     ...workerNetwork(plan) !== "all" && { [NETWORK_VARIABLE]: workerNetwork(plan) },
   };
-  const launch = { ...worker, env: { ...worker.env, ...told } };
+  const launch = { ...worker, env: { ...worker.env, ...plan.env, ...told } };
   if (plan.container === undefined) return launch;
   const order = containerOrder(plan, code.package, code.env, launch, running);
   // This worker stays out of the data folder, because the runtime looks for libraries in its working directory.

@@ -143,7 +143,8 @@ async function checkedPlan(
     }
   }
   await sites.assertFree(service, code.sha256, plan.marks.origin, plan.marks.kept === undefined ? [] : "siblings");
-  const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, marks: plan.marks })?.warnings ?? [];
+  const sandboxWarnings = supervisor.sandboxes?.admit(service, { package: code.sha256, marks: plan.marks })?.warnings ??
+    [];
   const { rules, maxReplicas } = plan.settings;
   const idleMemoryBytes = plan.release === undefined ? undefined : supervisor.scaled.idleMemoryBytes(service);
   assertNotNear(service, rules);

@@ -89,7 +89,7 @@ export class Task implements AsyncDisposable {
     using undo = new DisposableStack();
     using childFds = new DisposableStack();
     const chosen = sandboxes?.choose(code);
-    const plan = chosen && sandboxes!.prepare(id, code, chosen, "no log");
+    const plan = chosen && sandboxes!.prepare(id, code, chosen, asked.command);
     const folder = undo.adopt(plan?.ownFolder ?? makeOwnFolder(), removeSandbox);
     this.instance = instanceToEnter(id.service, plan, code, asked);
     this.spares = asked.isBeforeRelease ? undefined : this.instance?.name ?? service;

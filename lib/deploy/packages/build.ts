@@ -15,6 +15,7 @@ import {
   serviceIdentity,
   serviceSource,
   sourceFolder,
+  withDefaultSandbox,
 } from "../../package/mod.ts";
 import { connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { type RoleEntry, roleSchema } from "../../service/role/mod.ts";
@@ -197,6 +198,7 @@ async function pack(
     ...(name === undefined ? {} : { name }),
     // The build asks for the guards only if the source has no cell.toml.
     ...carriesOver("guards", { hasConfig: false, isInApp }) && { guardsOf: (service: string) => guards.of(service) },
+    configure: withDefaultSandbox,
     deployedPackageOf: (service) => deployedPackage(context.agent, service),
     deployedImportsOf: (service) => deployedImports(context.agent, service),
     findImage: async (reference, { name: service }) =>

@@ -1,4 +1,5 @@
 import { CellError, orElse, toCellError } from "../../base/mod.ts";
+import { CAPSID_DEFAULTS } from "../../host/sandbox/mod.ts";
 import { type BuiltPackage, packageManifest } from "../../package/mod.ts";
 import type { ServiceGuards } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld, whereaboutsOf } from "../../service/agent_client/mod.ts";
@@ -21,7 +22,8 @@ export class InheritedGuards {
   async of(service: string): Promise<ServiceGuards> {
     const guards = await this.#on(this.context.agent, service) ??
       (this.asksOthers ? await this.#elsewhere(service) : {});
-    const tables = [...guards.allow ? ["[cell.access]"] : [], ...guards.capsid ? ["[cell.capsid]"] : []];
+    const hasSettings = guards.capsid !== undefined && !Bun.deepEquals(guards.capsid, CAPSID_DEFAULTS);
+    const tables = [...guards.allow ? ["[cell.access]"] : [], ...hasSettings ? ["[cell.capsid]"] : []];
     if (tables.length > 0) {
       const text = `${service} has no cell.toml, and keeps ${tables.join(" and ")} of the release before`;
       report(this.context, "guards-kept", service, text);

@@ -9,7 +9,7 @@ import { guardsDevices } from "./device_guard.ts";
 import { withSignalsScoped } from "./landlock_confiner.ts";
 import { DEVICES_ONLY, FIRST_FILE } from "./landlock_launcher.ts";
 import { outboundHelper } from "./outbound_network.ts";
-import { systemFiles } from "./plan_sandbox.ts";
+import { systemFiles } from "./system_files.ts";
 import type { Confiner, Launch, SandboxView } from "./sandbox_plan.ts";
 import { sshSettingsOfRoot } from "./ssh_settings.ts";
 import { systemProgram } from "./system_programs.ts";

@@ -20,7 +20,7 @@ const CLOSED = ["--perms", "0700"];
 /** The parts of a plan that bubblewrap carries out. */
 export type BubblewrapSetup =
   & Pick<SandboxPlan, "view" | "hidden" | "read" | "write" | "network" | "limits">
-  & Partial<Pick<SandboxPlan, "mounts" | "copies" | "container" | "sharesIpc" | "lent">>;
+  & Partial<Pick<SandboxPlan, "mounts" | "links" | "copies" | "container" | "sharesIpc" | "lent">>;
 
 /**
  * The options of bubblewrap for a plan. Only a lent worker has `--die-with-parent`, because the others outlive their
@@ -72,6 +72,9 @@ function ownView(plan: BubblewrapSetup): string[] {
     ...["--dev", "/dev"],
     ...plan.lent ? scratch(plan.lent, "/tmp") : ["/tmp", "/dev/shm"].flatMap((path) => [...size, "--tmpfs", path]),
     ...machineMounts({ ...plan, read: plan.read.filter(isOutside), write: plan.write.filter(isOutside) }),
+    ...Object.entries(plan.links ?? {})
+      .filter(([link]) => ![...plan.read, ...plan.write].some((path) => isWithin(link, path)))
+      .flatMap(([link, target]) => ["--symlink", target, link]),
     // Only bubblewrap touches these paths, since a NAS that is away would block the agent.
     ...(plan.container?.hostPaths?.folders ?? [])
       .flatMap(({ real, isReadOnly }, index) => [bindOption(real, !isReadOnly), real, hostFolderPlace(index)]),

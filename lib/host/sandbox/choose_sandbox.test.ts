@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CAPSID_DEFAULTS, type CapsidSettings } from "./capsid_settings.ts";
-import { chooseSandbox } from "./choose_sandbox.ts";
+import { assertSandboxed, chooseSandbox } from "./choose_sandbox.ts";
 
 const BOTH = ["bubblewrap", "landlock"];
 
@@ -13,6 +13,14 @@ test("auto takes the best level that works, and warns when there is none", () =>
   expect(choose(BOTH)).toMatchObject({ level: "bubblewrap", warnings: [] });
   expect(choose(["landlock"])).toMatchObject({ level: "landlock", warnings: [] });
   expect(choose([])).toMatchObject({ level: "none", warnings: [expect.stringContaining("without a sandbox")] });
+});
+
+test("a deploy without any sandbox stops on Linux, unless the owner has turned the sandbox off", () => {
+  expect(() => assertSandboxed("shop", choose([], {}), "linux")).toThrow(/bubblewrap.*sandbox = "off"/);
+  expect(() => assertSandboxed("shop", choose([], { sandbox: "off" }, true), "linux")).toThrow("needs bubblewrap");
+  assertSandboxed("shop", choose([], { sandbox: "off" }), "linux");
+  assertSandboxed("shop", choose(["landlock"], {}), "linux");
+  assertSandboxed("shop", choose([], {}), "darwin");
 });
 
 test("off is no sandbox and no warning", () => {
@@ -32,7 +40,7 @@ test("Landlock says that it keeps the network of the cluster only in part", () =
   expect(choose(["landlock"], { network: "cluster" }).warnings).toEqual([expect.stringContaining("UDP")]);
 });
 
-test("only the owner's service without settings sees the machine", () => {
+test("only the owner's stored package without settings sees the machine", () => {
   expect([choose(BOTH).view, choose(BOTH, {}).view, choose(BOTH, undefined, true).view]).toEqual([
     "machine",
     "own",

@@ -1,10 +1,11 @@
 import { CellError } from "../../base/mod.ts";
 import { CAPSID_DEFAULTS, type CapsidSettings } from "./capsid_settings.ts";
 import type { SandboxLevel, SandboxPlan, SandboxView } from "./sandbox_plan.ts";
+import { installCommand } from "./system_programs.ts";
 
 /** The things that decide a release's sandbox, apart from the machine. */
 export interface SandboxRequest {
-  /** The service's `[cell.capsid]` settings; undefined if it has no such table. */
+  /** The sandbox settings of the package; undefined if an earlier version built it without `[cell.capsid]`. */
   readonly settings: CapsidSettings | undefined;
   /** The release was installed from elsewhere, so a third party wrote its settings. */
   readonly isInstalled: boolean;
@@ -28,12 +29,12 @@ export interface ChosenSandbox {
 
 /** The advice on how to enable the sandbox for a service that was deployed before Cell had one. */
 export const SANDBOX_OPT_IN =
-  'To turn it on, add [cell.capsid] to its cell.toml and deploy it; sandbox = "off" there keeps it off';
+  'Its next deploy turns the sandbox on; sandbox = "off" below [cell.capsid] in its cell.toml keeps it off';
 
 const DOCTOR = "cell doctor says what adds it";
 
 /**
- * Returns which files a service sees: the whole machine if it is the owner's own service without `[cell.capsid]`, or
+ * Returns which files a service sees: the whole machine if it is the owner's own package without sandbox settings, or
  * else only its own.
  */
 export function viewOf({ settings, isInstalled }: SandboxRequest): SandboxView {
@@ -63,6 +64,25 @@ export function chooseSandbox(request: SandboxRequest, problemOf: LevelProblem):
   const level = levelOf(settings, problemOf);
   const warnings = [...isInstalled ? ignoredOpenings(written) : [], ...shortfalls(settings, level, problemOf)];
   return { level, view, isInstalled, settings, warnings };
+}
+
+/**
+ * Throws FAILED_PRECONDITION if a new release is to see only its own files, and would run without any sandbox. Only
+ * Linux has one, so other systems pass.
+ */
+export function assertSandboxed(
+  service: string,
+  { level, view, isInstalled, settings }: ChosenSandbox,
+  platform: string = process.platform,
+): void {
+  if (platform !== "linux" || level !== "none" || view !== "own" || settings.sandbox === "off") return;
+  const without = isInstalled ? "" : '. To run it without one, write sandbox = "off" below [cell.capsid] in cell.toml';
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `deploying ${service}: this machine has no working sandbox, so the service could read every file of the node's ` +
+      `user. It needs bubblewrap: ${installCommand("bubblewrap")}, then \`cell restart nucleus\`. ` +
+      `If that is installed, cell doctor says why it fails${without}`,
+  );
 }
 
 function levelOf({ sandbox, network }: CapsidSettings, problemOf: LevelProblem): SandboxLevel {

@@ -7,8 +7,9 @@
  * command that the agent starts: `bubblewrap.ts`, or else `landlock_confiner.ts`. Both apply the same seccomp filter.
  * `limits/` bounds memory, CPU and processes at every level.
  *
- * **Two views.** A service with sandbox settings, or from a third party, sees only its own files and has its own
- * namespaces. The owner's service without settings sees the whole machine except the cell home, and shares the
+ * **Two views.** A service sees only its own files, the system's (`system_files.ts`) and its interpreters
+ * (`installed_programs.ts`), and has its own namespaces. A deploy writes these settings into every package. The owner's
+ * stored package without them keeps the view for which it was built: the whole machine except the cell home, in the
  * machine's pid namespace (decision 0083).
  *
  * **Access to the home is an allowlist.** A sandbox gets only the few paths of the home that a worker needs, so a file
@@ -53,11 +54,19 @@ export { canEnterSandboxes, enterSandbox, enterSandboxConfined, hasOwnBinary, sh
 export { APPARMOR_FILE, appArmorProfile, copyBubblewrapCommand, OWN_BUBBLEWRAP } from "./apparmor_profile.ts";
 export { deviceGap } from "./device_guard.ts";
 export { TrialSandbox } from "./trial_sandbox.ts";
-export { chooseSandbox, type ChosenSandbox, isUntrusted, SANDBOX_OPT_IN, viewOf } from "./choose_sandbox.ts";
+export {
+  assertSandboxed,
+  chooseSandbox,
+  type ChosenSandbox,
+  isUntrusted,
+  SANDBOX_OPT_IN,
+  viewOf,
+} from "./choose_sandbox.ts";
 export { localPathProblem, writtenPathProblem } from "./allowed_path_checks.ts";
 export { canLauncherMount, mayLauncherMount, withMounts } from "./launcher_mounts.ts";
 export * from "./lent_limits.ts";
 export * from "./lent_sandbox.ts";
+export { type InstalledPrograms, installedPrograms } from "./installed_programs.ts";
 export { planSandbox } from "./plan_sandbox.ts";
 export { renewResolverCopies, replacedFiles } from "./dns_resolver_files.ts";
 export * from "./running_sandbox_records.ts";

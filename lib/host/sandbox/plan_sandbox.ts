@@ -1,21 +1,13 @@
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { assetFolder, home, nodeFile } from "../home/mod.ts";
 import type { FolderMount } from "../sys/mod.ts";
 import type { ChosenSandbox } from "./choose_sandbox.ts";
 import { homePlaces, isWithin } from "./allowed_path_checks.ts";
-import { RESOLVER_FILES, RESOLVER_FOLDERS, resolverInodes } from "./dns_resolver_files.ts";
+import { RESOLVER_FOLDERS, resolverInodes } from "./dns_resolver_files.ts";
+import type { InstalledPrograms } from "./installed_programs.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
-
-/** Programs and their libraries, on distributions with glibc and with musl. */
-const PROGRAMS = ["/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/nix/store"];
-/** The files in /etc that the loader, the resolver and TLS read. Secrets such as `ssl/private` are excluded. */
-const SETTINGS = [
-  ["ld.so.cache", "ld-musl-x86_64.path", "ld-musl-aarch64.path", "alternatives", "localtime", "passwd", "group"],
-  ["nsswitch.conf", "protocols", "services", "timezone"],
-  ["ssl/certs", "ssl/cert.pem", "ssl/openssl.cnf", "pki/tls/certs", "pki/tls/cert.pem", "pki/ca-trust"],
-  ["ca-certificates"],
-].flat().map((name) => `/etc/${name}`);
+import { systemFiles } from "./system_files.ts";
 
 /** The files of one instance. */
 export interface InstanceFiles {
@@ -33,17 +25,8 @@ export interface InstanceFiles {
   readonly ownFolder: string;
   /** The copies of the resolver's files, if the sandbox mounts them. */
   readonly copies: SandboxPlan["copies"];
-}
-
-/** The system's files that every program needs, as far as this machine has them. */
-export function systemFiles(): string[] {
-  return [...PROGRAMS, ...SETTINGS, ...RESOLVER_FILES, ...javaSettings()].filter(existsSync);
-}
-
-/** Returns the folders in /etc that Debian's Java links to, except any with passwords for remote management. */
-function javaSettings(): string[] {
-  return readdirSync("/etc").filter((name) => name.startsWith("java-")).map((name) => `/etc/${name}`)
-    .filter((folder) => !existsSync(`${folder}/management/jmxremote.password`));
+  /** The programs outside the system's folders that the instance may start. */
+  readonly installed?: InstalledPrograms | undefined;
 }
 
 /**
@@ -63,12 +46,16 @@ export function planSandbox({ level, view, isInstalled, settings }: ChosenSandbo
   const isLandlocked = level === "landlock" && view === "own";
   const resolver = isLandlocked ? RESOLVER_FOLDERS.filter(existsSync) : Object.keys(files.copies ?? {});
   const asked = [...settings.read, ...settings.write];
+  // A read-only mount inside a folder of `write` would take that part of the folder away.
+  const isAsked = (path: string): boolean => asked.some((folder) => isWithin(path, resolve(folder)));
+  const { read: ofPrograms = [], links = {}, env = {} } = files.installed ?? {};
+  const installed = ofPrograms.filter((path) => !isAsked(path));
   return {
     instance: files.instance,
     level,
     view,
     hidden,
-    read: [...code, ...resolver, ...shared, ...settings.read.map((path) => resolve(path))],
+    read: [...code, ...installed, ...resolver, ...shared, ...settings.read.map((path) => resolve(path))],
     write: [
       inHome("data", files.service),
       files.ownFolder,
@@ -77,6 +64,7 @@ export function planSandbox({ level, view, isInstalled, settings }: ChosenSandbo
     ],
     ownFolder: files.ownFolder,
     ...files.mounts.length > 0 && { mounts: files.mounts },
+    ...files.installed && { links, env },
     ...files.copies && { copies: files.copies },
     ...isLandlocked && { resolverInodes: resolverInodes([...resolver, ...asked]) },
     network: settings.network,

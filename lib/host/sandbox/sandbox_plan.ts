@@ -25,6 +25,10 @@ export interface SandboxPlan {
    * Under Landlock: the folders that the instance may list. bubblewrap shows the parents of each path in `read` anyway.
    */
   readonly list?: readonly string[];
+  /** Under bubblewrap: the symlinks to installed programs that no folder of `read` or `write` shows, and their targets. */
+  readonly links?: { readonly [path: string]: string };
+  /** The variables with which the instance finds its installed programs. */
+  readonly env?: { readonly [name: string]: string };
   /** Files and folders to read, execute and change. */
   readonly write: readonly string[];
   /** The one folder in `run/` that the instance may write, for its sockets. It is in `write`, too. */

@@ -9,7 +9,7 @@ import { CAPSID_DEFAULTS, type CapsidSettings } from "./capsid_settings.ts";
 import { chooseSandbox, type ChosenSandbox, type SandboxRequest, viewOf } from "./choose_sandbox.ts";
 import { RESOLVER_FOLDERS } from "./dns_resolver_files.ts";
 import { landlockConfiner } from "./landlock_confiner.ts";
-import { systemFiles } from "./plan_sandbox.ts";
+import { systemFiles } from "./system_files.ts";
 import type { Confiner, Launch, SandboxPlan } from "./sandbox_plan.ts";
 
 /** The files that a trial start may access. A trial start checks that a service's npm packages load. */

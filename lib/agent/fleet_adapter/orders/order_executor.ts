@@ -319,6 +319,10 @@ export class OrderExecutor implements SupervisorPort {
     const { store } = this.options.local;
     refuseTaken(service);
     const before = this.#stored(service);
+    // A package that runs here already keeps its sandbox, as when only its secrets change.
+    if (!before?.releases.some((release) => release.package === code.sha256)) {
+      this.options.local.supervisor.sandboxes?.admit(service, { package: code.sha256, marks });
+    }
     const swapBefore = before && inheritedSwap(before, order);
     const swap = order.isLeased ? "after" : code.swap ?? swapBefore ?? "auto";
     const settings = { ...settingsOf(order), swap };
