@@ -1,4 +1,5 @@
 import { DRAIN_GRACE_MS, SECOND, stopBudget } from "../../lib/base/mod.ts";
+import { VISITOR_ROUTE_COMMAND } from "../../lib/host/sys/namespaces/mod.ts";
 import { AGENT_BINARY, AGENT_HOME, AGENT_USER } from "../remote/setup_layout.ts";
 
 /** The text of the agent's systemd unit. */
@@ -18,6 +19,8 @@ User=${AGENT_USER}
 Environment=CELL_HOME=${AGENT_HOME} CELL_LOW_PORTS=gateway
 StateDirectory=cell
 StateDirectoryMode=0700
+# Visitors of [cell.ports] reach a program from this address, so that they do not pass as local clients.
+ExecStartPre=-+${VISITOR_ROUTE_COMMAND}
 ExecStart=${AGENT_BINARY} nucleus
 ExecReload=/bin/kill -HUP $MAINPID
 SyslogIdentifier=cell-nucleus

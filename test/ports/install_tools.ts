@@ -1,5 +1,5 @@
 /**
- * Unpacks Debian's mosquitto, and Gitea of conda-forge. It installs no system package.
+ * Unpacks Debian's mosquitto, and Gitea and Valkey of conda-forge. It installs no system package.
  *
  * @takes 30 seconds
  */
@@ -9,8 +9,12 @@ import { TOOLS } from "./tools.ts";
 
 const MOSQUITTO = ["mosquitto", "mosquitto-clients"];
 const GITEA = "gitea=1.25.5";
+const VALKEY = "valkey-server=9";
 
 await installTool(TOOLS.mosquitto, "apt-get", MOSQUITTO, (folder) => unpackDebianPackages(MOSQUITTO, folder));
 await installTool(TOOLS.gitea, "micromamba", [GITEA], async (folder) => {
   await run(["micromamba", "create", "-y", "--no-deps", "-p", join(folder, "env"), "-c", "conda-forge", GITEA], folder);
+});
+await installTool(TOOLS.valkey, "micromamba", [VALKEY], async (folder) => {
+  await run(["micromamba", "create", "-y", "-p", join(folder, "env"), "-c", "conda-forge", VALKEY], folder);
 });

@@ -4,24 +4,29 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MINUTE, toCellError } from "../../lib/base/mod.ts";
-import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { ProcessTree } from "../../lib/host/sys/mod.ts";
+import { addVisitorRoute } from "../../lib/host/sys/namespaces/mod.ts";
 import { PortTargets } from "../../lib/service/program/port_targets.ts";
 import { ProgramPort } from "../../lib/service/program/program_port.ts";
 import { PROXY_METHODS } from "../../lib/service/proxy_protocol/mod.ts";
 import { ENV } from "../data/databases/programs/database.ts";
 import { lacksDatabases, postgresFolder, TOOLS } from "../data/databases/tools.ts";
 import { until } from "../harness/mod.ts";
+import { lacksServers, TOOLS as SERVERS } from "./tools.ts";
 
 setDefaultTimeout(2 * MINUTE);
 
 const PUBLIC = 5432;
 /** PostgreSQL refuses to run as root. */
-const AS_USER = process.getuid?.() === 0 ? ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"] : [];
+const AS_USER = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"];
 const LOGIN = "\0\0\0\x17\0\x03\0\0user\0postgres\0\0";
-const REDIS = [`${TOOLS.debian}/usr/bin/redis-server`, "--bind", "127.0.0.1", "--save", ""];
-const EMPTY_HELLO = "\x16\x03\x01\0\x04\x01\0\0\0";
-const TLS_ALERT = "\x15\x03";
+const OPTIONS = ["--bind", "127.0.0.1", "--save", ""];
+const VISITED = [
+  [[], "-DENIED"],
+  [["--rename-command", "CONFIG", ""], "-DENIED"],
+  [["--requirepass", "sesame"], "-NOAUTH"],
+  [["--protected-mode", "no"], "+PONG"],
+] as const;
 
 /** Starts a server, and returns its first answer to a visitor of its public port, or the error. */
 async function visit(commandAt: (port: string) => string[], request: string): Promise<string> {
@@ -60,9 +65,10 @@ async function visit(commandAt: (port: string) => string[], request: string): Pr
   }
 }
 
-describe.skipIf(lacksDatabases())("a visitor of a public port", () => {
+describe.skipIf(process.getuid?.() !== 0 || lacksDatabases())("a visitor of a public port", () => {
   let folder: string;
   beforeAll(async () => {
+    addVisitorRoute();
     folder = mkdtempSync(join(tmpdir(), "cell-trust-"));
     chmodSync(folder, 0o777);
     await Bun.$`${AS_USER} ${postgresFolder()}/initdb -D db -U postgres --locale C --no-sync`.cwd(folder).quiet();
@@ -71,8 +77,10 @@ describe.skipIf(lacksDatabases())("a visitor of a public port", () => {
 
   test.each([
     ["trusts only its machine", "127.0.0.1/32 trust", "no pg_hba.conf entry"],
+    ["trusts all of loopback", "127.0.0.0/8 trust", "no pg_hba.conf entry"],
+    ["trusts its machine's addresses", "samehost trust", "no pg_hba.conf entry"],
+    ["trusts its machine's subnets", "samenet trust", "no pg_hba.conf entry"],
     ["asks only others for a password", "127.0.0.1/32 trust\nhost all all all scram-sha-256", "SCRAM-SHA-256"],
-    ["admits only its machine, with a password", "127.0.0.1/32 scram-sha-256", "SCRAM-SHA-256"],
   ])("is no local client without a password to a PostgreSQL that %s", async (_, rules, answer) => {
     const hba = join(folder, "pg_hba.conf");
     writeFileSync(hba, `host all all ${rules}\n`, { mode: 0o644 });
@@ -81,22 +89,13 @@ describe.skipIf(lacksDatabases())("a visitor of a public port", () => {
       .toContain(answer);
   });
 
-  test.each([
-    [[], "admits only clients of its own machine"],
-    [["--requirepass", "sesame"], "-NOAUTH"],
-    [["--protected-mode", "no"], "+PONG"],
-    [["--rename-command", "CONFIG", ""], "admits only clients of its own machine"],
-    [["--rename-command", "CONFIG", "", "--requirepass", "sesame"], "-NOAUTH"],
-    [["--user", "default", "on", "nopass", "+@all", "-@dangerous"], "admits only clients of its own machine"],
-    [["--user", "default", "off"], "-NOAUTH"],
-  ])("gets from Redis with the options %j what a remote client gets", async (options, answer) => {
-    expect(await visit((port) => [...REDIS, ...options, "--port", port], "PING\r\n")).toContain(answer);
+  test.each(VISITED)("gets from Redis with the options %j what a remote client gets", async (options, answer) => {
+    const redis = [`${TOOLS.debian}/usr/bin/redis-server`, ...OPTIONS, ...options];
+    expect(await visit((port) => [...redis, "--port", port], "PING\r\n")).toContain(answer);
   });
 
-  test.skipIf(lacksTools("openssl"))("reaches a Redis that expects TLS", async () => {
-    const pem = join(folder, "redis.pem");
-    await Bun.$`openssl req -x509 -newkey ed25519 -nodes -subj /CN=redis -keyout ${pem} -out ${pem}`.quiet();
-    const options = ["--port", "0", "--tls-cert-file", pem, "--tls-key-file", pem, "--tls-ca-cert-file", pem];
-    expect(await visit((port) => [...REDIS, ...options, "--tls-port", port], EMPTY_HELLO)).toStartWith(TLS_ALERT);
+  test.skipIf(lacksServers()).each(VISITED)("gets the same from Valkey with %j", async (options, answer) => {
+    const valkey = [`${SERVERS.valkey}/env/bin/valkey-server`, ...OPTIONS, ...options];
+    expect(await visit((port) => [...valkey, "--port", port], "PING\r\n")).toContain(answer);
   });
 });

@@ -5,7 +5,11 @@ import { skipsWithout } from "../../lib/base/testing/missing_tools.ts";
 const CACHE = join(import.meta.dir, "../../node_modules/.cache/cell-ports");
 
 /** The folders that `install_tools.ts` fills. */
-export const TOOLS = { mosquitto: join(CACHE, "mosquitto"), gitea: join(CACHE, "gitea") } as const;
+export const TOOLS = {
+  mosquitto: join(CACHE, "mosquitto"),
+  gitea: join(CACHE, "gitea"),
+  valkey: join(CACHE, "valkey"),
+} as const;
 
 /** Whether tests are skipped because one of `TOOLS` is missing. */
 export function lacksServers(): boolean {

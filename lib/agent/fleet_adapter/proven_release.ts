@@ -10,7 +10,9 @@ export function provenVariables(
   isRollingOut: boolean | undefined,
 ): Variables {
   const manifest = orElse(() => packageManifest(sha256), undefined);
-  if (manifest === undefined || programSettings(manifest).health === undefined) return {};
+  if (manifest === undefined) return {};
+  const { health, ports } = programSettings(manifest);
+  if (health === undefined && ports === undefined) return {};
   // A first release is active at once, so only its age tells that its deploy has ended.
   const startMs = releaseSettings(manifest).startTimeoutMs + openingTimeMs(manifest);
   const isOld = role === "active" && Date.now() - createdAt.getTime() > startMs;

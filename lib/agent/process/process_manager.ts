@@ -20,6 +20,7 @@ import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import { makeRoomForStart } from "./disk_reserve.ts";
 import { waitForAdoptedExit } from "./adopted_worker_exit.ts";
 import { logFailure } from "./log_failure.ts";
+import { routeVisitorsOf } from "./visitor_route.ts";
 import type { WorkerCode } from "./worker_code.ts";
 import { lentEnvironment, workerEnvironment } from "./worker_environment.ts";
 import { workerVariables } from "./image_sandbox.ts";
@@ -90,6 +91,7 @@ export class ProcessManager {
     makeRoomForStart();
     const { sandboxes, log } = this.options;
     const chosen = sandboxes?.choose(code);
+    if (chosen) logFailure(log, `warn: the public ports of ${id.service}`, () => routeVisitorsOf(code.package));
     const plan = chosen && sandboxes!.prepare(id, code, chosen);
     try {
       const start = (): WorkerProcesses => this.#start(id, code, plan);

@@ -10,7 +10,7 @@ import {
   serviceFiles,
 } from "../../package/mod.ts";
 import type { SiteAdvice } from "../../rpc/routing/mod.ts";
-import { KEPT_RELEASE_VARIABLE } from "../../service/agent_api/mod.ts";
+import { DEV_VARIABLE, KEPT_RELEASE_VARIABLE } from "../../service/agent_api/mod.ts";
 import { handlersOf, importFile, type ServeOptions } from "../../service/mod.ts";
 import { type ServedProgram, serveProgram } from "../../service/program/mod.ts";
 import { isProxyMethod, type ProgramSettings } from "../../service/proxy_protocol/mod.ts";
@@ -75,6 +75,7 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
     startDeadline: deadline.signal,
     givesUpEarly: worker.givesUpEarly,
     mustListen: worker.mustListen,
+    hasVisitors: !(DEV_VARIABLE in process.env),
     watcher: () => children.watcher(),
     failureAdvice: () => advice === undefined ? "" : `. ${advice}`,
     flushOutput: () => children.flush(),

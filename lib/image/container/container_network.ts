@@ -2,7 +2,13 @@ import { SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import { connectOutbound, hasOutboundEnded } from "../../host/sandbox/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
-import { addLocalAddress, allowLowPorts, allowPings, rejectRoute } from "../../host/sys/namespaces/mod.ts";
+import {
+  addLocalAddress,
+  addVisitorRoute,
+  allowLowPorts,
+  allowPings,
+  rejectRoute,
+} from "../../host/sys/namespaces/mod.ts";
 
 const OUTBOUND_CHECK_MS = 5 * SECOND;
 
@@ -41,6 +47,7 @@ export function setUpNetwork(subnet: string, hasOutbound: boolean, log: (line: s
   allowLowPorts();
   allowPings();
   addLocalAddress(containerAddress(subnet));
+  addVisitorRoute();
   if (!hasOutbound) return;
   // A socket that is bound to the outbound device would pass these addresses to slirp4netns.
   rejectRoute("127.0.0.0", "255.0.0.0");

@@ -16,12 +16,8 @@ export function portWarnings(
   if (manifest.allow !== undefined && !isAllowed(parseAccessList(manifest.allow), "gateway")) {
     warnings.push(`${service} refuses all visitors of ${named}, because [cell.access] allow lacks "gateway"`);
   }
-  // An image has its own network, in which visitors arrive from the container's address.
+  // An image has its own network, in which the gateway's port is free.
   if (image !== undefined) return warnings;
-  warnings.push(
-    `visitors of ${named} reach ${service} from 127.0.0.1. Programs such as PostgreSQL and Redis trust loopback: ` +
-      `make sure that ${service} asks local clients for a password or key too`,
-  );
   for (const port of opened.filter((port) => Object.values(ports).includes(port))) {
     warnings.push(
       `${service} cannot run on a public node, where it and the gateway both need port ${port}. ` +

@@ -37,5 +37,8 @@ export const DEV_VARIABLE = "CELL_DEV";
  */
 export const MIGRATION_VARIABLE = "_CELL_MIGRATION";
 
-/** Set for a release with `[cell.health]` whose deploy has succeeded, so that this start is a restart or a failover. */
+/**
+ * Set for a release with `[cell.health]` or `[cell.ports]` whose deploy has succeeded, so that this start is a restart or
+ * a failover.
+ */
 export const PROVEN_VARIABLE = "CELL_PROVEN";

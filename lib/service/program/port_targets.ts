@@ -1,9 +1,11 @@
 import { CellError, holdsWithin, MS, SECOND } from "../../base/mod.ts";
+import { ownNetwork } from "../../host/home/mod.ts";
+import { hasVisitorAddress, VISITOR_ADDRESS, VISITOR_ROUTE_COMMAND } from "../../host/sys/namespaces/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
+import { PROVEN_VARIABLE } from "../agent_api/mod.ts";
 import type { PortTable } from "../proxy_protocol/mod.ts";
 import { portHandlers } from "../tcp/mod.ts";
-import { LoopbackTrust } from "./loopback_trust.ts";
-import { HOST, type ProgramPort } from "./program_port.ts";
+import type { ProgramPort } from "./program_port.ts";
 
 /** How long the owner of a port is remembered, since the kernel's socket table may be long. */
 const OWNER_KEPT_MS = 1 * SECOND;
@@ -28,21 +30,30 @@ export class PortTargets {
     throw new CellError("FAILED_PRECONDITION", `${takenText(taken)}. Have the program listen at another port`);
   }
 
+  /**
+   * Throws FAILED_PRECONDITION in a deploy whose ports would refuse all visitors. A restart only warns, because the
+   * service may have a site and other callers too.
+   */
+  checkVisitorAddress(log: (line: string) => void): void {
+    const problem = visitorProblem();
+    if (problem === undefined) return;
+    if (!process.env[PROVEN_VARIABLE]) throw new CellError("FAILED_PRECONDITION", problem);
+    log(`warn: its public ports refuse all visitors: ${problem}`);
+  }
+
   /** The handler of the connections. `main` is `$PORT`. Throws FAILED_PRECONDITION if the table needs it in vain. */
   handlers(main: ProgramPort | undefined): Record<string, Handler> {
     if (main === undefined && Object.values(this.table).includes("{port}")) {
       throw new CellError("FAILED_PRECONDITION", '[cell.ports] has "{port}", but the entry opens no server at $PORT');
     }
-    const trusts = new Map<ProgramPort, LoopbackTrust>();
     return portHandlers((publicPort) => {
       const written = this.table[publicPort];
       const target = written === "{port}" ? main : this.fixed.find(({ port }) => port === written);
       if (target === undefined) return `this release has no port ${publicPort} in [cell.ports]`;
       const reached = this.#unlessTaken(target);
-      // The visitors of an image arrive from the container's own address.
-      if (typeof reached === "string" || target.host !== HOST) return reached;
-      const trust = trusts.getOrInsertComputed(target, () => new LoopbackTrust(target));
-      return { host: target.host, port: target.port, localAddressOf: () => trust.visitorAddress() };
+      if (typeof reached === "string") return reached;
+      // From 127.0.0.1, a stranger would pass the program's rules for its own machine.
+      return visitorProblem() ?? { host: target.host, port: target.port, localAddress: VISITOR_ADDRESS };
     });
   }
 
@@ -69,6 +80,19 @@ export class PortTargets {
     }
     return this.#taken.ports;
   }
+}
+
+/** Returns why this process cannot bring visitors to its program, with the remedy; undefined if it can. */
+function visitorProblem(): string | undefined {
+  if (hasVisitorAddress()) return undefined;
+  const need = `[cell.ports] needs the address ${VISITOR_ADDRESS}, so that no visitor passes as a local client`;
+  if (ownNetwork() !== "all") {
+    return `${need}, and [cell.capsid] network = "${ownNetwork()}" has only loopback. Write "all", or use an image`;
+  }
+  if (process.platform !== "linux") {
+    return `${need}. Add it after each boot: sudo ifconfig lo0 alias ${VISITOR_ADDRESS}`;
+  }
+  return `${need}. Run \`cell setup\` for this node, or add the address after each boot: sudo ${VISITOR_ROUTE_COMMAND}`;
 }
 
 function takenText({ port }: ProgramPort): string {

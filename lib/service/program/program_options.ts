@@ -37,6 +37,8 @@ export interface ProgramOptions extends TunnelsOptions, Pick<ChildOptions, "inte
   readonly givesUpEarly?: boolean;
   /** Whether an image without a declared port is ready only when it listens at some port. @default false */
   readonly mustListen?: boolean;
+  /** Whether a public node may open the ports of `[cell.ports]` for this instance. @default false */
+  readonly hasVisitors?: boolean;
   /** Returns the watcher that kills this process's descendants when this process ends. */
   watcher(): TreeWatcher;
   /** Logs what the children have printed so far. */

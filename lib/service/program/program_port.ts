@@ -1,5 +1,5 @@
 import { CellError, errorCode, formatAddress, isLoopback } from "../../base/mod.ts";
-import { processEntry, type ProcessTree, socketsOf, type TcpListener, tcpListeners } from "../../host/sys/mod.ts";
+import { type ProcessTree, socketsOf, type TcpListener, tcpListeners } from "../../host/sys/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
 
 /** The address at which a program is asked to listen. */
@@ -65,15 +65,6 @@ export class ProgramPort {
     return this.#listeners()
       .filter(({ host, port, inode }) => !isLoopback(host) && (port === this.port || !ofRoot.has(inode)))
       .map(addressOf);
-  }
-
-  /** The names of the service's processes that listen at the port. Undefined if Linux shows no listener. */
-  listenerNames(): string[] | undefined {
-    if (process.platform !== "linux") return [];
-    const inodes = new Set(tcpListeners().filter((one) => this.#isReached(one)).map(({ inode }) => inode));
-    if (inodes.size === 0) return undefined;
-    const pids = this.tree.pids().filter((pid) => socketsOf(pid).some((inode) => inodes.has(inode)));
-    return pids.flatMap((pid) => processEntry(pid)?.name ?? []);
   }
 
   #advice(): string {

@@ -62,6 +62,7 @@ export async function startProgram(
   const portAt = (fixed?: number): ProgramPort => new ProgramPort(tree, command !== undefined, container, fixed);
   let port = isServer || command !== undefined ? portAt() : undefined;
   const targets = ports && new (await import("./port_targets.ts")).PortTargets(ports, portAt);
+  if (options.hasVisitors) targets?.checkVisitorAddress(log);
   const checked = (): ProgramPort | undefined => isServer ? port : targets?.fixed[0] ?? port;
   if (port !== undefined && (container === undefined || (isServer && image?.hasPortVariables !== false))) {
     Object.assign(container?.addresses ?? process.env, { HOST: port.listenHost, PORT: String(port.port) });

@@ -10,8 +10,8 @@ import { received, reset, send } from "./socket_streams.ts";
 /** The address of a program. A connection to it first waits for `untilOpen`. */
 export interface Target extends ListenAddress {
   readonly untilOpen?: (signal: AbortSignal | undefined) => Promise<unknown>;
-  /** Chooses the address from which a connection comes, or throws to refuse it. Without one, the system chooses. */
-  readonly localAddressOf?: () => Promise<string | undefined>;
+  /** The address from which a connection comes. Without one, the system chooses. */
+  readonly localAddress?: string;
 }
 
 const LOOPBACK = "127.0.0.1";
@@ -79,14 +79,14 @@ export async function connectToPort(
 }
 
 async function* relay(
-  { port, host, untilOpen, localAddressOf }: Target,
+  { port, host, untilOpen, localAddress }: Target,
   bytes: AsyncIterable<Uint8Array>,
   call: ReturnType<typeof currentActiveCall>,
   firstItem?: Uint8Array,
 ): AsyncGenerator<Uint8Array> {
   const signal = call?.signal;
   if (untilOpen !== undefined) await untilOpen(signal);
-  const socket = await connectToPort(port, signal, host, localAddressOf && await localAddressOf());
+  const socket = await connectToPort(port, signal, host, localAddress);
   const closed = new Promise((resolve) => socket.once("close", resolve));
   const abort = (): void => reset(socket);
   signal?.addEventListener("abort", abort);

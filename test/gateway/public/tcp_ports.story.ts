@@ -1,14 +1,17 @@
-import { afterAll, beforeAll, expect, test } from "bun:test";
+import { afterAll, beforeAll, expect, test as anyTest } from "bun:test";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { CONNECTIONS_PER_ADDRESS_MAX } from "../../../lib/gateway/port/tcp_port.ts";
+import { hasVisitorAddress, VISITOR_ADDRESS } from "../../../lib/host/sys/namespaces/mod.ts";
 import { writeLayout } from "../../../lib/image/testing/mod.ts";
 import { ClusterNode, type Finished, until } from "../../harness/mod.ts";
 import { PUBLIC_OPTIONS } from "./public_setup.ts";
 
+/** Only root can add the address from which visitors reach a program. */
+const test = anyTest.skipIf(process.getuid?.() !== 0 && !hasVisitorAddress());
 const PUBLIC = 21_883;
 const OWN = 21_884;
 const OTHER = 21_885;
@@ -57,7 +60,6 @@ function visit(port?: number, localAddress?: string): Promise<string> {
 test("a deploy opens a port beside [cell.http], and the port has one owner", async () => {
   const { stderr } = await deploy("git", TABLE);
   expect(stderr).toContain(`git opens TCP port ${PUBLIC}`);
-  expect(stderr).toContain("trust loopback");
   expect(stderr).toContain(`TCP port ${PUBLIC} of vps is open`);
   expect(await visit()).toBe("hello YOU");
   expect(await node.json(["status", "--json"])).toMatchObject({ ports: [{ port: PUBLIC, service: "git" }] });
@@ -67,6 +69,12 @@ test("a deploy opens a port beside [cell.http], and the port has one owner", asy
 test("a port never leads to another process of the machine", async () => {
   const { exit, stderr } = await deploy("rival", `[cell.ports]\n${OTHER} = ${OWN}`);
   expect([exit === 0, stderr]).toEqual([false, expect.stringContaining("in use by another process")]);
+  await node.cell(["rm", "rival"]);
+});
+
+test("a deploy stops if the program's network has no address for visitors", async () => {
+  const { exit, stderr } = await deploy("rival", `[cell.ports]\n${OTHER} = ${OWN}\n[cell.capsid]\nnetwork = "cluster"`);
+  expect([exit === 0, stderr]).toEqual([false, expect.stringContaining(`needs the address ${VISITOR_ADDRESS}`)]);
   await node.cell(["rm", "rival"]);
 });
 
@@ -120,7 +128,7 @@ test("visitors obey [cell.access]", async () => {
   expect(await visit()).toBe("ECONNRESET");
 });
 
-test.skipIf(lacksTools("bwrap", "busybox"))(
+anyTest.skipIf(lacksTools("bwrap", "busybox"))(
   "an image needs no other table, and its visitors are not local",
   async () => {
     const layer = [
@@ -130,8 +138,8 @@ test.skipIf(lacksTools("bwrap", "busybox"))(
     const config = { Cmd: ["sh", "-c", "exec httpd -f -p 0.0.0.0:22 -h /www"] };
     writeLayout(join(node.folder, "image"), { layers: [layer], config });
     node.write("boxed/cell.toml", `[cell]\nimage = "oci:../image"\n[cell.ports]\n${OTHER} = 22`);
-    expect((await node.ok(["deploy", "boxed"])).stderr).not.toContain("loopback");
+    await node.ok(["deploy", "boxed"]);
     const socket = connect(OTHER, "127.0.0.1").end("GET /cgi-bin/peer HTTP/1.0\r\n\r\n");
-    expect((await Array.fromAsync(socket)).join("")).toEndWith("10.0.2.100\n");
+    expect((await Array.fromAsync(socket)).join("")).toEndWith(`${VISITOR_ADDRESS}\n`);
   },
 );

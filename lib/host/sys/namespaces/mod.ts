@@ -12,3 +12,4 @@ export {
 export { namespaceAt, namespaceOf, openAllNamespaces, openNamespace, openOwnerOfNamespace } from "./namespace_files.ts";
 export { addLocalAddress, allowLowPorts, allowPings, rejectRoute } from "./network_setup.ts";
 export { addLocalRoute, addRedirects, originalDestination } from "./redirects.ts";
+export { addVisitorRoute, hasVisitorAddress, VISITOR_ADDRESS, VISITOR_ROUTE_COMMAND } from "./visitor_address.ts";
