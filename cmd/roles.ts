@@ -90,7 +90,7 @@ export const ROLES: readonly RoleEntry[] = [{
   helpExamples: [
     ["cell gateway", "until SIGTERM or Ctrl-C"],
     ["cell deploy gateway --dns false", "the agent keeps it running"],
-    [`curl localhost:8080/hello/greet -d '{"name":"W"}'`, "a call"],
+    ["cell dashboard", "opens its page"],
   ],
   options: [
     { flags: "--http <address>", description: "default: 127.0.0.1:8080; or false", variable: "GATEWAY_HTTP" },
@@ -105,7 +105,7 @@ export const ROLES: readonly RoleEntry[] = [{
     },
     {
       flags: "--tokens",
-      description: "ask for tokens on loopback, too",
+      description: "ask for tokens on loopback, too (default)",
       variable: "GATEWAY_TOKENS",
       guard: "serve every user of its machine without a token",
     },

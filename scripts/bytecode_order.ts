@@ -62,7 +62,9 @@ async function recordApplication(): Promise<void> {
     .map((name) => [`--${name}`, `127.0.0.1:${freePort()}`] as const);
   await run(["up"], { records: true });
   for (
-    const args of [["gateway", "--public", ...http!, ...others.flat()], ["consensus"], ["shop/notes"], ["shop/web"]]
+    const args of [["gateway", "--no-tokens", "--public", ...http!, ...others.flat()], ["consensus"], ["shop/notes"], [
+      "shop/web",
+    ]]
   ) {
     await run(["deploy", ...args, "--env", `BUN_BYTECODE_ORDER_OUT=${nextProfilePath()}`], { records: false });
   }

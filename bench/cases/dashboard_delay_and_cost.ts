@@ -20,7 +20,7 @@ export const dashboard: Case = {
     const home = await AgentHome.up(context);
     await home.cell("deploy", home.writeHello("hello"));
     const port = freePort();
-    await home.cell("deploy", "gateway", "--http", String(port), "--consul", "false", "--dns", "false");
+    await home.cell("deploy", "gateway", "--no-tokens", "--http", String(port), "--consul", "false", "--dns", "false");
     const url = `http://127.0.0.1:${port}`;
     const client = new LoadClient(home.startClient("cell_client.ts", "hello"));
     await client.program.answer();

@@ -20,7 +20,7 @@ export const discovery: Case = {
     const { resources, binary } = context;
     const here = await ClusterHome.up(context);
     const there = await ClusterHome.up(context);
-    resources.start([binary, "gateway", "--http", ANY_PORT, "--consul", ANY_PORT, "--dns", ANY_PORT], {
+    resources.start([binary, "gateway", "--no-tokens", "--http", ANY_PORT, "--consul", ANY_PORT, "--dns", ANY_PORT], {
       env: { CELL_HOME: here.home },
     });
     const status = await until(() => here.askInstance<Status>("gateway", "status").catch(() => undefined), "a gateway");

@@ -35,7 +35,17 @@ export const gateway: Case = {
       return new LoadClient(program);
     };
     const port = freePort();
-    const role = resources.start([binary, "gateway", "--http", String(port), "--consul", "false", "--dns", "false"], {
+    const role = resources.start([
+      binary,
+      "gateway",
+      "--no-tokens",
+      "--http",
+      String(port),
+      "--consul",
+      "false",
+      "--dns",
+      "false",
+    ], {
       env: { CELL_HOME: service.home },
     });
     for (const deadline = performance.now() + START_MS_MAX; performance.now() < deadline; await Bun.sleep(10)) {

@@ -52,7 +52,7 @@ async function startMachine(context: CaseContext, settings: string): Promise<Age
   const node = await AgentHome.up({ ...context, binary });
   const http = `127.0.0.1:${freePort()}`;
   const others = ["consul", "dns", "public-http", "public-https"].map((name) => `--${name}=127.0.0.1:${freePort()}`);
-  await node.cell("deploy", "gateway", "--public", `--http=${http}`, ...others);
+  await node.cell("deploy", "gateway", "--no-tokens", "--public", `--http=${http}`, ...others);
   await node.cell("new", "shop", "--app", "--in", shop);
   appendFileSync(join(shop, "notes/cell.toml"), settings);
   await node.cell("deploy", shop);

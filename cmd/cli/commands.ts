@@ -212,6 +212,15 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../observe/top.ts"),
   },
   {
+    name: "dashboard",
+    group: "Services",
+    usage: "dashboard",
+    summary: "open the dashboard in a browser",
+    operands: [],
+    remote: "client",
+    load: () => import("../dashboard/dashboard.ts"),
+  },
+  {
     name: "exec",
     group: "Services",
     usage: "exec SERVICE -- CMD",

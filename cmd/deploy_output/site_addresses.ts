@@ -1,4 +1,5 @@
 import { SECOND } from "../../lib/base/mod.ts";
+import type { Status } from "../../lib/gateway/mod.ts";
 import type { SiteVisit } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, findKept, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { openService } from "../../lib/service/mod.ts";
@@ -9,6 +10,8 @@ import { sayPublicAddresses } from "./public_addresses.ts";
 
 const GATEWAY = "gateway";
 const ANSWER_MS_MAX = 5 * SECOND;
+
+type ListenerStatus = Pick<Status, "http" | "sitesNeedToken">;
 
 /** Prints the URLs of a service with `[cell.http]` and their status, or how to start the gateway that it needs, unless it is stopped. */
 export async function saySiteAddresses(agent: AgentClient, service: string, isDetached: boolean): Promise<void> {
@@ -22,16 +25,20 @@ export async function saySiteAddresses(agent: AgentClient, service: string, isDe
   const hasHosts = sites.some(({ hosts }) => hosts.length > 0);
   if (hasHosts && await sayPublicAddresses(agent, service, sites, isDetached)) return;
   const gateways = await agent.discover(GATEWAY);
-  const status = gateways.length === 0 ? { http: null } : await askForAdvice("the gateway's port", gatewayStatus());
+  const status: ListenerStatus | null = gateways.length === 0
+    ? { http: null }
+    : await askForAdvice("the gateway's port", gatewayStatus());
   if (status === null) return;
   const port = status.http?.split(":").at(-1);
   const suffix = port === undefined || port === "80" ? "" : `:${port}`;
   const addresses = new Map(
     sites.flatMap(({ hosts, path }) =>
-      [...hosts, `${service}.localhost`].map((host): [string, Address] => {
-        const url = `http://${host}${suffix}${path}`;
-        return [url, { url, host, path, listener: "private" }];
-      })
+      (status.sitesNeedToken && hasHosts ? hosts : [...hosts, `${service}.localhost`]).map(
+        (host): [string, Address] => {
+          const url = `http://${host}${suffix}${path}`;
+          return [url, { url, host, path, listener: "private" }];
+        },
+      )
     ),
   );
   if (port === undefined) {
@@ -41,6 +48,11 @@ export async function saySiteAddresses(agent: AgentClient, service: string, isDe
   }
   const nodes = [...new Set(gateways.map(({ node }) => node))].sort().join(", ");
   say(`${service} answers at ${[...addresses.keys()].join(", ")} (gateway on ${nodes})`);
+  if (status.sitesNeedToken && !hasHosts) {
+    say(
+      `That name needs a gateway token. For a browser, list a name in [cell.http] hosts, such as "${service}.localhost"`,
+    );
+  }
   if (isDetached) return;
   const visitSite = async (visit: SiteVisit) => {
     await using other = await connectToAgent({ node: gateways[0]!.nodeId });
@@ -50,7 +62,7 @@ export async function saySiteAddresses(agent: AgentClient, service: string, isDe
 }
 
 /** Asks the nearest gateway for its HTTP address. */
-async function gatewayStatus(): Promise<{ http: string | null }> {
+async function gatewayStatus(): Promise<ListenerStatus> {
   await using client = openService(GATEWAY, { timeoutMs: ANSWER_MS_MAX });
-  return await client.call("status", []) as { http: string | null };
+  return await client.call("status", []) as ListenerStatus;
 }

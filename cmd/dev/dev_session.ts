@@ -1,6 +1,6 @@
 import { realpathSync, statSync } from "node:fs";
 import { constants } from "node:os";
-import { CellError, counted, didYouMean, orElse, UsageError } from "../../lib/base/mod.ts";
+import { CellError, counted, didYouMean, HOUR, orElse, UsageError } from "../../lib/base/mod.ts";
 import { home } from "../../lib/host/home/mod.ts";
 import { TreeWatcher } from "../../lib/host/sys/mod.ts";
 import { serviceSource, sourceEntry } from "../../lib/package/mod.ts";
@@ -9,6 +9,7 @@ import { shellText } from "../../lib/schema/json/mod.ts";
 import { DEV_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { RoleEntry } from "../../lib/service/role/mod.ts";
+import { dashboardToken, dashboardUrl } from "../dashboard/dashboard_access.ts";
 import { wantedPort } from "../run/local_program.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
@@ -23,6 +24,8 @@ import { logDeadLetters } from "./dead_letter_log.ts";
 
 /** The default port. It avoids 8080, which a real gateway on this machine needs. */
 const PORT_DEFAULT = 4000;
+/** The link to the dashboard lasts for a day's work, and ends with `cell dev`. */
+const LINK_MS = 12 * HOUR;
 
 /**
  * Runs a project until a signal arrives. Throws before starting anything if the folder is neither an application nor a
@@ -56,10 +59,11 @@ export async function runDev(
   await node.ready();
   const agent = stack.use(await connectToAgent());
   stack.use(logDeadLetters(agent, log));
+  const access = { host: "127.0.0.1", ...stack.use(dashboardToken(LINK_MS)) };
   const port = Promise.all([startGateway(agent, roles, wanted), startStore(agent, roles)]).then(([port]) => port);
   const watcher = stack.use(new DevWatcher({ root, kind, agent, log, inspected, deployed, port }));
   const running = port.then(async (port) => {
-    say(`dashboard: http://127.0.0.1:${port}/`);
+    say(`dashboard: ${dashboardUrl({ ...access, port })}`);
     // The suggested command unsets CELL_REMOTE and CELL_STAGE, which would direct it at another node or stage.
     say(
       `in a second terminal: env -u CELL_REMOTE -u CELL_STAGE CELL_HOME=${shellText(home())} cell call SERVICE METHOD`,

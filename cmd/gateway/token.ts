@@ -1,6 +1,13 @@
 import { Argument } from "@commander-js/extra-typings";
 import { SECOND, UsageError } from "../../lib/base/mod.ts";
-import type { TokenRecord } from "../../lib/gateway/mod.ts";
+import {
+  listTokens,
+  newToken,
+  revokeToken,
+  storeToken,
+  TOKEN_RATE_DEFAULT,
+  type TokenRecord,
+} from "../../lib/gateway/access/mod.ts";
 import { currentStage, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
@@ -13,7 +20,6 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 
 const ACTIONS = ["create", "add", "ls", "revoke"] as const;
-const RATE_DEFAULT = 1000;
 const RATE_MAX = 1_000_000;
 const TTL_MS_MAX = 100 * 365 * 24 * 3600 * SECOND;
 
@@ -40,7 +46,7 @@ export function tokenCommand(): AnyCommand {
     description: "Make, list and revoke the tokens of this node's gateway. A token is shown once.",
     examples: [
       ["cell gateway token create --service hello", "may call hello"],
-      ["cell gateway token create --observe", "for the dashboard or Prometheus"],
+      ["cell gateway token create --observe", "for Prometheus"],
       ["cell gateway token add --observe < FILE", "a token of another node"],
       ["cell gateway token revoke 3f9c2a71", "its streams end, too"],
     ],
@@ -49,7 +55,11 @@ export function tokenCommand(): AnyCommand {
     .argument("[id]", "the token to revoke")
     .option("-s, --service <name>", "may call this service; repeatable; '*' for all", addServices)
     .option("--observe", "may read dashboard, logs, metrics and catalog")
-    .option("--rate <count>", `requests a second (default: ${RATE_DEFAULT})`, (text) => parseCount(text, 1, RATE_MAX))
+    .option(
+      "--rate <count>",
+      `requests a second (default: ${TOKEN_RATE_DEFAULT})`,
+      (text) => parseCount(text, 1, RATE_MAX),
+    )
     .option("--ttl <duration>", "how long it works (default: until revoked)", durationWithin(SECOND, TTL_MS_MAX))
     .option("--name <text>", "a note for `ls`")
     .option("--json", "print { token, id, ... }, or an array of { id, ... }")
@@ -62,7 +72,6 @@ export function tokenCommand(): AnyCommand {
       if (action === "create" || action === "add") return await store(action, terms, json);
       const [stray] = Object.keys(terms).filter((name) => name !== "stage");
       if (stray !== undefined) throw new UsageError(`--${stray} belongs to cell gateway token create`);
-      const { listTokens, revokeToken } = await import("../../lib/gateway/mod.ts");
       if (action === "ls") return await list(listTokens().filter(isTokenListed), json);
       say(`token ${revokeToken(id!)} is revoked`);
     });
@@ -74,7 +83,7 @@ function isTokenListed({ services }: TokenRecord): boolean {
 
 async function store(
   action: "create" | "add",
-  { service = [], observe, rate = RATE_DEFAULT, ttl, name = "" }: Terms,
+  { service = [], observe, rate = TOKEN_RATE_DEFAULT, ttl, name = "" }: Terms,
   json: true | undefined,
 ): Promise<void> {
   if (service.length === 0 && !observe) {
@@ -84,7 +93,6 @@ async function store(
     throw new UsageError("a token for all services would reach production: name those of the stage with --service");
   }
   const services = service.map((one) => one === "*" ? one : parseObservedName(one));
-  const { newToken, storeToken } = await import("../../lib/gateway/mod.ts");
   const expiresAtMs = ttl === undefined ? null : Date.now() + ttl;
   const token = action === "create" ? newToken() : await tokenOfStdin();
   const record = storeToken(token, { services, observes: observe === true, rate, expiresAtMs, name });

@@ -2,7 +2,17 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 /** The commands that reach the `cell dev` of their folder. None of them changes what a node runs. */
-const COMMANDS: readonly string[] = ["call", "ps", "logs", "wait", "describe", "events", "publish", "status"];
+const COMMANDS: readonly string[] = [
+  "call",
+  "ps",
+  "logs",
+  "wait",
+  "describe",
+  "events",
+  "publish",
+  "status",
+  "dashboard",
+];
 
 /**
  * Makes the home of the `cell dev` that runs in this folder, or above it, the home of this command, if CELL_HOME is not

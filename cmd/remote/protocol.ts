@@ -92,6 +92,19 @@ export const SESSION_SCHEMA: Schema = finishSchema({
       },
       resultStream: true,
     },
+    dashboard: {
+      params: [],
+      result: {
+        kind: "object",
+        properties: {
+          host: { type: text },
+          port: { type: number },
+          token: { type: text },
+          expiresAtMs: { type: number },
+        },
+      },
+    },
+    gatewayConnection: { params: [input], result: bytes, resultStream: true },
     signal: { params: [{ name: "name", type: text }], result: nothing },
     resize: { params: [{ name: "columns", type: number }, { name: "rows", type: number }], result: nothing },
   },

@@ -1,9 +1,11 @@
 import { existsSync } from "node:fs";
-import { UsageError } from "../../lib/base/mod.ts";
+import { CellError, UsageError } from "../../lib/base/mod.ts";
 import { eventsFolder } from "../../lib/host/home/mod.ts";
 import { createServer, type RpcServer } from "../../lib/rpc/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { Program } from "../command/command.ts";
+import type { DashboardAccess } from "../dashboard/dashboard_access.ts";
+import { PROXY_METHODS } from "../../lib/service/proxy_protocol/mod.ts";
 import { SignalRelay } from "../process/signal_relay.ts";
 import { enterAgentHome } from "./agent_home.ts";
 import { ChildCommand } from "./child_command.ts";
@@ -30,6 +32,7 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
   const proxies = new Map<string, RpcServer>();
   const commands: ChildCommand[] = [];
   const gone = Promise.withResolvers<unknown>();
+  let dashboard: DashboardAccess | undefined;
   let missed = 0;
   const server = createServer({
     schema: SESSION_SCHEMA,
@@ -71,6 +74,16 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
         limit?.assertCommand(request);
         commands.push(new ChildCommand(request, input));
         return commands.at(-1)!.output();
+      },
+      /** Makes a token for the dashboard of this node's gateway. */
+      dashboard: async () => dashboard = await (await import("../dashboard/dashboard_access.ts")).grantDashboard(),
+      /** Relays a TCP connection to the gateway that `dashboard` has named. */
+      async *gatewayConnection(input: AsyncIterable<Uint8Array>) {
+        if (dashboard === undefined) throw new CellError("FAILED_PRECONDITION", "this session has no dashboard");
+        const { tcpHandlers } = await import("../../lib/service/tcp/mod.ts");
+        yield* tcpHandlers(dashboard.port, dashboard.host)[PROXY_METHODS.tcp]!.fn(input as never) as AsyncIterable<
+          Uint8Array
+        >;
       },
       signal: (name: NodeJS.Signals) => commands.at(-1)?.signal(name),
       resize: (columns: number, rows: number) => commands.at(-1)?.resize(columns, rows),

@@ -36,5 +36,5 @@
  * - The gateway inside the agent, like other roles on a small board: its calls would be the agent's, which pass every
  *   access list.
  */
-export { listTokens, newToken, revokeToken, storeToken, type TokenRecord } from "./access/mod.ts";
 export { GatewayRole } from "./role/mod.ts";
+export type { Status } from "./role_api.ts";

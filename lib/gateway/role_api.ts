@@ -7,6 +7,8 @@ export interface Status {
   http: string | null;
   consul: string | null;
   dns: string | null;
+  /** Whether the internal names of sites, such as NAME.localhost, need a token at `http`. */
+  sitesNeedToken?: boolean;
   /**
    * Warnings about listeners that could not be opened or that other machines reach without TLS, and about a proxy that
    * forwards requests without a token.

@@ -34,6 +34,7 @@ export const GUIDES: { readonly [page: string]: readonly string[] } = {
   "operating/deploying": ["deploy", "swap"],
   "operating/gateway": ["gateway"],
   "operating/https": ["domains"],
+  "operating/monitoring": ["dashboard"],
   "operating/notifications": ["notify"],
   "operating/releases": ["rollback"],
   "operating/routing": ["route"],

@@ -148,7 +148,7 @@ test.skipIf(!HAS_PROC)(
 
 test.skipIf(!HAS_PROC)("after a power cut, cell up alone brings back roles and services", async () => {
   await using machine = await NodeMachine.up();
-  await machine.ok(["deploy", "gateway", "--http", "0", "--consul", "false", "--dns", "false"]);
+  await machine.ok(["deploy", "gateway", "--no-tokens", "--http", "0", "--consul", "false", "--dns", "false"]);
   await machine.ok(["deploy", "consensus"]);
   await machine.deploy("ledger", source("v"), ["--instances", "2"]);
   await using other = Bun.spawn(["sleep", "600"]);

@@ -19,7 +19,7 @@ const SITE = `export default {
 
 beforeAll(async () => {
   await cluster.form();
-  await bob.ok(["deploy", "gateway", "--http", "127.0.0.1:0"]);
+  await bob.ok(["deploy", "gateway", "--no-tokens", "--http", "127.0.0.1:0"]);
   await until(async () => (await ann.discover("gateway")).length > 0, "ann to know the gateway");
 });
 afterAll(() => cluster[Symbol.asyncDispose]());

@@ -81,6 +81,13 @@ test("every kind of service runs beside one that fails", async () => {
   await machine.untilSaid("web | built");
 }, STEP_MS_MAX);
 
+test("the dashboard needs the token of its link, and a site's internal name needs none", async () => {
+  const { origin, searchParams } = new URL(/dashboard: (\S+)/.exec(dev.stderr)![1]!);
+  expect((await fetch(`${origin}/metrics`)).status).toBe(401);
+  expect((await fetch(`${origin}/metrics?access_token=${searchParams.get("token")}`)).status).toBe(200);
+  expect((await fetch(origin, { headers: { host: "web.localhost" } })).status).toBe(200);
+}, STEP_MS_MAX);
+
 test("its state stays in the project, and a second one is refused", async () => {
   expect([machine.home, join(machine.folder, "backup")].filter(existsSync)).toEqual([]);
   expect(readFileSync(join(machine.devHome, ".gitignore"), "utf8")).toBe("*\n");

@@ -5,7 +5,7 @@ import { ClusterNode, Lan, TestCluster, until, whyNoLan } from "../harness/mod.t
 import { RawHttp } from "./raw_http.ts";
 import { TestGateway } from "./test_gateway.ts";
 
-const TABLE = "[gateway]\nhttp = 0\nconsul = false\ndns = false\n";
+const TABLE = "[gateway]\ntokens = false\nhttp = 0\nconsul = false\ndns = false\n";
 
 function version(more: string): string {
   return `import { context } from "cell";

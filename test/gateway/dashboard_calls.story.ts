@@ -23,7 +23,7 @@ beforeAll(async () => {
   pi.write("web/index.ts", WEB);
   pi.write("web/cell.toml", "[cell.http]");
   await pi.ok(["deploy", "./web"]);
-  await pi.ok(["deploy", "gateway", ...FREE_PORTS]);
+  await pi.ok(["deploy", "gateway", "--no-tokens", ...FREE_PORTS]);
   await until(async () => (await pi.ok(["events"])).stdout.includes("bank.book"), "the handler to be known");
   url = `http://${(await pi.call<Status>("gateway", "status")).http}`;
 });

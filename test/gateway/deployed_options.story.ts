@@ -29,10 +29,12 @@ test.concurrent.each(TARGETS)("a gateway on the target %s is never opened in sil
   expect(await deploy("--no-tokens")).toContain(OPENS);
   expect(await isOpen()).toBe(true);
   const open = await deploy();
+  expect(await isOpen()).toBe(false);
   expect(open).toContain("gateway loses options: --no-tokens.");
   expect(await deploy("--no-tokens", "--dry-run")).not.toContain("adds --tokens");
   expect(open).not.toContain(KEEPS);
 
+  await deploy("--no-tokens");
   await deploy("--tokens");
   expect(await isOpen()).toBe(false);
   expect((await node.ok(["rollback", "gateway"])).stderr).toContain(OPENS);

@@ -14,9 +14,9 @@ export const FREE_PORTS = ["--http", "127.0.0.1:0", "--consul", "127.0.0.1:0", "
 export class TestGateway {
   private constructor(readonly node: ClusterNode, readonly running: Running, readonly status: Status) {}
 
-  /** `args` win over the free ports. */
+  /** `args` win over the free ports. The gateway asks for tokens only with `--tokens`. */
   static async start(node: ClusterNode, args: string[] = [], env: Record<string, string> = {}): Promise<TestGateway> {
-    const running = node.start(["gateway", ...FREE_PORTS, ...args], { env });
+    const running = node.start(["gateway", ...FREE_PORTS, ...args], { env: { GATEWAY_TOKENS: "false", ...env } });
     await running.serving();
     return new TestGateway(node, running, await node.call<Status>("gateway", "status"));
   }

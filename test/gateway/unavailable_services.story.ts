@@ -68,7 +68,7 @@ test("cell deploy and cell health tell of a gateway's port that is taken, until 
   const other = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: () => new Response() });
   const { port } = other;
   try {
-    const deploy = ["deploy", "gateway", "--http", `${port}`, "--consul", "0", "--dns", "false"];
+    const deploy = ["deploy", "gateway", "--no-tokens", "--http", `${port}`, "--consul", "0", "--dns", "false"];
     await until(async () => (await node.ok(deploy)).stderr.includes("gateway: http is off"), "the warning");
     await until(
       async () => (await node.cell(["health", "--json"])).stdout.includes("the port is taken"),

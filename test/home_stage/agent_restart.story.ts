@@ -56,7 +56,11 @@ test.skipIf(whyNoHomeStage() !== undefined)(
     const vps = stage.node("vps");
     const ann = stage.node("ann");
     ann.write("cell.toml", '[cell]\ndrain_timeout = "1m"\n[cell.http]\n');
-    await Promise.all([ann.deploy("shop", SHOP), vps.deploy("visitor", VISITOR), vps.ok(["deploy", "gateway"])]);
+    await Promise.all([
+      ann.deploy("shop", SHOP),
+      vps.deploy("visitor", VISITOR),
+      vps.ok(["deploy", "gateway", "--no-tokens"]),
+    ]);
     await until(async () => await vps.call("visitor", "post", "/") === "done", "the site");
 
     const failuresIn = async (name: string, path: string, limitMs: number, event: () => unknown): Promise<string[]> => {

@@ -123,7 +123,7 @@ test.skipIf(lacksPythonStage())(
       return new Set(lists.map(String)).size === 1 && count > 0 && count < CALLS / 10;
     }, "the same few keys of all nodes to go to the canary");
     const [far] = others as [ClusterNode];
-    await far.ok(["deploy", "gateway"]);
+    await far.ok(["deploy", "gateway", "--no-tokens"]);
     await until(
       async () => Math.abs(countOf("v2", await requestsFrom(far)) - CALLS / 20) <= 1,
       "5 % of the requests of another node's gateway",

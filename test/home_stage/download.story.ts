@@ -12,7 +12,7 @@ test.skipIf(whyNoHomeStage() !== undefined)(
     await using stage = await HomeStage.start({ rttMs: 20, nodes: { vps: { network: [] }, ann: { network: [] } } });
     const vps = stage.node("vps");
     const ann = stage.node("ann");
-    await vps.ok(["deploy", "gateway"]);
+    await vps.ok(["deploy", "gateway", "--no-tokens"]);
     ann.write("site/index.ts", SITE);
     ann.write("site/cell.toml", "[cell.http]");
     await ann.ok(["deploy", "./site"]);

@@ -48,7 +48,7 @@ class UserMachine extends NodeMachine {
   async publishShop(): Promise<void> {
     this.write("shop/cell.toml", '[cell.http]\nhosts = ["shop.internal"]\n');
     await this.ok(["deploy", this.write("shop/shop.ts", 'export default { fetch: () => new Response("open") };')]);
-    await this.ok(["deploy", "gateway", "--public", "--acme-url", "https://127.0.0.1:1/dir"]);
+    await this.ok(["deploy", "gateway", "--no-tokens", "--public", "--acme-url", "https://127.0.0.1:1/dir"]);
   }
 
   visit(address = "127.0.0.1"): Promise<string> {

@@ -85,7 +85,7 @@ test.skipIf(isSkipped)(
     }
     for (const { home } of stage.cluster.nodes) expect(readdirSync(join(home, "images/v1/roots"))).toHaveLength(2);
     for (const service of ["notes", "db"]) await moveTo(ann, service);
-    await vps.ok(["deploy", "gateway"]);
+    await vps.ok(["deploy", "gateway", "--no-tokens"]);
     await expectPasswordChecked(vps);
     await using gateway = await portIntoNamespace(
       stage.network.namespacePath("vps"),

@@ -44,7 +44,7 @@ describe.skipIf(lacksTools("bwrap", "busybox", "nsenter"))("in a shared network"
       fetch: () => fetch("http://" + process.env.WEB_HOST + ":" + process.env.WEB_PORT) };`,
     );
     await machine.ok(["up"]);
-    await machine.ok(["deploy", "gateway", "--http", "0"]);
+    await machine.ok(["deploy", "gateway", "--no-tokens", "--http", "0"]);
     deployed = (await machine.ok(["deploy", "shop"])).stderr;
   });
   afterAll(() => machine[Symbol.asyncDispose]());

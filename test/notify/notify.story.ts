@@ -38,7 +38,7 @@ test.concurrent("each handler's dead letters are posted, and so is a setting tha
   await pi.up();
   await pi.ok(["deploy", "jobs.ts"]);
   await pi.ok(["publish", "order"]);
-  appendFileSync(join(pi.home, "node.toml"), '\n[gateway]\ntrusted_proxies = ["127.0.0.1"]\n');
+  appendFileSync(join(pi.home, "node.toml"), '\n[gateway]\ntokens = false\ntrusted_proxies = ["127.0.0.1"]\n');
   const { findings } = await pi.json<{ findings: object[] }>(["health", "--json"]);
   expect(findings).toContainEqual(expect.objectContaining({ code: "setting-refused", fails: "cluster" }));
   expect(await pi.cell(["health", "--all"])).toMatchObject({ exit: 1, stdout: expect.stringContaining("tokens") });

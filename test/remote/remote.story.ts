@@ -156,6 +156,21 @@ describe.skipIf(lacksSsh())("--remote", () => {
     expect([await forward.exited(), forward.stderr]).toEqual([3, expect.stringContaining("the connection was lost")]);
   });
 
+  test("the dashboard opens through a tunnel, with a token of the server", async () => {
+    await ok(["deploy", "gateway", "--observe=0s", "--http=0", "--consul=false", "--dns=false"]);
+    const dashboard = laptop.start(["dashboard"], { env: { ...env, BROWSER: "true" } });
+    await dashboard.until(() => dashboard.stdout.endsWith("\n"), "the link");
+    const { origin, searchParams } = new URL(dashboard.stdout);
+    const headers = { authorization: `Bearer ${searchParams.get("token")}` };
+    expect((await fetch(`${origin}/metrics`)).status).toBe(401);
+    expect(await (await fetch(`${origin}/metrics`, { headers })).text()).toContain("cell_");
+    expect((await (await fetch(`${origin}/_cell/live`, { headers })).body!.getReader().read()).done).toBe(false);
+    dashboard.signal("SIGINT");
+    expect(await dashboard.exited()).toBe(0);
+    await ok(["rm", "gateway"]);
+    await untilServerIsIdle();
+  });
+
   test("the store is deployed, and a lock's command and a snapshot are on the laptop", async () => {
     await ok(["deploy", "consensus"]);
     await ok(["lock", "job", "--", "sh", "-c", 'echo "${CELL_REMOTE-unset} $CELL_HOME" > locked']);

@@ -59,6 +59,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/dht/federation",
   "test/dht/public_network_opt_in",
   "test/exec",
+  "test/gateway/default_access",
   "test/gateway/access",
   "test/gateway/cluster",
   "test/gateway/confined_clients",

@@ -73,7 +73,7 @@ export const ping = (): string => "pong";`;
   await node.deploy("slow", source, ["--keep", "exactly-one", ...flags]);
   await peer.up();
   await peer.join(await node.token());
-  await node.ok(["deploy", "gateway", "--http", "0", "--consul", "false", "--dns", "false"]);
+  await node.ok(["deploy", "gateway", "--no-tokens", "--http", "0", "--consul", "false", "--dns", "false"]);
   const { http } = await node.call<{ http: string }>("gateway", "status");
   const slowPid = await pidOf(node, "slow");
   const gatewayPid = await pidOf(node, "gateway");

@@ -1,4 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
+import type { Status } from "../../gateway/mod.ts";
 import { ownersOf } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
@@ -12,9 +13,20 @@ export async function askGatewayRequests(): Promise<SiteRequests[]> {
   return await askOwnGateway("recentRequests") as SiteRequests[] | undefined ?? [];
 }
 
-/** The HOST:PORT of the private HTTP listener of this node's gateway; null if there is none. */
-export async function askGatewayAddress(): Promise<string | null> {
-  return (await askOwnGateway("status") as { http: string | null } | undefined)?.http ?? null;
+/** Where this machine reaches the private HTTP listener of its gateway. */
+export interface GatewayListener {
+  readonly host: string;
+  readonly port: number;
+  /** Whether the internal names of sites need a token there. */
+  readonly sitesNeedToken: boolean;
+}
+
+/** The private HTTP listener of this node's gateway; undefined if there is none. */
+export async function askGatewayListener(): Promise<GatewayListener | undefined> {
+  const { http, sitesNeedToken = false } = await askOwnGateway("status") as Status | undefined ?? {};
+  const [, host, port] = /^\[?(.*?)\]?:(\d+)$/.exec(http ?? "") ?? [];
+  if (host === undefined) return undefined;
+  return { host: host === "0.0.0.0" || host === "::" ? "127.0.0.1" : host, port: Number(port), sitesNeedToken };
 }
 
 /** Dials the socket, because a call by name could reach another node's gateway. Undefined without a gateway. */

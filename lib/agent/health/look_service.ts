@@ -1,10 +1,11 @@
 import { networkInterfaces } from "node:os";
-import { CellError, errorCode, holdsWithin, SECOND } from "../../base/mod.ts";
+import { CellError, errorCode, holdsWithin, MINUTE, SECOND } from "../../base/mod.ts";
+import type { TemporaryToken } from "../../gateway/access/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import type { DomainsApi, LookApi, ServiceLook, SiteAnswer, SitesApi, SiteVisit } from "../../service/agent_api/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import { crashReports } from "./crash_reports.ts";
-import { askGatewayAddress } from "./gateway_requests.ts";
+import { askGatewayListener } from "./gateway_requests.ts";
 import { programReports } from "./program_findings.ts";
 import { UnsavedDataFindings } from "./unsaved_data_findings.ts";
 
@@ -36,9 +37,10 @@ export class LookService implements LookApi {
     }
     const { visitGateway } = await import("./visit_gateway.ts");
     const request = { host: host.replace(/^\*/, "any"), path, isSecure: listener === "https" };
-    for (const { address, port } of await this.#placesOf(listener)) {
+    for (const { address, port, sitesNeedToken } of await this.#placesOf(listener)) {
+      using pass = sitesNeedToken && await this.#isInternalName(visit) ? await tokenForVisit(visit.service) : undefined;
       try {
-        return await visitGateway({ ...request, address, port });
+        return await visitGateway({ ...request, address, port, token: pass?.token });
       } catch (error) {
         if (errorCode(error) !== "ECONNREFUSED") throw error;
       }
@@ -72,12 +74,18 @@ export class LookService implements LookApi {
     );
   }
 
+  /** Whether the site has not published the host. At a published one, a token would reach the service. */
+  async #isInternalName({ service, host }: SiteVisit): Promise<boolean> {
+    return !(await this.sites.sites()).some((site) => site.service === service && site.hosts.includes(host));
+  }
+
   /** The addresses at which a listener may be. The agent knows only the ports of the public ones. */
-  async #placesOf(listener: SiteVisit["listener"]): Promise<{ address: string; port: number }[]> {
+  async #placesOf(
+    listener: SiteVisit["listener"],
+  ): Promise<{ address: string; port: number; sitesNeedToken?: boolean }[]> {
     if (listener === "private") {
-      const [, address, port] = /^\[?(.*?)\]?:(\d+)$/.exec(await askGatewayAddress() ?? "") ?? [];
-      if (address === undefined) return [];
-      return [{ address: address === "0.0.0.0" || address === "::" ? "127.0.0.1" : address, port: Number(port) }];
+      const own = await askGatewayListener();
+      return own === undefined ? [] : [{ ...own, address: own.host }];
     }
     const gateway = (await this.domains.publicNode())?.gateway;
     const port = listener === "https" ? gateway?.httpsPort : gateway?.httpPort;
@@ -86,4 +94,10 @@ export class LookService implements LookApi {
       ? [...new Set(["127.0.0.1", ...own.map(({ address }) => address)])].map((address) => ({ address, port }))
       : [];
   }
+}
+
+/** Makes the token with which a deploy requests a site's internal name. */
+async function tokenForVisit(service: string): Promise<TemporaryToken> {
+  const { temporaryToken } = await import("../../gateway/access/mod.ts");
+  return temporaryToken({ name: "cell deploy", services: [service], observes: false }, MINUTE);
 }

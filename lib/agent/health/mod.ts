@@ -15,3 +15,4 @@ export { LookService } from "./look_service.ts";
 export { machineUsage } from "./machine_usage.ts";
 export { NodeFindings } from "./node_findings.ts";
 export { assertNetworkStarts } from "./setting_findings.ts";
+export { askGatewayListener } from "./gateway_requests.ts";

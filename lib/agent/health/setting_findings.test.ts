@@ -7,7 +7,7 @@ import { TestHome } from "../../service/testing/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import { assertNetworkStarts, deployedGateways, type Running, settingFindings } from "./setting_findings.ts";
 
-const PROXY = '[gateway]\ntrusted_proxies = ["127.0.0.1"]';
+const PROXY = '[gateway]\ntrusted_proxies = ["127.0.0.1"]\ntokens = false';
 const ALL_OFF = "[gateway]\nhttp = false\nconsul = false\ndns = false";
 const FOREIGN_HTTP = '[gateway]\nhttp = "203.0.113.9:80"';
 
@@ -25,7 +25,7 @@ test.each([
   ["[gateway]\norigin = []", /the agent will fail.*Did you mean origins/],
   ['[network]\nhost = "203.0.113.9"', /the network will fail.*no address of this machine/],
   ["[network]\nport = 9000\ngossip_port = 9000", /the network will fail.*both 9000/],
-  [PROXY, /the gateway will fail.*tokens = true/],
+  [PROXY, /the gateway will fail.*tokens = false/],
   ["[gateway]\npublic = true\npublic_https = 80", /the gateway will fail.*both have the port 80/],
   ["[gateway]\nconsul = 8080", /http or consul of the gateway will fail.*both have the port 8080/],
   [FOREIGN_HTTP, /http of the gateway will fail/],
@@ -33,7 +33,7 @@ test.each([
   expect(await textsFor(toml)).toEqual([expect.stringMatching(text)]);
 });
 
-test.each(["", "[gateway]", `${PROXY}\ntokens = true`, ALL_OFF, "[network]\nport = 0\ngossip_port = 0"])(
+test.each(["", "[gateway]", PROXY.replace("false", "true"), ALL_OFF, "[network]\nport = 0\ngossip_port = 0"])(
   "%j is no finding",
   async (toml) => expect(await textsFor(toml)).toEqual([]),
 );

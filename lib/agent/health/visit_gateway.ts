@@ -21,6 +21,8 @@ export interface GatewayRequest {
   readonly isSecure: boolean;
   readonly host: string;
   readonly path: string;
+  /** A token of the gateway. */
+  readonly token?: string | undefined;
 }
 
 /**
@@ -28,13 +30,14 @@ export interface GatewayRequest {
  * proxy that the environment names. Throws DEADLINE_EXCEEDED, UNAVAILABLE, or the socket's error.
  */
 export async function visitGateway(request: GatewayRequest, timeoutMs: number = ANSWER_MS_MAX): Promise<SiteAnswer> {
-  const { address, port, isSecure, host, path } = request;
+  const { address, port, isSecure, host, path, token } = request;
   // The peer is this node's own gateway, and `cell domains` judges its certificates.
   const socket: Socket = isSecure
     ? connectTls({ host: address, port, servername: host, rejectUnauthorized: false })
     : connect({ host: address, port });
   const authority = port === (isSecure ? 443 : 80) ? host : `${host}:${port}`;
   const headers = [`Host: ${authority}`, `User-Agent: ${DEPLOY_USER_AGENT}`, "Accept: */*", "Connection: close"];
+  if (token !== undefined) headers.push(`Authorization: Bearer ${token}`);
   const { promise, resolve, reject } = Promise.withResolvers<string>();
   const late = new CellError("DEADLINE_EXCEEDED", `no answer within ${timeoutMs / SECOND} s`);
   const timer = setTimeout(() => reject(late), timeoutMs);

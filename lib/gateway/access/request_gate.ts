@@ -35,6 +35,8 @@ export interface GateOptions {
   /** Origins of the pages that may call. */
   readonly origins: readonly string[];
   readonly needsToken: boolean;
+  /** Whether the internal names of sites are open in spite of `needsToken`, as under `cell dev`. @default false */
+  readonly opensSites?: boolean;
 }
 
 /** Decides which requests an HTTP listener answers. */
@@ -48,15 +50,20 @@ export class Gate {
     return this.options.needsToken;
   }
 
+  /** Whether a site's internal names, such as `NAME.localhost`, need a token. */
+  get guardsSites(): boolean {
+    return this.needsToken && !this.options.opensSites;
+  }
+
   /** The rights of a request. Throws UNAUTHENTICATED, PERMISSION_DENIED or RESOURCE_EXHAUSTED; see `errorResponse`. */
   admit(request: Request, server: Bun.Server<unknown>): Grant {
     const service = this.serviceInHost(request);
     const bySource = this.#grantOfSource(request);
     const token = tokenIn(request);
-    // Apply a request's token even on loopback, where none is required, so that a client behaves there as it will in
+    // Apply a request's token even where none is required, so that a client behaves there as it will in
     // production.
     if (token !== undefined) return this.options.tokens.use(token);
-    if (this.needsToken) throw tokenMissing();
+    if (this.needsToken) throw tokenMissing("`cell dashboard` opens the dashboard.");
     const ofService = this.options.localServices.grantOf(request, server);
     if (ofService !== undefined) return bySource === LINK_GRANT ? { ...ofService, mayCall: () => false } : ofService;
     if (service === undefined) this.options.proxies.onOpenRequest(request);
@@ -69,12 +76,14 @@ export class Gate {
    */
   admitToSite(request: Request, server: Bun.Server<unknown>, service: string, isPublished: boolean): Grant {
     if (isPublished) return this.#visitorGrant(service);
-    if (!this.needsToken) {
+    if (!this.guardsSites) {
       this.#assertLocalPage(request);
+      // The gateway cannot identify every browser's process, and would refuse it.
+      if (this.options.opensSites) return this.#visitorGrant(service);
       return this.options.localServices.grantOf(request, server) ?? this.#visitorGrant(service);
     }
     const token = tokenIn(request);
-    if (token === undefined) throw tokenMissing();
+    if (token === undefined) throw tokenMissing(`To open ${service} to all, list a name in [cell.http] hosts.`);
     const grant = this.options.tokens.use(token);
     if (grant.mayCall(service)) return grant;
     throw refusal("PERMISSION_DENIED", `this request may not call ${quoted(service)}`);
@@ -177,9 +186,9 @@ export function withoutToken(head: RequestHead): RequestHead {
   return { ...head, headers, target: others === "" ? path! : `${path}?${others}` };
 }
 
-function tokenMissing(): CellError {
+function tokenMissing(advice: string): CellError {
   return refusal(
     "UNAUTHENTICATED",
-    "this address needs a token: send `Authorization: Bearer TOKEN`. `cell gateway token create` makes one.",
+    "this address needs a token: send `Authorization: Bearer TOKEN`. `cell gateway token create` makes one. " + advice,
   );
 }

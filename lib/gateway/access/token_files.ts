@@ -9,6 +9,9 @@ import { createFile, syncPath } from "../../host/sys/mod.ts";
 const TOKEN = /^cellgw_([0-9a-f]{8})_[0-9a-f]{64}$/;
 const FILE = /^gateway-([0-9a-f]{8})\.token$/;
 
+/** The requests per second of a token without `--rate`. */
+export const TOKEN_RATE_DEFAULT = 1000;
+
 /** The rights and limits of a token. */
 export interface TokenTerms {
   /** The services that the token may call; "*" stands for all. */
@@ -46,6 +49,25 @@ export function storeToken(token: string, terms: TokenTerms): TokenRecord {
   const record = { id, sha256: hashOfToken(token), ...terms };
   if (createFile(tokenPath(id), `${JSON.stringify(record, undefined, 2)}\n`)) return record;
   throw new CellError("ALREADY_EXISTS", `this node has the token ${id} already. For other terms, revoke it first.`);
+}
+
+/** A token that a command has made for its own use. Disposing of it revokes it. */
+export interface TemporaryToken extends Disposable {
+  readonly token: string;
+  readonly expiresAtMs: number;
+}
+
+/** Makes a token that works for `ttlMs`. Removes the expired ones of the same name, which would pile up. */
+export function temporaryToken(terms: Omit<TokenTerms, "rate" | "expiresAtMs">, ttlMs: number): TemporaryToken {
+  const remove = ({ id }: TokenRecord): void => rmSync(tokenPath(id), { force: true });
+  const nowMs = Date.now();
+  listTokens().filter(({ name, expiresAtMs }) => name === terms.name && (expiresAtMs ?? Infinity) < nowMs).forEach(
+    remove,
+  );
+  const token = newToken();
+  const expiresAtMs = nowMs + ttlMs;
+  const record = storeToken(token, { ...terms, rate: TOKEN_RATE_DEFAULT, expiresAtMs });
+  return { token, expiresAtMs, [Symbol.dispose]: () => remove(record) };
 }
 
 /** The tokens of this node, expired ones included, by id. */

@@ -82,7 +82,7 @@ export class SiteHandler {
 
   /** Whether the site's guards apply. They do not apply to a request that needs a gateway token. */
   #isVisitor(isPublished: boolean): boolean {
-    return isPublished || !this.gate.needsToken;
+    return isPublished || !this.gate.guardsSites;
   }
 
   #answerVisitor(asked: SiteRequest, site: Site, target: RequestTarget, grant: Grant): Promise<Response | undefined> {

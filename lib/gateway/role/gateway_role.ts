@@ -2,6 +2,7 @@ import { Hono } from "hono";
 import { answerWithin, formatAddress, isLoopback, MS, SECOND } from "../../base/mod.ts";
 import { dataDirectory, initHome, markProcess } from "../../host/home/mod.ts";
 import type { Role, RoleEntry, RoleHost } from "../../service/role/mod.ts";
+import { DEV_VARIABLE } from "../../service/agent_api/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { setOwnService } from "../../service/mod.ts";
 import { AllowedHosts, Gate, LocalServices, ProxyWarning, TokenGrants } from "../access/mod.ts";
@@ -126,6 +127,7 @@ export class GatewayRole implements Role {
           proxies,
           origins: settings.origins,
           needsToken: settings.tokens || !isLoopback(host),
+          opensSites: DEV_VARIABLE in process.env && isLoopback(host),
         }),
       log,
     };
@@ -134,7 +136,7 @@ export class GatewayRole implements Role {
     await listeners.takeOver();
     listeners.assertAny();
     const own = {
-      status: () => statusOf(listeners, proxies),
+      status: () => statusOf(gateway, proxies),
       findings: () => [...listeners.findings, ...proxies.findings],
     };
     return [own, ...this.#started.flatMap(({ methods }) => methods ?? [])];
@@ -148,7 +150,7 @@ async function cedeNamesOnChange(hosts: AllowedHosts, view: ClusterView, stoppin
   }
 }
 
-function statusOf(listeners: Listeners, proxies: ProxyWarning): Status {
+function statusOf({ listeners, settings, gateAt }: Gateway, proxies: ProxyWarning): Status {
   const at = (name: ListenerName): string | null => {
     const address = listeners.addressOf(name);
     return address === undefined ? null : formatAddress(address.host, address.port);
@@ -157,6 +159,7 @@ function statusOf(listeners: Listeners, proxies: ProxyWarning): Status {
     http: at("http"),
     consul: at("consul"),
     dns: at("dns"),
+    sitesNeedToken: settings.http !== false && gateAt(settings.http).guardsSites,
     warnings: [...listeners.warnings, ...proxies.warnings],
   };
 }

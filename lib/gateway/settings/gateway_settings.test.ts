@@ -64,8 +64,8 @@ test("an address that other machines reach is a warning; a gateway without any l
 
 test("a gateway on loopback takes trusted proxies only together with tokens", () => {
   const env = { GATEWAY_TRUSTED_PROXIES: "127.0.0.1, 10.0.0.0/8" };
-  expect(() => gatewaySettings(env)).toThrow("Add --tokens");
-  expect(gatewaySettings({ ...env, GATEWAY_TOKENS: "true" }).trustedProxies).toEqual(["127.0.0.1", "10.0.0.0/8"]);
+  expect(() => gatewaySettings({ ...env, GATEWAY_TOKENS: "false" })).toThrow("Add --tokens");
+  expect(gatewaySettings(env).trustedProxies).toEqual(["127.0.0.1", "10.0.0.0/8"]);
   expect(() => gatewaySettings({ GATEWAY_TRUSTED_PROXIES: "10.0.0.0/33" })).toThrow("--trusted-proxies");
 });
 

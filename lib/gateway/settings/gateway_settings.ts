@@ -74,6 +74,6 @@ function checked(service: string, settings: GatewaySettings): GatewaySettings {
   throw new CellError(
     "INVALID_ARGUMENT",
     "starting the gateway: with trusted_proxies, the proxy's clients could call all services and read their logs. " +
-      "Add --tokens, or tokens = true in [gateway] of node.toml. Published hosts need no token. See cell help guide gateway.",
+      "Add --tokens, or remove tokens = false from [gateway] of node.toml. Published hosts need no token. See cell help guide gateway.",
   );
 }

@@ -77,7 +77,7 @@ test("a node that restarts meanwhile still knows what is away, kept or not, and 
     expect((await other.cell(command.split(" "))).stderr, command).toContain(away);
   }
   expect((await other.cell(["call", "nobody", "greet"])).stderr).toContain("no service named nobody");
-  await other.ok(["deploy", "gateway", "--http", "0"]);
+  await other.ok(["deploy", "gateway", "--no-tokens", "--http", "0"]);
   const { http } = await other.call<Status>("gateway", "status");
   const post = async (path: string) => (await fetch(`http://${http}/${path}`, { method: "POST" })).status;
   expect(await Promise.all(["hello/list", "plain/greet", "nobody/greet"].map(post))).toEqual([503, 503, 404]);

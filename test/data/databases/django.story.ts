@@ -40,7 +40,8 @@ env = { PYTHONPATH = "${packages}" }
 capsid = { read = ["${packages}"] }
 [cell.http]`,
   );
-  for (const service of ["./shop", "gateway"]) await vps.ok(["deploy", service]);
+  await vps.ok(["deploy", "./shop"]);
+  await vps.ok(["deploy", "gateway", "--no-tokens"]);
 }
 
 removeSegmentsAfterAll();

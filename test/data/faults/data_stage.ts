@@ -156,7 +156,7 @@ export class DataStage implements AsyncDisposable {
     }));
     await this.home.cluster.untilAgreed();
     await untilNodeSpecsKnown(this.home.cluster.nodes);
-    await this.node("vps").ok(["deploy", "gateway", "--keep", "every-node"]);
+    await this.node("vps").ok(["deploy", "gateway", "--no-tokens", "--keep", "every-node"]);
     for (const service of SERVICES) await deployService(this.node("vps"), service);
     await this.untilInSync();
   }

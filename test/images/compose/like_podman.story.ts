@@ -87,7 +87,7 @@ describe.skipIf(isSkipped)("beside podman-compose", () => {
     cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
     ann = cluster.node("ann");
     await untilNodeSpecsKnown(cluster.nodes);
-    await ann.ok(["deploy", "gateway"]);
+    await ann.ok(["deploy", "gateway", "--no-tokens"]);
     const busybox = busyboxImage(join(ann.folder, "busybox"));
     images = {
       busybox,

@@ -62,7 +62,14 @@ export function tokenView({ outage, hasToken }: PageState): Shape {
     "form",
     { key: "token", id: "token-form", class: "card" },
     h("h1", {}, "This gateway needs a token"),
-    h("p", {}, "Make one on its node: ", h("code", {}, "cell gateway token create --observe")),
+    h(
+      "p",
+      {},
+      "Run ",
+      h("code", {}, "cell dashboard"),
+      " for a link, or make a lasting token on its node: ",
+      h("code", {}, "cell gateway token create --observe"),
+    ),
     h(
       "div",
       { class: "controls" },

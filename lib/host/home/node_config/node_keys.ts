@@ -169,9 +169,10 @@ export const NODE_KEYS = {
         "The proxies whose `X-Forwarded-*` headers the gateway [passes on](../services/http.md#behind-another-proxy).",
     }),
     tokens: key("gateway.tokens", BOOLEAN, {
-      default: false,
+      default: true,
       option: "gateway --tokens",
-      doc: "Whether requests to a loopback address need a token, too.",
+      doc:
+        "Whether requests to a loopback address need a token, too. Without one, any proxy on the machine publishes all services.",
     }),
     isPublic: key("gateway.public", BOOLEAN, {
       default: false,
