@@ -1,5 +1,5 @@
 import { CellError, GrowableBuffer } from "../../lib/base/mod.ts";
-import { argumentsFromJson, FROM_PROGRAM, fromJson, readArguments } from "../../lib/schema/json/mod.ts";
+import { argumentsFromJson, fromJson, readArguments } from "../../lib/schema/json/mod.ts";
 import { compileCodec, type Method, type Schema } from "../../lib/schema/mod.ts";
 import type { RemoteCallOptions, RemoteService } from "../../lib/rpc/routing/mod.ts";
 import { isAnswered, markAnswered } from "../command/exit_code.ts";
@@ -85,7 +85,7 @@ export class Invocation {
     const codec = compileCodec(type, this.schema.types, "item");
     const scratch = new GrowableBuffer();
     const read = (value: unknown, place: string): unknown => {
-      const item = fromJson(value, type, this.schema.types, place, FROM_PROGRAM);
+      const item = fromJson(value, type, this.schema.types, place);
       // The client encodes the item too, but its error would not name the input line.
       try {
         codec.encode(item, scratch);

@@ -67,3 +67,14 @@ test("without a publisher's type every form keeps fields that no handler takes, 
   eventOfJson({ protcol: "x", ...json }, partial, (line) => warnings.push(line));
   expect(warnings).toEqual([expect.stringContaining("Did you mean protocol?")]);
 });
+
+test("a field that the publisher's type lacks is refused, and so is a misspelling of a handler's optional field", () => {
+  const event = { protocol: "a", amount: 5 };
+  expect(() => eventOfJson({ ...event, more: 1 }, known([], FOUND), unexpected)).toThrow('no property "more"');
+  const urgent = known([{
+    type: { kind: "object", properties: { urgent: { type: number, optional: true } } },
+    types: {},
+  }]);
+  expect(() => eventOfJson({ more: 1, urgnt: 1 }, urgent, unexpected)).toThrow("Did you mean urgent?");
+  expect(() => eventOfArguments("found", ["urgnt=1"], urgent, unexpected)).toThrow("Did you mean urgent?");
+});

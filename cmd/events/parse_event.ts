@@ -1,5 +1,5 @@
 import { amended, CellError, GrowableBuffer, hasReason } from "../../lib/base/mod.ts";
-import { FROM_PROGRAM, fromJson, readArguments } from "../../lib/schema/json/mod.ts";
+import { FROM_PROGRAM, fromJson, readArguments, toJson } from "../../lib/schema/json/mod.ts";
 import { type EventType, resolve, unknownCodec } from "../../lib/schema/mod.ts";
 import type { KnownEvent } from "../../lib/service/mod.ts";
 
@@ -20,10 +20,9 @@ export function eventOfArguments(name: string, words: readonly string[], known: 
   });
 }
 
-/** Converts a JSON value to an event, dropping fields that the publisher's type lacks. Throws INVALID_ARGUMENT. */
+/** Converts a JSON value to an event. Throws INVALID_ARGUMENT. */
 export function eventOfJson(json: unknown, known: KnownEvent, warn: Warn): unknown {
-  const options = known.published.length > 0 ? FROM_PROGRAM : {};
-  return readEvent(known, warn, ({ type, types }) => fromJson(json, type, types, "args[0]", options));
+  return readEvent(known, warn, ({ type, types }) => fromJson(json, type, types, "args[0]"));
 }
 
 /**
@@ -44,6 +43,9 @@ function readEvent({ published, taken, check }: KnownEvent, warn: Warn, read: (t
   }
   try {
     const value = firstFitting(candidates.map(withAnyFields), check, read);
+    // A handler would miss the field whose name was mistyped.
+    const json = toJson(value, { kind: "unknown" }, {});
+    firstFitting(candidates, () => {}, ({ type, types }) => fromJson(json, type, types, "args[0]", FROM_PROGRAM));
     if (nearMiss !== undefined) warn(`${nearMiss.message} It is published as written.`);
     return value;
   } catch (error) {

@@ -26,9 +26,9 @@ const FROM_QUERY = { ...FROM_PROGRAM, blankIsPlus: true };
 export function argumentsOfBody(text: string, method: Method, types: Definitions): unknown[] {
   const json = parseLongJson(text, "the body");
   const { only, byPosition, byName } = bodyForms(method, types);
-  if (only === undefined) return argumentsFromJson(json ?? [], method, types, "the body");
+  if (only === undefined) return argumentsFromJson(json ?? [], method, types, "the body", FROM_PROGRAM);
   const read = (value: unknown): unknown[] =>
-    value === undefined ? [] : argumentsFromJson(value, method, types, "the body");
+    value === undefined ? [] : argumentsFromJson(value, method, types, "the body", FROM_PROGRAM);
   if (Array.isArray(json)) return byPosition ? json.map((value, at) => at === 0 ? read(value)[0] : value) : read(json);
   if (!byName || typeof json !== "object" || json === null) return read(json);
   refuseMisspeltKeys(json, [only.name], "the body");

@@ -1,13 +1,13 @@
-import { abridged, CellError, didYouMean, withReason } from "../../base/mod.ts";
+import { CellError } from "../../base/mod.ts";
 import { type Alternative, type Decision, unionPlan } from "../unions/mod.ts";
 import { type Definitions, resolve, type ResolvedType, type Type } from "../types/mod.ts";
 import { alternativesFor } from "./match_union_members.ts";
-import { isDate, isDecimal, isNumberWord, NUMBER_WORDS, withPlusOffset } from "./scalar_formats.ts";
+import { isDate, isDecimal, isNumberWord, withPlusOffset } from "./scalar_formats.ts";
 import { byForm, isPairs, mapsBesideLists } from "./map_forms.ts";
-import { isAbsent, readBigint, readBytes, readDate } from "./read_scalars.ts";
+import { isAbsent, readBigint, readBytes, readDate, readNumber } from "./read_scalars.ts";
 import { isPlainJson, takes } from "./cached_type_checks.ts";
 import { convertedObject, DEPTH_MAX, isView, mapView, setView } from "./long/mod.ts";
-import { refuseMisspeltKeys } from "./misspelt_key.ts";
+import { refuseMisspeltKeys, undeclaredProperty } from "./misspelt_key.ts";
 import { jsonOfText } from "./unquoted_text.ts";
 
 /** A marker that replaces the value of an undeclared property, which is then dropped. */
@@ -16,7 +16,7 @@ const SKIPPED = Symbol("skipped");
 /** How strictly JSON is read. */
 export interface FromJsonOptions {
   /**
-   * How to treat properties that the type does not declare. In hand-typed JSON they are mistakes; from a program they
+   * How to treat properties that the type does not declare. On a command line they are mistakes; from a visitor they
    * may belong to another version. A misspelling of an absent property is always refused (`refuseMisspeltKeys`).
    * @default "refuse"
    */
@@ -66,8 +66,7 @@ class JsonReader {
         return json === null ? undefined : json;
       case "number":
       case "integer":
-        if (typeof json === "bigint") return Number(json);
-        return typeof json === "string" && isNumberWord(json) ? NUMBER_WORDS[json] : json;
+        return readNumber(json, path);
       case "bigint":
       case "bigintLiteral":
         return readBigint(json, path);
@@ -287,13 +286,6 @@ function discriminated(
 ): Type | undefined {
   const value = Object.hasOwn(json, property) ? json[property] : undefined;
   return members.find(({ values }) => values.some((literal) => literal === value))?.type;
-}
-
-function undeclaredProperty(path: string, name: string, known: readonly string[]): CellError {
-  const near = didYouMean(name, known);
-  const hint = near === "" && known.length > 0 ? ` It has ${abridged(known, 10).join(", ")}.` : near;
-  const error = new CellError("INVALID_ARGUMENT", `${path}: there is no property "${name}".${hint}`);
-  return near === "" ? error : withReason(error, { kind: "misspelt" });
 }
 
 function isObject(json: unknown): json is Record<string, unknown> {

@@ -66,7 +66,7 @@ test("an element of a tuple that is absent before others is null in JSON", () =>
 test("integers beyond 2^53 keep every digit", () => {
   expect(read("9007199254740993", bigint)).toBe(9007199254740993n);
   expect(read("[1, -18446744073709551615]", { kind: "array", items: bigint })).toEqual([1n, -18446744073709551615n]);
-  expect(read("9007199254740993", number)).toBe(9007199254740992);
+  expect(read("9007199254740994", number)).toBe(9007199254740994);
   expect(read("1e3", number)).toBe(1000);
 });
 
@@ -200,7 +200,7 @@ test("a time is read as Python, SQL and git write it", () => {
   for (const type of [date, { kind: "union", members: [date, bytes] } satisfies Type]) {
     for (const text of forms) expect(read(`"${text}"`, type), text).toEqual(new Date("2026-03-04T10:00:00Z"));
   }
-  expect(read('"2026-03-04 10:00"', date)).toEqual(new Date("2026-03-04T10:00"));
+  expect(() => read('"2026-03-04 10:00"', date)).toThrow("expected a time with Z or an offset");
   for (const text of ["2026-02-30 10:00Z", "2026-03-04 10:00 CET", "2026-03-04 10:00+1", "2026-03-04 10:00 0100"]) {
     expect(() => read(`"${text}"`, date), text).toThrow("expected a date");
   }

@@ -45,3 +45,18 @@ test("what is neither is refused, and what is too much is left for the codec to 
   expect(() => read(5, ...params)).toThrow("line 1: expected an array of arguments, or an object by their names");
   expect(read([1, 2, 3], ...params)).toEqual([1, 2, 3]);
 });
+
+test("a name that the method does not have is refused, as a parameter and as a property", () => {
+  const params: Param[] = [{ name: "a", type: number }, { name: "b", type: number, optional: true }];
+  expect(() => read({ a: 1, extra: 2 }, ...params)).toThrow('line 1: there is no property "extra". It has a, b.');
+  const type: Type = { kind: "object", properties: { a: { type: number } } };
+  expect(() => read({ a: 1, extra: 2 }, { name: "input", type })).toThrow('args[0]: there is no property "extra"');
+});
+
+test("a number or a time that would arrive as another one is refused", () => {
+  expect(() => read(2n ** 53n + 1n, { name: "n", type: number })).toThrow("would round 9007199254740993");
+  expect(() => read(Infinity, { name: "n", type: number })).toThrow("expected a number below");
+  expect(read(2n ** 60n, { name: "n", type: number })).toEqual([2 ** 60]);
+  expect(read(BigInt(String(2 ** 60)), { name: "n", type: number })).toEqual([2 ** 60]);
+  expect(() => read("2026-01-31 12:00", { name: "at", type: date })).toThrow("expected a time with Z or an offset");
+});

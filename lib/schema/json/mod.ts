@@ -7,7 +7,7 @@
  * |---|---|---|
  * | number | number; "NaN", "Infinity", "-Infinity" as strings | |
  * | bigint | string of decimal digits, so that no reader rounds it | any JSON integer, exactly |
- * | Date | string, ISO 8601 in UTC | any ISO 8601 date or time, also with a blank for T; epoch milliseconds |
+ * | Date | string, ISO 8601 in UTC | any ISO 8601 date, or time with a zone, also with a blank for T; epoch milliseconds |
  * | Uint8Array | string, base64 | base64url |
  * | Set, tuple, array | array | |
  * | Map with string keys, object, Record | object | array of [key, value] |

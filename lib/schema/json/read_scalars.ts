@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import type { Definitions, Type } from "../types/mod.ts";
 import { nilMeaning } from "../unions/mod.ts";
-import { isDecimal, isoDateOf } from "./scalar_formats.ts";
+import { isDecimal, isNumberWord, isoDateOf, NUMBER_WORDS } from "./scalar_formats.ts";
 
 /**
  * The maximum number of digits parsed as a bigint. It is far more than 64 bits need, but converting a million digits
@@ -16,6 +16,17 @@ const SHOWN_CHARACTERS_MAX = 60;
  */
 export function isAbsent(json: unknown, type: Type, definitions: Definitions): boolean {
   return json === null && nilMeaning(type, definitions) !== "null";
+}
+
+/** Converts JSON to a number. Refuses an integer that would arrive as another one, and a number beyond all doubles. */
+export function readNumber(json: unknown, path: string): unknown {
+  if (typeof json === "string") return isNumberWord(json) ? NUMBER_WORDS[json] : json;
+  if (typeof json !== "number" && typeof json !== "bigint") return json;
+  const number = Number(json);
+  if (!Number.isFinite(number)) throw mismatch(path, "a number below 1.8e308", json);
+  // JavaScript writes a large number with its shortest digits and then zeros, and other languages write all digits.
+  if (typeof json === "number" || BigInt(number) === json || String(number) === String(json)) return number;
+  throw new CellError("INVALID_ARGUMENT", `${path}: a number would round ${json} to ${number}. A bigint holds it.`);
 }
 
 /** Converts digits to a bigint. Like the other readers, it leaves values of other types for the codec to refuse. */
@@ -34,6 +45,10 @@ export function readDate(json: unknown, path: string): unknown {
   const date = new Date(iso === undefined || (typeof iso === "string" && !isInCalendar(iso)) ? NaN : iso);
   if (Number.isNaN(date.getTime())) {
     throw mismatch(path, 'a date such as "2026-01-31T12:00:00Z" or epoch milliseconds', json);
+  }
+  // The zone of whichever machine reads the text would decide which moment it means.
+  if (typeof iso === "string" && /T[\d:.]+$/.test(iso)) {
+    throw mismatch(path, "a time with Z or an offset such as +01:00", json);
   }
   return date;
 }

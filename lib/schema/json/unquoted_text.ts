@@ -5,11 +5,15 @@ import { typeOfAny } from "./match_union_members.ts";
 import { parseJson } from "./parse_json.ts";
 
 const JSON_NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
+/** How an object or a list begins in JSON, and text such as `[draft]` or `{name}` does not. */
+const JSON_START = /^\s*(?:\{\s*(?:["']|$)|\[\s*(?:["'{[]|-?[\d.]+\s*(?:,|$)))/;
+/** What an error calls a text that is not JSON. */
+const MALFORMED = "a malformed argument";
 
 /**
  * Converts unquoted text to the JSON value that `type` expects. It stays text wherever a string fits. Otherwise the
  * type decides: a number, true, false, null, JSON in brackets, or a single element of a list. Text that fits nothing is
- * left for the codec to refuse.
+ * left for the codec to refuse. Throws INVALID_ARGUMENT for malformed JSON.
  */
 export function jsonOfText(text: string, type: Type, definitions: Definitions): unknown {
   const resolved = resolve(type, definitions);
@@ -18,17 +22,18 @@ export function jsonOfText(text: string, type: Type, definitions: Definitions): 
   if (plan.string !== undefined || plan.strings.includes(text)) return text;
   if ((plan.admitsNull || plan.admitsUndefined) && text === "null") return null;
   if ((text === "true" || text === "false") && plan.booleans.includes(text === "true")) return text === "true";
-  if ((plan.number !== undefined || plan.numbers.length > 0) && JSON_NUMBER.test(text)) return Number(text);
-  const isBracketed = takesObjects(plan) && text.startsWith("{");
-  const parsed = isBracketed || text.startsWith("[") ? parsedOr(text) : text;
-  if (parsed !== text || isBracketed) return parsed;
+  if ((plan.number !== undefined || plan.numbers.length > 0) && JSON_NUMBER.test(text)) {
+    return parseJson(text, MALFORMED);
+  }
+  if (takesObjects(plan) && text.trimStart().startsWith("{")) return parseJson(text, MALFORMED);
+  const parsed = text.startsWith("[") ? parsedOr(text) : text;
+  if (parsed !== text) return parsed;
   const lists = plan.lists?.members ?? [plan.list].filter((list) => list !== undefined);
   if (lists.length === 0 || acceptsText(plan)) return text;
   const element = typeOfAny(lists.map((list) => elementType(list as List)), definitions);
-  // Leave invalid JSON that begins with "[" for the codec to refuse, unless the list holds strings: "[draft]" is then
-  // one item.
+  // In a list of strings, "[draft]" is one item.
   const takesText = element !== undefined && unionPlan(resolve(element, definitions), definitions).string !== undefined;
-  if (text.startsWith("[") && (!takesText || /^\[\s*["']/.test(text))) return text;
+  if (text.startsWith("[") && (!takesText || /^\[\s*["']/.test(text))) return parseJson(text, MALFORMED);
   return [jsonOfText(text, element ?? { kind: "unknown" }, definitions)];
 }
 
@@ -61,13 +66,22 @@ function parsedOr(text: string): unknown {
  */
 export function jsonOfWord(word: string, type: Type, definitions: Definitions): unknown {
   const resolved = resolve(type, definitions);
-  const parsed = parsedOr(word);
+  // Where text fits too, JSON with a missing bracket would otherwise arrive as a string.
+  const parsed = JSON_START.test(word) && takesParts(resolved, definitions)
+    ? parseJson(word, MALFORMED)
+    : parsedOr(word);
   if (parsed === word || typeof parsed === "string" || resolved.kind === "unknown") {
     return parsed === word ? jsonOfText(word, type, definitions) : parsed;
   }
   const plan = unionPlan(resolved, definitions);
   const wantsText = plan.string !== undefined || plan.strings.includes(word);
   return wantsText && !fits(parsed, plan) ? word : parsed;
+}
+
+function takesParts(type: Type, definitions: Definitions): boolean {
+  if (type.kind === "unknown") return true;
+  const plan = unionPlan(type, definitions);
+  return fits({}, plan) || fits([], plan);
 }
 
 function fits(json: unknown, plan: ReturnType<typeof unionPlan>): boolean {
