@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, stageSuffix } from "../../base/mod.ts";
 
 /** The values of `[cell.capsid] sandbox`. */
 export const SANDBOX_CHOICES = ["auto", "bubblewrap", "landlock", "off", "required"] as const;
@@ -33,6 +33,12 @@ export interface CapsidSettings {
 
 /** The settings of an empty `[cell.capsid]` table. */
 export const CAPSID_DEFAULTS: CapsidSettings = { sandbox: "auto", network: "all", read: [], write: [], limits: {} };
+
+/** The table of a cell.toml in which the owner widens a service's sandbox. A stage inherits no such setting. */
+export function capsidTable(service: string): string {
+  const stage = stageSuffix(service);
+  return stage === undefined ? "[cell.capsid]" : `[stage.${stage}.${service.slice(0, -`--${stage}`.length)}.capsid]`;
+}
 
 /**
  * Validates the sandbox settings in a manifest. Throws INVALID_ARGUMENT if they are not understood, so that the service

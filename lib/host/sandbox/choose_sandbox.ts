@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { CAPSID_DEFAULTS, type CapsidSettings } from "./capsid_settings.ts";
+import { CAPSID_DEFAULTS, type CapsidSettings, capsidTable } from "./capsid_settings.ts";
 import type { SandboxLevel, SandboxPlan, SandboxView } from "./sandbox_plan.ts";
 import { installCommand } from "./system_programs.ts";
 
@@ -76,7 +76,9 @@ export function assertSandboxed(
   platform: string = process.platform,
 ): void {
   if (platform !== "linux" || level !== "none" || view !== "own" || settings.sandbox === "off") return;
-  const without = isInstalled ? "" : '. To run it without one, write sandbox = "off" below [cell.capsid] in cell.toml';
+  const without = isInstalled
+    ? ""
+    : `. To run it without one, write sandbox = "off" below ${capsidTable(service)} in cell.toml`;
   throw new CellError(
     "FAILED_PRECONDITION",
     `deploying ${service}: this machine has no working sandbox, so the service could read every file of the node's ` +
