@@ -12,6 +12,7 @@ import {
   commandWarnings,
   dataSettings,
   droppedHostPaths,
+  droppedWritablePaths,
   fullAccessList,
   hasBuildListOrSource,
   hasFixedPort,
@@ -125,7 +126,11 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
   // The code refers to its own service without the prefix and the stage.
   const plain = shortName(name, options);
   const config = withPeers(options.configure?.(given) ?? given, plain, options.network ?? options.app?.network);
-  if (entry.kind !== "typescript") return { ...await buildFolder({ ...entry, config }, options), hasConfig };
+  const ofStage = stage && hasConfig ? droppedWritablePaths(readServiceConfig(entry.folder).capsid, config.capsid) : [];
+  if (entry.kind !== "typescript") {
+    const built = await buildFolder({ ...entry, config }, options);
+    return { ...built, warnings: [...built.warnings, ...ofStage], hasConfig };
+  }
   const { file } = entry;
   const { source, code } = await consistentSource({ ...entry, name: plain, config }, options);
   const events = source.events && stagedEvents(source.events, stage?.name);
@@ -154,6 +159,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     ...code.warnings,
     ...checkoutWarnings(code),
     ...recorded.warnings,
+    ...ofStage,
   ];
   return {
     ...stored,

@@ -42,6 +42,7 @@ export {
   type BuildStage,
   byStagedEvent,
   droppedHostPaths,
+  droppedWritablePaths,
   fullAccessList,
   mergeOverrides,
   stagedEvents,

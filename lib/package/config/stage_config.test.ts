@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { dataSettings } from "./data_settings.ts";
 import { programSettings } from "./program_settings.ts";
 import { parseServiceConfig } from "./service_config.ts";
-import { type BuildStage, fullAccessList, stagedServiceName } from "./stage_config.ts";
+import { type BuildStage, droppedWritablePaths, fullAccessList, stagedServiceName } from "./stage_config.ts";
 
 const STAGE = { name: "pr-17", shared: ["mailer"] };
 const TEXT = `[cell]
@@ -18,6 +18,19 @@ test("a stage inherits neither hosts, nor the backup, nor public", () => {
   const config = staged();
   expect(programSettings(config).http).toMatchObject({ hosts: [], path: "/shop" });
   expect([dataSettings(config)!.backup, config.isPublic]).toEqual([undefined, undefined]);
+});
+
+test("a stage inherits no writable path of the machine, and can have its own", () => {
+  const capsidOf = (line: string, overrides?: BuildStage["overrides"]) =>
+    parseServiceConfig("cell.toml", `[cell.capsid]\nread = ["/srv/fonts"]\n${line}`, { ...STAGE, overrides }).capsid!;
+  const line = 'write = ["/srv/uploads"]';
+  expect(capsidOf(line)).toMatchObject({ read: ["/srv/fonts"], write: [] });
+  expect(capsidOf('sandbox = "off"').sandbox).toBe("auto");
+  const own = capsidOf(line, { capsid: { write: ["/srv/preview"] } });
+  expect(own.write).toEqual(["/srv/preview"]);
+  const production = { ...own, write: ["/srv/uploads"] };
+  expect(droppedWritablePaths(production, capsidOf(line))).toEqual([expect.stringContaining("lacks /srv/uploads")]);
+  expect(droppedWritablePaths(production, own)).toEqual([]);
 });
 
 test("overrides merge into tables", () => {

@@ -11,6 +11,7 @@ import {
   stagedName,
 } from "../../base/mod.ts";
 import { assertUserServiceName, isServiceName } from "../../host/home/mod.ts";
+import type { CapsidSettings } from "../../host/sandbox/mod.ts";
 import { isTable, type KeyReader, type TomlTable, type WrittenSettings } from "../../host/toml/mod.ts";
 import { type ServiceEvents, stagedEvent } from "../../schema/mod.ts";
 import type { PortTable } from "../../service/proxy_protocol/mod.ts";
@@ -40,7 +41,7 @@ export function stagedServiceName(service: string, stage: Stage): string {
 
 /**
  * Applies a stage's overrides to a service's `cell.toml`. The stage does not inherit the hosts, the ports, the backup
- * destination, the machine's folders and devices, or `public`. Throws INVALID_ARGUMENT if the overrides name a host,
+ * destination, the machine's writable paths and devices, `sandbox = "off"`, or `public`. Throws INVALID_ARGUMENT if the overrides name a host,
  * port or destination of production.
  */
 export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildStage): void {
@@ -58,6 +59,10 @@ export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildSta
   delete reader.table("cell", "data")?.["backup"];
   // A preview must not delete the photos of production, nor take its devices.
   delete reader.table("cell")?.["devices"];
+  const capsid = reader.table("cell", "capsid") ?? {};
+  delete capsid["write"];
+  // Without a sandbox, the stage could write every path of the machine.
+  if (capsid["sandbox"] === "off") delete capsid["sandbox"];
   const mounts = reader.table("cell", "mounts") ?? {};
   for (const [target, source] of Object.entries(mounts)) if (hostMountOf(String(source))) delete mounts[target];
   mergeOverrides(reader.table()!, { cell: overrides });
@@ -75,6 +80,17 @@ export function droppedHostPaths(production: Written, staged: Written): string[]
   if (dropped.length === 0) return [];
   return [
     `a stage inherits no folder or device of the machine, so it lacks ${nameList(dropped)}. [stage] can give it others`,
+  ];
+}
+
+/** Returns a warning if a stage lacks writable paths of the machine that production's sandbox has. */
+export function droppedWritablePaths(production?: CapsidSettings, staged?: CapsidSettings): string[] {
+  if (production === undefined || staged?.sandbox === "off" || staged?.write.length) return [];
+  const dropped = production.sandbox === "off" ? ['sandbox = "off"'] : production.write;
+  if (dropped.length === 0) return [];
+  return [
+    `a stage inherits no writable path of the machine, so it lacks ${nameList(dropped)}. ` +
+    "[stage.STAGE.SERVICE.capsid] can give it others",
   ];
 }
 
