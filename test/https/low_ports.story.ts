@@ -129,20 +129,19 @@ test.skipIf(isSkipped)("without the capability, the warning has a setting that o
   expect(await machine.visit()).toBe("open");
 });
 
-test.skipIf(isSkipped)("without CELL_LOW_PORTS, a service inherits the capability and opens port 80", async () => {
+test.skipIf(isSkipped)("with CELL_LOW_PORTS=all, a service without a sandbox opens port 80", async () => {
   await using machine = new UserMachine();
-  await machine.ok(["up"], { command: machine.command(GRANT) });
+  await machine.ok(["up"], { command: machine.command(GRANT), env: { CELL_LOW_PORTS: "all" } });
+  machine.write("own/cell.toml", '[cell.capsid]\nsandbox = "off"\n');
   const code = `Bun.serve({ port: 80, fetch: () => new Response("own") });
-    export const sandbox = (): string => process.env["CELL_SANDBOX"] ?? "";`;
+    export function ping(): void {}`;
   await machine.ok(["deploy", machine.write("own/own.ts", code)]);
   expect(await machine.visit()).toBe("own");
-  expect(await machine.call<string>("own", "sandbox")).not.toBe("bubblewrap");
 });
 
-test.skipIf(isSkipped)("on a public node no service inherits it, also without CELL_LOW_PORTS", async () => {
+test.skipIf(isSkipped)("without CELL_LOW_PORTS, no service inherits the capability", async () => {
   await using machine = new UserMachine();
   await machine.ok(["up"], { command: machine.command(GRANT) });
-  await machine.publishShop();
   await machine.ok(tenant(machine, "bare", ['sandbox = "off"']));
   expect(await machine.call<string>("bare", "sh", "grep CapAmb /proc/self/status")).toMatch(/\s0+$/);
 });

@@ -3,7 +3,6 @@ import { type Fleet, obeys } from "../../fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import type { PeerGateway, PublicNode } from "../../gateway/certificates/mod.ts";
 import { keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
-import { withholdLowPorts } from "../../host/sys/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type {
   CertificatePem,
@@ -42,7 +41,6 @@ export class DomainsAdapter implements DomainsApi {
   #node: PublicNode | undefined;
 
   constructor(private readonly options: DomainsAdapterOptions) {
-    withholdLowPorts(this.#expectsPublic());
     options.cluster.answer({
       certificateVersions: (caller) => {
         const { exchange } = this.#public();
@@ -105,7 +103,6 @@ export class DomainsAdapter implements DomainsApi {
 
   async #load(gateway: PublicGateway): Promise<PublicNode> {
     const { local, cluster, fleet, log } = this.options;
-    withholdLowPorts(true);
     const { PublicNode, sealedFiles } = await import("../../gateway/certificates/mod.ts");
     const { AcmeClient } = await import("../../gateway/acme/mod.ts");
     if (this.#node !== undefined) return this.#node;

@@ -19,7 +19,7 @@ const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
  * naming the other agent, if the home already has one.
  */
 export async function runNodeAgent(options: AgentOptions): Promise<void> {
-  withholdLowPorts(false);
+  withholdLowPorts();
   raiseAgentPriority();
   using _watchdog = startWatchdog(options.log);
   // Install the signal handlers before starting the agent, so that a signal during the start is not lost.

@@ -13,12 +13,11 @@ let isWithheld = false;
  * Stops the programs that this thread starts from inheriting an ambient CAP_NET_BIND_SERVICE, the right to bind ports
  * below 1024. This process keeps the right.
  *
- * Does nothing if the capability is not ambient, or if `CELL_LOW_PORTS` is "all". That variable defaults to "gateway"
- * on a public node, and to "all" on other nodes, which have the capability for their own services.
+ * A service that inherited it would get a weaker sandbox, because bubblewrap refuses to run with a capability. Does
+ * nothing if the capability is not ambient, or if `CELL_LOW_PORTS` is "all".
  */
-export function withholdLowPorts(isPublic: boolean): void {
-  if ((process.env["CELL_LOW_PORTS"] ?? (isPublic ? "gateway" : "all")) === "all") return;
-  if (!passesOnLowPorts()) return;
+export function withholdLowPorts(): void {
+  if (process.env["CELL_LOW_PORTS"] === "all" || !passesOnLowPorts()) return;
   setInherited(false);
   isWithheld = true;
 }
