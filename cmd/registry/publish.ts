@@ -29,7 +29,7 @@ export function publishCommand(): AnyCommand {
   })
     .argument("[source]", "the service's folder or file", ".")
     .addOption(mirrorOption("a git repository to push to"))
-    .addOption(noMirrorOption("sign it and push nothing now; peers can fetch it"))
+    .addOption(noMirrorOption("for a service without mirrors: only peers can fetch it"))
     .option("--open", "anyone may have this release, and offer it")
     .option("--any-host", "with --open: any host may answer its pure methods")
     .option("-n, --name <name>", "the service's name (default: as for cell deploy)", parseDeployedName)
@@ -55,7 +55,7 @@ export function publishCommand(): AnyCommand {
           warn: (line) => warn([line]),
         })
       );
-      const { release, isNew, isFirst, pushed, unconfirmed, failures, updated, noted } = publication;
+      const { release, isNew, isFirst, pushed, unconfirmed, failures, updated } = publication;
       const { service, species, authority } = release;
       const { installCommandLine } = await import("./install_command_line.ts");
       const install = installCommandLine(release, pushed);
@@ -79,11 +79,8 @@ export function publishCommand(): AnyCommand {
       }
       if (!isNew) say(`${service} is unchanged, so this is no new release`);
       const isUnpushed = pushed.length === 0 && failures.length > 0;
-      if (pushed.length === 0 && !isUnpushed) {
-        if (!open) say("only peers can fetch it, while this node is up; --mirror URL puts it into git");
-        if (noted.length > 0) {
-          say(`the next push, such as the weekly alive, sends this release with its source to ${noted.join(", ")}`);
-        }
+      if (pushed.length === 0 && !isUnpushed && !open) {
+        say("only peers can fetch it, while this node is up; --mirror URL puts it into git");
       }
       for (const { name } of updated.filter((one) => !pushed.includes(one.name) && one.completed.has(service))) {
         say(`mirror ${name} got the source of ${service} too, because you have published ${service} there before`);

@@ -170,8 +170,8 @@ test("a refused publish and --no-mirror leave a source off the mirror, and the c
   expect(await run("publish", "secret", "--mirror", open.url)).toMatchObject({ exit: 3 });
   takeDown();
   expect((await run("alive", "--mirror", other.url)).stderr).toContain(`${other.url} does not have exchange, secret.`);
-  const { stderr } = await run("publish", alice.service("exchange", 3), "--no-mirror");
-  expect(stderr).toContain(`sends this release with its source to ${open.url}\n`);
+  expect(await run("publish", alice.service("exchange", 3), "--no-mirror"))
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining(`every release of it goes to ${open.url},`) });
   expect(refsIn(open.path)).toEqual(refsOf(first));
   expect((await run("publish", "exchange", "--mirror", other.url)).stderr).toContain(
     `mirror ${open.url} got the source of exchange too`,

@@ -1,5 +1,5 @@
 import { version } from "../../../package.json" with { type: "json" };
-import { type CellError, MIB } from "../../base/mod.ts";
+import { CellError, MIB } from "../../base/mod.ts";
 import { GIT_FILES_BYTES_MAX, type GitFiles } from "../git/mod.ts";
 import { markOpen, offerPackage, packageSchema, type SourceEntry, storeFiles, storeSource } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -80,8 +80,6 @@ export interface Publication {
   readonly failures: readonly CellError[];
   /** All mirrors that accepted the history, including those that do not carry the service. */
   readonly updated: readonly UpdatedMirror[];
-  /** The mirrors to which this machine has published the service. Every push sends them its missing releases. */
-  readonly noted: readonly string[];
 }
 
 /**
@@ -90,6 +88,7 @@ export interface Publication {
  */
 export async function publishRelease(request: PublishRequest): Promise<Publication> {
   const { entry, mirrors: named, open, buildCommand, warn, ...working } = request;
+  if (named?.length === 0) assertUnmirrored(entry.name);
   const schemas = await lockedSchemas(request);
   const build = await buildIsolated({ ...working, name: entry.name, schemas }, buildCommand);
   build.warnings.forEach(warn);
@@ -138,7 +137,6 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   const outcome = await pushHistory(authority, mirrors, change, { release, followers, sources });
   outcome.warnings.forEach(warn);
   offerPackage(sha256, { isPinned: snapshots.size < 2 });
-  const author = ownAuthor()!;
   return {
     release: releasesOf(outcome.history, entry.name).findLast((release) => release.package === sha256)!,
     history: outcome.history,
@@ -148,7 +146,6 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
     unconfirmed,
     failures: outcome.failures,
     updated: outcome.updated,
-    noted: author.mirrors.filter((mirror) => notedServices(author, mirror).has(entry.name)),
   };
 }
 
@@ -217,4 +214,16 @@ function snapshotsOf({ sha256, files, source }: IsolatedBuild, warn: (line: stri
     }
   }
   return snapshots;
+}
+
+/** Refuses a release that is to stay off the mirrors, if the next push would send it to those of its service. */
+function assertUnmirrored(service: string): void {
+  const author = ownAuthor();
+  const mirrors = author?.mirrors.filter((mirror) => notedServices(author, mirror).has(service)) ?? [];
+  if (mirrors.length === 0) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `publishing ${service} without a mirror: every release of it goes to ${mirrors.join(", ")}, with its source. ` +
+      "Leave out --no-mirror, or keep this one private under another name with --name",
+  );
 }
